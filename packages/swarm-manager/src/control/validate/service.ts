@@ -1,6 +1,5 @@
-import { CLIENT_ADDRESS_LABEL as LABEL } from "@waggle/swarm-state";
-import type { ServiceSpec, UpdateConfig } from "@waggle/swarm-state";
-import { ControlError } from "../../errors.ts";
+import { CLIENT_ADDRESS_LABEL, type ServiceSpec, type UpdateConfig } from "@waggle/swarm-state";
+import { invalid } from "../../errors.ts";
 import { validateRoutesFit } from "../../rules/endpoints/routes.ts";
 import { validateEndpoint } from "../../rules/endpoints/validate.ts";
 import { parseSchedule } from "../../rules/schedules/labels.ts";
@@ -65,18 +64,16 @@ function validateUpdate(update: UpdateConfig | undefined): void {
 }
 
 /** Checks the label that keeps the addresses of clients. @throws ControlError `invalid-argument` */
-export function validateClientAddress({ labels, endpoint }: ServiceSpec): void {
-  const value = labels[LABEL];
+function validateClientAddress({ labels, endpoint }: ServiceSpec): void {
+  const value = labels[CLIENT_ADDRESS_LABEL];
   if (value === undefined) return;
-  if (value !== "keep") throw invalid("must have the value keep");
+  const refusal = (problem: string): Error =>
+    invalid(`the label ${CLIENT_ADDRESS_LABEL} ${problem}`);
+  if (value !== "keep") throw refusal("must have the value keep");
   if (endpoint?.ports.some(({ publishMode }) => publishMode === "ingress") !== true)
-    throw invalid(
+    throw refusal(
       "needs a port that is published in mode ingress: publish one, or remove the label",
     );
   if (labels["waggle.proxy-protocol"] !== undefined)
-    throw invalid("cannot be combined with waggle.proxy-protocol: remove one of them");
-}
-
-function invalid(problem: string): ControlError {
-  return new ControlError("invalid-argument", `the label ${LABEL} ${problem}`);
+    throw refusal("cannot be combined with waggle.proxy-protocol: remove one of them");
 }
