@@ -73,7 +73,7 @@ const unitReports = [...packages, "lab"].map((folder) => join(folder, ".cache/te
 const CACHED: readonly Stage[] = [
   {
     name: "static",
-    command: turbo("format limits knip api:check types types:root lint lint:root"),
+    command: turbo("format limits cycles knip api:check types types:root lint lint:root"),
   },
   { name: "repository", command: turbo("test:root"), reports: [".cache/tests.json"] },
   // Last, because it keeps all cores busy when the other list has ended.
