@@ -18,6 +18,14 @@ export async function checkSwarm(swarm: Swarm, users: Users): Promise<void> {
     await checkReplicas(swarm, users);
     await checkTraffic(swarm, users);
   });
+  await run.until("the leader's background work to succeed", () => checkBackgroundWork(swarm));
+}
+
+async function checkBackgroundWork(swarm: Swarm): Promise<void> {
+  const manager = swarm.nextManager();
+  const { NodeID: id } = await manager.info();
+  const { Findings: findings } = await manager.ask((client) => client.nodes.explain(id));
+  refuse(findings.filter(({ Cause }) => Cause === "work-failing").map(({ Text }) => Text));
 }
 
 async function checkNodes(swarm: Swarm): Promise<void> {

@@ -15,6 +15,8 @@ export function findDifference(swarm: SimulatedSwarm): string | undefined {
     const difference = findServiceDifference(view, service);
     if (difference !== undefined) return `${service.spec.name}: ${difference}`;
   }
+  const [failing] = leader.manager?.failingWork() ?? [];
+  if (failing !== undefined) return `the leader cannot ${failing.work}: ${failing.message}`;
   return (
     findLeftover(view) ??
     findHostDifference(swarm, view) ??

@@ -1,6 +1,6 @@
 // Moves of volumes, with a crash at each step.
 import { volumeNamed } from "@waggle/swarm-state";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { type Scenario, startScenario } from "./scenario.ts";
 
 const ORDERS = "all orders";
@@ -77,6 +77,30 @@ test.each(["leader", "source", "target"])(
     }
   },
 );
+
+test("every manager explains why a move fails, and the leader has a metric for it", async () => {
+  const run = await startDatabase();
+  await move(run, TARGET);
+  await untilPhase(run, "copying");
+  run.host(TARGET).crash("power");
+  const { manager, number } = run.swarm.leader!;
+  await run.timeUntil(() => manager!.failingWork().length > 0);
+  const metric = manager!.monitor.metrics.find(({ name }) => name === "reconciler_failures")!;
+  expect([...metric.samples()]).toMatchObject([
+    { labels: { reconciler: "volumes", error: "unavailable" }, value: 1 },
+  ]);
+  // Its code is loaded on demand. Virtual time must not pass meanwhile.
+  const explained = run.host((number % 3) + 1).client.services.explain("db");
+  await run.advance(100);
+  await vi.dynamicImportSettled();
+  expect((await run.settle(explained)).Findings[0]).toMatchObject({
+    Cause: "work-failing",
+    Text: expect.stringContaining("The leader cannot move volume data: ") as string,
+  });
+  await run.start(TARGET);
+  await untilMoved(run);
+  expect(manager!.failingWork()).toEqual([]);
+});
 
 test("a target that has the volume is refused before any task stops", async () => {
   const run = await startDatabase();

@@ -73,7 +73,7 @@ export interface PreparedMonitor {
   /** For the Raft node. */
   readonly raftMetrics: Registry;
   readonly onPlannerRun: (run: PlannerRun) => void;
-  start(raft: RaftNode, manager: Pick<Manager, "sessions">): ManagerMonitor;
+  start(raft: RaftNode, manager: Pick<Manager, "sessions" | "failingWork">): ManagerMonitor;
 }
 
 /** Call it before Raft starts: the entries that Raft applies from its log restore the history of events. */
@@ -117,6 +117,15 @@ export function prepareMonitor(options: ManagerMonitorOptions): PreparedMonitor 
         ...raftGroupMetrics(raft, nodeIdOf),
         ...stateMetrics,
         ...planners.families,
+        gauge(
+          "reconciler_failures",
+          "Failed attempts in a row of the leader's background work for one key, with the code of the last error",
+          () =>
+            manager.failingWork().map(({ reconciler, key, code, count }) => ({
+              labels: { reconciler, key, error: code },
+              value: count,
+            })),
+        ),
         gauge("dispatcher_sessions", "Agents that have their session with this manager", () =>
           manager.sessions(),
         ),
