@@ -11,7 +11,7 @@ export { systemDisk } from "./system/disk.ts";
 export { NodeError, codeOf, messageOf } from "./base/errors.ts";
 export { type Finding } from "./base/finding.ts";
 export { forwardAbort } from "./base/forward-abort.ts";
-export { outsideAddresses, type Host } from "./base/addresses.ts";
+export { type Host, isLoopback, LOOPBACK, outsideAddresses } from "./base/addresses.ts";
 export {
   MOVED_ENGINE_SOCKET,
   behindNode,
@@ -25,7 +25,6 @@ export {
   findEngine,
   type EngineSearch,
 } from "./system/find-engine.ts";
-export { isLoopback, LOOPBACK } from "./base/ip-address.ts";
 export { SYSTEM_DATA_DIRECTORY, isRoot, sharedSocketOf } from "./system/shared-socket.ts";
 export { connectFailure, isServed } from "./system/socket-path.ts";
 export { LockedPorts, isFreeForTcp } from "./system/port-claims.ts";

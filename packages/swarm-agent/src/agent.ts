@@ -18,7 +18,7 @@ import { type AgentClock, createSystemClock } from "./clock.ts";
 import { Dependencies } from "./dependencies/dependencies.ts";
 import type { NetworkUpdate } from "./dependencies/network-tracker.ts";
 import { describeNode } from "./describe-node.ts";
-import { AgentError } from "./errors.ts";
+import { AgentError, textOf } from "./errors.ts";
 import type { AgentEvent, AgentListener, AgentLogger } from "./events.ts";
 import type {
   Executor,
@@ -28,7 +28,6 @@ import type {
   StepOptions,
 } from "./executor.ts";
 import { readBootId } from "./internal/system.ts";
-import { textOf } from "./internal/text.ts";
 import { repeat } from "./internal/waits.ts";
 import {
   DISCARD_MS_MAX,

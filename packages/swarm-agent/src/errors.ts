@@ -1,3 +1,6 @@
+import type { TaskExit } from "./executor.ts";
+import { HEALTH_OUTPUT_CHARS_MAX } from "./limits.ts";
+
 /**
  * Codes of {@link AgentError}:
  *
@@ -78,4 +81,53 @@ export class ExecutorError extends Error {
 /** Whether `value` is an {@link ExecutorError}. Works across several copies of this package. */
 export function isExecutorError(value: unknown): value is ExecutorError {
   return typeof value === "object" && value !== null && executorBrand in value;
+}
+
+/** The message of an error. */
+export function textOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+/** The system's error code, e.g. `ENOENT`, if there is one. */
+export function systemCodeOf(error: unknown): string | undefined {
+  if (typeof error !== "object" || error === null || !("code" in error)) return undefined;
+  return typeof error.code === "string" ? error.code : undefined;
+}
+
+/** The error for a spec that the executor cannot carry out. */
+export function unsupported(message: string, options?: ErrorOptions): ExecutorError {
+  return new ExecutorError("spec-unsupported", message, options);
+}
+
+/** For `.catch`: throws an ExecutorError that says `what` went wrong, and then the cause. */
+export function failAs(code: ExecutorErrorCode, what: string): (cause: unknown) => never {
+  return (cause) => {
+    throw new ExecutorError(code, `${what}: ${textOf(cause)}`, { cause });
+  };
+}
+
+/** The error text of a failed task, as in Docker. */
+export function textOfExit({ exitCode, reason }: TaskExit): string {
+  const text = `task: non-zero exit (${exitCode})`;
+  return reason === undefined ? text : `${text}: ${reason}`;
+}
+
+/** The error of a task that was stopped because of its health check, with the output of the last run. */
+export function unhealthy(healthOutput: string): ExecutorError {
+  const output = healthOutput.slice(0, HEALTH_OUTPUT_CHARS_MAX);
+  return new ExecutorError("unhealthy", `unhealthy container${output === "" ? "" : `: ${output}`}`);
+}
+
+/** The error for a task with addresses on a node that cannot serve it. */
+export function withoutOverlay(): ExecutorError {
+  return needsAnotherNode("does not support overlay networks");
+}
+
+/** The same for a task with `relayNetworkIds`. */
+export function withoutRelay(): ExecutorError {
+  return needsAnotherNode("has no relay");
+}
+
+function needsAnotherNode(why: string): ExecutorError {
+  return new ExecutorError("platform-unsupported", `this node ${why}: the task needs another node`);
 }

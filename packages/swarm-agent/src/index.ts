@@ -37,6 +37,6 @@ export type {
   UsageReading,
 } from "./executor.ts";
 export type { AgentOptions } from "./options.ts";
-export type { DialManager, SessionConnection } from "./session/connection.ts";
-export type { LocalPort, TaskRelay } from "./task-relay.ts";
+export type { DialManager, SessionConnection } from "./session/session.ts";
+export type { LocalPort, TaskRelay } from "./task-networks.ts";
 export type { RecordFiles } from "./worker/record-files.ts";

@@ -1,5 +1,4 @@
-import { isLoopback } from "./ip-address.ts";
-import { isOwnDevice } from "./own-device.ts";
+import { isIP } from "node:net";
 
 /** An IP address of this machine. */
 export interface HostAddress {
@@ -34,4 +33,22 @@ export function outsideAddresses(host: Host): readonly HostAddress[] {
         !CONTAINER_INTERFACE.test(interfaceName) &&
         !isOwnDevice(interfaceName),
     );
+}
+
+/** The address of all local ports of tasks. */
+export const LOOPBACK = "127.0.0.1";
+
+/** Whether only this machine can reach the address. */
+export function isLoopback(address: string): boolean {
+  return /^(::ffff:)?127\.|^::1$/i.test(address);
+}
+
+/** Whether the address means all addresses of the machine. */
+export function isUnspecified(address: string): boolean {
+  return address === "0.0.0.0" || (isIP(address) === 6 && /^[0:]+$/.test(address));
+}
+
+/** Whether `@waggle/host-network` created this network device. A user's `wglan` is not one of them. */
+export function isOwnDevice(name: string): boolean {
+  return /^wgl[ex]?-/.test(name);
 }

@@ -1,6 +1,6 @@
 import { type Task, type TaskAccess, TaskAccessError } from "@waggle/swarm-state";
 import { messageOf } from "../base/errors.ts";
-import { dialNode } from "../peer/network/dial-node.ts";
+import { dialNode } from "../peer/network/dial.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
 import type { NodeState } from "../membership/node-state.ts";
 import { createRemoteAccess } from "../protocols/task-access/client.ts";

@@ -3,7 +3,7 @@ import { hasEnded, type Task, taskStateRank } from "@waggle/swarm-state";
 import type { Clock } from "../base/clock.ts";
 import { NodeError } from "../base/errors.ts";
 import { engineSocketOf } from "../base/setup.ts";
-import { dialNode } from "../peer/network/dial-node.ts";
+import { dialNode } from "../peer/network/dial.ts";
 import { readTaskLogs } from "../protocols/logs/client.ts";
 import { followResumed } from "../protocols/logs/resume.ts";
 import { createUsageClient } from "../protocols/usage/calls.ts";

@@ -3,7 +3,7 @@ import { timeoutSignal } from "../base/clock.ts";
 import type { NodeContext } from "../base/context.ts";
 import { messageOf } from "../base/errors.ts";
 import type { Identity } from "../base/identity/identity.ts";
-import { clientOf, overNewConnection } from "../peer/rpc/calls.ts";
+import { clientOf, overNewConnection } from "../peer/rpc/client.ts";
 import { HOLDER_ANSWER_MS, HOLDER_CHECK_MS } from "../protocols/holder/limits.ts";
 import { type NodeNetwork, openNodeNetwork } from "../peer/network/node-network.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";

@@ -1,8 +1,7 @@
 import { isIP } from "node:net";
 import { type Address, formatAddress } from "@waggle/transport";
+import { type Host, isLoopback, isUnspecified } from "../base/addresses.ts";
 import { NodeError } from "../base/errors.ts";
-import type { Host } from "../base/addresses.ts";
-import { isLoopback, isUnspecified } from "../base/ip-address.ts";
 import { isOwn } from "../peer/network/member-addresses.ts";
 import {
   adviseListenAddress,

@@ -3,7 +3,7 @@ import { type Clock, timeoutSignal } from "../base/clock.ts";
 import { messageOf } from "../base/errors.ts";
 import type { Logger } from "../base/logger.ts";
 import type { GossipNetwork } from "../peer/gossip/gossip-network.ts";
-import type { NodeAddresses } from "../peer/network/dial-moved.ts";
+import type { NodeAddresses } from "../peer/network/dial.ts";
 
 const LEAVE_TIMEOUT_MS = 3_000;
 

@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import type { ManagerPeer } from "@waggle/swarm-state";
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
-import type { NodeAddresses } from "../peer/network/dial-moved.ts";
+import type { NodeAddresses } from "../peer/network/dial.ts";
 
 interface Sources {
   readonly nodeId: string;

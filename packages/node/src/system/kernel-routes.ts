@@ -8,8 +8,8 @@ import {
   parseIpv4,
   parseIpv6,
 } from "@waggle/swarm-state";
+import { isOwnDevice } from "../base/addresses.ts";
 import { ROUTE_TABLE_BYTES_MAX } from "../task-networks/limits.ts";
-import { isOwnDevice } from "../base/own-device.ts";
 
 /** Shorter prefixes replace the default route, as with VPNs. */
 const PREFIX_LENGTH_MIN = 8;

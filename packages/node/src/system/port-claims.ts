@@ -3,7 +3,7 @@ import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { LOOPBACK } from "../base/ip-address.ts";
+import { LOOPBACK } from "../base/addresses.ts";
 import type { PortClaims } from "../base/platform.ts";
 import { LOCAL_PORT_MAX, LOCAL_PORT_MIN } from "../task-networks/limits.ts";
 

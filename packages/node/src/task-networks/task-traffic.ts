@@ -1,10 +1,9 @@
 import { isIPv6 } from "node:net";
 import type { Agent, AgentEvent, NetworkUpdate } from "@waggle/swarm-agent";
 import { parseAddress } from "@waggle/transport";
-import type { HostAddress } from "../base/addresses.ts";
+import { type HostAddress, isOwnDevice } from "../base/addresses.ts";
 import type { NodeContext } from "../base/context.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
-import { isOwnDevice } from "../base/own-device.ts";
 import type { Platform } from "../base/platform.ts";
 import { IPV6_ADDRESS_CHECK_MS } from "./limits.ts";
 import { type NodeNetworks, openNodeNetworks } from "./overlay/node-networks.ts";

@@ -19,7 +19,7 @@ import type { IdentityStore } from "../base/identity/identity-store.ts";
 import type { Identity } from "../base/identity/identity.ts";
 import { LOCKED } from "../base/identity/lock.ts";
 import { createLogServer } from "../protocols/logs/server.ts";
-import { dialMoved } from "../peer/network/dial-moved.ts";
+import { dialMoved } from "../peer/network/dial.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
 import { endRelay, type RunningRelay } from "../task-networks/relay/start-node-relay.ts";

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { number, optional, record, text } from "@waggle/swarm-state/schema";
 import type { AgentClock } from "../clock.ts";
+import { textOf } from "../errors.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
 import { ignoreMissing } from "../internal/system.ts";
-import { textOf } from "../internal/text.ts";
 import { repeat } from "../internal/waits.ts";
 import { ALONE_AFTER_MS, CONTACT_CHECK_MS } from "../limits.ts";
 import type { RecordFiles } from "../worker/record-files.ts";

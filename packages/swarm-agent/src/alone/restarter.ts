@@ -1,11 +1,10 @@
 import { hasEnded, type Task, type TaskStatus } from "@waggle/swarm-state";
 import { sleep } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
+import { textOf } from "../errors.ts";
 import type { AgentLogger } from "../events.ts";
 import type { Executor, FileContents, StepOptions } from "../executor.ts";
-import { referencedFiles } from "../files/file-references.ts";
-import { specOf } from "../files/read-content.ts";
-import { textOf } from "../internal/text.ts";
+import { referencedFiles, specOf } from "../files/referenced-files.ts";
 import { RESTART_DELAY_MS_MAX, RESTART_DELAY_MS_MIN, RESTART_RETRY_MS } from "../limits.ts";
 import type { TaskRunner } from "../worker/task-runner.ts";
 import type { Contact } from "./contact.ts";

@@ -4,10 +4,8 @@ import { type BlobReference, BUNDLES_FEATURE, bundlesOf, isDigest } from "@waggl
 import type { Mount, Task } from "@waggle/swarm-state";
 import type { ArtifactSource } from "../artifacts.ts";
 import type { AgentClock } from "../clock.ts";
-import { ExecutorError, isExecutorError } from "../errors.ts";
+import { ExecutorError, isExecutorError, textOf, unsupported } from "../errors.ts";
 import type { StepOptions } from "../executor.ts";
-import { unsupported } from "../internal/failures.ts";
-import { textOf } from "../internal/text.ts";
 import { repeat, withScope } from "../internal/waits.ts";
 import {
   BUNDLE_DISK_RESERVE_BYTES,

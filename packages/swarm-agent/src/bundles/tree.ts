@@ -13,9 +13,8 @@ import {
 } from "node:fs/promises";
 import { join, posix } from "node:path";
 import { BUNDLE_FILES_MAX } from "@waggle/swarm-state";
-import { unsupported } from "../internal/failures.ts";
+import { systemCodeOf, unsupported } from "../errors.ts";
 import { isRoot } from "../internal/system.ts";
-import { systemCodeOf } from "../internal/text.ts";
 
 /** The owner and mode of an entry in its source. */
 interface Access {

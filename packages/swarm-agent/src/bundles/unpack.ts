@@ -4,7 +4,7 @@ import { BUNDLE_BYTES_MAX, BUNDLE_MEDIA_TYPE, isDigest } from "@waggle/swarm-sta
 import type { BlobReference } from "@waggle/swarm-state";
 import { extract } from "tar-stream";
 import { at, listAt, numberAt, textAt } from "../docker/engine/json.ts";
-import { unsupported } from "../internal/failures.ts";
+import { unsupported } from "../errors.ts";
 import { BUNDLE_MANIFEST_BYTES_MAX } from "../limits.ts";
 import type { Tree } from "./tree.ts";
 

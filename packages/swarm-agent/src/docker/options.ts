@@ -3,8 +3,7 @@ import type { ArtifactSource } from "../artifacts.ts";
 import type { AgentClock } from "../clock.ts";
 import { AgentError } from "../errors.ts";
 import type { AgentLogger } from "../events.ts";
-import type { TaskNetworks } from "../task-networks.ts";
-import type { TaskRelay } from "../task-relay.ts";
+import type { TaskNetworks, TaskRelay } from "../task-networks.ts";
 
 /** Options of {@link createDockerExecutor}. */
 export interface DockerExecutorOptions {

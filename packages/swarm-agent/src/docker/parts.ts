@@ -2,7 +2,7 @@ import type { BundleStore } from "../bundles/bundle-store.ts";
 import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
 import type { TemplateNode } from "../internal/templates.ts";
-import type { TaskNetworks } from "../task-networks.ts";
+import type { TaskNetworks, TaskRelay } from "../task-networks.ts";
 import type { ExitPoll } from "./container/exit-poll.ts";
 import type { LocalProcesses } from "./container/local-processes.ts";
 import type { EngineClient } from "./engine/client.ts";
@@ -10,7 +10,6 @@ import type { EngineWatch } from "./engine/watch.ts";
 import type { TaskFiles } from "./files/task-files.ts";
 import type { ImageStore } from "./images/image-store.ts";
 import type { EngineNetworks } from "./networks/engine-networks.ts";
-import type { TaskRelay } from "../task-relay.ts";
 import type { TaskSockets } from "./socket/task-sockets.ts";
 
 /** Shared by all controllers of an executor. */

@@ -1,7 +1,6 @@
 import { chmod, lstat, mkdir, statfs } from "node:fs/promises";
 import { join } from "node:path";
-import { ExecutorError } from "../errors.ts";
-import { textOf } from "../internal/text.ts";
+import { ExecutorError, textOf } from "../errors.ts";
 
 /** File systems that exist only in memory: tmpfs and ramfs. */
 const IN_MEMORY: ReadonlySet<number> = new Set([0x01021994, 0x858458f6]);

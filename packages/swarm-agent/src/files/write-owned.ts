@@ -1,7 +1,5 @@
 import { chmod, chown, rm, writeFile } from "node:fs/promises";
-import { ExecutorError } from "../errors.ts";
-import { unsupported } from "../internal/failures.ts";
-import { systemCodeOf, textOf } from "../internal/text.ts";
+import { ExecutorError, systemCodeOf, textOf, unsupported } from "../errors.ts";
 
 export interface Owner {
   readonly uid: number;

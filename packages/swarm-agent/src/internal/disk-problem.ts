@@ -1,6 +1,6 @@
 import { statfs } from "node:fs/promises";
+import { systemCodeOf, textOf } from "../errors.ts";
 import { DISK_FREE_BYTES_MIN } from "../limits.ts";
-import { systemCodeOf, textOf } from "./text.ts";
 
 const FULL = "is full: free some space";
 

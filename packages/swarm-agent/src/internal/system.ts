@@ -1,7 +1,8 @@
 import { execFile } from "node:child_process";
-import { access, readFile } from "node:fs/promises";
+import { access, open, readFile, rename } from "node:fs/promises";
 import { constants } from "node:os";
-import { systemCodeOf } from "./text.ts";
+import { dirname } from "node:path";
+import { systemCodeOf } from "../errors.ts";
 
 /** For `.catch`: the result is `undefined` if the file does not exist. Throws all other errors again. */
 export function ignoreMissing(error: unknown): undefined {
@@ -64,4 +65,22 @@ export function runProgram(
 /** An id that changes with each boot. Empty on other systems than Linux. */
 export async function readBootId(): Promise<string> {
   return (await readFile("/proc/sys/kernel/random/boot_id", "utf8").catch(() => "")).trim();
+}
+
+/**
+ * Replaces a file atomically: writes a new file, syncs it, renames it, and syncs the folder. After a crash the file has
+ * either the old or the new content.
+ */
+export async function writeFileAtomically(path: string, content: string): Promise<void> {
+  const beside = `${path}.new`;
+  const file = await open(beside, "w", 0o600);
+  try {
+    await file.writeFile(content);
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+  await rename(beside, path);
+  const folder = await open(dirname(path), "r");
+  await folder.sync().finally(() => folder.close());
 }

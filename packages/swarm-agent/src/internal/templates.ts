@@ -1,5 +1,5 @@
 import { createExpander, type Task, TemplateError, type TemplateNode } from "@waggle/swarm-state";
-import { unsupported } from "./failures.ts";
+import { unsupported } from "../errors.ts";
 
 export { taskName as taskNameOf, type TemplateNode } from "@waggle/swarm-state";
 

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import type { Mount, Task } from "@waggle/swarm-state";
 import type { BundleStore } from "../bundles/bundle-store.ts";
 import { Tree } from "../bundles/tree.ts";
+import { failAs } from "../errors.ts";
 import type { StepOptions } from "../executor.ts";
 import { isOwnFolder } from "../files/memory-folder.ts";
-import { failAs } from "../internal/failures.ts";
 import { isAccessible } from "../internal/system.ts";
 import type { TaskFiles } from "./task-files.ts";
 

@@ -1,8 +1,7 @@
 import { constants } from "node:fs";
 import { access, stat } from "node:fs/promises";
 import { isAbsolute, join, resolve } from "node:path";
-import { ExecutorError } from "../errors.ts";
-import { systemCodeOf } from "../internal/text.ts";
+import { ExecutorError, systemCodeOf } from "../errors.ts";
 import { isWithin } from "./mounts/paths.ts";
 
 /**

@@ -2,7 +2,7 @@ import { constants } from "node:os";
 import type { ContainerStatus, PortConfig, Task, TaskAccess } from "@waggle/swarm-state";
 import { orAborted, withResolvers } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
-import { ExecutorError } from "../errors.ts";
+import { ExecutorError, failAs, textOf, textOfExit, unsupported } from "../errors.ts";
 import type {
   Controller,
   LogLine,
@@ -11,8 +11,6 @@ import type {
   TaskExit,
   UsageReading,
 } from "../executor.ts";
-import { failAs, textOfExit, unsupported } from "../internal/failures.ts";
-import { textOf } from "../internal/text.ts";
 import { GRACE_PERIOD_MS_MAX } from "../limits.ts";
 import { killExecs } from "./access/exec-records.ts";
 import type { ProcessBundles } from "./bundle.ts";

@@ -1,5 +1,5 @@
 import { replicaNumber, type Task } from "@waggle/swarm-state";
-import { unsupported } from "../internal/failures.ts";
+import { unsupported } from "../errors.ts";
 import { resourceVariables } from "../internal/resource-variables.ts";
 import { expanderOf, type TemplateNode } from "../internal/templates.ts";
 

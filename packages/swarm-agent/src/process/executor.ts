@@ -12,9 +12,8 @@ import {
 import type { ProcessFeature, Task } from "@waggle/swarm-state";
 import { BundleStore } from "../bundles/bundle-store.ts";
 import { createSystemClock } from "../clock.ts";
-import { ExecutorError } from "../errors.ts";
+import { ExecutorError, unsupported } from "../errors.ts";
 import type { Controller, Executor, TaskContext } from "../executor.ts";
-import { unsupported } from "../internal/failures.ts";
 import { ignoreMissing, isAccessible } from "../internal/system.ts";
 import type { TemplateNode } from "../internal/templates.ts";
 import { isTaskId } from "../worker/task-id.ts";

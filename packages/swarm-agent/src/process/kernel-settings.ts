@@ -1,5 +1,5 @@
 import type { ContainerSpec, ResourceLimit } from "@waggle/swarm-state";
-import { unsupported } from "../internal/failures.ts";
+import { unsupported } from "../errors.ts";
 import { resolveCommand } from "./command.ts";
 
 /** Arguments: the adjustment, the command. */

@@ -2,8 +2,7 @@ import type { ArtifactSource } from "../artifacts.ts";
 import type { AgentClock } from "../clock.ts";
 import { AgentError } from "../errors.ts";
 import { GRACE_PERIOD_MS_MAX } from "../limits.ts";
-import type { TaskNetworks } from "../task-networks.ts";
-import type { TaskRelay } from "../task-relay.ts";
+import type { TaskNetworks, TaskRelay } from "../task-networks.ts";
 
 /** Options of {@link createProcessExecutor}. */
 export interface ProcessExecutorOptions {

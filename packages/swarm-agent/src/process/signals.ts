@@ -1,5 +1,5 @@
 import { constants } from "node:os";
-import { unsupported } from "../internal/failures.ts";
+import { unsupported } from "../errors.ts";
 
 /** Real-time signals as the C library counts them: the kernel's first two are reserved. */
 const REALTIME_FIRST = 34;

@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import type { ContainerSpec } from "@waggle/swarm-state";
-import { unsupported } from "../internal/failures.ts";
+import { unsupported } from "../errors.ts";
 import { resolveCommand } from "./command.ts";
 
 /** How to run a command as another user, or with other rights. */

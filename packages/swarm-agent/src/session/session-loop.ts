@@ -8,8 +8,8 @@ import type {
 } from "@waggle/swarm-state";
 import { forwardAbort, orTimeout, sleep } from "@waggle/swarm-state/internal";
 import { type AgentClock, type AgentTimer, monotonicMs } from "../clock.ts";
+import { textOf } from "../errors.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
-import { textOf } from "../internal/text.ts";
 import {
   ASSIGNED_DEPENDENCIES_MAX,
   ASSIGNED_TASKS_MAX,
@@ -26,9 +26,9 @@ import {
 import type { AgentOptions } from "../options.ts";
 import { AppliedIndex } from "./applied-index.ts";
 import { reconnectDelayMs } from "./backoff.ts";
-import type { DialManager } from "./connection.ts";
 import type { ManagerList } from "./manager-list.ts";
 import { runSession, type Session, type SessionMessage, type SessionOutcome } from "./session.ts";
+import type { DialManager } from "./session.ts";
 import type { StatusReporter } from "./status-reporter.ts";
 
 export interface SessionLoopOptions {

@@ -7,10 +7,8 @@ import type {
 } from "@waggle/swarm-state";
 import { onAbort, orAborted, withDeadline } from "@waggle/swarm-state/internal";
 import type { AgentClock, AgentTimer } from "../clock.ts";
-import { AgentError } from "../errors.ts";
-import { textOf } from "../internal/text.ts";
+import { AgentError, textOf } from "../errors.ts";
 import { SESSION_OPEN_TIMEOUT_MS } from "../limits.ts";
-import type { DialManager, SessionConnection } from "./connection.ts";
 
 /** Messages of an open session. */
 export type SessionMessage = Exclude<DispatcherMessage, { readonly type: "accepted" | "refused" }>;
@@ -148,3 +146,21 @@ export class Session {
 function protocolError(what: string): AgentError {
   return new AgentError("session-protocol", `the manager violated the session protocol: ${what}`);
 }
+
+/** An ordered, reliable stream of frames to a manager. A `Connection` of `@waggle/transport` implements it. */
+export interface SessionConnection {
+  /** Queues a frame. Resolves when it was passed to the network, rejects if the connection is closed. */
+  send(frame: Uint8Array): Promise<void>;
+  /** Received frames. Ends when the connection closes, throws when it fails. */
+  readonly frames: AsyncIterable<Uint8Array>;
+  /** Sends queued frames, then closes. */
+  close(): Promise<void>;
+  /** Closes the connection at once. */
+  destroy(): void;
+}
+
+/** Opens a connection to a manager. Must reject if that fails or `signal` is aborted. */
+export type DialManager = (
+  manager: ManagerPeer,
+  options: { readonly signal: AbortSignal },
+) => Promise<SessionConnection>;

@@ -1,6 +1,6 @@
 import { type ExecutorName, PROCESS_IMAGE, type Task } from "@waggle/swarm-state";
+import { unsupported } from "../errors.ts";
 import type { Controller, Executor, TaskContext } from "../executor.ts";
-import { unsupported } from "../internal/failures.ts";
 
 /**
  * Returns the controller of the first executor that supports the task. @throws ExecutorError `spec-unsupported` if none

@@ -1,8 +1,8 @@
 import type { Task, TaskStatus } from "@waggle/swarm-state";
 import { orTimeout } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
+import { textOf } from "../errors.ts";
 import type { AgentLogger } from "../events.ts";
-import { textOf } from "../internal/text.ts";
 import { DISK_TIMEOUT_MS } from "../limits.ts";
 import type { TaskStore } from "./task-store.ts";
 

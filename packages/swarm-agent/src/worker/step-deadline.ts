@@ -1,7 +1,6 @@
 import { conditionConcerns, type NodeCondition, type Task } from "@waggle/swarm-state";
 import { type AgentClock, type AgentTimer, monotonicMs } from "../clock.ts";
-import { ExecutorError } from "../errors.ts";
-import { textOf } from "../internal/text.ts";
+import { ExecutorError, textOf } from "../errors.ts";
 import {
   GRACE_PERIOD_MS_MAX,
   STEP_CHECK_INTERVAL_MS,

@@ -9,10 +9,8 @@ import {
   withResolvers,
 } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
-import { isExecutorError } from "../errors.ts";
+import { isExecutorError, textOf, textOfExit } from "../errors.ts";
 import type { Controller, StepOptions, TaskExit } from "../executor.ts";
-import { textOfExit } from "../internal/failures.ts";
-import { textOf } from "../internal/text.ts";
 import {
   ERROR_TEXT_CHARS_MAX,
   STEP_RETRY_MS_MAX,

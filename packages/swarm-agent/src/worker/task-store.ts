@@ -1,9 +1,8 @@
 import { join } from "node:path";
 import type { Task, TaskStatus } from "@waggle/swarm-state";
 import { type Schema, taskSchema, taskStatusSchema } from "@waggle/swarm-state/schema";
-import { AgentError } from "../errors.ts";
+import { AgentError, textOf } from "../errors.ts";
 import { ignoreMissing } from "../internal/system.ts";
-import { textOf } from "../internal/text.ts";
 import { atMost } from "../internal/waits.ts";
 import { RECORDS_AT_ONCE_MAX } from "../limits.ts";
 import { nodeRecordFiles, type RecordFiles } from "./record-files.ts";

@@ -3,7 +3,7 @@ import type { Assignments, NodeCondition, Task, TaskAccess, TaskStatus } from "@
 import { Restarter, type RestarterOptions } from "../alone/restarter.ts";
 import type { AgentClock } from "../clock.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
-import { AgentError, isExecutorError } from "../errors.ts";
+import { AgentError, isExecutorError, textOf } from "../errors.ts";
 import type {
   Executor,
   FileContents,
@@ -13,7 +13,6 @@ import type {
   UsageReading,
 } from "../executor.ts";
 import type { TemplateNode } from "../internal/templates.ts";
-import { textOf } from "../internal/text.ts";
 import { TASKS_MAX } from "../limits.ts";
 import { controllerFor } from "./choose-executor.ts";
 import { untilEarlierWritersEnd } from "./earlier-writers.ts";

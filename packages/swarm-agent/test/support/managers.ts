@@ -7,7 +7,7 @@ import type {
   NodeDescription,
   Task,
 } from "@waggle/swarm-state";
-import type { DialManager, SessionConnection } from "../../src/session/connection.ts";
+import type { DialManager, SessionConnection } from "../../src/session/session.ts";
 
 /** The manager's end of one session. */
 export interface FakeSession {

@@ -2,9 +2,8 @@ import type { RaftJson } from "@waggle/engine-api";
 import { orTimeout } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
-import { clientOf } from "../../peer/rpc/calls.ts";
 import { RAFT_REPORT_TIMEOUT_MS } from "../limits.ts";
-import { RemoteError, RpcClient, type RpcConnection } from "../../peer/rpc/client.ts";
+import { clientOf, RemoteError, RpcClient, type RpcConnection } from "../../peer/rpc/client.ts";
 import { RAFT_CALLS } from "../manager-calls.ts";
 
 /** The report of a manager, or why there is none. */

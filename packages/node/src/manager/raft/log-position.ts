@@ -1,7 +1,7 @@
 import type { RaftNode } from "@waggle/raft";
 import type { KnownManager, ManagerChannels } from "@waggle/swarm-manager";
 import { type Clock, timeoutSignal } from "../../base/clock.ts";
-import { clientOf } from "../../peer/rpc/calls.ts";
+import { clientOf } from "../../peer/rpc/client.ts";
 import { LOG_POSITION_ANSWER_MS } from "../limits.ts";
 import { RAFT_CALLS } from "../manager-calls.ts";
 

@@ -2,7 +2,7 @@ import type { PeerDirectory } from "@waggle/swarm-manager";
 import { type Address, type Connection, parseAddress } from "@waggle/transport";
 import { NodeError } from "../../base/errors.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
-import { dialMoved } from "../../peer/network/dial-moved.ts";
+import { dialMoved } from "../../peer/network/dial.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import type { ProtocolName } from "../../peer/network/protocols.ts";
 

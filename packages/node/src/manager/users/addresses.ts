@@ -1,9 +1,8 @@
 import { isIP } from "node:net";
 import type { Node, View } from "@waggle/swarm-state";
 import { type Address, parseAddress } from "@waggle/transport";
-import { type Host, outsideAddresses } from "../../base/addresses.ts";
+import { type Host, isUnspecified, LOOPBACK, outsideAddresses } from "../../base/addresses.ts";
 import type { Identity } from "../../base/identity/identity.ts";
-import { isUnspecified, LOOPBACK } from "../../base/ip-address.ts";
 import type { UserSettings } from "../../base/settings.ts";
 import { resolveListenAddress } from "../../peer/network/typed-address.ts";
 

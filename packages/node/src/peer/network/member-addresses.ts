@@ -3,8 +3,7 @@ import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import type { MemberOptions, NodeContext } from "../../base/context.ts";
 import { NodeError } from "../../base/errors.ts";
 import type { Identity } from "../../base/identity/identity.ts";
-import { type Host, outsideAddresses } from "../../base/addresses.ts";
-import { isLoopback, isUnspecified } from "../../base/ip-address.ts";
+import { type Host, isLoopback, isUnspecified, outsideAddresses } from "../../base/addresses.ts";
 import {
   DEFAULT_PORT,
   invalidAddress,

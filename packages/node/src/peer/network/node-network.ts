@@ -8,6 +8,7 @@ import {
   isTransportError,
 } from "@waggle/transport";
 import type { TlsConnection, TlsPeer } from "@waggle/transport/tls";
+import { isUnspecified } from "../../base/addresses.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { NodeContext } from "../../base/context.ts";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
@@ -15,7 +16,6 @@ import { dialsWithSharedKeys, type Identity } from "../../base/identity/identity
 import type { Random } from "../../base/platform.ts";
 import { DIAL_TIMEOUT_MS, SWITCH_SPREAD_MS_PER_NODE } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
-import { isUnspecified } from "../../base/ip-address.ts";
 import { exchangeGossipProofs } from "./key-proof.ts";
 import { NodePort } from "./node-port.ts";
 import { OpenConnections } from "./open-connections.ts";

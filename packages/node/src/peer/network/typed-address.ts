@@ -1,8 +1,7 @@
 import { isIP } from "node:net";
 import { type Address, formatAddress } from "@waggle/transport";
+import { type Host, isLoopback } from "../../base/addresses.ts";
 import { NodeError } from "../../base/errors.ts";
-import type { Host } from "../../base/addresses.ts";
-import { isLoopback } from "../../base/ip-address.ts";
 
 /** The port if an address has none, as in Docker. */
 export const DEFAULT_PORT = 2377;

@@ -1,11 +1,10 @@
 import type { Server } from "@waggle/swarm-state/calls";
 import { isTransportError } from "@waggle/transport";
 import { NodeError } from "../../base/errors.ts";
-import { dialMoved, type NodeAddresses } from "../network/dial-moved.ts";
+import { dialMoved, type NodeAddresses } from "../network/dial.ts";
 import type { NodeNetwork } from "../network/node-network.ts";
 import type { ProtocolName } from "../network/protocols.ts";
-import { overNewConnection } from "./calls.ts";
-import type { RpcCallOptions } from "./client.ts";
+import { overNewConnection, type RpcCallOptions } from "./client.ts";
 
 /** Returns a way to call each of these managers, beginning with a random one. */
 export function reachManagers(

@@ -1,3 +1,4 @@
+import { type CallTable, type Client, createClient, type Server } from "@waggle/swarm-state/calls";
 import { onAbort } from "@waggle/swarm-state/internal";
 import { type Connection, isTransportError } from "@waggle/transport";
 import { type Clock } from "../../base/clock.ts";
@@ -162,4 +163,22 @@ export class RpcClient {
 /** Whether the frame was refused before any of it was sent. After other errors, the other side may have received it. */
 function isUnsent(error: unknown): boolean {
   return isTransportError(error) && error.code === "queue-full";
+}
+
+/** A typed client for a table of calls. An invalid answer is a NodeError `protocol`. */
+export function clientOf<T extends CallTable<T>>(table: T, send: Server): Client<T> {
+  return createClient(table, send, (...details) => new NodeError("protocol", ...details));
+}
+
+/** Sends each call over a new connection. Errors of `dial` are not wrapped. */
+export function overNewConnection(
+  dial: () => Promise<RpcConnection>,
+  clock: Clock,
+  options: RpcCallOptions,
+): Server {
+  return async (method, params) => {
+    const connection = await dial();
+    const client = new RpcClient(() => Promise.resolve(connection), clock);
+    return client.call(method, params, options).finally(() => client.close());
+  };
 }

@@ -1,7 +1,13 @@
-import { ControlError, type FullControlApi } from "@waggle/swarm-manager";
+import { ControlError, type FullControlApi, isKeyOfNode } from "@waggle/swarm-manager";
+import type { SwarmStore } from "@waggle/swarm-state";
 import { createServer, type Server } from "@waggle/swarm-state/calls";
 import { attachmentSchema, list } from "@waggle/swarm-state/schema";
+import type { Connection } from "@waggle/transport";
 import * as z from "zod";
+import type { Clock } from "../../base/clock.ts";
+import type { Peer } from "../../peer/network/peer.ts";
+import { serveRpcFor } from "../../peer/rpc/server.ts";
+import { ATTACH_CALL_TIMEOUT_MS } from "../limits.ts";
 
 /** The request of a method of the control API, without `nodeId`. The control API checks it. */
 const requestOf = <M extends `${"create" | "update" | "remove"}Attachment`>() =>
@@ -34,4 +40,24 @@ export function attachmentServer(control: FullControlApi, nodeId: string): Serve
     },
     ControlError,
   );
+}
+
+interface AttachmentServerOptions {
+  readonly store: Pick<SwarmStore, "view">;
+  readonly control: FullControlApi;
+  readonly clock: Clock;
+}
+
+/** Serves one connection of `attach/1`. It is closed after the time for one call. */
+export function serveAttachments(
+  connection: Connection,
+  peer: Peer | undefined,
+  { store, control, clock }: AttachmentServerOptions,
+): void {
+  serveRpcFor(connection, clock, ATTACH_CALL_TIMEOUT_MS, (method, params) => {
+    // This manager may be behind, so the caller tries another one.
+    if (peer === undefined || !isKeyOfNode(store.view(), peer))
+      throw new ControlError("unavailable", "this node has no present certificate of the swarm");
+    return attachmentServer(control, peer.nodeId)(method, params);
+  });
 }

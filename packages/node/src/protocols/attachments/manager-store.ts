@@ -2,12 +2,11 @@ import type { AttachmentStore } from "@waggle/swarm-agent/docker";
 import { type FullControlApi, ControlError } from "@waggle/swarm-manager";
 import { messageOf, NodeError } from "../../base/errors.ts";
 import { askAnyManager, reachManagers } from "../../peer/rpc/ask-managers.ts";
-import { clientOf } from "../../peer/rpc/calls.ts";
 import { ATTACH_CALL_TIMEOUT_MS } from "../limits.ts";
-import type { NodeAddresses } from "../../peer/network/dial-moved.ts";
+import type { NodeAddresses } from "../../peer/network/dial.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
-import { RemoteError } from "../../peer/rpc/client.ts";
+import { clientOf, RemoteError } from "../../peer/rpc/client.ts";
 import { ATTACH_CALLS, attachmentServer } from "./calls.ts";
 
 export interface ManagerStoreOptions {

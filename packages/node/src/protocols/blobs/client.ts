@@ -3,7 +3,7 @@ import { parseAddress } from "@waggle/transport";
 import { NodeError } from "../../base/errors.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
 import { decodeJson } from "../../peer/json.ts";
-import { dialMoved } from "../../peer/network/dial-moved.ts";
+import { dialMoved } from "../../peer/network/dial.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { BLOB_SILENCE_MS } from "./limits.ts";

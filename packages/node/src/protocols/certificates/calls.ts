@@ -2,11 +2,11 @@ import { REQUEST_LENGTH_MAX } from "@waggle/swarm-identity";
 import * as z from "zod";
 import type { Client } from "@waggle/swarm-state/calls";
 import { grantSchema, knownManagersSchema } from "../../base/identity/identity.ts";
-import type { NodeAddresses } from "../../peer/network/dial-moved.ts";
+import type { NodeAddresses } from "../../peer/network/dial.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { reachManagers } from "../../peer/rpc/ask-managers.ts";
-import { clientOf } from "../../peer/rpc/calls.ts";
+import { clientOf } from "../../peer/rpc/client.ts";
 
 const request = z.string().max(REQUEST_LENGTH_MAX);
 const answer = grantSchema.extend({ managers: knownManagersSchema });

@@ -4,10 +4,10 @@ import { createServer } from "@waggle/swarm-state/calls";
 import * as z from "zod";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
-import { dialNode } from "../../peer/network/dial-node.ts";
+import { dialNode } from "../../peer/network/dial.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
-import { clientOf, overNewConnection } from "../../peer/rpc/calls.ts";
+import { clientOf, overNewConnection } from "../../peer/rpc/client.ts";
 import { serveRpcFor } from "../../peer/rpc/server.ts";
 import { DATA_ANSWER_MS } from "../limits.ts";
 

@@ -2,9 +2,8 @@ import { hostnameOf, type Network, type Node, type View } from "@waggle/swarm-st
 import type { Client } from "@waggle/swarm-state/calls";
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import { codeOf, messageOf } from "../../base/errors.ts";
-import { dialNode } from "../../peer/network/dial-node.ts";
-import { clientOf } from "../../peer/rpc/calls.ts";
-import { RpcClient } from "../../peer/rpc/client.ts";
+import { dialNode } from "../../peer/network/dial.ts";
+import { clientOf, RpcClient } from "../../peer/rpc/client.ts";
 import { DOCTOR_NETWORKS_MAX, DOCTOR_PROGRAM_TIMEOUT_MS } from "../limits.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";

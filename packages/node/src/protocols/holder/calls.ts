@@ -4,11 +4,10 @@ import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import * as z from "zod";
 import { codeOf } from "../../base/errors.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
-import { clientOf, overNewConnection } from "../../peer/rpc/calls.ts";
 import { HOLDER_ANSWER_MS, HOLDER_ATTEMPTS_MAX } from "./limits.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
-import { RpcLostError } from "../../peer/rpc/client.ts";
+import { clientOf, overNewConnection, RpcLostError } from "../../peer/rpc/client.ts";
 
 /** A process that wants to act as a node. */
 const claimSchema = z.object({

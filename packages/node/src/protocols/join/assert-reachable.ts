@@ -1,8 +1,8 @@
 import { isIP } from "node:net";
 import type { Manager } from "@waggle/swarm-manager";
 import { parseAddress } from "@waggle/transport";
+import { isLoopback } from "../../base/addresses.ts";
 import { messageOf, NodeError } from "../../base/errors.ts";
-import { isLoopback } from "../../base/ip-address.ts";
 
 export interface ReachabilityOptions {
   readonly manager: Pick<Manager, "managers">;

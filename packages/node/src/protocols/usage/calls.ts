@@ -5,10 +5,10 @@ import { sleep } from "@waggle/swarm-state/internal";
 import * as z from "zod";
 import { type Clock, timeoutSignal } from "../../base/clock.ts";
 import { codeOf, NodeError } from "../../base/errors.ts";
-import { dialNode } from "../../peer/network/dial-node.ts";
+import { dialNode } from "../../peer/network/dial.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
-import { clientOf, overNewConnection } from "../../peer/rpc/calls.ts";
+import { clientOf, overNewConnection } from "../../peer/rpc/client.ts";
 import { serveRpcFor } from "../../peer/rpc/server.ts";
 import { USAGE_ANSWER_MS, USAGE_DIAL_GAP_MS } from "../limits.ts";
 

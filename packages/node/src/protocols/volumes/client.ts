@@ -1,7 +1,7 @@
 import { hostnameOf, TaskAccessError, VOLUME_FILES_FEATURE } from "@waggle/swarm-state";
 import type { Node, VolumeAccess, VolumeFiles } from "@waggle/swarm-state";
 import { messageOf } from "../../base/errors.ts";
-import { dialNode } from "../../peer/network/dial-node.ts";
+import { dialNode } from "../../peer/network/dial.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { type Channel, requestOver } from "../task-access/channel.ts";

@@ -9,6 +9,7 @@ import {
   type TaskStatus,
 } from "@waggle/swarm-state";
 import { sleep } from "@waggle/swarm-state/internal";
+import { LOOPBACK } from "../../base/addresses.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Conditions } from "../../base/conditions.ts";
 import { messageOf } from "../../base/errors.ts";
@@ -16,7 +17,6 @@ import { STACK_QUIET_MS, STACK_WAIT_MS_MAX, TRAFFIC_DRAIN_MS } from "../limits.t
 import type { Logger } from "../../base/logger.ts";
 import type { HostNetworkPort } from "../../base/platform.ts";
 import { type Destination, keyOf, type LocalPorts, type Reservation } from "./local-ports.ts";
-import { LOOPBACK } from "../../base/ip-address.ts";
 import { PortConditions } from "./port-conditions.ts";
 import { type LocalTask, RelayState, type RelayStateOptions } from "./relay-state.ts";
 import { routeListenerId } from "./sites.ts";

@@ -3,10 +3,10 @@ import type { Address, Changes, Listener, Peer, Target } from "@waggle/relay";
 import type { NetworkUpdate } from "@waggle/swarm-agent";
 import { portKey } from "@waggle/swarm-state";
 import type { NetworkMember, NetworkService, RoutePorts, TargetPort } from "@waggle/swarm-state";
+import { LOOPBACK } from "../../base/addresses.ts";
 import { Declared } from "./declared.ts";
 import type { Link } from "./local-ports.ts";
 import { NetworkIndex } from "./network-index.ts";
-import { LOOPBACK } from "../../base/ip-address.ts";
 import { idOf, planService, type ServicePlan } from "./service-plan.ts";
 import { type SiteChanges, Sites } from "./sites.ts";
 

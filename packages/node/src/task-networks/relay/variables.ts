@@ -1,7 +1,7 @@
 import type { Address } from "@waggle/relay";
 import type { NetworkService, TargetPort, Task } from "@waggle/swarm-state";
+import { LOOPBACK } from "../../base/addresses.ts";
 import { SERVICE_ADDRESSES_MAX } from "../limits.ts";
-import { LOOPBACK } from "../../base/ip-address.ts";
 
 type Services = ReadonlyMap<string, Pick<NetworkService, "id" | "targetPorts">>;
 /** Returns the address at which the task reaches a port of a service. The name is in lower case. */

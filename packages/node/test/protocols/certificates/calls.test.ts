@@ -1,6 +1,6 @@
 import { createCertificateRequest, readCertificate } from "@waggle/swarm-identity";
 import { expect, it } from "vitest";
-import { overNewConnection } from "../../../src/peer/rpc/calls.ts";
+import { overNewConnection } from "../../../src/peer/rpc/client.ts";
 import { serveRpc } from "../../../src/peer/rpc/server.ts";
 import { remoteManagers } from "../../../src/protocols/certificates/calls.ts";
 import { type Caller, serveRenewal } from "../../../src/protocols/certificates/server.ts";

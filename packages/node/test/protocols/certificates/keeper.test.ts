@@ -1,6 +1,6 @@
 import { issueCertificate, readCertificateRequest } from "@waggle/swarm-identity";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { clientOf } from "../../../src/peer/rpc/calls.ts";
+import { clientOf } from "../../../src/peer/rpc/client.ts";
 import { RENEW_CALLS } from "../../../src/protocols/certificates/calls.ts";
 import { CertificateKeeper } from "../../../src/protocols/certificates/keeper.ts";
 import { IdentityStore } from "../../../src/base/identity/identity-store.ts";

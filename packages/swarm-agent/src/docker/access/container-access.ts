@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { PathStat, TaskAccess, TaskAccessErrorCode } from "@waggle/swarm-state";
-import { textOf } from "../../internal/text.ts";
+import { textOf } from "../../errors.ts";
 import { cutOff, readBody } from "../engine/connection.ts";
 import { EngineError } from "../engine/errors.ts";
 import { numberAt, textAt } from "../engine/json.ts";

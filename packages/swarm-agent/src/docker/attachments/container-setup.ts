@@ -1,7 +1,7 @@
 import { macOf } from "@waggle/swarm-state";
+import { textOf } from "../../errors.ts";
 import { ENGINE_RESOLVER } from "../../internal/resolver-file.ts";
 import { runProgram } from "../../internal/system.ts";
-import { textOf } from "../../internal/text.ts";
 import { pathOf } from "../engine/containers.ts";
 import { listAt, numberAt } from "../engine/json.ts";
 import { CONTAINER_NETWORK_COMMAND_MS } from "../limits.ts";

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { textOf } from "../../internal/text.ts";
+import { textOf } from "../../errors.ts";
 import { endpointsOf } from "../container/endpoints.ts";
 import { listAt, textAt } from "../engine/json.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";

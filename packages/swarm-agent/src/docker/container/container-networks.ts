@@ -1,5 +1,5 @@
 import type { Task } from "@waggle/swarm-state";
-import { textOf } from "../../internal/text.ts";
+import { textOf } from "../../errors.ts";
 import type { TaskNetworks } from "../../task-networks.ts";
 import type { Container } from "../engine/container.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";

@@ -1,6 +1,6 @@
 import type { ContainerStatus, PortConfig, TaskAccess } from "@waggle/swarm-state";
 import { orAborted } from "@waggle/swarm-state/internal";
-import { ExecutorError } from "../../errors.ts";
+import { ExecutorError, failAs, textOf, textOfExit, unhealthy } from "../../errors.ts";
 import type {
   Controller,
   LogLine,
@@ -9,9 +9,7 @@ import type {
   TaskExit,
   UsageReading,
 } from "../../executor.ts";
-import { failAs, textOfExit, unhealthy } from "../../internal/failures.ts";
 import { taskNameOf } from "../../internal/templates.ts";
-import { textOf } from "../../internal/text.ts";
 import { repeat } from "../../internal/waits.ts";
 import { unnamedVolumesOf } from "../data/kept-volumes.ts";
 import { pruneIfWanted } from "../engine/conditions.ts";
@@ -19,12 +17,12 @@ import type { Container } from "../engine/container.ts";
 import {
   inspectContainer,
   killContainer,
+  readContainerUsage,
   removeContainer,
   startContainer,
   stopContainer,
 } from "../engine/containers.ts";
 import { EngineError, isDiskFull, isEngineAway, isPruned, toStepError } from "../engine/errors.ts";
-import { readContainerUsage } from "../engine/usage.ts";
 import { TASK_LABEL } from "../labels.ts";
 import { HEALTH_PROGRESS_INTERVAL_MS } from "../limits.ts";
 import { readContainerLog } from "../logs/read-log.ts";
@@ -37,13 +35,13 @@ import {
 } from "./container-networks.ts";
 import { ContainerProcess } from "./container-process.ts";
 import { ContainerWatch } from "./container-watch.ts";
+import { graceSecondsOf } from "./create-body.ts";
 import { assertOwn } from "./create-container.ts";
+import { previousNameOf } from "./ended-containers.ts";
 import { disconnected, exitOf, gone, interrupted, socketLost } from "./exit.ts";
-import { graceSecondsOf } from "./grace-period.ts";
+import { publishedPorts } from "./host-config.ts";
 import { provideWithHostsFile } from "./hosts-file.ts";
-import { publishedPorts } from "./ports.ts";
 import { planContainer, type Preparation, writeFiles } from "./prepare.ts";
-import { previousNameOf } from "./previous-container.ts";
 
 /** Runs one task as a container. Everything that a later agent needs is stored in the Engine. */
 export class ContainerController implements Controller {

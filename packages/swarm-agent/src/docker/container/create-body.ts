@@ -1,14 +1,13 @@
 import { CHOSEN_SIGTERM, DEFAULT_STOP_SIGNAL, macOf } from "@waggle/swarm-state";
-import type { HealthCheck, Labels, Task } from "@waggle/swarm-state";
+import type { ContainerSpec, HealthCheck, Labels, Task } from "@waggle/swarm-state";
 import { resourceVariables } from "../../internal/resource-variables.ts";
 import { expanderOf, taskNameOf } from "../../internal/templates.ts";
+import { GRACE_PERIOD_MS_MAX } from "../../limits.ts";
+import { inOrder } from "../../task-networks.ts";
 import { engineImageName } from "../images/stored-images.ts";
 import { NODE_LABEL, TASK_LABEL } from "../labels.ts";
-import { inOrder } from "../../internal/task-networks.ts";
 import { endpointsAtCreation, endpointsOf } from "./endpoints.ts";
-import { graceSecondsOf } from "./grace-period.ts";
-import { type ContainerPlan, hostConfigOf } from "./host-config.ts";
-import { portKey } from "./ports.ts";
+import { type ContainerPlan, hostConfigOf, portKey } from "./host-config.ts";
 
 const NANOSECONDS_PER_MILLISECOND = 1_000_000;
 
@@ -92,4 +91,9 @@ function healthCheckOf(check: HealthCheck, apiMinor: number): object {
     Retries: check.retries,
     ...(apiMinor >= 44 ? { StartInterval: nanoseconds(check.startIntervalMs) } : {}),
   };
+}
+
+/** Time between the stop signal and SIGKILL. Docker accepts whole seconds. */
+export function graceSecondsOf({ stopGracePeriodMs }: ContainerSpec): number {
+  return Math.ceil(Math.min(stopGracePeriodMs, GRACE_PERIOD_MS_MAX) / 1000);
 }

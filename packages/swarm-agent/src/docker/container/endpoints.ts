@@ -1,6 +1,5 @@
 import { macOf, type NetworkReference } from "@waggle/swarm-state";
-import { inOrder } from "../../internal/task-networks.ts";
-import type { TaskNetwork } from "../../task-networks.ts";
+import { inOrder, type TaskNetwork } from "../../task-networks.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
 
 /** The connection of a container to one network of the Engine. */

@@ -1,12 +1,10 @@
-import type { Privileges, Task } from "@waggle/swarm-state";
+import type { PortConfig, Privileges, Task } from "@waggle/swarm-state";
 import type { TemplateNode } from "../../internal/templates.ts";
-import type { TaskNetwork } from "../../task-networks.ts";
-import type { LocalPort } from "../../task-relay.ts";
+import { inOrder, type LocalPort, type TaskNetwork } from "../../task-networks.ts";
+import type { Container } from "../engine/container.ts";
 import type { MountedFile } from "../files/task-files.ts";
-import { inOrder } from "../../internal/task-networks.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
 import { mountsOf } from "./mounts.ts";
-import { portKey } from "./ports.ts";
 
 /** Everything that is needed to create a container. */
 export interface ContainerPlan {
@@ -115,4 +113,28 @@ function securityOptionsOf(privileges: Privileges): readonly string[] {
     }
   }
   return options;
+}
+
+/** The Engine's key of a container port, e.g. `80/tcp`. */
+export function portKey({
+  targetPort,
+  protocol,
+}: Pick<PortConfig, "targetPort" | "protocol">): string {
+  return `${targetPort}/${protocol}`;
+}
+
+/** The ports with their numbers on this host. For port 0 the Engine chose one. */
+export function publishedPorts(
+  wanted: readonly PortConfig[],
+  { ports }: Pick<Container, "ports">,
+): readonly PortConfig[] {
+  const taken = new Set(wanted.map((port) => `${portKey(port)} ${port.publishedPort}`));
+  return wanted.flatMap((port) => {
+    if (port.publishedPort !== 0) return [port];
+    const key = portKey(port);
+    const publishedPort = ports.get(key)?.find((number) => !taken.has(`${key} ${number}`));
+    if (publishedPort === undefined) return [];
+    taken.add(`${key} ${publishedPort}`);
+    return [{ ...port, publishedPort }];
+  });
 }

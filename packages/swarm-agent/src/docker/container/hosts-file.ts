@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { isIP } from "node:net";
 import { join, resolve } from "node:path";
 import type { Task } from "@waggle/swarm-state";
-import { referencedFiles } from "../../files/file-references.ts";
+import { referencedFiles } from "../../files/referenced-files.ts";
 import { writeOwned } from "../../files/write-owned.ts";
 import { expanderOf, taskNameOf } from "../../internal/templates.ts";
 import type { TaskNetwork } from "../../task-networks.ts";

@@ -1,6 +1,6 @@
 import { join, resolve } from "node:path";
 import type { Task } from "@waggle/swarm-state";
-import { referencedFiles } from "../../files/file-references.ts";
+import { referencedFiles } from "../../files/referenced-files.ts";
 import { writeOwned } from "../../files/write-owned.ts";
 import {
   ENGINE_RESOLVER,

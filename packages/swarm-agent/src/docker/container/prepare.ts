@@ -1,9 +1,7 @@
 import type { Mount, Task } from "@waggle/swarm-state";
+import { unsupported, withoutOverlay, withoutRelay } from "../../errors.ts";
 import type { StepOptions, TaskContext } from "../../executor.ts";
-import { unsupported } from "../../internal/failures.ts";
-import { withoutOverlay, withoutRelay } from "../../internal/task-networks.ts";
-import type { TaskNetwork } from "../../task-networks.ts";
-import type { LocalPort } from "../../task-relay.ts";
+import type { LocalPort, TaskNetwork } from "../../task-networks.ts";
 import { withKeptVolumes, withVolumeOwner } from "../data/kept-volumes.ts";
 import { readEngineInfo } from "../engine/info.ts";
 import type { MountedFile } from "../files/task-files.ts";

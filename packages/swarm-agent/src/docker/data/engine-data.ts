@@ -3,7 +3,7 @@ import { opendir } from "node:fs/promises";
 import { promisify } from "node:util";
 import { type DataAccess, type DataFacts, TaskAccessError } from "@waggle/swarm-state";
 import { orTimeout } from "@waggle/swarm-state/internal";
-import { systemCodeOf, textOf } from "../../internal/text.ts";
+import { systemCodeOf, textOf } from "../../errors.ts";
 import { ignoring, listContainers, removeContainer } from "../engine/containers.ts";
 import { isEngineAway, isRefusal } from "../engine/errors.ts";
 import { at, listAt, textAt } from "../engine/json.ts";

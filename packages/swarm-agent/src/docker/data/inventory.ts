@@ -3,8 +3,8 @@ import { isReportedVolume, NODE_VOLUMES_MAX, STACK_LABEL } from "@waggle/swarm-s
 import type { NodeVolume, NodeVolumes } from "@waggle/swarm-state";
 import { forwardAbort, sleep } from "@waggle/swarm-state/internal";
 import { repeat } from "../../internal/waits.ts";
+import { jsonLines } from "../engine/connection.ts";
 import { labelsOf } from "../engine/container.ts";
-import { jsonLines } from "../engine/json-lines.ts";
 import { listAt, textAt } from "../engine/json.ts";
 import {
   FIRST_CONTACT_MS,

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { posix } from "node:path";
 import { type KeptVolume, type Mount, STACK_LABEL, type Task } from "@waggle/swarm-state";
-import { referencedFiles } from "../../files/file-references.ts";
+import { referencedFiles } from "../../files/referenced-files.ts";
 import { expanderOf, type TemplateNode } from "../../internal/templates.ts";
 import type { EngineClient } from "../engine/client.ts";
 import type { Container } from "../engine/container.ts";

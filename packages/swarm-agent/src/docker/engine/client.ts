@@ -2,8 +2,7 @@ import type { IncomingMessage } from "node:http";
 import { availableParallelism } from "node:os";
 import { forwardAbort, orTimeout } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../../clock.ts";
-import { ExecutorError } from "../../errors.ts";
-import { textOf } from "../../internal/text.ts";
+import { ExecutorError, textOf } from "../../errors.ts";
 import { atMost } from "../../internal/waits.ts";
 import {
   API_MINOR_MAX,

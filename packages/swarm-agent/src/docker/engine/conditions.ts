@@ -1,12 +1,12 @@
 import { access, constants } from "node:fs/promises";
 import type { NodeCondition } from "@waggle/swarm-state";
+import { systemCodeOf, textOf } from "../../errors.ts";
 import { diskProblemOf } from "../../internal/disk-problem.ts";
 import { isAccessible } from "../../internal/system.ts";
-import { systemCodeOf, textOf } from "../../internal/text.ts";
 import { repeat } from "../../internal/waits.ts";
 import { DISK_CHECK_INTERVAL_MS } from "../../limits.ts";
 import { LIST_INTERVAL_MS } from "../limits.ts";
-import { findClosedNetworks } from "../networks/engine-firewall.ts";
+import { findClosedNetworks } from "../networks/engine-networks.ts";
 import type { ExecutorParts } from "../parts.ts";
 
 /**

@@ -1,8 +1,10 @@
+import type { RunningContainer, StepOptions, UsageReading } from "../../executor.ts";
+import { NODE_LABEL, TASK_LABEL } from "../labels.ts";
 import { CALL_TIMEOUT_MS, STOP_MARGIN_MS } from "../limits.ts";
 import type { EngineClient } from "./client.ts";
 import { type Container, labelsOf, readContainer } from "./container.ts";
-import { isRefusal } from "./errors.ts";
-import { entriesAt, listAt, textAt } from "./json.ts";
+import { isRefusal, toStepError } from "./errors.ts";
+import { at, entriesAt, listAt, numberAt, textAt } from "./json.ts";
 
 export interface ListedContainer {
   readonly id: string;
@@ -97,4 +99,51 @@ export function ignoring(isExpected: (error: unknown) => boolean): (error: unkno
   return (error) => {
     if (!isExpected(error)) throw error;
   };
+}
+
+/** Includes paused and restarting containers. @throws ExecutorError. */
+export async function listRunningContainers(
+  engine: EngineClient,
+  nodeId: string,
+  { signal }: StepOptions,
+): Promise<readonly RunningContainer[]> {
+  const answer = await engine
+    .call("GET", "/containers/json", { signal })
+    .catch((error: unknown) => {
+      throw toStepError(error, "temporary", "listing containers failed: ");
+    });
+  return listAt(answer).map((item) => {
+    const labels = Object.fromEntries(labelsOf(item, "Labels"));
+    // Links give a container further names, such as `/web/db`.
+    const name = listAt(item, "Names").find((each) => String(each).lastIndexOf("/") <= 0);
+    return {
+      name: typeof name === "string" ? name.replace("/", "") : textAt(item, "Id"),
+      taskId: labels[NODE_LABEL] === nodeId ? labels[TASK_LABEL] : undefined,
+      labels,
+      mounts: listAt(item, "Mounts").flatMap(mountOf),
+    };
+  });
+}
+
+function mountOf(mount: unknown): RunningContainer["mounts"] {
+  const type = textAt(mount, "Type");
+  if (type !== "volume" && type !== "bind") return [];
+  const source = textAt(mount, type === "volume" ? "Name" : "Source");
+  return [{ type, source, readOnly: at(mount, "RW") === false }];
+}
+
+/** Measures a container as `docker stats` does. `undefined` if it does not run. */
+export async function readContainerUsage(
+  engine: EngineClient,
+  name: string,
+  { signal }: StepOptions,
+): Promise<UsageReading | undefined> {
+  const query = { stream: 0, "one-shot": 1 };
+  const stats = await engine.call("GET", `${pathOf(name)}/stats`, { query, signal });
+  const cpuNanos = numberAt(stats, "cpu_stats", "cpu_usage", "total_usage");
+  if (cpuNanos === 0) return undefined;
+  const memory = (...path: readonly string[]): number => numberAt(stats, "memory_stats", ...path);
+  // The kernel can take back the cache of files. Control groups 1 and 2 have different names for it.
+  const cache = memory("stats", "total_inactive_file") || memory("stats", "inactive_file");
+  return { cpuMs: cpuNanos / 1e6, memoryBytes: Math.max(0, memory("usage") - cache) };
 }

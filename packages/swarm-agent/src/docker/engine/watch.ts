@@ -1,6 +1,6 @@
 import { Backoff, forwardAbort, sleep } from "@waggle/swarm-state/internal";
+import { textOf } from "../../errors.ts";
 import type { AgentLogger } from "../../events.ts";
-import { textOf } from "../../internal/text.ts";
 import { repeat } from "../../internal/waits.ts";
 import { NODE_LABEL, TASK_LABEL } from "../labels.ts";
 import {
@@ -14,10 +14,10 @@ import {
   STARTED_CHECK_MS,
 } from "../limits.ts";
 import type { EngineContext } from "./client.ts";
+import { jsonLines } from "./connection.ts";
 import { listContainers } from "./containers.ts";
 import { EngineError } from "./errors.ts";
 import { type EngineInfo, readEngineInfo } from "./info.ts";
-import { jsonLines } from "./json-lines.ts";
 import { at, textAt } from "./json.ts";
 
 const SILENT: string =

@@ -2,13 +2,12 @@ import { mkdir, readdir, rm, rmdir } from "node:fs/promises";
 import { platform } from "node:os";
 import { join } from "node:path";
 import type { FileReference, Task } from "@waggle/swarm-state";
+import { unsupported } from "../../errors.ts";
 import type { FileContents, StepOptions } from "../../executor.ts";
-import { unsupported } from "../../internal/failures.ts";
 import type { TemplateNode } from "../../internal/templates.ts";
 import { isTaskId } from "../../worker/task-id.ts";
-import { referencedFiles } from "../../files/file-references.ts";
+import { readContent, referencedFiles } from "../../files/referenced-files.ts";
 import { createMemoryFolder, isOwnFolder, memoryFolders } from "../../files/memory-folder.ts";
-import { readContent } from "../../files/read-content.ts";
 import { type Owner, writeOwned } from "../../files/write-owned.ts";
 
 export interface TaskFilesOptions {

@@ -1,8 +1,8 @@
 import { storedImageDigest } from "@waggle/swarm-state";
 import { orAborted } from "@waggle/swarm-state/internal";
+import { textOf } from "../../errors.ts";
 import type { AgentLogger } from "../../events.ts";
 import type { StepOptions } from "../../executor.ts";
-import { textOf } from "../../internal/text.ts";
 import { EngineError, toStepError } from "../engine/errors.ts";
 import { PRUNE_AGE_HOURS } from "../limits.ts";
 import { type ImageName, imagePath, parseImageName } from "./image-name.ts";

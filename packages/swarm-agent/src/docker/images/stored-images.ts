@@ -1,7 +1,6 @@
 import { STORED_IMAGE_HOST, storedImageDigest } from "@waggle/swarm-state";
 import type { ArtifactSource } from "../../artifacts.ts";
-import { ExecutorError } from "../../errors.ts";
-import { textOf } from "../../internal/text.ts";
+import { ExecutorError, textOf } from "../../errors.ts";
 import type { EngineContext } from "../engine/client.ts";
 import { listAt, textAt } from "../engine/json.ts";
 import { STORED_IMAGE_KEEP_MS } from "../limits.ts";

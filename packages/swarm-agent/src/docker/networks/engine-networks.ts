@@ -1,12 +1,12 @@
+import type { NodeCondition } from "@waggle/swarm-state";
 import { oneAtATime } from "@waggle/swarm-state/internal";
 import { ExecutorError } from "../../errors.ts";
 import type { TaskNetwork } from "../../task-networks.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { ignoring, listContainers } from "../engine/containers.ts";
 import { EngineError, isRefusal } from "../engine/errors.ts";
-import { entriesAt, listAt, textAt } from "../engine/json.ts";
+import { at, entriesAt, listAt, textAt } from "../engine/json.ts";
 import { NETWORK_LABEL, NODE_LABEL } from "../labels.ts";
-import { isClosed, OPEN_OPTIONS } from "./engine-firewall.ts";
 
 /** Name of a network in the Engine. It contains the id, because users may have local networks with the same name. */
 export function engineNetworkName(networkId: string): string {
@@ -133,4 +133,34 @@ function describe(name: string, network: TaskNetwork, nodeId: string, isOpen: bo
       ),
     },
   };
+}
+
+// An Engine whose firewall is nftables has no chain for other programs. It drops connections to ports that it has not
+// published itself, unless the network has this mode. The host's own table refuses what is not allowed.
+
+const MODE = "nat-unprotected";
+const IPV4_MODE = "com.docker.network.bridge.gateway_mode_ipv4";
+
+/** The options of a network on such an Engine. */
+export const OPEN_OPTIONS: Readonly<Record<string, string>> = {
+  [IPV4_MODE]: MODE,
+  "com.docker.network.bridge.gateway_mode_ipv6": MODE,
+};
+
+/** Whether such an Engine drops connections to the published ports in this inspected network. */
+export function isClosed(network: unknown): boolean {
+  return at(network, "Internal") !== true && textAt(network, "Options", IPV4_MODE) !== MODE;
+}
+
+/** The problem of networks from before the Engine changed its firewall. They are replaced when no container runs in them. */
+export async function findClosedNetworks(
+  engine: EngineClient,
+  nodeId: string,
+): Promise<NodeCondition | undefined> {
+  const filters = { label: [`${NODE_LABEL}=${nodeId}`] };
+  const answer = await engine.call("GET", "/networks", { query: { filters } });
+  if (!listAt(answer).some(isClosed)) return undefined;
+  const message =
+    "the Docker Engine uses nftables now, and drops connections to published ports in the networks that it had before. Drain this node once";
+  return { kind: "host", subject: "firewall", message };
 }

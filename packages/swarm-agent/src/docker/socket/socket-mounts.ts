@@ -1,7 +1,7 @@
 import { lstat, realpath } from "node:fs/promises";
 import { posix } from "node:path";
 import type { Mount, Task } from "@waggle/swarm-state";
-import { unsupported } from "../../internal/failures.ts";
+import { unsupported } from "../../errors.ts";
 import { SOCKET_LABEL } from "../labels.ts";
 
 /** Stack files name these, wherever the Engine of a node really listens. */

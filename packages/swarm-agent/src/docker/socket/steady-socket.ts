@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { rm } from "node:fs/promises";
 import { createConnection } from "node:net";
-import { systemCodeOf } from "../../internal/text.ts";
+import { systemCodeOf } from "../../errors.ts";
 import { STEADY_SOCKET_CHECK_MS, STEADY_SOCKET_START_MS } from "../limits.ts";
 
 /** Linux opens a socket's file only with this flag. Node has no constant for it. */

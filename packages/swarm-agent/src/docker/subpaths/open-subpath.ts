@@ -1,6 +1,6 @@
 import { chmod, constants, type FileHandle, mkdir, open, realpath } from "node:fs/promises";
 import { join, relative } from "node:path";
-import { systemCodeOf } from "../../internal/text.ts";
+import { systemCodeOf } from "../../errors.ts";
 
 /** Of Linux. Opens only the name, so that a device or pipe is not touched. */
 const O_PATH = 0o10000000;

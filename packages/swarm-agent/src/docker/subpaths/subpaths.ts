@@ -2,11 +2,9 @@
 import { type FileHandle, mkdir, rmdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { CREATE_SUBPATH_LABEL, type Mount, type Task } from "@waggle/swarm-state";
-import { ExecutorError } from "../../errors.ts";
-import { unsupported } from "../../internal/failures.ts";
+import { ExecutorError, textOf, unsupported } from "../../errors.ts";
 import { ignoreMissing, isAccessible, isRoot, runProgram } from "../../internal/system.ts";
 import { expanderOf, type TemplateNode } from "../../internal/templates.ts";
-import { textOf } from "../../internal/text.ts";
 import { isTaskId } from "../../worker/task-id.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { textAt } from "../engine/json.ts";

@@ -1,5 +1,5 @@
 import { type Labels, TaskAccessError, type VolumeCopy } from "@waggle/swarm-state";
-import { textOf } from "../../internal/text.ts";
+import { textOf } from "../../errors.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { ignoring, listContainers, removeContainer } from "../engine/containers.ts";
 import { isEngineAway } from "../engine/errors.ts";

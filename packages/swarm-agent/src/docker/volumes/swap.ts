@@ -2,7 +2,7 @@ import { lstat, open, readFile, rename, rmdir, writeFile } from "node:fs/promise
 import { dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { TaskAccessError } from "@waggle/swarm-state";
-import { textOf } from "../../internal/text.ts";
+import { textOf } from "../../errors.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { removeContainer } from "../engine/containers.ts";
 import { isEngineAway } from "../engine/errors.ts";

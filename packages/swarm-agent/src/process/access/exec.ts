@@ -10,7 +10,7 @@ import { TaskAccessError } from "@waggle/swarm-state";
 import type { ContainerSpec, Exec, ExecCommand, Task } from "@waggle/swarm-state";
 import { onAbort, orAborted } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../../clock.ts";
-import { textOf } from "../../internal/text.ts";
+import { textOf } from "../../errors.ts";
 import { splitForShell } from "../environment.ts";
 import type { ProcessTable } from "../identity.ts";
 import type { Launch } from "../launch.ts";

@@ -1,6 +1,6 @@
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { ContainerSpec, Task, TaskAccess } from "@waggle/swarm-state";
-import { textOf } from "../../internal/text.ts";
+import { textOf } from "../../errors.ts";
 import type { Launch } from "../launch.ts";
 import { EXEC_VARIABLE, provideRecords } from "./exec-records.ts";
 import { type ExecContext, execInProcess } from "./exec.ts";

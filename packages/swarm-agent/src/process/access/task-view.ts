@@ -2,8 +2,7 @@ import type { Readable, Writable } from "node:stream";
 import { TaskAccessError } from "@waggle/swarm-state";
 import { PATH_DEFAULT } from "../environment.ts";
 import { COMMAND_OUTPUT_CHARS_MAX } from "../limits.ts";
-import { openShell, type Shell } from "../shell.ts";
-import { startHelper } from "../start-helper.ts";
+import { openShell, type Shell, startHelper } from "../shell.ts";
 
 /** How to run a helper program so that it sees the files of a task, with the rights of the task's user. */
 export interface TaskView {

@@ -1,7 +1,7 @@
 import { pipeline } from "node:stream/promises";
 import type { Header } from "tar-stream";
 import { TaskAccessError } from "@waggle/swarm-state";
-import { textOf } from "../../internal/text.ts";
+import { textOf } from "../../errors.ts";
 import { ARCHIVE_PATHS_CHARS_MAX, ARCHIVE_PATH_CHARS_MAX } from "../limits.ts";
 import { quote, type Shell } from "../shell.ts";
 import { END_OF_ARCHIVE, tarEntries } from "./tar-entries.ts";

@@ -1,8 +1,6 @@
 import type { Task } from "@waggle/swarm-state";
 import type { AgentClock } from "../../clock.ts";
-import type { ExecutorError } from "../../errors.ts";
-import { unhealthy } from "../../internal/failures.ts";
-import { textOf } from "../../internal/text.ts";
+import { type ExecutorError, textOf, unhealthy } from "../../errors.ts";
 import type { Launch } from "../launch.ts";
 import { hasHealthCheck, HealthMonitor } from "./health-monitor.ts";
 import { probeArguments, runProbe } from "./run-probe.ts";

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { onAbort } from "@waggle/swarm-state/internal";
+import { textOf } from "../../errors.ts";
 import { tryKill } from "../../internal/system.ts";
-import { textOf } from "../../internal/text.ts";
 import { HEALTH_OUTPUT_CHARS_MAX } from "../../limits.ts";
 import type { ProbeResult } from "./health-monitor.ts";
 

@@ -1,7 +1,6 @@
 import { chmod, chown, mkdir, readdir, readlink, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { ExecutorError } from "../../errors.ts";
-import { textOf } from "../../internal/text.ts";
+import { ExecutorError, textOf } from "../../errors.ts";
 import { MIRRORED_ENTRIES_MAX } from "../limits.ts";
 import { quote, type Shell } from "../shell.ts";
 import { isWithin, type ResolvedPath, resolveInRoot } from "./paths.ts";

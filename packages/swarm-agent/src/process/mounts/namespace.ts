@@ -2,15 +2,12 @@ import { type FileHandle, mkdir, open, readFile, realpath, stat } from "node:fs/
 import { isIP } from "node:net";
 import { join, resolve } from "node:path";
 import type { ContainerSpec, Mount } from "@waggle/swarm-state";
-import { isExecutorError } from "../../errors.ts";
+import { isExecutorError, textOf, unsupported } from "../../errors.ts";
 import type { StepOptions } from "../../executor.ts";
-import { SECRETS_FOLDER, referencedFiles } from "../../files/file-references.ts";
-import { readContent } from "../../files/read-content.ts";
+import { readContent, referencedFiles, SECRETS_FOLDER } from "../../files/referenced-files.ts";
 import { type Owner, writeOwned } from "../../files/write-owned.ts";
-import { unsupported } from "../../internal/failures.ts";
 import { RESOLVER_FILE, readResolverOfNode } from "../../internal/resolver-file.ts";
 import { expanderOf } from "../../internal/templates.ts";
-import { textOf } from "../../internal/text.ts";
 import { startFailed } from "../command.ts";
 import { openShell } from "../shell.ts";
 import { type BindMount, MountTree } from "./mount-tree.ts";

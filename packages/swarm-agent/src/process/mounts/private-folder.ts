@@ -2,12 +2,11 @@ import { createHash } from "node:crypto";
 import { mkdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { Task } from "@waggle/swarm-state";
+import { failAs } from "../../errors.ts";
 import type { FileContents, StepOptions } from "../../executor.ts";
-import { referencedFiles } from "../../files/file-references.ts";
+import { readContent, referencedFiles } from "../../files/referenced-files.ts";
 import { createMemoryFolder, isOwnFolder, memoryFolders } from "../../files/memory-folder.ts";
-import { readContent } from "../../files/read-content.ts";
 import { writeOwned } from "../../files/write-owned.ts";
-import { failAs } from "../../internal/failures.ts";
 import type { TemplateNode } from "../../internal/templates.ts";
 import type { TaskFiles } from "../task-files.ts";
 

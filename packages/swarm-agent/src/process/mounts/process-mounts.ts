@@ -1,10 +1,10 @@
 import { join, resolve } from "node:path";
 import { processFeaturesOf } from "@waggle/swarm-state";
 import type { StepOptions } from "../../executor.ts";
-import { SECRETS_FOLDER, referencedFiles } from "../../files/file-references.ts";
+import { SECRETS_FOLDER, referencedFiles } from "../../files/referenced-files.ts";
 import { expanderOf } from "../../internal/templates.ts";
 import { resolveCommand } from "../command.ts";
-import { NAMESPACE_FD } from "../shim.ts";
+import { NAMESPACE_FD } from "../launch.ts";
 import {
   fillPrivateFolder,
   type PrivateFolderOptions,

@@ -1,13 +1,10 @@
 import { writeFile } from "node:fs/promises";
 import type { Task } from "@waggle/swarm-state";
+import { failAs, textOf, withoutOverlay, withoutRelay } from "../../errors.ts";
 import type { StepOptions } from "../../executor.ts";
-import { failAs } from "../../internal/failures.ts";
 import { RESOLVER_FILE, readResolverOfNode } from "../../internal/resolver-file.ts";
-import { textOf } from "../../internal/text.ts";
-import type { TaskNetworks } from "../../task-networks.ts";
-import type { TaskRelay } from "../../task-relay.ts";
+import { inOrder, type TaskNetworks, type TaskRelay } from "../../task-networks.ts";
 import { resolveCommand, startFailed } from "../command.ts";
-import { inOrder, withoutOverlay, withoutRelay } from "../../internal/task-networks.ts";
 import { resolverFile } from "./commands.ts";
 import { createNamespace, namespaceFile, removeNamespace } from "./namespace.ts";
 import { storeVariables } from "./task-variables.ts";

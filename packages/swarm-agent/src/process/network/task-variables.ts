@@ -1,8 +1,7 @@
 import { readFile } from "node:fs/promises";
 import type { Task } from "@waggle/swarm-state";
-import { writeFileAtomically } from "../../internal/atomic-file.ts";
-import { failAs } from "../../internal/failures.ts";
-import { ignoreMissing } from "../../internal/system.ts";
+import { failAs } from "../../errors.ts";
+import { ignoreMissing, writeFileAtomically } from "../../internal/system.ts";
 
 /** Environment variables cannot contain it. */
 const SEPARATOR = "\0";

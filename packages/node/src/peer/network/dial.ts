@@ -1,5 +1,7 @@
+import type { Node } from "@waggle/swarm-state";
 import { orTimeout } from "@waggle/swarm-state/internal";
-import { type Address, type Connection, formatAddress } from "@waggle/transport";
+import { type Address, type Connection, formatAddress, parseAddress } from "@waggle/transport";
+import { NodeError } from "../../base/errors.ts";
 import { MOVED_DIAL_DELAY_MS } from "../limits.ts";
 import type { ProtocolName } from "./protocols.ts";
 import type { DialNodeOptions, NodeNetwork } from "./node-network.ts";
@@ -38,4 +40,16 @@ export async function dialMoved(
     // Both failed. The user knows the stored address, so return its error.
     return second;
   }
+}
+
+/** Connects to a node of the state at its stored address. The other side must prove that it is this node. */
+export async function dialNode(
+  network: Pick<NodeNetwork, "dial">,
+  { id, description }: Node,
+  protocol: ProtocolName,
+  options: Pick<DialNodeOptions, "signal"> = {},
+): Promise<Connection> {
+  if (description === undefined)
+    throw new NodeError("unavailable", `node ${id} has no address yet`);
+  return network.dial(parseAddress(description.address), protocol, { ...options, nodeId: id });
 }

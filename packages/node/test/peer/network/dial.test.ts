@@ -1,7 +1,7 @@
 import { withResolvers } from "@waggle/swarm-state/internal";
 import type { Address, Connection } from "@waggle/transport";
 import { expect, test } from "vitest";
-import { dialMoved } from "../../../src/peer/network/dial-moved.ts";
+import { dialMoved } from "../../../src/peer/network/dial.ts";
 import { systemClock } from "../../../src/system/clock.ts";
 
 const stored: Address = { host: "10.0.0.1", port: 1 };

@@ -1,12 +1,46 @@
+import { posix } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import type {
+  ContainerSpec,
+  FileContent,
+  FileReference,
+  FileTemplateOptions,
+  Task,
+} from "@waggle/swarm-state";
 import { expandFileTemplate, TemplateError } from "@waggle/swarm-state";
-import type { FileContent, FileReference, FileTemplateOptions, Task } from "@waggle/swarm-state";
-import { ExecutorError, isExecutorError } from "../errors.ts";
+import { ExecutorError, isExecutorError, unsupported } from "../errors.ts";
 import type { FileContents, StepOptions } from "../executor.ts";
-import { unsupported } from "../internal/failures.ts";
 import type { TemplateNode } from "../internal/templates.ts";
 import { expandEarlierTemplate } from "./earlier-template.ts";
-import { referencedFiles } from "./file-references.ts";
+import type { Owner } from "./write-owned.ts";
+
+/** The folder of secrets whose target is a relative name. */
+export const SECRETS_FOLDER = "/run/secrets";
+
+/** A secret or config of a task. */
+export interface ReferencedFile {
+  readonly kind: "secret" | "config";
+  readonly reference: FileReference;
+  /** Absolute path in the task, without `..`. */
+  readonly target: string;
+  /** As the task sees it. */
+  readonly owner: Owner;
+}
+
+/** The secrets, then the configs. Relative names are below `/run/secrets` for secrets, and below `/` for configs. */
+export function referencedFiles({ secrets = [], configs = [] }: ContainerSpec): ReferencedFile[] {
+  return [
+    ...secrets.map((reference) => referencedFile("secret", reference)),
+    ...configs.map((reference) => referencedFile("config", reference)),
+  ];
+}
+
+function referencedFile(kind: "secret" | "config", reference: FileReference): ReferencedFile {
+  const { name, uid, gid, mode } = reference.file;
+  const target = posix.resolve(kind === "secret" ? SECRETS_FOLDER : "/", name);
+  // An empty id becomes 0.
+  return { kind, reference, target, owner: { uid: Number(uid), gid: Number(gid), mode } };
+}
 
 export interface TaskFile {
   readonly kind: "secret" | "config";
