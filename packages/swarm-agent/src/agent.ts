@@ -19,7 +19,7 @@ import { Dependencies } from "./dependencies/dependencies.ts";
 import type { NetworkUpdate } from "./dependencies/network-tracker.ts";
 import { describeNode } from "./describe-node.ts";
 import { AgentError, textOf } from "./errors.ts";
-import type { AgentEvent, AgentListener, AgentLogger } from "./events.ts";
+import { type AgentEvent, type AgentListener, type AgentLogger, silentLogger } from "./events.ts";
 import type {
   Executor,
   ExecutorDescription,
@@ -52,8 +52,6 @@ export function createAgent(options: AgentOptions): Agent {
   return new NodeAgent(options);
 }
 
-const silent: AgentLogger = { info: () => undefined, warn: () => undefined };
-
 class NodeAgent implements Agent {
   readonly #options: AgentOptions;
   readonly #clock: AgentClock;
@@ -81,7 +79,7 @@ class NodeAgent implements Agent {
     const clock = options.clock ?? createSystemClock();
     this.#options = options;
     this.#clock = clock;
-    this.#logger = options.logger ?? silent;
+    this.#logger = options.logger ?? silentLogger;
     this.#managers = createManagerList(options.initialManagers);
     this.#reporter = new StatusReporter(clock);
     this.#dependencies = new Dependencies({

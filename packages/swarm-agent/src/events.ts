@@ -93,3 +93,6 @@ export interface AgentLogger {
   info(message: string, fields?: Readonly<Record<string, unknown>>): void;
   warn(message: string, fields?: Readonly<Record<string, unknown>>): void;
 }
+
+/** The default logger. */
+export const silentLogger: AgentLogger = { info: () => undefined, warn: () => undefined };

@@ -33,6 +33,30 @@ export function byLabel(label: string, values: Iterable<readonly [string, number
   return Array.from(values, ([key, value]) => ({ labels: { [label]: key }, value }));
 }
 
+/** Prometheus counts time in seconds. */
+export function seconds(timeMs: number | undefined): number | undefined {
+  return timeMs === undefined ? undefined : timeMs / 1_000;
+}
+
+/** `counts` has one number for each of the ascending `bounds`, and one for larger values. */
+export function histogramSamples(
+  bounds: readonly number[],
+  { counts, sum }: { readonly counts: readonly number[]; readonly sum: number },
+  labels: Sample["labels"] = {},
+): Sample[] {
+  let count = 0;
+  const buckets = counts.map((value, at) => {
+    count += value;
+    const le = String(bounds[at] ?? "+Inf");
+    return { suffix: "_bucket", labels: { ...labels, le }, value: count };
+  });
+  return [
+    ...buckets,
+    { suffix: "_sum", labels, value: sum },
+    { suffix: "_count", labels, value: count },
+  ];
+}
+
 function samplesOf(reading: Reading): Iterable<Sample> {
   return typeof reading === "number" ? [{ value: reading }] : (reading ?? []);
 }
@@ -45,29 +69,19 @@ export class Histogram {
 
   /** `bounds` are ascending, without infinity. */
   constructor(bounds: readonly number[]) {
-    this.#bounds = [...bounds, Infinity];
-    this.#counts = this.#bounds.map(() => 0);
+    this.#bounds = bounds;
+    this.#counts = [...bounds, Infinity].map(() => 0);
   }
 
   observe(value: number): void {
-    const at = this.#bounds.findIndex((bound) => value <= bound);
+    const at = this.#counts.findIndex((_, each) => value <= (this.#bounds[each] ?? Infinity));
     if (at < 0) return;
     this.#counts[at] = (this.#counts[at] ?? 0) + 1;
     this.#sum += value;
   }
 
   samples(labels: Sample["labels"] = {}): Sample[] {
-    let count = 0;
-    const buckets = this.#bounds.map((bound, at) => {
-      count += this.#counts[at] ?? 0;
-      const le = bound === Infinity ? "+Inf" : String(bound);
-      return { suffix: "_bucket", labels: { ...labels, le }, value: count };
-    });
-    return [
-      ...buckets,
-      { suffix: "_sum", labels, value: this.#sum },
-      { suffix: "_count", labels, value: count },
-    ];
+    return histogramSamples(this.#bounds, { counts: this.#counts, sum: this.#sum }, labels);
   }
 }
 

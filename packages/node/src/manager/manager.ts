@@ -304,9 +304,7 @@ async function hasQuorum(raft: RaftNode, timeoutMs: number): Promise<boolean> {
     throw new NodeError(
       "unavailable",
       `the manager on this node has stopped: ${messageOf(cause)}`,
-      {
-        cause,
-      },
+      { cause },
     );
   }
 }

@@ -4,7 +4,7 @@ import { contentOf } from "../protocols/certificates/own-certificate.ts";
 import { METRICS_ANSWER_MS } from "../task-networks/limits.ts";
 import type { NodeState } from "../membership/node-state.ts";
 import type { NodeContext } from "../base/context.ts";
-import { counter, type Family, gauge } from "../base/registry.ts";
+import { counter, type Family, gauge, seconds } from "../base/registry.ts";
 
 type Context = Pick<NodeContext, "hostname" | "program" | "dataDirectory">;
 
@@ -82,8 +82,4 @@ function diskMetrics(directory: string): () => Promise<Family[]> {
       ),
     ];
   };
-}
-
-function seconds(timeMs: number | undefined): number | undefined {
-  return timeMs === undefined ? undefined : timeMs / 1_000;
 }

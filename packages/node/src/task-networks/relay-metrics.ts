@@ -2,7 +2,7 @@ import { LATENCY_BOUNDS_MS, type Relay, type RouteStats } from "@waggle/relay";
 import { orTimeout } from "@waggle/swarm-state/internal";
 import type { Clock } from "../base/clock.ts";
 import { METRICS_ANSWER_MS } from "./limits.ts";
-import { counter, type Family, gauge, type Sample } from "../base/registry.ts";
+import { counter, type Family, gauge, histogramSamples, type Sample } from "../base/registry.ts";
 import { routeOfId } from "./relay/sites.ts";
 
 /** Asks the relay's processes for their numbers. While there are none, counters have no value: 0 would look like a reset. */
@@ -63,16 +63,10 @@ function routeMetrics(routes: readonly RouteStats[]): Family[] {
 }
 
 function latencySamples({ id, latencyCounts, latencySumMs }: RouteStats): Sample[] {
-  const labels = routeOfId(id);
-  let count = 0;
-  const buckets = latencyCounts.map((value, at) => {
-    const boundMs = LATENCY_BOUNDS_MS[at];
-    const le = boundMs === undefined ? "+Inf" : String(boundMs / 1_000);
-    return { suffix: "_bucket", labels: { ...labels, le }, value: (count += value) };
-  });
-  return [
-    ...buckets,
-    { suffix: "_sum", labels, value: latencySumMs / 1_000 },
-    { suffix: "_count", labels, value: count },
-  ];
+  const bounds = LATENCY_BOUNDS_MS.map((boundMs) => boundMs / 1_000);
+  return histogramSamples(
+    bounds,
+    { counts: latencyCounts, sum: latencySumMs / 1_000 },
+    routeOfId(id),
+  );
 }

@@ -18,16 +18,12 @@ import { NodeError } from "../base/errors.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
 import type { Identity } from "../base/identity/identity.ts";
 import { LOCKED } from "../base/identity/lock.ts";
-import { createLogServer } from "../protocols/logs/server.ts";
 import { dialMoved } from "../peer/network/dial.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
 import { endRelay, type RunningRelay } from "../task-networks/relay/start-node-relay.ts";
 import type { NodeContext } from "../base/context.ts";
-import { serveTaskAccess } from "../protocols/task-access/serve-tasks.ts";
-import { serveData } from "../protocols/data/calls.ts";
-import { serveUsage } from "../protocols/usage/calls.ts";
-import { serveVolumes } from "../protocols/volumes/serve-volumes.ts";
+import { serveAgent } from "./serve-agent.ts";
 
 type NodeName = Pick<Identity, "nodeId" | "advertiseAddress">;
 
@@ -98,20 +94,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
   });
   identity.onStored(() => agent.refreshDescription());
   agent.subscribe((event) => options.logger.debug("agent", { event }));
-  const logs = createLogServer(network.clock, (request, streamOptions) =>
-    agent.taskLogs(request.taskId, { ...request, ...streamOptions }),
-  );
-  network.serve(PROTOCOLS.logs.name, (connection) => void logs(connection));
-  serveTaskAccess(network, agent, options.logger);
-  serveVolumes(network, agent, options);
-  serveData(network, agent, options.logger);
-  serveUsage(network, agent);
-  network.serve(PROTOCOLS.doctor.name, (connection) => {
-    const { host } = parseAddress(identity.current.advertiseAddress);
-    import("../protocols/doctor/serve-probes.ts")
-      .then(({ serveProbes }) => serveProbes(connection, { ...options, host }))
-      .catch(() => connection.destroy());
-  });
+  serveAgent(agent, { ...options, host: parseAddress(identity.current.advertiseAddress).host });
   agent.subscribe((event) => options.traffic.agentChanged(event));
   agent.subscribe((event) => {
     if (event.type === "session:refused" && event.fatal) void deleteStoredKey(options);

@@ -4,7 +4,7 @@ import { executorFor, STACK_LABEL } from "@waggle/swarm-state";
 import { BundleStore } from "../bundles/bundle-store.ts";
 import { createSystemClock } from "../clock.ts";
 import type { Executor } from "../executor.ts";
-import type { AgentLogger } from "../events.ts";
+import { silentLogger } from "../events.ts";
 import { repeat } from "../internal/waits.ts";
 import type { AttachmentOptions, ContainerAttachments } from "./attachments/types.ts";
 import { ContainerController } from "./container/controller.ts";
@@ -30,8 +30,6 @@ import type { ExecutorParts } from "./parts.ts";
 import { releaseSubpaths } from "./subpaths/subpaths.ts";
 import { TaskSockets } from "./socket/task-sockets.ts";
 import type { EngineVolumes } from "./volumes/engine-volumes.ts";
-
-const silent: AgentLogger = { info: () => undefined, warn: () => undefined };
 
 /** The executor for containers. */
 export interface DockerExecutor extends Executor {
@@ -137,7 +135,7 @@ async function discard(parts: ExecutorParts, ownLabel: string, taskId: string): 
 }
 
 function createParts(options: DockerExecutorOptions): ExecutorParts {
-  const { nodeId, clock = createSystemClock(), logger = silent, apiSockets = [] } = options;
+  const { nodeId, clock = createSystemClock(), logger = silentLogger, apiSockets = [] } = options;
   const socketPath = options.socketPath ?? SOCKET_PATH_DEFAULT;
   const engine = new EngineClient(socketPath, clock);
   const watch = new EngineWatch({ engine, nodeId, clock, logger });

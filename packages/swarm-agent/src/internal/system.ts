@@ -81,6 +81,11 @@ export async function writeFileAtomically(path: string, content: string): Promis
     await file.close();
   }
   await rename(beside, path);
-  const folder = await open(dirname(path), "r");
-  await folder.sync().finally(() => folder.close());
+  await syncEntries(dirname(path));
+}
+
+/** Makes the names in a folder durable. */
+export async function syncEntries(folder: string): Promise<void> {
+  const handle = await open(folder, "r");
+  await handle.sync().finally(() => handle.close());
 }

@@ -139,9 +139,7 @@ async function loadAll(root: string, files: RecordFiles): Promise<LoadedTasks> {
     throw new AgentError(
       "directory-unusable",
       `could not read the task records: ${textOf(cause)}`,
-      {
-        cause,
-      },
+      { cause },
     );
   }
   for (const taskId of names.filter(isTaskId)) {

@@ -1,10 +1,8 @@
-import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
+import { randomBytes } from "node:crypto";
+import { decrypt, encrypt, NONCE_BYTES } from "../cipher.ts";
 import { NodeError } from "../errors.ts";
 
 const PREFIX = "SWMKEY-1-";
-const CIPHER = "aes-256-gcm";
-const NONCE_BYTES = 12;
-const TAG_BYTES = 16;
 
 /** Docker's text, which scripts compare. */
 export const LOCKED =
@@ -28,28 +26,19 @@ export function parseUnlockKey(text: string): string {
 /** Encrypts a text with the unlock key. Returns base64. */
 export function lock(text: string, key: string): string {
   const nonce = randomBytes(NONCE_BYTES);
-  const cipher = createCipheriv(CIPHER, Buffer.from(key, "base64"), nonce);
-  const parts = [nonce, cipher.update(text, "utf8"), cipher.final(), cipher.getAuthTag()];
-  return Buffer.concat(parts).toString("base64");
+  const sealed = encrypt(Buffer.from(text), Buffer.from(key, "base64"), nonce);
+  return Buffer.concat([nonce, sealed]).toString("base64");
 }
 
 /** @throws NodeError `wrong-key` */
 export function unlock(locked: string, key: string): string {
   const bytes = Buffer.from(locked, "base64");
-  try {
-    const nonce = bytes.subarray(0, NONCE_BYTES);
-    const decipher = createDecipheriv(CIPHER, Buffer.from(key, "base64"), nonce, {
-      authTagLength: TAG_BYTES,
-    });
-    decipher.setAuthTag(bytes.subarray(-TAG_BYTES));
-    const body = decipher.update(bytes.subarray(NONCE_BYTES, -TAG_BYTES));
-    return Buffer.concat([body, decipher.final()]).toString("utf8");
-  } catch (cause) {
-    throw new NodeError(
-      "wrong-key",
-      'swarm could not be unlocked: invalid key provided. "docker swarm unlock-key" prints the key on a running manager. If' +
-        " the key was rotated while this manager was down, use the former one.",
-      { cause },
-    );
-  }
+  const nonce = bytes.subarray(0, NONCE_BYTES);
+  const plain = decrypt(bytes.subarray(NONCE_BYTES), Buffer.from(key, "base64"), nonce);
+  if (plain !== undefined) return plain.toString("utf8");
+  throw new NodeError(
+    "wrong-key",
+    'swarm could not be unlocked: invalid key provided. "docker swarm unlock-key" prints the key on a running manager. If' +
+      " the key was rotated while this manager was down, use the former one.",
+  );
 }

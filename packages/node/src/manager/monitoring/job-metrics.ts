@@ -1,5 +1,5 @@
 import type { Schedule, SwarmStore } from "@waggle/swarm-state";
-import { type Family, gauge, type Sample } from "../../base/registry.ts";
+import { type Family, gauge, type Sample, seconds } from "../../base/registry.ts";
 
 /** Metrics of scheduled jobs. Their label is `service`, since Prometheus sets `job`. */
 export function jobMetrics(store: Pick<SwarmStore, "view">): Family[] {
@@ -48,8 +48,4 @@ function isFailing(schedule: Schedule): boolean {
       ? afterIteration >= iteration
       : reason === "overlap" && afterIteration > iteration;
   return state !== "succeeded" || isSkipping || schedule.problem !== undefined;
-}
-
-function seconds(ms: number | undefined): number | undefined {
-  return ms === undefined ? undefined : ms / 1_000;
 }

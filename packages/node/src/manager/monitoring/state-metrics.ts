@@ -7,7 +7,7 @@ import {
   type Service,
   type SwarmStore,
 } from "@waggle/swarm-state";
-import { byLabel, counter, type Family, gauge, type Sample } from "../../base/registry.ts";
+import { byLabel, counter, type Family, gauge, type Sample, seconds } from "../../base/registry.ts";
 import { httpsMetrics } from "./https-metrics.ts";
 import { jobMetrics } from "./job-metrics.ts";
 import { countTasks, type ServiceCounts } from "./task-counts.ts";
@@ -126,14 +126,8 @@ function nodeMetrics(store: Store): Family[] {
         for (const kind of new Set(conditionsOf(node).map((condition) => condition.kind)))
           yield { labels: { node_id: node.id, hostname: hostnameOf(node), kind }, value: 1 };
     }),
-    gauge(
-      "root_certificate_expiry_timestamp_seconds",
-      "End of the swarm's root certificate",
-      () => {
-        const cluster = clusterOf(store.view());
-        const endMs = cluster?.authority?.root.notAfterMs;
-        return endMs === undefined ? undefined : endMs / 1_000;
-      },
+    gauge("root_certificate_expiry_timestamp_seconds", "End of the swarm's root certificate", () =>
+      seconds(clusterOf(store.view())?.authority?.root.notAfterMs),
     ),
   ];
 }

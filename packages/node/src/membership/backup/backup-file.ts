@@ -1,13 +1,11 @@
-import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from "node:crypto";
+import { hkdfSync, randomBytes } from "node:crypto";
 import * as z from "zod";
+import { decrypt, encrypt, NONCE_BYTES } from "../../base/cipher.ts";
 import { type Clock, nextTurn } from "../../base/clock.ts";
 import { NodeError } from "../../base/errors.ts";
 import { damaged, readFrames, writeFrames } from "./frames.ts";
 
-const CIPHER = "aes-256-gcm";
 const KEY_BYTES = 32;
-const NONCE_BYTES = 12;
-const TAG_BYTES = 16;
 
 const headerSchema = z.object({
   createdAtMs: z.number(),
@@ -35,8 +33,7 @@ export function sealBackup(
     yield first;
     let count = 0;
     for await (const part of parts) {
-      const cipher = createCipheriv(CIPHER, fileKey, nonceOf(count++));
-      yield Buffer.concat([cipher.update(part), cipher.final(), cipher.getAuthTag()]);
+      yield encrypt(part, fileKey, nonceOf(count++));
       await nextTurn(clock);
     }
   }
@@ -68,7 +65,9 @@ export async function openBackup(
     let isReadable = true;
     for await (const frame of frames) {
       // After a failure the rest is still read, because a wrong checksum is the better explanation.
-      const part: Buffer | undefined = isReadable ? decrypt(frame, fileKey, count) : undefined;
+      const part: Buffer | undefined = isReadable
+        ? decrypt(frame, fileKey, nonceOf(count))
+        : undefined;
       isReadable = part !== undefined;
       if (part === undefined) continue;
       count++;
@@ -98,18 +97,6 @@ function nonceOf(count: number): Buffer {
   const nonce = Buffer.alloc(NONCE_BYTES);
   nonce.writeUInt32BE(count);
   return nonce;
-}
-
-function decrypt(frame: Buffer, fileKey: Buffer, count: number): Buffer | undefined {
-  try {
-    const decipher = createDecipheriv(CIPHER, fileKey, nonceOf(count), {
-      authTagLength: TAG_BYTES,
-    });
-    decipher.setAuthTag(frame.subarray(-TAG_BYTES));
-    return Buffer.concat([decipher.update(frame.subarray(0, -TAG_BYTES)), decipher.final()]);
-  } catch {
-    return undefined;
-  }
 }
 
 function wrongKey({ usesUnlockKey, createdAtMs }: BackupHeader): NodeError {

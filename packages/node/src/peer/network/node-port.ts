@@ -1,3 +1,4 @@
+import { oneAtATime } from "@waggle/swarm-state/internal";
 import {
   type Address,
   type Connection,
@@ -30,7 +31,7 @@ export class NodePort {
   #socket: DatagramSocket | undefined;
   #acceptsTls = false;
   #sealedListener: Listener | undefined;
-  #changing: Promise<unknown> = Promise.resolve();
+  readonly #inTurn = oneAtATime();
 
   constructor(network: NetworkPort, receivers: PortReceivers) {
     const { plain, tls } = network.createTransports({ connectionsMax: INCOMING_CONNECTIONS_MAX });
@@ -61,7 +62,7 @@ export class NodePort {
   /** Accepts TLS from now on, and sealed connections only if `alsoSealed` is set. */
   listenWithTls(address: Address, { alsoSealed }: { readonly alsoSealed: boolean }): Promise<void> {
     const { authorize, onTls, onSealed } = this.#receivers;
-    const changed = this.#changing.then(async () => {
+    return this.#inTurn(async () => {
       const frameBytesMax = STRANGER_FRAME_BYTES_MAX;
       if (!this.#acceptsTls)
         await this.tls.listen({ address, authorize, frameBytesMax, onConnection: onTls });
@@ -73,12 +74,9 @@ export class NodePort {
       await this.#sealedListener?.close();
       this.#sealedListener = undefined;
     });
-    this.#changing = changed.catch(() => undefined);
-    return changed;
   }
 
   async close(): Promise<void> {
-    await this.#changing;
-    await Promise.all([this.tls.close(), this.sealed.close()]);
+    await this.#inTurn(() => Promise.all([this.tls.close(), this.sealed.close()]));
   }
 }

@@ -25,6 +25,7 @@ const MANAGERS = ["manager"] as const;
 const MEMBERS = ["manager", "worker"] as const;
 const MEMBER_KEYS = ["node", "manager"] as const;
 const BETWEEN_MANAGERS = { dialers: MANAGERS, listeners: MANAGERS, sharedKeys: MANAGERS } as const;
+const FROM_MANAGERS = { dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MANAGERS } as const;
 const TO_MANAGERS = {
   dialers: [...MEMBERS, "outdated"],
   listeners: MANAGERS,
@@ -52,27 +53,17 @@ export const PROTOCOLS = {
   holder: { name: "holder/1", dialers: MEMBERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
   logs: { name: "logs/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
   /** Every node has the other shared key. So until a swarm has certificates, only tasks on managers can be reached. */
-  taskAccess: {
-    name: "task-access/1",
-    dialers: MANAGERS,
-    listeners: MEMBERS,
-    sharedKeys: MANAGERS,
-  },
+  taskAccess: { name: "task-access/1", ...FROM_MANAGERS },
   /** Copies of volumes through the Docker Engine. */
-  volumes: { name: "volumes/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MANAGERS },
+  volumes: { name: "volumes/1", ...FROM_MANAGERS },
   /** Copies of the files of volumes, with all their attributes. */
-  volumeFiles: {
-    name: "volume-files/1",
-    dialers: MANAGERS,
-    listeners: MEMBERS,
-    sharedKeys: MANAGERS,
-  },
+  volumeFiles: { name: "volume-files/1", ...FROM_MANAGERS },
   /** Sizes of volumes and paths, and the removal of volumes. */
-  data: { name: "data/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MANAGERS },
+  data: { name: "data/1", ...FROM_MANAGERS },
   /** CPU and memory of tasks. */
   usage: { name: "usage/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
   /** The probes of `doctor network`. */
-  doctor: { name: "doctor/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MANAGERS },
+  doctor: { name: "doctor/1", ...FROM_MANAGERS },
   /** Both sides must prove the join token. */
   join: {
     name: "join/1",

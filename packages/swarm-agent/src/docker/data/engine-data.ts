@@ -4,13 +4,13 @@ import { promisify } from "node:util";
 import { type DataAccess, type DataFacts, TaskAccessError } from "@waggle/swarm-state";
 import { orTimeout } from "@waggle/swarm-state/internal";
 import { systemCodeOf, textOf } from "../../errors.ts";
-import { ignoring, listContainers, removeContainer } from "../engine/containers.ts";
+import { listContainers, removeContainer } from "../engine/containers.ts";
 import { isEngineAway, isRefusal } from "../engine/errors.ts";
 import { at, listAt, textAt } from "../engine/json.ts";
 import { TASK_LABEL } from "../labels.ts";
 import { MEASURE_MS_MAX, MEASURE_WAIT_MS, MEASURED_PLACES_MAX } from "../limits.ts";
 import type { ExecutorParts } from "../parts.ts";
-import { inspectVolume, isNoSuchVolume, volumePath } from "../volumes/required.ts";
+import { deleteVolume, inspectVolume, isLocalVolume } from "../volumes/required.ts";
 
 const run = promisify(execFile);
 
@@ -38,8 +38,7 @@ export class EngineData implements DataAccess {
     }
     const volume = await inspectVolume(this.#parts.engine, place).catch(rethrow);
     if (volume === undefined) return undefined;
-    // Such a volume shows its files only while a container has it.
-    if (textAt(volume, "Driver") !== "local" || textAt(volume, "Options", "type") !== "") return {};
+    if (!isLocalVolume(volume)) return {};
     const folder = textAt(volume, "Mountpoint");
     const isEmpty = await isEmptyFolder(folder);
     if (typeof isEmpty === "boolean")
@@ -64,7 +63,7 @@ export class EngineData implements DataAccess {
     }
     for (const { id } of containers)
       await removeContainer(engine, id, { keepsVolumes: true }).catch(rethrow);
-    await engine.call("DELETE", volumePath(name)).catch(ignoring(isNoSuchVolume)).catch(rethrow);
+    await deleteVolume(engine, name).catch(rethrow);
   }
 
   /** A count that takes long goes on, and the next call has its result. */
@@ -129,7 +128,5 @@ async function diskUsage(path: string): Promise<number | undefined> {
 function rethrow(cause: unknown): never {
   // A container that the agent is removing just now still has its volumes.
   const mayPass = isEngineAway(cause) || isRefusal(cause, 409, /in use|being used/i);
-  throw new TaskAccessError(mayPass ? "unavailable" : "failed", textOf(cause), {
-    cause,
-  });
+  throw new TaskAccessError(mayPass ? "unavailable" : "failed", textOf(cause), { cause });
 }

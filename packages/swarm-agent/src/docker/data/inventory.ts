@@ -13,6 +13,7 @@ import {
   RECONNECT_MS_MAX,
 } from "../limits.ts";
 import type { ExecutorParts } from "../parts.ts";
+import { isLocalVolume } from "../volumes/required.ts";
 
 const COMPOSE_PROJECT_LABEL = "com.docker.compose.project";
 const NAME_LENGTH_MAX = 255;
@@ -102,14 +103,12 @@ export class VolumeInventory {
 function itemOf(volume: unknown, engineId: string): NodeVolume {
   const labels = labelsOf(volume, "Labels");
   const stack = labels.get(STACK_LABEL) ?? labels.get(COMPOSE_PROJECT_LABEL);
-  const isMounted =
-    textAt(volume, "Driver") !== "local" || textAt(volume, "Options", "type") !== "";
   // Cloned machines have the same id.
   const origin = `${engineId} ${textAt(volume, "CreatedAt")}`;
   return {
     name: textAt(volume, "Name"),
     identity: createHash("sha256").update(origin).digest("base64url").slice(0, 8),
     ...(stack !== undefined && { stack: stack.slice(0, NAME_LENGTH_MAX) }),
-    ...(isMounted && { isMounted }),
+    ...(!isLocalVolume(volume) && { isMounted: true }),
   };
 }

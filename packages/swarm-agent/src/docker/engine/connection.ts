@@ -96,9 +96,7 @@ export function cutOff(cause: unknown): unknown {
   return new EngineError(
     0,
     `the connection to the Docker Engine was lost during a response: ${textOf(cause)}`,
-    {
-      cause,
-    },
+    { cause },
   );
 }
 
@@ -114,9 +112,7 @@ function unreachable(socketPath: string, cause: Error): Error {
   return new EngineError(
     0,
     `the Docker Engine does not answer at ${socketPath} (${code}): start it`,
-    {
-      cause,
-    },
+    { cause },
   );
 }
 

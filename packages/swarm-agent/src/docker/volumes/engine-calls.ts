@@ -1,12 +1,12 @@
 import { type Labels, TaskAccessError, type VolumeCopy } from "@waggle/swarm-state";
 import { textOf } from "../../errors.ts";
 import type { EngineClient } from "../engine/client.ts";
-import { ignoring, listContainers, removeContainer } from "../engine/containers.ts";
+import { listContainers, removeContainer } from "../engine/containers.ts";
 import { isEngineAway } from "../engine/errors.ts";
 import { textAt } from "../engine/json.ts";
 import { TASK_LABEL } from "../labels.ts";
 import { HOLDER_LABEL } from "./holders.ts";
-import { COPY_LABEL, isNoSuchVolume, volumePath } from "./required.ts";
+import { COPY_LABEL, deleteVolume } from "./required.ts";
 
 /** The states of a container that has a process. */
 export const RUNNING: readonly string[] = ["running", "paused", "restarting"];
@@ -14,11 +14,6 @@ export const RUNNING: readonly string[] = ["running", "paused", "restarting"];
 /** Resolves to the Engine's JSON of the volume. One that exists stays as it is. */
 export function createVolume(engine: EngineClient, name: string, labels: Labels): Promise<unknown> {
   return engine.call("POST", "/volumes/create", { body: { Name: name, Labels: labels } });
-}
-
-/** Fails if a container has mounted the volume. */
-export async function deleteVolume(engine: EngineClient, name: string): Promise<void> {
-  await engine.call("DELETE", volumePath(name)).catch(ignoring(isNoSuchVolume));
 }
 
 /** The ids of the containers that have mounted the volume. @throws TaskAccessError if one runs, or is not the swarm's. */

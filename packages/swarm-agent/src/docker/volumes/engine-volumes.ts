@@ -10,7 +10,6 @@ import { checksumsOf, folderLike, peek } from "./archives.ts";
 import {
   copyOf,
   createVolume,
-  deleteVolume,
   isLater,
   removeVolume,
   rethrow,
@@ -19,7 +18,13 @@ import {
 } from "./engine-calls.ts";
 import { FolderVolumes } from "./folder-volumes.ts";
 import { HOLDER_FOLDER, HOLDER_LABEL, Holders } from "./holders.ts";
-import { inspectVolume, unusedMarkOf } from "./required.ts";
+import {
+  deleteVolume,
+  inspectVolume,
+  isLocalVolume,
+  requireVolume,
+  unusedMarkOf,
+} from "./required.ts";
 import { contentPathOf, readStage, STAGE_LABEL } from "./stage.ts";
 import { syncFolder } from "./sync-folder.ts";
 import { Turns } from "./turns.ts";
@@ -65,7 +70,7 @@ export class EngineVolumes {
     return {
       // Cloned machines have the same id.
       identity: `${textAt(info, "ID")} ${textAt(volume, "CreatedAt")}`,
-      isLocal: textAt(volume, "Driver") === "local" && textAt(volume, "Options", "type") === "",
+      isLocal: isLocalVolume(volume),
       labels: Object.fromEntries(
         [...labelsOf(volume, "Labels")].filter(([key]) => key !== STAGE_LABEL),
       ),
@@ -75,9 +80,7 @@ export class EngineVolumes {
   }
 
   async *#read(name: string, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-    const volume = await inspectVolume(this.#engine, name, signal).catch(rethrow);
-    if (volume === undefined)
-      throw new TaskAccessError("not-found", `the Docker Engine has no volume ${name}`);
+    const volume = await requireVolume(this.#engine, name, signal).catch(rethrow);
     const holder = await this.#holders.open(name).catch(rethrow);
     try {
       const query = { path: `/${HOLDER_FOLDER}/${contentPathOf(volume)}` };

@@ -2,20 +2,14 @@ import { chmod, mkdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { TaskAccessError, uploadName } from "@waggle/swarm-state";
 import type { VolumeFiles, VolumeStageOptions } from "@waggle/swarm-state";
+import { isRoot } from "../../internal/system.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { listAt, textAt } from "../engine/json.ts";
 import { VOLUME_STAGE_KEPT_MS } from "../limits.ts";
 import { noteDeparture } from "./departures.ts";
 import { digestsOf } from "./digests.ts";
-import {
-  createVolume,
-  deleteVolume,
-  isLater,
-  removeVolume,
-  rethrow,
-  withCopyLabel,
-} from "./engine-calls.ts";
-import { inspectVolume } from "./required.ts";
+import { createVolume, isLater, removeVolume, rethrow, withCopyLabel } from "./engine-calls.ts";
+import { deleteVolume, inspectVolume, requireVolume } from "./required.ts";
 import { contentPathOf, readStage, type Stage, STAGE_LABEL } from "./stage.ts";
 import { finishSwap, setState, swap } from "./swap.ts";
 import { syncFileSystem } from "./sync-folder.ts";
@@ -24,8 +18,7 @@ import type { Turns } from "./turns.ts";
 
 /** Why this process cannot work on the folders of the Engine's volumes. `undefined` if it can. One call at a time. @throws EngineError */
 async function findObstacle(engine: EngineClient, nodeId: string): Promise<string | undefined> {
-  if (process.platform !== "linux" || process.getuid?.() !== 0)
-    return "it does not run as root on Linux";
+  if (process.platform !== "linux" || !isRoot()) return "it does not run as root on Linux";
   if (!(await hasGnuTar())) return "it has no GNU tar";
   const info = await engine.call("GET", "/info");
   // Only the Engine can translate the owners.
@@ -122,9 +115,7 @@ export class FolderVolumes {
 
   async *#read<T>(name: string, read: (folder: string) => AsyncIterable<T>): AsyncGenerator<T> {
     try {
-      const volume = await inspectVolume(this.#engine, name);
-      if (volume === undefined)
-        throw new TaskAccessError("not-found", `the Docker Engine has no volume ${name}`);
+      const volume = await requireVolume(this.#engine, name);
       yield* read(join(textAt(volume, "Mountpoint"), contentPathOf(volume)));
     } catch (error) {
       rethrow(error);

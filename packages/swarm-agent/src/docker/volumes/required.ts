@@ -1,4 +1,4 @@
-import { externalSourcesOf, type Task } from "@waggle/swarm-state";
+import { externalSourcesOf, type Task, TaskAccessError } from "@waggle/swarm-state";
 import { ExecutorError } from "../../errors.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { ignoring } from "../engine/containers.ts";
@@ -23,11 +23,32 @@ export function inspectVolume(
   return engine.call("GET", volumePath(name), { signal }).catch(ignoring(isNoSuchVolume));
 }
 
-export function volumePath(name: string): string {
+/** Fails if a container has mounted the volume. */
+export async function deleteVolume(engine: EngineClient, name: string): Promise<void> {
+  await engine.call("DELETE", volumePath(name)).catch(ignoring(isNoSuchVolume));
+}
+
+/** As {@link inspectVolume}. @throws TaskAccessError `not-found` */
+export async function requireVolume(
+  engine: EngineClient,
+  name: string,
+  signal?: AbortSignal,
+): Promise<unknown> {
+  const volume = await inspectVolume(engine, name, signal);
+  if (volume !== undefined) return volume;
+  throw new TaskAccessError("not-found", `the Docker Engine has no volume ${name}`);
+}
+
+/** Whether the volume with this JSON is a plain folder. Others show their files only while a container has them. */
+export function isLocalVolume(volume: unknown): boolean {
+  return textAt(volume, "Driver") === "local" && textAt(volume, "Options", "type") === "";
+}
+
+function volumePath(name: string): string {
   return `/volumes/${encodeURIComponent(name)}`;
 }
 
-export function isNoSuchVolume(error: unknown): boolean {
+function isNoSuchVolume(error: unknown): boolean {
   return isRefusal(error, 404, /no such volume/i);
 }
 
@@ -43,8 +64,7 @@ export async function checkRequiredVolumes(
     const volume = await inspectVolume(engine, name, signal);
     await requireCurrentPin(volume, task);
     const [moveId = ""] = textAt(volume, "Labels", COPY_LABEL).split(".");
-    if (moveId !== "")
-      await engine.call("DELETE", volumePath(unusedMarkOf(moveId))).catch(ignoring(isNoSuchVolume));
+    if (moveId !== "") await deleteVolume(engine, unusedMarkOf(moveId));
     if (volume !== undefined) continue;
     if (external.includes(name))
       throw new ExecutorError(

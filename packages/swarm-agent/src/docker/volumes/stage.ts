@@ -1,6 +1,7 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { Labels, VolumeCopy } from "@waggle/swarm-state";
+import { ignoreMissing } from "../../internal/system.ts";
 import { labelsOf } from "../engine/container.ts";
 import { textAt } from "../engine/json.ts";
 import { copyOf } from "./engine-calls.ts";
@@ -48,12 +49,6 @@ export function contentPathOf(volume: unknown): string {
   return textAt(volume, "Labels", STAGE_LABEL) === "" ? "." : "complete/new/.";
 }
 
-/** For `catch`. */
-export function unlessMissing(error: unknown): undefined {
-  if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-  return undefined;
-}
-
 async function namesIn(folder: string): Promise<string[]> {
-  return (await readdir(folder).catch(unlessMissing)) ?? [];
+  return (await readdir(folder).catch(ignoreMissing)) ?? [];
 }

@@ -1,15 +1,16 @@
-import { lstat, open, readFile, rename, rmdir, writeFile } from "node:fs/promises";
+import { lstat, readFile, rename, rmdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { TaskAccessError } from "@waggle/swarm-state";
 import { textOf } from "../../errors.ts";
+import { ignoreMissing, syncEntries } from "../../internal/system.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { removeContainer } from "../engine/containers.ts";
 import { isEngineAway } from "../engine/errors.ts";
 import { textAt } from "../engine/json.ts";
 import { createVolume, removableUsers, removeVolume } from "./engine-calls.ts";
 import { inspectVolume } from "./required.ts";
-import { ownLabelsOf, type Stage, unlessMissing } from "./stage.ts";
+import { ownLabelsOf, type Stage } from "./stage.ts";
 
 /** A file beside the mountpoint, with the id of the move that brought the data. */
 const ARRIVAL_FILE = "waggle-move";
@@ -33,7 +34,7 @@ export async function swap(engine: EngineClient, stage: Stage, replaces: boolean
   await setState(stage, "complete", "swapping");
   try {
     if (existing !== undefined)
-      await rename(folder, join(stage.mountpoint, "swapping/old")).catch(unlessMissing);
+      await rename(folder, join(stage.mountpoint, "swapping/old")).catch(ignoreMissing);
   } catch (error) {
     await setState(stage, "swapping", "complete");
     throw error;
@@ -51,7 +52,7 @@ export async function finishSwap(engine: EngineClient, stage: Stage): Promise<vo
   try {
     const existing = await inspectVolume(engine, name);
     if (existing !== undefined) {
-      await rmdir(textAt(existing, "Mountpoint")).catch(unlessMissing);
+      await rmdir(textAt(existing, "Mountpoint")).catch(ignoreMissing);
       // The Engine cannot change labels.
       if (!isDeepStrictEqual(ownLabelsOf(existing), labels)) await removeVolume(engine, name);
     }
@@ -77,9 +78,4 @@ export async function setState(
 ): Promise<void> {
   await rename(join(mountpoint, from), join(mountpoint, to));
   await syncEntries(mountpoint);
-}
-
-async function syncEntries(folder: string): Promise<void> {
-  const handle = await open(folder);
-  await handle.sync().finally(() => handle.close());
 }

@@ -1,0 +1,44 @@
+import type { Agent } from "@waggle/swarm-agent";
+import type { Logger } from "../base/logger.ts";
+import { PROTOCOLS } from "../peer/network/protocols.ts";
+import { serveData } from "../protocols/data/calls.ts";
+import type { ProbedNode } from "../protocols/doctor/serve-probes.ts";
+import { createLogServer } from "../protocols/logs/server.ts";
+import type { AccessServer } from "../protocols/task-access/server.ts";
+import { serveUsage } from "../protocols/usage/calls.ts";
+
+/** Serves the protocols with which managers reach this node. The rare ones are loaded at their first request. */
+export function serveAgent(agent: Agent, node: ProbedNode & { readonly logger: Logger }): void {
+  const { network, platform, logger } = node;
+  const { clock } = network;
+  const logs = createLogServer(clock, (request, options) =>
+    agent.taskLogs(request.taskId, { ...request, ...options }),
+  );
+  network.serve(PROTOCOLS.logs.name, (connection) => void logs(connection));
+  serveData(network, agent, logger);
+  serveUsage(network, agent);
+
+  const taskAccess = (taskId: string, signal: AbortSignal) => agent.taskAccess(taskId, { signal });
+  let access: Promise<AccessServer> | undefined;
+  network.serve(PROTOCOLS.taskAccess.name, (connection, peer) => {
+    access ??= import("../protocols/task-access/server.ts").then(({ createAccessServer }) =>
+      createAccessServer({ taskAccess, clock, logger }),
+    );
+    access.then((accept) => accept(connection, peer?.nodeId)).catch(() => connection.destroy());
+  });
+
+  const open = (signal: AbortSignal) => agent.volumeAccess({ signal });
+  for (const protocol of ["volumes", "volumeFiles"] as const)
+    network.serve(PROTOCOLS[protocol].name, (connection) => {
+      platform
+        .load(import("../protocols/volumes/server.ts"))
+        .then(({ serveVolume }) => serveVolume(connection, { protocol, open, clock, logger }))
+        .catch(() => connection.destroy());
+    });
+
+  network.serve(PROTOCOLS.doctor.name, (connection) => {
+    import("../protocols/doctor/serve-probes.ts")
+      .then(({ serveProbes }) => serveProbes(connection, node))
+      .catch(() => connection.destroy());
+  });
+}
