@@ -23,6 +23,7 @@ const node: Layers = [
   "launch.ts",
   "node.ts",
   "maintenance.ts",
+  "internal.ts",
   "host.ts",
   "index.ts",
   "testing",

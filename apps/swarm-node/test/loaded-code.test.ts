@@ -32,6 +32,7 @@ it("a client command loads no code of a node", () => {
     "string-width",
   ]);
   expect(packagesOf("packages/node/src/host.ts")).toEqual(["zod"]);
+  expect(packagesOf("packages/node/src/internal.ts")).toEqual([]);
 });
 
 it("only a command with a context loads the code for SSH and TLS", () => {

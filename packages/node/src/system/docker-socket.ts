@@ -93,7 +93,7 @@ async function keepTaken(
 }
 
 async function take(steady: string, options: DockerSocketOptions): Promise<void> {
-  const { provideSteadySocket } = await import("@waggle/swarm-agent/docker");
+  const { provideSteadySocket } = await import("@waggle/swarm-agent/internal");
   await provideSharedFolder();
   await provideSteadySocket(steady, resolve(options.socketPath));
   const isNew = ((await stat(steady)).mode & 0o060) === 0;

@@ -142,7 +142,7 @@ export class SimulatedNetwork {
           } catch (error) {
             if (codeOf(error) !== "unreachable") throw error;
           }
-          await sleep(process.clock, 1_000, options?.signal);
+          await sleep(process.clock, 1_000, options.signal);
         }
         throw new TransportError("timeout", `no answer from ${to.host}`, { address: to });
       },

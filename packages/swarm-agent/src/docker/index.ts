@@ -1,6 +1,9 @@
 export { endAbandonedContainers } from "./abandoned.ts";
 export { createDockerExecutor, type DockerExecutor } from "./executor.ts";
-export { provideSteadySocket } from "./socket/steady-socket.ts";
+export {
+  /** @deprecated Only `@waggle/node` needs it. */
+  provideSteadySocket,
+} from "../internal.ts";
 
 export type { TaskNetwork, TaskNetworks } from "../task-networks.ts";
 export type { DockerExecutorOptions } from "./options.ts";

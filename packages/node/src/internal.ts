@@ -1,0 +1,13 @@
+/**
+ * What only the other packages and the app of Waggle need. This entry point promises nothing: any release may change it.
+ * It loads none of the code of a node.
+ * @packageDocumentation
+ */
+export { type Host, isLoopback, LOOPBACK, outsideAddresses } from "./base/addresses.ts";
+export { codeOf, messageOf } from "./base/errors.ts";
+export type { Finding } from "./base/finding.ts";
+export { forwardAbort } from "./base/forward-abort.ts";
+export { systemDisk } from "./system/disk.ts";
+export { isFreeForTcp, LockedPorts } from "./system/port-claims.ts";
+export { isRoot } from "./system/shared-socket.ts";
+export { connectFailure } from "./system/socket-path.ts";

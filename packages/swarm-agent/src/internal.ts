@@ -1,0 +1,5 @@
+/**
+ * What only the other packages of Waggle need. This entry point promises nothing: any release may change it.
+ * @packageDocumentation
+ */
+export { provideSteadySocket } from "./docker/socket/steady-socket.ts";
