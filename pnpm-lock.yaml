@@ -88,9 +88,6 @@ importers:
       string-width:
         specifier: 4.2.3
         version: 4.2.3
-      tar-stream:
-        specifier: 3.3.0
-        version: 3.3.0(bare-buffer@3.7.4)
       zod:
         specifier: 4.6.7
         version: 4.6.7

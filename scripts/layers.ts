@@ -32,7 +32,7 @@ const node: Layers = [
 const app: Layers = [
   ["errors.ts", "limits.ts", "logger.ts", "version.ts"],
   ["io", "own-files.ts", "processes"],
-  ["backup", "deploy", "doctor", "remote", "systemd"],
+  ["backup.ts", "deploy", "doctor", "remote", "systemd"],
   ["demo", "machine"],
   "cli",
   ["main.ts", "relay-main.ts", "stand-in-main.ts"],
@@ -43,7 +43,7 @@ const deploy: Layers = [
   "options.ts",
   "deployment.ts",
   ["artifacts", "follow.ts"],
-  ["bundles", "images"],
+  ["bundles.ts", "images"],
   ["ship.ts", "volumes"],
   "apply.ts",
   "deploy-project.ts",

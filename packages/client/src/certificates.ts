@@ -1,5 +1,5 @@
 import { type Connection, pathOf } from "./connection.ts";
-import { ClientError, isClientError } from "./errors.ts";
+import { ClientError, mayPass } from "./errors.ts";
 import type { CallOptions } from "./options.ts";
 import type { AcmeJson, AcmeRequestJson, CertificateJson } from "./types/certificate.ts";
 
@@ -48,8 +48,7 @@ async function waitForRenewal(
       .json<CertificateJson[]>("GET", "/certificates", { signal, query: { host } })
       .catch((error: unknown) => {
         // The renewal outlasts an election, and a restart of this manager.
-        if (!isClientError(error) || (error.code === "refused" && error.status !== 503))
-          throw error;
+        if (!mayPass(error)) throw error;
       });
     const certificate = found?.[0];
     if (found !== undefined && certificate?.InUse !== true)

@@ -50,6 +50,11 @@ export function isClientError(value: unknown): value is ClientError {
   return typeof value === "object" && value !== null && Reflect.get(value, brand) === true;
 }
 
+/** Whether an election or a restart of the manager can be the cause of an error. */
+export function mayPass(error: unknown): boolean {
+  return isClientError(error) && (error.code !== "refused" || error.status === 503);
+}
+
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

@@ -3,9 +3,8 @@
  * without SSH and TLS.
  * @packageDocumentation
  */
-export { NoMachineError } from "./contexts/choose-manager.ts";
 export { SSH_TIMEOUT_MS } from "./contexts/limits.ts";
-export { createRemoteClient } from "./contexts/managers.ts";
+export { createRemoteClient, NoMachineError } from "./contexts/managers.ts";
 export { Ssh, withSwarmNode } from "./contexts/ssh.ts";
 export { explainTlsFailure, TlsMachine } from "./contexts/tls-machine.ts";
 export { type Machine, MachineFailure } from "./contexts/tunnel.ts";

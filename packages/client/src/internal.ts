@@ -2,10 +2,50 @@
  * For `@waggle/deploy` and `swarm-node` only. Any release may change it.
  * @packageDocumentation
  */
-export * from "./contexts/addresses.ts";
-export * from "./contexts/credentials.ts";
-export * from "./contexts/errors.ts";
-export * from "./contexts/store.ts";
-export * from "./contexts/write-whole.ts";
+export {
+  isTlsUrl,
+  readSshAddress,
+  readTlsAddress,
+  type SshAddress,
+  type TlsAddress,
+} from "./contexts/addresses.ts";
+export {
+  CREDENTIAL_FILES,
+  EXPORT_PREFIX,
+  formatExport,
+  parseExport,
+  readCredentials,
+  writeCredentials,
+} from "./contexts/credentials.ts";
+export { isContextError } from "./contexts/errors.ts";
+export {
+  addToContext,
+  type Context,
+  contextOf,
+  credentialsFolder,
+  credentialsOf,
+  currentContext,
+  deleteCredentials,
+  findContext,
+  isUserContext,
+  LOCAL,
+  readContextName,
+  readContexts,
+  type SshContext,
+  storeUserContext,
+  urlsOf,
+  type UserContext,
+  writeContexts,
+} from "./contexts/store.ts";
+export { writeWhole } from "./contexts/write-whole.ts";
 export { messageOf } from "./errors.ts";
-export * from "./helpers.ts";
+export {
+  codeOf,
+  type Environment,
+  isNotFound,
+  isUnanswered,
+  onAbort,
+  quote,
+  servicesOfStack,
+  STACK_LABEL,
+} from "./helpers.ts";

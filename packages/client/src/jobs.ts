@@ -1,6 +1,6 @@
 import { sleep } from "./clock.ts";
 import { type Connection, pathOf } from "./connection.ts";
-import { ClientError, isClientError } from "./errors.ts";
+import { ClientError, mayPass } from "./errors.ts";
 import type { CallOptions } from "./options.ts";
 import type { JobJson, JobRunJson } from "./types/job.ts";
 
@@ -48,10 +48,8 @@ export function createJobs(http: Connection): Jobs {
           answeredAtMs = clock.now();
         } catch (error) {
           // The run outlasts an election, and a restart of this manager.
-          const mayPass =
-            isClientError(error) && (error.code !== "refused" || error.status === 503);
           const isLate = clock.now() - answeredAtMs > (options.timeoutMs ?? http.timeoutMs);
-          if (!mayPass || isLate || options.signal?.aborted === true) throw error;
+          if (!mayPass(error) || isLate || options.signal?.aborted === true) throw error;
         }
         if (run === undefined)
           throw new ClientError("refused", `run ${begun.Number} of ${name} is no longer kept`);

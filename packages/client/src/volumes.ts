@@ -1,5 +1,5 @@
 import { type Connection, pathOf } from "./connection.ts";
-import { ClientError, isClientError } from "./errors.ts";
+import { ClientError, mayPass } from "./errors.ts";
 import type { CallOptions } from "./options.ts";
 import type { PinnedVolumeJson } from "./types/volume.ts";
 
@@ -111,8 +111,7 @@ async function waitForMove(
       answeredAtMs = clock.now();
     } catch (error) {
       // The move outlasts an election, and a restart of this manager.
-      const mayPass = isClientError(error) && (error.code !== "refused" || error.status === 503);
-      if (!mayPass || clock.now() - answeredAtMs > (options.timeoutMs ?? http.timeoutMs))
+      if (!mayPass(error) || clock.now() - answeredAtMs > (options.timeoutMs ?? http.timeoutMs))
         throw error;
     }
   }

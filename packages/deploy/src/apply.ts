@@ -11,7 +11,7 @@ import { type Deployment, deploymentOf, repeatWhileDown } from "./deployment.ts"
 import { aborted, DeployError } from "./errors.ts";
 import { createWatch, followRevision } from "./follow.ts";
 import type { ApplyOptions, RollbackOptions } from "./options.ts";
-import { type PreparedFolders, ProjectData } from "./volumes/project-data.ts";
+import type { PreparedFolders, ProjectData } from "./volumes/project-data.ts";
 
 /** A deployment or a rollback that has succeeded. */
 export interface DeployResult {
@@ -31,21 +31,20 @@ export function rollBackStack(
   options: RollbackOptions = {},
 ): Promise<DeployResult> {
   const request = { Revision: options.revision };
-  return applyToStack(deploymentOf(client, options), stack, request, options);
+  return applyToStack(deploymentOf(client, stack, options), request, options);
 }
 
 /** Plans a request, asks, submits it, and waits until the stack is healthy. @throws DeployError */
 export async function applyToStack(
   deployment: Deployment,
-  stack: string,
   given: DeployRequestJson,
   options: ApplyOptions & { readonly data?: ProjectData },
 ): Promise<DeployResult> {
-  const { emit, signal, env } = deployment;
-  const { dryRun = false, force = false, detach = false, confirm, data } = options;
+  const { stack, dryRun, emit, signal, env } = deployment;
+  const { force = false, detach = false, confirm, data } = options;
   // Managers of earlier releases refuse the field.
   const request = force ? { ...given, Force: true } : given;
-  const plan = await planInTurn(deployment, stack, request, dryRun);
+  const plan = await planInTurn(deployment, request);
   const { folders, carryOut } = await reportPlan(deployment, plan, data);
   if (dryRun) return { stack, plan };
   const mustAsk = force || plan.Changes.length + folders.fills.length > 0;
@@ -55,26 +54,24 @@ export async function applyToStack(
   if (signal.aborted) throw aborted();
   // With the version, the request is safe to repeat.
   const submitted = { ...request, Version: plan.Version, Author: authorOf(env) };
-  const revision = (await submitInTurn(deployment, stack, submitted))?.Number;
-  if (revision === undefined) return applyToStack(deployment, stack, given, options);
+  const revision = (await submitInTurn(deployment, submitted))?.Number;
+  if (revision === undefined) return applyToStack(deployment, given, options);
   emit({ type: "submitted", revision });
-  if (!detach) await followRevision(deployment, stack, revision);
+  if (!detach) await followRevision(deployment, revision);
   return { stack, plan, revision };
 }
 
 /** Waits until no other deployment of the stack is in progress, and reports how far that is. Then resolves to the plan. */
 async function planInTurn(
   deployment: Deployment,
-  name: string,
   request: DeployRequestJson,
-  dryRun: boolean,
 ): Promise<StackPlanJson> {
-  const { client, emit } = deployment;
+  const { client, stack: name, dryRun, emit } = deployment;
   for (;;) {
     const plan = await repeatWhileDown(deployment, () => client.stacks.plan(name, request));
     if (plan.WaitsFor === undefined || dryRun) return plan;
     emit({ type: "waiting", revision: plan.WaitsFor });
-    await createWatch(deployment, name, { isOwn: false }).untilEnded(plan.WaitsFor);
+    await createWatch(deployment, { isOwn: false }).untilEnded(plan.WaitsFor);
   }
 }
 
@@ -98,10 +95,9 @@ async function reportPlan(
 /** Resolves to `undefined` if another deployment has taken the turn since the plan. The spec then needs a new plan. */
 async function submitInTurn(
   deployment: Deployment,
-  name: string,
   request: DeployRequestJson,
 ): Promise<RevisionJson | undefined> {
-  const { client, emit } = deployment;
+  const { client, stack: name, emit } = deployment;
   let attempts = 0;
   try {
     return await repeatWhileDown(deployment, () => {

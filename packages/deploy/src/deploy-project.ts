@@ -22,48 +22,43 @@ export async function deployProject(
   project: Project,
   options: DeployOptions = {},
 ): Promise<DeployResult> {
-  const { dryRun = false, onFailure, timeoutMs } = options;
-  const deployment = deploymentOf(client, options);
+  const { onFailure, timeoutMs } = options;
+  const deployment = deploymentOf(client, project.model.name, options);
   const translated = await translate(deployment, project);
-  const spec = await shipProject(deployment, translated, dryRun);
+  const spec = await shipProject(deployment, translated);
   await repeatWhileDown(deployment, () => requireSchedules(client, spec));
   const timeout = timeoutMs === undefined ? undefined : Math.round(timeoutMs * 1e6);
   const request = { Spec: spec, OnFailure: onFailure, Timeout: timeout };
   const data = new ProjectData(deployment, translated);
   try {
     await data.settle();
-    return await applyToStack(deployment, spec.Name, request, { ...options, data });
+    return await applyToStack(deployment, request, { ...options, data });
   } finally {
     await data.close();
   }
 }
 
 /** @throws ComposeError with all that cannot be carried out. */
-async function translate(
-  { client, emit }: Deployment,
-  project: Project,
-): Promise<TranslatedProject> {
-  const deployed = await readDeployed(client, project.model.name).catch(async (error: unknown) => {
+async function translate(deployment: Deployment, project: Project): Promise<TranslatedProject> {
+  const deployed = await readDeployed(deployment).catch(async (error: unknown) => {
     // A mistake in the file shows also without a swarm.
     await translateProject(project);
     throw error;
   });
   const translation = await translateProject(project, deployed);
-  emit({ type: "translated", notices: [...project.notices, ...translation.notices] });
+  deployment.emit({ type: "translated", notices: [...project.notices, ...translation.notices] });
   return { ...project, translation };
 }
 
 async function shipProject(
   deployment: Deployment,
   { model, files, translation }: TranslatedProject,
-  dryRun: boolean,
 ): Promise<StackSpecJson> {
   // Also finds a node that is no manager, before anything is built.
-  const running = await servicesOfStack(deployment.client, model.name);
+  const running = await servicesOfStack(deployment.client, deployment.stack);
   const credentials = new Map<string, string>();
   const shipping: ShipOptions = {
     ...deployment,
-    dryRun,
     currentImages: running.map(({ Spec }) => Spec.TaskTemplate.ContainerSpec.Image),
     running: new Map(
       running.map(({ Spec: { Name, Labels, TaskTemplate } }) => [

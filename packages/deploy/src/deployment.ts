@@ -9,19 +9,22 @@ import type { ApplyOptions } from "./options.ts";
 /** What all steps of one deployment share. */
 export interface Deployment {
   readonly client: Client;
+  readonly stack: string;
+  /** Builds and plans, but uploads and changes nothing. */
+  readonly dryRun: boolean;
   readonly env: Environment;
   readonly signal: AbortSignal;
   readonly emit: (event: DeployEvent) => void;
 }
 
-export function deploymentOf(client: Client, options: ApplyOptions): Deployment {
-  const { env = process.env, signal = new AbortController().signal, onEvent } = options;
-  return { client, env, signal, emit: (event) => onEvent?.(event) };
+export function deploymentOf(client: Client, stack: string, options: ApplyOptions): Deployment {
+  const { env = process.env, signal = new AbortController().signal, dryRun = false } = options;
+  return { client, stack, dryRun, env, signal, emit: (event) => options.onEvent?.(event) };
 }
 
 /** Repeats a call while the swarm has no leader, or its manager is gone. The call must be safe to repeat. */
 export async function repeatWhileDown<T>(
-  { signal, emit }: Deployment,
+  { signal, emit }: Pick<Deployment, "signal" | "emit">,
   call: () => Promise<T>,
 ): Promise<T> {
   let endMs: number | undefined;
@@ -43,8 +46,8 @@ function isOutage(error: unknown): error is ClientError {
 }
 
 /** What the swarm has of a stack. Its volumes count also when the stack was removed. */
-export async function readDeployed(client: Client, name: string): Promise<Deployed> {
-  const services = await servicesOfStack(client, name);
+export async function readDeployed({ client, stack }: Deployment): Promise<Deployed> {
+  const services = await servicesOfStack(client, stack);
   const volumes = await client.volumes.list({ all: true }).catch((error: unknown) => {
     // The first releases had no pinned volumes.
     if (isClientError(error) && [404, 501].includes(error.status)) return [];

@@ -3,27 +3,17 @@ import type { RevisionFailureJson, RevisionJson, StackJson } from "@waggle/clien
 import { messageOf } from "@waggle/client/internal";
 import { type Deployment, repeatWhileDown } from "./deployment.ts";
 import { DeployError } from "./errors.ts";
-import {
-  DEPLOY_EXPLAIN_AFTER_MS,
-  DEPLOY_POLL_MS,
-  DEPLOY_READ_TIMEOUT_MS,
-  FAILURE_LOG_LINES,
-  UNHEALTHY_STACK_WAIT_MS,
-} from "./limits.ts";
+import * as limits from "./limits.ts";
 
-const READ = { timeoutMs: DEPLOY_READ_TIMEOUT_MS };
+const READ = { timeoutMs: limits.DEPLOY_READ_TIMEOUT_MS };
 
 /**
  * Reports the progress of a revision until it is deployed and all services are ready.
  * @throws DeployError if it fails or is replaced, after its rollback has ended.
  */
-export async function followRevision(
-  deployment: Deployment,
-  name: string,
-  number: number,
-): Promise<void> {
-  const { client, emit } = deployment;
-  const watch = createWatch(deployment, name, { isOwn: true });
+export async function followRevision(deployment: Deployment, number: number): Promise<void> {
+  const { client, stack: name, emit } = deployment;
+  const watch = createWatch(deployment, { isOwn: true });
   // The next deployment can begin between two reads.
   const find = async (wanted: number, known: RevisionJson): Promise<RevisionJson | undefined> => {
     if (known.Number <= wanted) return known.Number === wanted ? known : undefined;
@@ -41,12 +31,11 @@ export async function followRevision(
   await reportFailure(deployment, own.Failure);
   const failed = `revision ${number} of ${name} failed`;
   const next = await find(number + 1, latest);
-  if (next?.RollbackTo === undefined) {
+  if (next?.RollbackTo === undefined)
     throw new DeployError(
       "failed",
       `${failed}, and was not rolled back. Deploy a corrected version, or see \`swarm-node stack logs ${name}\`.`,
     );
-  }
   emit({ type: "rolling-back", revision: next.RollbackTo });
   const rollback = await find(next.Number, await watch.untilEnded(next.Number));
   const { State: state, Failure: failure } = rollback ?? {};
@@ -66,18 +55,14 @@ interface Watch {
 }
 
 /** Reads the stack again and again, and reports each service whose state has changed. If none does, it reports why. */
-export function createWatch(
-  deployment: Deployment,
-  name: string,
-  { isOwn }: { isOwn: boolean },
-): Watch {
-  const { client, signal, emit } = deployment;
+export function createWatch(deployment: Deployment, { isOwn }: { isOwn: boolean }): Watch {
+  const { client, stack: name, signal, emit } = deployment;
   const shown = new Map<string, string>();
   let last: StackJson | undefined;
   let explainAtMs = Infinity;
   const read = async (): Promise<StackJson> => {
     try {
-      if (last !== undefined) await sleep(DEPLOY_POLL_MS, undefined, { signal });
+      if (last !== undefined) await sleep(limits.DEPLOY_POLL_MS, undefined, { signal });
       return (last = await repeatWhileDown(deployment, () => client.stacks.inspect(name, READ)));
     } catch (cause) {
       const reason = signal.aborted ? "stopped waiting." : messageOf(cause);
@@ -94,7 +79,7 @@ export function createWatch(
       if (text === (shown.get(Name) ?? "ready")) continue;
       emit({ type: "service", service });
       shown.set(Name, text);
-      explainAtMs = performance.now() + DEPLOY_EXPLAIN_AFTER_MS;
+      explainAtMs = performance.now() + limits.DEPLOY_EXPLAIN_AFTER_MS;
     }
   };
   const explainStandstill = async (): Promise<void> => {
@@ -115,7 +100,7 @@ export function createWatch(
       }
     },
     untilReady: async (number) => {
-      const endMs = performance.now() + UNHEALTHY_STACK_WAIT_MS;
+      const endMs = performance.now() + limits.UNHEALTHY_STACK_WAIT_MS;
       for (let stack = last ?? (await read()); ; stack = await read()) {
         if (stack.Revision.Number !== number) return;
         show(stack);
@@ -140,7 +125,10 @@ async function reportFailure(
   if (taskId === undefined) return;
   const lines: string[] = [];
   let problem: string | undefined;
-  const options = { tail: FAILURE_LOG_LINES, signal: AbortSignal.timeout(DEPLOY_READ_TIMEOUT_MS) };
+  const options = {
+    tail: limits.FAILURE_LOG_LINES,
+    signal: AbortSignal.timeout(limits.DEPLOY_READ_TIMEOUT_MS),
+  };
   try {
     for await (const { text } of client.tasks.logs(taskId, options)) lines.push(text);
   } catch (error) {

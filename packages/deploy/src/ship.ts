@@ -2,9 +2,9 @@ import { ClientError, isClientError } from "@waggle/client";
 import { isUnanswered, messageOf, onAbort } from "@waggle/client/internal";
 import type { Source } from "@waggle/compose/stack";
 import { openDigestCache } from "./artifacts/digest-cache.ts";
-import type { Shipment, ShipOptions } from "./artifacts/shipment.ts";
+import type { ShipOptions } from "./artifacts/shipment.ts";
 import { aborted, DeployError } from "./errors.ts";
-import { Builders } from "./images/builders.ts";
+import { createBuilders, type ImageShipment } from "./images/engines.ts";
 import { resolveImage } from "./images/resolve-image.ts";
 import { SOURCES_AT_ONCE } from "./limits.ts";
 
@@ -21,18 +21,18 @@ export async function shipSources(
 ): Promise<Map<Source, string>> {
   const stop = new AbortController();
   const stopListening = onAbort(options.signal, () => stop.abort(aborted()));
-  const shipment: Shipment = {
+  const shipment: ImageShipment = {
     ...options,
     cache: await openDigestCache(options.env),
+    builders: createBuilders(options),
     signal: stop.signal,
     notify: (subject, message) => options.emit({ type: "notice", subject, message }),
   };
-  const builders = new Builders(shipment);
   const references = new Map<Source, string>();
   const work = async (queue: Source[]): Promise<void> => {
     for (let source = queue.shift(); source && !stop.signal.aborted; source = queue.shift()) {
       try {
-        references.set(source, await ship(shipment, builders, source));
+        references.set(source, await ship(shipment, source));
       } catch (cause) {
         stop.abort(failureOf(source, cause));
       }
@@ -46,7 +46,7 @@ export async function shipSources(
     ...Array.from({ length: SOURCES_AT_ONCE }, () => work(others)),
   ]);
   stopListening();
-  await Promise.all([builders.close(), shipment.cache.save()]);
+  await Promise.all([shipment.builders.close(), shipment.cache.save()]);
   stop.signal.throwIfAborted();
   return references;
 }
@@ -59,13 +59,13 @@ function failureOf({ name }: Source, cause: unknown): Error {
     : new DeployError("source-failed", message, { cause });
 }
 
-async function ship(shipment: Shipment, builders: Builders, source: Source): Promise<string> {
+async function ship(shipment: ImageShipment, source: Source): Promise<string> {
   switch (source.kind) {
     case "image":
-      return resolveImage(shipment, builders, source);
+      return resolveImage(shipment, source);
     case "build":
-      return (await import("./images/ship-build.ts")).shipBuild(shipment, builders, source);
+      return (await import("./images/ship-build.ts")).shipBuild(shipment, source);
     case "folder":
-      return (await import("./bundles/ship-folder.ts")).shipFolder(shipment, source);
+      return (await import("./bundles.ts")).shipFolder(shipment, source);
   }
 }

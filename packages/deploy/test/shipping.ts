@@ -30,12 +30,12 @@ export async function folderWith(files: Readonly<Record<string, string>> = {}): 
 export async function createLaptop(client: Client, env: Readonly<Record<string, string>> = {}) {
   const home = await folderWith();
   const events: DeployEvent[] = [];
-  const deployment = deploymentOf(client, {
+  const deployment = deploymentOf(client, "shop", {
     env: { HOME: home, PATH: home, DOCKER_HOST: `unix://${home}/none.sock`, ...env },
     onEvent: (event) => events.push(event),
   });
   const ship = async (source: Source, options: Partial<ShipOptions> = {}): Promise<string> =>
-    (await shipSources([source], { ...deployment, dryRun: false, ...options })).get(source)!;
+    (await shipSources([source], { ...deployment, ...options })).get(source)!;
   /** One line for each notice. */
   const notices = (): string =>
     events

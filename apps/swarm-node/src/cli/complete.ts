@@ -4,8 +4,8 @@ import { LOCAL, readContexts } from "@waggle/client/internal";
 import { createRemoteClient, machinesOf } from "@waggle/client/internal/machines";
 import type { CliIo } from "../io/cli-io.ts";
 import { COMPLETION_SSH_TIMEOUT_MS, COMPLETION_TIMEOUT_MS } from "../limits.ts";
+import { splitWords } from "./arguments.ts";
 import { clientSocketPath, selectContext } from "./context.ts";
-import { splitWords } from "./split-words.ts";
 
 type Candidate = readonly [word: string, description?: string];
 

@@ -1,13 +1,27 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { Command, InvalidArgumentError } from "commander";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Command, InvalidArgumentError, Option } from "commander";
 import { type Client, ClientError, createClient, isClientError } from "@waggle/client";
 import { type Context, currentContext, findContext, onAbort } from "@waggle/client/internal";
-import { sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
+import {
+  connectFailure,
+  isDataDirectoryLocked,
+  sharedSocketOf,
+  SYSTEM_DATA_DIRECTORY,
+} from "@waggle/node/host";
 import { codeOf, messageOf } from "../errors.ts";
-import { type CliIo, variable } from "../io/cli-io.ts";
-import { defaultDataDirectory } from "../io/data-directory.ts";
-import { awaitStartingNode } from "./await-starting-node.ts";
+import { type CliIo, defaultDataDirectory, print, variable } from "../io/cli-io.ts";
+import { formatOption } from "../io/output.ts";
+import { START_GRACE_MS_MAX, START_WAIT_TIMEOUT_MS } from "../limits.ts";
+
+const POLL_MS = 50;
+/** If waiting takes longer than this, the command prints a message. */
+const SILENT_MS = 1_000;
+/** How much longer than this command a node may take to start. */
+const MARGIN_MS = 1_000;
+/** Errors of connecting to a socket that no node serves yet. */
+const NOT_YET = ["ENOENT", "ECONNREFUSED"];
 
 /** Options that every command has. */
 export interface GlobalOptions {
@@ -73,6 +87,51 @@ export class CliCommand extends Command {
     return new CliCommand(name, this.#io);
   }
 
+  /** Adds a subcommand, and returns it. With a description, `command` would run another program. */
+  subcommand(name: string, description: string): CliCommand {
+    return this.command(name).description(description);
+  }
+
+  /** Adds the subcommand `ls`. */
+  listCommand(description: string): CliCommand {
+    return this.subcommand("ls", description).alias("list");
+  }
+
+  /** Adds an option without a value. */
+  flag(flags: string, description: string): this {
+    return this.option(flags, description, false);
+  }
+
+  /** Adds an option that can be repeated. Its value is the list of all that `read` returns. */
+  listOption(flags: string, description: string, read = (text: string) => [text]): this {
+    return this.option(flags, description, (text, all) => [...all, ...read(text)], [] as string[]);
+  }
+
+  /** Adds an option whose value is one of `choices`. */
+  choiceOption(
+    flags: string,
+    description: string,
+    choices: readonly string[],
+    initial?: string,
+  ): this {
+    return this.addOption(new Option(flags, description).choices(choices).default(initial));
+  }
+
+  /** Adds `--format`. `createProgram` adds `--json` to each command that has it. */
+  formatOption(): this {
+    return this.addOption(formatOption());
+  }
+
+  /** The action of a command that reads data from the node, and prints them as text or as JSON. */
+  printAction<T>(
+    render: (data: T) => string,
+    read: (client: Client, ...args: never[]) => Promise<T>,
+  ): this {
+    return this.formatOption().clientAction(async (client, ...args) =>
+      print(await read(client, ...args), render, this.opts(), this.#io),
+    );
+  }
+
   /** Like `action`, with a client of the node before the arguments and options. */
   clientAction(run: (client: Client, ...args: never[]) => Promise<void>): this {
     return this.action((...args) =>
@@ -116,6 +175,34 @@ async function withLocalClient<T>(
   } finally {
     stopListening();
     client.close();
+  }
+}
+
+/**
+ * Waits if a node is starting but does not serve its socket yet, so that `swarm-node run &` and the next command can be
+ * pasted together. Returns when the node serves, when no node is starting, or after a timeout. The command then reports
+ * the error.
+ */
+export async function awaitStartingNode(
+  socketPath: string,
+  dataDirectory: string,
+  io: Pick<CliIo, "err" | "signal">,
+  uptimeMs: () => number = () => process.uptime() * 1000,
+): Promise<void> {
+  const begin = uptimeMs();
+  // If a node was started together with this command, it needs about as long as this command to start and lock its data
+  // directory.
+  const graceEnd = begin + Math.min(begin + MARGIN_MS, START_GRACE_MS_MAX);
+  let isMentioned = false;
+  while (!io.signal.aborted && NOT_YET.includes((await connectFailure(socketPath)) ?? "")) {
+    const now = uptimeMs();
+    const isStarting = await isDataDirectoryLocked(dataDirectory);
+    if (now > (isStarting ? begin + START_WAIT_TIMEOUT_MS : graceEnd)) return;
+    if (isStarting && !isMentioned && now - begin > SILENT_MS) {
+      io.err(`waiting for the node at ${socketPath} to start\n`);
+      isMentioned = true;
+    }
+    await sleep(POLL_MS, undefined, { signal: io.signal }).catch(() => undefined);
   }
 }
 

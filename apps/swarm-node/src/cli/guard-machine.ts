@@ -28,11 +28,10 @@ function requireSsh(name: string, context: Context | undefined): void {
 }
 
 function guardThisMachine(name: string, options: GlobalOptions, io: CliIo): void {
-  if ((options.context ?? LOCAL) !== LOCAL) {
+  if ((options.context ?? LOCAL) !== LOCAL)
     throw new InvalidArgumentError(
       `\`${name}\` acts only on this machine: leave out --context. To start a node on another one, use \`swarm-node machine add\`.`,
     );
-  }
   try {
     const context = selectContext(options, io);
     if (context === undefined) return;
@@ -51,10 +50,9 @@ function guardOneNode(name: string, options: GlobalOptions, io: CliIo): void {
   const urls = context.machines.map(({ url }) => url);
   // `leave` deletes the node's state, and its user may have forgotten the current context.
   const isNamed = Boolean(options.context ?? io.env["WAGGLE_CONTEXT"]);
-  if (urls.length > 1 || (name === "leave" && !isNamed)) {
+  if (urls.length > 1 || (name === "leave" && !isNamed))
     throw new InvalidArgumentError(
       `\`${name}\` changes one node, and commands go to the context ${context.name}. Name the node with --context: ${urls.join(", ")}, or ${LOCAL}.`,
     );
-  }
   if (!isNamed) io.err(`On ${urls.join()}, of the context ${context.name}:\n`);
 }

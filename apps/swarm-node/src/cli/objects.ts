@@ -6,8 +6,8 @@ import {
   isClientError,
   type NodeJson,
 } from "@waggle/client";
-import type { CliIo } from "../io/cli-io.ts";
-import { formatOption, type FormatOptions, renderJson } from "../io/output.ts";
+import type { CliIo, FormatOptions } from "../io/cli-io.ts";
+import { formatOption, renderJson } from "../io/output.ts";
 import { collectFilters } from "./arguments.ts";
 import type { CliCommand } from "./context.ts";
 
@@ -51,12 +51,10 @@ export function addObjectCommands<T, Options>(
 ): Readonly<Record<"ls" | "inspect" | "rm", CliCommand>> {
   const noun = group.name();
   const ls = group
-    .command("ls")
-    .alias("list")
-    .description(`list ${noun}s`)
+    .listCommand(`list ${noun}s`)
     .option("-f, --filter <key=value>", `${kind.filters} (repeatable)`, collectFilters)
     .addOption(new Option("-q, --quiet", "print only the ids").conflicts("json"))
-    .addOption(formatOption())
+    .formatOption()
     .clientAction(async (client, options: ListOptions & Options) => {
       const found = await kind.list(client, options.filter);
       if (options.quiet) io.out(found.map((each) => `${kind.idOf(each, options)}\n`).join(""));

@@ -12,14 +12,13 @@ import { addContextCommands } from "./commands/context.ts";
 import { addDashboardCommand } from "./commands/dashboard.ts";
 import { addDemoCommand } from "./commands/demo.ts";
 import { addDeployCommand } from "./commands/deploy.ts";
-import { addDialStdioCommand } from "./commands/dial-stdio.ts";
 import { addDoctorCommands } from "./commands/doctor.ts";
 import { addEventsCommand } from "./commands/events.ts";
 import { addExecCommand } from "./commands/exec.ts";
 import { addExplainCommands } from "./commands/explain.ts";
 import { addFileCommands } from "./commands/files.ts";
 import { addJobCommands } from "./commands/job.ts";
-import { addMachineCommands } from "./commands/machine.ts";
+import { addDialStdioCommand, addMachineCommands } from "./commands/machine.ts";
 import { addNetworkCommands } from "./commands/network.ts";
 import { addNodeCommands } from "./commands/node.ts";
 import { addPlanCommands } from "./commands/plan.ts";
@@ -34,8 +33,7 @@ import { addUserCommands } from "./commands/user.ts";
 import { addVolumeCommands } from "./commands/volume.ts";
 import { CliCommand } from "./context.ts";
 import { guardMachine } from "./guard-machine.ts";
-import { FIRST_STEPS, GROUPS, helpConfiguration } from "./help.ts";
-import { suggestCommand } from "./suggest-command.ts";
+import { FIRST_STEPS, GROUPS, helpConfiguration, suggestCommand } from "./help.ts";
 
 /** Creates the whole command line. */
 export function createProgram(io: CliIo): Command {
@@ -78,7 +76,7 @@ export function createProgram(io: CliIo): Command {
   addFileCommands(program, "secret", io);
   addFileCommands(program, "config", io);
   addNetworkCommands(program, io);
-  addRouteCommands(program, io);
+  addRouteCommands(program);
   addVolumeCommands(program, io);
   addCertificateCommands(program, io);
   program.commandsGroup(GROUPS.security);
@@ -87,7 +85,7 @@ export function createProgram(io: CliIo): Command {
   addExecCommand(program, io);
   addEventsCommand(program, io);
   addTopCommand(program, io);
-  addExplainCommands(program, io);
+  addExplainCommands(program);
   addPlanCommands(program, io);
   addDoctorCommands(program, io);
   addDashboardCommand(program, io);

@@ -16,14 +16,12 @@ export interface ProjectOptions {
 
 /** Adds the options of `readProject`. */
 export function addProjectOptions<T extends Command>(command: T): T {
-  const repeatable = (value: string, previous: readonly string[] = []): readonly string[] =>
-    collect(value, previous);
   return (
     command
       .option(
         "-f, --file <file>",
         "a Compose file, or - for standard input; later ones are merged over earlier ones (default: compose.yaml and compose.override.yaml, here or in a folder above)",
-        repeatable,
+        collect,
       )
       .option(
         "--name <name>",
@@ -33,12 +31,12 @@ export function addProjectOptions<T extends Command>(command: T): T {
       .option(
         "--env-from, --env-file <file>",
         "a file with variables for the Compose files; repeatable. Write --env-from if it has NODE_OPTIONS (default: .env)",
-        repeatable,
+        collect,
       )
       .option(
         "--profile <profile>",
         "also use the services of this profile; repeatable (default: $COMPOSE_PROFILES)",
-        repeatable,
+        collect,
       )
       .option(
         "--project-directory <folder>",

@@ -3,8 +3,7 @@ import { CommanderError, InvalidArgumentError } from "commander";
 import { isClientError } from "@waggle/client";
 import { isContextError, isUnanswered } from "@waggle/client/internal";
 import { codeOf, messageOf } from "../errors.ts";
-import { useCliTerms } from "../io/cli-terms.ts";
-import { confirm } from "./confirm.ts";
+import { useCliTerms } from "../io/output.ts";
 import { createProgram } from "./program.ts";
 
 const interrupted = new AbortController();
@@ -40,4 +39,16 @@ try {
     process.stderr.write(`swarm-node: ${useCliTerms(messageOf(error))}\n`);
     process.exitCode = isClientError(error) && isUnanswered(error) ? 3 : 1;
   }
+}
+
+/** Asks a question at the terminal. Only `y` and `yes` agree; Ctrl-C and Ctrl-D do not. */
+export async function confirm(question: string, signal: AbortSignal): Promise<boolean> {
+  const { createInterface } = await import("node:readline");
+  process.stderr.write(`${question} [y/N] `);
+  for await (const line of createInterface({ input: process.stdin, terminal: false, signal })) {
+    process.stdin.unref();
+    return /^y(?:es)?$/i.test(line.trim());
+  }
+  process.stderr.write("\n");
+  return false;
 }

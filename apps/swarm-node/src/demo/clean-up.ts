@@ -4,12 +4,12 @@ import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
+import { findEngine, systemDisk } from "@waggle/node/host";
+import { readIdentity, removeLeftNetworks } from "@waggle/node/maintenance";
 import type { Executor } from "@waggle/swarm-agent";
 import { createDockerExecutor } from "@waggle/swarm-agent/docker";
 import { createProcessExecutor } from "@waggle/swarm-agent/process";
-import { readIdentity, removeLeftNetworks } from "@waggle/node/maintenance";
-import { findEngine, systemDisk } from "@waggle/node/host";
-import { messageOf, NodeError } from "../errors.ts";
+import { messageOf, unavailable } from "../errors.ts";
 import { isRunning, listProcesses } from "../processes/list-processes.ts";
 
 const NODE_STOP_TIMEOUT_MS = 20_000;
@@ -32,7 +32,7 @@ export async function cleanUpRun(directory: string): Promise<void> {
   await attempt("networks", removeNetworks());
   if (problems.length > 0) {
     const message = `some processes or tasks did not stop, so ${directory} was not deleted. ${problems.join("; ")}`;
-    throw new NodeError("unavailable", message);
+    throw unavailable(message);
   }
   await rm(directory, { recursive: true, force: true, maxRetries: 5 });
 }
@@ -71,9 +71,8 @@ async function endNodeProcesses(dataDirectory: string): Promise<void> {
   for (const signal of ["SIGCONT", "SIGTERM"] as const) signalAll(pids, signal);
   if (await haveEnded(pids, NODE_STOP_TIMEOUT_MS)) return;
   signalAll(pids, "SIGKILL");
-  if (!(await haveEnded(pids, KILL_TIMEOUT_MS))) {
+  if (!(await haveEnded(pids, KILL_TIMEOUT_MS)))
     throw new Error(`process ${pids.join(", ")} was killed but has not ended`);
-  }
 }
 
 /** The folder name of a demo is random. So a process with it as its data directory is a node of that demo. */

@@ -3,15 +3,20 @@ import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { formSwarm, LocalNode } from "@waggle/local-swarm";
 import { USUAL_ENGINE_SOCKET } from "@waggle/node/host";
-import { messageOf, NodeError } from "../errors.ts";
-import { useCliTerms } from "../io/cli-terms.ts";
+import { messageOf, unavailable } from "../errors.ts";
+import { useCliTerms } from "../io/output.ts";
 import { swarmNodeProgram } from "../own-files.ts";
 import { cleanUpRun } from "./clean-up.ts";
-import { dashboardLink } from "./dashboard-link.ts";
-import { deploySample, SAMPLE_SERVICE } from "./deploy-sample.ts";
-import { type DemoAddresses, instructions } from "./instructions.ts";
+import { dashboardLink, type DemoAddresses, instructions } from "./instructions.ts";
 import { defaultDirectory, killedRuns, openRun } from "./run.ts";
-import { answers, chooseHttpsPort, choosePort, routeAnswers } from "./sample-port.ts";
+import {
+  answers,
+  chooseHttpsPort,
+  choosePort,
+  deploySample,
+  routeAnswers,
+  SAMPLE_SERVICE,
+} from "./sample.ts";
 import { createScreen, type DemoIo, type Screen } from "./screen.ts";
 import { readSnapshot, type SwarmSnapshot } from "./snapshot.ts";
 
@@ -47,17 +52,13 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   const httpsPort = await chooseHttpsPort(wanted);
   // Only containers need overlay networks, and these change the firewall of the machine.
   const flags = overlay && existsSync(USUAL_ENGINE_SOCKET) ? [] : ["--no-overlay"];
+  flags.push("--http-port=0", `--https-port=${httpsPort}`);
   const run = await openRun(directory);
+  const common = { directory: run.directory, flags, program: swarmNodeProgram() };
   const create = (role: string, count: number): LocalNode[] =>
     Array.from(
       { length: count },
-      (_, index) =>
-        new LocalNode({
-          name: `${role}-${index + 1}`,
-          directory: run.directory,
-          flags: [...flags, "--http-port=0", `--https-port=${httpsPort}`],
-          program: swarmNodeProgram(),
-        }),
+      (_, at) => new LocalNode({ ...common, name: `${role}-${at + 1}` }),
     );
   const nodes = { managers: create("manager", MANAGERS), workers: create("worker", WORKERS) };
   run.forwardTo(() => nodes.managers.map(({ socketPath }) => socketPath));
@@ -150,7 +151,7 @@ async function anySnapshot(
   screen: Screen,
 ): Promise<SwarmSnapshot | undefined> {
   const pids = new Map([...managers, ...workers].map(({ name, pid }) => [name, pid]));
-  let last: unknown = new NodeError("unavailable", "all managers have stopped");
+  let last: unknown = unavailable("all managers have stopped");
   for (const manager of [...managers]) {
     if (manager.pid === undefined) continue;
     try {

@@ -1,7 +1,11 @@
-import { existsSync } from "node:fs";
+import { existsSync, fstatSync } from "node:fs";
 import { delimiter, join } from "node:path";
+import type { LocalNode } from "@waggle/local-swarm";
 import { swarmNodeCommand } from "../own-files.ts";
-import { SAMPLE_SERVICE } from "./deploy-sample.ts";
+import { SAMPLE_SERVICE } from "./sample.ts";
+
+const STDOUT = 1;
+const READABLE_BY_OTHERS = 0o044;
 
 /** How users reach a demo. */
 export interface DemoAddresses {
@@ -50,6 +54,16 @@ export function instructions(
       ? `For the link to the dashboard, run: ${swarmNode} dashboard --socket ${quoted(socketPath)}`
       : `Dashboard: ${dashboardLink}`,
   ].join("\n");
+}
+
+/**
+ * The link to the dashboard of the first manager. `undefined` if that does not answer, or if the output goes to a file
+ * that other users can read: with the token, they could run commands as this user.
+ */
+export async function dashboardLink([manager]: readonly LocalNode[]): Promise<string | undefined> {
+  const output = fstatSync(STDOUT);
+  if (output.isFile() && (output.mode & READABLE_BY_OTHERS) !== 0) return undefined;
+  return manager?.client.swarm.dashboardLink().catch(() => undefined);
 }
 
 export function isOnPath(program: string): boolean {

@@ -2,9 +2,9 @@ import { existsSync } from "node:fs";
 import { lstat, mkdir, mkdtemp, readdir, readlink, rename, rm, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import { isServed } from "@waggle/node/host";
-import { NodeError } from "../errors.ts";
-import { cleanUpRun, runWhenKilled } from "./clean-up.ts";
+import { unavailable } from "../errors.ts";
 import { swarmNodeProgram } from "../own-files.ts";
+import { cleanUpRun, runWhenKilled } from "./clean-up.ts";
 import { openManagerProxy } from "./manager-proxy.ts";
 
 const SOCKET = "docker.sock";
@@ -33,12 +33,10 @@ export function defaultDirectory(): string {
 export async function openRun(directory: string): Promise<Run> {
   await mkdir(directory, { recursive: true, mode: 0o700 });
   const found = await lstat(directory);
-  if (!found.isDirectory() || found.uid !== process.getuid?.() || (found.mode & 0o022) !== 0) {
-    throw new NodeError(
-      "unavailable",
+  if (!found.isDirectory() || found.uid !== process.getuid?.() || (found.mode & 0o022) !== 0)
+    throw unavailable(
       `${directory} is not a folder that only you can write to. Remove it, or choose another one with --directory.`,
     );
-  }
   const run = await mkdtemp(join(directory, RUN_PREFIX));
   const stopWatching = runWhenKilled(
     [...swarmNodeProgram(), "demo", "--clean-up", run],

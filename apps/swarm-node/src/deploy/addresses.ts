@@ -11,6 +11,9 @@ import { CERTIFICATE_POLL_MS, CERTIFICATE_WAIT_MS } from "../limits.ts";
 /** Ports on which programs usually speak HTTP. Others are printed without a scheme. */
 const WEB_PORT = /^(?:80|[3459]000|8\d{3})$/;
 
+/** What a command needs to read a stack after its deployment, and to print the result. */
+export type StackIo = CliIo & Pick<Deployment, "client" | "emit">;
+
 /** What the published ports of a stack do. */
 export interface Addresses {
   /** One line for each port. */
@@ -103,7 +106,7 @@ function addressOf(node: NodeJson | undefined, port: PortJson): string {
  * the addresses that should answer, but do not.
  */
 export async function printRoutes(
-  io: Deployment & CliIo,
+  io: StackIo,
   stack: string,
   idle: Addresses["idle"],
 ): Promise<string[]> {

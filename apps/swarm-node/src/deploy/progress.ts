@@ -1,27 +1,24 @@
+import type { PinnedVolumeJson, StackServiceStatusJson } from "@waggle/client";
 import { formatNotice } from "@waggle/compose";
 import type { FolderVolume } from "@waggle/compose/stack";
-import type { DeployEvent } from "@waggle/deploy";
+import type { DeployEvent, VolumeFill } from "@waggle/deploy";
 import type { CliIo } from "../io/cli-io.ts";
-import { useCliTerms } from "../io/cli-terms.ts";
 import { renderFindings } from "../io/describe.ts";
-import { oneLine, renderLines, sizeText } from "../io/output.ts";
+import { oneLine, renderLines, sizeText, useCliTerms } from "../io/output.ts";
 import { renderData, renderPlan } from "./plan.ts";
 
 /** Returns a function that prints the events of a deployment. The plan goes to standard output, the rest to standard error. */
 export function createProgressPrinter(stack: string, io: CliIo): (event: DeployEvent) => void {
   let lastImport = "";
   return (event) => {
-    if (event.type === "planned") return io.out(renderPlan(stack, event.plan));
-    if (event.type === "data-planned") return io.out(renderData(event.plan, event.folders));
-    const text = renderProgress(stack, event);
-    if (text !== "" && text !== lastImport) io.err(text);
+    const text = renderEvent(stack, event);
+    const write = event.type === "planned" || event.type === "data-planned" ? io.out : io.err;
+    if (text !== "" && text !== lastImport) write(text);
     lastImport = event.type === "importing" ? text : "";
   };
 }
 
-type Progress = Exclude<DeployEvent, { type: "planned" | "data-planned" }>;
-
-function renderProgress(stack: string, event: Progress): string {
+function renderEvent(stack: string, event: DeployEvent): string {
   switch (event.type) {
     case "translated":
       return renderLines(event.notices.map(formatNotice));
@@ -37,32 +34,26 @@ function renderProgress(stack: string, event: Progress): string {
       return renderLine(event.subject, event.message);
     case "waiting":
       return `Waiting until revision ${event.revision} of ${oneLine(stack)} has ended. \`swarm-node stack rollback\` ends it now, and --force replaces it.\n`;
+    case "planned":
+      return renderPlan(stack, event.plan);
+    case "data-planned":
+      return renderData(event.plan, event.folders);
     case "folder-changed":
       return renderChangedFolder(event.folder, event.needsRoot);
     case "warning":
       return `${useCliTerms(event.message)}\n`;
-    case "filling": {
-      const { folder, node, bytes } = event.fill;
-      const target = `the volume ${folder.name} on ${node.Hostname}`;
-      return renderLine(folder.shown, `uploading ${sizeText(bytes)} to ${target}`);
-    }
-    case "fill-progress": {
-      const { folder, bytes } = event.fill;
-      return renderLine(folder.shown, `${sizeText(event.sentBytes)} of ${sizeText(bytes)}`);
-    }
-    case "importing": {
-      const { Name, Move } = event.volume;
-      const copied = Move?.CopiedBytes ? `, ${sizeText(Move.CopiedBytes)}` : "";
-      return renderLine(Name, `${Move?.Problem ?? Move?.Phase ?? ""}${copied}`);
-    }
+    case "filling":
+      return renderFill(event.fill);
+    case "fill-progress":
+      return renderFill(event.fill, event.sentBytes);
+    case "importing":
+      return renderImport(event.volume);
     case "overtaken":
       return `Revision ${event.revision} came first, so that plan was not applied.\n`;
     case "submitted":
       return "";
-    case "service": {
-      const { Name, State, Message } = event.service;
-      return renderLine(`  ${Name}`, State === "ready" ? State : useCliTerms(Message));
-    }
+    case "service":
+      return renderService(event.service);
     case "stalled":
       return `${renderFindings(event.findings)}\n`;
     case "service-failed":
@@ -78,6 +69,21 @@ function renderProgress(stack: string, event: Progress): string {
 
 function renderLine(subject: string, text: string): string {
   return renderLines([`${subject}: ${text}`]);
+}
+
+function renderFill({ folder, node, bytes }: VolumeFill, sentBytes?: number): string {
+  const start = `uploading ${sizeText(bytes)} to the volume ${folder.name} on ${node.Hostname}`;
+  const text = sentBytes === undefined ? start : `${sizeText(sentBytes)} of ${sizeText(bytes)}`;
+  return renderLine(folder.shown, text);
+}
+
+function renderImport({ Name, Move }: PinnedVolumeJson): string {
+  const copied = Move?.CopiedBytes ? `, ${sizeText(Move.CopiedBytes)}` : "";
+  return renderLine(Name, `${Move?.Problem ?? Move?.Phase ?? ""}${copied}`);
+}
+
+function renderService({ Name, State, Message }: StackServiceStatusJson): string {
+  return renderLine(`  ${Name}`, State === "ready" ? State : useCliTerms(Message));
 }
 
 function renderChangedFolder({ name, shown, path }: FolderVolume, needsRoot: boolean): string {

@@ -2,16 +2,10 @@
 import { InvalidArgumentError } from "commander";
 import type { Client } from "@waggle/client";
 import type { Project } from "@waggle/compose";
-import {
-  type ApplyOptions,
-  deployProject,
-  type DeployResult,
-  type RollbackOptions,
-  rollBackStack,
-} from "@waggle/deploy";
-import { type Deployment, repeatWhileDown } from "@waggle/deploy/internal";
+import { type ApplyOptions, deployProject, type DeployResult, rollBackStack } from "@waggle/deploy";
+import { repeatWhileDown } from "@waggle/deploy/internal";
 import type { CliIo } from "../io/cli-io.ts";
-import { describeAddresses, printRoutes } from "./addresses.ts";
+import { describeAddresses, printRoutes, type StackIo } from "./addresses.ts";
 import { describeNewVolumes } from "./plan.ts";
 import { createProgressPrinter } from "./progress.ts";
 
@@ -53,7 +47,7 @@ export async function runDeploy(
 export async function runRollback(
   client: Client,
   stack: string,
-  flags: ApplyFlags & Pick<RollbackOptions, "revision">,
+  flags: ApplyFlags & { readonly revision?: number | undefined },
   io: CliIo,
 ): Promise<void> {
   const emit = createProgressPrinter(stack, io);
@@ -77,13 +71,13 @@ function optionsOf({ dryRun, detach, force, yes }: ApplyFlags, io: CliIo): Apply
 
 /** @throws Error if a port or a route of the stack does not answer. */
 async function printResult(
-  io: Deployment & CliIo,
+  io: StackIo,
   { stack, plan, revision }: DeployResult,
   { detach }: ApplyFlags,
 ): Promise<void> {
-  if (revision === undefined) return;
-  if (detach)
-    return io.out(`The managers deploy revision ${revision}. See \`swarm-node stack ls\`.\n`);
+  if (revision !== undefined && detach)
+    io.out(`The managers deploy revision ${revision}. See \`swarm-node stack ls\`.\n`);
+  if (revision === undefined || detach) return;
   io.out(await repeatWhileDown(io, () => describeNewVolumes(io.client, stack, plan)));
   io.out(`Revision ${revision} of ${stack} is deployed.\n`);
   const ports = await repeatWhileDown(io, () => describeAddresses(io.client, stack));

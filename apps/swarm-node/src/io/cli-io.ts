@@ -1,3 +1,9 @@
+import { userInfo } from "node:os";
+import { join } from "node:path";
+import { InvalidArgumentError } from "commander";
+import { isRoot, SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
+import { renderJson, useCliTerms } from "./output.ts";
+
 /** Streams and environment of the command line. Tests pass their own. */
 export interface CliIo {
   readonly out: (text: string) => void;
@@ -12,4 +18,66 @@ export interface CliIo {
 /** A variable of the environment. An empty one counts as unset. */
 export function variable(env: CliIo["env"], name: string): string | undefined {
   return env[name] === "" ? undefined : env[name];
+}
+
+export type Format = "table" | "json";
+
+export interface FormatOptions {
+  readonly format: Format;
+}
+
+/** Prints data as text or as JSON. */
+export function print<T>(
+  data: T,
+  render: (data: T) => string,
+  { format }: FormatOptions,
+  io: Pick<CliIo, "out">,
+): void {
+  io.out(format === "json" ? renderJson(data) : render(data));
+}
+
+/** Prints the id of a new object. */
+export function printCreated(
+  { ID, Warnings = [] }: { readonly ID: string; readonly Warnings?: readonly string[] },
+  options: FormatOptions,
+  io: CliIo,
+): void {
+  printWarnings(Warnings, io);
+  print({ ID, Warnings }, () => `${ID}\n`, options, io);
+}
+
+export function printWarnings(warnings: readonly string[], io: CliIo): void {
+  for (const warning of warnings) io.err(`${useCliTerms(warning)}\n`);
+}
+
+/** For `catch`: after Ctrl-C, replaces the error by a message about what goes on. */
+export function explainInterrupt({ signal }: CliIo, message: string): (cause: unknown) => never {
+  return (cause) => {
+    throw signal.aborted ? new Error(message, { cause }) : cause;
+  };
+}
+
+/**
+ * The default data directory: a system directory for root, one in the home directory for other users.
+ * @throws InvalidArgumentError for a user without a home directory.
+ */
+export function defaultDataDirectory(env: CliIo["env"]): string {
+  const named = variable(env, "WAGGLE_DATA_DIR");
+  if (named !== undefined) return named;
+  if (isRoot()) return SYSTEM_DATA_DIRECTORY;
+  const data = variable(env, "XDG_DATA_HOME") ?? join(homeDirectory(env), ".local", "share");
+  return join(data, "waggle");
+}
+
+function homeDirectory(env: CliIo["env"]): string {
+  const named = variable(env, "HOME");
+  if (named !== undefined) return named;
+  try {
+    return userInfo().homedir;
+  } catch {
+    // Users of containers often have no entry in /etc/passwd.
+    throw new InvalidArgumentError(
+      "there is no directory for the node's data, because this user has no home directory: set HOME, or use --data-dir.",
+    );
+  }
 }

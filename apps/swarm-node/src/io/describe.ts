@@ -1,8 +1,7 @@
 import type { FindingJson, RouteJson, WhoAmIJson } from "@waggle/client";
 import { LOCAL } from "@waggle/client/internal";
 import type { CliIo } from "./cli-io.ts";
-import { useCliTerms } from "./cli-terms.ts";
-import { ago, renderLines } from "./output.ts";
+import { ago, renderLines, useCliTerms } from "./output.ts";
 
 /** Such as `ci (role deploy: shop, blog)`. */
 export function describeUser({ Name, Role, Stacks }: Omit<WhoAmIJson, "Managers">): string {

@@ -1,45 +1,13 @@
 import { Option } from "commander";
-import type { CliIo } from "./cli-io.ts";
-import { useCliTerms } from "./cli-terms.ts";
 import stringWidth from "string-width";
 
-export type Format = "table" | "json";
-
-export interface FormatOptions {
-  readonly format: Format;
-}
-
-/** The option `--format` of all commands that print data. `createProgram` adds `--json` to each of them. */
+/** The option `--format` of all commands that print data. */
 export function formatOption(usage = "--format <format>"): Option {
   return new Option(usage, "output format").choices(["table", "json"]).default("table");
 }
 
 export function jsonOption(): Option {
   return new Option("--json", "short for --format json").implies({ format: "json" });
-}
-
-/** Prints data as text or as JSON. */
-export function print<T>(
-  data: T,
-  render: (data: T) => string,
-  { format }: FormatOptions,
-  io: Pick<CliIo, "out">,
-): void {
-  io.out(format === "json" ? renderJson(data) : render(data));
-}
-
-/** Prints the id of a new object. */
-export function printCreated(
-  { ID, Warnings = [] }: { readonly ID: string; readonly Warnings?: readonly string[] },
-  options: FormatOptions,
-  io: CliIo,
-): void {
-  printWarnings(Warnings, io);
-  print({ ID, Warnings }, () => `${ID}\n`, options, io);
-}
-
-export function printWarnings(warnings: readonly string[], io: CliIo): void {
-  for (const warning of warnings) io.err(`${useCliTerms(warning)}\n`);
 }
 
 /** Replaces control characters with spaces. Texts from other nodes must not add lines or control the terminal. */
@@ -109,7 +77,7 @@ export function formatAge(ageMs: number): string {
 }
 
 /** Collects the values of a repeatable option. */
-export function collect(value: string, previous: readonly string[]): readonly string[] {
+export function collect(value: string, previous: readonly string[] = []): readonly string[] {
   return [...previous, value];
 }
 
@@ -117,4 +85,27 @@ export function collect(value: string, previous: readonly string[]): readonly st
 export function sizeText(bytes: number): string {
   if (bytes < 1e6) return `${Math.ceil(bytes / 1e3)} kB`;
   return bytes < 1e9 ? `${(bytes / 1e6).toFixed(1)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
+}
+
+/** What follows `docker` in the node's messages, and what follows `swarm-node` for the same. The first match counts. */
+const COMMANDS: readonly (readonly [RegExp, string])[] = [
+  [/\bdocker swarm ca --rotate\b/g, "ca rotate"],
+  [/\bdocker swarm update --autolock=true\b/g, "autolock on"],
+  [/\bdocker swarm (init|join|leave|unlock)\b/g, "$1"],
+  [/\bdocker node demote\b/g, "node update --role worker"],
+  [/\bdocker node promote\b/g, "node update --role manager"],
+  [/\bdocker (node|service|secret|config|network (?:create|ls|inspect|rm)|info|exec)\b/g, "$1"],
+];
+
+/**
+ * The node's messages name docker commands, because docker clients show them too. This replaces them with the commands
+ * of `swarm-node`, and removes gRPC codes. It also explains the answer to an unknown route.
+ */
+export function useCliTerms(message: string): string {
+  if (message === "page not found")
+    return "this node has an earlier release, which lacks this command. Update it, or use another node.";
+  return COMMANDS.reduce(
+    (text, [docker, own]) => text.replaceAll(docker, `swarm-node ${own}`),
+    message.replaceAll(/rpc error: code = \w+ desc = /g, ""),
+  );
 }

@@ -13,16 +13,16 @@ import {
   Ssh,
   withMachines,
 } from "@waggle/client/internal/machines";
-import { isLoopback } from "@waggle/node/host";
+import { isLoopback, type NodeError } from "@waggle/node/host";
 import { initBesideDocker, LISTEN_BESIDE_DOCKER } from "../doctor/machine/docker-swarm.ts";
-import { messageOf, NodeError } from "../errors.ts";
+import { messageOf, refusal, unavailable } from "../errors.ts";
 import type { CliIo } from "../io/cli-io.ts";
 import { describeUse } from "../io/describe.ts";
 import { MACHINE_MANAGERS } from "../limits.ts";
 import { packRelease, UNPACK } from "./release.ts";
 import type { SetupRequest, SetupResult } from "./setup.ts";
 import { type Survey, surveyMachine } from "./survey.ts";
-import { waitFor } from "./wait-for.ts";
+import { waitFor } from "./system.ts";
 
 /** The options of `swarm-node machine add`. */
 export interface MachineOptions {
@@ -45,7 +45,7 @@ export async function addMachine(
   const context = stored.all.find(({ name }) => name === options.context);
   if (context !== undefined && isUserContext(context)) {
     const message = `the context ${context.name} is that of a user, and machines are added over ssh. Name another --context.`;
-    throw new NodeError("invalid-argument", message);
+    throw refusal(message);
   }
   const listed = context?.machines ?? [];
   const ssh = new Ssh(address, env, "now");
@@ -56,11 +56,8 @@ export async function addMachine(
   const { dockerSwarmPort } = await install(ssh, survey, { user: survey.user, members }, io);
   const settings = { ...options, dockerSwarmPort };
   const node = await withMachines([ssh], signal, async (machine) => {
-    const {
-      NodeID: id,
-      LocalNodeState: state,
-      ControlAvailable: isManager,
-    } = (await machine.info()).Swarm;
+    const { Swarm: own } = await machine.info();
+    const { NodeID: id, LocalNodeState: state, ControlAvailable: isManager } = own;
     if (state === "locked")
       throw new MachineFailure(
         address,
@@ -113,7 +110,7 @@ async function findSwarm(
     if ((await Promise.all(others.map((ssh) => isBare(ssh, signal)))).every(Boolean))
       return undefined;
     const message = `${added.url} cannot join, because no manager of the context serves. For a new swarm, name another --context.\n${messageOf(cause)}`;
-    const error = new NodeError("unavailable", message, { cause });
+    const error = unavailable(message, { cause });
     if (others.length === managers.length) throw error;
     return error;
   }
@@ -167,8 +164,7 @@ async function createSwarm(
 ): Promise<void> {
   const { role, advertiseAddr, listenAddr, dockerSwarmPort } = settings;
   if (role === "worker")
-    throw new NodeError(
-      "invalid-argument",
+    throw refusal(
       "the first machine of a swarm must be a manager. Add one, then this machine again.",
     );
   const isUsable = listenAddr === undefined && isIPv4(address) && !isLoopback(address);
@@ -192,8 +188,7 @@ async function join(
   const isManager = role === undefined ? managers.length < MACHINE_MANAGERS : role === "manager";
   const { JoinTokens: tokens, DataPathPort: port } = await manager.swarm.inspect();
   if (port === dockerSwarmPort)
-    throw new NodeError(
-      "invalid-argument",
+    throw refusal(
       `the machine is in a Docker Swarm, whose networks use UDP port ${port}, as this swarm's do. It has not joined.` +
         " Let it leave that swarm, or begin a new swarm with this machine, under another --context.",
     );
@@ -224,8 +219,7 @@ async function awaitReady(
     return isReachable && node.Status.State === "ready" ? node : undefined;
   }, signal);
   if (ready !== undefined) return ready;
-  throw new NodeError(
-    "unavailable",
+  throw unavailable(
     `the node ${id} is in the swarm, but not ready. \`swarm-node explain node ${id}\` and \`swarm-node doctor network\` say why.`,
   );
 }

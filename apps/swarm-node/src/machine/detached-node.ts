@@ -4,10 +4,10 @@ import { createReadStream } from "node:fs";
 import { mkdir, open, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
-import { isServed } from "@waggle/node/host";
-import { messageOf, NodeError } from "../errors.ts";
+import { isServed, type NodeError } from "@waggle/node/host";
+import { messageOf, unavailable } from "../errors.ts";
 import { isRunning, listProcesses } from "../processes/list-processes.ts";
-import { waitFor } from "./wait-for.ts";
+import { waitFor } from "./system.ts";
 
 /** A node on a machine without systemd. */
 export class DetachedNode {
@@ -37,10 +37,7 @@ export class DetachedNode {
     if (pid === undefined) return;
     process.kill(pid, "SIGTERM");
     if (await waitFor(async () => ((await isRunning(pid)) ? undefined : true))) return;
-    throw new NodeError(
-      "unavailable",
-      `the node (process ${pid}) does not stop. See ${this.logFile}.`,
-    );
+    throw unavailable(`the node (process ${pid}) does not stop. See ${this.logFile}.`);
   }
 
   /** Resolves when the node serves its socket. */
@@ -73,5 +70,5 @@ export class DetachedNode {
 }
 
 function notStarted(reason: string): NodeError {
-  return new NodeError("unavailable", `the node does not start: ${reason}`);
+  return unavailable(`the node does not start: ${reason}`);
 }

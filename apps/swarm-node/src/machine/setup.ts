@@ -10,15 +10,14 @@ import {
   SYSTEM_DATA_DIRECTORY,
 } from "@waggle/node/host";
 import { askSocket, dockerSwarmPortOf } from "../doctor/machine/subject.ts";
-import { NodeError } from "../errors.ts";
+import { refusal } from "../errors.ts";
 import type { CliIo } from "../io/cli-io.ts";
 import { MACHINE_RELEASES_KEPT } from "../limits.ts";
 import { packageFolder } from "../own-files.ts";
 import { pingNode, usualSockets } from "../remote/dial-stdio.ts";
 import { VERSION } from "../version.ts";
-import { tryProgram } from "./programs.ts";
-import { admitUser } from "./socket-group.ts";
 import { startService } from "./start-service.ts";
+import { admitUser, tryProgram } from "./system.ts";
 
 export interface SetupRequest {
   /** The user of ssh, who must be able to open the socket. */
@@ -42,7 +41,7 @@ export async function setUpMachine(request: SetupRequest, io: CliIo): Promise<Se
   const release = packageFolder();
   const folder = resolve(release, "../..");
   if (basename(dirname(release)) !== "releases")
-    throw new NodeError("invalid-argument", "only `swarm-node machine add` runs this command.");
+    throw refusal("only `swarm-node machine add` runs this command.");
   const isRunning = await checkNode(request, io);
   const program = [await provideNode(folder), join(release, "bundle", "main.js")] as const;
   const launcher = resolve(folder, "../../bin/swarm-node");
@@ -76,21 +75,18 @@ export async function setUpMachine(request: SetupRequest, io: CliIo): Promise<Se
 async function checkNode({ members }: SetupRequest, { env }: CliIo): Promise<boolean> {
   for (const socketPath of usualSockets(env)) {
     if ((await connectFailure(socketPath)) === "EACCES")
-      throw new NodeError(
-        "invalid-argument",
+      throw refusal(
         `root runs a node there, which this user may not use. Log in as root, or add the user to the group of ${socketPath}.`,
       );
     const { version } = (await pingNode(socketPath)) ?? {};
     if (version === undefined) continue;
     if (version.localeCompare(VERSION, "en", { numeric: true }) > 0)
-      throw new NodeError(
-        "invalid-argument",
+      throw refusal(
         `its node has the release ${version}, and yours is ${VERSION}. The node was not changed. Update your swarm-node first.`,
       );
     const { NodeID: id } = (await createClient({ socketPath }).info()).Swarm;
     if (id === "" || members === undefined || members.includes(id)) return true;
-    throw new NodeError(
-      "invalid-argument",
+    throw refusal(
       "its node belongs to another swarm, and stays there. To move it, run `swarm-node leave` on that machine first.",
     );
   }

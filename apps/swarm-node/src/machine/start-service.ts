@@ -1,14 +1,12 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { isRoot, isServed } from "@waggle/node/host";
-import { NodeError } from "../errors.ts";
-import type { CliIo } from "../io/cli-io.ts";
-import { defaultDataDirectory } from "../io/data-directory.ts";
+import { refusal } from "../errors.ts";
+import { type CliIo, defaultDataDirectory } from "../io/cli-io.ts";
 import { findSystemd, installUnit, readUnit, UNIT } from "../systemd/install.ts";
 import { hasUsualSocket, renderUnit, withOptionsOf } from "../systemd/unit.ts";
 import { DetachedNode } from "./detached-node.ts";
-import { tryProgram } from "./programs.ts";
-import { provideSocketGroup } from "./socket-group.ts";
+import { provideSocketGroup, tryProgram } from "./system.ts";
 
 /** What is installed on this machine. */
 export interface Installation {
@@ -29,12 +27,10 @@ export async function startService(installation: Installation, io: CliIo): Promi
   const socket = join(dataDirectory, "docker.sock");
   const systemd = (await hasLastingSystemd()) ? findSystemd(io) : undefined;
   const unit = systemd && (await readUnit(join(systemd.folder, UNIT)));
-  if (unit !== undefined && !hasUsualSocket(unit, dataDirectory)) {
-    throw new NodeError(
-      "invalid-argument",
+  if (unit !== undefined && !hasUsualSocket(unit, dataDirectory))
+    throw refusal(
       `its ${UNIT} has another --data-dir or --socket, and was not changed. Add it with \`swarm-node context add\`.`,
     );
-  }
   const detached = new DetachedNode(folder, dataDirectory);
   const running = await detached.find();
   if (isRunning && unit === undefined && running === undefined)

@@ -6,16 +6,7 @@ import { join } from "node:path";
 import { connect } from "node:tls";
 import { InvalidArgumentError } from "commander";
 import { type Client, isClientError, type WhoAmIJson } from "@waggle/client";
-import {
-  CREDENTIAL_FILES,
-  credentialsFolder,
-  onAbort,
-  readCredentials,
-  readTlsAddress,
-  storeUserContext,
-  type TlsAddress,
-  writeCredentials,
-} from "@waggle/client/internal";
+import * as contexts from "@waggle/client/internal";
 import {
   explainTlsFailure,
   MachineFailure,
@@ -24,7 +15,7 @@ import {
   withMachines,
 } from "@waggle/client/internal/machines";
 import { authorityFingerprint, createUserKey, parseInvitation } from "@waggle/swarm-identity";
-import { messageOf, NodeError } from "../errors.ts";
+import { messageOf, unavailable } from "../errors.ts";
 import type { CliIo } from "../io/cli-io.ts";
 
 /**
@@ -35,21 +26,21 @@ import type { CliIo } from "../io/cli-io.ts";
 export async function acceptInvitation(
   name: string,
   text: string,
-  given: readonly TlsAddress[],
+  given: readonly contexts.TlsAddress[],
   io: CliIo,
 ): Promise<WhoAmIJson> {
   const { addresses, fingerprint, secret } = parseInvitation(text);
-  const machines = [...given, ...addresses.map(readTlsAddress)];
+  const machines = [...given, ...addresses.map(contexts.readTlsAddress)];
   if (machines.length === 0)
     throw new InvalidArgumentError("the invitation names no manager. Add one as tls://HOST:PORT.");
   const id = createHash("sha256").update(`folder ${secret}`).digest("hex").slice(0, 16);
-  const pending = credentialsFolder(`.invitation-${id}`, io.env);
+  const pending = contexts.credentialsFolder(`.invitation-${id}`, io.env);
   // The key is the last file.
-  if (!existsSync(join(pending, CREDENTIAL_FILES.key))) {
+  if (!existsSync(join(pending, contexts.CREDENTIAL_FILES.key))) {
     const authority = await fetchAuthority(machines, fingerprint, io.signal);
-    await writeCredentials(pending, { authority, ...createUserKey() });
+    await contexts.writeCredentials(pending, { authority, ...createUserKey() });
   }
-  const credentials = readCredentials(pending);
+  const credentials = contexts.readCredentials(pending);
   const user = await withMachines(
     machines.map((address) => new TlsMachine(address, credentials)),
     io.signal,
@@ -57,9 +48,9 @@ export async function acceptInvitation(
   ).catch((cause: unknown) => {
     if (isClientError(cause) && cause.status === 403) throw cause;
     const message = `${messageOf(cause)}\nThe invitation is not lost: run the same command again on this machine.`;
-    throw new NodeError("unavailable", message, { cause });
+    throw unavailable(message, { cause });
   });
-  await storeUserContext(name, { machines, credentials }, io.env);
+  await contexts.storeUserContext(name, { machines, credentials }, io.env);
   await rm(pending, { recursive: true, force: true });
   return user;
 }
@@ -76,21 +67,21 @@ async function redeem(client: Client, secret: string): Promise<WhoAmIJson> {
 
 /** Resolves to the certificate with the fingerprint, from the first manager that shows it. */
 async function fetchAuthority(
-  machines: readonly TlsAddress[],
+  machines: readonly contexts.TlsAddress[],
   fingerprint: string,
   interrupted: AbortSignal,
 ): Promise<string> {
   const done = new AbortController();
   const end = (): void => done.abort();
   const deadline = setTimeout(end, SSH_TIMEOUT_MS);
-  const stopListening = onAbort(interrupted, end);
+  const stopListening = contexts.onAbort(interrupted, end);
   try {
     return await Promise.any(machines.map((at) => authorityAt(at, fingerprint, done.signal)));
   } catch (cause) {
     const reasons = (cause as AggregateError).errors.map(messageOf).join("\n");
     const advice =
       "The invitation was not used. If the managers have other addresses here, add one as tls://HOST:PORT.";
-    throw new NodeError("unavailable", `${reasons}\n${advice}`, { cause });
+    throw unavailable(`${reasons}\n${advice}`, { cause });
   } finally {
     clearTimeout(deadline);
     stopListening();
@@ -100,7 +91,7 @@ async function fetchAuthority(
 
 /** Nothing is sent on this connection, because nothing is verified yet. @throws MachineFailure */
 async function authorityAt(
-  address: TlsAddress,
+  address: contexts.TlsAddress,
   fingerprint: string,
   signal: AbortSignal,
 ): Promise<string> {

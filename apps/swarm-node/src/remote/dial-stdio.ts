@@ -4,7 +4,6 @@ import { createConnection, type Socket } from "node:net";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { variable } from "../io/cli-io.ts";
 import { DIAL_REPORT_INTERVAL_MS, PING_TIMEOUT_MS } from "../limits.ts";
 
 /** Written out here, because `@waggle/node/host` would slow down the start of each connection. */
@@ -12,13 +11,13 @@ const [ROOT_DIRECTORY, SHARED_SOCKET] = ["/var/lib/waggle", "/run/waggle/docker.
 
 /** Where this user may find a node: at the socket that the environment names, or at their own and then at root's. */
 export function usualSockets(env: Readonly<Record<string, string | undefined>>): string[] {
-  const { WAGGLE_SOCKET: socket, WAGGLE_DATA_DIR: named } = env;
+  const { WAGGLE_SOCKET: socket, WAGGLE_DATA_DIR: named, XDG_DATA_HOME: data = "" } = env;
   if (socket) return [socket.replace(/^unix:\/\//, "")];
   if (named) return [join(named, "docker.sock")];
   const own =
     process.getuid?.() === 0
       ? ROOT_DIRECTORY
-      : join(variable(env, "XDG_DATA_HOME") ?? join(homedir(), ".local", "share"), "waggle");
+      : join(data || join(homedir(), ".local", "share"), "waggle");
   return [join(own, "docker.sock"), SHARED_SOCKET];
 }
 

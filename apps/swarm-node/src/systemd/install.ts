@@ -4,7 +4,7 @@ import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { isRoot } from "@waggle/node/host";
-import { codeOf, messageOf, NodeError } from "../errors.ts";
+import { codeOf, messageOf, refusal, unavailable } from "../errors.ts";
 import type { CliIo } from "../io/cli-io.ts";
 import { TASKS_UNIT, UNIT_MARK } from "./unit.ts";
 
@@ -41,8 +41,7 @@ export async function installUnit(
   try {
     await systemctl(target, isChanged || mustRestart ? "restart" : "start", UNIT);
   } catch (cause) {
-    throw new NodeError(
-      "unavailable",
+    throw unavailable(
       `${file} was installed, but the node does not start: ${await lastLogLine(target)}\nsystemd keeps trying. Install it` +
         " again with other options, or run `swarm-node systemd uninstall`.",
       { cause },
@@ -73,8 +72,7 @@ export async function readUnit(file: string): Promise<string | undefined> {
     throw error;
   }
   if (content.startsWith(UNIT_MARK)) return content;
-  throw new NodeError(
-    "invalid-argument",
+  throw refusal(
     `${file} was not written by this command. Nothing was changed. Remove it first if it is not needed.`,
   );
 }
@@ -83,7 +81,7 @@ async function systemctl(target: SystemdTarget, ...args: readonly string[]): Pro
   try {
     await promisify(execFile)("systemctl", [...target.options, ...args]);
   } catch (cause) {
-    throw new NodeError("unavailable", messageOf(cause).trim(), { cause });
+    throw unavailable(messageOf(cause).trim(), { cause });
   }
 }
 
@@ -98,14 +96,25 @@ async function lastLogLine({ options }: SystemdTarget): Promise<string> {
 
 /** @throws NodeError `unavailable` if the machine does not run systemd. */
 export function findSystemd(io: CliIo): SystemdTarget {
-  if (!existsSync("/run/systemd/system")) {
-    throw new NodeError(
-      "unavailable",
+  if (!existsSync("/run/systemd/system"))
+    throw unavailable(
       "this machine does not run systemd. Nothing was changed. Let another supervisor run `swarm-node run`, and stop it with" +
         " SIGTERM.",
     );
-  }
   if (isRoot()) return { folder: "/etc/systemd/system", options: [] };
   const configuration = io.env["XDG_CONFIG_HOME"] ?? join(io.env["HOME"] ?? "", ".config");
   return { folder: join(configuration, "systemd", "user"), options: ["--user"] };
+}
+
+/**
+ * Notifies systemd that the node is ready, if its unit has `Type=notify`. Uses the program `systemd-notify`, because
+ * Node.js cannot write to systemd's socket.
+ */
+export async function notifyReady({ env, err }: CliIo): Promise<void> {
+  if (env["NOTIFY_SOCKET"] === undefined) return;
+  try {
+    await promisify(execFile)("systemd-notify", ["--ready"], { env });
+  } catch (error) {
+    err(`cannot notify systemd that the node is ready: ${messageOf(error)}\n`);
+  }
 }

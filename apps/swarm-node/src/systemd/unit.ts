@@ -1,4 +1,4 @@
-import { NodeError } from "../errors.ts";
+import { refusal } from "../errors.ts";
 
 /** The unit in which the executor for processes creates the control groups of tasks. */
 export const TASKS_UNIT = "waggle-tasks.service";
@@ -67,13 +67,11 @@ export function hasUsualSocket(unit: string, dataDirectory: string): boolean {
 
 /** Quotes an argument for `ExecStart`, in which systemd replaces `%` and `$`. */
 function quoteArgument(text: string): string {
-  if (text.includes("\r")) {
-    throw new NodeError(
-      "invalid-argument",
+  if (text.includes("\r"))
+    throw refusal(
       `${JSON.stringify(text)} contains a carriage return, probably from a file with Windows line ends. Nothing was changed.` +
         " Remove it.",
     );
-  }
   const expanded = text.replaceAll("%", "%%").replaceAll("$", "$$$$");
   if (/^[\w./:@%$+,=-]+$/.test(expanded)) return expanded;
   // systemd reads the escapes of JSON, also those of control characters.

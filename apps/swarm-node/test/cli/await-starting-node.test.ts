@@ -3,8 +3,8 @@ import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { awaitStartingNode } from "../../src/cli/await-starting-node.ts";
 import { lockDataDirectory } from "../../../../packages/node/src/system/data-directory/lock.ts";
+import { awaitStartingNode } from "../../src/cli/context.ts";
 
 let directory: string;
 let server: Server | undefined;

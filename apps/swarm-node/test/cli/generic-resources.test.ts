@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { readGenericResources } from "../../src/cli/generic-resources.ts";
+import { readGenericResources } from "../../src/cli/run-options.ts";
 
 test("reads numbers of units and names of units, also several in one option", () => {
   expect(readGenericResources(["GPU=UUID1", "SSD=3", "GPU=UUID2,FPGA=x"])).toEqual([

@@ -1,10 +1,10 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { startNode } from "@waggle/node";
 import { beforeAll } from "vitest";
+import { startNode } from "@waggle/node";
+import { splitWords } from "../../src/cli/arguments.ts";
 import { createProgram } from "../../src/cli/program.ts";
-import { splitWords } from "../../src/cli/split-words.ts";
 
 /** The first `init` also loads the code of managers. */
 export const TIMEOUT_MS = 120_000;

@@ -1,8 +1,8 @@
 // Secrets, configs, networks, lists and logs, on a real node.
 import { writeFile } from "node:fs/promises";
-import type { FileJson, NetworkJson, ServiceJson } from "@waggle/client";
 import { expect, it } from "vitest";
-import { replicasText } from "../../src/cli/commands/service-table.ts";
+import type { FileJson, NetworkJson, ServiceJson } from "@waggle/client";
+import { replicasText } from "../../src/cli/commands/service.ts";
 import { TIMEOUT_MS, useLocalNode } from "./local-node.ts";
 
 const { cli, pathOf } = useLocalNode();

@@ -1,9 +1,9 @@
 // The options of services, on a real node. No node runs containers, so their tasks stay pending.
 import { writeFile } from "node:fs/promises";
-import type { ServiceJson } from "@waggle/client";
 import { beforeAll, describe, expect, it } from "vitest";
-import { splitWords } from "../../src/cli/split-words.ts";
+import type { ServiceJson } from "@waggle/client";
 import { createDocker } from "@waggle/local-swarm/testing";
+import { splitWords } from "../../src/cli/arguments.ts";
 import { TIMEOUT_MS, useLocalNode } from "./local-node.ts";
 
 const { cli, pathOf } = useLocalNode();

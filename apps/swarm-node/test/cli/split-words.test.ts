@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { splitWords } from "../../src/cli/split-words.ts";
+import { splitWords } from "../../src/cli/arguments.ts";
 
 // The results of docker 28.2.2 for the same texts.
 it.each([

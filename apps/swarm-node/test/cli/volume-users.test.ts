@@ -1,6 +1,6 @@
-import type { WaitingTaskJson } from "@waggle/client";
 import { expect, test } from "vitest";
-import { untilUsersRun } from "../../src/cli/commands/volume-users.ts";
+import type { WaitingTaskJson } from "@waggle/client";
+import { untilUsersRun } from "../../src/cli/commands/volume-tasks.ts";
 
 /** Resolves to the virtual time that the command has waited. */
 async function waitWith(waitingAt: (ms: number) => WaitingTaskJson[]): Promise<number> {

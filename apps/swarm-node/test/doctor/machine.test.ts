@@ -4,16 +4,8 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ManagerProbe, probeManager } from "@waggle/node/maintenance";
 import { expect, onTestFinished, test } from "vitest";
-import { checkMtu, checkNames } from "../../src/doctor/machine/addresses.ts";
-import { checkCertificates } from "../../src/doctor/machine/certificates.ts";
-import { checkClock } from "../../src/doctor/machine/clock.ts";
-import { checkDisk, judgeLatency, judgeSpace } from "../../src/doctor/machine/disk.ts";
-import { checkFreePort, checkManagerPort, checkPort } from "../../src/doctor/machine/ports.ts";
-import { checkPrograms } from "../../src/doctor/machine/programs.ts";
-import { checkDockerSwarm, checkEngine, checkVersions } from "../../src/doctor/machine/software.ts";
-import { askSocket, readSubject, type SocketAnswer } from "../../src/doctor/machine/subject.ts";
+import { type ManagerProbe, probeManager } from "@waggle/node/maintenance";
 import { createFakeHost } from "../../../../packages/node/test/support/fake-host.ts";
 import {
   credentialsOf,
@@ -21,6 +13,23 @@ import {
   FOREIGN_ROOT,
   ROOT,
 } from "../../../../packages/node/test/support/test-authority.ts";
+import { checkCertificates } from "../../src/doctor/machine/certificates.ts";
+import { checkClock } from "../../src/doctor/machine/check-machine.ts";
+import { checkDisk, judgeLatency, judgeSpace } from "../../src/doctor/machine/disk.ts";
+import {
+  checkFreePort,
+  checkManagerPort,
+  checkMtu,
+  checkNames,
+  checkPort,
+} from "../../src/doctor/machine/network.ts";
+import {
+  checkDockerSwarm,
+  checkEngine,
+  checkPrograms,
+  checkVersions,
+} from "../../src/doctor/machine/software.ts";
+import { askSocket, readSubject, type SocketAnswer } from "../../src/doctor/machine/subject.ts";
 
 async function temporaryDirectory(): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), "waggle-doctor-"));

@@ -1,6 +1,6 @@
-import type { Finding } from "@waggle/node/host";
 import { expect, it } from "vitest";
-import { printFindings } from "../../src/doctor/print-findings.ts";
+import type { Finding } from "@waggle/node/host";
+import { printFindings } from "../../src/doctor/machine/report.ts";
 
 const fine: Finding = { level: "ok", check: "mtu", subject: "a", message: "packets arrive" };
 const fault: Finding = { ...fine, level: "fault", message: "no\nanswer", fix: "ip link set up" };

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { useCliTerms } from "../../src/io/cli-terms.ts";
+import { useCliTerms } from "../../src/io/output.ts";
 
 it.each([
   ["rpc error: code = InvalidArgument desc = name is taken", "name is taken"],

@@ -2,8 +2,7 @@ import { chmod, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promis
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { installUnit, uninstallUnit, UNIT } from "../../src/systemd/install.ts";
-import { notifyReady } from "../../src/systemd/notify.ts";
+import { installUnit, notifyReady, uninstallUnit, UNIT } from "../../src/systemd/install.ts";
 import { renderUnit } from "../../src/systemd/unit.ts";
 
 const unitFor = (argument: string): string =>

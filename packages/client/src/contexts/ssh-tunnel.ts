@@ -19,7 +19,7 @@ export class SshTunnel extends Tunnel {
   readonly #child: SshProcess["child"];
 
   constructor(ssh: AskingMachine, { child, ended }: SshProcess) {
-    super(ssh);
+    super(ssh, child.stdout, child.stdin);
     this.#ssh = ssh;
     this.#child = child;
     let isAsked = false;
@@ -38,21 +38,6 @@ export class SshTunnel extends Tunnel {
       if (!isAsked) this.destroy(failure ?? new MachineFailure(ssh.address, "the node hung up"));
       else if (failure !== undefined && child.exitCode !== null) this.reset("ssh has ended");
     });
-  }
-
-  override _read(): void {
-    this.#child.stdout.resume();
-  }
-
-  override _write(chunk: Buffer, _encoding: string, done: () => void): void {
-    this.emit("request");
-    // If ssh has ended, the reader notices.
-    this.#child.stdin.write(chunk, () => done());
-  }
-
-  override _final(done: () => void): void {
-    this.#child.stdin.end();
-    done();
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {

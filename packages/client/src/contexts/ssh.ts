@@ -10,16 +10,10 @@ import { promisify } from "node:util";
 import { messageOf } from "../errors.ts";
 import { codeOf, type Environment, onAbort, quote } from "../helpers.ts";
 import { type SshAddress, sshTarget } from "./addresses.ts";
-import {
-  SSH_COMMAND_TIMEOUT_MS,
-  SSH_MESSAGE_CHARS_MAX,
-  SSH_PERSIST_SECONDS,
-  SSH_TIMEOUT_MS,
-} from "./limits.ts";
-import { explainExit } from "./ssh-failure.ts";
 import { type SshProcess, SshTunnel } from "./ssh-tunnel.ts";
 import { configurationFolder } from "./store.ts";
-import { type Machine, MachineFailure, type Tunnel } from "./tunnel.ts";
+import { type FailureKind, type Machine, MachineFailure, type Tunnel } from "./tunnel.ts";
+import * as limits from "./limits.ts";
 
 /** A socket's path has at most 103 bytes on macOS. ssh appends 17 characters at first, and reads `%` and spaces itself. */
 const USABLE_CONTROL_PATH = /^\/[\w./+@-]{1,85}$/;
@@ -91,17 +85,15 @@ export class Ssh implements Machine {
       child.kill();
       child.stdout.destroy();
     };
-    const timer = setTimeout(stop, SSH_COMMAND_TIMEOUT_MS);
+    const timer = setTimeout(stop, limits.SSH_COMMAND_TIMEOUT_MS);
     const stopListening = onAbort(signal, stop);
     try {
       child.stdin.end(input);
       return { output: await text(child.stdout), failure: await ended };
     } catch {
       const reason = signal.aborted ? "interrupted" : "the command there did not end in time";
-      return {
-        output: "",
-        failure: new MachineFailure(this.address, `${reason}. It is safe to try again.`),
-      };
+      const failure = new MachineFailure(this.address, `${reason}. It is safe to try again.`);
+      return { output: "", failure };
     } finally {
       clearTimeout(timer);
       stopListening();
@@ -117,7 +109,7 @@ export class Ssh implements Machine {
   async #awaitEnd(child: ChildProcessWithoutNullStreams): Promise<MachineFailure | undefined> {
     let said = "";
     child.stderr.setEncoding("utf8").on("data", (more: string) => {
-      said = (said + more).slice(-SSH_MESSAGE_CHARS_MAX);
+      said = (said + more).slice(-limits.SSH_MESSAGE_CHARS_MAX);
     });
     const saidAll = new Promise((resolve) => child.stderr.on("close", resolve));
     try {
@@ -137,7 +129,7 @@ export class Ssh implements Machine {
   async #findDefaults(): Promise<string[]> {
     const asked = promisify(execFile)("ssh", ["-G", ...sshTarget(this.address)], {
       env: this.#env,
-      timeout: SSH_TIMEOUT_MS,
+      timeout: limits.SSH_TIMEOUT_MS,
     });
     // If this fails, the connection does too, and says why.
     const { stdout: settings } = await asked.catch(() => ({ stdout: "" }));
@@ -146,7 +138,7 @@ export class Ssh implements Machine {
     if (/^serveraliveinterval 0$/m.test(settings)) options.push("ServerAliveInterval=10");
     const path = /^controlpath /m.test(settings) ? undefined : await this.#controlPath(settings);
     if (path !== undefined) {
-      const persist = `ControlPersist=${SSH_PERSIST_SECONDS}`;
+      const persist = `ControlPersist=${limits.SSH_PERSIST_SECONDS}`;
       options.push("ControlMaster=auto", `ControlPath=${path}`, persist);
     }
     return options.flatMap((option) => ["-o", option]);
@@ -171,4 +163,56 @@ export class Ssh implements Machine {
 export function withSwarmNode({ socket }: SshAddress): string {
   const named = socket === undefined ? "" : ` WAGGLE_SOCKET=${quote(socket)}`;
   return `export PATH="$HOME/.local/bin:$PATH:/usr/local/bin"${named};`;
+}
+
+/** Exit codes of ssh for its own errors, and of a shell for an unknown program. */
+const [SSH_FAILED, NOT_FOUND] = [255, 127];
+
+/** Explains why ssh ended, from its exit code and its messages. */
+export function explainExit(
+  address: SshAddress,
+  code: number | null,
+  said: string,
+): MachineFailure {
+  const login = `${address.port === undefined ? "" : `-p ${address.port} `}${address.destination}`;
+  const add = `\`swarm-node machine add ${address.url.slice("ssh://".length)}\``;
+  const last = oneLine(said.trim().split("\n").at(-1) ?? "") || `exit code ${code}`;
+  const failure = (reason: string, kind?: FailureKind): MachineFailure =>
+    new MachineFailure(address, reason, kind);
+  if (code === SSH_FAILED) {
+    if (said.includes("IDENTIFICATION HAS CHANGED"))
+      return failure(
+        `its host key has changed. Find out why; \`ssh ${login}\` shows the new key and how to remove the old one.`,
+      );
+    if (said.includes("Host key verification failed"))
+      return failure(
+        `its host key is unknown. Run \`ssh ${login}\` once and compare the key, or add it to ~/.ssh/known_hosts.`,
+        "login",
+      );
+    if (/Permission denied \(|Too many authentication failures/.test(said))
+      return failure(
+        `it refused your key. Check the user's name, and load the key with \`ssh-add\` or install it with \`ssh-copy-id ${login}\`.`,
+        "login",
+      );
+    return failure(`ssh failed (${last}). Check that \`ssh ${login}\` works.`);
+  }
+  const [, error, socket] = /^dial-stdio: failed (\S+) (.*)/m.exec(said) ?? [];
+  if (error === "EACCES")
+    return failure(
+      `this user may not open the node's socket ${socket}. As root there, add the user to the socket's group. If the user may use sudo, ${add} does that.`,
+    );
+  if (error !== undefined)
+    return failure(`no node runs there (${error} at ${socket}). ${add} starts it.`);
+  if (code === NOT_FOUND && last.includes("swarm-node") && !last.includes("exec: /"))
+    return failure(`swarm-node is not installed there. ${add} installs it.`, "not-installed");
+  if (said.includes("unknown command 'dial-stdio'"))
+    return failure(`its swarm-node is too old for contexts. ${add} updates it.`);
+  // An error of the program can have several lines.
+  const [, own = last] = /^swarm-node: (.*)/ms.exec(said) ?? [];
+  return failure(oneLine(own));
+}
+
+/** Text from another machine must not add lines or control the terminal. */
+function oneLine(text: string): string {
+  return text.replaceAll(/\p{Cc}+/gu, " ").trim();
 }

@@ -52,9 +52,8 @@ export function isUserContext(context: Context): context is UserContext {
 
 /** A context with these machines, each of them once. @throws ContextError */
 export function contextOf(name: string, urls: readonly string[]): Context {
-  const unique = <T extends { url: string }>(all: T[]): T[] => [
-    ...new Map(all.map((machine) => [machine.url, machine])).values(),
-  ];
+  const unique = <T extends { url: string }>(all: T[]): T[] =>
+    Array.from(new Map(all.map((machine) => [machine.url, machine])).values());
   if (!urls.some(isTlsUrl)) return { name, machines: unique(urls.map(readSshAddress)) };
   if (urls.every(isTlsUrl)) return { name, machines: unique(urls.map(readTlsAddress)) };
   throw invalidArgument(
@@ -157,10 +156,8 @@ export async function rememberManagers(
   const stored = readContexts(env);
   const before = stored.all.find((context) => context.name === name);
   if (before === undefined) return;
-  const { machines } = contextOf(
-    name,
-    urlsOf([...addresses.map(readTlsAddress), ...before.machines]),
-  );
+  const named = addresses.map(readTlsAddress);
+  const { machines } = contextOf(name, urlsOf([...named, ...before.machines]));
   const after = contextOf(name, urlsOf(machines).slice(0, CONTEXT_MANAGERS_MAX));
   if (urlsOf(after.machines).join() === urlsOf(before.machines).join()) return;
   const all = stored.all.map((context) => (context === before ? after : context));
@@ -192,11 +189,10 @@ export function findContext(name: string, env: Environment): Context | undefined
   const exported = name === CREDENTIALS ? variable(env, CREDENTIALS) : undefined;
   if (exported !== undefined) return { name, ...parseExport(exported, CREDENTIALS) };
   // The next error would print it.
-  if (/^WGL(?:INV|CTX)-/.test(name)) {
+  if (/^WGL(?:INV|CTX)-/.test(name))
     throw invalidArgument(
       `this is a secret, not the name of a context. Pass it to \`swarm-node context add NAME\`, or put an exported context into ${CREDENTIALS}.`,
     );
-  }
   const { all } = readContexts(env);
   const found = all.find((context) => context.name === name);
   if (found !== undefined) return found;

@@ -92,7 +92,7 @@ class TlsTunnel extends Tunnel {
   readonly #socket: TLSSocket;
 
   constructor(machine: Machine, socket: TLSSocket) {
-    super(machine);
+    super(machine, socket, socket);
     this.#socket = socket;
     socket.on("data", (chunk: Buffer) => {
       this.heard();
@@ -102,20 +102,6 @@ class TlsTunnel extends Tunnel {
     socket.on("error", (error: Error) => {
       this.destroy(this.state === "" ? explainTlsFailure(machine.address, error) : error);
     });
-  }
-
-  override _read(): void {
-    this.#socket.resume();
-  }
-
-  override _write(chunk: Buffer, _encoding: string, done: () => void): void {
-    // Errors arrive as events.
-    this.#socket.write(chunk, () => done());
-  }
-
-  override _final(done: () => void): void {
-    this.#socket.end();
-    done();
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {

@@ -1,4 +1,4 @@
-import { Duplex } from "node:stream";
+import { Duplex, type Readable, type Writable } from "node:stream";
 import { onAbort } from "../helpers.ts";
 import { MACHINE_SILENCE_MS, SSH_TIMEOUT_MS } from "./limits.ts";
 
@@ -40,11 +40,16 @@ export abstract class Tunnel extends Duplex {
   state = "";
   /** Whether it waits for the next request. */
   isIdle = false;
+  readonly #input: Readable;
+  readonly #output: Writable;
   #silentMs = 0;
 
-  protected constructor(machine: Machine) {
+  /** @param input - Has what the node sends. @param output - Takes the requests. */
+  protected constructor(machine: Machine, input: Readable, output: Writable) {
     super();
     this.machine = machine;
+    this.#input = input;
+    this.#output = output;
     const ticker = setInterval(() => this.#tick(), TICK_MS).unref();
     this.once("close", () => clearInterval(ticker));
   }
@@ -90,6 +95,21 @@ export abstract class Tunnel extends Duplex {
     this.isIdle = true;
     for (const handle of this.handles()) handle.unref();
     this.emit("idle");
+  }
+
+  override _read(): void {
+    this.#input.resume();
+  }
+
+  override _write(chunk: Buffer, _encoding: string, done: () => void): void {
+    this.emit("request");
+    // The reader notices a connection that has failed.
+    this.#output.write(chunk, () => done());
+  }
+
+  override _final(done: () => void): void {
+    this.#output.end();
+    done();
   }
 
   /** What keeps the process alive. */

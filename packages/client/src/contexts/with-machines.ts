@@ -1,9 +1,8 @@
 import type { Client } from "../client.ts";
 import { ClientError, isClientError } from "../errors.ts";
 import { type Environment, onAbort } from "../helpers.ts";
-import { NoMachineError } from "./choose-manager.ts";
 import { invalidArgument } from "./errors.ts";
-import { createRemoteClient, type RemoteClient } from "./managers.ts";
+import { createRemoteClient, NoMachineError, type RemoteClient } from "./managers.ts";
 import { type Questions, Ssh } from "./ssh.ts";
 import {
   type Context,

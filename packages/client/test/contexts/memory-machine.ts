@@ -3,9 +3,8 @@ import { createServer } from "node:http";
 import { Duplex, PassThrough } from "node:stream";
 import { readSshAddress } from "../../src/contexts/addresses.ts";
 import { STATE_INTERVAL_MS } from "../../src/contexts/limits.ts";
-import { explainExit } from "../../src/contexts/ssh-failure.ts";
 import type { SshProcess } from "../../src/contexts/ssh-tunnel.ts";
-import { Ssh } from "../../src/contexts/ssh.ts";
+import { explainExit, Ssh } from "../../src/contexts/ssh.ts";
 
 const HANDLE = { ref: () => undefined, unref: () => undefined };
 

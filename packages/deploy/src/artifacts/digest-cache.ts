@@ -30,9 +30,7 @@ export async function openDigestCache(env: Environment): Promise<DigestCache> {
       if (blob !== undefined) set(key, blob);
       return blob;
     },
-    save: async () => {
-      if (file !== "") await write(file, entries).catch(() => undefined);
-    },
+    save: async () => (file === "" ? undefined : write(file, entries).catch(() => undefined)),
   };
 }
 

@@ -1,3 +1,4 @@
+import type { ComposeModel } from "@waggle/compose";
 import type { Deployment } from "../deployment.ts";
 import type { DigestCache } from "./digest-cache.ts";
 
@@ -8,8 +9,6 @@ export interface RunningImage {
 
 /** Options of `shipSources`. */
 export interface ShipOptions extends Deployment {
-  /** Builds and computes the references, but uploads nothing. */
-  readonly dryRun: boolean;
   /** The images that the stack's services have now. A tag keeps its digest while its registry does not answer. */
   readonly currentImages?: readonly string[] | undefined;
   /** By the name of each service: its present image, and the name that its Compose file gave for that. */
@@ -17,9 +16,7 @@ export interface ShipOptions extends Deployment {
   /** Absolute paths that no bundle may contain, such as the files of secrets. */
   readonly leaveOut?: readonly string[] | undefined;
   /** The secrets of the Compose model, for builds that use them. */
-  readonly secrets?:
-    | Readonly<Record<string, { readonly file?: string; readonly environment?: string }>>
-    | undefined;
+  readonly secrets?: ComposeModel["secrets"];
   /** Called for each reference that nodes pull with the user's credentials, with the value of `X-Registry-Auth`. */
   readonly onRegistryAuth?: ((reference: string, registryAuth: string) => void) | undefined;
 }

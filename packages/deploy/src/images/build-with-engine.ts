@@ -9,7 +9,7 @@ import type { Shipment } from "../artifacts/shipment.ts";
 import { ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
 import { argumentsOf, type BuildPlan, extraHostsOf, isRemote, ulimitsOf } from "./build-plan.ts";
 import { createTraceReader } from "./buildkit-trace.ts";
-import { credentialsFor, encodeHeader } from "./credentials.ts";
+import { credentialsFor, encodeHeader } from "./docker-program.ts";
 import type { Engine } from "./engines.ts";
 
 /** Keys that an Engine cannot carry out without the program. */

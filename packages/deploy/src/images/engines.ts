@@ -3,8 +3,10 @@ import { connect } from "node:net";
 import { Duplex } from "node:stream";
 import { type Client, type ClientOptions, createClient } from "@waggle/client";
 import type { Environment } from "@waggle/client/internal";
+import type { Shipment } from "../artifacts/shipment.ts";
+import type { Deployment } from "../deployment.ts";
 import { DOCKER_ANSWER_TIMEOUT_MS } from "../limits.ts";
-import { dockerHost } from "./docker-program.ts";
+import { askProgram, dockerHost } from "./docker-program.ts";
 
 /** A Docker Engine that can build and export images. */
 export interface Engine {
@@ -48,7 +50,7 @@ export async function findLocalEngine(env: Environment): Promise<Engine | undefi
 }
 
 /** The Engine at a socket, or behind the socket of a node. */
-export async function engineAt(api: Client, mayShareLoopback = false): Promise<Engine | undefined> {
+async function engineAt(api: Client, mayShareLoopback = false): Promise<Engine | undefined> {
   const version = await api.version({ timeoutMs: DOCKER_ANSWER_TIMEOUT_MS }).catch(() => undefined);
   const { Os, Arch, Platform } = (version ?? {}) as EngineVersion;
   // A node with an Engine adds itself to its components. Without one, it stands for the Engine.
@@ -60,17 +62,6 @@ export async function engineAt(api: Client, mayShareLoopback = false): Promise<E
 
 export async function inspectImage({ api }: Engine, image: string): Promise<EngineImage> {
   return (await api.request("GET", `/images/${image}/json`)) as EngineImage;
-}
-
-/** The platforms on which the nodes run containers, the most frequent first. */
-export async function platformsOfNodes(client: Client): Promise<readonly string[]> {
-  const counts = new Map<string, number>();
-  for (const { Description } of await client.nodes.list()) {
-    const { OS = "", Architecture = "" } = Description.Platform ?? {};
-    const platform = platformOf(OS, Architecture);
-    if (Architecture !== "") counts.set(platform, (counts.get(platform) ?? 0) + 1);
-  }
-  return [...counts].sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1)).map(([name]) => name);
 }
 
 /** Whether two platforms are equal, apart from a variant such as `v8`. */
@@ -113,4 +104,44 @@ function routeTo(host: string, env: Environment): ClientOptions {
       return stream.on("close", () => child.kill());
     },
   };
+}
+
+/** Where images can come from, and where they must run. Each answer is found once, when it is first needed. */
+export interface Builders {
+  local(): Promise<Engine | undefined>;
+  manager(): Promise<Engine | undefined>;
+  hasBuildx(): Promise<boolean>;
+  /** Those of the nodes, the most frequent first. */
+  platforms(): Promise<readonly string[]>;
+  close(): Promise<void>;
+}
+
+/** A shipment with the Engines that its images need. */
+export type ImageShipment = Shipment & { readonly builders: Builders };
+
+export function createBuilders({ client, env }: Deployment): Builders {
+  let local: Promise<Engine | undefined> | undefined;
+  let manager: Promise<Engine | undefined> | undefined;
+  let buildx: Promise<string | undefined> | undefined;
+  let platforms: Promise<readonly string[]> | undefined;
+  return {
+    local: () => (local ??= findLocalEngine(env)),
+    manager: () => (manager ??= engineAt(client)),
+    hasBuildx: async () =>
+      env["DOCKER_BUILDKIT"] !== "0" &&
+      (await (buildx ??= askProgram(["docker", "buildx", "version"], env))) !== undefined,
+    platforms: () => (platforms ??= platformsOfNodes(client)),
+    close: async () => (await local)?.api.close(),
+  };
+}
+
+/** The platforms on which the nodes run containers, the most frequent first. */
+async function platformsOfNodes(client: Client): Promise<readonly string[]> {
+  const counts = new Map<string, number>();
+  for (const { Description } of await client.nodes.list()) {
+    const { OS = "", Architecture = "" } = Description.Platform ?? {};
+    const platform = platformOf(OS, Architecture);
+    if (Architecture !== "") counts.set(platform, (counts.get(platform) ?? 0) + 1);
+  }
+  return [...counts].sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1)).map(([name]) => name);
 }

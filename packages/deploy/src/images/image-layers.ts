@@ -24,24 +24,18 @@ export class ImageLayers {
   /** By id: those that the manager has, and whose size is known. */
   readonly #stored = new Map<string, BlobReference>();
 
-  private constructor(ids: readonly string[], upload: ArtifactUpload, cache: DigestCache) {
+  constructor(ids: readonly string[], upload: ArtifactUpload, cache: DigestCache) {
     this.ids = ids;
     this.#upload = upload;
     this.#cache = cache;
   }
 
-  /** Begins with the layers that an earlier run has measured, and that the manager still has. */
-  static async open(
-    ids: readonly string[],
-    upload: ArtifactUpload,
-    cache: DigestCache,
-  ): Promise<ImageLayers> {
-    const layers = new ImageLayers(ids, upload, cache);
-    const known = ids.map((id) => [id, cache.get(`layer ${id}`)] as const);
-    layers.#missing = await upload.missing(known.map(([id, blob]) => blob?.digest ?? id));
+  /** Finds the layers that an earlier run has measured, and that the manager still has. Call it first. */
+  async findStored(): Promise<void> {
+    const known = this.ids.map((id) => [id, this.#cache.get(`layer ${id}`)] as const);
+    this.#missing = await this.#upload.missing(known.map(([id, blob]) => blob?.digest ?? id));
     for (const [id, blob] of known)
-      if (blob !== undefined && !layers.#missing.has(blob.digest)) layers.#stored.set(id, blob);
-    return layers;
+      if (blob !== undefined && !this.#missing.has(blob.digest)) this.#stored.set(id, blob);
   }
 
   isStored(id: string): boolean {

@@ -4,9 +4,8 @@ import type { Source } from "@waggle/compose/stack";
 import { isDigest, storedImageDigest } from "../artifacts/names.ts";
 import type { Shipment } from "../artifacts/shipment.ts";
 import { REGISTRY_TIMEOUT_MS } from "../limits.ts";
-import type { Builders } from "./builders.ts";
-import { credentialsFor, encodeHeader } from "./credentials.ts";
-import { inspectImage, isSamePlatform } from "./engines.ts";
+import { credentialsFor, encodeHeader } from "./docker-program.ts";
+import { type ImageShipment, inspectImage, isSamePlatform } from "./engines.ts";
 
 type ImageSource = Extract<Source, { kind: "image" }>;
 
@@ -20,11 +19,7 @@ const KEEPING_POLICIES: ReadonlySet<string | undefined> = new Set([
 ]);
 
 /** Returns a name under which all nodes get the same image, also after a rollback. */
-export async function resolveImage(
-  shipment: Shipment,
-  builders: Builders,
-  source: ImageSource,
-): Promise<string> {
+export async function resolveImage(shipment: ImageShipment, source: ImageSource): Promise<string> {
   const { name, image, pullPolicy } = source;
   const { env, notify } = shipment;
   const credentials = await credentialsFor(image, env);
@@ -38,7 +33,7 @@ export async function resolveImage(
   if (current !== undefined && KEEPING_POLICIES.has(pullPolicy)) {
     if (storedImageDigest(current) === undefined) return pulled(current);
     // It came from the user's Engine. As with Compose, a new build under that tag replaces it.
-    return (await shipLocal(shipment, builders, source)) ?? current;
+    return (await shipLocal(shipment, source)) ?? current;
   }
   const answer =
     pullPolicy === "never"
@@ -46,7 +41,7 @@ export async function resolveImage(
       : await askRegistry(shipment, image, registryAuth);
   if ("digest" in answer) return pulled(`${image}@${answer.digest}`);
   if (answer.isAbsent || !isFromRegistry(current)) {
-    const stored = await shipLocal(shipment, builders, source);
+    const stored = await shipLocal(shipment, source);
     if (stored !== undefined) return stored;
   }
   const outcome =
@@ -103,16 +98,15 @@ async function askRegistry(
 
 /** Stores the image of the local Engine, if that has one which the nodes can run. */
 async function shipLocal(
-  shipment: Shipment,
-  builders: Builders,
+  shipment: ImageShipment,
   source: ImageSource,
 ): Promise<string | undefined> {
   const { name, image, platform } = source;
-  const engine = await builders.local();
+  const engine = await shipment.builders.local();
   const found = engine && (await inspectImage(engine, image).catch(() => undefined));
   if (engine === undefined || found === undefined) return undefined;
   const own = `${found.Os}/${found.Architecture}`;
-  const wanted = platform === undefined ? await builders.platforms() : [platform];
+  const wanted = platform === undefined ? await shipment.builders.platforms() : [platform];
   if (!wanted.some((each) => isSamePlatform(each, own))) {
     shipment.notify(name, `${image} on this machine is for ${own}, not for ${wanted.join(" or ")}`);
     return undefined;

@@ -5,40 +5,34 @@ import { BUILD_OUTPUT_CHARS_MAX, BUILD_PROGRESS_INTERVAL_MS } from "../limits.ts
 import type { BuildPlan } from "./build-plan.ts";
 import { buildWithBuildx } from "./build-with-buildx.ts";
 import { buildWithEngine, keyForBuildx } from "./build-with-engine.ts";
-import type { Builders } from "./builders.ts";
-import { type Engine, inspectImage, isSamePlatform } from "./engines.ts";
+import { type Engine, type ImageShipment, inspectImage, isSamePlatform } from "./engines.ts";
 import { repositoryOf, shipImage } from "./ship-image.ts";
 
 type BuildSource = Extract<Source, { kind: "build" }>;
 
 /** Builds an image, stores it on the managers, and returns its name there. */
-export async function shipBuild(
-  shipment: Shipment,
-  builders: Builders,
-  source: BuildSource,
-): Promise<string> {
+export async function shipBuild(shipment: ImageShipment, source: BuildSource): Promise<string> {
+  const { builders } = shipment;
   const { name, build, image } = source;
   const [platform, local, hasBuildx] = await Promise.all([
-    platformFor(shipment, builders, source),
+    platformFor(shipment, source),
     builders.local(),
     builders.hasBuildx(),
   ]);
   const key = keyForBuildx(build);
-  if (key !== undefined && (local === undefined || !hasBuildx)) {
+  if (key !== undefined && (local === undefined || !hasBuildx))
     throw new Error(
       `build.${key} needs a Docker Engine and the docker command with buildx on this machine. Install them, or remove the key`,
     );
-  }
   const fits = (engine?: Engine): boolean =>
     engine !== undefined && isSamePlatform(engine.platform, platform ?? engine.platform);
   // Building for another architecture needs an emulator, and is slow.
   const manager = fits(local) || key !== undefined ? undefined : await builders.manager();
   const engine = fits(manager) ? manager : (local ?? manager);
-  if (engine === undefined) {
+  if (engine === undefined)
     throw new Error(
       "neither this machine nor the manager has a Docker Engine that could build it, and only administrators may use that of a manager. Start Docker, or set DOCKER_HOST",
     );
-  }
   shipment.emit({ type: "building", source: name, onManager: engine !== local });
   const tags = [repositoryOf(name), ...(image ? [image] : []), ...(build.tags ?? [])] as const;
   const built = await withOutput(shipment, name, (onOutput) => {
@@ -53,8 +47,7 @@ export async function shipBuild(
 
 /** A stored image has one platform. */
 async function platformFor(
-  { notify }: Shipment,
-  builders: Builders,
+  { notify, builders }: ImageShipment,
   { name, platform, build: { platforms: offered = [] } }: BuildSource,
 ): Promise<string | undefined> {
   if (platform !== undefined) return platform;

@@ -7,8 +7,7 @@ import { aborted, DeployError } from "../errors.ts";
 import type { FolderPlan, VolumeFill } from "../events.ts";
 import { awaitImport, fillVolume } from "./fill.ts";
 import { FolderReader } from "./folder-reader.ts";
-import { LocalChanges } from "./local-changes.ts";
-import { type Survey, surveyFolder } from "./survey.ts";
+import { LocalChanges, type Survey, surveyFolder } from "./survey.ts";
 
 /** A Compose project that the swarm can run. */
 export interface TranslatedProject extends Project {
@@ -80,15 +79,11 @@ export class ProjectData {
 
   /** Another deployment may have come first, while this one built its images or waited for its turn. */
   async #requireSameVolumes(): Promise<void> {
-    const { model, translation } = this.#project;
-    const hasMounted = translation.sources.some(
-      (source) => source.kind === "folder" && source.mounted,
-    );
-    if (!hasMounted && translation.volumes.length === 0) return;
-    const { client } = this.#deployment;
-    const deployed = await repeatWhileDown(this.#deployment, () =>
-      readDeployed(client, model.name),
-    );
+    const { translation } = this.#project;
+    const { sources, volumes: own } = translation;
+    const hasMounted = sources.some((source) => source.kind === "folder" && source.mounted);
+    if (!hasMounted && own.length === 0) return;
+    const deployed = await repeatWhileDown(this.#deployment, () => readDeployed(this.#deployment));
     const namesOf = ({ volumes, leftVolumes }: Translation): string =>
       JSON.stringify([volumes, leftVolumes].map((all) => all.map(({ name }) => name)));
     if (namesOf(await translateProject(this.#project, deployed)) === namesOf(translation)) return;
@@ -106,7 +101,7 @@ export class ProjectData {
     const { name, shown, path } = folder;
     try {
       await changes.note(folder);
-      const survey = await surveyFolder(path, this.#deployment.signal);
+      const survey = await surveyFolder(path, this.#deployment.signal, Infinity);
       const node = survey && nodeFor(folder, survey, place);
       if (survey === undefined || node === undefined) return [];
       const bytes = await this.#reader.measure(folder, survey);

@@ -204,7 +204,7 @@ test("the keys of a build become options of buildx", () => {
     ulimits: { nofile: { soft: 1, hard: 2 } },
   };
   const plan = { build, tags: ["a", "b"], platform: undefined, onOutput: () => undefined } as const;
-  expect(buildxArguments(plan, { token: { environment: "TOKEN" } }).join(" ")).toBe(
+  expect(buildxArguments(plan, { token: { name: "token", environment: "TOKEN" } }).join(" ")).toBe(
     "buildx build --load=true --progress=plain --tag=a --tag=b --file=/app/docker/api --build-arg=A=1" +
       " --add-host=db:10.0.0.1 --ulimit=nofile=1:2 --secret=id=npm,type=env,env=TOKEN -- /app",
   );

@@ -31,7 +31,7 @@ async function setup(files: Record<string, string> = { "data/rows": "old" }) {
     waitForMove: (begun) => Promise.resolve(begun),
   };
   const client = { volumes, services } as unknown as Client;
-  const deployment = deploymentOf(client, { env, onEvent: (event) => events.push(event) });
+  const deployment = deploymentOf(client, "shop", { env, onEvent: (event) => events.push(event) });
   /** Plans with this place for the volume. `null`: the managers say nothing about data. */
   const plan = async (place: Partial<StackDataJson> | null = {}) => {
     const project = await loadProject({ directory });

@@ -1,9 +1,8 @@
 import { Argument, type Command } from "commander";
 import type { Client } from "@waggle/client";
 import { type Context, contextOf } from "@waggle/client/internal";
-import { messageOf, NodeError } from "../../errors.ts";
-import type { CliIo } from "../../io/cli-io.ts";
-import { formatOption, type FormatOptions, print } from "../../io/output.ts";
+import { messageOf, refusal, unavailable } from "../../errors.ts";
+import { type CliIo, type FormatOptions, print } from "../../io/cli-io.ts";
 import { readKey } from "../../io/read-file.ts";
 import { type CliCommand, selectContext, withClient } from "../context.ts";
 
@@ -15,34 +14,24 @@ interface KeyOptions extends FormatOptions {
 /** Adds `autolock`, `unlock-key` and `unlock`. */
 export function addAutolockCommands(program: CliCommand, io: CliIo): void {
   program
-    .command("autolock")
-    .description(
+    .subcommand(
+      "autolock",
       "let managers need the unlock key after each start, so that a stolen disk reveals no keys",
     )
     .addArgument(new Argument("<state>", "whether managers are locked").choices(["on", "off"]))
-    .addOption(formatOption())
-    .clientAction(async ({ swarm }, state: string, options: FormatOptions) => {
+    .printAction(describeKey, async ({ swarm }, state: string) => {
       const EncryptionConfig = { AutoLockManagers: state === "on" };
       await swarm.update((spec) => ({ ...spec, EncryptionConfig }));
-      print({ unlockKey: await swarm.unlockKey() }, describeKey, options, io);
+      return { unlockKey: await swarm.unlockKey() };
     });
   program
-    .command("unlock-key")
-    .description("print the key that unlocks managers")
-    .option("-q, --quiet", "print only the key", false)
-    .option(
-      "--rotate",
-      "create a new key first; managers that are down still need the old one",
-      false,
-    )
-    .addOption(formatOption())
+    .subcommand("unlock-key", "print the key that unlocks managers")
+    .flag("-q, --quiet", "print only the key")
+    .flag("--rotate", "create a new key first; managers that are down still need the old one")
+    .formatOption()
     .clientAction(async ({ swarm }, options: KeyOptions) => {
-      if ((await swarm.unlockKey()) === "") {
-        throw new NodeError(
-          "invalid-argument",
-          "there is no unlock key. Create one with `swarm-node autolock on`.",
-        );
-      }
+      if ((await swarm.unlockKey()) === "")
+        throw refusal("there is no unlock key. Create one with `swarm-node autolock on`.");
       if (options.rotate === true)
         await swarm.update((spec) => spec, { rotateManagerUnlockKey: true });
       const unlockKey = await swarm.unlockKey();
@@ -50,16 +39,15 @@ export function addAutolockCommands(program: CliCommand, io: CliIo): void {
       else print({ unlockKey }, describeKey, options, io);
     });
   program
-    .command("unlock")
-    .description(
+    .subcommand(
+      "unlock",
       "start a locked manager, or all of a context; reads the unlock key from standard input",
     )
     .action(async (_options: unknown, command: Command) => {
       const context = selectContext(command.optsWithGlobals(), io);
       if (context !== undefined) return unlockContext(context, io);
       return withClient(command, io, async (client) => {
-        if (!(await isLocked(client)))
-          throw new NodeError("invalid-argument", "this node is not locked");
+        if (!(await isLocked(client))) throw refusal("this node is not locked");
         await client.swarm.unlock(await readKey(io));
         io.out("This manager is unlocked.\n");
       });
@@ -86,8 +74,8 @@ async function unlockContext({ name, machines }: Context, io: CliIo): Promise<vo
       failures.push(reason.startsWith(machine.url) ? reason : `${machine.url}: ${reason}`);
     });
   }
-  if (failures.length > 0) throw new NodeError("unavailable", failures.join("\n"));
-  if (key === undefined) throw new NodeError("invalid-argument", `no manager of ${name} is locked`);
+  if (failures.length > 0) throw unavailable(failures.join("\n"));
+  if (key === undefined) throw refusal(`no manager of ${name} is locked`);
 }
 
 function describeKey({ unlockKey: key }: { readonly unlockKey: string }): string {

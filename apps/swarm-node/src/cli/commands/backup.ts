@@ -1,15 +1,13 @@
-import type { SaveOptions } from "../../backup/save-backup.ts";
-import type { RestoreOptions } from "../../backup/send-backup.ts";
+import type { RestoreOptions, SaveOptions } from "../../backup.ts";
 import type { CliIo } from "../../io/cli-io.ts";
-import { formatOption } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
 import { advertiseOption, availabilityOption, listenOption } from "./swarm.ts";
 
 /** `backup` and `restore` */
 export function addBackupCommands(program: CliCommand, io: CliIo): void {
   program
-    .command("backup")
-    .description(
+    .subcommand(
+      "backup",
       "write the state of the swarm to an encrypted file, while the swarm runs (only on managers)",
     )
     .argument("<file>", "a new file")
@@ -19,12 +17,14 @@ export function addBackupCommands(program: CliCommand, io: CliIo): void {
     )
     .option("--with-layers", "add the images and bundles that the managers store")
     .clientAction(async (client, file: string, options: SaveOptions) => {
-      const { saveBackup } = await import("../../backup/save-backup.ts");
+      const { saveBackup } = await import("../../backup.ts");
       await saveBackup(client, { ...options, file }, io);
     });
   program
-    .command("restore")
-    .description("make this node, which is in no swarm, the only manager of the swarm in a backup")
+    .subcommand(
+      "restore",
+      "make this node, which is in no swarm, the only manager of the swarm in a backup",
+    )
     .argument("<file>", "a file of `swarm-node backup`")
     .option(
       "--key-file <path>",
@@ -37,15 +37,14 @@ export function addBackupCommands(program: CliCommand, io: CliIo): void {
         "of this node; with pause, tasks wait for other nodes (default: as in the backup)",
       ),
     )
-    .option(
+    .flag(
       "--without-nodes",
       "remove the workers too, and contact no former node: for all new machines, or for a separate copy",
-      false,
     )
-    .option("--dry-run", "only check the file and the key, and print what would be restored", false)
-    .addOption(formatOption())
+    .flag("--dry-run", "only check the file and the key, and print what would be restored")
+    .formatOption()
     .clientAction(async (client, file: string, options: RestoreOptions) => {
-      const { sendBackup } = await import("../../backup/send-backup.ts");
+      const { sendBackup } = await import("../../backup.ts");
       await sendBackup(client, { ...options, file }, io);
     });
 }

@@ -1,18 +1,16 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Command, InvalidArgumentError } from "commander";
+import { InvalidArgumentError } from "commander";
 import type { Client, NodeJson, SwarmJson } from "@waggle/client";
-import { NodeError } from "../../errors.ts";
-import type { CliIo } from "../../io/cli-io.ts";
-import { type Format, formatOption, print, renderTable } from "../../io/output.ts";
+import { unavailable } from "../../errors.ts";
+import { type CliIo, explainInterrupt } from "../../io/cli-io.ts";
+import { renderTable } from "../../io/output.ts";
 import { readText } from "../../io/read-file.ts";
 import type { CliCommand } from "../context.ts";
 
-interface CaOptions {
-  readonly format: Format;
+interface RotateOptions {
   readonly caCert?: string;
   readonly caKey?: string;
   readonly compromised: boolean;
-  readonly force: boolean;
 }
 
 const POLL_MS = 250;
@@ -33,38 +31,43 @@ const STAGES: Readonly<Record<string, string>> = {
 
 /** `ca root | status | rotate | finish` */
 export function addCaCommands(program: CliCommand, io: CliIo): void {
-  const ca = program
-    .command("ca")
-    .description("manage the certificates of the swarm (only on managers)");
-  const add = (
-    name: string,
-    run: (client: Client, io: CliIo, options: CaOptions) => Promise<void>,
-  ): Command =>
-    ca.command(name).clientAction((client, options: CaOptions) => run(client, io, options));
-  add("root", printRoot).description("print the root certificate").addOption(formatOption());
-  add("status", printStatus)
-    .description("show which nodes have a current certificate, and what an upgrade waits for")
-    .addOption(formatOption());
-  add("rotate", rotate)
-    .description("replace the root certificate, the certificates of all nodes, and the join tokens")
+  const ca = program.subcommand("ca", "manage the certificates of the swarm (only on managers)");
+  ca.subcommand("root", "print the root certificate").printAction(
+    ({ certificate }) => certificate,
+    readRoot,
+  );
+  ca.subcommand(
+    "status",
+    "show which nodes have a current certificate, and what an upgrade waits for",
+  ).printAction(renderStatus, readStatus);
+  ca.subcommand(
+    "rotate",
+    "replace the root certificate, the certificates of all nodes, and the join tokens",
+  )
     .option("--ca-cert <file>", "your own root certificate as PEM (default: a new one)")
     .option("--ca-key <file>", "its private key as PEM")
-    .option(
+    .flag(
       "--compromised",
       "after a manager or its disk was stolen: replace all other keys too; nodes that are down must join again",
-      false,
-    );
-  add("finish", finish)
-    .description(
-      "delete the shared secret of an earlier release, and replace the join tokens; cannot be undone",
     )
-    .option("--force", "even if nodes have no certificate yet; they must join again", false);
+    .clientAction((client, options: RotateOptions) => rotate(client, io, options));
+  ca.subcommand(
+    "finish",
+    "delete the shared secret of an earlier release, and replace the join tokens; cannot be undone",
+  )
+    .flag("--force", "even if nodes have no certificate yet; they must join again")
+    .clientAction(async (client, { force }: { readonly force: boolean }) => {
+      await client.swarm.finishUpgrade({ force });
+      io.out(
+        "The shared secret was deleted, and the join tokens were replaced. This cannot be undone.\n",
+      );
+    });
 }
 
-async function printRoot(client: Client, io: CliIo, options: CaOptions): Promise<void> {
+async function readRoot(client: Client): Promise<{ readonly certificate: string }> {
   const root = (await client.swarm.inspect()).TLSInfo.TrustRoot;
-  if (root === undefined) throw new NodeError("unavailable", STAGES["shared-secret"] ?? "");
-  print({ certificate: root }, () => root, options, io);
+  if (root === undefined) throw unavailable(STAGES["shared-secret"] ?? "");
+  return { certificate: root };
 }
 
 async function readStatus(client: Client) {
@@ -89,20 +92,14 @@ function certificateOf(node: NodeJson, swarm: SwarmJson): "none" | "current" | "
   return issuer === swarm.TLSInfo.CertIssuerPublicKey ? "current" : "old root";
 }
 
-async function printStatus(client: Client, io: CliIo, options: CaOptions): Promise<void> {
-  const status = await readStatus(client);
+function renderStatus(status: Awaited<ReturnType<typeof readStatus>>): string {
   const rotation = status.isRotating ? " The root is being replaced." : "";
   const rows = status.nodes.map((node) => [node.id, node.hostname, node.status, node.certificate]);
   const table = renderTable(["ID", "HOSTNAME", "STATUS", "CERTIFICATE"], rows);
-  print(
-    status,
-    () => `${STAGES[status.stage] ?? status.stage}${rotation}\n\n${table}`,
-    options,
-    io,
-  );
+  return `${STAGES[status.stage] ?? status.stage}${rotation}\n\n${table}`;
 }
 
-async function rotate(client: Client, io: CliIo, options: CaOptions): Promise<void> {
+async function rotate(client: Client, io: CliIo, options: RotateOptions): Promise<void> {
   const own = {
     SigningCACert: await readPem(options.caCert, io),
     SigningCAKey: await readPem(options.caKey, io),
@@ -114,12 +111,12 @@ async function rotate(client: Client, io: CliIo, options: CaOptions): Promise<vo
     }),
     { rotateCompromisedRoot: options.compromised },
   );
-  const late = await awaitRotation(client, io).catch((cause: unknown) => {
-    if (!io.signal.aborted) throw cause;
-    throw new Error("stopped waiting; the rotation continues. `swarm-node ca status` shows it.", {
-      cause,
-    });
-  });
+  const late = await awaitRotation(client, io).catch(
+    explainInterrupt(
+      io,
+      "stopped waiting; the rotation continues. `swarm-node ca status` shows it.",
+    ),
+  );
   io.out("The root and the join tokens were replaced.\n");
   if (options.compromised)
     io.out("If autolock is on, store the new key: `swarm-node unlock-key`.\n");
@@ -152,11 +149,4 @@ async function readPem(path: string | undefined, io: CliIo): Promise<string> {
   const text = await readText(path, io);
   if (text === "") throw new InvalidArgumentError(`${path} is empty. Nothing changed.`);
   return text;
-}
-
-async function finish(client: Client, io: CliIo, { force }: CaOptions): Promise<void> {
-  await client.swarm.finishUpgrade({ force });
-  io.out(
-    "The shared secret was deleted, and the join tokens were replaced. This cannot be undone.\n",
-  );
 }

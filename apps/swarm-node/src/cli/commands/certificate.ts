@@ -1,6 +1,6 @@
 import type { AcmeJson, CertificateJson } from "@waggle/client";
-import type { CliIo } from "../../io/cli-io.ts";
-import { formatOption, type FormatOptions, oneLine, print, renderTable } from "../../io/output.ts";
+import { type CliIo, explainInterrupt } from "../../io/cli-io.ts";
+import { oneLine, renderTable } from "../../io/output.ts";
 import { readText } from "../../io/read-file.ts";
 import type { CliCommand } from "../context.ts";
 
@@ -14,51 +14,42 @@ interface AuthorityOptions {
 
 /** `certificate ls | renew | root | authority` */
 export function addCertificateCommands(program: CliCommand, io: CliIo): void {
-  const certificate = program
-    .command("certificate")
-    .description("manage the HTTPS certificates of routes");
+  const certificate = program.subcommand("certificate", "manage the HTTPS certificates of routes");
   certificate
-    .command("ls")
-    .alias("list")
-    .description("list the automatic certificates, with their ends and problems")
-    .addOption(formatOption())
-    .clientAction(async (client, options: FormatOptions) =>
-      print(await client.certificates.list(), renderCertificates, options, io),
-    );
+    .listCommand("list the automatic certificates, with their ends and problems")
+    .printAction(renderCertificates, (client) => client.certificates.list());
   certificate
-    .command("renew")
-    .description("get a new certificate now; the present one stays if that fails")
+    .subcommand("renew", "get a new certificate now; the present one stays if that fails")
     .argument("<host>", "host name of a route")
-    .option("-d, --detach", "do not wait; `certificate ls` shows the result", false)
+    .flag("-d, --detach", "do not wait; `certificate ls` shows the result")
     .clientAction(async (client, host: string, { detach }: { readonly detach: boolean }) => {
       await client.certificates.renew(host);
       if (detach) return;
       const renewed = await client.certificates
         .waitForRenewal(host, { signal: io.signal })
-        .catch((cause: unknown) => {
-          if (!io.signal.aborted) throw cause;
-          throw new Error("interrupted. The leader goes on: see `swarm-node certificate ls`.", {
-            cause,
-          });
-        });
+        .catch(
+          explainInterrupt(io, "interrupted. The leader goes on: see `swarm-node certificate ls`."),
+        );
       io.out(`Renewed. ${oneLine(renewed.Summary)}\n`);
     });
   certificate
-    .command("root")
-    .description("print the root of the swarm's own authority, for browsers and `curl --cacert`")
+    .subcommand(
+      "root",
+      "print the root of the swarm's own authority, for browsers and `curl --cacert`",
+    )
     .clientAction(async (client) => io.out(await client.certificates.root()));
   addAuthorityCommands(certificate, io);
 }
 
 function addAuthorityCommands(certificate: CliCommand, io: CliIo): void {
-  const authority = certificate
-    .command("authority")
-    .description("manage the ACME authority for public names");
+  const authority = certificate.subcommand(
+    "authority",
+    "manage the ACME authority for public names",
+  );
   authority
-    .command("set")
-    .description("name the authority, and create the swarm's account there")
+    .subcommand("set", "name the authority, and create the swarm's account there")
     .argument("<url>", "the https:// URL of its ACME directory")
-    .option("--accept-terms", "accept its terms; without this, only their address is shown", false)
+    .flag("--accept-terms", "accept its terms; without this, only their address is shown")
     .option("--email <address>", "where the authority may write to")
     .option("--ca-file <file>", "the root of its HTTPS server as PEM, if that is not a public one")
     .option("--eab-id <id>", "the id for external account binding")
@@ -79,15 +70,10 @@ function addAuthorityCommands(certificate: CliCommand, io: CliIo): void {
       );
     });
   authority
-    .command("show")
-    .description("show the authority and the account")
-    .addOption(formatOption())
-    .clientAction(async (client, options: FormatOptions) =>
-      print(await client.certificates.authority(), renderAuthority, options, io),
-    );
+    .subcommand("show", "show the authority and the account")
+    .printAction(renderAuthority, (client) => client.certificates.authority());
   authority
-    .command("unset")
-    .description("forget the account; certificates stay, and are not renewed")
+    .subcommand("unset", "forget the account; certificates stay, and are not renewed")
     .clientAction(async (client) => {
       await client.certificates.unsetAuthority();
       io.out("No authority is set. Public names keep their certificates, which are not renewed.\n");

@@ -1,5 +1,6 @@
-import { Argument, type Command } from "commander";
+import { Argument } from "commander";
 import type { CliIo } from "../../io/cli-io.ts";
+import type { CliCommand } from "../context.ts";
 
 /** Each script passes the line up to the cursor to `swarm-node complete`. Without an answer, it completes file names. */
 const SCRIPTS = {
@@ -40,10 +41,12 @@ Add the line for your shell to its start file:
   ~/.config/fish/config.fish   swarm-node completion fish | source`;
 
 /** `completion`, and the hidden command that its scripts call. */
-export function addCompletionCommands(program: Command, io: CliIo): void {
+export function addCompletionCommands(program: CliCommand, io: CliIo): void {
   program
-    .command("completion")
-    .description("print the script with which a shell completes commands, options and names")
+    .subcommand(
+      "completion",
+      "print the script with which a shell completes commands, options and names",
+    )
     .addArgument(new Argument("<shell>", "your shell").choices(Object.keys(SCRIPTS)))
     .addHelpText("after", HELP)
     .action((shell: keyof typeof SCRIPTS) => io.out(SCRIPTS[shell]));

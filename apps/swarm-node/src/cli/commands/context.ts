@@ -1,39 +1,21 @@
+import { join } from "node:path";
 import { InvalidArgumentError } from "commander";
-import {
-  addToContext,
-  contextOf,
-  currentContext,
-  deleteCredentials,
-  findContext,
-  isTlsUrl,
-  isUserContext,
-  LOCAL,
-  readContextName,
-  readContexts,
-  urlsOf,
-  writeContexts,
-} from "@waggle/client/internal";
+import * as contexts from "@waggle/client/internal";
 import { messageOf } from "../../errors.ts";
-import type { CliIo } from "../../io/cli-io.ts";
-import { describeUse } from "../../io/describe.ts";
-import {
-  formatOption,
-  type FormatOptions,
-  jsonOption,
-  print,
-  renderTable,
-} from "../../io/output.ts";
+import { type CliIo, type FormatOptions, print, variable } from "../../io/cli-io.ts";
+import { describeUse, describeUser } from "../../io/describe.ts";
+import { jsonOption, renderTable } from "../../io/output.ts";
+import { readKey } from "../../io/read-file.ts";
 import type { CliCommand } from "../context.ts";
-import { addUserContext, addUserContextCommands, isSecretArgument } from "./user-context.ts";
 
 /** `context`: the swarms on other machines that commands can go to. */
 export function addContextCommands(program: CliCommand, io: CliIo): void {
-  const group = program
-    .command("context")
-    .description("send commands to a swarm on other machines, over ssh or TLS");
+  const group = program.subcommand(
+    "context",
+    "send commands to a swarm on other machines, over ssh or TLS",
+  );
   group
-    .command("add")
-    .description("create a context, or add managers to one, and use it from now on")
+    .subcommand("add", "create a context, or add managers to one, and use it from now on")
     .argument("<name>", "name of the context", contextName)
     .argument(
       "[address...]",
@@ -45,17 +27,15 @@ export function addContextCommands(program: CliCommand, io: CliIo): void {
       io.out(describeUse(name, io));
     });
   group
-    .command("ls")
-    .alias("list")
-    .description("list contexts; the current one has a star")
-    .addOption(formatOption())
+    .listCommand("list contexts; the current one has a star")
+    .formatOption()
     .addOption(jsonOption())
     .action((options: FormatOptions) => {
-      const [current, { all }] = [currentContext(io.env), readContexts(io.env)];
-      const rows = [{ name: LOCAL, machines: [] }, ...all].map(({ name, machines }) => ({
+      const [current, { all }] = [contexts.currentContext(io.env), contexts.readContexts(io.env)];
+      const rows = [{ name: contexts.LOCAL, machines: [] }, ...all].map(({ name, machines }) => ({
         name,
         current: name === current,
-        machines: urlsOf(machines),
+        machines: contexts.urlsOf(machines),
       }));
       const cells = rows.map((row) => [
         row.current ? `${row.name} *` : row.name,
@@ -64,12 +44,11 @@ export function addContextCommands(program: CliCommand, io: CliIo): void {
       print(rows, () => renderTable(["NAME", "MACHINES"], cells), options, io);
     });
   group
-    .command("use")
-    .description("choose where commands go from now on")
-    .argument("<context>", `name of a context, or ${LOCAL} for the node of this machine`)
+    .subcommand("use", "choose where commands go from now on")
+    .argument("<context>", `name of a context, or ${contexts.LOCAL} for the node of this machine`)
     .action(async (name: string) => {
-      findContext(name, io.env);
-      await writeContexts({ ...readContexts(io.env), current: name }, io.env);
+      contexts.findContext(name, io.env);
+      await contexts.writeContexts({ ...contexts.readContexts(io.env), current: name }, io.env);
       io.out(describeUse(name, io));
     });
   group
@@ -85,25 +64,28 @@ export function addContextCommands(program: CliCommand, io: CliIo): void {
 async function add(name: string, words: readonly string[], io: CliIo): Promise<void> {
   const secret = words.find(isSecretArgument);
   const addresses = words.filter((word) => !isSecretArgument(word));
-  const hasKey = readContexts(io.env).all.some((each) => each.name === name && isUserContext(each));
-  const needsKey = addresses.length === 0 || (addresses.every(isTlsUrl) && !hasKey);
+  const hasKey = contexts
+    .readContexts(io.env)
+    .all.some((each) => each.name === name && contexts.isUserContext(each));
+  const needsKey = addresses.length === 0 || (addresses.every(contexts.isTlsUrl) && !hasKey);
   if (secret !== undefined || needsKey) await addUserContext(name, secret, addresses, io);
-  else await addToContext(contextOf(name, addresses), io.env);
+  else await contexts.addToContext(contexts.contextOf(name, addresses), io.env);
 }
 
 async function remove(name: string, addresses: readonly string[], io: CliIo): Promise<void> {
-  const known = urlsOf(findContext(name, io.env)?.machines ?? []);
-  const urls = urlsOf(contextOf(name, addresses).machines);
+  const known = contexts.urlsOf(contexts.findContext(name, io.env)?.machines ?? []);
+  const urls = contexts.urlsOf(contexts.contextOf(name, addresses).machines);
   const unknown = urls.find((url) => !known.includes(url));
   if (unknown !== undefined) throw new InvalidArgumentError(`${name} has no machine ${unknown}.`);
   const machines = urls.length === 0 ? [] : known.filter((url) => !urls.includes(url));
-  const stored = readContexts(io.env);
+  const stored = contexts.readContexts(io.env);
   const all = stored.all
-    .map((context) => (context.name === name ? contextOf(name, machines) : context))
+    .map((context) => (context.name === name ? contexts.contextOf(name, machines) : context))
     .filter((context) => context.machines.length > 0);
-  const current = stored.current === name && machines.length === 0 ? LOCAL : stored.current;
-  await writeContexts({ current, all }, io.env);
-  if (machines.length === 0) await deleteCredentials(name, io.env);
+  const current =
+    stored.current === name && machines.length === 0 ? contexts.LOCAL : stored.current;
+  await contexts.writeContexts({ current, all }, io.env);
+  if (machines.length === 0) await contexts.deleteCredentials(name, io.env);
   io.out(`Removed ${machines.length === 0 ? `the context ${name}` : urls.join(", ")}.\n`);
   if (current !== stored.current) io.out(describeUse(current, io));
 }
@@ -111,8 +93,81 @@ async function remove(name: string, addresses: readonly string[], io: CliIo): Pr
 /** Commander adds the name of the argument only to its own kind of error. */
 function contextName(text: string): string {
   try {
-    return readContextName(text);
+    return contexts.readContextName(text);
   } catch (error) {
     throw new InvalidArgumentError(messageOf(error));
   }
+}
+
+const CONTEXT = "name of a context that was made from an invitation";
+
+/** `context export | docker` */
+function addUserContextCommands(group: CliCommand, io: CliIo): void {
+  group
+    .subcommand(
+      "export",
+      "print a user's context with its key as one word, for WAGGLE_CREDENTIALS in CI",
+    )
+    .argument("<context>", CONTEXT)
+    .action((name: string) => {
+      const context = requireUserContext(name, io);
+      io.out(
+        `${contexts.formatExport({ ...context, credentials: contexts.credentialsOf(context, io.env) })}\n`,
+      );
+    });
+  group
+    .subcommand("docker", "print the command that creates a docker context for a user's context")
+    .argument("<context>", CONTEXT)
+    .action(async (name: string) => {
+      const { withManagers } = await import("@waggle/client/internal/machines");
+      const url = await withManagers(requireUserContext(name, io), io, async (client) => {
+        await client.users.whoAmI();
+        return client.machine().address.url;
+      });
+      const file = (part: keyof typeof contexts.CREDENTIAL_FILES): string =>
+        join(contexts.credentialsFolder(name, io.env), contexts.CREDENTIAL_FILES[part]);
+      const endpoint = `host=${url.replace("tls", "tcp")},ca=${file("authority")},cert=${file("certificate")},key=${file("key")}`;
+      io.out(`docker context create ${name} --docker ${contexts.quote(endpoint)}\n`);
+    });
+}
+
+/** Whether an argument of `context add` is an invitation or an exported context, or stands for one on standard input. */
+function isSecretArgument(text: string): boolean {
+  return text === "-" || /^\s*WGL(?:INV|CTX)-/.test(text);
+}
+
+/** `context add` for a user. Without `given`, the secret is in a variable. */
+async function addUserContext(
+  name: string,
+  given: string | undefined,
+  addresses: readonly string[],
+  io: CliIo,
+): Promise<void> {
+  const secret =
+    given === "-"
+      ? await readKey(io, "Invitation")
+      : (given ?? variable(io.env, "WAGGLE_INVITATION") ?? variable(io.env, "WAGGLE_CREDENTIALS"));
+  if (secret === undefined)
+    throw new InvalidArgumentError(
+      "add ssh://USER@HOST of a manager, or an invitation. It can also be in WAGGLE_INVITATION, or on standard input with -.",
+    );
+  const known = contexts.readContexts(io.env).all.find((context) => context.name === name);
+  if (known !== undefined && !contexts.isUserContext(known))
+    throw new InvalidArgumentError(`the context ${name} uses ssh. Choose another name.`);
+  const machines = addresses.map(contexts.readTlsAddress);
+  if (secret.trim().startsWith(contexts.EXPORT_PREFIX)) {
+    const exported = contexts.parseExport(secret, "this");
+    const all = [...machines, ...exported.machines];
+    return contexts.storeUserContext(name, { ...exported, machines: all }, io.env);
+  }
+  const { acceptInvitation } = await import("../../remote/accept-invitation.ts");
+  io.out(`You are ${describeUser(await acceptInvitation(name, secret, machines, io))}.\n`);
+}
+
+function requireUserContext(name: string, { env }: CliIo): contexts.UserContext {
+  const context = contexts.findContext(name, env);
+  if (context !== undefined && contexts.isUserContext(context)) return context;
+  throw new InvalidArgumentError(
+    `${name} has no key of a user. \`swarm-node user add\` prints an invitation for such a context.`,
+  );
 }

@@ -4,8 +4,7 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import { isUserContext, type SshContext } from "@waggle/client/internal";
 import type { DashboardSettings } from "@waggle/node";
 import { DASHBOARD_HOST, DEFAULT_DASHBOARD_PORT } from "@waggle/node/host";
-import type { CliIo } from "../../io/cli-io.ts";
-import { formatOption, type FormatOptions, print } from "../../io/output.ts";
+import { type CliIo, type FormatOptions, print } from "../../io/cli-io.ts";
 import { loadDashboardPage } from "../../own-files.ts";
 import { type CliCommand, selectContext, withClient } from "../context.ts";
 
@@ -14,11 +13,11 @@ const STDOUT = 1;
 /** `dashboard`: prints the link. */
 export function addDashboardCommand(program: CliCommand, io: CliIo): void {
   program
-    .command("dashboard")
-    .description(
+    .subcommand(
+      "dashboard",
       "print the link to the dashboard of a manager. Its token controls the swarm; with a user's context, it has that role and expires",
     )
-    .addOption(formatOption())
+    .formatOption()
     .action(async (options: FormatOptions, command: Command) => {
       const context = selectContext(command.optsWithGlobals(), io);
       const url = await (context === undefined || isUserContext(context)

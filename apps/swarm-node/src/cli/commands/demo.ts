@@ -1,6 +1,7 @@
-import { type Command, Option } from "commander";
+import { Option } from "commander";
 import { forwardAbort } from "@waggle/node/host";
 import type { CliIo } from "../../io/cli-io.ts";
+import type { CliCommand } from "../context.ts";
 import { port as readPort } from "../service-options/values.ts";
 
 interface DemoCommandOptions {
@@ -11,10 +12,9 @@ interface DemoCommandOptions {
 }
 
 /** `demo`: runs a swarm of five nodes on this machine until Ctrl-C. */
-export function addDemoCommand(program: Command, io: CliIo): void {
+export function addDemoCommand(program: CliCommand, io: CliIo): void {
   program
-    .command("demo")
-    .description("run five nodes with a sample service on this machine, until Ctrl-C")
+    .subcommand("demo", "run five nodes with a sample service on this machine, until Ctrl-C")
     .option(
       "--directory <path>",
       "folder for the files of the swarm, which are deleted at the end (default: a folder in /tmp)",

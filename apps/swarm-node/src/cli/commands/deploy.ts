@@ -6,12 +6,11 @@ import { duration } from "../service-options/values.ts";
 
 /** `deploy` */
 export function addDeployCommand(program: CliCommand, io: CliIo): void {
-  const deploy = program
-    .command("deploy")
-    .description(
-      "deploy the Compose project of this folder: build its images, bring them to the swarm, show a plan, and apply it." +
-        " The exit code is 0 if all services are healthy",
-    );
+  const deploy = program.subcommand(
+    "deploy",
+    "deploy the Compose project of this folder: build its images, bring them to the swarm, show a plan, and apply it." +
+      " The exit code is 0 if all services are healthy",
+  );
   addProjectOptions(deploy);
   withApplyOptions(deploy)
     .option("--no-rollback", "leave a failed deployment as it is, to look into it")
@@ -27,8 +26,8 @@ export function addDeployCommand(program: CliCommand, io: CliIo): void {
 /** Adds the options that `deploy` and `stack rollback` share. */
 export function withApplyOptions(command: CliCommand): CliCommand {
   return command
-    .option("--dry-run", "only show the plan", false)
-    .option("-y, --yes", "apply the plan without asking; needed without a terminal", false)
-    .option("--force", "do not wait for a deployment in progress, and stop its running jobs", false)
-    .option("-d, --detach", "do not wait until the services are ready", false);
+    .flag("--dry-run", "only show the plan")
+    .flag("-y, --yes", "apply the plan without asking; needed without a terminal")
+    .flag("--force", "do not wait for a deployment in progress, and stop its running jobs")
+    .flag("-d, --detach", "do not wait until the services are ready");
 }

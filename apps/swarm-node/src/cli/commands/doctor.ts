@@ -2,19 +2,19 @@ import type { Command } from "commander";
 import type { Client } from "@waggle/client";
 import { isUserContext } from "@waggle/client/internal";
 import type { Finding } from "@waggle/node/host";
-import { printFindings } from "../../doctor/print-findings.ts";
-import type { CliIo } from "../../io/cli-io.ts";
-import { collect, type Format, formatOption, type FormatOptions } from "../../io/output.ts";
+import { printFindings } from "../../doctor/machine/report.ts";
+import type { CliIo, Format, FormatOptions } from "../../io/cli-io.ts";
+import { formatOption } from "../../io/output.ts";
 import { DOCTOR_PATHS_AT_ONCE } from "../../limits.ts";
 import {
+  type CliCommand,
   clientSocketPath,
   dataDirectory,
   type GlobalOptions,
   selectContext,
-  withClient,
 } from "../context.ts";
-import { engineSocket } from "../engine-option.ts";
 import { findNode, NODE_NAME } from "../objects.ts";
+import { engineSocket } from "../run-options.ts";
 
 interface DoctorOptions extends GlobalOptions {
   readonly listenAddr?: string;
@@ -24,19 +24,14 @@ interface DoctorOptions extends GlobalOptions {
 }
 
 /** Adds `doctor` and its subcommands. */
-export function addDoctorCommands(program: Command, io: CliIo): void {
+export function addDoctorCommands(program: CliCommand, io: CliIo): void {
   const doctor = program
-    .command("doctor")
-    .description(
+    .subcommand(
+      "doctor",
       "find what is wrong with this machine or those of a context, and print the commands that fix it; the node need not run",
     )
     .option("--listen-addr <address>", "as for `run`, if the node does not listen now")
-    .option(
-      "--manager <address>",
-      "check this manager too, such as before a join (repeatable)",
-      collect,
-      [],
-    )
+    .listOption("--manager <address>", "check this manager too, such as before a join (repeatable)")
     .option("--engine <socket>", "as for `run`")
     // A default would replace the format that a subcommand was given.
     .addOption(formatOption().default(undefined))
@@ -46,8 +41,7 @@ export function addDoctorCommands(program: Command, io: CliIo): void {
       const options = command.optsWithGlobals<DoctorOptions>();
       const context = selectContext(options, io);
       if (context !== undefined) {
-        const { checkContext } = await import("../../doctor/check-context.ts");
-        const { checkUserContext } = await import("../../doctor/check-user-context.ts");
+        const { checkContext, checkUserContext } = await import("../../doctor/check-context.ts");
         const findings = await (isUserContext(context)
           ? checkUserContext(context, io)
           : checkContext(context, flagsOf(options), io));
@@ -67,18 +61,17 @@ export function addDoctorCommands(program: Command, io: CliIo): void {
       });
       printFindings(findings, options.format ?? "table", io);
     });
-  const command = doctor
-    .command("network")
-    .description("send probes between nodes, and name what blocks them; run it on a manager")
+  const network = doctor
+    .subcommand(
+      "network",
+      "send probes between nodes, and name what blocks them; run it on a manager",
+    )
     .argument("[node]", `${NODE_NAME} (default: self)`)
     .argument("[other]", "the node at the other end (default: each other node)")
-    .addOption(formatOption());
-  command.action(async (first: string | undefined, second: string | undefined) => {
-    const options = command.optsWithGlobals<FormatOptions>();
-    const findings = await withClient(command, io, (client) =>
-      checkSwarmNetwork(client, first, second),
-    );
-    printFindings(findings, options.format, io);
+    .formatOption();
+  network.clientAction(async (client, first?: string, second?: string) => {
+    const { format } = network.optsWithGlobals<FormatOptions>();
+    printFindings(await checkSwarmNetwork(client, first, second), format, io);
   });
 }
 
@@ -96,8 +89,8 @@ function flagsOf({ listenAddr, manager, engine }: DoctorOptions): string[] {
  */
 async function checkSwarmNetwork(
   client: Client,
-  first: string | undefined,
-  second: string | undefined,
+  first?: string,
+  second?: string,
 ): Promise<Finding[]> {
   const idOf = async (name: string): Promise<string> => (await findNode(client, name)).ID;
   const all = async (): Promise<string[]> => (await client.nodes.list()).map(({ ID }) => ID);

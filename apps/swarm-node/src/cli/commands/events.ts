@@ -1,4 +1,3 @@
-import { Option } from "commander";
 import type { EventMessage, Filters } from "@waggle/client";
 import type { CliIo } from "../../io/cli-io.ts";
 import { oneLine } from "../../io/output.ts";
@@ -15,8 +14,7 @@ interface EventsOptions {
 /** `events`: prints the events of the swarm and of the node's Docker Engine. */
 export function addEventsCommand(program: CliCommand, io: CliIo): void {
   program
-    .command("events")
-    .description("show what changes in the swarm, until Ctrl-C or --until")
+    .subcommand("events", "show what changes in the swarm, until Ctrl-C or --until")
     .option(
       "--since <time>",
       "begin with earlier events: 10m, 2026-11-22T12:00:00Z, or Unix seconds",
@@ -28,11 +26,7 @@ export function addEventsCommand(program: CliCommand, io: CliIo): void {
       "type, event, scope, label, or the name or id of a service, task, node, network, secret or config (repeatable)",
       collectFilters,
     )
-    .addOption(
-      new Option("--format <format>", "json: one object per line")
-        .choices(["text", "json"])
-        .default("text"),
-    )
+    .choiceOption("--format <format>", "json: one object per line", ["text", "json"], "text")
     .clientAction(async (client, { since, until, filter: filters, format }: EventsOptions) => {
       for await (const event of client.events({ since, until, filters, signal: io.signal }))
         io.out(`${format === "json" ? event.json : describe(event)}\n`);

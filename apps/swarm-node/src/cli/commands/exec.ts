@@ -3,7 +3,7 @@ import { type Command, InvalidArgumentError } from "commander";
 import { type Client, ClientError, type Exec, isClientError } from "@waggle/client";
 import type { CliIo } from "../../io/cli-io.ts";
 import { readCommandLine, withValue } from "../arguments.ts";
-import { withClient } from "../context.ts";
+import { type CliCommand, withClient } from "../context.ts";
 
 interface ExecFlags {
   readonly interactive: boolean;
@@ -17,23 +17,21 @@ interface ExecFlags {
 const INTERRUPTED_EXIT_CODE = 130;
 
 /** `swarm-node exec` */
-export function addExecCommand(program: Command, io: CliIo): void {
+export function addExecCommand(program: CliCommand, io: CliIo): void {
   program
-    .command("exec")
-    .description("run a command in a task on any node, and exit with its exit code")
+    .subcommand("exec", "run a command in a task on any node, and exit with its exit code")
     .argument(
       "<task>",
       "SERVICE.SLOT, SERVICE.HOSTNAME in a global service, the task's id, or at least 6 characters of its start",
     )
     .argument("<command...>", "the program and its arguments")
-    .option("-i, --interactive", "pass standard input on", false)
-    .option("-t, --tty", "give the command a terminal", false)
-    .option("-d, --detach", "do not wait for the command", false)
-    .option(
+    .flag("-i, --interactive", "pass standard input on")
+    .flag("-t, --tty", "give the command a terminal")
+    .flag("-d, --detach", "do not wait for the command")
+    .listOption(
       "-e, --env <NAME=value>",
       "set an environment variable; can be repeated",
-      (entry, before: string[]) => [...before, withValue(entry, io.env)],
-      [],
+      (entry) => [withValue(entry, io.env)],
     )
     .option("-w, --workdir <path>", "working directory (default: that of the task)")
     .option("-u, --user <user[:group]>", "user (default: that of the task)")
@@ -53,29 +51,19 @@ async function runExec(
   argv: readonly string[],
   flags: ExecFlags,
 ): Promise<number> {
-  const { tty, interactive, detach } = flags;
+  const { tty, interactive, detach, env, user, workdir } = flags;
   const { stdin, stdout } = process;
-  if (tty && interactive && !detach && !stdin.isTTY) {
+  if (tty && interactive && !detach && !stdin.isTTY)
     throw new InvalidArgumentError("the input is not a terminal: omit --tty.");
-  }
-  const config = {
-    Cmd: argv,
-    Env: flags.env,
-    User: flags.user,
-    WorkingDir: flags.workdir,
-    Tty: tty,
-  };
+  const config = { Cmd: argv, Env: env, User: user, WorkingDir: workdir, Tty: tty };
   try {
     if (detach) {
       await client.execDetached(task, config);
       return 0;
     }
     const ConsoleSize = tty && stdout.isTTY ? ([stdout.rows, stdout.columns] as const) : undefined;
-    const exec = await client.exec(
-      task,
-      { ...config, AttachStdin: interactive, ConsoleSize },
-      { signal },
-    );
+    const attached = { ...config, AttachStdin: interactive, ConsoleSize };
+    const exec = await client.exec(task, attached, { signal });
     await copyStreams(exec, flags);
     return await exec.exitCode();
   } catch (error) {

@@ -1,7 +1,5 @@
 import type { ExplanationJson } from "@waggle/client";
-import type { CliIo } from "../../io/cli-io.ts";
 import { renderFindings } from "../../io/describe.ts";
-import { formatOption, type FormatOptions, print } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
 import { NODE_NAME, OBJECT_NAME, resolveSelf } from "../objects.ts";
 
@@ -21,21 +19,20 @@ const SUBJECTS = [
 ] as const;
 
 /** `explain service | task | node | stack` */
-export function addExplainCommands(program: CliCommand, io: CliIo): void {
+export function addExplainCommands(program: CliCommand): void {
   const explain = program
-    .command("explain")
-    .description("say why a service, task, node or stack is in its state (only on managers)")
+    .subcommand(
+      "explain",
+      "say why a service, task, node or stack is in its state (only on managers)",
+    )
     .showHelpAfterError("(name the kind and the object, as in: swarm-node explain service web)");
   for (const [kind, naming, description] of SUBJECTS) {
     explain
-      .command(kind)
-      .description(description)
+      .subcommand(kind, description)
       .argument(`<${kind}>`, naming)
-      .addOption(formatOption())
-      .clientAction(async (client, name: string, options: FormatOptions) => {
-        const wanted = kind === "node" ? await resolveSelf(client, name) : name;
-        print(await client[`${kind}s`].explain(wanted), renderExplanation, options, io);
-      });
+      .printAction(renderExplanation, async (client, name: string) =>
+        client[`${kind}s`].explain(kind === "node" ? await resolveSelf(client, name) : name),
+      );
   }
 }
 

@@ -1,16 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { FileJson } from "@waggle/client";
-import type { CliIo } from "../../io/cli-io.ts";
-import {
-  ago,
-  byName,
-  collect,
-  formatOption,
-  type FormatOptions,
-  printCreated,
-  renderJson,
-  renderTable,
-} from "../../io/output.ts";
+import { type CliIo, type FormatOptions, printCreated } from "../../io/cli-io.ts";
+import { ago, byName, renderJson, renderTable } from "../../io/output.ts";
 import { readBytes } from "../../io/read-file.ts";
 import { type CliCommand, withClient } from "../context.ts";
 import { addObjectCommands, type Kind, OBJECT_NAME } from "../objects.ts";
@@ -28,21 +19,17 @@ interface CreateOptions extends FormatOptions {
 
 /** `secret create | ls | inspect | rm`, and the same for `config`. */
 export function addFileCommands(program: CliCommand, noun: "secret" | "config", io: CliIo): void {
-  const group = program.command(noun).description(DESCRIPTIONS[noun]);
+  const group = program.subcommand(noun, DESCRIPTIONS[noun]);
   const files = `${noun}s` as const;
   group
-    .command("create")
-    .description(`create a ${noun}; \`service create --${noun} NAME\` gives it to tasks`)
+    .subcommand("create", `create a ${noun}; \`service create --${noun} NAME\` gives it to tasks`)
     .argument("<name>", `name of the ${noun}`)
     .argument("<file>", "its content, which is stored byte for byte; - for standard input")
-    .option("-l, --label <key=value>", `label of the ${noun} (repeatable)`, collect, [])
-    .addOption(
-      new Option(
-        "--template-driver <driver>",
-        "expand the content as a template for each task",
-      ).choices(["golang"]),
-    )
-    .addOption(formatOption())
+    .listOption("-l, --label <key=value>", `label of the ${noun} (repeatable)`)
+    .choiceOption("--template-driver <driver>", "expand the content as a template for each task", [
+      "golang",
+    ])
+    .formatOption()
     .action(async (name: string, file: string, options: CreateOptions, command: Command) => {
       const content = await readBytes(file, io);
       if (content.length === 0)
@@ -53,11 +40,8 @@ export function addFileCommands(program: CliCommand, noun: "secret" | "config", 
         Data: content.toString("base64"),
         Templating: options.templateDriver && { Name: options.templateDriver },
       };
-      printCreated(
-        await withClient(command, io, (client) => client[files].create(spec)),
-        options,
-        io,
-      );
+      const created = await withClient(command, io, (client) => client[files].create(spec));
+      printCreated(created, options, io);
     });
   const kind: Kind<FileJson, { readonly pretty?: boolean }> = {
     naming: OBJECT_NAME,
@@ -83,12 +67,8 @@ function rowOf({ ID, Spec, CreatedAt, UpdatedAt }: FileJson): string[] {
   return [ID, Spec.Name, ago(CreatedAt), ago(UpdatedAt)];
 }
 
-function describe({
-  ID,
-  Spec: { Name, Labels = {}, Data },
-  CreatedAt,
-  UpdatedAt,
-}: FileJson): string {
+function describe({ ID, Spec, CreatedAt, UpdatedAt }: FileJson): string {
+  const { Name, Labels = {}, Data } = Spec;
   const labels = Object.entries(Labels).map(([key, value]) => ["Label:", `${key}=${value}`]);
   const rows = [["Name:", Name], ...labels, ["Created:", CreatedAt], ["Updated:", UpdatedAt]];
   const content = Data === undefined ? "" : `Data:\n${Buffer.from(Data, "base64").toString()}`;

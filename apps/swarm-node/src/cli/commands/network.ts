@@ -2,16 +2,8 @@ import { BlockList, isIP } from "node:net";
 import type { Command } from "commander";
 import type { NetworkJson, NetworkSpecJson } from "@waggle/client";
 import { isNotFound } from "@waggle/client/internal";
-import type { CliIo } from "../../io/cli-io.ts";
-import {
-  byName,
-  collect,
-  formatOption,
-  type FormatOptions,
-  printCreated,
-  renderTable,
-  shortId,
-} from "../../io/output.ts";
+import { type CliIo, type FormatOptions, printCreated } from "../../io/cli-io.ts";
+import { byName, renderTable, shortId } from "../../io/output.ts";
 import { type CliCommand, withClient } from "../context.ts";
 import { addObjectCommands, type Kind, OBJECT_NAME } from "../objects.ts";
 import { pairs, refuse } from "../service-options/values.ts";
@@ -25,41 +17,33 @@ type OwnOptions = Readonly<Record<"trunc" | "verbose" | "force", boolean>>;
 
 /** `network create | ls | inspect | rm` */
 export function addNetworkCommands(program: CliCommand, io: CliIo): void {
-  const group = program.command("network").description("manage the networks of the swarm");
+  const byComma = (text: string): string[] => text.split(",");
+  const group = program.subcommand("network", "manage the networks of the swarm");
   group
-    .command("create")
-    .description("create a network; `service create --network NAME` connects tasks to it")
+    .subcommand("create", "create a network; `service create --network NAME` connects tasks to it")
     .argument("<name>", "name of the network")
     .option(
       "-d, --driver <driver>",
       "other drivers create a network in this node's Docker Engine",
       "overlay",
     )
-    .option(
+    .listOption(
       "--subnet <cidr>",
       "such as 10.1.0.0/24; one for IPv4 and one for IPv6 (default: a free one)",
-      collectList,
-      [],
+      byComma,
     )
-    .option("--gateway <address>", "gateway of a subnet", collectList, [])
-    .option(
-      "--ip-range <cidr>",
-      "the part of a subnet from which addresses are taken",
-      collectList,
-      [],
-    )
-    .option("--ipv6", "give tasks IPv6 addresses too", false)
-    .option("--attachable", "let containers that are no tasks connect to it", false)
-    .option("--internal", "no access to other networks", false)
-    .option("--ingress", "use it for published ports; remove the old ingress network first", false)
-    .option(
+    .listOption("--gateway <address>", "gateway of a subnet", byComma)
+    .listOption("--ip-range <cidr>", "the part of a subnet from which addresses are taken", byComma)
+    .flag("--ipv6", "give tasks IPv6 addresses too")
+    .flag("--attachable", "let containers that are no tasks connect to it")
+    .flag("--internal", "no access to other networks")
+    .flag("--ingress", "use it for published ports; remove the old ingress network first")
+    .listOption(
       "-o, --opt <key=value>",
       "encrypted, or com.docker.network.driver.mtu=BYTES (repeatable)",
-      collect,
-      [],
     )
-    .option("--label <key=value>", "label of the network (repeatable)", collect, [])
-    .addOption(formatOption())
+    .listOption("--label <key=value>", "label of the network (repeatable)")
+    .formatOption()
     .action(async (name: string, options: CreateOptions, command: Command) => {
       const spec = networkSpec(name, options);
       const { Id, Warning } = await withClient(command, io, (client) =>
@@ -88,12 +72,8 @@ export function addNetworkCommands(program: CliCommand, io: CliIo): void {
   };
   const { ls, inspect, rm } = addObjectCommands(group, kind, io);
   ls.option("--no-trunc", "print whole ids");
-  inspect.option("-v, --verbose", "also show the services and their tasks", false);
-  rm.option("-f, --force", "a network that does not exist is no error", false);
-}
-
-function collectList(text: string, before: readonly string[]): readonly string[] {
-  return [...before, ...text.split(",")];
+  inspect.flag("-v, --verbose", "also show the services and their tasks");
+  rm.flag("-f, --force", "a network that does not exist is no error");
 }
 
 function networkSpec(name: string, options: CreateOptions): NetworkSpecJson {

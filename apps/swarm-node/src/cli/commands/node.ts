@@ -1,13 +1,11 @@
-import { Option } from "commander";
 import type { Client, NodeJson, NodeSpecJson } from "@waggle/client";
-import type { CliIo } from "../../io/cli-io.ts";
-import { collect, formatOption, type FormatOptions, renderTable } from "../../io/output.ts";
+import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
+import { renderTable } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
 import { addObjectCommands, findNode, type Kind, NODE_NAME, resolveSelf } from "../objects.ts";
 import { pairs } from "../service-options/values.ts";
-import { localTasksInstead, renderLocalTasks } from "./local-tasks.ts";
 import { availabilityOption } from "./swarm.ts";
-import { printTasks } from "./task-table.ts";
+import { localTasksInstead, printTasks, renderLocalTasks } from "./task-table.ts";
 
 const DEMOTION_NOTE =
   "This manager had all keys of the swarm. If it was stolen, remove it and run `swarm-node ca rotate --compromised`.\n";
@@ -21,9 +19,10 @@ interface NodeUpdateOptions {
 
 /** `node ls | inspect | rm | ps | update` */
 export function addNodeCommands(program: CliCommand, io: CliIo): void {
-  const node = program
-    .command("node")
-    .description("manage the nodes of the swarm (only on managers, except `ps`)");
+  const node = program.subcommand(
+    "node",
+    "manage the nodes of the swarm (only on managers, except `ps`)",
+  );
   const kind: Kind<NodeJson, { readonly force: boolean }> = {
     naming: NODE_NAME,
     filters: "id, name, role, label or node.label",
@@ -36,12 +35,11 @@ export function addNodeCommands(program: CliCommand, io: CliIo): void {
     printList: (nodes, client) => printNodes(nodes, client, io),
   };
   const { rm } = addObjectCommands(node, kind, io);
-  rm.option("-f, --force", "also remove nodes that are not down, or have pinned volumes", false);
+  rm.flag("-f, --force", "also remove nodes that are not down, or have pinned volumes");
   node
-    .command("ps")
-    .description("list the tasks of a node; without a name, also on workers")
+    .subcommand("ps", "list the tasks of a node; without a name, also on workers")
     .argument("[node]", NODE_NAME, "self")
-    .addOption(formatOption())
+    .formatOption()
     .clientAction(async (client, name: string, options: FormatOptions) => {
       try {
         await printTasks(client, { node: (await findNode(client, name)).ID }, options, io);
@@ -51,17 +49,16 @@ export function addNodeCommands(program: CliCommand, io: CliIo): void {
       }
     });
   node
-    .command("update")
-    .description("change a node's availability, role or labels")
+    .subcommand("update", "change a node's availability, role or labels")
     .argument("<node>", NODE_NAME)
     .addOption(
       availabilityOption(
         "active: runs tasks; pause: gets no new tasks; drain: its tasks are stopped and replaced on other nodes",
       ),
     )
-    .addOption(new Option("--role <role>", "role in the swarm").choices(["worker", "manager"]))
-    .option("--label-add <key=value>", "set a label (repeatable)", collect, [])
-    .option("--label-rm <key>", "remove a label (repeatable)", collect, [])
+    .choiceOption("--role <role>", "role in the swarm", ["worker", "manager"])
+    .listOption("--label-add <key=value>", "set a label (repeatable)")
+    .listOption("--label-rm <key>", "remove a label (repeatable)")
     .clientAction(async (client, name: string, options: NodeUpdateOptions) => {
       const found = await findNode(client, name);
       await client.nodes.update(found.ID, (spec) => changedSpec(spec, options));

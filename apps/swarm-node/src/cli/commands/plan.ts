@@ -1,11 +1,11 @@
 import { type Command, InvalidArgumentError } from "commander";
 import type { Client, PlanJson, PlanRequestJson, ServiceSpecJson } from "@waggle/client";
-import type { CliIo } from "../../io/cli-io.ts";
+import { type CliIo, print } from "../../io/cli-io.ts";
 import { renderFindings } from "../../io/describe.ts";
-import { formatOption, print, renderTable } from "../../io/output.ts";
+import { renderTable } from "../../io/output.ts";
 import { readJson } from "../../io/read-file.ts";
 import { PLAN_ROWS_MAX } from "../../limits.ts";
-import { withClient } from "../context.ts";
+import { type CliCommand, withClient } from "../context.ts";
 import { NODE_NAME, OBJECT_NAME, resolveSelf } from "../objects.ts";
 import {
   changedSpec,
@@ -18,16 +18,14 @@ import { scaleTarget } from "./service.ts";
 type Request = (client: Client, command: Command) => PlanRequestJson | Promise<PlanRequestJson>;
 
 /** `plan create | update | spec | scale | rollback | restart | drain` */
-export function addPlanCommands(program: Command, io: CliIo): void {
+export function addPlanCommands(program: CliCommand, io: CliIo): void {
   const plan = program
-    .command("plan")
-    .description("show what a change would do, without making it (only on managers)")
+    .subcommand("plan", "show what a change would do, without making it (only on managers)")
     .enablePositionalOptions();
   const add = (name: string, description: string, requestOf: Request): Command =>
     plan
-      .command(name)
-      .description(description)
-      .addOption(formatOption())
+      .subcommand(name, description)
+      .formatOption()
       .action(function () {
         return withClient(this, io, async (client) => {
           print(await client.plan(await requestOf(client, this)), renderPlan, this.opts(), io);
@@ -42,11 +40,8 @@ export function addPlanCommands(program: Command, io: CliIo): void {
   withUpdateOptions(
     add("update", "plan `service update`, with the same options", async (client, command) => {
       const { ID, Spec } = await client.services.inspect(command.args[0] ?? "");
-      return {
-        Action: "update",
-        Service: ID,
-        Spec: await changedSpec(Spec, command, { client, io }),
-      };
+      const changed = await changedSpec(Spec, command, { client, io });
+      return { Action: "update", Service: ID, Spec: changed };
     }),
   );
   add(

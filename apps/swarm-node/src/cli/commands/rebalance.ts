@@ -1,13 +1,6 @@
 import type { Client, RebalanceJson } from "@waggle/client";
-import type { CliIo } from "../../io/cli-io.ts";
-import { useCliTerms } from "../../io/cli-terms.ts";
-import {
-  counted,
-  formatOption,
-  type FormatOptions,
-  renderJson,
-  renderTable,
-} from "../../io/output.ts";
+import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
+import { counted, renderJson, renderTable, useCliTerms } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
 import { awaitConvergence } from "./service-progress.ts";
 
@@ -18,14 +11,14 @@ interface RebalanceOptions extends FormatOptions {
 /** `service rebalance` */
 export function addRebalanceCommand(service: CliCommand, io: CliIo): void {
   service
-    .command("rebalance")
-    .description(
+    .subcommand(
+      "rebalance",
       "move tasks so that services are spread evenly again, for example after a new node has joined. One service after the" +
         " other is updated, with its own update settings",
     )
     .argument("[service...]", "name, id, or unique start of an id (default: all services)")
-    .option("--dry-run", "only show which tasks would move, and why", false)
-    .addOption(formatOption())
+    .flag("--dry-run", "only show which tasks would move, and why")
+    .formatOption()
     .clientAction((client, services: string[], options: RebalanceOptions) =>
       rebalance(client, services, { ...options, io }),
     );

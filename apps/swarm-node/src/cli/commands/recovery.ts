@@ -1,6 +1,6 @@
 import type { Client, RecoveryJson } from "@waggle/client";
-import type { CliIo } from "../../io/cli-io.ts";
-import { counted, type Format, print } from "../../io/output.ts";
+import { type CliIo, type Format, print } from "../../io/cli-io.ts";
+import { counted } from "../../io/output.ts";
 
 /** Options of `init` for a swarm that lost most of its managers. */
 export interface RecoveryOptions {

@@ -1,23 +1,16 @@
 import type { RouteJson } from "@waggle/client";
-import type { CliIo } from "../../io/cli-io.ts";
 import { renderRouteProblems } from "../../io/describe.ts";
-import { formatOption, type FormatOptions, print, renderTable } from "../../io/output.ts";
+import { renderTable } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
 
 const SOURCES = { own: "own", acme: "ACME", swarm: "swarm's authority", none: "none yet" } as const;
 
 /** `route ls` */
-export function addRouteCommands(program: CliCommand, io: CliIo): void {
+export function addRouteCommands(program: CliCommand): void {
   program
-    .command("route")
-    .description("show the routes from host names to services")
-    .command("ls")
-    .alias("list")
-    .description("list routes with their services, certificates and problems")
-    .addOption(formatOption())
-    .clientAction(async (client, options: FormatOptions) =>
-      print(await client.routes.list(), renderRoutes, options, io),
-    );
+    .subcommand("route", "show the routes from host names to services")
+    .listCommand("list routes with their services, certificates and problems")
+    .printAction(renderRoutes, (client) => client.routes.list());
 }
 
 function renderRoutes(routes: readonly RouteJson[]): string {

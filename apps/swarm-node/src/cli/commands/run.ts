@@ -11,18 +11,27 @@ import {
   takeDockerSocket,
 } from "@waggle/node/host";
 import type { CliIo } from "../../io/cli-io.ts";
-import { collect } from "../../io/output.ts";
 import { START_ABORT_TIMEOUT_MS } from "../../limits.ts";
 import type { LogLevel } from "../../logger.ts";
 import { nodeProgram } from "../../own-files.ts";
-import { notifyReady } from "../../systemd/notify.ts";
+import { notifyReady } from "../../systemd/install.ts";
 import { readDurationMs } from "../arguments.ts";
-import { dataDirectory, type GlobalOptions, namedSocket, socketPath } from "../context.ts";
-import { engineOfNode } from "../engine-option.ts";
-import { readGenericResources } from "../generic-resources.ts";
+import {
+  type CliCommand,
+  dataDirectory,
+  type GlobalOptions,
+  namedSocket,
+  socketPath,
+} from "../context.ts";
+import {
+  engineOfNode,
+  readGenericResources,
+  type UserPortOptions,
+  userSettings,
+  withUserOptions,
+} from "../run-options.ts";
 import { pairs } from "../service-options/values.ts";
 import { dashboardOption, dashboardSettings } from "./dashboard.ts";
-import { type UserPortOptions, userSettings, withUserOptions } from "./user-ports.ts";
 
 interface RunOptions extends UserPortOptions, GlobalOptions {
   readonly listenAddr?: string;
@@ -50,7 +59,7 @@ interface RunOptions extends UserPortOptions, GlobalOptions {
 }
 
 /** `run`: runs the node until SIGTERM or SIGINT. */
-export function addRunCommand(program: Command, io: CliIo): void {
+export function addRunCommand(program: CliCommand, io: CliIo): void {
   const run = withSocketOptions(withUserOptions(withAddressOptions(program.command("run"))))
     .description("run the node in the foreground, until SIGINT or SIGTERM")
     .option("--hostname <name>", "name of the node in lists", readHostname, hostname())
@@ -58,29 +67,23 @@ export function addRunCommand(program: Command, io: CliIo): void {
       "--engine <socket>",
       "Unix socket of the Docker Engine that runs containers, or none (default: /var/run/docker.sock, or the Engine of this user, also if it starts later)",
     )
-    .option(
+    .listOption(
       "--label <key=value>",
       "label of the machine, for constraints such as engine.labels.disk==ssd (repeatable)",
-      collect,
-      [],
     )
-    .option(
+    .listOption(
       "--node-generic-resource <KIND=value>",
       "what tasks can reserve with `service create --generic-resource`: a number, such as SSD=3, or the name of one" +
         " unit, such as GPU=UUID1 (repeatable)",
-      collect,
-      [],
     )
-    .addOption(
-      new Option(
-        "--log-level <level>",
-        "minimum level of log lines; they are written as JSON to standard error",
-      )
-        .choices(["debug", "info", "warn", "error", "silent"])
-        .default("info"),
+    .choiceOption(
+      "--log-level <level>",
+      "minimum level of log lines; they are written as JSON to standard error",
+      ["debug", "info", "warn", "error", "silent"],
+      "info",
     );
   withTaskOptions(run)
-    .option("--hold-upgrade", "after an update, postpone the steps that prevent going back", false)
+    .flag("--hold-upgrade", "after an update, postpone the steps that prevent going back")
     .addOption(electionTimeoutOption())
     .addOption(
       new Option(
@@ -123,51 +126,45 @@ function electionTimeoutOption(): Option {
     .argParser(check);
 }
 
-function withTaskOptions(command: Command): Command {
+function withTaskOptions(command: CliCommand): CliCommand {
   return command
-    .option(
+    .flag(
       "--stop-tasks",
       "stop the tasks when the node stops (default: they continue, and the next run finds them)",
-      false,
     )
-    .option(
+    .flag(
       "--keep-tasks-when-removed",
       "let the tasks run on after this node was removed from the swarm (default: they stop, because other nodes run their" +
         " replacements)",
-      false,
     )
-    .addOption(
-      new Option(
-        "--resume-tasks <which>",
-        "tasks that start after a reboot without managers; safe leaves out single replicas and tasks with local volumes," +
-          " whose replacement may run elsewhere",
-      )
-        .choices(["none", "safe", "all"])
-        .default("none"),
+    .choiceOption(
+      "--resume-tasks <which>",
+      "tasks that start after a reboot without managers; safe leaves out single replicas and tasks with local volumes," +
+        " whose replacement may run elsewhere",
+      ["none", "safe", "all"],
+      "none",
     )
-    .option(
+    .flag(
       "--store-secrets",
       "keep secrets on the disk, unencrypted, so that tasks and routes have them after a reboot without managers (default:" +
         " only in memory)",
-      false,
     );
 }
 
-function withSocketOptions(command: Command): Command {
+function withSocketOptions(command: CliCommand): CliCommand {
   return command
     .option(
       "--socket-group <group>",
       "group whose members may use the node's API, and so become root on every node (default for root: docker, if it exists)",
     )
-    .option(
+    .flag(
       "--take-docker-socket",
       "answer at /var/run/docker.sock too, so that plain `docker` and `docker -H ssh://…` reach the swarm; the Engine moves to" +
         " /run/docker-engine.sock until the node stops",
-      false,
     );
 }
 
-function withAddressOptions(command: Command): Command {
+function withAddressOptions(command: CliCommand): CliCommand {
   return command
     .option(
       "--listen-addr <address>",
@@ -187,11 +184,9 @@ function withAddressOptions(command: Command): Command {
       "--no-overlay",
       "use the relay instead of overlay networks, even as root; removes the networks and firewall rules of earlier runs",
     )
-    .option(
+    .listOption(
       "--peer-addr <address>",
       "address of another node of the swarm, needed only if the addresses of all other nodes have changed (repeatable)",
-      collect,
-      [],
     )
     .addOption(routePortOption("http", 80))
     .addOption(routePortOption("https", 443))

@@ -1,12 +1,18 @@
 import { InvalidArgumentError } from "commander";
-import type { Client, LogLine, LogOptions as ReadOptions, ServiceJson } from "@waggle/client";
+import type {
+  Client,
+  LogLine,
+  LogOptions as ReadOptions,
+  ServiceJson,
+  TaskJson,
+} from "@waggle/client";
 import { isNotFound } from "@waggle/client/internal";
-import type { CliIo } from "../../io/cli-io.ts";
-import { formatOption, type FormatOptions, oneLine, shortId } from "../../io/output.ts";
+import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
+import { oneLine, shortId } from "../../io/output.ts";
 import { readTime } from "../arguments.ts";
 import type { CliCommand } from "../context.ts";
 import { OBJECT_NAME } from "../objects.ts";
-import { type LocalTasks, localTasksInstead } from "./local-tasks.ts";
+import { type LocalTasks, localTasksInstead } from "./task-table.ts";
 
 export interface LogOptions extends FormatOptions {
   readonly follow: boolean;
@@ -42,16 +48,16 @@ export function addLogsCommand(service: CliCommand, io: CliIo): void {
 /** Adds the options of {@link printLogs}. */
 export function withLogOptions(command: CliCommand): CliCommand {
   return command
-    .option("-f, --follow", "wait for new output, until Ctrl-C", false)
+    .flag("-f, --follow", "wait for new output, until Ctrl-C")
     .option("-n, --tail <lines>", "number of lines from the end (default: all)", readTail)
     .option(
       "--since <time>",
       "begin at this time: 10m, 2026-11-22T12:00:00Z, or Unix seconds",
       readTime,
     )
-    .option("-t, --timestamps", "show the time of each line", false)
-    .option("--raw", "print the lines without replica, task and node", false)
-    .addOption(formatOption());
+    .flag("-t, --timestamps", "show the time of each line")
+    .flag("--raw", "print the lines without replica, task and node")
+    .formatOption();
 }
 
 function readTail(text: string): number | "all" {
@@ -89,23 +95,17 @@ export async function printLogs(
 
 /** As with docker, a name is a service if there is one, and otherwise a task. */
 async function findSource(client: Client, name: string): Promise<Source> {
-  try {
-    const service = await client.services.inspect(name);
-    return {
-      logs: (options) => client.services.logs(service.ID, options),
-      writerOf: (line) => findWriter(client, service, line),
-    };
-  } catch (error) {
-    const task = isNotFound(error)
-      ? await client.tasks.inspect(name).catch(() => undefined)
-      : undefined;
+  const { services, tasks } = client;
+  let task: TaskJson | undefined;
+  const service = await services.inspect(name).catch(async (error: unknown) => {
+    if (isNotFound(error)) task = await tasks.inspect(name).catch(() => undefined);
     if (task === undefined) throw error;
-    const service = await client.services.inspect(task.ServiceID);
-    return {
-      logs: (options) => client.tasks.logs(task.ID, options),
-      writerOf: (line) => findWriter(client, service, line),
-    };
-  }
+    return services.inspect(task.ServiceID);
+  });
+  return {
+    logs: (options) => (task ? tasks.logs(task.ID, options) : services.logs(service.ID, options)),
+    writerOf: (line) => findWriter(client, service, line),
+  };
 }
 
 function localSource({ tasks }: Client, name: string, { hostname }: LocalTasks): Source {

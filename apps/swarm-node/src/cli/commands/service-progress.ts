@@ -1,6 +1,6 @@
 import { type Client, ClientError, type ClientErrorCode, isClientError } from "@waggle/client";
 import type { CliIo } from "../../io/cli-io.ts";
-import { useCliTerms } from "../../io/cli-terms.ts";
+import { useCliTerms } from "../../io/output.ts";
 
 const ADVICE: Partial<Record<ClientErrorCode, string>> = {
   stuck:

@@ -1,13 +1,7 @@
 import { type Command, InvalidArgumentError } from "commander";
-import type { Client, ServiceJson, ServiceResult } from "@waggle/client";
-import type { CliIo } from "../../io/cli-io.ts";
-import {
-  formatOption,
-  type FormatOptions,
-  printCreated,
-  printWarnings,
-  shortId,
-} from "../../io/output.ts";
+import type { Client, PortJson, ServiceJson, ServiceResult } from "@waggle/client";
+import { type CliIo, type FormatOptions, printCreated, printWarnings } from "../../io/cli-io.ts";
+import { renderTable, shortId } from "../../io/output.ts";
 import { type CliCommand, withClient } from "../context.ts";
 import { CREATE_EXAMPLES } from "../help.ts";
 import { addObjectCommands, type Kind, OBJECT_NAME } from "../objects.ts";
@@ -17,19 +11,18 @@ import {
   withCreateOptions,
   withUpdateOptions,
 } from "../service-options/options.ts";
-import { localTasksInstead, renderLocalTasks } from "./local-tasks.ts";
 import { addRebalanceCommand } from "./rebalance.ts";
 import { addLogsCommand } from "./service-logs.ts";
-import { isGlobal } from "./service-mode.ts";
+import { isGlobal, modeName } from "./service-mode.ts";
 import { awaitConvergence } from "./service-progress.ts";
-import { renderServices } from "./service-table.ts";
-import { printTasks } from "./task-table.ts";
+import { localTasksInstead, printTasks, renderLocalTasks } from "./task-table.ts";
 
 /** `service create | update | rollback | scale | ls | inspect | rm | ps | rebalance | logs` */
 export function addServiceCommands(program: CliCommand, io: CliIo): void {
-  const service = program
-    .command("service")
-    .description("manage the services of the swarm (only on managers)");
+  const service = program.subcommand(
+    "service",
+    "manage the services of the swarm (only on managers)",
+  );
   addCreate(service, io);
   addUpdates(service, io);
   addScale(service, io);
@@ -45,10 +38,9 @@ export function addServiceCommands(program: CliCommand, io: CliIo): void {
   };
   addObjectCommands(service, kind, io);
   service
-    .command("ps")
-    .description("list the tasks of services, including ended ones")
+    .subcommand("ps", "list the tasks of services, including ended ones")
     .argument("<service...>", OBJECT_NAME)
-    .addOption(formatOption())
+    .formatOption()
     .clientAction((client, names: string[], options: FormatOptions) =>
       printTasks(client, { service: names }, options, io).catch(async (error: unknown) =>
         io.out(renderLocalTasks(await localTasksInstead(client, error, names, io), options)),
@@ -61,9 +53,8 @@ export function addServiceCommands(program: CliCommand, io: CliIo): void {
 /** A command that changes services, and then waits for their tasks. */
 function changing(service: CliCommand, name: string, description: string): CliCommand {
   return service
-    .command(name)
-    .description(description)
-    .option("-d, --detach", "do not wait until the tasks run", false);
+    .subcommand(name, description)
+    .flag("-d, --detach", "do not wait until the tasks run");
 }
 
 async function follow(command: Command, client: Client, id: string, io: CliIo): Promise<void> {
@@ -73,7 +64,7 @@ async function follow(command: Command, client: Client, id: string, io: CliIo): 
 
 function addCreate(service: CliCommand, io: CliIo): void {
   const create = changing(service, "create", "create a service, and wait until its tasks run");
-  withCreateOptions(create.addOption(formatOption()))
+  withCreateOptions(create.formatOption())
     .addHelpText("after", CREATE_EXAMPLES)
     .showHelpAfterError(
       "(the image is `process`, to run a command without a container, or a container image, such as nginx. Write options" +
@@ -144,4 +135,62 @@ export function scaleTarget(target: string): { readonly name: string; readonly r
   throw new InvalidArgumentError(
     `"${target}" has no number of tasks: write SERVICE=NUMBER, such as web=3.`,
   );
+}
+
+/** The table of `service ls`. */
+function renderServices(services: readonly ServiceJson[]): string {
+  const rows = services.map((found) => [
+    shortId(found.ID),
+    found.Spec.Name,
+    modeName(found.Spec.Mode),
+    replicasText(found),
+    found.Spec.TaskTemplate.ContainerSpec.Image,
+    isScheduled(found) ? "" : (found.UpdateStatus?.State ?? ""),
+    portsText(found.Endpoint.Ports ?? []),
+  ]);
+  return renderTable(["ID", "NAME", "MODE", "REPLICAS", "IMAGE", "UPDATE", "PORTS"], rows);
+}
+
+function isScheduled({ Spec, JobStatus }: ServiceJson): boolean {
+  return JobStatus !== undefined && "waggle.schedule" in Spec.Labels;
+}
+
+/** `running/desired`, and for jobs also how many tasks have completed. */
+export function replicasText(service: ServiceJson): string {
+  const { Mode: mode } = service.Spec;
+  const { ServiceStatus: status } = service;
+  const { RunningTasks: running = 0, DesiredTasks: desired = 0 } = status ?? {};
+  if (isScheduled(service)) return `${running} running (scheduled)`;
+  const completed = status?.CompletedTasks ?? 0;
+  const total =
+    mode.GlobalJob === undefined ? mode.ReplicatedJob?.TotalCompletions : completed + desired;
+  const counts = `${running}/${desired}`;
+  return total === undefined ? counts : `${counts} (${completed}/${total} completed)`;
+}
+
+/** As docker prints them: `*:8080-8081->80-81/tcp`. Ports that are open only on the nodes of tasks begin with `host`. */
+function portsText(ports: readonly PortJson[]): string {
+  const ranges: { prefix: string; outer: number; inner: number; suffix: string; more: number }[] =
+    [];
+  const sorted = ports.toSorted(
+    (a, b) =>
+      Number(a.Protocol === "udp") - Number(b.Protocol === "udp") ||
+      (a.PublishedPort ?? 0) - (b.PublishedPort ?? 0),
+  );
+  for (const port of sorted) {
+    const { PublishMode, HostIP, PublishedPort: outer = 0, TargetPort: inner = 0, Protocol } = port;
+    const [prefix, suffix] = [HostIP ?? (PublishMode === "host" ? "host" : "*"), Protocol ?? "tcp"];
+    const last = ranges.at(-1);
+    const isSameKind = last?.prefix === prefix && last.suffix === suffix;
+    if (isSameKind && outer - last.outer === last.more + 1 && inner - last.inner === last.more + 1)
+      last.more += 1;
+    else ranges.push({ prefix, outer, inner, suffix, more: 0 });
+  }
+  return ranges
+    .map(({ prefix, outer, inner, suffix, more }) => {
+      const span = (first: number): string =>
+        more === 0 ? `${first}` : `${first}-${first + more}`;
+      return `${prefix}${outer === 0 ? "" : `:${span(outer)}`}->${span(inner)}/${suffix}`;
+    })
+    .join(", ");
 }

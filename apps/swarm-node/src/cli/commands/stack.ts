@@ -1,48 +1,42 @@
-import { type Command, InvalidArgumentError, Option } from "commander";
-import type { Client, ServiceJson } from "@waggle/client";
-import { servicesOfStack } from "@waggle/client/internal";
+import { InvalidArgumentError } from "commander";
+import type { Client, RevisionJson, ServiceJson } from "@waggle/client";
+import { servicesOfStack, STACK_LABEL } from "@waggle/client/internal";
 import type { ApplyFlags } from "../../deploy/run.ts";
-import type { CliIo } from "../../io/cli-io.ts";
-import { formatOption, type FormatOptions, print, renderLines } from "../../io/output.ts";
+import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
+import { ago, byName, renderLines, renderTable } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
 import { removeEach } from "../objects.ts";
 import { addProjectOptions, type ProjectOptions, readProject } from "../project.ts";
 import { withApplyOptions } from "./deploy.ts";
 import { type LogOptions, printLogs, withLogOptions } from "./service-logs.ts";
-import { listStacks, renderHistory, renderStacks } from "./stack-tables.ts";
 import { printTasks } from "./task-table.ts";
-import { removeStackWithVolumes } from "./volume-removal.ts";
+import { removeStackWithVolumes } from "./volume-tasks.ts";
+
+/** The argument that names a stack is optional. */
+type Name = string | undefined;
 
 const STACK = ["[stack]", "its name (default: the Compose project of this folder)"] as const;
 
 /** `stack ls | ps | logs | history | rollback | rm | config` */
 export function addStackCommands(program: CliCommand, io: CliIo): void {
-  const stack = program
-    .command("stack")
-    .description("manage the applications that Compose files describe");
-  const nameOf = async (given: string | undefined): Promise<string> =>
+  const stack = program.subcommand("stack", "manage the applications that Compose files describe");
+  const nameOf = async (given: Name): Promise<string> =>
     given ?? (await readProject({}, io)).model.name;
   stack
-    .command("ls")
-    .alias("list")
-    .description("list stacks, also those of `docker stack deploy`")
-    .addOption(formatOption())
-    .clientAction(async (client, options: FormatOptions) => {
-      print(await listStacks(client), renderStacks, options, io);
-    });
+    .listCommand("list stacks, also those of `docker stack deploy`")
+    .printAction(renderStacks, listStacks);
   stack
-    .command("ps")
-    .description("list the tasks of a stack, including ended ones")
+    .subcommand("ps", "list the tasks of a stack, including ended ones")
     .argument(...STACK)
-    .addOption(formatOption())
-    .clientAction(async (client, given: string | undefined, options: FormatOptions) => {
+    .formatOption()
+    .clientAction(async (client, given: Name, options: FormatOptions) => {
       const services = await requireServices(client, await nameOf(given));
       await printTasks(client, { service: services.map(({ ID }) => ID) }, options, io);
     });
   withLogOptions(stack.command("logs"))
     .description("print the output of all services of a stack")
     .argument(...STACK)
-    .clientAction(async (client, given: string | undefined, options: LogOptions) => {
+    .clientAction(async (client, given: Name, options: LogOptions) => {
       const services = await requireServices(client, await nameOf(given));
       const reads = services.map(({ ID }) => printLogs(client, ID, options, io));
       // One service without logs does not hide the others.
@@ -50,24 +44,20 @@ export function addStackCommands(program: CliCommand, io: CliIo): void {
       await Promise.all(reads);
     });
   stack
-    .command("history")
-    .description("list the revisions of a stack")
+    .subcommand("history", "list the revisions of a stack")
     .argument(...STACK)
-    .addOption(formatOption())
-    .clientAction(async (client, given: string | undefined, options: FormatOptions) => {
-      print(await client.stacks.history(await nameOf(given)), renderHistory, options, io);
-    });
+    .printAction(renderHistory, async (client, given: Name) =>
+      client.stacks.history(await nameOf(given)),
+    );
   withApplyOptions(stack.command("rollback"))
     .description("return to an earlier revision. Data in volumes stay as they are")
     .argument(...STACK)
     .argument("[revision]", "its number (default: the last good one before this)", readRevision)
-    .clientAction(
-      async (client, given: string | undefined, to: number | undefined, flags: ApplyFlags) => {
-        const { requireConsent, runRollback } = await import("../../deploy/run.ts");
-        requireConsent(flags, io);
-        await runRollback(client, await nameOf(given), { ...flags, revision: to }, io);
-      },
-    );
+    .clientAction(async (client, given: Name, revision: number | undefined, flags: ApplyFlags) => {
+      const { requireConsent, runRollback } = await import("../../deploy/run.ts");
+      requireConsent(flags, io);
+      await runRollback(client, await nameOf(given), { ...flags, revision }, io);
+    });
   stack
     .command("rm")
     .alias("remove")
@@ -90,14 +80,12 @@ interface ConfigOptions extends ProjectOptions {
 }
 
 /** `stack config` */
-function addStackConfigCommand(stack: Command, io: CliIo): void {
+function addStackConfigCommand(stack: CliCommand, io: CliIo): void {
   addProjectOptions(stack.command("config"))
     .description(
       "print the Compose project of this folder with its files merged and its variables replaced; needs no node",
     )
-    .addOption(
-      new Option("--format <format>", "output format").choices(["yaml", "json"]).default("yaml"),
-    )
+    .choiceOption("--format <format>", "output format", ["yaml", "json"], "yaml")
     .action(async (options: ConfigOptions) => {
       const { model, notices } = await readProject(options, io);
       const { formatNotice, printModel } = await import("@waggle/compose");
@@ -117,4 +105,63 @@ async function requireServices(client: Client, name: string): Promise<ServiceJso
 function readRevision(text: string): number {
   if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
   throw new InvalidArgumentError("`swarm-node stack history` lists the numbers of the revisions.");
+}
+
+/** A row of `stack ls`. */
+interface StackRow {
+  readonly Name: string;
+  readonly Services: number;
+  /** Absent for a stack of `docker stack deploy`, as is `Ready`. */
+  readonly Revision?: RevisionJson;
+  readonly Ready?: number;
+}
+
+/** All stacks, also those that are only a label of services. */
+async function listStacks(client: Client): Promise<StackRow[]> {
+  const [stacks, services] = await Promise.all([
+    client.stacks.list(),
+    client.services.list({ filters: { label: STACK_LABEL } }),
+  ]);
+  const rows = new Map<string, StackRow>();
+  for (const { Spec: spec } of services) {
+    const name = spec.Labels[STACK_LABEL] ?? "";
+    rows.set(name, { Name: name, Services: (rows.get(name)?.Services ?? 0) + 1 });
+  }
+  for (const { Name, Revision, Services: all } of stacks) {
+    const ready = all.filter(({ State }) => State === "ready");
+    rows.set(Name, { Name, Services: all.length, Ready: ready.length, Revision });
+  }
+  return [...rows.values()].sort(byName);
+}
+
+function renderStacks(stacks: readonly StackRow[]): string {
+  const rows = stacks.map(({ Name, Services, Ready, Revision: revision }) =>
+    revision === undefined
+      ? [Name, String(Services), "", "from docker stack deploy", ""]
+      : [
+          Name,
+          `${Ready}/${Services} ready`,
+          String(revision.Number),
+          stateOf(revision),
+          ago(revision.CreatedAt),
+        ],
+  );
+  return renderTable(["NAME", "SERVICES", "REVISION", "STATE", "CREATED"], rows);
+}
+
+function renderHistory(revisions: readonly RevisionJson[]): string {
+  const rows = revisions.map((revision) => [
+    String(revision.Number),
+    ago(revision.CreatedAt),
+    revision.Author,
+    stateOf(revision),
+    revision.Failure === undefined
+      ? ""
+      : `${revision.Failure.Service}: ${revision.Failure.Message}`,
+  ]);
+  return renderTable(["REVISION", "CREATED", "AUTHOR", "STATE", "FAILURE"], rows);
+}
+
+function stateOf({ State: state, RollbackTo: restored }: RevisionJson): string {
+  return restored === undefined ? state : `${state} (rollback to ${restored})`;
 }

@@ -1,18 +1,10 @@
-import { Argument, type Command, Option } from "commander";
-import type { InfoJson, InitRequestJson, NodeSpecJson } from "@waggle/client";
+import { Argument, type Command, InvalidArgumentError, Option } from "commander";
+import type { InfoJson, InitRequestJson, NodeSpecJson, SwarmSpecJson } from "@waggle/client";
 import { isLoopback } from "@waggle/node/host";
-import type { CliIo } from "../../io/cli-io.ts";
-import { useCliTerms } from "../../io/cli-terms.ts";
-import { ago, counted, formatOption, type FormatOptions, print } from "../../io/output.ts";
+import { type CliIo, type FormatOptions, print } from "../../io/cli-io.ts";
+import { ago, counted, useCliTerms } from "../../io/output.ts";
+import { readDurationMs } from "../arguments.ts";
 import { type CliCommand, withClient } from "../context.ts";
-import {
-  addUpdateCommand,
-  downAfterOption,
-  hasNodeWaits,
-  type NodeWaits,
-  nodeWaitsSpec,
-  restartWaitOption,
-} from "./node-waits.ts";
 import { recoverSwarm, type RecoveryOptions } from "./recovery.ts";
 
 interface AddressOptions extends FormatOptions {
@@ -20,6 +12,8 @@ interface AddressOptions extends FormatOptions {
   readonly advertiseAddr?: string;
   readonly availability: NodeSpecJson["Availability"];
 }
+
+type JoinOptions = AddressOptions & { readonly token: string };
 
 interface TokenOptions extends FormatOptions {
   readonly quiet: boolean;
@@ -56,33 +50,62 @@ export function advertiseOption(): Option {
 export function addSwarmCommands(program: CliCommand, io: CliIo): void {
   addInit(program, io);
   addJoin(program, io);
-  addLeave(program, io);
-  addJoinToken(program, io);
+  program
+    .subcommand(
+      "leave",
+      "leave the swarm: stops the tasks of this node, and deletes its keys and state of the swarm",
+    )
+    .flag("--force", "leave even if this node is a manager")
+    .clientAction(async (client, { force }: { readonly force: boolean }) => {
+      await client.swarm.leave({ force });
+      io.out("Node left the swarm.\n");
+    });
+  program
+    .subcommand("join-token", "print the command and the token with which machines join the swarm")
+    .addArgument(new Argument("<role>", "role of the new nodes").choices(["worker", "manager"]))
+    .flag("-q, --quiet", "print only the token")
+    .flag("--rotate", "create a new token first; the old one becomes invalid")
+    .formatOption()
+    .clientAction(async (client, role: string, options: TokenOptions) => {
+      const key = role === "worker" ? "Worker" : "Manager";
+      if (options.rotate)
+        await client.swarm.update((spec) => spec, { [`rotate${key}Token`]: true });
+      const token = (await client.swarm.inspect()).JoinTokens[key];
+      // For other roles, the node sends a text that the docker command can print.
+      if (token === "only-for-administrators")
+        throw new Error("only administrators see the join tokens");
+      const managers = ((await client.info()).Swarm.RemoteManagers ?? []).map((peer) => peer.Addr);
+      const text =
+        `To add a ${role}, run on its machine:\n\n` +
+        `    swarm-node join --token ${token} ${managers.join(" ")}\n` +
+        loopbackNote(managers[0]);
+      if (options.quiet) io.out(`${token}\n`);
+      else print({ role, token, managers }, () => text, options, io);
+    });
   addUpdateCommand(program, io);
-  addInfo(program, io);
+  program
+    .subcommand("info", "show the role and the state of this node")
+    .printAction(renderInfo, (client) => client.info());
 }
 
 function addInit(program: CliCommand, io: CliIo): void {
   program
-    .command("init")
-    .description("create a swarm with this node as its first manager")
+    .subcommand("init", "create a swarm with this node as its first manager")
     .addOption(listenOption())
     .addOption(advertiseOption())
     .addOption(availabilityOption(AVAILABILITIES).default("active"))
     .addOption(downAfterOption())
     .addOption(restartWaitOption())
-    .option(
+    .flag(
       "--force-new-cluster",
       "recover a swarm that permanently lost most managers: this node continues as the only manager, with all services",
-      false,
     )
-    .option("--dry-run", "with --force-new-cluster: only print what would change", false)
-    .addOption(formatOption())
+    .flag("--dry-run", "with --force-new-cluster: only print what would change")
+    .formatOption()
     .action(async (options: AddressOptions & RecoveryOptions & NodeWaits, command: Command) => {
       if (options.forceNewCluster) {
-        if (command.getOptionValueSource("availability") !== "default") {
+        if (command.getOptionValueSource("availability") !== "default")
           command.error("error: --availability cannot be used with --force-new-cluster");
-        }
         if (hasNodeWaits(options))
           command.error("error: use `swarm-node update` after the recovery");
         await withClient(command, io, (client) => recoverSwarm(client, options, io));
@@ -90,10 +113,8 @@ function addInit(program: CliCommand, io: CliIo): void {
       }
       if (options.dryRun) command.error("error: --dry-run needs --force-new-cluster");
       await withClient(command, io, async (client) => {
-        const nodeId = await client.swarm.init({
-          ...membership(options),
-          Spec: nodeWaitsSpec(options),
-        });
+        const request = { ...membership(options), Spec: nodeWaitsSpec(options) };
+        const nodeId = await client.swarm.init(request);
         const { JoinTokens: tokens } = await client.swarm.inspect();
         const info = await client.info();
         const address = info.Swarm.RemoteManagers?.find((peer) => peer.NodeID === nodeId)?.Addr;
@@ -111,8 +132,8 @@ function addInit(program: CliCommand, io: CliIo): void {
 
 function addJoin(program: CliCommand, io: CliIo): void {
   program
-    .command("join")
-    .description(
+    .subcommand(
+      "join",
       "add this node to a swarm; the token determines whether it becomes a worker or a manager",
     )
     .argument("<host:port...>", "one or more managers of the swarm")
@@ -120,20 +141,14 @@ function addJoin(program: CliCommand, io: CliIo): void {
     .addOption(listenOption())
     .addOption(advertiseOption())
     .addOption(availabilityOption(AVAILABILITIES).default("active"))
-    .addOption(formatOption())
-    .clientAction(
-      async (client, remotes: string[], options: AddressOptions & { token: string }) => {
-        await client.swarm.join({
-          ...membership(options),
-          RemoteAddrs: remotes,
-          JoinToken: options.token,
-        });
-        const { NodeID: nodeId, ControlAvailable: isManager } = (await client.info()).Swarm;
-        const role = isManager ? "manager" : "worker";
-        const text = `This node (${nodeId}) joined the swarm as a ${role}.\n`;
-        print({ nodeId, role }, () => text, options, io);
-      },
-    );
+    .formatOption()
+    .clientAction(async (client, RemoteAddrs: string[], options: JoinOptions) => {
+      await client.swarm.join({ ...membership(options), RemoteAddrs, JoinToken: options.token });
+      const { NodeID: nodeId, ControlAvailable: isManager } = (await client.info()).Swarm;
+      const role = isManager ? "manager" : "worker";
+      const text = `This node (${nodeId}) joined the swarm as a ${role}.\n`;
+      print({ nodeId, role }, () => text, options, io);
+    });
 }
 
 /** With a loopback address, the printed command would not work on other machines. */
@@ -143,55 +158,6 @@ function loopbackNote(address: string | undefined): string {
     "\nThis manager listens on loopback, so only nodes on this machine can join. For a swarm of several machines, leave this" +
     " swarm, and start the node with `swarm-node run --listen-addr HOST:PORT`.\n"
   );
-}
-
-function addLeave(program: CliCommand, io: CliIo): void {
-  program
-    .command("leave")
-    .description(
-      "leave the swarm: stops the tasks of this node, and deletes its keys and state of the swarm",
-    )
-    .option("--force", "leave even if this node is a manager", false)
-    .clientAction(async (client, { force }: { readonly force: boolean }) => {
-      await client.swarm.leave({ force });
-      io.out("Node left the swarm.\n");
-    });
-}
-
-function addJoinToken(program: CliCommand, io: CliIo): void {
-  program
-    .command("join-token")
-    .description("print the command and the token with which machines join the swarm")
-    .addArgument(new Argument("<role>", "role of the new nodes").choices(["worker", "manager"]))
-    .option("-q, --quiet", "print only the token", false)
-    .option("--rotate", "create a new token first; the old one becomes invalid", false)
-    .addOption(formatOption())
-    .clientAction(async (client, role: string, options: TokenOptions) => {
-      const key = role === "worker" ? "Worker" : "Manager";
-      if (options.rotate)
-        await client.swarm.update((spec) => spec, { [`rotate${key}Token`]: true });
-      const token = (await client.swarm.inspect()).JoinTokens[key];
-      // For other roles, the node sends a text that the docker command can print.
-      if (token === "only-for-administrators")
-        throw new Error("only administrators see the join tokens");
-      const managers = ((await client.info()).Swarm.RemoteManagers ?? []).map((peer) => peer.Addr);
-      const text =
-        `To add a ${role}, run on its machine:\n\n` +
-        `    swarm-node join --token ${token} ${managers.join(" ")}\n` +
-        loopbackNote(managers[0]);
-      if (options.quiet) io.out(`${token}\n`);
-      else print({ role, token, managers }, () => text, options, io);
-    });
-}
-
-function addInfo(program: CliCommand, io: CliIo): void {
-  program
-    .command("info")
-    .description("show the role and the state of this node")
-    .addOption(formatOption())
-    .clientAction(async (client, options: FormatOptions) => {
-      print(await client.info(), renderInfo, options, io);
-    });
 }
 
 function renderInfo({ Swarm: swarm }: InfoJson): string {
@@ -222,4 +188,77 @@ export function raftLine(raft: NonNullable<InfoJson["Swarm"]["Raft"]>): string {
     `${raft.Role}, term ${raft.Term}; ${counted(raft.Voters, "voter")}${learners};` +
     ` pre-vote ${onOff(raft.PreVote)}, quorum check ${onOff(raft.CheckQuorum)}`
   );
+}
+
+/** How long the swarm waits for its nodes, in milliseconds. */
+export interface NodeWaits {
+  readonly downAfter?: number;
+  readonly restartWait?: number;
+}
+
+function downAfterOption(): Option {
+  return new Option(
+    "--down-after <duration>",
+    "time from the crash of a node until its tasks are replaced (new swarms: 2.5s)",
+  ).argParser(readWait);
+}
+
+function restartWaitOption(): Option {
+  return new Option(
+    "--restart-wait <duration>",
+    "time that a node gets to return from an orderly stop (new swarms: 60s)",
+  ).argParser(readWait);
+}
+
+/** The part of a swarm's spec with these times. The API keeps those that are absent. */
+function nodeWaitsSpec({ downAfter, restartWait }: NodeWaits): SwarmSpecJson {
+  const nanoseconds = (ms: number | undefined, factor: number): number | undefined =>
+    ms === undefined ? undefined : Math.round(ms) * factor * 1e6;
+  return {
+    Dispatcher: {
+      HeartbeatPeriod: nanoseconds(downAfter, 2),
+      RestartPeriod: nanoseconds(restartWait, 1),
+    },
+  };
+}
+
+/** Adds `update`. */
+function addUpdateCommand(program: CliCommand, io: CliIo): void {
+  program
+    .subcommand(
+      "update",
+      "change how long the swarm waits for nodes that crash or restart, and whether it pins volumes",
+    )
+    .addOption(downAfterOption())
+    .addOption(restartWaitOption())
+    .option(
+      "--pin-volumes",
+      "keep tasks on the node of their local volumes, also without the label waggle.pin-volumes",
+    )
+    .option(
+      "--no-pin-volumes",
+      "pin only the volumes of services with that label; existing pins stay (new swarms)",
+    )
+    .action(async (options: NodeWaits & { readonly pinVolumes?: boolean }, command: Command) => {
+      const { pinVolumes: PinVolumes } = options;
+      if (!hasNodeWaits(options) && PinVolumes === undefined)
+        command.error(
+          "error: use --down-after or --restart-wait, or --pin-volumes or --no-pin-volumes",
+        );
+      await withClient(command, io, (client) =>
+        client.swarm.update((spec) => ({ ...spec, ...nodeWaitsSpec(options), PinVolumes })),
+      );
+      io.out("Swarm updated.\n");
+    });
+}
+
+function hasNodeWaits({ downAfter, restartWait }: NodeWaits): boolean {
+  return downAfter !== undefined || restartWait !== undefined;
+}
+
+/** The API takes 0 as absent. */
+function readWait(text: string): number {
+  const ms = readDurationMs(text) ?? 0;
+  if (ms < 1) throw new InvalidArgumentError("Expected a duration above 0, such as 10s or 2m.");
+  return ms;
 }

@@ -1,12 +1,12 @@
 import { join, resolve, sep } from "node:path";
 import type { Command, Option } from "commander";
 import { isRoot, restoreDockerSocket } from "@waggle/node/host";
-import { NodeError } from "../../errors.ts";
+import { refusal } from "../../errors.ts";
 import type { CliIo } from "../../io/cli-io.ts";
 import { swarmNodeProgram } from "../../own-files.ts";
 import { findSystemd, installUnit, uninstallUnit, UNIT } from "../../systemd/install.ts";
 import { renderUnit } from "../../systemd/unit.ts";
-import { dataDirectory, type GlobalOptions, namedSocket } from "../context.ts";
+import { type CliCommand, dataDirectory, type GlobalOptions, namedSocket } from "../context.ts";
 
 interface InstallOptions extends GlobalOptions {
   readonly print: boolean;
@@ -19,17 +19,17 @@ To change that, run this command again with --take-docker-socket.
 `;
 
 /** `systemd`: runs the node as a system service. The command `service` is for services of the swarm. */
-export function addSystemdCommands(program: Command, io: CliIo): void {
-  const group = program.command("systemd").description("run the node as a systemd service");
+export function addSystemdCommands(program: CliCommand, io: CliIo): void {
+  const group = program.subcommand("systemd", "run the node as a systemd service");
   const run = program.commands.find((command) => command.name() === "run");
   const options = run?.options.filter(({ hidden }) => !hidden) ?? [];
   const install = group
-    .command("install")
-    .description(
+    .subcommand(
+      "install",
       "start the node now and at every boot, with the options of `run`. Root gets a system service, other users get a user" +
         " service. Run it again to change the options; tasks continue to run",
     )
-    .option("--print", "only print the unit file", false)
+    .flag("--print", "only print the unit file")
     .action(async (_options: unknown, command: Command) => {
       const { print, ...given } = command.optsWithGlobals<InstallOptions>();
       const unit = renderUnit({
@@ -42,8 +42,8 @@ export function addSystemdCommands(program: Command, io: CliIo): void {
     });
   for (const option of options) install.addOption(option);
   group
-    .command("uninstall")
-    .description(
+    .subcommand(
+      "uninstall",
       "stop the node and remove its unit. Its data stays, and its tasks continue to run; to end them, run `leave` first",
     )
     .action(async () => {
@@ -60,13 +60,11 @@ export function addSystemdCommands(program: Command, io: CliIo): void {
 
 async function installService(unit: string, io: CliIo): Promise<void> {
   const target = findSystemd(io);
-  if (swarmNodeProgram().some((part) => part.includes(`${sep}_npx${sep}`))) {
-    throw new NodeError(
-      "invalid-argument",
+  if (swarmNodeProgram().some((part) => part.includes(`${sep}_npx${sep}`)))
+    throw refusal(
       "npx may delete this copy of swarm-node at any time. Nothing was changed. Install swarm-node with `npm install --global`" +
         " first.",
     );
-  }
   const isChanged = await installUnit(target, unit);
   const { folder, options } = target;
   const isUser = options.includes("--user");

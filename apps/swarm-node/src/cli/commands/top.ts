@@ -1,14 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client, MeasuredJson, UsageJson } from "@waggle/client";
-import type { CliIo } from "../../io/cli-io.ts";
-import {
-  byName,
-  formatOption,
-  type FormatOptions,
-  oneLine,
-  print,
-  renderTable,
-} from "../../io/output.ts";
+import { type CliIo, type FormatOptions, print } from "../../io/cli-io.ts";
+import { byName, renderLines, renderTable } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
 
 interface TopOptions extends FormatOptions {
@@ -29,14 +22,13 @@ const CPU_SCALE_MIN = 0.1;
 /** `top` */
 export function addTopCommand(program: CliCommand, io: CliIo): void {
   program
-    .command("top")
-    .description("show the CPU and memory of services and their tasks. 100% is one processor")
+    .subcommand("top", "show the CPU and memory of services and their tasks. 100% is one processor")
     .argument("[service]", "only this service, with its tasks")
     .option("--stack <stack>", "only the services of this stack")
     .option("--node <node>", "only the tasks on this node")
-    .option("--tasks", "show each task below its service", false)
-    .option("-w, --watch", "refresh until Ctrl-C", false)
-    .addOption(formatOption())
+    .flag("--tasks", "show each task below its service")
+    .flag("-w, --watch", "refresh until Ctrl-C")
+    .formatOption()
     .clientAction((client, service: string | undefined, options: TopOptions) =>
       top(client, service, options, io),
     );
@@ -74,7 +66,7 @@ export function renderUsage({ Services, Tasks, Warnings }: UsageJson, withTasks:
   });
   const head = ["NAME", withTasks ? "TASKS, NODE" : "TASKS", "CPU", "10 MIN", "MEMORY", "10 MIN"];
   const table = rows.length === 0 ? "No such task is running.\n" : renderTable(head, rows);
-  return table + Warnings.map((warning) => `${oneLine(warning)}\n`).join("");
+  return table + renderLines(Warnings);
 }
 
 function columnsOf(

@@ -1,17 +1,8 @@
 import { InvalidArgumentError, Option } from "commander";
-import type { InvitationJson, UserJson, UserRightsJson } from "@waggle/client";
-import type { CliIo } from "../../io/cli-io.ts";
+import type { InvitationJson, UserJson, UserRightsJson, WhoAmIJson } from "@waggle/client";
+import { type CliIo, type FormatOptions, print } from "../../io/cli-io.ts";
 import { describeUser } from "../../io/describe.ts";
-import {
-  ago,
-  byName,
-  collect,
-  formatAge,
-  formatOption,
-  type FormatOptions,
-  print,
-  renderTable,
-} from "../../io/output.ts";
+import { ago, byName, formatAge, renderTable } from "../../io/output.ts";
 import { readDurationMs } from "../arguments.ts";
 import type { CliCommand } from "../context.ts";
 
@@ -26,63 +17,53 @@ interface InviteOptions extends FormatOptions {
   readonly revoke?: boolean;
 }
 
+type AddOptions = Required<RightsOptions> & InviteOptions;
+
 const NAME = "name of the user";
 
 /** `user add | invite | ls | update | rm`, and `whoami` */
 export function addUserCommands(program: CliCommand, io: CliIo): void {
-  const group = program
-    .command("user")
-    .description("manage the users that reach the managers over TLS, without ssh or root");
+  const group = program.subcommand(
+    "user",
+    "manage the users that reach the managers over TLS, without ssh or root",
+  );
   group
-    .command("add")
-    .description("create a user, and print an invitation for `context add`")
+    .subcommand("add", "create a user, and print an invitation for `context add`")
     .argument("<name>", NAME)
     .addOption(roleOption().makeOptionMandatory())
-    .option("--stack <name>", "a stack that the role deploy may change (repeatable)", collect, [])
+    .listOption("--stack <name>", "a stack that the role deploy may change (repeatable)")
     .addOption(expiresOption())
-    .addOption(formatOption())
-    .clientAction(
-      async (client, Name: string, options: Required<RightsOptions> & InviteOptions) => {
-        const user = { Name, Role: options.role, Stacks: options.stack, Validity: options.expires };
-        printInvitation(await client.users.create(user), options, io);
-      },
-    );
+    .formatOption()
+    .clientAction(async (client, Name: string, options: AddOptions) => {
+      const user = { Name, Role: options.role, Stacks: options.stack, Validity: options.expires };
+      printInvitation(await client.users.create(user), options, io);
+    });
   group
-    .command("invite")
-    .description("print a new invitation, for another machine or after a lost key")
+    .subcommand("invite", "print a new invitation, for another machine or after a lost key")
     .argument("<user>", NAME)
-    .option("--revoke", "remove the keys that the user has, at once", false)
+    .flag("--revoke", "remove the keys that the user has, at once")
     .addOption(expiresOption())
-    .addOption(formatOption())
+    .formatOption()
     .clientAction(async (client, name: string, options: InviteOptions) => {
       const request = { Validity: options.expires, Revoke: options.revoke };
       printInvitation(await client.users.invite(name, request), options, io);
     });
   group
-    .command("ls")
-    .alias("list")
-    .description("list users")
-    .addOption(formatOption())
-    .clientAction(async (client, options: FormatOptions) =>
-      print((await client.users.list()).sort(byName), renderUsers, options, io),
-    );
+    .listCommand("list users")
+    .printAction(renderUsers, async (client) => (await client.users.list()).sort(byName));
   addChangeCommands(group, io);
-  program
-    .command("whoami")
-    .description("show your user and role in the swarm")
-    .addOption(formatOption())
-    .clientAction(async (client, options: FormatOptions) =>
-      print(await client.users.whoAmI(), (self) => `${describeUser(self)}\n`, options, io),
-    );
+  program.subcommand("whoami", "show your user and role in the swarm").printAction(
+    (self: WhoAmIJson) => `${describeUser(self)}\n`,
+    (client) => client.users.whoAmI(),
+  );
 }
 
 function addChangeCommands(group: CliCommand, io: CliIo): void {
   group
-    .command("update")
-    .description("change the role or the stacks of a user, at once")
+    .subcommand("update", "change the role or the stacks of a user, at once")
     .argument("<user>", NAME)
     .addOption(roleOption())
-    .option("--stack <name>", "replaces all stacks of the role deploy (repeatable)", collect, [])
+    .listOption("--stack <name>", "replaces all stacks of the role deploy (repeatable)")
     .clientAction(async (client, name: string, { role, stack }: RightsOptions) => {
       if (role === undefined && stack.length === 0)
         throw new InvalidArgumentError("add --role or --stack.");

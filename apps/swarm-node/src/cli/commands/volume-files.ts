@@ -2,32 +2,31 @@ import { existsSync } from "node:fs";
 import { open, writeFile } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
 import { writeWhole } from "@waggle/client/internal";
-import { codeOf, NodeError } from "../../errors.ts";
+import { codeOf, refusal } from "../../errors.ts";
 
 /** Writes to standard output, or to a new file that gets its name only when it is complete and on disk. */
 export async function saveArchive(archive: AsyncIterable<Uint8Array>, file = "-"): Promise<void> {
   if (file === "-") {
-    if (process.stdout.isTTY) throw refusal("the archive would go to a terminal. Use -o FILE");
+    if (process.stdout.isTTY)
+      throw refusal("the archive would go to a terminal. Use -o FILE. Nothing changed.");
     return pipeline(archive, process.stdout, { end: false });
   }
-  if (existsSync(file)) throw refusal(`${file} exists already. Choose another name`);
+  if (existsSync(file))
+    throw refusal(`${file} exists already. Choose another name. Nothing changed.`);
   await writeWhole(file, (partial) => writeFile(partial, archive, { flag: "wx", mode: 0o600 }));
 }
 
 /** The bytes of a file, or of standard input. */
 export async function openArchive(file = "-"): Promise<AsyncIterable<Uint8Array>> {
   if (file === "-") {
-    if (process.stdin.isTTY) throw refusal("name a file, or pass the archive on standard input");
+    if (process.stdin.isTTY)
+      throw refusal("name a file, or pass the archive on standard input. Nothing changed.");
     return process.stdin;
   }
   const handle = await open(file).catch((cause: unknown) => {
-    throw refusal(`cannot read ${file} (${codeOf(cause)})`);
+    throw refusal(`cannot read ${file} (${codeOf(cause)}). Nothing changed.`);
   });
   if (!(await handle.stat()).isDirectory()) return handle.createReadStream();
   await handle.close();
-  throw refusal(`${file} is a folder. Pack it with \`tar -C FOLDER -cf FILE .\``);
-}
-
-function refusal(reason: string): NodeError {
-  return new NodeError("invalid-argument", `${reason}. Nothing changed.`);
+  throw refusal(`${file} is a folder. Pack it with \`tar -C FOLDER -cf FILE .\`. Nothing changed.`);
 }

@@ -1,22 +1,18 @@
 import { Option } from "commander";
 import type { Client, PinnedVolumeJson, VolumeCopyJson, VolumeNodeJson } from "@waggle/client";
-import type { CliIo } from "../../io/cli-io.ts";
-import {
-  byName,
-  formatOption,
-  type FormatOptions,
-  oneLine,
-  print,
-  renderTable,
-  sizeText,
-} from "../../io/output.ts";
+import { type CliIo, explainInterrupt } from "../../io/cli-io.ts";
+import { byName, oneLine, renderTable, sizeText } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
 import { NODE_NAME, removeEach, resolveSelf } from "../objects.ts";
-import { removeVolume } from "./volume-removal.ts";
+import { removeVolume, untilUsersRun } from "./volume-tasks.ts";
 
 interface MoveOptions {
   readonly replace: boolean;
   readonly detach: boolean;
+  /** Only of `move`. */
+  readonly copy: boolean;
+  /** Only of `import`. */
+  readonly node?: string;
 }
 
 const NAME = "name of the volume";
@@ -24,19 +20,13 @@ const DETACH = "do not wait; the managers go on, and `volume ls` shows how far t
 
 /** `volume ls | rm | move | export | import | release` */
 export function addVolumeCommands(program: CliCommand, io: CliIo): void {
-  const volume = program
-    .command("volume")
-    .description("manage the local volumes that are pinned to a node");
+  const volume = program.subcommand("volume", "manage the local volumes that are pinned to a node");
   volume
-    .command("ls")
-    .alias("list")
-    .description("list pinned volumes with their nodes, sizes and old copies")
+    .listCommand("list pinned volumes with their nodes, sizes and old copies")
     .option("-a, --all", "also list the volumes of nodes that have no pin")
-    .addOption(formatOption())
-    .clientAction(async (client, options: FormatOptions & { readonly all?: boolean }) => {
-      const volumes = await client.volumes.list({ all: options.all, size: true });
-      print(volumes.sort(byName), renderVolumes, options, io);
-    });
+    .printAction(renderVolumes, async ({ volumes }, { all }: { readonly all?: boolean }) =>
+      (await volumes.list({ all, size: true })).sort(byName),
+    );
   volume
     .command("rm")
     .alias("remove")
@@ -49,36 +39,26 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
       await removeEach(names, io, (name) => removeVolume(client, { name, node }, io));
     });
   volume
-    .command("move")
-    .description(
+    .subcommand(
+      "move",
       "stop the tasks of a volume, copy it and their other volumes to another node, and start them there. The old copy stays",
     )
     .argument("<name>", NAME)
     .argument("<node>", `${NODE_NAME}; the volume's own node cancels a move`)
-    .option(
-      "--replace",
-      "delete a volume of this name that the node has, such as an old copy",
-      false,
-    )
+    .flag("--replace", "delete a volume of this name that the node has, such as an old copy")
     .addOption(
       new Option("--no-copy", "use the volume that the node has, as it is").conflicts("replace"),
     )
-    .option("-d, --detach", DETACH, false)
-    .clientAction(
-      async (client, name: string, node: string, options: MoveOptions & { copy: boolean }) => {
-        const how = { replace: options.replace, noCopy: !options.copy };
-        await follow(
-          client,
-          await client.volumes.move(name, await resolveSelf(client, node), how),
-          options,
-          io,
-        );
-      },
-    );
+    .flag("-d, --detach", DETACH)
+    .clientAction(async (client, name: string, node: string, options: MoveOptions) => {
+      const how = { replace: options.replace, noCopy: !options.copy };
+      const begun = await client.volumes.move(name, await resolveSelf(client, node), how);
+      await follow(client, begun, options, io);
+    });
   addArchiveCommands(volume, io);
   volume
-    .command("release")
-    .description(
+    .subcommand(
+      "release",
       "remove the pin of a volume: its next task chooses a node, and starts without the data",
     )
     .argument("<name>", NAME)
@@ -93,15 +73,12 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
 function addArchiveCommands(volume: CliCommand, io: CliIo): void {
   const files = () => import("./volume-files.ts");
   volume
-    .command("export")
-    .description("write the content of a volume as a tar archive")
+    .subcommand("export", "write the content of a volume as a tar archive")
     .argument("<name>", NAME)
     .option("-o, --output <file>", "a new file (default: standard output)")
     .clientAction(async (client, name: string, { output }: { readonly output?: string }) => {
       const { saveArchive } = await files();
-      const onWarning = (warning: string): void => {
-        io.err(`Warning: ${oneLine(warning)}\n`);
-      };
+      const onWarning = (warning: string): void => io.err(`Warning: ${oneLine(warning)}\n`);
       await saveArchive(client.volumes.export(name, { onWarning }), output);
       const { Services: services } = await client.volumes.inspect(name);
       const filters = { service: services, "desired-state": "running" };
@@ -112,35 +89,25 @@ function addArchiveCommands(volume: CliCommand, io: CliIo): void {
         );
     });
   volume
-    .command("import")
-    .description(
+    .subcommand(
+      "import",
       "make a tar archive the content of a volume, and pin the volume; its tasks are stopped meanwhile",
     )
     .argument("<name>", NAME)
     .argument("[file]", "an uncompressed tar archive (default: standard input)")
     .option("--node <node>", `${NODE_NAME} (default: the volume's node)`)
-    .option(
+    .flag(
       "--replace",
       "delete a volume of this name that the node has, once the upload is complete",
-      false,
     )
-    .option("-d, --detach", DETACH, false)
-    .clientAction(
-      async (
-        client,
-        name: string,
-        file: string | undefined,
-        options: MoveOptions & { node?: string },
-      ) => {
-        const { openArchive } = await files();
-        const node = options.node && (await resolveSelf(client, options.node));
-        const begun = await client.volumes.import(name, await openArchive(file), {
-          node,
-          replace: options.replace,
-        });
-        await follow(client, begun, options, io);
-      },
-    );
+    .flag("-d, --detach", DETACH)
+    .clientAction(async (client, name: string, file: string | undefined, options: MoveOptions) => {
+      const { openArchive } = await files();
+      const node = options.node && (await resolveSelf(client, options.node));
+      const how = { node, replace: options.replace };
+      const begun = await client.volumes.import(name, await openArchive(file), how);
+      await follow(client, begun, options, io);
+    });
 }
 
 /** Shows the progress of a move until it has ended, and its tasks run again. */
@@ -169,14 +136,10 @@ async function follow(
   };
   const { Node: node } = await client.volumes
     .waitForMove(begun, { onProgress, signal: io.signal })
-    .catch((cause: unknown) => {
-      if (!io.signal.aborted) throw cause;
-      throw new Error("interrupted. The managers go on: see `swarm-node volume ls`.", { cause });
-    });
+    .catch(explainInterrupt(io, "interrupted. The managers go on: see `swarm-node volume ls`."));
   for (const each of [name, ...others]) io.out(`Volume ${each} is on node ${nodeText(node)}.\n`);
   if (begun.Node !== undefined && begun.Node.State !== "removed" && begun.Node.ID !== node?.ID)
     io.out(`Node ${nodeText(begun.Node)} keeps its copy, which no task uses.\n`);
-  const { untilUsersRun } = await import("./volume-users.ts");
   if (begun.Move !== undefined) await untilUsersRun(client, [name, ...others], io);
 }
 
@@ -208,13 +171,8 @@ function nodeText(node: VolumeNodeJson | undefined): string {
   return node === undefined ? "" : node.Hostname || node.ID;
 }
 
-function statusOf({
-  Node: node,
-  Move: move,
-  Failure: failure,
-  Blocked,
-  Waiting = [],
-}: PinnedVolumeJson): string {
+function statusOf(volume: PinnedVolumeJson): string {
+  const { Node: node, Move: move, Failure: failure, Blocked, Waiting = [] } = volume;
   if (move !== undefined) {
     const copied = move.CopiedBytes === 0 ? "" : `, ${(move.CopiedBytes / 1e6).toFixed(1)} MB`;
     const problem =

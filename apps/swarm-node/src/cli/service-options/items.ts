@@ -132,12 +132,8 @@ const MOUNT_FIELDS: Fields<MountJson> = {
 export const mounts: Items<MountJson> = {
   read: (text) => {
     const mount = { Type: "volume" as const, ...fields(text, MOUNT_FIELDS) };
-    const options = {
-      bind: mount.BindOptions,
-      volume: mount.VolumeOptions,
-      tmpfs: mount.TmpfsOptions,
-    };
-    for (const [type, given] of Object.entries(options))
+    const { BindOptions: bind, VolumeOptions: volume, TmpfsOptions: tmpfs } = mount;
+    for (const [type, given] of Object.entries({ bind, volume, tmpfs }))
       if (given !== undefined && type !== mount.Type) refuse(`fields ${type}-… need type=${type}.`);
     return mount.Target === undefined ? refuse("a mount needs target=PATH.") : [mount];
   },

@@ -1,13 +1,24 @@
 // The options of `service create`, `service update` and their plans. A new option is one row. Rows are applied from top
 // to bottom, whatever their order on the command line.
 import type { UpdateConfigJson } from "@waggle/client";
-import { changedMode, MODES } from "../commands/service-mode.ts";
 import { readText } from "../../io/read-file.ts";
-import { splitWords } from "../split-words.ts";
-import { add, type Change, type Flag, list, map, set, setKey, toggle, value } from "./flags.ts";
-import * as items from "./items.ts";
-import { type Place, service } from "./place.ts";
+import { splitWords } from "../arguments.ts";
+import { changedMode, MODES } from "../commands/service-mode.ts";
+import {
+  add,
+  type Change,
+  type Flag,
+  list,
+  map,
+  type Place,
+  service,
+  set,
+  setKey,
+  toggle,
+  value,
+} from "./flags.ts";
 import { bytes, count, cpus, duration, integer, oneOf, ratio, refuse } from "./values.ts";
+import * as items from "./items.ts";
 
 const task = service.at("TaskTemplate");
 const container = task.at("ContainerSpec");

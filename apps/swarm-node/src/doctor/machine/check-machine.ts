@@ -1,21 +1,25 @@
-import { formatAddress } from "@waggle/transport";
 import { type Finding, isRoot } from "@waggle/node/host";
-import { DOCTOR_MANAGERS_MAX } from "../../limits.ts";
 import {
+  CLOCK_DIFFERENCE_MS_MAX,
   DEFAULT_PORT,
   type ManagerProbe,
   probeManager,
   readTypedAddress,
   systemNetwork,
 } from "@waggle/node/maintenance";
-import { checkMtu, checkNames } from "./addresses.ts";
+import { formatAddress } from "@waggle/transport";
+import { DOCTOR_CLOCK_WARNING_MS, DOCTOR_MANAGERS_MAX } from "../../limits.ts";
 import { checkCertificates } from "./certificates.ts";
-import { checkClock } from "./clock.ts";
 import { checkDisk } from "./disk.ts";
-import { checkManagerPort, checkPort } from "./ports.ts";
-import { checkPrograms } from "./programs.ts";
+import { checkManagerPort, checkMtu, checkNames, checkPort } from "./network.ts";
 import { reportOn } from "./report.ts";
-import { checkDockerSwarm, checkEngine, checkVersions, type EngineChoice } from "./software.ts";
+import {
+  checkDockerSwarm,
+  checkEngine,
+  checkPrograms,
+  checkVersions,
+  type EngineChoice,
+} from "./software.ts";
 import { readSubject, type Subject } from "./subject.ts";
 
 export interface MachineOptions {
@@ -85,4 +89,25 @@ async function certificatesOf(
     return checkCertificates({ chain: credentials.chain, root: trust.root }, probes, Date.now());
   const message = "none: this swarm still uses the shared secret of an earlier release";
   return [warning(message, "update all managers, and start them without --hold-upgrade")];
+}
+
+/** Compares this machine's clock with that of the manager that differs most. */
+export function checkClock(probes: readonly ManagerProbe[]): Finding {
+  const { ok, warning, fault } = reportOn("clock");
+  const [worst] = probes
+    .filter((probe) => probe.type === "answered")
+    .map((probe) => ({ ...probe, sureMs: Math.abs(probe.aheadMs) - probe.roundTripMs / 2 }))
+    .sort((a, b) => b.sureMs - a.sureMs);
+  if (worst === undefined) {
+    return probes.length === 0
+      ? ok("there is no other manager to compare it with")
+      : warning("not compared, because no manager answers");
+  }
+  const { aheadMs, sureMs, address } = worst;
+  const seconds = (Math.abs(aheadMs) / 1_000).toFixed(2);
+  if (sureMs < DOCTOR_CLOCK_WARNING_MS) return ok(`differs by ${seconds} s from the managers`);
+  const isFault = sureMs > CLOCK_DIFFERENCE_MS_MAX;
+  const effect = isFault ? "certificates may be refused" : "logs get out of order";
+  const message = `${seconds} s ${aheadMs > 0 ? "ahead of" : "behind"} the manager at ${address}, so ${effect}`;
+  return (isFault ? fault : warning)(message, "timedatectl set-ntp true, on both machines");
 }

@@ -2,14 +2,7 @@ import { existsSync } from "node:fs";
 import { open, rm, statfs } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { codeOf, messageOf } from "../../errors.ts";
-import {
-  DOCTOR_DISK_FAULT_BYTES,
-  DOCTOR_DISK_WARNING_BYTES,
-  DOCTOR_SYNC_FAULT_MS,
-  DOCTOR_SYNC_WARNING_MS,
-  DOCTOR_SYNCS_MAX,
-  DOCTOR_SYNCS_MS_MAX,
-} from "../../limits.ts";
+import * as limits from "../../limits.ts";
 import type { Finding } from "@waggle/node/host";
 import { reportOn } from "./report.ts";
 
@@ -42,17 +35,17 @@ async function measureSyncs(directory: string): Promise<number[]> {
   const path = join(directory, `.doctor-${process.pid}`);
   const file = await open(path, "wx", 0o600);
   try {
-    await file.writeFile(Buffer.alloc(BLOCK_BYTES * DOCTOR_SYNCS_MAX));
+    await file.writeFile(Buffer.alloc(BLOCK_BYTES * limits.DOCTOR_SYNCS_MAX));
     await file.sync();
     const block = Buffer.alloc(BLOCK_BYTES, 1);
     const durations: number[] = [];
-    const endMs = performance.now() + DOCTOR_SYNCS_MS_MAX;
+    const endMs = performance.now() + limits.DOCTOR_SYNCS_MS_MAX;
     do {
       const startMs = performance.now();
       await file.write(block, 0, BLOCK_BYTES, durations.length * BLOCK_BYTES);
       await file.datasync();
       durations.push(performance.now() - startMs);
-    } while (durations.length < DOCTOR_SYNCS_MAX && performance.now() < endMs);
+    } while (durations.length < limits.DOCTOR_SYNCS_MAX && performance.now() < endMs);
     return durations;
   } finally {
     await file.close();
@@ -63,8 +56,8 @@ async function measureSyncs(directory: string): Promise<number[]> {
 export function judgeSpace(directory: string, freeBytes: number): Finding {
   const message = `${Math.floor(freeBytes / 1e6)} MB free in ${directory}`;
   const space = reportOn("disk-space", "disk space");
-  if (freeBytes >= DOCTOR_DISK_WARNING_BYTES) return space.ok(message);
-  const level = freeBytes < DOCTOR_DISK_FAULT_BYTES ? "fault" : "warning";
+  if (freeBytes >= limits.DOCTOR_DISK_WARNING_BYTES) return space.ok(message);
+  const level = freeBytes < limits.DOCTOR_DISK_FAULT_BYTES ? "fault" : "warning";
   return space[level](message, "delete files there, or unused images: docker image prune --all");
 }
 
@@ -73,7 +66,7 @@ export function judgeLatency(durationsMs: readonly number[], isWorker: boolean):
   const sorted = durationsMs.toSorted((a, b) => a - b);
   const median = sorted[sorted.length >> 1] ?? 0;
   const message = `a sync takes ${median.toFixed(1)} ms, at most ${sorted.at(-1)?.toFixed(1)} ms`;
-  if (isWorker || median < DOCTOR_SYNC_WARNING_MS) return latency.ok(message);
-  const level = median < DOCTOR_SYNC_FAULT_MS ? "warning" : "fault";
+  if (isWorker || median < limits.DOCTOR_SYNC_WARNING_MS) return latency.ok(message);
+  const level = median < limits.DOCTOR_SYNC_FAULT_MS ? "warning" : "fault";
   return latency[level](`${message}, which is slow for a manager`, MOVE);
 }

@@ -1,8 +1,10 @@
 import { existsSync } from "node:fs";
-import { codeOf } from "../../errors.ts";
-import { DATA_PATH_PORT, LISTEN_BESIDE_DOCKER } from "./docker-swarm.ts";
-import { VERSION } from "../../version.ts";
 import type { Finding } from "@waggle/node/host";
+import { runProgram } from "@waggle/node/maintenance";
+import { codeOf } from "../../errors.ts";
+import { VERSION } from "../../version.ts";
+import { DATA_PATH_PORT, LISTEN_BESIDE_DOCKER } from "./docker-swarm.ts";
+import { reportOn } from "./report.ts";
 import {
   askSocket,
   dockerSwarmPortOf,
@@ -10,7 +12,6 @@ import {
   type SocketAnswer,
   type Subject,
 } from "./subject.ts";
-import { reportOn } from "./report.ts";
 
 /** Docker Engine 20.10. */
 const ENGINE_API_MINOR_MIN = 41;
@@ -71,4 +72,25 @@ export async function checkDockerSwarm(
     return [ok("runs here too, with other ports")];
   const fix = `docker -H unix://${socket} swarm leave, or create this swarm again with another --data-path-port`;
   return [fault(`runs here too, and both swarms use UDP port ${port} for their networks`, fix)];
+}
+
+/** The programs of overlay networks, and the Debian package of each. */
+const PACKAGES = {
+  ip: "iproute2",
+  bridge: "iproute2",
+  nft: "nftables",
+  iptables: "iptables",
+  conntrack: "conntrack",
+};
+
+/** Finds the programs that a node of root on Linux misses. */
+export async function checkPrograms(run: typeof runProgram = runProgram): Promise<Finding[]> {
+  const missing: [program: string, debianPackage: string][] = [];
+  for (const entry of Object.entries(PACKAGES))
+    await run(entry[0], ["-V"]).catch(() => missing.push(entry));
+  if (missing.length === 0) return [];
+  const names = missing.map(([program]) => program).join(", ");
+  const packages = new Set(missing.map(([, debianPackage]) => debianPackage));
+  const message = `overlay networks and published ports need these missing programs: ${names}`;
+  return [reportOn("programs").warning(message, `apt-get install ${[...packages].join(" ")}`)];
 }

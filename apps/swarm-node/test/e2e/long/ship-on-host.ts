@@ -6,6 +6,6 @@ import { shipSources } from "../../../../../packages/deploy/src/ship.ts";
 const [socketPath = "", context = ""] = process.argv.slice(2);
 const client = createClient({ socketPath });
 const source = { kind: "build", name: "large", build: { context } } as const;
-const references = await shipSources([source], { ...deploymentOf(client, {}), dryRun: false });
+const references = await shipSources([source], deploymentOf(client, "shop", {}));
 process.stdout.write(references.get(source) ?? "");
 client.close();

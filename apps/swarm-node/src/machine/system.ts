@@ -1,5 +1,33 @@
-import { NodeError } from "../errors.ts";
-import { tryProgram } from "./programs.ts";
+// Programs, groups and waits on the machine that `machine add` sets up.
+import { execFile } from "node:child_process";
+import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
+import { unavailable } from "../errors.ts";
+import { MACHINE_WAIT_MS } from "../limits.ts";
+
+/** Runs a program of the system. Resolves to its output, or to `undefined` if it fails or does not exist. */
+export function tryProgram(file: string, ...args: readonly string[]): Promise<string | undefined> {
+  const env = { ...process.env, PATH: `${process.env["PATH"] ?? ""}:/usr/sbin:/sbin` };
+  return promisify(execFile)(file, args, { env, timeout: MACHINE_WAIT_MS }).then(
+    ({ stdout }) => stdout.trim(),
+    () => undefined,
+  );
+}
+
+const POLL_MS = 100;
+
+/** Asks until there is a result. Resolves to `undefined` after {@link MACHINE_WAIT_MS}. */
+export async function waitFor<T>(
+  ask: () => Promise<T | undefined>,
+  signal?: AbortSignal,
+): Promise<T | undefined> {
+  const deadline = performance.now() + MACHINE_WAIT_MS;
+  for (;;) {
+    const result = await ask();
+    if (result !== undefined || performance.now() > deadline) return result;
+    await sleep(POLL_MS, undefined, { signal });
+  }
+}
 
 const OWN_GROUP = "waggle";
 
@@ -24,8 +52,7 @@ export async function admitUser(user: string, gid: string): Promise<string | und
       (await tryProgram("addgroup", user, group));
     if (added !== undefined) return group;
   }
-  throw new NodeError(
-    "unavailable",
+  throw unavailable(
     `the node runs, but ${user} could not be given the right to open its socket. Start the node with --socket-group and a` +
       " group of that user, or log in as root.",
   );

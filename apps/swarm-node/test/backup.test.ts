@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createClient } from "@waggle/client";
 import { expect, onTestFinished, test } from "vitest";
-import { saveBackup } from "../../src/backup/save-backup.ts";
+import { saveBackup } from "../src/backup.ts";
 
 test("a refused backup creates neither the file nor the key file", async () => {
   const directory = await mkdtemp(join(tmpdir(), "waggle-backup-"));

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { ClientError } from "@waggle/client";
 import { extract } from "tar-stream";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { deploymentOf, repeatWhileDown } from "../../src/deployment.ts";
-import { createLaptop, createManager, folderWith } from "../shipping.ts";
+import { deploymentOf, repeatWhileDown } from "../src/deployment.ts";
+import { createLaptop, createManager, folderWith } from "./shipping.ts";
 
 const FILES = {
   "server.js": "one",
@@ -123,7 +123,7 @@ test("an upload is repeated after a lost connection or leader, but not after a r
   const { client, shipFolder, layersOf } = await setup();
   const folder = await folderWith({ "a b/größe.txt": "", [`${"long".repeat(50)}/x`]: "" });
   const ship = (): Promise<string> =>
-    repeatWhileDown(deploymentOf(client, {}), () => shipFolder(folder));
+    repeatWhileDown(deploymentOf(client, "shop", {}), () => shipFolder(folder));
   const upload = vi.spyOn(client.artifacts, "upload");
   upload.mockRejectedValueOnce(new ClientError("refused", "no room", { status: 503 }));
   await expect(ship()).rejects.toThrow("shop_api: no room. No service was changed.");

@@ -1,14 +1,41 @@
+// The sample application of the demo: its deployment, its ports, and whether it answers.
 import { once } from "node:events";
+import { statSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import type { IncomingMessage } from "node:http";
 import { get } from "node:https";
+import { dirname } from "node:path";
 import type { Client } from "@waggle/client";
-import { NodeError } from "../errors.ts";
-import { isFreeForTcp, LOOPBACK, LockedPorts } from "@waggle/node/host";
+import { loadProject } from "@waggle/compose";
+import { deployProject } from "@waggle/deploy";
+import { isFreeForTcp, isRoot, LockedPorts, LOOPBACK } from "@waggle/node/host";
+import { unavailable } from "../errors.ts";
+import { sampleProject } from "../own-files.ts";
+
+/** The service of the sample that has the published port. */
+export const SAMPLE_SERVICE = "visits_web";
 
 const DEFAULT_PORT = 8_080;
 const DEFAULT_HTTPS_PORT = 8_443;
 const ANSWER_TIMEOUT_MS = 2_000;
+
+/** Submits the sample project without any output: the demo's table shows its tasks. */
+export async function deploySample(
+  client: Client,
+  port: number,
+  signal: AbortSignal,
+): Promise<void> {
+  // The tasks of a root node run as `nobody`, who cannot start a Node in a closed home directory.
+  const user = isRoot() && !isOpenToAll(process.execPath) ? "root" : "";
+  const env = { WEB_PORT: String(port), RUN_AS: user };
+  const files = ["compose.yaml", "compose.route.yaml"];
+  const project = await loadProject({ directory: sampleProject(), files, env });
+  await deployProject(client, project, { detach: true, env, signal });
+}
+
+function isOpenToAll(path: string): boolean {
+  return (statSync(path).mode & 0o001) !== 0 && (path === "/" || isOpenToAll(dirname(path)));
+}
 
 /** The published port of the sample service. @throws NodeError `unavailable` if `wanted` is taken. */
 export async function choosePort(wanted: number | undefined): Promise<number> {
@@ -16,10 +43,7 @@ export async function choosePort(wanted: number | undefined): Promise<number> {
   if (port !== 0 && (await isFreeForTcp(port, LOOPBACK))) return port;
   // The claim lasts until this process ends.
   if (wanted === undefined || wanted === 0) return new LockedPorts().claimFree();
-  throw new NodeError(
-    "unavailable",
-    `port ${port} is taken or needs root. Choose another one with --port.`,
-  );
+  throw unavailable(`port ${port} is taken or needs root. Choose another one with --port.`);
 }
 
 /** The nodes' port for HTTPS. As the published port, one node has it, and another takes it over. */

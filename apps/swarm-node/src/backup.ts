@@ -1,0 +1,187 @@
+import { randomBytes } from "node:crypto";
+import { createReadStream, existsSync } from "node:fs";
+import { open, stat, writeFile } from "node:fs/promises";
+import { dirname, resolve } from "node:path";
+import type { Client, NodeSpecJson, RestoreJson } from "@waggle/client";
+import { writeWhole } from "@waggle/client/internal";
+import { NodeError, systemDisk } from "@waggle/node/host";
+import {
+  type BackupHeader,
+  checkBackup,
+  formatUnlockKey,
+  parseUnlockKey,
+} from "@waggle/node/maintenance";
+import { codeOf, messageOf, refusal, unavailable } from "./errors.ts";
+import { type CliIo, type Format, print } from "./io/cli-io.ts";
+import { ago } from "./io/output.ts";
+import { readKey, readText } from "./io/read-file.ts";
+
+const KEY_BYTES = 32;
+
+/** The options of `swarm-node backup`. */
+export interface SaveOptions {
+  readonly keyFile?: string | undefined;
+  readonly withLayers?: boolean | undefined;
+}
+
+/**
+ * `swarm-node backup`. The file gets its name only when it is complete, on disk, and has the right checksum. A new key file
+ * is written just before that, so a refused command leaves none.
+ */
+export async function saveBackup(
+  client: Client,
+  { file, keyFile, withLayers }: SaveOptions & { readonly file: string },
+  io: CliIo,
+): Promise<void> {
+  if (existsSync(file) || (keyFile !== undefined && resolve(keyFile) === resolve(file)))
+    throw refusal(
+      `${file} exists already, or is the key file. Nothing was written. Choose another name.`,
+    );
+  const isNewKey = keyFile !== undefined && !existsSync(keyFile);
+  const key = keyFile === undefined ? "" : isNewKey ? createKey() : await readKeyFile(keyFile, io);
+  await writeWhole(file, async (partial) => {
+    await writePrivate(partial, client.swarm.backup({ key, withLayers, signal: io.signal }), file);
+    await checkBackup(createReadStream(partial));
+    if (isNewKey) await writeKeyFile(keyFile, key, io);
+  }).catch((error: unknown) => {
+    if (!io.signal.aborted) throw error;
+    throw unavailable("interrupted. No backup was written.");
+  });
+  await systemDisk.sync(dirname(file));
+  const kilobytes = Math.ceil((await stat(file)).size / 1_000);
+  const needed = keyFile === undefined ? "the swarm's present unlock key" : `the key in ${keyFile}`;
+  io.out(`Wrote ${file} (${kilobytes} kB). To restore it, you need ${needed}.\n`);
+}
+
+/** Returns the key as users see it. @throws NodeError `invalid-argument` */
+async function readKeyFile(path: string, io: CliIo): Promise<string> {
+  // The exit code is that of a failure, not of wrong usage.
+  const text = await readText(path, io).catch((cause: unknown) => {
+    throw refusal(messageOf(cause), { cause });
+  });
+  try {
+    return formatUnlockKey(parseUnlockKey(text));
+  } catch (cause) {
+    const message = `cannot use the key file ${path}: it does not contain a key (SWMKEY-1-…)`;
+    throw refusal(message, { cause });
+  }
+}
+
+function createKey(): string {
+  return formatUnlockKey(randomBytes(KEY_BYTES).toString("base64"));
+}
+
+async function writeKeyFile(path: string, key: string, io: CliIo): Promise<void> {
+  await writePrivate(path, `${key}\n`);
+  await systemDisk.sync(dirname(path));
+  io.err(`Created the key file ${path}. Keep a copy on another machine, apart from the backups.\n`);
+}
+
+/** @param name - The path that the user knows, for errors. */
+async function writePrivate(
+  path: string,
+  content: string | AsyncIterable<Uint8Array>,
+  name = path,
+): Promise<void> {
+  const handle = await open(path, "wx", 0o600).catch((cause: unknown) => {
+    const message = `cannot create ${name} (${codeOf(cause)}). No backup was written. Choose a folder that exists and that you may write to.`;
+    throw refusal(message, { cause });
+  });
+  try {
+    await writeFile(handle, content);
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
+}
+
+/** A backup with layers can have many gigabytes. */
+const RESTORE_TIMEOUT_MS = 3_600_000;
+
+/** The options of `swarm-node restore`. */
+export interface RestoreOptions {
+  readonly keyFile?: string;
+  readonly listenAddr?: string;
+  readonly advertiseAddr?: string;
+  readonly availability?: NodeSpecJson["Availability"];
+  readonly withoutNodes: boolean;
+  readonly dryRun: boolean;
+  readonly format: Format;
+}
+
+/** `swarm-node restore` */
+export async function sendBackup(
+  client: Client,
+  options: RestoreOptions & { readonly file: string },
+  io: CliIo,
+): Promise<void> {
+  const { file, keyFile } = options;
+  const { usesUnlockKey } = await checkFile(file);
+  const key =
+    keyFile === undefined ? await askForKey(io, usesUnlockKey) : await readKeyFile(keyFile, io);
+  const { listenAddr, advertiseAddr, availability, withoutNodes, dryRun } = options;
+  const how = { key, listenAddr, advertiseAddr, availability, withoutNodes, dryRun };
+  const archive = createReadStream(file);
+  const restored = await client.swarm.restore(archive, { ...how, timeoutMs: RESTORE_TIMEOUT_MS });
+  print(restored, () => describeRestore(restored, options), options, io);
+}
+
+async function checkFile(file: string): Promise<BackupHeader> {
+  try {
+    return await checkBackup(createReadStream(file));
+  } catch (cause) {
+    if (cause instanceof NodeError) throw cause;
+    const message = `cannot read ${file} (${codeOf(cause)}). Nothing changed.`;
+    throw refusal(message, { cause });
+  }
+}
+
+async function askForKey(io: CliIo, usesUnlockKey: boolean): Promise<string> {
+  const typed = await readKey(io, usesUnlockKey ? "Unlock key" : "Key of the backup");
+  try {
+    return formatUnlockKey(parseUnlockKey(typed));
+  } catch (cause) {
+    const needed = usesUnlockKey
+      ? "Enter the unlock key that the swarm had at the time of the backup."
+      : "Use --key-file with the key file that the backup was made with.";
+    const message = `the input is not a key (SWMKEY-1-…). Nothing changed. ${needed}`;
+    throw refusal(message, { cause });
+  }
+}
+
+function artifactLines({ Artifacts: artifacts }: RestoreJson): string[] {
+  if (artifacts === undefined) return [];
+  const { Named: named, Saved: saved } = artifacts;
+  const advice = saved < named ? "; `swarm-node deploy` uploads the others again" : "";
+  return [`Layers:    complete for ${saved} of ${named} images and bundles${advice}`];
+}
+
+function describeRestore(restored: RestoreJson, options: RestoreOptions): string {
+  const { dryRun, withoutNodes } = options;
+  const { NodeID: id, Addr: address, CreatedAt: time, Workers: workers } = restored;
+  const removed = restored.RemovedManagers.map((name) => `manager ${name}`);
+  if (withoutNodes && workers > 0) removed.push(`workers: ${workers}`);
+  const lines = [
+    dryRun
+      ? `The backup is intact, and the key opens it. A restored node would become manager ${id}.`
+      : `Swarm restored: this node (${id}) is now its only manager, at ${address}.`,
+    "",
+    `Made:      ${time} (${ago(time)})`,
+    `Contains:  services: ${restored.Services}, secrets: ${restored.Secrets}, workers: ${workers}`,
+    ...artifactLines(restored),
+    `${dryRun ? "Removes:" : "Removed:"}   ${removed.join(", ") || "no nodes"}`,
+    "",
+  ];
+  if (dryRun)
+    return `${lines.join("\n")}\nNothing changed. To restore it, leave out --dry-run on a node that is in no swarm.\n`;
+  if (!withoutNodes && workers > 0)
+    lines.push(
+      `If this address is new to the workers, restart them once with \`--peer-addr ${address}\`.`,
+    );
+  if (restored.Autolock)
+    lines.push("Autolock is on, with the key of that time. `swarm-node unlock-key` prints it.");
+  lines.push(
+    "To add nodes, run `swarm-node join-token worker` or `swarm-node join-token manager` here.",
+  );
+  return `${lines.join("\n")}\n`;
+}
