@@ -9,7 +9,8 @@ export const NO_FREE_ADDRESS = "no free address";
 
 /** Chooses free addresses for one plan. Never returns the same address twice. */
 export class AddressBook {
-  readonly #view: View;
+  /** The state that the plan is based on. */
+  readonly view: View;
   readonly #nowMs: number;
   readonly #recent: RecentAddresses;
   /** Keys of the addresses that this plan assigns. */
@@ -22,14 +23,9 @@ export class AddressBook {
   readonly #joined = new Map<string, Node>();
 
   constructor(view: View, nowMs: number, recent: RecentAddresses = new RecentAddresses()) {
-    this.#view = view;
+    this.view = view;
     this.#nowMs = nowMs;
     this.#recent = recent;
-  }
-
-  /** The state that the plan is based on. */
-  get view(): View {
-    return this.#view;
   }
 
   /** Whether all networks may have an address for another task on the node. */
@@ -74,7 +70,7 @@ export class AddressBook {
   /** Assigns a free address in the network. Returns undefined if there is none. */
   takeOne(networkId: string, holderId: string): NetworkAddress | undefined {
     if (this.#full.has(networkId)) return undefined;
-    const network = this.#view.get("network", networkId);
+    const network = this.view.get("network", networkId);
     const address = network && this.#choose(network, holderId);
     if (address === undefined) {
       this.#full.add(networkId);
@@ -95,7 +91,7 @@ export class AddressBook {
     const names = networkIds
       .filter((id) => this.#full.has(id) || this.#fullForNodes.has(id))
       .map((id) => {
-        const network = this.#view.get("network", id);
+        const network = this.view.get("network", id);
         return network === undefined
           ? `${id} (removed)`
           : `${network.spec.name} (${network.subnet})`;
@@ -117,12 +113,12 @@ export class AddressBook {
   }
 
   #isTaken(key: string): boolean {
-    return this.#given.has(key) || isAddressTaken(this.#view, key);
+    return this.#given.has(key) || isAddressTaken(this.view, key);
   }
 
   #wasTaken(key: string): boolean {
     if (this.#recent.has(key, this.#nowMs)) return true;
-    for (const { status } of this.#view.listBy("task", "address", key))
+    for (const { status } of this.view.listBy("task", "address", key))
       if (isRecent(status.appliedAtMs, this.#nowMs)) return true;
     return false;
   }

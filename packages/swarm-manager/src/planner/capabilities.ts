@@ -70,31 +70,13 @@ export function capabilitiesFor(
     if (network !== undefined) needs.push(...networkNeeds(network));
   }
   if (service?.spec.labels[CLIENT_ADDRESS_LABEL] === "keep")
-    needs.push({
-      isOffered: ({ features = [] }) => features.includes(CLIENT_ADDRESS_LABEL),
-      name: `support for the label ${CLIENT_ADDRESS_LABEL}: update the node, and run it as root on Linux`,
-    });
-  if (spec.container.templates !== undefined)
-    needs.push({
-      isOffered: ({ features = [] }) => features.includes(TEMPLATES_FEATURE),
-      name: "support for templates beyond single fields: update the node",
-    });
-  if (storedImageDigest(image) !== undefined)
-    needs.push({
-      isOffered: ({ features = [] }) => features.includes(STORED_IMAGES_FEATURE),
-      name: "support for images that the managers store: update the node",
-    });
-  if (bundlesOf(spec.container).length > 0)
-    needs.push({
-      isOffered: ({ features = [] }) => features.includes(BUNDLES_FEATURE),
-      name: "support for bundles: update the node",
-    });
-  if (isProcess) return [...needs, ...processLimits(spec), ...processFeatures(spec)];
-  if (needsHostAccess(task))
-    needs.push({
-      isOffered: ({ features = [] }) => features.includes(HOST_ACCESS_FEATURE),
-      name: "support for privileged containers, devices, options of a tmpfs and ports on one address: update the node",
-    });
+    needs.push(feature(CLIENT_ADDRESS_LABEL));
+  if (spec.container.templates !== undefined) needs.push(feature(TEMPLATES_FEATURE));
+  if (storedImageDigest(image) !== undefined) needs.push(feature(STORED_IMAGES_FEATURE));
+  if (bundlesOf(spec.container).length > 0) needs.push(feature(BUNDLES_FEATURE));
+  if (isProcess)
+    return [...needs, ...processLimits(spec), ...processFeaturesOf(spec.container).map(feature)];
+  if (needsHostAccess(task)) needs.push(feature(HOST_ACCESS_FEATURE));
   for (const { volume } of spec.container.mounts ?? []) {
     const driver = volume?.driver?.name ?? "";
     if (driver !== "" && driver !== "local") needs.push(plugin("Volume", driver));
@@ -115,11 +97,19 @@ const PROCESS_FEATURES: Readonly<Partial<Record<ProcessFeature, string>>> = {
     "way to change the groups and privileges of processes: run this release as root on Linux, with util-linux",
 };
 
-function processFeatures({ container }: TaskSpec): Capability[] {
-  return processFeaturesOf(container).map((feature) => ({
-    isOffered: ({ features = [] }) => features.includes(feature),
-    name: PROCESS_FEATURES[feature] ?? feature,
-  }));
+/** The value of `Capability.name` for each feature that a node reports. */
+const FEATURES: Readonly<Partial<Record<string, string>>> = {
+  ...PROCESS_FEATURES,
+  [CLIENT_ADDRESS_LABEL]: `support for the label ${CLIENT_ADDRESS_LABEL}: update the node, and run it as root on Linux`,
+  [TEMPLATES_FEATURE]: "support for templates beyond single fields: update the node",
+  [STORED_IMAGES_FEATURE]: "support for images that the managers store: update the node",
+  [BUNDLES_FEATURE]: "support for bundles: update the node",
+  [HOST_ACCESS_FEATURE]:
+    "support for privileged containers, devices, options of a tmpfs and ports on one address: update the node",
+};
+
+function feature(id: string): Capability {
+  return { isOffered: ({ features = [] }) => features.includes(id), name: FEATURES[id] ?? id };
 }
 
 /** Containers always have limits. Processes need control groups, which only some nodes may create. */

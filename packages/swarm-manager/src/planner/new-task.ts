@@ -1,25 +1,17 @@
-import {
-  annotationsOf,
-  type DesiredState,
-  type ObjectDraft,
-  type Service,
-  type Task,
-  type TaskOrigin,
-  type View,
-} from "@waggle/swarm-state";
+import { annotationsOf } from "@waggle/swarm-state";
+import type { ObjectDraft, Task, TaskOrigin, TaskState, TaskStatus } from "@waggle/swarm-state";
 import { taskSpecOf } from "../rules/schedules/task-spec.ts";
 import { ifStorable } from "./causes.ts";
-import type { ReplicaName } from "./replicas.ts";
+import type { ServiceContext } from "./plan-builder.ts";
+import { replicaGroup, type ReplicaName } from "./replicas.ts";
 import { hostPortsForTask, startsInTwoSteps } from "./task-facts.ts";
 import { keptVolumesFor } from "./volumes/own-data.ts";
 
-/** Options of {@link newTask}. */
+/** Options of {@link createTask}. */
 export interface NewTaskOptions {
-  readonly id: string;
-  readonly replica: ReplicaName;
-  readonly desiredState: DesiredState;
-  readonly startAfterMs: number | undefined;
-  readonly nowMs: number;
+  /** Whether the task gets the desired state `ready`, and starts later. */
+  readonly waits: boolean;
+  readonly startAfterMs?: number | undefined;
   /** The value of `Task.restarts`. */
   readonly restarts?: number | undefined;
   /** Copies the spec of this task. Default: the current spec of the service. */
@@ -27,34 +19,44 @@ export interface NewTaskOptions {
   readonly movedFrom?: TaskOrigin | undefined;
 }
 
-/** Creates the first version of a task, in state `new`. Only tasks of global services have a node already. */
-export function newTask(view: View, service: Service, options: NewTaskOptions): ObjectDraft<Task> {
-  const { id, replica, desiredState, startAfterMs, nowMs, like, movedFrom } = options;
+/** Adds the first version of a task to the plan, in state `new`. Only tasks of global services have a node already. */
+export function createTask(
+  { view, service, newId, out }: ServiceContext,
+  replica: ReplicaName,
+  { waits, startAfterMs, restarts, like, movedFrom }: NewTaskOptions,
+): ObjectDraft<Task> {
   const spec = like?.spec ?? taskSpecOf(service);
   const keptVolumes = keptVolumesFor(view, service, { ...replica, spec });
-  return {
+  const draft: ObjectDraft<Task> = {
     kind: "task",
-    id,
+    id: newId(),
     serviceId: service.id,
     service: annotationsOf(service.spec),
     slot: replica.slot,
     nodeId: replica.nodeId,
     spec,
     specVersion: like?.specVersion ?? service.specVersion,
-    status: {
-      state: "new",
-      timestampMs: nowMs,
-      appliedAtMs: nowMs,
-      message: "created",
-      error: "",
-      container: undefined,
-    },
-    desiredState: startsInTwoSteps(view, service) ? "ready" : desiredState,
+    status: newStatus("new", "created", out.nowMs),
+    desiredState: waits || startsInTwoSteps(view, service) ? "ready" : "running",
     startAfterMs,
-    restarts: options.restarts,
+    restarts,
     jobIteration: service.jobStatus?.iteration,
     hostPorts: like === undefined ? hostPortsForTask(view, service) : like.hostPorts,
     ...(keptVolumes && { keptVolumes }),
     ...(movedFrom && { movedFrom: ifStorable(view, movedFrom) }),
+  };
+  out.create(replicaGroup(service.id, replica), draft);
+  return draft;
+}
+
+/** The status of a task on which no agent has reported yet. */
+export function newStatus(state: TaskState, message: string, nowMs: number): TaskStatus {
+  return {
+    state,
+    timestampMs: nowMs,
+    appliedAtMs: nowMs,
+    message,
+    error: "",
+    container: undefined,
   };
 }

@@ -5,6 +5,7 @@ import { freeUnits, unitsOf } from "./generic-resources.ts";
 import { hindranceOn } from "./hindrance.ts";
 import { type NodeFilter, portsOnNode, type UsedNode } from "./node-usage.ts";
 import { hasPlatform, meetsConstraints } from "./placement.ts";
+import { isAvailable } from "./task-facts.ts";
 import { hasOverlay, networksOf } from "./task-networks.ts";
 import { volumeFilters } from "./volumes/filters.ts";
 import { VolumePins } from "./volumes/pins.ts";
@@ -76,7 +77,7 @@ export function isCrowdedOut({ status }: Task): boolean {
 
 const readyFilter: NodeFilter = {
   name: "availability",
-  passes: ({ node }) => node.status.state === "ready" && node.spec.availability === "active",
+  passes: ({ node }) => isAvailable(node),
   explain: (nodes) => `${nodes} not available for new tasks`,
 };
 

@@ -89,21 +89,24 @@ function countFailure({ failuresAtMs }: NodeUsage, task: Task, times: 1 | -1): v
   else failuresAtMs.set(key, failures);
 }
 
-/** Number of recent failures of the service version on the node. */
-export function recentFailures(
-  { failuresAtMs }: NodeUsage,
-  version: string,
-  nowMs: number,
-): number {
-  return countRecent(failuresAtMs.get(version), nowMs);
-}
-
-/** Number of times that are within the window. */
+/** Number of failures that are recent enough to count. */
 export function countRecent(timesMs: readonly number[] = [], nowMs: number): number {
   const since = nowMs - FAULTY_NODE_WINDOW_MS;
   let count = 0;
   for (const atMs of timesMs) if (atMs > since) count++;
   return count;
+}
+
+/** The best of the nodes that fit. Calls `fits` only for a node that is better than the best so far. */
+export function bestNode(
+  nodes: readonly UsedNode[],
+  fits: (usage: UsedNode) => boolean,
+  isBetter: (a: UsedNode, b: UsedNode) => boolean,
+): UsedNode | undefined {
+  let best: UsedNode | undefined;
+  for (const usage of nodes)
+    if ((best === undefined || isBetter(usage, best)) && fits(usage)) best = usage;
+  return best;
 }
 
 /** The kinds of conditions that a node must meet. */

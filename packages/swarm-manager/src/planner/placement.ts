@@ -1,4 +1,5 @@
 import { type Node, platformFor, type TaskSpec } from "@waggle/swarm-state";
+import { getOrInsert } from "../internal/maps.ts";
 import { commonArchitecture, createConstraintMatcher } from "./constraints.ts";
 
 /** Cache of parsed constraints. Specs are frozen, so the result cannot change. */
@@ -8,11 +9,7 @@ const matchers = new WeakMap<readonly string[], (node: Node) => boolean>();
 export function meetsConstraints(node: Node, spec: TaskSpec): boolean {
   const { constraints } = spec.placement;
   if (constraints.length === 0) return true;
-  let matches = matchers.get(constraints);
-  if (matches === undefined) {
-    matches = createConstraintMatcher(constraints);
-    matchers.set(constraints, matches);
-  }
+  const matches = getOrInsert(matchers, constraints, createConstraintMatcher);
   return matches(nodeFor(node, spec));
 }
 

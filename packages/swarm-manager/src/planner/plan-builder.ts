@@ -2,15 +2,14 @@ import type { ObjectDraft, Service, SwarmObject, Task, View, Volume } from "@wag
 import { CHANGES_PER_PLAN_MAX, REASONS_PER_PLAN_MAX } from "./limits.ts";
 import type { Plan, PlannedChange, Reason, Wake } from "./planner.ts";
 
+/** Whether a change may still be written. */
+type Condition = (view: View) => boolean;
+
 /** Collects the changes of one plan. */
 export interface PlanBuilder {
   readonly nowMs: number;
-  create(
-    group: string,
-    object: ObjectDraft<Task | Volume>,
-    condition?: (view: View) => boolean,
-  ): void;
-  update(group: string, object: SwarmObject, condition?: (view: View) => boolean): void;
+  create(group: string, object: ObjectDraft<Task | Volume>, condition?: Condition): void;
+  update(group: string, object: SwarmObject, condition?: Condition): void;
   /** An update that must be written before all others. */
   updateFirst(group: string, object: SwarmObject): void;
   delete(group: string, object: SwarmObject): void;
@@ -72,17 +71,12 @@ export function createPlanBuilder(planner: string, nowMs: number): PlanBuilder {
 }
 
 /** A builder whose creations and updates are dropped unless `holds` is true when they are written. */
-export function onlyIf(out: PlanBuilder, holds: (view: View) => boolean): PlanBuilder {
-  const both = (own: typeof holds | undefined) => (view: View) =>
-    holds(view) && own?.(view) !== false;
+export function onlyIf(out: PlanBuilder, holds: Condition): PlanBuilder {
+  const both = (own: Condition | undefined) => (view: View) => holds(view) && own?.(view) !== false;
   return {
     ...out,
-    create: (group, object, condition) => {
-      out.create(group, object, both(condition));
-    },
-    update: (group, object, condition) => {
-      out.update(group, object, both(condition));
-    },
+    create: (group, object, condition) => out.create(group, object, both(condition)),
+    update: (group, object, condition) => out.update(group, object, both(condition)),
   };
 }
 

@@ -10,7 +10,7 @@ import type { Service, Task, View } from "@waggle/swarm-state";
 import { NODE_FORGOTTEN_AFTER_MS } from "./limits.ts";
 import { createPlanBuilder, type PlanBuilder } from "./plan-builder.ts";
 import type { ChangedIds, Planner } from "./planner.ts";
-import { byAge, isResult, replicaGroup, replicaOf } from "./replicas.ts";
+import { byAge, isResult } from "./replicas.ts";
 import { endedByItself } from "./restart-policy.ts";
 import { isLive, mayStillRun, wasAssigned } from "./task-facts.ts";
 
@@ -33,15 +33,11 @@ export function createReaper(): Planner {
     plan(given, nowMs, changed) {
       const view = indexedView(given);
       const out = createPlanBuilder(name, nowMs);
-      const limit = historyLimit(view);
-      for (const tasks of replicasToTrim(view, changed)) trim(view, out, { tasks, limit });
+      const limit = clusterOf(view)?.spec.taskHistoryLimit ?? DEFAULT_TASK_HISTORY_LIMIT;
+      for (const tasks of replicasToTrim(view, changed)) trim(view, out, tasks, limit);
       return out.build();
     },
   };
-}
-
-function historyLimit(view: View): number {
-  return clusterOf(view)?.spec.taskHistoryLimit ?? DEFAULT_TASK_HISTORY_LIMIT;
 }
 
 /** The tasks of each replica that may have too many. With `changed`, only of the affected replicas. */
@@ -78,11 +74,7 @@ function mayKeepFewer(service: Service | undefined): boolean {
   );
 }
 
-function trim(
-  view: View,
-  out: PlanBuilder,
-  { tasks, limit }: { readonly tasks: readonly Task[]; readonly limit: number },
-): void {
+function trim(view: View, out: PlanBuilder, tasks: readonly Task[], limit: number): void {
   const counted: Task[] = [];
   for (const task of tasks) {
     if (isKept(task, out)) out.wakeAt(task.keptUntilMs ?? 0, task);
@@ -126,7 +118,7 @@ function trimHistory(service: Service, out: PlanBuilder, counted: Task[], limit:
   deletable.sort((a, b) => usefulness(a) - usefulness(b));
   for (const task of deletable) {
     if (excess-- <= 0) return;
-    if (!isKept(task, out)) out.delete(replicaGroup(task.serviceId, replicaOf(task)), task);
+    if (!isKept(task, out)) out.delete(replicaKey(task), task);
   }
 }
 

@@ -1,12 +1,13 @@
-import { hasEnded, type Node, type Service, type Task, type View } from "@waggle/swarm-state";
+import type { Node, Service, Task, View } from "@waggle/swarm-state";
+import { getOrInsert } from "../internal/maps.ts";
 import { AddressBook } from "./address-book.ts";
 import { claimUnits } from "./generic-resources.ts";
 import { FAULTY_NODE_FAILURES_MIN } from "./limits.ts";
 import { createNodeFilters } from "./node-filters.ts";
-import { countTask, recentFailures, type UsedNode, versionKey } from "./node-usage.ts";
+import { bestNode, countRecent, countTask, type UsedNode, versionKey } from "./node-usage.ts";
 import { byAge } from "./replicas.ts";
 import { ServiceSpread } from "./service-spread.ts";
-import { hostPortsOf, isLive, wasAssigned } from "./task-facts.ts";
+import { hostPortsOf, isActive, isAvailable } from "./task-facts.ts";
 
 /** A task that should move to another node. */
 export interface TaskMove {
@@ -39,58 +40,29 @@ export function* planMoves(options: RebalanceOptions, service: Service): Generat
   const filters = createNodeFilters(next, service, new AddressBook(view, nowMs));
   const version = versionKey({ ...sample, specVersion: service.specVersion });
   const isTarget = (usage: UsedNode): boolean =>
-    recentFailures(usage, version, nowMs) < FAULTY_NODE_FAILURES_MIN && filters.passes(usage);
+    countRecent(usage.failuresAtMs.get(version), nowMs) < FAULTY_NODE_FAILURES_MIN &&
+    filters.passes(usage);
   const spread = new ServiceSpread(service, nodes);
-  const movable = new MovableTasks(view, service.id);
+  /** The tasks that may move, by node, oldest first. Only those of nodes that give some away are read. */
+  const movable = new Map<string, Task[]>();
+  const readMovable = (nodeId: string): Task[] =>
+    [...view.tasksOfNode(nodeId)]
+      .filter((task) => task.serviceId === service.id && isActive(task))
+      .sort(byAge);
+  // Nodes that are paused, drained or not ready keep their tasks.
+  const isDonor = ({ node, liveByService }: UsedNode): boolean =>
+    liveByService.has(service.id) && movable.get(node.id)?.length !== 0 && isAvailable(node);
   for (;;) {
-    const to = spread.leastLoaded(nodes, isTarget);
-    const gain = to && spread.bestGain(nodes, to, (usage) => movable.mayHave(usage));
+    const to = bestNode(nodes, isTarget, (a, b) => spread.isLessLoaded(a, b));
+    const gain = to && spread.bestGain(nodes, to, isDonor);
     if (to === undefined || gain === undefined) return;
     const { from, reason } = gain;
-    const task = movable.takeNewest(from.node);
+    const task = getOrInsert(movable, from.node.id, readMovable).pop();
     if (task === undefined) continue;
     spread.move(from, to);
     countTask(from, task, -1);
     const genericResources = claimUnits(to.node, to.generic, next.spec);
     countTask(to, { ...next, nodeId: to.node.id, genericResources }, 1);
     yield { task, from: from.node, to: to.node, reason };
-  }
-}
-
-/** The tasks of a service that may move. Reads only those of nodes that give some away. */
-class MovableTasks {
-  readonly #view: View;
-  readonly #serviceId: string;
-  /** Oldest first. */
-  readonly #byNode = new Map<string, Task[]>();
-
-  constructor(view: View, serviceId: string) {
-    this.#view = view;
-    this.#serviceId = serviceId;
-  }
-
-  /** Nodes that are paused, drained or not ready keep their tasks. */
-  mayHave({ node, liveByService }: UsedNode): boolean {
-    return (
-      liveByService.has(this.#serviceId) &&
-      this.#byNode.get(node.id)?.length !== 0 &&
-      node.status.state === "ready" &&
-      node.spec.availability === "active"
-    );
-  }
-
-  takeNewest({ id }: Node): Task | undefined {
-    let tasks = this.#byNode.get(id);
-    if (tasks === undefined) {
-      tasks = [...this.#view.tasksOfNode(id)].filter((task) => this.#isMovable(task)).sort(byAge);
-      this.#byNode.set(id, tasks);
-    }
-    return tasks.pop();
-  }
-
-  #isMovable(task: Task): boolean {
-    return (
-      task.serviceId === this.#serviceId && isLive(task) && wasAssigned(task) && !hasEnded(task)
-    );
   }
 }

@@ -1,10 +1,10 @@
-import { hasEnded, type StopCause, type Task, type View } from "@waggle/swarm-state";
+import { hasEnded, replicaKey, type StopCause, type Task, type View } from "@waggle/swarm-state";
 import { hasReferences } from "../rules/references.ts";
 import { ifStorable, originOf } from "./causes.ts";
 import { STOP_WAIT_MS_MAX } from "./limits.ts";
-import { newTask } from "./new-task.ts";
+import { createTask } from "./new-task.ts";
 import type { PlanBuilder, ServiceContext } from "./plan-builder.ts";
-import { describeReplica, type Replica, replicaGroup, replicaOf } from "./replicas.ts";
+import { describeReplica, type Replica } from "./replicas.ts";
 import { isFinished, restartsAfter } from "./restart-policy.ts";
 import { mayStay } from "./returned-tasks.ts";
 import {
@@ -17,27 +17,17 @@ import {
 } from "./task-facts.ts";
 
 /** Creates a task for a replica without a live one. It waits if an earlier task is still stopping. */
-export function createFirstTask(
-  { view, service, newId, out }: ServiceContext,
-  replica: Replica,
-): void {
+export function createFirstTask(context: ServiceContext, replica: Replica): void {
+  const { view, out } = context;
   const waits = replica.tasks.some(
     (task) =>
       (task.desiredState === "shutdown" || replica.outdated.includes(task)) &&
       mayStillRun(view, task),
   );
-  const id = newId();
   const last = replica.tasks.at(-1);
-  const draft = newTask(view, service, {
-    id,
-    replica,
-    desiredState: waits ? "ready" : "running",
-    startAfterMs: undefined,
-    nowMs: out.nowMs,
-    movedFrom: last?.desiredState === "shutdown" ? originOf(last, last.stopCause) : undefined,
-  });
-  out.create(replicaGroup(service.id, replica), draft);
-  out.addReason(id, `created for ${describeReplica(replica)}`);
+  const movedFrom = last?.desiredState === "shutdown" ? originOf(last, last.stopCause) : undefined;
+  const draft = createTask(context, replica, { waits, movedFrom });
+  out.addReason(draft.id, `created for ${describeReplica(replica)}`);
   if (waits) out.wakeAt(out.nowMs + stopWaitMs(view, replica), draft);
 }
 
@@ -85,11 +75,7 @@ function promote({ view, service, out }: ServiceContext, replica: Replica, task:
     out.wakeAt(dueAtMs, task);
     return;
   }
-  out.update(replicaGroup(task.serviceId, replica), {
-    ...task,
-    desiredState: "running",
-    startAfterMs: undefined,
-  });
+  out.update(replicaKey(task), { ...task, desiredState: "running", startAfterMs: undefined });
 }
 
 /** How long a new task of the replica waits at most for the others to stop. */
@@ -114,7 +100,7 @@ export function shutDown(
     stopCause,
     ...(stopCause === "node-down" && mayStay(view, task) && { mayStay: true }),
   };
-  out.update(replicaGroup(task.serviceId, replicaOf(task)), stopped);
+  out.update(replicaKey(task), stopped);
 }
 
 /**
@@ -137,7 +123,7 @@ export function remove(out: PlanBuilder, task: Task): void {
 
 /** Creates the task that replaces `old`, if the restart policy allows it. */
 function createReplacement(context: ServiceContext, replica: Replica, old: Task): void {
-  const { view, service, newId, out } = context;
+  const { view, service, out } = context;
   if (isFinished(old, replica.tasks)) {
     out.addReason(old.id, `${old.status.state}; its restart policy allows no further attempt`);
     return;
@@ -147,24 +133,19 @@ function createReplacement(context: ServiceContext, replica: Replica, old: Task)
   const waits = delayMs > 0 || replica.tasks.some((task) => mayStillRun(view, task));
   const state = service.updateStatus?.state;
   const isPaused = state === "paused" || state === "rollback-paused";
-  const id = newId();
-  const draft = newTask(view, service, {
-    id,
-    replica,
-    desiredState: waits ? "ready" : "running",
+  const draft = createTask(context, replica, {
+    waits,
     startAfterMs: delayMs > 0 ? out.nowMs + delayMs : undefined,
-    nowMs: out.nowMs,
     restarts: restartsAfter(old, replica.tasks),
     // While an update is paused, a restarted replica keeps its old spec, if that can still run.
     like: isPaused && hasReferences(view, old.spec) ? old : undefined,
     movedFrom: originOf(old, causeToLeave(view, old)),
   });
-  out.create(replicaGroup(service.id, replica), draft);
   if (delayMs > 0) out.wakeAt(out.nowMs + delayMs, draft);
   else if (waits) out.wakeAt(out.nowMs + stopWaitMs(view, replica), draft);
   const cause = leaves && !hasEnded(old) ? "cannot stay on its node" : old.status.state;
   out.addReason(
-    id,
+    draft.id,
     `replaces ${old.id} (${cause}) in ${describeReplica(replica)} after ${delayMs} ms`,
   );
 }

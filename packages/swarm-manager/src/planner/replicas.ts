@@ -1,4 +1,5 @@
 import { replicaKey, type Service, type Task, type View } from "@waggle/swarm-state";
+import { groupBy } from "../internal/maps.ts";
 import { isFinished } from "./restart-policy.ts";
 import { isLive } from "./task-facts.ts";
 
@@ -26,13 +27,7 @@ export interface Replica extends ReplicaName {
 
 /** Groups a service's tasks by replica. */
 export function groupReplicas(service: Service, tasks: Iterable<Task>): Replica[] {
-  const groups = new Map<number | string, [Task, ...Task[]]>();
-  for (const task of tasks) {
-    const key = task.slot === 0 ? task.nodeId : task.slot;
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [task]);
-    else group.push(task);
-  }
+  const groups = groupBy(tasks, keyInService);
   return Array.from(groups.values(), (group) => toReplica(service, replicaOf(group[0]), group));
 }
 
@@ -78,6 +73,11 @@ export function isResult(service: Service, task: Task): boolean {
 /** The replica of a task. */
 export function replicaOf({ slot, nodeId }: Task): ReplicaName {
   return { slot, nodeId: slot === 0 ? nodeId : "" };
+}
+
+/** Identifies a replica within its service: the slot, or in a global service the id of the node. */
+export function keyInService({ slot, nodeId }: ReplicaName): number | string {
+  return slot === 0 ? nodeId : slot;
 }
 
 /** Whether the replica needs no new task. */

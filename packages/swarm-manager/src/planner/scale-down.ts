@@ -8,29 +8,18 @@ import { hasOwnData } from "./volumes/own-data.ts";
  * counts, as under Compose. `LiveReplicas` has the same order.
  */
 export function orderForScaleDown(replicas: readonly Replica[]): Replica[] {
-  if (replicas.some(({ live }) => live.some(hasOwnData)))
-    return replicas.toSorted((a, b) => a.slot - b.slot);
-  const ranked = replicas
-    .map((replica) => ({ replica, running: isRunning(replica) ? 0 : 1 }))
-    .sort((a, b) => a.running - b.running || a.replica.slot - b.replica.slot);
+  const bySlot = replicas.toSorted((a, b) => a.slot - b.slot);
+  if (replicas.some(({ live }) => live.some(hasOwnData))) return bySlot;
+  const ranked = [...bySlot.filter(isRunning), ...bySlot.filter((each) => !isRunning(each))];
   const copies = new Map<string, number>();
-  const ordinals = new Map<Replica, number>();
-  for (const { replica } of ranked) {
+  const numbered = ranked.map((replica) => {
     const nodeId = currentNodeOf(replica);
-    if (nodeId === "") continue;
     const ordinal = copies.get(nodeId) ?? 0;
     copies.set(nodeId, ordinal + 1);
-    ordinals.set(replica, ordinal);
-  }
-  const ordinalOf = (replica: Replica) => ordinals.get(replica) ?? Infinity;
-  // Compare instead of subtract, because `Infinity - Infinity` is NaN.
-  return ranked
-    .sort((a, b) => {
-      const [left, right] = [ordinalOf(a.replica), ordinalOf(b.replica)];
-      if (left !== right) return left < right ? -1 : 1;
-      return a.running - b.running || a.replica.slot - b.replica.slot;
-    })
-    .map(({ replica }) => replica);
+    return { replica, ordinal: nodeId === "" ? replicas.length : ordinal };
+  });
+  // The sort is stable, so equal ordinals keep their rank.
+  return numbered.sort((a, b) => a.ordinal - b.ordinal).map(({ replica }) => replica);
 }
 
 function isRunning(replica: Replica): boolean {

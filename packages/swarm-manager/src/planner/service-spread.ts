@@ -1,4 +1,5 @@
 import { hostnameOf, type Node, type Service } from "@waggle/swarm-state";
+import { getOrInsert, addCount } from "../internal/maps.ts";
 import { attributeOf } from "./constraints.ts";
 import type { UsedNode } from "./node-usage.ts";
 
@@ -47,18 +48,8 @@ export class ServiceSpread {
     ];
   }
 
-  /** The node that the scheduler would choose for the next task. */
-  leastLoaded(
-    nodes: readonly UsedNode[],
-    isTarget: (usage: UsedNode) => boolean,
-  ): UsedNode | undefined {
-    let best: UsedNode | undefined;
-    for (const usage of nodes)
-      if ((best === undefined || this.#isLessLoaded(usage, best)) && isTarget(usage)) best = usage;
-    return best;
-  }
-
-  #isLessLoaded(usage: UsedNode, other: UsedNode): boolean {
+  /** Whether the scheduler would prefer the node to the other one for the next task. */
+  isLessLoaded(usage: UsedNode, other: UsedNode): boolean {
     const order = this.#compare(usage, other, 0)?.difference ?? 0;
     return order < 0 || (order === 0 && usage.node.id < other.node.id);
   }
@@ -138,13 +129,8 @@ class LabelCounts implements Criterion {
     this.#readers = labels.map((label) => attributeOf(label) ?? (() => ""));
   }
 
-  readonly groupOf = (node: Node): string => {
-    const known = this.#groups.get(node);
-    if (known !== undefined) return known;
-    const group = JSON.stringify(this.#readers.map((read) => read(node)));
-    this.#groups.set(node, group);
-    return group;
-  };
+  readonly groupOf = (node: Node): string =>
+    getOrInsert(this.#groups, node, () => JSON.stringify(this.#readers.map((read) => read(node))));
 
   readonly countOf = ({ node }: UsedNode): number => this.#counts.get(this.groupOf(node)) ?? 0;
 
@@ -152,8 +138,7 @@ class LabelCounts implements Criterion {
     this.#labels.map((label, at) => `${label}=${this.#readers[at]?.(node) ?? ""}`).join(", ");
 
   add(node: Node, change: number): void {
-    const group = this.groupOf(node);
-    this.#counts.set(group, (this.#counts.get(group) ?? 0) + change);
+    addCount(this.#counts, this.groupOf(node), change);
   }
 }
 

@@ -1,5 +1,6 @@
 import type { Node, Service, Task, TaskSpec } from "@waggle/swarm-state";
 import { deepEqual } from "../internal/deep-equal.ts";
+import { getOrInsert } from "../internal/maps.ts";
 import { meetsConstraints } from "./placement.ts";
 import { hostPortsOf } from "./task-facts.ts";
 import { hasOverlay, isInNetwork, networksOf } from "./task-networks.ts";
@@ -54,10 +55,8 @@ export function hasSameSpec(spec: TaskSpec, wanted: TaskSpec): boolean {
 
 function differenceOf(spec: TaskSpec, wanted: TaskSpec): Difference {
   if (spec === wanted) return "none";
-  const known = compared.get(wanted) ?? new WeakMap<TaskSpec, Difference>();
-  const difference = known.get(spec) ?? compare(comparable(spec), comparable(wanted));
-  compared.set(wanted, known.set(spec, difference));
-  return difference;
+  const known = getOrInsert(compared, wanted, () => new WeakMap());
+  return getOrInsert(known, spec, () => compare(comparable(spec), comparable(wanted)));
 }
 
 function compare(spec: TaskSpec, wanted: TaskSpec): Difference {

@@ -27,6 +27,16 @@ export function isLive(task: Task): boolean {
   return task.desiredState === "ready" || task.desiredState === "running";
 }
 
+/** Whether the task is on a node, should run, and has not ended. */
+export function isActive(task: Task): boolean {
+  return isLive(task) && wasAssigned(task) && !hasEnded(task);
+}
+
+/** Whether the node takes new tasks. */
+export function isAvailable({ status, spec }: Node): boolean {
+  return status.state === "ready" && spec.availability === "active";
+}
+
 /** Whether the task's node was removed or is down, and so cannot report on the task. */
 function isNodeLost(view: View, task: Task): boolean {
   if (task.nodeId === "") return false;

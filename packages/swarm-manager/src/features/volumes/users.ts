@@ -2,7 +2,7 @@ import { localSourcesOf, volumeNamed } from "@waggle/swarm-state";
 import type { Service, View, Volume, VolumeUser } from "@waggle/swarm-state";
 import { isLive } from "../../planner/task-facts.ts";
 import { keptVolumesFor } from "../../planner/volumes/own-data.ts";
-import { followsPins, pinnedVolumesOf, usersOf } from "../../planner/volumes/pins.ts";
+import { isPlacedByPins, pinnedVolumesOf, usersOf } from "../../planner/volumes/pins.ts";
 import { comingServices } from "../../planner/volumes/sharers.ts";
 
 type Planned = Pick<Service, "id" | "spec">;
@@ -35,7 +35,7 @@ function* unwrittenServices(view: View, name: string): Generator<Planned> {
 /** Slots beyond the replicas count as long as they have volumes of their own. */
 function* comingUsers(view: View, service: Planned, name: string): Generator<VolumeUser> {
   const { id: serviceId, spec } = service;
-  if (spec.mode.type.startsWith("global") || !followsPins(service)) return;
+  if (!isPlacedByPins(spec)) return;
   const replicas = spec.mode.type === "replicated" ? spec.mode.replicas : 1;
   const known = new Set<string>();
   for (let slot = 1; ; slot++) {

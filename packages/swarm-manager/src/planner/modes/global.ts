@@ -9,34 +9,33 @@ import { networksOf } from "../task-networks.ts";
 import { decideInRun, type Decision, type Mode } from "./mode.ts";
 
 /** One replica on each node that can run it. */
-export const globalMode: Mode = {
-  decideAll: (view, service, replicas) => decideOnAllNodes(view, service, replicas, decideOnNode),
-  decideOne: decideOnNode,
-};
+export const globalMode: Mode = onEachNode(decideOnNode);
 
-/** Decides on the replicas that have tasks, and on new ones for the other nodes. */
-export function decideOnAllNodes(
-  view: View,
-  service: Service,
-  replicas: readonly Replica[],
-  decide: (view: View, service: Service, replica: Replica) => Decision,
-): readonly (readonly [Replica, Decision])[] {
-  const decisions = replicas.map((replica): [Replica, Decision] => [
-    replica,
-    decide(view, service, replica),
-  ]);
-  const known = new Set(replicas.map((replica) => replica.nodeId));
-  for (const { id } of view.list("node")) {
-    if (known.has(id)) continue;
-    const replica = toReplica(service, { slot: 0, nodeId: id }, []);
-    const decision = decide(view, service, replica);
-    if (decision === "run") decisions.push([replica, decision]);
-  }
-  return decisions;
+/** One replica on each node that can run it, which runs until it has completed. New nodes run it too. */
+export const globalJobMode: Mode = onEachNode((view, service, replica) => {
+  const decision = decideOnNode(view, service, replica);
+  return decision === "run" ? decideInRun(service, replica) : decision;
+});
+
+/** A mode that decides on the replicas that have tasks, and on new ones for the other nodes. */
+function onEachNode(decide: typeof decideOnNode): Mode {
+  return {
+    decideAll(view, service, replicas) {
+      const decisions = replicas.map((each) => [each, decide(view, service, each)] as const);
+      const known = new Set(replicas.map((replica) => replica.nodeId));
+      for (const { id } of view.list("node")) {
+        if (known.has(id)) continue;
+        const replica = toReplica(service, { slot: 0, nodeId: id }, []);
+        if (decide(view, service, replica) === "run") decisions.push([replica, "run"]);
+      }
+      return decisions;
+    },
+    decideOne: decide,
+  };
 }
 
 /** What to do with the replica on its node, which depends on the state of the node and on the spec. */
-export function decideOnNode(view: View, service: Service, replica: Replica): Decision {
+function decideOnNode(view: View, service: Service, replica: Replica): Decision {
   const node = view.get("node", replica.nodeId);
   if (node === undefined) return "remove";
   const { availability } = node.spec;
@@ -56,15 +55,4 @@ export function decideOnNode(view: View, service: Service, replica: Replica): De
 /** A node's attributes are known only after its first session. */
 function isWanted(node: Node, { spec: { task } }: Service): boolean {
   return node.description !== undefined && meetsConstraints(node, task) && hasPlatform(node, task);
-}
-
-/** One replica on each node that can run it, which runs until it has completed. New nodes run it too. */
-export const globalJobMode: Mode = {
-  decideAll: (view, service, replicas) => decideOnAllNodes(view, service, replicas, decide),
-  decideOne: decide,
-};
-
-function decide(view: View, service: Service, replica: Replica): Decision {
-  const decision = decideOnNode(view, service, replica);
-  return decision === "run" ? decideInRun(service, replica) : decision;
 }

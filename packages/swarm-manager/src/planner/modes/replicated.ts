@@ -12,8 +12,7 @@ export const replicatedMode: Mode = {
     const wanted = mode.type === "replicated" ? mode.replicas : 0;
     const present = replicas.filter(isPresent);
     const kept = present.length > wanted ? orderForScaleDown(present).slice(0, wanted) : present;
-    const slots = new Set<number>();
-    for (const { slot } of kept) slots.add(slot);
+    const slots = new Set(kept.map(({ slot }) => slot));
     for (let slot = 1; slots.size < wanted; slot++) slots.add(slot);
     const decisions = replicas.map((replica): [Replica, Decision] => [
       replica,

@@ -1,5 +1,5 @@
 import type { Task } from "@waggle/swarm-state";
-import { addCount } from "../../internal/maps.ts";
+import { addCount, getOrInsert } from "../../internal/maps.ts";
 import { isLive } from "../task-facts.ts";
 import { hasOwnData } from "../volumes/own-data.ts";
 
@@ -10,7 +10,7 @@ interface NodeTasks {
   /** By task id. */
   readonly ranks: Map<string, number>;
   /** Absent after a change. */
-  sorted: Float64Array | undefined;
+  sorted?: Float64Array | undefined;
 }
 
 /** The live tasks of one replicated service. Chooses the slots to add and to remove without reading the tasks. */
@@ -102,13 +102,9 @@ export class LiveReplicas {
   }
 
   #rank({ id, nodeId, slot, status }: Task): void {
-    const node = this.#byNode.get(nodeId) ?? {
-      ranks: new Map<string, number>(),
-      sorted: undefined,
-    };
+    const node = getOrInsert(this.#byNode, nodeId, () => ({ ranks: new Map() }));
     node.ranks.set(id, status.state === "running" ? slot : slot + NOT_RUNNING);
     node.sorted = undefined;
-    this.#byNode.set(nodeId, node);
   }
 
   #unrank({ id, nodeId }: Task): void {

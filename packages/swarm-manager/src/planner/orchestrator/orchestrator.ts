@@ -1,5 +1,6 @@
-import { hasEnded, indexedView, replicaKey } from "@waggle/swarm-state";
+import { hasEnded, indexedView } from "@waggle/swarm-state";
 import type { Service, StopCause, Task, View } from "@waggle/swarm-state";
+import { groupBy } from "../../internal/maps.ts";
 import { isBetweenRuns } from "../../rules/schedules/runs.ts";
 import { modeOf } from "../modes/mode-of.ts";
 import type { Decision } from "../modes/mode.ts";
@@ -12,6 +13,7 @@ import {
   isPresent,
   isResult,
   readReplica,
+  replicaGroup,
   replicaOf,
 } from "../replicas.ts";
 import type { Replica, ReplicaName } from "../replicas.ts";
@@ -65,7 +67,7 @@ export function createOrchestrator(options: OrchestratorOptions): Planner {
 /** What to check: whole services, and single replicas of other services. */
 interface Affected {
   readonly services: Set<string>;
-  /** By {@link replicaKey}. */
+  /** By {@link replicaGroup}. */
   readonly replicas: Map<string, DecidedReplica>;
 }
 
@@ -89,23 +91,17 @@ function affectedBy(view: View, changed: ChangedIds, steady: SteadyServices): Af
   const replicas: Affected["replicas"] = new Map();
   const addSlot = (service: Service, slot: number, decision: Decision): void => {
     const replica = readReplica(view, service, { slot, nodeId: "" });
-    replicas.set(replicaKey({ serviceId: service.id, slot, nodeId: "" }), {
-      service,
-      replica,
-      decision,
-    });
+    replicas.set(replicaGroup(service.id, replica), { service, replica, decision });
   };
   const add = (service: Service, name: ReplicaName): void => {
-    const key = replicaKey({ serviceId: service.id, ...name });
+    const key = replicaGroup(service.id, name);
     if (services.has(service.id) || replicas.has(key)) return;
     const replica = readReplica(view, service, name);
     const decision = modeOf(service).decideOne(view, service, replica);
     if (decision === undefined) services.add(service.id);
     else replicas.set(key, { service, replica, decision });
   };
-  const changedTasks: (Task | undefined)[] = Array.from(changed.tasks, (id) =>
-    view.get("task", id),
-  );
+  const changedTasks = Array.from(changed.tasks, (id) => view.get("task", id));
   // Changed services come first, so that they do not wait for a large one.
   for (const id of new Set([...changed.services, ...steady.unfinished])) {
     const service = view.get("service", id);
@@ -194,25 +190,17 @@ function planService(context: PlanContext, id: string): void {
 
 /** Starts replicas of jobs that waited for others to end. */
 function startNext(context: PlanContext, changed: readonly DecidedReplica[]): void {
-  const byService = new Map<Service, Replica[]>();
-  for (const { service, replica } of changed) {
-    if (modeOf(service).startNext === undefined) continue;
-    const replicas = byService.get(service);
-    if (replicas === undefined) byService.set(service, [replica]);
-    else replicas.push(replica);
-  }
-  for (const [service, replicas] of byService)
+  const ofJobs = changed.filter(({ service }) => modeOf(service).startNext !== undefined);
+  for (const [service, decided] of groupBy(ofJobs, (each) => each.service)) {
+    const replicas = decided.map(({ replica }) => replica);
     for (const replica of modeOf(service).startNext?.(context.view, service, replicas) ?? []) {
       if (!context.out.hasRoomFor(service)) return;
       applyDecision({ ...context, service }, replica, "run");
     }
+  }
 }
 
-function applyDecision(
-  context: PlanContext & ServiceContext,
-  replica: Replica,
-  decision: Decision,
-): void {
+function applyDecision(context: ServiceContext, replica: Replica, decision: Decision): void {
   const { out } = context;
   if (decision !== "remove" && settleReturned(context, replica, decision !== "stop")) {
     // The rest depends on the result.

@@ -1,4 +1,5 @@
 import type { Service, Task, View } from "@waggle/swarm-state";
+import { getOrInsert } from "../../internal/maps.ts";
 import {
   COUNTED_TASKS_PER_PLAN_MAX,
   NEW_TASKS_PER_PLAN_MAX,
@@ -109,8 +110,7 @@ export class SteadyServices {
     if (mode.type !== "replicated" || this.#services.has(id) || this.#live.has(id))
       return undefined;
     if (view.countBy("task", "service", id) <= COUNTED_TASKS_PER_PLAN_MAX) return undefined;
-    const counter = this.#counters.get(id) ?? new ReplicaCounter(id);
-    this.#counters.set(id, counter);
+    const counter = getOrInsert(this.#counters, id, () => new ReplicaCounter(id));
     const tasks = counter.read(view);
     if (!counter.isDone) return { ...NO_SCALING, tasks };
     const { live } = counter;

@@ -1,12 +1,12 @@
-import { hasEnded, type Node, type Task, type View } from "@waggle/swarm-state";
+import { hasEnded, type Node, type View } from "@waggle/swarm-state";
 import { missingCapability } from "../capabilities.ts";
-import { countUnits, hasUnits, type UsedUnits } from "../generic-resources.ts";
+import { hasUnits } from "../generic-resources.ts";
 import { canJoin } from "../network-needs.ts";
-import type { UsedNode } from "../node-usage.ts";
+import { countTask, emptyUsage, type NodeUsage, type UsedNode } from "../node-usage.ts";
 import type { PlanBuilder } from "../plan-builder.ts";
 import { shutDown } from "../replica-tasks.ts";
 import { byAge } from "../replicas.ts";
-import { isLive, wasAssigned } from "../task-facts.ts";
+import { isActive, isAvailable, isLive } from "../task-facts.ts";
 import { hasOverlay, isInNetwork } from "../task-networks.ts";
 
 /**
@@ -15,21 +15,18 @@ import { hasOverlay, isInNetwork } from "../task-networks.ts";
  */
 export function evictTasks(view: View, out: PlanBuilder, usage: UsedNode): void {
   const { node } = usage;
-  if (node.status.state !== "ready" || node.spec.availability !== "active") return;
+  if (!isAvailable(node)) return;
   if (evictFromNetworks(view, out, node)) return;
   // Almost always true. The tasks need not be read then.
-  if (hasEnough(usage, usage)) return;
-  const kept = { nanoCpus: 0, memoryBytes: 0, generic: new Map<string, number>() };
-  const tasks = [...view.tasksOfNode(node.id)].filter(
-    (task) => isLive(task) && wasAssigned(task) && !hasEnded(task),
-  );
-  for (const task of tasks.sort(byAge)) {
+  if (hasEnough(node, usage)) return;
+  const kept = emptyUsage();
+  for (const task of [...view.tasksOfNode(node.id)].filter(isActive).sort(byAge)) {
     // While a Docker Engine is down, its generic resources are unknown. Its tasks stay.
     if (missingCapability(node, task, view.get("service", task.serviceId), view) !== undefined)
       continue;
-    reserve(kept, task, 1);
-    if (hasEnough(usage, kept)) continue;
-    reserve(kept, task, -1);
+    countTask(kept, task, 1);
+    if (hasEnough(node, kept)) continue;
+    countTask(kept, task, -1);
     shutDown({ view, out }, task, "resources");
     out.addReason(task.id, "its node no longer has the resources that it reserves");
   }
@@ -53,21 +50,8 @@ function evictFromNetworks(view: View, out: PlanBuilder, node: Node): boolean {
   return isAnyStopped;
 }
 
-interface Reserved {
-  nanoCpus: number;
-  memoryBytes: number;
-  readonly generic: UsedUnits;
-}
-
-function hasEnough({ node }: UsedNode, { nanoCpus, memoryBytes, generic }: Reserved): boolean {
+function hasEnough(node: Node, { nanoCpus, memoryBytes, generic }: NodeUsage): boolean {
   const total = node.description?.resources;
   if (total === undefined) return true;
   return nanoCpus <= total.nanoCpus && memoryBytes <= total.memoryBytes && hasUnits(node, generic);
-}
-
-function reserve(reserved: Reserved, task: Task, times: 1 | -1): void {
-  const { nanoCpus, memoryBytes } = task.spec.reservations;
-  reserved.nanoCpus += times * nanoCpus;
-  reserved.memoryBytes += times * memoryBytes;
-  countUnits(reserved.generic, task, times);
 }

@@ -1,3 +1,4 @@
+import { groupBy } from "../../internal/maps.ts";
 import { attributeOf } from "../constraints.ts";
 import { Heap } from "./heap.ts";
 import type { UsedNode } from "../node-usage.ts";
@@ -63,13 +64,7 @@ function grow(options: PlacementOptions, nodes: readonly UsedNode[], level: numb
     return { tasks, children: [], heap: new Heap([...nodes], options.isBetter) };
   const read = /^(node|engine)\.labels\./i.test(label) ? attributeOf(label) : undefined;
   if (read === undefined) return grow(options, nodes, level + 1);
-  const byValue = new Map<string, UsedNode[]>();
-  for (const usage of nodes) {
-    const value = read(usage.node);
-    const known = byValue.get(value);
-    if (known === undefined) byValue.set(value, [usage]);
-    else known.push(usage);
-  }
+  const byValue = groupBy(nodes, ({ node }) => read(node));
   const children = [...byValue.values()].map((part) => grow(options, part, level + 1));
   return { tasks, children, heap: undefined };
 }

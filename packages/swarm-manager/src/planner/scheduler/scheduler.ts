@@ -1,4 +1,4 @@
-import { hasEnded, indexedView, type Service, type Task, type View } from "@waggle/swarm-state";
+import { hasEnded, indexedView, type Task, type View } from "@waggle/swarm-state";
 import { AddressBook } from "../address-book.ts";
 import { claimUnits } from "../generic-resources.ts";
 import {
@@ -6,8 +6,9 @@ import {
   NEW_TASKS_PER_PLAN_MAX,
   SINGLE_TASKS_PER_PLAN_MAX,
 } from "../limits.ts";
+import { newStatus } from "../new-task.ts";
 import { createNodeFilters, type NodeFilters } from "../node-filters.ts";
-import { countRecent, recentFailures, type UsedNode, versionKey } from "../node-usage.ts";
+import { bestNode, countRecent, type UsedNode, versionKey } from "../node-usage.ts";
 import { createPlanBuilder, type PlanBuilder } from "../plan-builder.ts";
 import type { ChangedIds, Planner } from "../planner.ts";
 import { RecentAddresses } from "../recent-addresses.ts";
@@ -133,7 +134,7 @@ function placeOnOwnNode(context: PlacementContext, task: Task): void {
   if (node === undefined) return;
   const service = context.view.get("service", task.serviceId);
   const filters = createNodeFilters(task, service, context.book);
-  if (!filters.passes(node) || !assign(context, task, { node, service }))
+  if (!filters.passes(node) || !assign(context, task, node))
     keepWaiting(context.out, task, filters.explainNode(node));
 }
 
@@ -175,11 +176,11 @@ function placeGroup(
   const filters = createNodeFilters(sample, service, context.book, context.pins);
   const count = Math.min(group.size, room.left);
   const tasksOn = countStaying(context.view, group, count);
-  const chooser = createChooser(context, sample, { filters, count, tasksOn });
+  const chooser = createChooser(context, sample, filters, { count, tasksOn });
   const placed = new Set<Task>();
   for (const task of group.oldestFirst()) {
     if (!room.isLeftFor(task)) break;
-    if (!placeOne(context, task, { service, chooser })) {
+    if (!placeOne(context, task, chooser)) {
       const reason = filters.explainNoNode(context.usage.nodes());
       // Tasks with another error get their reason when that is written.
       if (task.status.error === reason) context.out.addReason(task.id, reason);
@@ -192,34 +193,31 @@ function placeGroup(
 }
 
 /** Returns whether a node took the task. If a node has no address for it, it fails the filters from then on. */
-function placeOne(
-  context: PlacementContext,
-  task: Task,
-  { service, chooser }: { readonly service: Service | undefined; readonly chooser: NodeChooser },
-): boolean {
+function placeOne(context: PlacementContext, task: Task, chooser: NodeChooser): boolean {
   for (let node = chooser.next(); node !== undefined; node = chooser.next())
-    if (assign(context, task, { node, service })) {
+    if (assign(context, task, node)) {
       chooser.placed();
       return true;
     }
   return false;
 }
 
-interface ChooserOptions {
-  readonly filters: NodeFilters;
-  /** Number of tasks to place. */
-  readonly count: number;
-  readonly tasksOn: TaskCount;
-}
-
-/** Compares all nodes only if there are spread labels, or too few nodes without a task of the service. */
+/**
+ * Chooses nodes for `count` tasks. Compares all nodes only if there are spread labels, or too few nodes without a task of
+ * the service.
+ */
 function createChooser(
   context: PlacementContext,
   sample: Task,
-  { filters, count, tasksOn }: ChooserOptions,
+  filters: NodeFilters,
+  { count, tasksOn }: { readonly count: number; readonly tasksOn: TaskCount },
 ): NodeChooser {
   const { spread } = sample.spec.placement;
-  const { isBetter, isUnused } = createRanking(sample, context, tasksOn);
+  const failures = countFailures(context, sample);
+  const isBetter = (a: UsedNode, b: UsedNode): boolean => {
+    const order = failures(a) - failures(b) || tasksOn(a) - tasksOn(b) || a.liveTasks - b.liveTasks;
+    return order === 0 ? a.node.id < b.node.id : order < 0;
+  };
   const fits = (usage: UsedNode) => filters.passes(usage);
   const compareAll = (): NodeChooser => {
     const nodes = context.usage.nodes();
@@ -229,6 +227,8 @@ function createChooser(
     return createPlacementTree({ nodes: nodes.filter(fits), spread, tasksOn, isBetter, fits });
   };
   if (spread.length > 0) return compareAll();
+  // Nodes with neither tasks nor repeated failures of the service are better than all others.
+  const isUnused = (usage: UsedNode) => tasksOn(usage) === 0 && failures(usage) === 0;
   const unused = context.usage.leastLoaded(count, (usage) => isUnused(usage) && fits(usage));
   let others: NodeChooser | undefined;
   return {
@@ -243,69 +243,33 @@ function createChooser(
   };
 }
 
-function bestNode(
-  nodes: readonly UsedNode[],
-  fits: (usage: UsedNode) => boolean,
-  isBetter: (a: UsedNode, b: UsedNode) => boolean,
-): UsedNode | undefined {
-  let best: UsedNode | undefined;
-  for (const usage of nodes)
-    if ((best === undefined || isBetter(usage, best)) && fits(usage)) best = usage;
-  return best;
-}
-
-interface Ranking {
-  readonly isBetter: (a: UsedNode, b: UsedNode) => boolean;
-  /** Whether the node has neither tasks nor repeated failures of the service. Such nodes are better than all others. */
-  readonly isUnused: (usage: UsedNode) => boolean;
-}
-
-function createRanking(
-  task: Task,
-  { out: { nowMs }, failures: deleted }: PlacementContext,
-  tasksOn: TaskCount,
-): Ranking {
+/** Counts the recent failures of the task's service version on a node. Too few for a faulty node count as none. */
+function countFailures({ out: { nowMs }, failures }: PlacementContext, task: Task): TaskCount {
   const version = versionKey(task);
-  const older = deleted.of(version);
-  const failures = (usage: UsedNode) => {
-    if (usage.failuresAtMs.size === 0 && older === undefined) return 0;
+  const deleted = failures.of(version);
+  return ({ node, failuresAtMs }) => {
+    if (failuresAtMs.size === 0 && deleted === undefined) return 0;
     const count =
-      recentFailures(usage, version, nowMs) + countRecent(older?.get(usage.node.id), nowMs);
+      countRecent(failuresAtMs.get(version), nowMs) + countRecent(deleted?.get(node.id), nowMs);
     return count < FAULTY_NODE_FAILURES_MIN ? 0 : count;
   };
-  const isBetter = (a: UsedNode, b: UsedNode): boolean => {
-    const order = failures(a) - failures(b) || tasksOn(a) - tasksOn(b) || a.liveTasks - b.liveTasks;
-    return order === 0 ? a.node.id < b.node.id : order < 0;
-  };
-  return { isBetter, isUnused: (usage) => tasksOn(usage) === 0 && failures(usage) === 0 };
 }
 
 /**
  * Assigns the task to the node, with an address in each of its networks. Returns false if a network has no free
  * address.
  */
-function assign(
-  context: PlacementContext,
-  task: Task,
-  { node: usage, service }: { readonly node: UsedNode; readonly service: Service | undefined },
-): boolean {
+function assign(context: PlacementContext, task: Task, usage: UsedNode): boolean {
   const { node } = usage;
+  const service = context.view.get("service", task.serviceId);
   const networkIds = hasOverlay(node) ? networksOf(task.spec, service) : [];
   const addresses = context.book.take(task.id, node, networkIds);
   if (addresses === undefined) return false;
-  const { nowMs } = context.out;
   const claim = context.pinWriter.claim(task, service, node);
   const assigned: Task = {
     ...task,
     nodeId: node.id,
-    status: {
-      state: "assigned",
-      timestampMs: nowMs,
-      appliedAtMs: nowMs,
-      message: "scheduler assigned task to node",
-      error: "",
-      container: undefined,
-    },
+    status: newStatus("assigned", "scheduler assigned task to node", context.out.nowMs),
     addresses: addresses.length > 0 ? addresses : undefined,
     ...relayFieldsOf(context.view, task, { node, service }),
     genericResources: claimUnits(usage.node, usage.generic, task.spec),
@@ -325,16 +289,6 @@ function assign(
 function keepWaiting(out: PlanBuilder, task: Task, error: string): void {
   out.addReason(task.id, error);
   if (task.status.state === "pending" && task.status.error === error) return;
-  const { nowMs } = out;
-  out.update(task.id, {
-    ...task,
-    status: {
-      state: "pending",
-      timestampMs: nowMs,
-      appliedAtMs: nowMs,
-      message: "pending task scheduling",
-      error,
-      container: undefined,
-    },
-  });
+  const status = { ...newStatus("pending", "pending task scheduling", out.nowMs), error };
+  out.update(task.id, { ...task, status });
 }

@@ -1,4 +1,5 @@
 import { hasEnded, type Node, type Task, type View } from "@waggle/swarm-state";
+import { getOrInsert } from "../../internal/maps.ts";
 import { LoadOrder } from "./load-order.ts";
 import { countTask, emptyUsage, type NodeUsage, type UsedNode } from "../node-usage.ts";
 import type { ChangedIds } from "../planner.ts";
@@ -95,7 +96,7 @@ export class UsageTable {
   }
 
   #setNode(id: string, node: Node | undefined): void {
-    const usage = this.#usageOf(id);
+    const usage = getOrInsert(this.#byNode, id, emptyUsage);
     usage.node = node;
     this.#byLoad.changed(usage);
     this.#dropUnused(id);
@@ -117,18 +118,9 @@ export class UsageTable {
   }
 
   #add(task: Task, times: 1 | -1): void {
-    const usage = this.#usageOf(task.nodeId);
+    const usage = getOrInsert(this.#byNode, task.nodeId, emptyUsage);
     countTask(usage, task, times);
     this.#byLoad.changed(usage);
-  }
-
-  #usageOf(nodeId: string): NodeUsage {
-    let usage = this.#byNode.get(nodeId);
-    if (usage === undefined) {
-      usage = emptyUsage();
-      this.#byNode.set(nodeId, usage);
-    }
-    return usage;
   }
 
   /** Drops the entry of a removed node when its last task is gone. */

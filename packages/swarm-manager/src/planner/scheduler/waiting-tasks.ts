@@ -1,5 +1,5 @@
 import { hasEnded, localSourcesOf, type Task, type View } from "@waggle/swarm-state";
-import { addTo, deleteFrom } from "../../internal/maps.ts";
+import { addTo, deleteFrom, getOrInsert } from "../../internal/maps.ts";
 import { NO_FREE_ADDRESS } from "../address-book.ts";
 import { versionKey } from "../node-usage.ts";
 import type { ChangedIds } from "../planner.ts";
@@ -88,10 +88,7 @@ export class WaitingTasks {
       for (const cause of causesOf(task)) addTo(this.#byCause, cause, task);
       return;
     }
-    const key = groupKey(task);
-    const group = this.#groups.get(key) ?? new WaitingGroup();
-    group.add(task);
-    this.#groups.set(key, group);
+    getOrInsert(this.#groups, groupKey(task), () => new WaitingGroup()).add(task);
   }
 
   #delete(task: Task): void {

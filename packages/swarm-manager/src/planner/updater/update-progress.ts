@@ -84,7 +84,7 @@ export function settledAtMs({ made, clean }: UpdatedReplica): number | undefined
   return earliest;
 }
 
-function isBeforeRunning({ status }: Task): boolean {
+export function isBeforeRunning({ status }: Task): boolean {
   return taskStateRank(status.state) < taskStateRank("running");
 }
 
@@ -107,20 +107,16 @@ export function verifiedAtMs(
   return settledMs + (delayMs >= monitorMs ? delayMs + 1_000 : monitorMs);
 }
 
-/** The new task of the replica that failed first. */
-export function firstFailureOf(
-  { made }: Pick<UpdatedReplica, "made">,
-  config: UpdateConfig,
-): Task | undefined {
+/** Of ended tasks, the one that ended first. */
+export function firstEnded(tasks: Iterable<Task>): Task | undefined {
   let first: Task | undefined;
-  for (const task of made)
-    if (hasFailed(task, config) && !(first && first.status.appliedAtMs <= task.status.appliedAtMs))
-      first = task;
+  for (const task of tasks)
+    if (first === undefined || task.status.appliedAtMs < first.status.appliedAtMs) first = task;
   return first;
 }
 
 /** Whether the task ended on its own before the monitoring time was over. */
-function hasFailed(task: Task, { monitorMs }: UpdateConfig): boolean {
+export function hasFailed(task: Task, { monitorMs }: UpdateConfig): boolean {
   if (!endedByItself(task)) return false;
   const { runningSinceMs, status } = task;
   return runningSinceMs === undefined || status.appliedAtMs - runningSinceMs < monitorMs;

@@ -1,11 +1,12 @@
 import type { Service, Task, UpdateConfig, View } from "@waggle/swarm-state";
-import { readReplica, type Replica, type ReplicaName, replicaOf } from "../replicas.ts";
+import { keyInService, readReplica } from "../replicas.ts";
 import { UPDATE_TASKS_PER_PLAN_MAX } from "../limits.ts";
 import { endedByItself } from "../restart-policy.ts";
 import { isOutdated } from "../task-dirt.ts";
 import {
   classifyReplica,
-  firstFailureOf,
+  firstEnded,
+  hasFailed,
   isBusy,
   phaseOf,
   settledAtMs,
@@ -20,22 +21,6 @@ type Key = number | string;
 export const TURNS = ["retry", "idle", "serving"] as const;
 export type Turn = (typeof TURNS)[number];
 
-/** What the updater has to know of each replica. */
-interface Facts {
-  /** Present if the replica must be updated. */
-  readonly turn: Turn | undefined;
-  /** Whether it counts for the share of failed replicas. */
-  readonly isConcerned: boolean;
-  /** A task of the update that failed. */
-  readonly failed: Task | undefined;
-  /** Whether it has several live tasks, or one with the version of an earlier spec. */
-  readonly isMixed: boolean;
-  /** Whether it was updated and can get a new task now. */
-  readonly isUpdated: boolean;
-  /** When its new task was first observed running. */
-  readonly settledAtMs: number | undefined;
-}
-
 /**
  * The progress of one service's update. Keeps a few facts on each replica, so that a changed task costs the same in large
  * and small services. Everything follows from the state: a new tracker for the same state has the same content.
@@ -45,17 +30,24 @@ export class UpdateTracker {
   #service: Service;
   /** The last task that was read; `undefined` when all were. */
   #lastRead: string | undefined = "";
-  readonly #facts = new Map<Key, Facts>();
+  /** All replicas with a task that counts. */
+  readonly #known = new Set<Key>();
   readonly #outdated: Record<Turn, Set<Key>> = {
     retry: new Set(),
     idle: new Set(),
     serving: new Set(),
   };
+  /** Replicas with several live tasks, or with one that has the version of an earlier spec. */
   readonly #mixed = new Set<Key>();
   readonly #busy = new Set<Key>();
-  readonly #failed = new Set<Key>();
+  /** Replicas that count for the share of failed ones. */
+  readonly #concerned = new Set<Key>();
+  /** The first task of the update that failed in each replica. */
+  readonly #failed = new Map<Key, Task>();
+  /** When the new task of each updated replica was first observed running. */
+  readonly #settledAtMs = new Map<Key, number>();
+  /** Updated replicas whose new task does not run yet. */
   readonly #unsettled = new Set<Key>();
-  #concerned = 0;
 
   /** Call {@link read} before anything else. */
   constructor(service: Service) {
@@ -74,8 +66,8 @@ export class UpdateTracker {
     for (const task of view.tasksOfService(this.#service.id, this.#lastRead)) {
       if (room-- === 0) return false;
       this.#lastRead = task.id;
-      const key = keyOf(replicaOf(task));
-      if (!this.#facts.has(key)) this.#add(view, replicaFor(view, this.#service, key));
+      const key = keyInService(task);
+      if (!this.#known.has(key)) this.#add(view, key);
     }
     this.#lastRead = undefined;
     for (const turn of TURNS) this.#outdated[turn] = sorted(this.#outdated[turn]);
@@ -111,14 +103,14 @@ export class UpdateTracker {
 
   /** Call it when a task has changed, and when its node has. */
   taskChanged(view: View, task: Task): void {
-    const replica = replicaFor(view, this.#service, keyOf(task));
-    this.#remove(keyOf(replica));
-    this.#add(view, replica);
+    const key = keyInService(task);
+    this.#remove(key);
+    this.#add(view, key);
   }
 
   /** Outdated replicas, in the order in which they are updated. */
-  *outdated(view: View, turn: Turn): Generator<UpdatedReplica> {
-    yield* this.#read(view, this.#outdated[turn]);
+  outdated(view: View, turn: Turn): Iterable<UpdatedReplica> {
+    return this.#read(view, this.#outdated[turn]);
   }
 
   /** Replicas with several live tasks, or with tasks that lack the current version. */
@@ -131,21 +123,15 @@ export class UpdateTracker {
     for (const updated of this.#read(view, this.#busy))
       if (isBusy(updated, this.config, nowMs)) yield updated;
       // Time only moves on, so the replica is not busy again before one of its tasks changes.
-      else this.#busy.delete(keyOf(updated.replica));
+      else this.#busy.delete(keyInService(updated.replica));
   }
 
   /** If more replicas failed than `maxFailureRatio` allows, the task that failed first; else `undefined`. */
   firstFailure(): Task | undefined {
     const { failureAction, maxFailureRatio } = this.config;
     if (failureAction === "continue") return undefined;
-    if (this.#failed.size <= maxFailureRatio * this.#concerned) return undefined;
-    let first: Task | undefined;
-    for (const key of this.#failed) {
-      const task = this.#facts.get(key)?.failed;
-      if (task !== undefined && !(first && first.status.appliedAtMs <= task.status.appliedAtMs))
-        first = task;
-    }
-    return first;
+    if (this.#failed.size <= maxFailureRatio * this.#concerned.size) return undefined;
+    return firstEnded(this.#failed.values());
   }
 
   /**
@@ -155,56 +141,43 @@ export class UpdateTracker {
   lastSettledAtMs(): number | undefined {
     if (this.#unsettled.size > 0) return undefined;
     let latestMs = -Infinity;
-    for (const { isUpdated, settledAtMs: timeMs = -Infinity } of this.#facts.values())
-      if (isUpdated) latestMs = Math.max(latestMs, timeMs);
+    for (const timeMs of this.#settledAtMs.values()) latestMs = Math.max(latestMs, timeMs);
     return latestMs;
   }
 
   *#read(view: View, keys: ReadonlySet<Key>): Generator<UpdatedReplica> {
     for (const key of keys) {
-      const updated = classifyReplica(view, this.#service, replicaFor(view, this.#service, key));
+      const updated = classify(view, this.#service, key);
       if (updated !== undefined) yield updated;
     }
   }
 
-  #add(view: View, replica: Replica): void {
-    const updated = classifyReplica(view, this.#service, replica);
+  #add(view: View, key: Key): void {
+    const updated = classify(view, this.#service, key);
     if (updated === undefined) return;
-    const key = keyOf(replica);
-    const facts = this.#factsOf(updated);
-    this.#facts.set(key, facts);
-    if (facts.turn !== undefined) this.#outdated[facts.turn].add(key);
-    if (facts.isMixed) this.#mixed.add(key);
-    if (facts.isConcerned) this.#concerned++;
-    if (facts.failed !== undefined) this.#failed.add(key);
-    if (facts.isUpdated && facts.settledAtMs === undefined) this.#unsettled.add(key);
+    const { replica, clean, made, isUpdatable } = updated;
+    this.#known.add(key);
+    const isOld = (task: Task): boolean => isOutdated(this.#service, task);
+    if (replica.live.length > 1 || (clean.length > 0 && replica.live.some(isOld)))
+      this.#mixed.add(key);
+    if (clean.length === 0 || made.length > 0) this.#concerned.add(key);
+    const failed = firstEnded(made.filter((task) => hasFailed(task, this.config)));
+    if (failed !== undefined) this.#failed.set(key, failed);
+    if (!isUpdatable) return;
+    if (clean.length === 0) this.#outdated[turnOf(updated)].add(key);
     // Whether the update delay is over depends on the time.
-    if (updated.isUpdatable && isBusy(updated, this.config, -Infinity)) this.#busy.add(key);
+    if (isBusy(updated, this.config, -Infinity)) this.#busy.add(key);
+    const timeMs = settledAtMs(updated);
+    if (timeMs !== undefined) this.#settledAtMs.set(key, timeMs);
+    else if (made.length > 0) this.#unsettled.add(key);
   }
 
   #remove(key: Key): void {
-    const facts = this.#facts.get(key);
-    if (facts === undefined) return;
-    this.#facts.delete(key);
-    if (facts.isConcerned) this.#concerned--;
-    for (const keys of [...Object.values(this.#outdated), this.#mixed, this.#busy, this.#failed])
+    if (!this.#known.delete(key)) return;
+    for (const keys of [...Object.values(this.#outdated), this.#mixed, this.#busy])
       keys.delete(key);
-    this.#unsettled.delete(key);
-  }
-
-  #factsOf(updated: UpdatedReplica): Facts {
-    const { replica, clean, made, isUpdatable } = updated;
-    const isMixed =
-      replica.live.length > 1 ||
-      (clean.length > 0 && replica.live.some((task) => isOutdated(this.#service, task)));
-    return {
-      turn: clean.length === 0 && isUpdatable ? turnOf(updated) : undefined,
-      isConcerned: clean.length === 0 || made.length > 0,
-      failed: firstFailureOf(updated, this.config),
-      isMixed,
-      isUpdated: made.length > 0 && isUpdatable,
-      settledAtMs: settledAtMs(updated),
-    };
+    for (const keys of [this.#concerned, this.#failed, this.#settledAtMs, this.#unsettled])
+      keys.delete(key);
   }
 }
 
@@ -218,13 +191,9 @@ function sorted(keys: Set<Key>): Set<Key> {
   return new Set([...keys].sort((a, b) => (a < b ? -1 : 1)));
 }
 
-function keyOf({ slot, nodeId }: ReplicaName): Key {
-  return slot === 0 ? nodeId : slot;
-}
-
-function replicaFor(view: View, service: Service, key: Key): Replica {
+function classify(view: View, service: Service, key: Key): UpdatedReplica | undefined {
   const name = typeof key === "number" ? { slot: key, nodeId: "" } : { slot: 0, nodeId: key };
-  return readReplica(view, service, name);
+  return classifyReplica(view, service, readReplica(view, service, name));
 }
 
 /** Replicas without a running task are updated first, since this interrupts nothing. */

@@ -1,5 +1,6 @@
 import { conditionsOf, isReportedVolume } from "@waggle/swarm-state";
-import type { Node, NodeVolume, View } from "@waggle/swarm-state";
+import type { Node, NodeVolume, TaskSpec, View } from "@waggle/swarm-state";
+import { meetsConstraints } from "../placement.ts";
 
 /** A volume as one node reports it. */
 export interface Copy extends NodeVolume {
@@ -19,6 +20,15 @@ export function copiesOf(view: View, name: string): Copy[] {
 /** Whether the copies may have different data. They do not if a driver has the data, or their nodes share an Engine. */
 export function mayDiffer(copies: readonly Copy[]): boolean {
   return new Set(copies.map(({ isMounted, identity }) => isMounted ?? identity)).size > 1;
+}
+
+/** The copies on the nodes that meet the constraints, if they may differ. A task then waits until the user chooses one. */
+export function rivalCopies(
+  copies: readonly Copy[] | undefined,
+  spec: TaskSpec,
+): Copy[] | undefined {
+  const allowed = copies?.filter(({ node }) => meetsConstraints(node, spec)) ?? [];
+  return mayDiffer(allowed) ? allowed : undefined;
 }
 
 /** Whether the node would report a volume of this name if it had one. */

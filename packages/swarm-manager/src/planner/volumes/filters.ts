@@ -10,7 +10,7 @@ import type { Node, Service, Task, View, Volume, VolumeUser } from "@waggle/swar
 import type { NodeFilter } from "../node-usage.ts";
 import { meetsConstraints } from "../placement.ts";
 import { isStopping, mayStillRun } from "../task-facts.ts";
-import { copiesOf, mayDiffer, wouldReport } from "./copies.ts";
+import { copiesOf, rivalCopies, wouldReport } from "./copies.ts";
 import type { VolumePins } from "./pins.ts";
 import { sharerFilters } from "./sharers.ts";
 
@@ -60,20 +60,19 @@ function atHome(pins: VolumePins, task: VolumeUser, name: string): NodeFilter {
   if (home.move !== undefined || home.partialImportId !== undefined) {
     const state =
       (home.move ? undefined : doubtOf(volumeNamed(pins.view, name) ?? home)) ?? "is moving";
-    return { name: "volume", passes: () => false, explain: () => `volume ${name} ${state}` };
+    return onNoNode(`volume ${name} ${state}`);
   }
-  const { copies = [] } = home;
-  if (mayDiffer(copies.filter(({ node }) => meetsConstraints(node, task.spec))))
-    return {
-      name: "volume",
-      passes: () => false,
-      explain: () => `volume ${name} has several copies`,
-    };
+  if (rivalCopies(home.copies, task.spec) !== undefined)
+    return onNoNode(`volume ${name} has several copies`);
   return {
     name: "volume",
     passes: ({ node }) => pins.allows(name, node.id),
     explain: (nodes) => `${placeText(name)} not on ${nodes}`,
   };
+}
+
+function onNoNode(reason: string): NodeFilter {
+  return { name: "volume", passes: () => false, explain: () => reason };
 }
 
 /** `volume shop_data`, `path /srv/shop` */

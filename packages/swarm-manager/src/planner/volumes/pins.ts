@@ -12,6 +12,7 @@ import {
   VOLUMES_SINCE,
 } from "@waggle/swarm-state";
 import type { HostPath, Service, Task, View, Volume, VolumeUser } from "@waggle/swarm-state";
+import { getOrInsert } from "../../internal/maps.ts";
 import { isLive, wasAssigned } from "../task-facts.ts";
 import { copiesOf, type Copy } from "./copies.ts";
 import { keepsOwnData } from "./own-data.ts";
@@ -28,6 +29,11 @@ export function wantsPins(view: View, service: WithSpec | undefined): boolean {
 /** Whether the service obeys existing pins. It does even if another service asked for them. */
 export function followsPins(service: WithSpec | undefined): boolean {
   return service?.spec.labels[PIN_VOLUMES_LABEL] !== "false";
+}
+
+/** Whether pins decide where the tasks of the service run. */
+export function isPlacedByPins(spec: Service["spec"]): boolean {
+  return !spec.mode.type.startsWith("global") && followsPins({ spec });
 }
 
 /** The stored volumes that decide where and when the task runs. */
@@ -76,9 +82,7 @@ export class VolumePins {
   }
 
   homeOf(name: string): Home {
-    const home = this.#homes.get(name) ?? readHome(this.view, name);
-    this.#homes.set(name, home);
-    return home;
+    return getOrInsert(this.#homes, name, () => readHome(this.view, name));
   }
 
   /** Whether a task on this node would have the volume's data, or there are none to stay with. */

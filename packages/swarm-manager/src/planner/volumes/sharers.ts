@@ -1,9 +1,10 @@
 import { localSourcesOf, NO_RESOURCES, STACK_LABEL } from "@waggle/swarm-state";
 import type { Revision, ServiceSpec, Stack, View, VolumeUser } from "@waggle/swarm-state";
+import { getOrInsert } from "../../internal/maps.ts";
 import { missingCapability } from "../capabilities.ts";
 import type { NodeFilter } from "../node-usage.ts";
 import { hasPlatform, meetsConstraints } from "../placement.ts";
-import { followsPins, type VolumePins } from "./pins.ts";
+import { isPlacedByPins, type VolumePins } from "./pins.ts";
 
 const RESOURCES = ["nanoCpus", "memoryBytes"] as const;
 
@@ -23,8 +24,7 @@ export function sharerFilters(pins: VolumePins, task: VolumeUser): NodeFilter[] 
       ...(coming.get(source) ?? []),
       ...Array.from(view.listBy("service", "volume", source), (each) => each.spec),
     ]) {
-      if (specs.has(spec.name) || spec.mode.type.startsWith("global") || !followsPins({ spec }))
-        continue;
+      if (specs.has(spec.name) || !isPlacedByPins(spec)) continue;
       specs.set(spec.name, spec.task);
       const names = pins.namesOf({ ...task, service: spec, spec: spec.task }, { spec });
       for (const name of names.filter(isNew)) sources.add(name);
@@ -64,10 +64,7 @@ export function comingServices(view: View, stack: Stack | undefined): UsersByVol
   const deployment = stack?.deployment;
   const revision =
     deployment?.state === "deploying" ? view.get("revision", deployment.revisionId) : undefined;
-  if (revision === undefined) return new Map();
-  const users = usersInRevision.get(revision) ?? usersIn(revision);
-  usersInRevision.set(revision, users);
-  return users;
+  return revision === undefined ? new Map() : getOrInsert(usersInRevision, revision, usersIn);
 }
 
 function usersIn({ spec: { services } }: Revision): UsersByVolume {

@@ -5,12 +5,12 @@ import { meetsConstraints } from "../../../planner/placement.ts";
 import { copiesOf, mayDiffer, whyUnknown } from "../../../planner/volumes/copies.ts";
 import { placeText } from "../../../planner/volumes/filters.ts";
 import { ownershipOf } from "../../../planner/volumes/ownership.ts";
-import { type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
+import { isPlacedByPins, type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
 import { NAMED_NODES_MAX } from "../../../rules/limits.ts";
 import { waysOfPath } from "../../../rules/volume-advice.ts";
 import { bytesText, namedNode, nodeArgument, nodeNames } from "../../../rules/words.ts";
 import { type Answer, type Asker, bytesOf, isEmpty, measure } from "../../volumes/measure.ts";
-import { isPlacedByPins, type Place, placesOf, type Replica } from "./places.ts";
+import { type Place, placesOf, type Replica } from "./places.ts";
 
 /** What the nodes said about data that has no pin yet. */
 export interface Located {

@@ -9,7 +9,7 @@ import type { HostPath, RevisionSpec, ServiceSpec, View, VolumeUser } from "@wag
 import type { ReplicaName } from "../../../planner/replicas.ts";
 import { isLive } from "../../../planner/task-facts.ts";
 import { keptVolumesFor } from "../../../planner/volumes/own-data.ts";
-import { followsPins, wantsPins } from "../../../planner/volumes/pins.ts";
+import { isPlacedByPins, wantsPins } from "../../../planner/volumes/pins.ts";
 import { PLANNED_REPLICAS_MAX } from "../../volumes/limits.ts";
 
 /** A stand-in for a task that a revision will have. */
@@ -45,11 +45,6 @@ export function placesOf(view: View, { services }: RevisionSpec): Place[] {
         });
       }
   return [...places.values()];
-}
-
-/** Whether pins decide where the tasks of the service run. */
-export function isPlacedByPins(spec: ServiceSpec): boolean {
-  return !spec.mode.type.startsWith("global") && followsPins({ spec });
 }
 
 function placesOfReplica(view: View, replica: Replica): Place[] {
