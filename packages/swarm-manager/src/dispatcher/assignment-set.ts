@@ -19,21 +19,7 @@ import { NodeTasks } from "./node-tasks.ts";
 /** When the next message must be sent. `never`: there is nothing to send. */
 export type Urgency = "never" | "soon" | "now";
 
-/** Tracks the tasks and dependencies that one agent has, and the changes that it still needs. */
-export interface AssignmentSet {
-  urgency(): Urgency;
-  /**
-   * Prepares a part of a complete set in advance. Returns false when everything is prepared. Do not call it after
-   * `close`.
-   */
-  prepare(): boolean;
-  /** Returns the next message: first the complete set, then changes. Undefined if there is nothing to send. */
-  take(): Assignments | undefined;
-  /** Call it when the session ends. */
-  close(): void;
-}
-
-/** Options of {@link TrackedAssignmentSet}. */
+/** Options of {@link AssignmentSet}. */
 export interface AssignmentSetOptions {
   readonly nodeId: string;
   /** What the agent of this session supports. The state may still have the description of an earlier agent. */
@@ -43,10 +29,11 @@ export interface AssignmentSetOptions {
   /** Called when there is something to send, or when it becomes urgent. */
   readonly onChange: () => void;
   readonly onFileUse: FileUseListener;
+  readonly onClose: () => void;
 }
 
-/** An {@link AssignmentSet} that is kept up to date from store events. */
-export class TrackedAssignmentSet implements AssignmentSet {
+/** Tracks the tasks and dependencies that one agent has, and the changes that it still needs. */
+export class AssignmentSet {
   readonly #options: AssignmentSetOptions;
   readonly #tasks = new NodeTasks(() => this.#view());
   readonly #files: NodeFiles;
@@ -105,10 +92,15 @@ export class TrackedAssignmentSet implements AssignmentSet {
     this.#raise("soon");
   }
 
+  /**
+   * Prepares a part of a complete set in advance. Returns false when everything is prepared. Do not call it after
+   * `close`.
+   */
   prepare(): boolean {
     return this.#isNew && this.#networks.prepare(this.#networkIds());
   }
 
+  /** Returns the next message: first the complete set, then changes. Undefined if there is nothing to send. */
   take(): Assignments | undefined {
     if (this.#begun.length === 0 && (this.#isNew || !this.#networks.catchUp()))
       this.#begun = this.#everything();
@@ -119,10 +111,12 @@ export class TrackedAssignmentSet implements AssignmentSet {
     return message;
   }
 
+  /** Call it when the session ends. */
   close(): void {
     this.#isNew = true;
     this.#networks.close();
     this.#files.clear();
+    this.#options.onClose();
   }
 
   #everything(): (() => Assignments)[] {

@@ -1,7 +1,7 @@
 import { dependencyKey } from "@waggle/swarm-state";
 import type { NodeDescription, Change, ChangeEvent, View } from "@waggle/swarm-state";
 import { addTo, deleteFrom } from "../internal/maps.ts";
-import { type AssignmentSet, TrackedAssignmentSet } from "./assignment-set.ts";
+import { AssignmentSet } from "./assignment-set.ts";
 import { hasRoutes } from "../rules/routes/sites.ts";
 import { NetworkDirectory } from "./networks/network-directory.ts";
 import { hasManyReplicas } from "./node-tasks.ts";
@@ -11,9 +11,9 @@ export class AssignmentSource {
   readonly #view: () => View;
   readonly #networks: NetworkDirectory;
   /** The assignments of the newest session of each node. */
-  readonly #byNode = new Map<string, TrackedAssignmentSet>();
+  readonly #byNode = new Map<string, AssignmentSet>();
   /** The assignments that contain each secret and config, by `dependencyKey`. */
-  readonly #byFile = new Map<string, Set<TrackedAssignmentSet>>();
+  readonly #byFile = new Map<string, Set<AssignmentSet>>();
   /** Callbacks to call once the whole event is processed. */
   readonly #changed = new Set<() => void>();
   #hadRoutes: boolean;
@@ -26,25 +26,20 @@ export class AssignmentSource {
 
   /** Tracks the assignments of a node. `onChange` is called after log entries that change them. With the `description` of its agent, networks that this agent does not support are left out. */
   open(nodeId: string, onChange: () => void, description?: NodeDescription): AssignmentSet {
-    const set: TrackedAssignmentSet = new TrackedAssignmentSet({
+    const set: AssignmentSet = new AssignmentSet({
       nodeId,
       description,
       view: this.#view,
       networks: this.#networks,
       onChange: () => this.#changed.add(onChange),
       onFileUse: (key, isUsed) => (isUsed ? addTo : deleteFrom)(this.#byFile, key, set),
-    });
-    this.#byNode.set(nodeId, set);
-    return {
-      urgency: () => set.urgency(),
-      prepare: () => set.prepare(),
-      take: () => set.take(),
-      close: () => {
-        set.close();
+      onClose: () => {
         this.#changed.delete(onChange);
         if (this.#byNode.get(nodeId) === set) this.#byNode.delete(nodeId);
       },
-    };
+    });
+    this.#byNode.set(nodeId, set);
+    return set;
   }
 
   /** Processes an event of the store, then calls `onChange` for the affected nodes. */

@@ -122,7 +122,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     this.turns = createTurns(clock, SESSION_STEPS_PER_TURN_MAX);
     this.#sessionsMax = options.sessionsMax ?? SESSIONS_MAX;
     this.#assignments = new AssignmentSource(() => options.store.view());
-    this.#batcher = new StatusBatcher({ leader, clock, logger });
+    this.#batcher = new StatusBatcher(leader, clock, logger);
     this.#reporter = new SessionReporter({ managerId, leader, clock, stateVersion });
     this.#managers = options.managers();
     this.#stateVersion = stateVersionOf(options.store.view());
@@ -248,10 +248,9 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
   }
 
   ended(session: Session, reason: "bye" | "lost"): void {
-    const { nodeId, sessionId, description } = session;
+    const { nodeId, sessionId } = session;
     if (this.#byNode.get(nodeId) === session) this.#byNode.delete(nodeId);
-    if (sessionId === "" || description === undefined) return;
-    this.#reporter.closed({ nodeId, sessionId, description }, reason);
+    this.#reporter.closed(sessionId, reason);
   }
 
   #onEvent(event: ChangeEvent): void {

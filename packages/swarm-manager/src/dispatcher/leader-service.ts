@@ -1,6 +1,7 @@
 import { taskStateRank } from "@waggle/swarm-state";
 import type { NodeStatus, SwarmStore, Transaction } from "@waggle/swarm-state";
 import { ControlError, throwAsControlError } from "../errors.ts";
+import { chunksOf } from "../internal/chunks.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { isTooLarge, writeHalved } from "../internal/write-halved.ts";
 import { RESTARTING_MESSAGE } from "../rules/node-restart.ts";
@@ -37,25 +38,15 @@ export interface LeaderServiceOptions {
  */
 export function createLeaderService(options: LeaderServiceOptions): LeaderPort {
   const { store, sessions, now, onAnnounced } = options;
-  const write = async (change: (tx: Transaction) => void): Promise<void> => {
-    await store.update(change).catch(throwAsControlError);
-  };
-  const writeReported = async <T>(
-    items: readonly T[],
-    change: (tx: Transaction, part: readonly T[]) => void,
-  ): Promise<void> => {
-    await writeHalved(items, (part) => writeUnlessTooLarge(store, part, change)).catch(
-      throwAsControlError,
-    );
-  };
+
   return {
     reportStatuses: ({ statuses }) =>
-      inParts(statuses, STATUSES_PER_TRANSACTION_MAX, (part) =>
-        writeReported(part, (tx, fitting) => writeStatuses(tx, fitting, now())),
+      writeInParts(store, statuses, STATUSES_PER_TRANSACTION_MAX, (tx, part) =>
+        writeStatuses(tx, part, now()),
       ),
     sessionOpened: async (session) => {
       sessions.sessionOpened(session);
-      await write((tx) => writeSession(tx, session));
+      await store.update((tx) => writeSession(tx, session)).catch(throwAsControlError);
     },
     sessionClosed: async (session) => {
       sessions.sessionClosed(session);
@@ -64,34 +55,32 @@ export function createLeaderService(options: LeaderServiceOptions): LeaderPort {
     announceSessions: async (announcement) => {
       sessions.sessionsAnnounced(announcement);
       onAnnounced?.(announcement);
-      const nodeIds = announcement.sessions.map(({ nodeId }) => nodeId);
-      await inParts(nodeIds, NODES_PER_TRANSACTION_MAX, (part) =>
-        writeReported(part, (tx, fitting) => fitting.forEach((nodeId) => markReady(tx, nodeId))),
+      await writeInParts(store, announcement.sessions, NODES_PER_TRANSACTION_MAX, (tx, part) =>
+        part.forEach(({ nodeId }) => markReady(tx, nodeId)),
       );
     },
   };
 }
 
-/** Skips a single item that is too large for a transaction. It would never fit, and must not block the others. */
-async function writeUnlessTooLarge<T>(
+/**
+ * Writes one part after the other, so that the reports of several managers together do not block the event loop. Skips a
+ * single item that is too large for a transaction. It would never fit, and must not block the others.
+ */
+async function writeInParts<T>(
   store: SwarmStore,
-  part: readonly T[],
-  change: (tx: Transaction, part: readonly T[]) => void,
-): Promise<void> {
-  try {
-    await store.update((tx) => change(tx, part));
-  } catch (error) {
-    if (part.length > 1 || !isTooLarge(error)) throw error;
-  }
-}
-
-/** Writes one part after the other, so that the reports of several managers together do not block the event loop. */
-async function inParts<T>(
   items: readonly T[],
   partMax: number,
-  write: (part: readonly T[]) => Promise<void>,
+  change: (tx: Transaction, part: readonly T[]) => void,
 ): Promise<void> {
-  for (let at = 0; at < items.length; at += partMax) await write(items.slice(at, at + partMax));
+  const write = async (part: readonly T[]): Promise<void> => {
+    try {
+      await store.update((tx) => change(tx, part));
+    } catch (error) {
+      if (part.length > 1 || !isTooLarge(error)) throw error;
+    }
+  };
+  for (const part of chunksOf(items, partMax))
+    await writeHalved(part, write).catch(throwAsControlError);
 }
 
 /** Ignores earlier states than the stored one, and statuses without news. */

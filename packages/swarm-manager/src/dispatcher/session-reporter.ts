@@ -19,46 +19,38 @@ interface SessionReporterOptions {
 }
 
 interface Entry {
-  session: ReportedSession;
-  open: boolean;
+  readonly session: ReportedSession;
   /** Settles when no report about this session is pending. */
-  reported: Promise<void>;
+  readonly reported: Promise<void>;
 }
 
 /** Reports this manager's sessions to the current leader, and retries until it succeeds. */
 export class SessionReporter {
-  readonly #managerId: string;
-  readonly #leader: Omit<LeaderPort, "reportStatuses">;
+  readonly #options: SessionReporterOptions;
   readonly #retries: Retries;
-  readonly #stateVersion: () => number;
   /** By session id. */
   readonly #entries = new Map<string, Entry>();
   #announcement = 0;
   #announcing = 0;
 
   constructor(options: SessionReporterOptions) {
-    this.#stateVersion = options.stateVersion ?? ((): number => STATE_VERSION);
-    this.#managerId = options.managerId;
-    this.#leader = options.leader;
+    this.#options = options;
     this.#retries = new Retries(options.clock);
   }
 
   /** Reports a new session, or a changed description. */
   opened(session: ReportedSession): void {
-    const known = this.#entries.get(session.sessionId);
-    const entry = known ?? { session, open: true, reported: Promise.resolve() };
-    entry.session = session;
-    this.#entries.set(session.sessionId, entry);
-    const before = entry.reported;
-    entry.reported = before.then(() => this.#reportOpened(entry, session));
+    const before = this.#entries.get(session.sessionId)?.reported ?? Promise.resolve();
+    const reported = before.then(() => this.#reportOpened(session));
+    this.#entries.set(session.sessionId, { session, reported });
   }
 
-  closed(session: ReportedSession, reason: SessionClosed["reason"]): void {
-    const entry = this.#entries.get(session.sessionId);
+  /** Reports the end of a session. Does nothing for one that was never opened. */
+  closed(sessionId: string, reason: SessionClosed["reason"]): void {
+    const entry = this.#entries.get(sessionId);
     if (entry === undefined) return;
-    entry.open = false;
-    this.#entries.delete(session.sessionId);
-    void entry.reported.then(() => this.#reportClosed(session, reason));
+    this.#entries.delete(sessionId);
+    void entry.reported.then(() => this.#reportClosed(entry.session, reason));
   }
 
   /**
@@ -69,14 +61,7 @@ export class SessionReporter {
     const turn = ++this.#announcement;
     this.#announcing += 1;
     await this.#retryUntilReported(
-      () => {
-        const open = [...this.#entries.values()];
-        return this.#leader.announceSessions({
-          managerId: this.#managerId,
-          sessions: open.map(({ session: { nodeId, sessionId } }) => ({ nodeId, sessionId })),
-          stateVersion: this.#stateVersion(),
-        });
-      },
+      () => this.#sendAnnouncement(),
       () => turn === this.#announcement,
     );
     this.#announcing -= 1;
@@ -86,28 +71,32 @@ export class SessionReporter {
     this.#retries.stop();
   }
 
-  async #reportOpened(entry: Entry, session: ReportedSession): Promise<void> {
-    const { nodeId, sessionId, description } = session;
-    const message = {
-      managerId: this.#managerId,
-      nodeId,
-      sessionId,
-      description,
-      address: description.address,
-    };
+  #sendAnnouncement(): Promise<void> {
+    const { leader, managerId, stateVersion } = this.#options;
+    const open = [...this.#entries.values()];
+    return leader.announceSessions({
+      managerId,
+      sessions: open.map(({ session: { nodeId, sessionId } }) => ({ nodeId, sessionId })),
+      stateVersion: stateVersion?.() ?? STATE_VERSION,
+    });
+  }
+
+  async #reportOpened(session: ReportedSession): Promise<void> {
+    const { leader, managerId } = this.#options;
+    const message = { managerId, ...session, address: session.description.address };
     await this.#retryUntilReported(
-      () => this.#leader.sessionOpened(message),
-      () => entry.open && entry.session === session,
+      () => leader.sessionOpened(message),
+      () => this.#entries.get(session.sessionId)?.session === session,
     );
   }
 
   /** If many attempts fail, reports all open sessions instead; the ended one is not among them. */
   async #reportClosed(session: ReportedSession, reason: SessionClosed["reason"]): Promise<void> {
     const { nodeId, sessionId } = session;
-    const message = { managerId: this.#managerId, nodeId, sessionId, reason };
+    const { leader, managerId } = this.#options;
     let attempts = 0;
     const isReported = await this.#retryUntilReported(
-      () => this.#leader.sessionClosed(message),
+      () => leader.sessionClosed({ managerId, nodeId, sessionId, reason }),
       () => ++attempts < CLOSE_REPORT_ATTEMPTS_MAX,
     );
     if (!isReported && this.#announcing === 0) await this.announce();

@@ -42,15 +42,11 @@ export class StatusBatcher {
   #cancelTimer: (() => void) | undefined;
   readonly #waitingForRoom: (() => void)[] = [];
 
-  constructor(options: {
-    readonly leader: Pick<LeaderPort, "reportStatuses">;
-    readonly clock: Clock;
-    readonly logger: Logger;
-  }) {
-    this.#leader = options.leader;
-    this.#clock = options.clock;
-    this.#retries = new Retries(options.clock);
-    this.#logger = options.logger;
+  constructor(leader: Pick<LeaderPort, "reportStatuses">, clock: Clock, logger: Logger) {
+    this.#leader = leader;
+    this.#clock = clock;
+    this.#retries = new Retries(clock);
+    this.#logger = logger;
   }
 
   /** Resolves when there is room for the next report. Await it before reading more (back-pressure). */

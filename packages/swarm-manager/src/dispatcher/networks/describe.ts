@@ -21,6 +21,7 @@ import {
 } from "@waggle/swarm-state";
 import { isDnsName } from "../../addressing/dns-name.ts";
 import { hostOf } from "../../addressing/host-of.ts";
+import { getOrInsert } from "../../internal/maps.ts";
 import { relayNetworksOfNode } from "./relay-networks.ts";
 
 /**
@@ -233,7 +234,5 @@ export function dnsOf(task: Task, node: Node): Pick<NetworkMember, "aliases" | "
 function hostnameOfTask(task: Task, { description }: Node): string {
   if (task.spec.container.hostname === "" || description === undefined) return "";
   const node = { hostname: description.hostname, ...description.platform };
-  const hostname = hostnames.get(task) ?? taskHostname(task, node);
-  hostnames.set(task, hostname);
-  return hostname;
+  return getOrInsert(hostnames, task, () => taskHostname(task, node));
 }

@@ -8,6 +8,7 @@ import {
   type SwarmObject,
   type View,
 } from "@waggle/swarm-state";
+import { chunksOf } from "../../internal/chunks.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { describeSite, hostsOfChange, routedHosts } from "../../rules/routes/sites.ts";
 import { DEPENDENCIES_PER_MESSAGE_MAX, NETWORK_CONTENTS_KEPT_MAX } from "../limits.ts";
@@ -72,20 +73,10 @@ export class NetworkDirectory {
     const key = [...networkIds].sort().join();
     const known = this.#contents.get(key);
     if (known !== undefined) return known;
-    const items = this.#itemsIn(networkIds);
-    const messages: AssignmentsComplete[] = [];
-    for (let at = 0; at < items.length; at += DEPENDENCIES_PER_MESSAGE_MAX) {
-      const dependencies = items.slice(at, at + DEPENDENCIES_PER_MESSAGE_MAX);
-      messages.push(
-        Object.freeze({
-          type: "assignments",
-          mode: "complete",
-          tasks: [],
-          dependencies,
-          more: true,
-        }),
-      );
-    }
+    const parts = chunksOf(this.#itemsIn(networkIds), DEPENDENCIES_PER_MESSAGE_MAX);
+    const messages = Array.from(parts, (dependencies): AssignmentsComplete =>
+      Object.freeze({ type: "assignments", mode: "complete", tasks: [], dependencies, more: true }),
+    );
     if (this.#contents.size >= NETWORK_CONTENTS_KEPT_MAX) this.#contents.clear();
     this.#contents.set(key, messages);
     return messages;
@@ -156,24 +147,24 @@ export class NetworkDirectory {
     for (const kind of ["service", "node", "task"] as const)
       for (const object of view.listBy(kind, "network", networkId)) add(object);
     for (const node of view.listBy("node", "network", networkId))
-      for (const item of this.#noteAttachments(node.id)) {
-        if (item.addresses[0]?.networkId !== networkId) continue;
-        const participant = new Participant(item);
-        this.#participants.set(dependencyKey(item), participant);
-        feed.participants.set(dependencyKey(item), participant);
-      }
+      for (const item of this.#noteAttachments(node.id))
+        if (item.addresses[0]?.networkId === networkId) this.#addTo(feed, item);
     return feed;
   }
 
   #loadSites(feed: NetworkFeed): NetworkFeed {
     for (const host of routedHosts(this.#view())) {
       const site = describeSite(this.#view(), host);
-      if (site === undefined) continue;
-      const participant = new Participant(site);
-      this.#participants.set(dependencyKey(site), participant);
-      feed.participants.set(dependencyKey(site), participant);
+      if (site !== undefined) this.#addTo(feed, site);
     }
     return feed;
+  }
+
+  /** Loads an item that is in only one network. */
+  #addTo(feed: NetworkFeed, item: NetworkItem): void {
+    const participant = new Participant(item);
+    this.#participants.set(dependencyKey(item), participant);
+    feed.participants.set(dependencyKey(item), participant);
   }
 
   #refreshSites(changes: readonly Change[]): void {
@@ -220,7 +211,10 @@ export class NetworkDirectory {
     this.#contents.clear();
 
     const isUrgent = isReady(before) && !isReady(after);
-    for (const networkId of new Set([...networksOf(before), ...networksOf(after)])) {
+    for (const networkId of new Set([
+      ...(before?.networkIds ?? []),
+      ...(after?.networkIds ?? []),
+    ])) {
       const feed = this.#feeds.get(networkId);
       if (feed === undefined) continue;
       feed.change(key, after?.networkIds.includes(networkId) === true ? after : undefined);
@@ -237,10 +231,6 @@ export class NetworkDirectory {
 function keyOf({ kind, id }: SwarmObject): string | undefined {
   const itemKind = ITEM_KINDS[kind];
   return itemKind && dependencyKey({ kind: itemKind, id });
-}
-
-function networksOf(participant: Participant | undefined): Iterable<string> {
-  return participant?.networkIds ?? [];
 }
 
 /** Whether it accepts connections. */
