@@ -1,6 +1,6 @@
 import type { Service, Task, View } from "@waggle/swarm-state";
 import { serviceView } from "../control/service-view.ts";
-import { isResult, readReplica, replicaOf } from "../planner/replicas.ts";
+import { isResult, keyInService, readReplica, replicaOf } from "../planner/replicas.ts";
 import { isTaskDirty } from "../planner/task-dirt.ts";
 import { hostPortsOf } from "../planner/task-facts.ts";
 import { isBetweenRuns, isScheduledJob } from "../rules/schedules/runs.ts";
@@ -71,7 +71,7 @@ async function* currentTasks(
   const seen = new Set<number | string>();
   for (const task of view.tasksOfService(service.id)) {
     await pause();
-    const key = task.slot === 0 ? task.nodeId : task.slot;
+    const key = keyInService(task);
     if (seen.has(key)) continue;
     seen.add(key);
     const { tasks, live, finished } = readReplica(view, service, replicaOf(task));

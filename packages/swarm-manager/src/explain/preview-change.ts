@@ -2,8 +2,9 @@ import { hasEnded, type Service, type Task, type Transaction } from "@waggle/swa
 import type { ControlContext } from "../control/method.ts";
 import { writeNodeSpec } from "../control/methods/node.ts";
 import { validSpec, writeNewService, writeServiceUpdate } from "../control/methods/service.ts";
+import { chunksOf } from "../internal/chunks.ts";
 import { isResult } from "../planner/replicas.ts";
-import { isLive, isUnassigned, wasAssigned } from "../planner/task-facts.ts";
+import { isActive, isLive, isUnassigned, wasAssigned } from "../planner/task-facts.ts";
 import { phaseOf } from "../planner/updater/update-progress.ts";
 import { requireObject } from "../require.ts";
 import { isBetweenRuns } from "../rules/schedules/runs.ts";
@@ -129,11 +130,10 @@ async function compare(
     await pause();
     const task = view.get("task", id);
     if (task === undefined) continue;
-    const hadNode = old !== undefined && wasAssigned(old);
     if (!isLive(task)) {
-      if (hadNode && isLive(old) && !hasEnded(old)) outcome.stopped.push(task);
+      if (old !== undefined && isActive(old)) outcome.stopped.push(task);
     } else if (task.status.state === "pending") outcome.pending.push(task);
-    else if (!hadNode && wasAssigned(task)) outcome.started.push(task);
+    else if (wasAssigned(task) && !(old && wasAssigned(old))) outcome.started.push(task);
   }
   return outcome;
 }
@@ -146,8 +146,7 @@ async function listed(
   const inOrder = ({ service: a, slot: left }: Task, { service: b, slot: right }: Task): number =>
     a.name === b.name ? left - right : a.name < b.name ? -1 : 1;
   let first: Task[] = [];
-  for (let at = 0; at < tasks.length; at += PREVIEWED_TASKS_MAX) {
-    const part = tasks.slice(at, at + PREVIEWED_TASKS_MAX);
+  for (const part of chunksOf(tasks, PREVIEWED_TASKS_MAX)) {
     first = [...first, ...part].sort(inOrder).slice(0, PREVIEWED_TASKS_MAX);
     await pause();
   }

@@ -1,4 +1,5 @@
-import type { StateFork, Task, Transaction } from "@waggle/swarm-state";
+import type { Task, Transaction } from "@waggle/swarm-state";
+import { chunksOf } from "../internal/chunks.ts";
 import { CHANGES_PER_TRANSACTION_MAX } from "../loop/limits.ts";
 import { writePlan } from "../loop/plan-writer.ts";
 import { PlannerQueue } from "../loop/planner-queue.ts";
@@ -6,16 +7,12 @@ import { createOrchestrator } from "../planner/orchestrator/orchestrator.ts";
 import { createScheduler } from "../planner/scheduler/scheduler.ts";
 import { mayStillRun } from "../planner/task-facts.ts";
 import { createUpdater } from "../planner/updater/updater.ts";
+import type { ForkWork } from "./fork.ts";
 import { SIMULATED_TASKS_MAX } from "./limits.ts";
 
-export interface SimulationOptions {
-  readonly fork: StateFork;
-  /** The virtual time, which the fork's transactions have too. The simulation advances it. */
-  readonly time: { nowMs: number };
+/** The simulation advances `time`. */
+export interface SimulationOptions extends Pick<ForkWork, "fork" | "time" | "pause" | "isLate"> {
   readonly newId: () => string;
-  readonly pause: () => Promise<void> | undefined;
-  /** Whether the real time for the simulation is over. */
-  readonly isLate: () => boolean;
 }
 
 /**
@@ -66,10 +63,9 @@ export class Simulation {
   async run(): Promise<boolean> {
     const { time, isLate } = this.#options;
     while (!isLate() && this.#before.size <= SIMULATED_TASKS_MAX) {
-      for (const queue of this.#queues)
-        if ((queue.dueAtMs() ?? Infinity) <= time.nowMs) await this.#plan(queue);
+      for (const queue of this.#queues) if (queue.dueAtMs() <= time.nowMs) await this.#plan(queue);
       await this.#runAgents();
-      const dueAtMs = Math.min(...this.#queues.map((queue) => queue.dueAtMs() ?? Infinity));
+      const dueAtMs = Math.min(...this.#queues.map((queue) => queue.dueAtMs()));
       if (dueAtMs === Infinity) return true;
       // Time must pass, since the order of a replica's tasks follows from their times.
       time.nowMs = Math.max(time.nowMs + 1, dueAtMs);
@@ -92,11 +88,8 @@ export class Simulation {
   }
 
   async #runAgents(): Promise<void> {
-    const ids = [...this.#forAgents];
-    for (let at = 0; at < ids.length; at += CHANGES_PER_TRANSACTION_MAX) {
-      const part = ids.slice(at, at + CHANGES_PER_TRANSACTION_MAX);
-      await this.#update((tx) => part.forEach((id) => obey(tx, id)));
-    }
+    for (const ids of chunksOf([...this.#forAgents], CHANGES_PER_TRANSACTION_MAX))
+      await this.#update((tx) => ids.forEach((id) => obey(tx, id)));
     this.#forAgents.clear();
   }
 

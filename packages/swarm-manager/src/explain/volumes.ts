@@ -1,9 +1,8 @@
 import { localVolumesOf, pathOfPin, PIN_VOLUMES_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { Node, Task, View, Volume, VolumeMove } from "@waggle/swarm-state";
-import { meetsConstraints } from "../planner/placement.ts";
 import { byAge } from "../planner/replicas.ts";
 import { isLive, wasAssigned } from "../planner/task-facts.ts";
-import { mayDiffer } from "../planner/volumes/copies.ts";
+import { rivalCopies } from "../planner/volumes/copies.ts";
 import { doubtOf, placeText } from "../planner/volumes/filters.ts";
 import { pinnedVolumesOf, ranAtMs, VolumePins, wantsPins } from "../planner/volumes/pins.ts";
 import { placeOf, waysOut } from "../rules/volume-advice.ts";
@@ -70,25 +69,13 @@ export function waitsForVolume(
 function withSeveralCopies(view: View, task: Task): Finding | undefined {
   const pins = new VolumePins(view);
   for (const name of pins.namesOf(task, view.get("service", task.serviceId))) {
-    const copies = pins
-      .homeOf(name)
-      .copies?.filter(({ node }) => meetsConstraints(node, task.spec));
-    if (copies === undefined || !mayDiffer(copies)) continue;
-    const nodes = nodeNames(
-      view,
-      copies.map(({ node }) => node.id),
-    );
-    return problem(
-      "waits-for-volume",
-      `It waits because volume ${name} has several copies: on ${nodes}.`,
-      {
-        atMs: task.createdAtMs,
-        advice: [
-          "Compare their sizes: `swarm-node volume ls --all`.",
-          `Choose the copy that counts: \`swarm-node volume move ${name} NODE --no-copy\`.`,
-        ],
-      },
-    );
+    const nodeIds = rivalCopies(pins.homeOf(name).copies, task.spec)?.map(({ node }) => node.id);
+    if (nodeIds === undefined) continue;
+    const text = `It waits because volume ${name} has several copies: on ${nodeNames(view, nodeIds)}.`;
+    return problem("waits-for-volume", text, {
+      atMs: task.createdAtMs,
+      advice: ["Compare their sizes: `swarm-node volume ls --all`.", chooseAdvice(name)],
+    });
   }
   return undefined;
 }
@@ -153,8 +140,12 @@ function notPinned(view: View, task: Task, name: string): Finding {
     details: [
       `several nodes have data under this name: ${nodeNames(view, new VolumePins(view).homeOf(name).nodeIds)}`,
     ],
-    advice: [`Choose the copy that counts: \`swarm-node volume move ${name} NODE --no-copy\`.`],
+    advice: [chooseAdvice(name)],
   });
+}
+
+function chooseAdvice(name: string): string {
+  return `Choose the copy that counts: \`swarm-node volume move ${name} NODE --no-copy\`.`;
 }
 
 function pinAdvice({ service }: Task): string {

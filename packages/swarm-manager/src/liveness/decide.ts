@@ -76,9 +76,15 @@ function decideBySources(facts: NodeFacts, nowMs: number, options: LivenessOptio
     return decideDeadInGossip(facts, nowMs, options);
   }
   if (facts.sessionOpen) return KEEP;
-  return facts.sessionLostAtMs === undefined
-    ? decideWithoutSession(facts, nowMs, options)
-    : decideSessionLost(facts, facts.sessionLostAtMs, { nowMs, options });
+  const { gossip, sessionLostAtMs, leadingSinceMs } = facts;
+  if (sessionLostAtMs === undefined) {
+    // This leader knows of no session. If gossip sees the node alive, its stored state stays.
+    if (gossip === "alive") return KEEP;
+    return downAt(leadingSinceMs + options.adoptionGraceMs, nowMs, DOWN_MESSAGES.unknownToLeader);
+  }
+  return gossip === "alive"
+    ? downAt(sessionLostAtMs + options.sessionAbsenceMs, nowMs, DOWN_MESSAGES.onlyGossip)
+    : downAt(sessionLostAtMs + options.sessionLossGraceMs, nowMs, DOWN_MESSAGES.unreachable);
 }
 
 /** If the session was opened after gossip declared the node dead, the node is alive; only gossip does not reach it. */
@@ -95,26 +101,6 @@ function decideDeadInGossip(facts: NodeFacts, nowMs: number, options: LivenessOp
   // Gossip itself takes longer than the default grace.
   const restMs = facts.gossip === "left" ? 0 : options.sessionLossGraceMs - DEFAULT_NODE_DOWN_MS;
   return downAt(facts.gossipSinceMs + restMs, nowMs, message);
-}
-
-/** This leader knows of no session. If gossip sees the node alive, its stored state stays. */
-function decideWithoutSession(facts: NodeFacts, nowMs: number, options: LivenessOptions): Verdict {
-  if (facts.gossip === "alive") return KEEP;
-  return downAt(
-    facts.leadingSinceMs + options.adoptionGraceMs,
-    nowMs,
-    DOWN_MESSAGES.unknownToLeader,
-  );
-}
-
-function decideSessionLost(
-  { gossip }: NodeFacts,
-  lostAtMs: number,
-  { nowMs, options }: { readonly nowMs: number; readonly options: LivenessOptions },
-): Verdict {
-  return gossip === "alive"
-    ? downAt(lostAtMs + options.sessionAbsenceMs, nowMs, DOWN_MESSAGES.onlyGossip)
-    : downAt(lostAtMs + options.sessionLossGraceMs, nowMs, DOWN_MESSAGES.unreachable);
 }
 
 function downAt(atMs: number, nowMs: number, message: string): Verdict {

@@ -4,6 +4,7 @@ import { ControlError } from "../errors.ts";
 import type { SessionObserver } from "../dispatcher/leader-service.ts";
 import type { SessionClosed, SessionOpened, SessionsAnnounced } from "../dispatcher/leader-port.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
+import { getOrInsert } from "../internal/maps.ts";
 import { writeHalved } from "../internal/write-halved.ts";
 import { silentLogger, type Logger } from "../logger.ts";
 import { DOWN_MESSAGES, ifStorable } from "../planner/causes.ts";
@@ -233,12 +234,8 @@ class Monitor implements NodeMonitor {
   }
 
   #recordOf(nodeId: string): NodeRecord {
-    let record = this.#records.get(nodeId);
-    if (record === undefined) {
-      record = new NodeRecord(this.#gossip.stateOf(nodeId), this.#leadingSinceMs);
-      this.#records.set(nodeId, record);
-    }
-    return record;
+    const create = () => new NodeRecord(this.#gossip.stateOf(nodeId), this.#leadingSinceMs);
+    return getOrInsert(this.#records, nodeId, create);
   }
 
   #factsOf(node: Node): NodeFacts {

@@ -31,7 +31,9 @@ export class OwnTrouble {
 
   /** Until when nodes may still be returning after the last trouble. */
   recoveredAtMs(): number {
-    return this.#endedAtMs() + this.#options.sessionAbsenceMs;
+    return (
+      Math.max(this.#stallEndedAtMs, this.#silenceEndedAtMs()) + this.#options.sessionAbsenceMs
+    );
   }
 
   /** Until when the failure of this node may be the leader's own. Ask again then. */
@@ -49,10 +51,6 @@ export class OwnTrouble {
     // The session of a returning node can arrive before its first packet.
     const hasReturned = sessionOpenedAtMs > this.#silenceEndedAtMs() - SILENCE_MS;
     return hasReturned && sessionOpenedAtMs >= this.#stallEndedAtMs ? nowMs : this.recoveredAtMs();
-  }
-
-  #endedAtMs(): number {
-    return Math.max(this.#stallEndedAtMs, this.#silenceEndedAtMs());
   }
 
   #silenceEndedAtMs(): number {

@@ -1,4 +1,5 @@
 import type { ObjectDraft, SwarmStore, Task, Transaction, Volume } from "@waggle/swarm-state";
+import { chunksOf } from "../internal/chunks.ts";
 import { isTooLarge, writeHalved } from "../internal/write-halved.ts";
 import type { PlannedChange } from "../planner/planner.ts";
 import { CHANGES_PER_TRANSACTION_MAX, TRANSACTIONS_IN_FLIGHT_MAX } from "./limits.ts";
@@ -19,12 +20,11 @@ export async function writePlan(
   store: PlanStore,
   changes: readonly PlannedChange[],
 ): Promise<readonly PlannedChange[]> {
-  const batches = intoBatches(intoGroups(changes));
   const outcome: Outcome = { dropped: [], refusal: undefined };
-  for (let at = 0; at < batches.length; at += TRANSACTIONS_IN_FLIGHT_MAX) {
+  for (const batches of chunksOf(intoBatches(intoGroups(changes)), TRANSACTIONS_IN_FLIGHT_MAX)) {
     const results = await Promise.allSettled(
       batches
-        .slice(at, at + TRANSACTIONS_IN_FLIGHT_MAX)
+
         .map((batch) => writeHalved(batch, (part) => writeGroups(store, part, outcome))),
     );
     for (const result of results) if (result.status === "rejected") throw result.reason;
@@ -136,15 +136,8 @@ function hasLostService(tx: Transaction, draft: ObjectDraft<Task | Volume>): boo
   return draft.kind === "task" && tx.get("service", draft.serviceId) === undefined;
 }
 
-function applyChange(tx: Transaction, change: PlannedChange): void {
-  switch (change.type) {
-    case "create":
-      tx.create(change.object);
-      return;
-    case "update":
-      tx.update(change.object);
-      return;
-    case "delete":
-      tx.delete(change.object.kind, change.object.id);
-  }
+function applyChange(tx: Transaction, { type, object }: PlannedChange): void {
+  if (type === "create") tx.create(object);
+  else if (type === "update") tx.update(object);
+  else tx.delete(object.kind, object.id);
 }

@@ -5,7 +5,7 @@ import type { Planner, Reason } from "../planner/planner.ts";
 import { OVERTAKEN_RETRY_MS, PLANNING_TURN_MS, RUN_SPACING_MS, TIMER_MS_MAX } from "./limits.ts";
 import { writePlan } from "./plan-writer.ts";
 import { PlannerQueue } from "./planner-queue.ts";
-import { createReasonLog } from "./reason-log.ts";
+import { ReasonLog } from "./reason-log.ts";
 
 /** The parts of a store that the planner loop uses. */
 export type PlannerStore = Pick<SwarmStore, "view" | "update" | "subscribe">;
@@ -60,7 +60,7 @@ export function createPlannerLoop(options: PlannerLoopOptions): PlannerLoop {
 
 class Loop implements PlannerLoop {
   readonly #options: PlannerLoopOptions;
-  readonly #reasons = createReasonLog();
+  readonly #reasons = new ReasonLog();
   #queues: readonly PlannerQueue[] = [];
   #unsubscribe: (() => void) | undefined;
   #cancelTimer: (() => void) | undefined;
@@ -104,8 +104,7 @@ class Loop implements PlannerLoop {
   /** Sets the timer for the next due planner. During a run does nothing, since the run calls this at its end. */
   #schedule(): void {
     if (this.#running !== undefined) return;
-    let dueAtMs = Infinity;
-    for (const queue of this.#queues) dueAtMs = Math.min(dueAtMs, queue.dueAtMs() ?? Infinity);
+    const dueAtMs = Math.min(...this.#queues.map((queue) => queue.dueAtMs()));
     if (dueAtMs === Infinity) return;
     const { clock } = this.#options;
     const nowMs = clock.now();
@@ -144,7 +143,7 @@ class Loop implements PlannerLoop {
       if (this.#isTurnOver()) await this.#pause();
       if (this.#queues !== queues) return;
       const nowMs = this.#options.clock.now();
-      if ((queue.dueAtMs() ?? Infinity) > nowMs) continue;
+      if (queue.dueAtMs() > nowMs) continue;
       const run = { planner: queue.planner.name, durationMs: 0, changes: 0, hasFailed: false };
       try {
         await this.#runPlanner(queue, nowMs, run);
@@ -179,10 +178,7 @@ class Loop implements PlannerLoop {
     const { store, clock } = this.#options;
     const view = store.view();
     const changed = queue.take(nowMs, view);
-    const plan =
-      changed === undefined
-        ? queue.planner.plan(view, nowMs)
-        : queue.planner.plan(view, nowMs, changed);
+    const plan = queue.planner.plan(view, nowMs, changed);
     run.durationMs = clock.now() - nowMs;
     run.changes = plan.changes.length;
     queue.planned(plan, changed);

@@ -1,4 +1,5 @@
 import { type Change, type ChangeEvent, hasEnded, type View } from "@waggle/swarm-state";
+import { Backoff } from "@waggle/swarm-state/internal";
 import type { ChangedIds, Plan, PlannedChange, Planner, Wake } from "../planner/planner.ts";
 import { isLive } from "../planner/task-facts.ts";
 import {
@@ -18,8 +19,8 @@ export class PlannerQueue {
   #changed = new Ids();
   readonly #wakes = new Wakes();
   /** When to read the whole state. */
-  #wakeAllAtMs: number | undefined;
-  #backoffMs = 0;
+  #wakeAllAtMs = Infinity;
+  readonly #backoff = new Backoff(FAILURE_BACKOFF_MS_MIN, FAILURE_BACKOFF_MS_MAX);
   #backoffUntilMs = -Infinity;
 
   /** Starts with the whole state. With `startsEmpty`, the planner sees only what changes from now on. */
@@ -37,17 +38,16 @@ export class PlannerQueue {
     this.#all = this.#changed.size > CHANGED_IDS_MAX;
   }
 
-  /** When the planner must run next; `undefined` if nothing is planned. */
-  dueAtMs(): number | undefined {
+  /** When the planner must run next; `Infinity` if nothing is planned. */
+  dueAtMs(): number {
     if (this.#all || this.#survey !== undefined || this.#changed.size > 0)
       return this.#backoffUntilMs;
-    const dueAtMs = Math.min(this.#wakeAllAtMs ?? Infinity, this.#wakes.nextAtMs);
-    return dueAtMs === Infinity ? undefined : Math.max(dueAtMs, this.#backoffUntilMs);
+    return Math.max(Math.min(this.#wakeAllAtMs, this.#wakes.nextAtMs), this.#backoffUntilMs);
   }
 
   /** Removes and returns the due objects. `undefined` means the whole state. `view` is the current one. */
   take(nowMs: number, view: View): ChangedIds | undefined {
-    const isWhole = this.#all || (this.#wakeAllAtMs ?? Infinity) <= nowMs;
+    const isWhole = this.#all || this.#wakeAllAtMs <= nowMs;
     const changed = this.#changed;
     for (const { kind, id } of this.#wakes.take(nowMs)) {
       changed.add(kind, id);
@@ -69,14 +69,13 @@ export class PlannerQueue {
   }
 
   /** Records when the planner wants to run again. `changed` is what it was called with. */
-  planned({ wakeAtMs, wakes }: Plan, changed: ChangedIds | undefined): void {
+  planned({ wakeAtMs = Infinity, wakes }: Plan, changed: ChangedIds | undefined): void {
     if (wakes !== undefined) {
       for (const wake of wakes) this.#wakes.add(wake);
       return;
     }
     // A plan for a part of the state does not say when to check the rest.
-    const known = changed === undefined ? undefined : this.#wakeAllAtMs;
-    this.#wakeAllAtMs = known === undefined ? wakeAtMs : Math.min(known, wakeAtMs ?? known);
+    this.#wakeAllAtMs = changed === undefined ? wakeAtMs : Math.min(this.#wakeAllAtMs, wakeAtMs);
   }
 
   /**
@@ -104,15 +103,11 @@ export class PlannerQueue {
   /** The plan failed or could not be written: the planner reads the whole state again after a delay. */
   failed(nowMs: number): void {
     this.#all = true;
-    this.#backoffMs = Math.min(
-      FAILURE_BACKOFF_MS_MAX,
-      Math.max(FAILURE_BACKOFF_MS_MIN, 2 * this.#backoffMs),
-    );
-    this.#backoffUntilMs = nowMs + this.#backoffMs;
+    this.#backoffUntilMs = nowMs + this.#backoff.next();
   }
 
   succeeded(): void {
-    this.#backoffMs = 0;
+    this.#backoff.reset();
     this.#backoffUntilMs = -Infinity;
   }
 

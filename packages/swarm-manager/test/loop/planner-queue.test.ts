@@ -21,7 +21,7 @@ function takeAll(planner: Planner, state: FakeState, between: (round: number) =>
   const queue = new PlannerQueue(planner);
   state.onChange = (change) => queue.add({ index: 1, changes: [change], restored: false });
   const taken: (ChangedIds | undefined)[] = [];
-  while (queue.dueAtMs() !== undefined) {
+  while (queue.dueAtMs() < Infinity) {
     taken.push(queue.take(state.nowMs, state));
     between(taken.length);
   }
@@ -115,7 +115,7 @@ it.each([
       changes: [{ type: "delete", group: "", object: state.get("service", "web")! }],
     });
   else if (wanted !== 4_500) state.put(makeService("web", wanted));
-  while (queue.dueAtMs() !== undefined) state.apply(nextPlan());
+  while (queue.dueAtMs() < Infinity) state.apply(nextPlan());
   const live = [...state.tasksOfService("web")].filter((task) => task.desiredState === "running");
   expect([live.length, new Set(live.map(({ slot }) => slot)).size]).toEqual([wanted, wanted]);
 });

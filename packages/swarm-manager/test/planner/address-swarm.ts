@@ -70,7 +70,7 @@ export class AddressSwarm {
    */
   async plan(crashChance = 0): Promise<void> {
     for (let round = 0; round < 50; round++) {
-      const queue = this.#queues.find((each) => (each.dueAtMs() ?? Infinity) <= this.nowMs);
+      const queue = this.#queues.find((each) => each.dueAtMs() <= this.nowMs);
       if (queue === undefined) return;
       const view = this.store.view();
       const changed = queue.take(this.nowMs, view);

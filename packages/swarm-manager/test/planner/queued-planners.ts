@@ -14,7 +14,7 @@ export function stepPlanners(state: FakeState, planners: readonly Planner[]): ()
   };
   return () =>
     queues
-      .filter((queue) => (queue.dueAtMs() ?? Infinity) <= state.nowMs)
+      .filter((queue) => queue.dueAtMs() <= state.nowMs)
       .map((queue) => {
         const changed = queue.take(state.nowMs, state);
         const plan = queue.planner.plan(state, state.nowMs, changed);

@@ -69,7 +69,7 @@ export class Simulation {
     for (let round = 0; this.#dueAtMs() <= state.nowMs; round++) {
       if (round > 20) throw new RangeError("the planners do not come to rest");
       for (const queue of this.#queues) {
-        if ((queue.dueAtMs() ?? Infinity) > state.nowMs) continue;
+        if (queue.dueAtMs() > state.nowMs) continue;
         const changed = queue.take(state.nowMs, state);
         const plan = state.run(queue.planner, changed, this.#twins.get(queue.planner.name));
         queue.planned(plan, changed);
@@ -80,7 +80,7 @@ export class Simulation {
   }
 
   #dueAtMs(): number {
-    return Math.min(...this.#queues.map((queue) => queue.dueAtMs() ?? Infinity));
+    return Math.min(...this.#queues.map((queue) => queue.dueAtMs()));
   }
 
   /** One step of time: some agents get on with some tasks, then the planners. Returns whether anything happened. */
