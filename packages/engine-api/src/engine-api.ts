@@ -10,10 +10,10 @@ import {
   createListeners,
   type HttpListeners,
   type UpgradeListener,
-} from "./http/server.ts";
-import { createUserServer } from "./http/user-server.ts";
+} from "./server/server.ts";
+import { createUserServer } from "./server/user-server.ts";
 import type { EnginePorts } from "./ports.ts";
-import { createRoutes } from "./routes/routes.ts";
+import { createRoutes } from "./handlers/all-handlers.ts";
 
 /** The Docker Engine API of one node. */
 export interface EngineApi {

@@ -6,7 +6,7 @@ export { createEngineApi, type EngineApi } from "./engine-api.ts";
 export { hasStack } from "./access/access.ts";
 export { publicError, withoutCause } from "./access/public-texts.ts";
 export { EngineApiError, isEngineApiError } from "./errors.ts";
-export { createEventHistory, type EventHistory, type EventKinds } from "./events/event-history.ts";
+export { createEventHistory, type EventHistory, type EventKinds } from "./history/event-history.ts";
 export { API_VERSION, API_VERSION_MIN } from "./http/api-version.ts";
 export {
   CONNECTIONS_CHECK_INTERVAL_MS,
@@ -26,8 +26,8 @@ export {
   REQUEST_TIMEOUT_MS,
   URL_LENGTH_MAX,
 } from "./limits.ts";
-export type { HttpListeners, UpgradeListener } from "./http/server.ts";
-export type { SwarmEvent } from "./events/swarm-event.ts";
+export type { HttpListeners, UpgradeListener } from "./server/server.ts";
+export type { SwarmEvent } from "./history/swarm-event.ts";
 export type {
   ArtifactsPort,
   AttachmentsPort,

@@ -12,7 +12,7 @@ import type {
   User,
   VolumeAccess,
 } from "@waggle/swarm-state";
-import type { EventHistory } from "./events/event-history.ts";
+import type { EventHistory } from "./history/event-history.ts";
 
 /** This manager's view of the Raft group. Not part of Docker's API. */
 export interface LocalRaftStatus {

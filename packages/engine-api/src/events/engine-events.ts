@@ -6,7 +6,7 @@ import { EngineApiError, messageOf } from "../errors.ts";
 import type { Exchange } from "../http/exchange.ts";
 import { ENGINE_TIMEOUT_MS } from "../limits.ts";
 import type { LocalEngine } from "../ports.ts";
-import { eventsPath, eventsWithNames } from "../routes/container-networks.ts";
+import { eventsPath, eventsWithNames } from "../engine/network-names.ts";
 import type { EventRequest } from "./event-request.ts";
 
 /** An event of the Docker Engine, as it wrote it. */

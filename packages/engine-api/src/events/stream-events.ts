@@ -1,6 +1,6 @@
 import type { Exchange, Reply } from "../http/exchange.ts";
 import { createStreamWriter, signalOf, type StreamWriter } from "../http/stream-writer.ts";
-import type { Turns } from "../internal/turns.ts";
+import type { Turns } from "../http/turns.ts";
 import type { EventsPort } from "../ports.ts";
 import { openEngineEvents } from "./engine-events.ts";
 import { EventReader } from "./event-reader.ts";

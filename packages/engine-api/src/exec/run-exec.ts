@@ -6,7 +6,7 @@ import { createStreamWriter } from "../http/stream-writer.ts";
 import { visibleLines } from "../json/visible-text.ts";
 import { encodeFrame, streamType } from "../logs/encode-lines.ts";
 import type { ExecStart } from "../objects/exec.ts";
-import { accessTask } from "../routes/task-target.ts";
+import { accessTask } from "../lookups/tasks.ts";
 import { openClientStreams } from "./client-streams.ts";
 import type { ExecInstance, ExecTable } from "./exec-table.ts";
 

@@ -3,7 +3,7 @@ import type { ServerResponse } from "node:http";
 import type { Task } from "@waggle/swarm-state";
 import { toApiError } from "../errors.ts";
 import { createStreamWriter, signalOf } from "../http/stream-writer.ts";
-import { createTurns } from "../internal/turns.ts";
+import { createTurns } from "../http/turns.ts";
 import {
   LOG_FAILURES_MAX,
   LOG_FOLLOW_INTERVAL_MS,

@@ -1,7 +1,7 @@
 import { defaultTaskSpec, toStackService } from "@waggle/swarm-state";
 import type { ServiceSpec } from "@waggle/swarm-state";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { createSwarmRouter } from "../../src/routes/routes.ts";
+import { createSwarmRouter } from "../../src/handlers/all-handlers.ts";
 import { filters } from "../support/engine.ts";
 import { addTasks, serviceSpec, taskDraft } from "../support/samples.ts";
 import { BEE, idOf } from "../support/swarm.ts";

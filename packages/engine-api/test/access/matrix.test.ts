@@ -1,6 +1,6 @@
 import { defaultTaskSpec, ROLES } from "@waggle/swarm-state";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { createSwarmRouter } from "../../src/routes/routes.ts";
+import { createSwarmRouter } from "../../src/handlers/all-handlers.ts";
 import { addTasks, serviceSpec, taskDraft } from "../support/samples.ts";
 import { idOf } from "../support/swarm.ts";
 import { inStack, openUsers, UNTIL, type Users } from "./users.ts";

@@ -1,0 +1,115 @@
+import type { IncomingMessage } from "node:http";
+import { type Task, taskName } from "@waggle/swarm-state";
+import type { EngineApiError } from "../errors.ts";
+import { shortened } from "../history/swarm-event.ts";
+import type { Exchange, Reply } from "../http/exchange.ts";
+import { RECORDED_REFUSALS_MAX, RECORDED_REFUSALS_MS } from "../limits.ts";
+import type { EnginePorts } from "../ports.ts";
+import { controlOf, requireControl } from "./control.ts";
+
+type Audited = Pick<Exchange, "ports" | "caller" | "request">;
+
+/** Without the query, which can have build arguments and other secrets. */
+function requestText({ method = "", url = "" }: IncomingMessage): string {
+  return shortened(`${method} ${url.replace(/\?.*/s, "").replace(/^\/v[\d.]+\//, "/")}`);
+}
+
+export function isChange({ method }: IncomingMessage): boolean {
+  return method !== "GET" && method !== "HEAD";
+}
+
+/** The request goes on without a leader: its line in the log is then the only record. */
+function tryToRecord(
+  { ports, request }: Audited,
+  name: string,
+  more?: Record<string, string>,
+): void {
+  const action = { name, attributes: { request: requestText(request), ...more } };
+  controlOf(ports)
+    ?.recordAction({ action })
+    .catch(() => undefined);
+}
+
+const recorded = new WeakSet<IncomingMessage>();
+
+/** Adds an event for a user's request whose effects may have none, such as a change of the Docker Engine. */
+export function recordRequest(exchange: Audited): void {
+  const { caller, request } = exchange;
+  if (caller === undefined || !isChange(request) || recorded.has(request)) return;
+  recorded.add(request);
+  tryToRecord(exchange, "request");
+}
+
+/** The leader checks that the user may enter the task, and stores the event. @throws ControlError */
+export async function enterTask(
+  { ports, caller, request }: Audited,
+  name: "exec" | "copy",
+  task: Task,
+): Promise<void> {
+  if (caller === undefined) return;
+  const attributes = {
+    request: requestText(request),
+    "task.name": taskName(task),
+    "task.id": task.id,
+  };
+  await requireControl(ports).recordAction({ action: { name, attributes }, taskId: task.id });
+}
+
+/** Writes the requests of users to the node's log, and their refusals to the events too. */
+export class RequestLog {
+  readonly #ports: EnginePorts;
+  /** By user, since `#countedSinceMs`. */
+  readonly #refusals = new Map<string, number>();
+  #countedSinceMs = -Infinity;
+
+  constructor(ports: EnginePorts) {
+    this.#ports = ports;
+  }
+
+  answered(exchange: Audited & Pick<Exchange, "response">, reply: Reply): void {
+    const status = "status" in reply ? reply.status : exchange.response.statusCode;
+    // The path of a creation does not name the object.
+    const { ID, Id } =
+      reply.type === "json" && status === 201 ? (reply.body as { ID?: string; Id?: string }) : {};
+    this.#write(exchange, { status, created: ID ?? Id });
+  }
+
+  /** Other errors can quote the body, so only their status is written. */
+  failed(exchange: Audited, { status }: EngineApiError): void {
+    this.#write(exchange, { status });
+  }
+
+  refused(exchange: Audited, { status, message }: EngineApiError): void {
+    const count = this.#count(exchange.caller?.name ?? "");
+    if (count > RECORDED_REFUSALS_MAX) return;
+    const notice =
+      count < RECORDED_REFUSALS_MAX
+        ? {}
+        : { notice: "further refusals of this user are not recorded for up to a minute" };
+    const more = { reason: shortened(message), ...notice };
+    this.#write(exchange, { status, ...more });
+    tryToRecord(exchange, "refuse", more);
+  }
+
+  #write(
+    { caller, request }: Audited,
+    result: { readonly status: number } & Record<string, string | number | undefined>,
+  ): void {
+    this.#ports.logRequest?.({
+      user: caller?.name ?? "",
+      request: requestText(request),
+      ...result,
+    });
+  }
+
+  #count(user: string): number {
+    const nowMs = this.#ports.now();
+    if (Math.abs(nowMs - this.#countedSinceMs) >= RECORDED_REFUSALS_MS) {
+      this.#refusals.clear();
+      this.#countedSinceMs = nowMs;
+    }
+    const count = (this.#refusals.get(user) ?? 0) + 1;
+    this.#refusals.set(user, count);
+    return count;
+  }
+}

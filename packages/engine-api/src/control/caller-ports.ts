@@ -1,0 +1,86 @@
+import type { Caller, VolumeAccess } from "@waggle/swarm-state";
+import type { EnginePorts } from "../ports.ts";
+import { controlOf } from "./control.ts";
+import { isRestricted, refusal, requireOwnService } from "../access/access.ts";
+import { controlFor } from "./methods.ts";
+
+/** The docker command prints it in place of a join token. */
+const NO_TOKEN = "only-for-administrators";
+
+/** Has every port, so that a new one does not compile without a decision. */
+type EveryPort = { readonly [K in keyof Required<EnginePorts>]: EnginePorts[K] | undefined };
+
+/** What routes get instead of the node's ports, for the request of a user. */
+export function portsFor(ports: EnginePorts, caller: Caller | undefined): EnginePorts {
+  if (caller === undefined) return ports;
+  const control: EnginePorts["control"] = () => {
+    const api = controlOf(ports);
+    return api && controlFor(api, caller);
+  };
+  if (!isRestricted(caller)) return { ...ports, control };
+  const refuse = (): Promise<never> =>
+    Promise.reject(refusal(caller, "admin", "change the membership of a node"));
+  const { tasks } = ports;
+  const volumes = ports.volumes?.bind(ports);
+  const restricted: EveryPort = {
+    control,
+    swarm: {
+      status: () => ports.swarm.status(),
+      joinTokens: () => Promise.resolve({ worker: NO_TOKEN, manager: NO_TOKEN }),
+      init: refuse,
+      join: refuse,
+      leave: refuse,
+    },
+    logs: {
+      taskLogs: (task, options) => {
+        requireOwnService(caller, "read the logs of", task.service);
+        return ports.logs.taskLogs(task, options);
+      },
+    },
+    tasks: tasks && {
+      access: async (task, options) => {
+        requireOwnService(caller, "enter a task of", task.service);
+        return await tasks.access(task, options);
+      },
+    },
+    volumes: volumes && (async (node, signal) => uploadsOnly(await volumes(node, signal), caller)),
+    system: ports.system,
+    now: () => ports.now(),
+    events: ports.events?.bind(ports),
+    monitoring: ports.monitoring?.bind(ports),
+    artifacts: ports.artifacts?.bind(ports),
+    usage: ports.usage?.bind(ports),
+    users: ports.users?.bind(ports),
+    // To these users, the node has no Docker Engine.
+    engine: undefined,
+    attachments: undefined,
+    localTasks: undefined,
+    checkPath: undefined,
+    logRequest: undefined,
+  };
+  return restricted as EnginePorts;
+}
+
+/** Enough to upload the first data of a volume. The leader's move puts them in place. */
+function uploadsOnly(access: VolumeAccess, caller: Caller): VolumeAccess {
+  const refuse = (): never => {
+    throw refusal(caller, "admin", "read or replace a volume");
+  };
+  const { files } = access;
+  return {
+    inspect: (name) => access.inspect(name),
+    write: (name, archive, options) => access.write(name, archive, { ...options, replaces: false }),
+    discard: (name, moveId) => access.discard(name, moveId),
+    read: refuse,
+    checksums: refuse,
+    files: files && {
+      obstacle: () => files.obstacle(),
+      stage: (name, archive, options) => files.stage(name, archive, options),
+      stateOf: refuse,
+      pack: refuse,
+      digests: refuse,
+      swap: refuse,
+      leave: refuse,
+    },
+  };
+}

@@ -1,0 +1,47 @@
+import type { FullControlApi } from "@waggle/swarm-manager";
+import { completeControlApi } from "./complete-control.ts";
+import { EngineApiError, toApiError } from "../errors.ts";
+import type { EnginePorts } from "../ports.ts";
+
+const NO_MEMBER =
+  'Use "docker swarm init" or "docker swarm join" to connect this node to swarm and try again.';
+const NO_MANAGER =
+  "Worker nodes can't be used to view or modify cluster state. Please run this command on a manager node or promote" +
+  " the current node to a manager.";
+
+/** The swarm's control API with all methods. `undefined` if this node is not a manager. */
+export function controlOf(ports: EnginePorts): Required<FullControlApi> | undefined {
+  const control = ports.control();
+  return control && completeControlApi(control);
+}
+
+/**
+ * Returns the swarm's control API, or throws Docker's error if this node is not a manager. A manager without a known
+ * leader returns its API too, which waits for the next leader.
+ * @throws EngineApiError `status`, 503 by default.
+ */
+export function requireControl(ports: EnginePorts, status = 503): Required<FullControlApi> {
+  const control = controlOf(ports);
+  if (control !== undefined) return control;
+  const { state, error } = ports.swarm.status();
+  if (state === "locked") throw new EngineApiError(503, error);
+  const why = state === "error" ? error : state === "inactive" ? NO_MEMBER : NO_MANAGER;
+  throw new EngineApiError(status, `This node is not a swarm manager. ${why}`);
+}
+
+/**
+ * If `wanted` is a full id, gets the object with one read. `undefined` for other texts or if there is no such
+ * object.
+ */
+export async function findById<T>(
+  wanted: string,
+  get: (id: string) => Promise<T>,
+): Promise<T | undefined> {
+  if (!/^[0-9a-z]{25}$/.test(wanted)) return undefined;
+  try {
+    return await get(wanted);
+  } catch (error) {
+    if (toApiError(error).status === 404) return undefined;
+    throw error;
+  }
+}

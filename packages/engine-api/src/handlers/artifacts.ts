@@ -1,0 +1,76 @@
+import { isDigest } from "@waggle/swarm-state";
+import { isRestricted, requireAccess } from "../access/access.ts";
+import { recordRequest } from "../control/audit.ts";
+import { EngineApiError, unimplemented } from "../errors.ts";
+import { readJson } from "../http/body.ts";
+import { empty, type Exchange, json } from "../http/exchange.ts";
+import { REMEMBERED_UPLOADS_MAX, UPLOAD_IDLE_MS_MAX } from "../limits.ts";
+import type { ArtifactsPort } from "../ports.ts";
+import { requireControl } from "../control/control.ts";
+import type { Router } from "../server/router.ts";
+
+/** The managers' store of images and bundles. Not part of Docker's API. */
+export function addArtifactRoutes(router: Router): void {
+  router.on("POST", "/blobs/missing", "deploy", async (exchange) => {
+    const digests = await readJson(exchange.request);
+    if (!Array.isArray(digests))
+      throw new EngineApiError(400, "the body must be a list of digests");
+    return json(await storeOf(exchange).missing(digests.map(digestOf)));
+  });
+  // Each user can read the digest of a running image. Only the upload of its manifest shows that a user has the image.
+  const uploads = new Set<string>();
+  const keyOf = ({ caller, params }: Exchange): string => `${caller?.name} ${params["digest"]}`;
+  router.on("PUT", "/blobs/:digest", "deploy", async (exchange) => {
+    await upload(exchange);
+    if (isRestricted(exchange.caller)) uploads.add(keyOf(exchange));
+    const [oldest = ""] = uploads;
+    if (uploads.size > REMEMBERED_UPLOADS_MAX) uploads.delete(oldest);
+    return empty(201);
+  });
+  router.on("PUT", "/artifacts/:digest", "deploy", async (exchange) => {
+    const { caller, ports, params } = exchange;
+    const digest = digestOf(params["digest"]);
+    if (!uploads.has(keyOf(exchange)))
+      requireAccess(
+        caller,
+        "admin",
+        "store an image or bundle without uploading its manifest to this manager",
+      );
+    recordRequest(exchange);
+    await storeOf(exchange).create(digest);
+    if (isRestricted(caller)) await requireControl(ports).shareArtifact({ digest });
+    return empty(201);
+  });
+  router.on("POST", "/artifacts/:digest/keep", "deploy", async (exchange) => {
+    const { caller, ports, params } = exchange;
+    const digest = digestOf(params["digest"]);
+    const mayUse = !isRestricted(caller) || (await requireControl(ports).keepArtifact({ digest }));
+    return json(mayUse && (await storeOf(exchange).has(digest)));
+  });
+}
+
+async function upload(exchange: Exchange): Promise<void> {
+  const { request, params, query } = exchange;
+  const { socket } = request;
+  const store = storeOf(exchange);
+  const size = query.get("size") ?? "";
+  if (!/^\d{1,15}$/.test(size)) throw new EngineApiError(400, "size must be a number of bytes");
+  const blob = { digest: digestOf(params["digest"]), size: Number(size) };
+  // The space stays claimed meanwhile.
+  request.setTimeout(UPLOAD_IDLE_MS_MAX, () => request.complete || request.destroy());
+  await store
+    .upload(blob, request.iterator({ destroyOnReturn: false }))
+    .finally(() => socket.setTimeout(0));
+}
+
+function storeOf({ ports }: Exchange): ArtifactsPort {
+  requireControl(ports);
+  const store = ports.artifacts?.();
+  if (store === undefined) throw unimplemented("this node cannot store images and bundles");
+  return store;
+}
+
+function digestOf(value: unknown): string {
+  if (typeof value === "string" && isDigest(value)) return value;
+  throw new EngineApiError(400, 'a digest must be "sha256:" and 64 hexadecimal digits');
+}

@@ -1,0 +1,71 @@
+import type { RestoreJson } from "@waggle/client";
+import { EngineApiError, unimplemented } from "../errors.ts";
+import { readJson } from "../http/body.ts";
+import { type Exchange, json, type Reply } from "../http/exchange.ts";
+import { strictBooleanParameter } from "../http/query.ts";
+import { createStreamWriter } from "../http/stream-writer.ts";
+import { field } from "../json/record.ts";
+import { toTime } from "../json/times.ts";
+import { text, wrapped } from "../json/values.ts";
+import { visibleText } from "../json/visible-text.ts";
+import { UPLOAD_IDLE_MS_MAX } from "../limits.ts";
+import { AVAILABILITIES } from "../objects/node.ts";
+import { requireControl } from "../control/control.ts";
+import type { Router } from "../server/router.ts";
+
+const backupRequest = wrapped("BackupRequest", field("Key", text));
+
+/** Not part of Docker's API. */
+export function addBackupRoutes(router: Router): void {
+  router.on("POST", "/swarm/backup", "admin", backup);
+  const known = ["listenAddr", "advertiseAddr", "availability", "withoutNodes", "dryRun"];
+  router.onStrict("/swarm/restore", "admin", known, restore);
+}
+
+async function backup({ ports, request, response, query }: Exchange): Promise<Reply> {
+  const key = backupRequest.read(await readJson(request), "");
+  requireControl(ports);
+  if (ports.swarm.backup === undefined) throw unimplemented("this node cannot make backups");
+  const withLayers = strictBooleanParameter(query, "withLayers");
+  const chunks = await ports.swarm.backup(key, { withLayers });
+  response.setHeader("Content-Type", "application/octet-stream");
+  const writer = createStreamWriter(response);
+  for await (const chunk of chunks) {
+    await writer.write(chunk);
+    if (response.destroyed) break;
+  }
+  response.end();
+  return { type: "handled" };
+}
+
+/** The body is the file. The key is in a header, because URLs get into logs. */
+async function restore({ ports, request, query }: Exchange): Promise<Reply> {
+  if (ports.swarm.restore === undefined) throw unimplemented("this node cannot restore backups");
+  const wanted = query.get("availability") ?? "";
+  const availability = AVAILABILITIES.find((known) => known === wanted);
+  if (availability === undefined && wanted !== "")
+    throw new EngineApiError(400, `availability must be one of ${AVAILABILITIES.join(", ")}`);
+  // The node cannot join or create a swarm meanwhile, so a client must not keep it waiting.
+  request.setTimeout(UPLOAD_IDLE_MS_MAX, () => request.complete || request.destroy());
+  const restored = await ports.swarm.restore({
+    file: request.iterator({ destroyOnReturn: false }),
+    key: String(request.headers["x-backup-key"] ?? ""),
+    listenAddress: query.get("listenAddr") ?? "",
+    advertiseAddress: query.get("advertiseAddr") ?? "",
+    availability,
+    withoutNodes: strictBooleanParameter(query, "withoutNodes"),
+    dryRun: strictBooleanParameter(query, "dryRun"),
+  });
+  const { artifacts } = restored;
+  return json({
+    NodeID: restored.nodeId,
+    Addr: restored.address,
+    CreatedAt: toTime(restored.createdAtMs),
+    RemovedManagers: restored.removedManagers.map(visibleText),
+    Workers: restored.workers,
+    Services: restored.services,
+    Secrets: restored.secrets,
+    Artifacts: artifacts && { Named: artifacts.named, Saved: artifacts.saved },
+    Autolock: restored.autolock,
+  } satisfies RestoreJson);
+}

@@ -1,0 +1,44 @@
+import { executorFor } from "@waggle/swarm-state";
+import { askEngine } from "../engine/ask-engine.ts";
+import { requestHeaders } from "../engine/headers.ts";
+import { type Exchange, json, type Reply } from "../http/exchange.ts";
+import type { EnginePorts } from "../ports.ts";
+import { passOnRoute } from "../engine/forward.ts";
+import type { Router } from "../server/router.ts";
+
+/** The docker command asks for an image's digest and adds it to the spec, so that all nodes run the same image. */
+export function addDistributionRoutes(router: Router): void {
+  router.on("GET", "/distribution/*", "deploy", inspect);
+}
+
+async function inspect(exchange: Exchange): Promise<Reply> {
+  const { ports, request } = exchange;
+  const image = imageOf(exchange);
+  if (executorFor(image) === "process" || ports.engine?.() === undefined) return withoutDigest();
+  if (!(await isOnlyHere(ports, image))) return passOnRoute(exchange);
+  const path = request.url ?? "";
+  const answer = await askEngine(ports, { path, headers: requestHeaders(request) });
+  return answer === undefined ? withoutDigest() : json(JSON.parse(answer.text));
+}
+
+/**
+ * Whether this node's Engine has the image and no other node runs containers. Then no digest is needed if no registry answers:
+ * all tasks run the same image anyway.
+ */
+async function isOnlyHere(ports: EnginePorts, image: string): Promise<boolean> {
+  const nodes = (await ports.control()?.listNodes()) ?? [];
+  const executor = executorFor(image);
+  const able = nodes.filter(({ node }) => node.description?.engine.executors.includes(executor));
+  return (
+    able.length === 1 && (await askEngine(ports, { path: `/images/${image}/json` })) !== undefined
+  );
+}
+
+function imageOf({ params }: Exchange): string {
+  return (params["*"] ?? "").replace(/\/json$/, "");
+}
+
+/** With an empty digest, the docker command leaves the image name unchanged and prints no warning. */
+function withoutDigest(): Reply {
+  return json({ Descriptor: { mediaType: "", digest: "", size: 0 }, Platforms: [] });
+}

@@ -1,0 +1,28 @@
+import { requireAccess } from "../access/access.ts";
+import { unimplemented } from "../errors.ts";
+import { readEventRequest } from "../events/event-request.ts";
+import { streamEvents } from "../events/stream-events.ts";
+import { createTurns } from "../http/turns.ts";
+import { EVENT_TURN_MS } from "../limits.ts";
+import { passOnEvents } from "../engine/network-names.ts";
+import { requireControl } from "../control/control.ts";
+import type { Router } from "../server/router.ts";
+
+/** Events of the swarm, on managers, and those of the node's Docker Engine. */
+export function addEventRoute(router: Router): void {
+  const turns = createTurns(EVENT_TURN_MS);
+  router.on("GET", "/events", "read", (exchange) => {
+    const { ports } = exchange;
+    const request = readEventRequest(exchange.query);
+    if (!request.kinds.tasks && !request.kinds.others) {
+      requireAccess(exchange.caller, "admin", "read the events of the node's Docker Engine");
+      return passOnEvents(exchange);
+    }
+    const port = ports.events?.();
+    if (port !== undefined) return streamEvents(exchange, { ...port, request, turns });
+    if (request.wantsLocal && ports.engine?.() !== undefined) return passOnEvents(exchange);
+    // The client would wait forever.
+    requireControl(ports);
+    throw unimplemented("this node does not record events of the swarm");
+  });
+}

@@ -1,0 +1,91 @@
+import { domainToASCII } from "node:url";
+import type { AcmeJson } from "@waggle/client";
+import type { AcmeRequest } from "@waggle/swarm-manager";
+import { EngineApiError } from "../errors.ts";
+import { readJson } from "../http/body.ts";
+import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
+import { field, record } from "../json/record.ts";
+import { flag, optional, text } from "../json/values.ts";
+import { writeCertificate } from "../objects/certificate.ts";
+import { requireControl } from "../control/control.ts";
+import type { Router } from "../server/router.ts";
+
+const acmeRequest = record("AcmeRequest", {
+  fields: {
+    directoryUrl: field("DirectoryURL", text),
+    acceptsTerms: field("AcceptTerms", flag),
+    email: field("Email", optional(text)),
+    trustedRoots: field("TrustedRoots", optional(text)),
+    keyId: field("ExternalKeyID", text),
+    hmacKey: field("ExternalKey", text),
+  },
+  isStrict: true,
+});
+
+/** The automatic certificates of routes, and their authorities. Not part of Docker's API. */
+export function addCertificateRoutes(router: Router): void {
+  router.on("GET", "/certificates", "read", async ({ ports, query }) => {
+    const host = query.get("host") ?? "";
+    const selection = host === "" ? {} : { host: hostOf(host) };
+    return json((await requireControl(ports).listCertificates(selection)).map(writeCertificate));
+  });
+  router.on("GET", "/certificates/root", "read", async ({ ports }) => {
+    const { ownRoot } = await requireControl(ports).getIssuers();
+    if (ownRoot !== undefined) return json({ Certificate: ownRoot });
+    throw new EngineApiError(
+      404,
+      "the swarm has no authority for routes yet. The first route with HTTPS creates it",
+    );
+  });
+  router.onStrict("/certificates/:host/renew", "admin", [], async ({ ports, params }) => {
+    await requireControl(ports).renewCertificate({ host: hostOf(params["host"] ?? "") });
+    return empty();
+  });
+  router.on("GET", "/acme", "read", inspect);
+  router.onStrict("/acme", "admin", [], async (exchange) => {
+    const control = requireControl(exchange.ports);
+    await control.setAcmeAuthority(readRequest(await readJson(exchange.request)));
+    return inspect(exchange);
+  });
+  router.on("DELETE", "/acme", "admin", async ({ ports }) => {
+    const control = requireControl(ports);
+    const { acme } = await control.getIssuers();
+    await control.unsetAcmeAuthority({ accountUrl: acme?.url ?? "" });
+    return empty();
+  });
+}
+
+function readRequest(body: unknown): AcmeRequest {
+  const { keyId, hmacKey, ...request } = acmeRequest.read(body, "");
+  if (keyId === "" && hmacKey === "") return request;
+  if (keyId !== "" && /^[\w+/-]+=*$/.test(hmacKey))
+    return { ...request, externalAccount: { keyId, hmacKey } };
+  throw new EngineApiError(
+    400,
+    "an external account needs its id, and its key in base64url. Nothing changed",
+  );
+}
+
+async function inspect({ ports }: Exchange): Promise<Reply> {
+  const { acme } = await requireControl(ports).getIssuers();
+  if (acme === undefined)
+    throw new EngineApiError(
+      404,
+      "no ACME authority is set. Set one with `swarm-node certificate authority set URL`",
+    );
+  return json({
+    DirectoryURL: acme.directoryUrl,
+    AccountURL: acme.url,
+    Thumbprint: acme.thumbprint,
+    Email: acme.email,
+    TermsURL: acme.termsUrl,
+    TrustedRoots: acme.trustedRoots,
+  } satisfies AcmeJson);
+}
+
+/** As routes store it: in lower case and punycode, without a dot at its end. */
+function hostOf(name: string): string {
+  const host = /^[^/\\?#]{1,254}$/.test(name) ? domainToASCII(name.replace(/\.$/, "")) : "";
+  if (host !== "") return host;
+  throw new EngineApiError(400, "expected a host name, such as shop.example.com");
+}

@@ -1,0 +1,41 @@
+import type { Task } from "@waggle/swarm-state";
+import { EngineApiError } from "../errors.ts";
+import { type Exchange, listOf } from "../http/exchange.ts";
+import { writeLocalTask } from "../objects/task.ts";
+import type { LocalTasksPort } from "../ports.ts";
+import { logParameters, stream } from "./logs.ts";
+import type { Router } from "../server/router.ts";
+
+/** This node's own tasks and their logs, which need no manager. Not part of Docker's API. */
+export function addLocalTaskRoutes(router: Router): void {
+  router.on("GET", "/swarm/local-tasks", "admin", (exchange) => {
+    const name = exchange.query.get("name");
+    const tasks = portOf(exchange).tasks();
+    return listOf(name === null ? tasks : tasksCalled(tasks, name), writeLocalTask);
+  });
+  router.on("GET", "/swarm/local-tasks/:id/logs", "admin", (exchange) => {
+    const options = logParameters(exchange.query);
+    const port = portOf(exchange);
+    const name = exchange.params["id"] ?? "";
+    const tasks = tasksCalled(port.tasks(), name);
+    const [first] = tasks;
+    if (first === undefined) throw new EngineApiError(404, `this node has no task of ${name}`);
+    const later = (): Promise<readonly Task[]> => Promise.resolve(tasksCalled(port.tasks(), name));
+    const isService = first.service.name === name || first.serviceId.startsWith(name);
+    const source = { tasks, later: isService ? later : undefined };
+    return stream(exchange, { ...options, tty: first.spec.container.tty }, source, port);
+  });
+}
+
+function portOf({ ports }: Exchange): LocalTasksPort {
+  const port = ports.localTasks?.();
+  if (port !== undefined) return port;
+  throw new EngineApiError(503, ports.swarm.status().error || "This node is not part of a swarm.");
+}
+
+/** By the name of their service, or else by the start of its id or of their own. */
+function tasksCalled(tasks: readonly Task[], name: string): readonly Task[] {
+  const named = tasks.filter(({ service }) => service.name === name);
+  if (named.length > 0 || name === "") return named;
+  return tasks.filter(({ id, serviceId }) => id.startsWith(name) || serviceId.startsWith(name));
+}

@@ -1,0 +1,68 @@
+import type { NodeView, ReadOptions } from "@waggle/swarm-manager";
+import { unimplemented } from "../errors.ts";
+import { filterWords, labelFilters, objectSelection, parseFilters } from "../filters.ts";
+import { readJson } from "../http/body.ts";
+import { empty, type Exchange, json, listOf, type Reply } from "../http/exchange.ts";
+import { booleanParameter, pageParameters, versionParameter } from "../http/query.ts";
+import { findId } from "../lookups/objects.ts";
+import { nodeSpec, writeNode } from "../objects/node.ts";
+import { findById, requireControl } from "../control/control.ts";
+import type { Router } from "../server/router.ts";
+
+const filterKeys = ["id", "name", "label", "node.label", "role", "membership"] as const;
+
+/** Nodes of the swarm. */
+export function addNodeRoutes(router: Router): void {
+  router.on("GET", "/nodes", "read", list);
+  router.on("GET", "/nodes/:id", "read", async (exchange) => json(writeNode(await find(exchange))));
+  router.on("POST", "/nodes/:id/update", "admin", update);
+  router.on("DELETE", "/nodes/:id", "admin", async (exchange) => {
+    const control = requireControl(exchange.ports);
+    const { node } = await find(exchange);
+    await control.removeNode({ id: node.id, force: booleanParameter(exchange.query, "force") });
+    return empty();
+  });
+  router.on("POST", "/nodes/:id/check-path", "admin", checkPath);
+}
+
+/** Probes the network between a node and the node `to`. Not part of Docker's API. */
+async function checkPath({ ports, params, query }: Exchange): Promise<Reply> {
+  const control = requireControl(ports);
+  if (ports.checkPath === undefined) throw unimplemented("this node cannot probe the network");
+  const from = await findId(control, "node", params["id"] ?? "");
+  const to = await findId(control, "node", query.get("to") ?? from);
+  return json(await ports.checkPath(from, to));
+}
+
+async function find({ ports, params }: Exchange, options?: ReadOptions): Promise<NodeView> {
+  const control = requireControl(ports);
+  const wanted = params["id"] ?? "";
+  const found = await findById(wanted, (id) => control.getNode(id, options));
+  return found ?? control.getNode(await findId(control, "node", wanted));
+}
+
+async function list({ ports, query }: Exchange): Promise<Reply> {
+  const control = requireControl(ports);
+  const filters = parseFilters(query, filterKeys);
+  const selection = {
+    ...pageParameters(query),
+    ...objectSelection(filters),
+    // As in Docker, `label` means the labels of the Engine.
+    engineLabels: labelFilters(filters, "label"),
+    labels: labelFilters(filters, "node.label"),
+    roles: filterWords(filters, "role", ["worker", "manager"]),
+  };
+  const memberships = filterWords(filters, "membership", ["accepted", "pending"]);
+  const nodes =
+    memberships?.includes("accepted") === false ? [] : await control.listNodes(selection);
+  return listOf(nodes, writeNode);
+}
+
+async function update(exchange: Exchange): Promise<Reply> {
+  const control = requireControl(exchange.ports);
+  const version = versionParameter(exchange.query, "node");
+  const spec = nodeSpec.read(await readJson(exchange.request), "");
+  const { node } = await find(exchange, { seenVersion: version });
+  await control.updateNode({ id: node.id, version, spec });
+  return empty();
+}

@@ -1,0 +1,162 @@
+import { isDeepStrictEqual } from "node:util";
+import type { FullControlApi, ReadOptions, ServiceView } from "@waggle/swarm-manager";
+import type { NetworkAddress, Service, ServiceSpec } from "@waggle/swarm-state";
+import { EngineApiError } from "../errors.ts";
+import { filterWords, objectSelection, parseFilters } from "../filters.ts";
+import { speaksAtLeast } from "../http/api-version.ts";
+import { readJson } from "../http/body.ts";
+import { empty, type Exchange, json, listOf, type Reply } from "../http/exchange.ts";
+import { pageParameters, strictBooleanParameter, versionParameter } from "../http/query.ts";
+import { readWithWarnings } from "../json/ignored-fields.ts";
+import { findId, findNetworksOf } from "../lookups/objects.ts";
+import { withOwnFields } from "../objects/own-fields.ts";
+import { refuseForProcess } from "../objects/process-image.ts";
+import { writeService } from "../objects/service.ts";
+import { serviceSpec } from "../objects/service-spec.ts";
+import { serviceWarnings } from "../objects/service-warnings.ts";
+import { withChosenSignal } from "../objects/stop-signal.ts";
+import { randomServiceName } from "../objects/service-names.ts";
+import { findById, requireControl } from "../control/control.ts";
+import { resolveNetworks } from "../lookups/networks.ts";
+import { withRegistryAuth } from "./registry-auth.ts";
+import type { Router } from "../server/router.ts";
+
+const filterKeys = ["id", "name", "label", "mode", "runtime"] as const;
+const modes = ["replicated", "global", "replicated-job", "global-job"] as const;
+
+/** Services of the swarm. */
+export function addServiceRoutes(router: Router): void {
+  router.on("GET", "/services", "read", list);
+  router.on("POST", "/services/create", "deploy", create);
+  router.on("GET", "/services/:id", "read", inspect);
+  router.on("POST", "/services/:id/update", "deploy", update);
+  router.on("DELETE", "/services/:id", "deploy", async (exchange) => {
+    const { service } = await findService(exchange);
+    await requireControl(exchange.ports).removeService({ id: service.id });
+    return empty();
+  });
+}
+
+/** Finds the service of the path. */
+export async function findService(
+  { ports, params }: Exchange,
+  options?: ReadOptions,
+): Promise<ServiceView> {
+  const control = requireControl(ports);
+  const wanted = params["id"] ?? "";
+  const found = await findById(wanted, (id) => control.getService(id, options));
+  return found ?? control.getService(await findId(control, "service", wanted));
+}
+
+async function list({ ports, query, version }: Exchange): Promise<Reply> {
+  const control = requireControl(ports);
+  const filters = parseFilters(query, filterKeys);
+  const selection = {
+    ...pageParameters(query),
+    ...objectSelection(filters),
+    modes: filterWords(filters, "mode", modes),
+  };
+  const runtimes = filterWords(filters, "runtime", ["container", "plugin"]);
+  const found =
+    runtimes?.includes("container") === false ? [] : await control.listServices(selection);
+  const status = strictBooleanParameter(query, "status") && speaksAtLeast(version, 41);
+  const byId = await findNetworksOf(control, found, addressesOf);
+  return listOf(found, (view) => writeService(view, byId, { status, insertDefaults: false }));
+}
+
+async function inspect(exchange: Exchange): Promise<Reply> {
+  const insertDefaults = strictBooleanParameter(exchange.query, "insertDefaults");
+  const view = await findService(exchange);
+  const networks = await findNetworksOf(requireControl(exchange.ports), [view], addressesOf);
+  return json(writeService(view, networks, { status: false, insertDefaults }));
+}
+
+function addressesOf({ service }: ServiceView): readonly NetworkAddress[] | undefined {
+  return service.endpoint?.virtualAddresses;
+}
+
+async function readSpec({ ports, request }: Exchange) {
+  const { value, warnings } = readWithWarnings(serviceSpec, await readJson(request));
+  return { spec: await resolveSpec(ports, value), warnings };
+}
+
+/** Refuses what the spec's executor does not support, and replaces network names by ids. */
+export function resolveSpec(ports: Exchange["ports"], spec: ServiceSpec): Promise<ServiceSpec> {
+  refuseForProcess(spec);
+  return resolveNetworks(ports, spec);
+}
+
+async function create(exchange: Exchange): Promise<Reply> {
+  const control = requireControl(exchange.ports);
+  const posted = await readSpec(exchange);
+  const spec = withRegistryAuth(exchange, withChosenSignal(posted.spec));
+  const named = spec.name === "" ? { ...spec, name: randomServiceName() } : spec;
+  const service = await control.createService({ spec: named });
+  const warnings = [
+    ...posted.warnings,
+    ...(await warningsOfVolumes(control, service)),
+    ...(await warningsOfNodes(control, service)),
+  ];
+  return json({ ID: service.id, Warnings: warnings.length > 0 ? warnings : null }, 201);
+}
+
+/** Reads the setting of the swarm only if it matters. If that fails, the warnings stand. */
+async function warningsOfVolumes(
+  control: FullControlApi,
+  { spec }: Service,
+): Promise<readonly string[]> {
+  if (serviceWarnings(spec) === null) return [];
+  const cluster = await control.getCluster().catch(() => undefined);
+  return serviceWarnings(spec, cluster?.spec.pinVolumes) ?? [];
+}
+
+/** The service was written, so a failure to read its warnings must not fail the request. */
+async function warningsOfNodes(
+  control: FullControlApi,
+  { id, endpoint, spec }: Service,
+): Promise<readonly string[]> {
+  if (endpoint === undefined && spec.task.container.hostname === "") return [];
+  return control.getServiceWarnings(id).catch(() => []);
+}
+
+async function update(exchange: Exchange): Promise<Reply> {
+  const control = requireControl(exchange.ports);
+  const version = versionParameter(exchange.query, "service");
+  const posted = await readSpec(exchange);
+  const isRollback = rollbackParameter(exchange.query);
+  const { service } = await findService(exchange, { seenVersion: version });
+  const whole = withOwnFields(posted.spec, service.spec, exchange.request.headers["user-agent"]);
+  const spec = withRegistryAuth(exchange, withChosenSignal(whole, service.spec), service);
+  const updated = await control.updateService({
+    id: service.id,
+    version,
+    spec: isRollback ? previousSpecOf(service) : spec,
+    rollback: isRollback,
+  });
+  const isConcerned = !isDeepStrictEqual(
+    [updated.endpoint, updated.spec.task.placement, updated.spec.task.container.hostname],
+    [service.endpoint, service.spec.task.placement, service.spec.task.container.hostname],
+  );
+  const warnings = [
+    ...posted.warnings,
+    ...(isConcerned ? await warningsOfNodes(control, updated) : []),
+  ];
+  return json({ Warnings: warnings.length > 0 ? warnings : null });
+}
+
+/** Whether the client asks for a rollback. The spec in its request is then ignored. */
+function rollbackParameter(query: URLSearchParams): boolean {
+  const rollback = query.get("rollback") ?? "";
+  if (rollback === "" || rollback === "none") return false;
+  if (rollback === "previous") return true;
+  throw new EngineApiError(500, `unrecognized rollback option ${rollback}`);
+}
+
+/** The spec for a rollback. */
+function previousSpecOf(service: Service): ServiceSpec {
+  if (service.previousSpec !== undefined) return service.previousSpec;
+  throw new EngineApiError(
+    400,
+    `rpc error: code = FailedPrecondition desc = service ${service.id} does not have a previous spec`,
+  );
+}

@@ -1,0 +1,118 @@
+import type { DeployRequest, StackSpec } from "@waggle/swarm-manager";
+import { toStackService } from "@waggle/swarm-state";
+import type { ServiceSpec, StackDependency, StackService } from "@waggle/swarm-state";
+import { EngineApiError, toApiError } from "../../errors.ts";
+import { readJson } from "../../http/body.ts";
+import type { Exchange } from "../../http/exchange.ts";
+import { createTurns } from "../../http/turns.ts";
+import type { Codec } from "../../json/codec.ts";
+import { field, record } from "../../json/record.ts";
+import {
+  count,
+  duration,
+  flag,
+  invalid,
+  list,
+  nullable,
+  optional,
+  orElse,
+  text,
+  word,
+} from "../../json/values.ts";
+import { LIST_TURN_MS, STACK_BODY_BYTES_MAX, STACK_JSON_VALUES_MAX } from "../../limits.ts";
+import { fileSpecs } from "../../objects/file-spec.ts";
+import { networkSpec } from "../../objects/network-spec.ts";
+import { refuseForProcess } from "../../objects/process-image.ts";
+import { serviceSpec } from "../../objects/service-spec.ts";
+import { withChosenSignal } from "../../objects/stop-signal.ts";
+import { taskSpec } from "../../objects/task-spec.ts";
+import { withTargets } from "../../lookups/networks.ts";
+
+/** A part that is read later, between turns of the event loop. */
+const unread: Codec<unknown> = { read: (json) => json, write: (value) => value };
+
+const dependency = record<StackDependency>("StackDependency", {
+  fields: {
+    service: field("Service", text),
+    condition: field("Condition", word(invalid("Condition"), ["started", "healthy", "completed"])),
+    isRequired: field("Required", orElse(flag, true)),
+    restarts: field("Restart", flag),
+  },
+  isStrict: true,
+});
+
+const stackService = record("StackService", {
+  fields: {
+    spec: field("Spec", serviceSpec),
+    dependsOn: field("DependsOn", list(dependency)),
+    preStart: field("PreStart", list(taskSpec)),
+    registryAuth: field("RegistryAuth", optional(text)),
+  },
+  isStrict: true,
+});
+
+const stackSpec = record("StackSpec", {
+  fields: {
+    name: field("Name", text),
+    services: field("Services", list(unread)),
+    networks: field("Networks", list(unread)),
+    secrets: field("Secrets", list(fileSpecs.secret)),
+    configs: field("Configs", list(fileSpecs.config)),
+  },
+  isStrict: true,
+});
+
+const deployRequest = record("DeployRequest", {
+  fields: {
+    spec: field("Spec", nullable(stackSpec)),
+    rollbackTo: field("Revision", nullable(count)),
+    version: field("Version", nullable(count)),
+    author: field("Author", optional(text)),
+    onFailure: field("OnFailure", optional(word(invalid("OnFailure"), ["rollback", "stop"]))),
+    timeoutMs: field("Timeout", optional(duration)),
+    force: field("Force", optional(flag)),
+  },
+  // A request whose spec is misspelt would be a rollback.
+  isStrict: true,
+});
+
+/** @throws EngineApiError 400, 413, 501 */
+export async function readDeployRequest({ request, params }: Exchange): Promise<DeployRequest> {
+  const name = params["id"] ?? "";
+  const limits = { bytes: STACK_BODY_BYTES_MAX, values: STACK_JSON_VALUES_MAX };
+  const { spec, ...rest } = deployRequest.read(await readJson(request, limits), "");
+  if (spec === undefined) return { ...rest, name };
+  if (spec.name !== name)
+    throw new EngineApiError(400, `the spec is that of stack ${spec.name}, not of ${name}`);
+  const turns = createTurns(LIST_TURN_MS);
+  const services: StackSpec["services"][number][] = [];
+  for (const [at, json] of spec.services.entries()) {
+    await turns.pause();
+    services.push(readService(json, `Spec.Services[${at}]`));
+  }
+  const networks = spec.networks.map((json, at) => networkSpec.read(json, `Spec.Networks[${at}]`));
+  return {
+    ...rest,
+    name,
+    spec: { services, networks, secrets: spec.secrets, configs: spec.configs },
+  };
+}
+
+function readService(json: unknown, path: string): StackSpec["services"][number] {
+  const { spec, dependsOn, preStart, registryAuth } = stackService.read(json, path);
+  const byNames = (given: ServiceSpec): StackService => {
+    refuseForProcess(given);
+    const { task, ...rest } = withChosenSignal(withTargets(given, given.task.networks ?? []));
+    // The credentials are for the registry of the service's image.
+    const hasSameImage = task.container.image === spec.task.container.image;
+    const container = hasSameImage ? { ...task.container, registryAuth } : task.container;
+    return toStackService({ ...rest, task: { ...task, container } }, (name) => name);
+  };
+  try {
+    const jobs = preStart.map((task) => byNames({ ...spec, task, endpoint: undefined }));
+    return { ...byNames(spec), dependsOn, preStart: jobs };
+  } catch (cause) {
+    const { status, message } = toApiError(cause);
+    throw new EngineApiError(status, `service ${spec.name}: ${message}`, { cause });
+  }
+}

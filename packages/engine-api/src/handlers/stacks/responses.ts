@@ -1,0 +1,69 @@
+import type { RevisionJson, StackJson, StackPlanJson } from "@waggle/client";
+import type { StackPlan, StackView } from "@waggle/swarm-manager";
+import type { Deployment } from "@waggle/swarm-state";
+import { toTime } from "../../json/times.ts";
+import { visibleText } from "../../json/visible-text.ts";
+
+export function writeStack(stack: StackView): StackJson {
+  return {
+    ID: stack.id,
+    Name: stack.name,
+    UpdatedAt: toTime(stack.updatedAtMs),
+    Revision: writeRevision(stack.deployment),
+    GoodRevision: stack.lastGood,
+    Services: stack.services.map(({ name, serviceId, state, message }) => ({
+      Name: name,
+      ID: serviceId,
+      State: state,
+      Message: visibleText(message),
+    })),
+  };
+}
+
+export function writeRevision({ failure, ...deployment }: Deployment): RevisionJson {
+  return {
+    Number: deployment.number,
+    CreatedAt: toTime(deployment.createdAtMs),
+    Author: visibleText(deployment.author),
+    State: deployment.state,
+    RollbackTo: deployment.rollbackTo,
+    Failure: failure && {
+      Service: failure.service,
+      Message: visibleText(failure.message),
+      TaskID: failure.taskId,
+    },
+  };
+}
+
+export function writeStackPlan({
+  version,
+  data,
+  changes,
+  warnings,
+  waitsFor,
+}: StackPlan): StackPlanJson {
+  return {
+    Version: version,
+    Changes: changes.map(({ kind, name, action, details, restarts }) => ({
+      Kind: kind,
+      Name: name,
+      Action: action,
+      Details: details.map(visibleText),
+      Restarts: restarts,
+    })),
+    Warnings: warnings.map(visibleText),
+    Data: data?.map((place) => ({
+      Kind: place.kind,
+      Name: visibleText(place.name),
+      Target: place.target && visibleText(place.target),
+      Services: place.services,
+      Pinned: place.isPinned,
+      Node: place.node && { ID: place.node.id, Hostname: visibleText(place.node.name) },
+      Forecast: place.isForecast,
+      OtherNodes: place.otherNodes.map(({ name }) => visibleText(name)),
+      StartsEmpty: place.startsEmpty,
+      Bytes: place.bytes,
+    })),
+    WaitsFor: waitsFor,
+  };
+}

@@ -1,0 +1,71 @@
+import type { FullControlApi, TaskSelection } from "@waggle/swarm-manager";
+import { type Task, TASK_STATES } from "@waggle/swarm-state";
+import {
+  type Filters,
+  filterWords,
+  matchesAny,
+  objectSelection,
+  parseFilters,
+} from "../filters.ts";
+import { booleanParameterValue, pageParameters } from "../http/query.ts";
+import { type Exchange, json, listOf, type Reply } from "../http/exchange.ts";
+import { findId, findNetworksOf } from "../lookups/objects.ts";
+import { writeTask } from "../objects/task.ts";
+import { requireControl } from "../control/control.ts";
+import type { Router } from "../server/router.ts";
+
+const filterKeys = [
+  "id",
+  "name",
+  "service",
+  "node",
+  "desired-state",
+  "label",
+  "_up-to-date",
+  "runtime",
+] as const;
+
+/** Docker has one state more. */
+const stateNames = [...TASK_STATES, "allocated"];
+
+/** Tasks of services, including ended ones. */
+export function addTaskRoutes(router: Router): void {
+  router.on("GET", "/tasks", "read", list);
+  router.on("GET", "/tasks/:id", "read", async (exchange) => {
+    const task = await findTask(exchange);
+    const control = requireControl(exchange.ports);
+    return json(writeTask(task, await findNetworksOf(control, [task], (one) => one.addresses)));
+  });
+}
+
+/** Finds the task of the path. */
+export async function findTask({ ports, params }: Exchange): Promise<Task> {
+  const control = requireControl(ports);
+  return control.getTask(await findId(control, "task", params["id"] ?? ""));
+}
+
+async function list({ ports, query }: Exchange): Promise<Reply> {
+  const control = requireControl(ports);
+  const filters = parseFilters(query, filterKeys);
+  const selection = { ...pageParameters(query), ...(await selectionOf(control, filters)) };
+  const mayMatch = matchesAny(filters, "runtime", (runtime) => runtime === "container");
+  const found = mayMatch ? await control.listTasks(selection) : [];
+  const byId = await findNetworksOf(control, found, (task) => task.addresses);
+  return listOf(found, (task) => writeTask(task, byId));
+}
+
+/** The docker command asks only for up-to-date tasks while it waits for an update. */
+async function selectionOf(control: FullControlApi, filters: Filters): Promise<TaskSelection> {
+  const findAll = (kind: "node" | "service", names: readonly string[]) =>
+    Promise.all(names.map((name) => findId(control, kind, name)));
+  const names = filters.get("service") ?? [];
+  const nodes = filters.get("node") ?? [];
+  const upToDate = filters.get("_up-to-date") ?? [];
+  return {
+    ...objectSelection(filters),
+    desiredStates: filterWords(filters, "desired-state", stateNames),
+    ...(names.length === 0 ? {} : { serviceIds: await findAll("service", names) }),
+    ...(nodes.length === 0 ? {} : { nodeIds: await findAll("node", nodes) }),
+    ...(upToDate.length === 0 ? {} : { upToDate: upToDate.some(booleanParameterValue) }),
+  };
+}

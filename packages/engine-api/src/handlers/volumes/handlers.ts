@@ -1,0 +1,209 @@
+import { randomBytes } from "node:crypto";
+import { PassThrough } from "node:stream";
+import { setTimeout as delay } from "node:timers/promises";
+import type { PinnedVolumeJson } from "@waggle/client";
+import type { FullControlApi } from "@waggle/swarm-manager";
+import { hostnameOf, isVolumeName, pathOfPin, uploadName, wholeArchive } from "@waggle/swarm-state";
+import type { Labels, Node, VolumeAccess } from "@waggle/swarm-state";
+import { requireAccess, requireOwnVolume } from "../../access/access.ts";
+import { EngineApiError, toApiError, unimplemented } from "../../errors.ts";
+import { empty, type Exchange, json, type Reply } from "../../http/exchange.ts";
+import { strictBooleanParameter } from "../../http/query.ts";
+import { createStreamWriter, signalOf } from "../../http/stream-writer.ts";
+import { visibleText } from "../../json/visible-text.ts";
+import { VOLUME_UPLOAD_IDLE_MS_MAX, VOLUME_WAY_WAIT_MS } from "../../limits.ts";
+import { findId } from "../../lookups/objects.ts";
+import { writeVolumes } from "./responses.ts";
+import { findById, requireControl } from "../../control/control.ts";
+import type { Router } from "../../server/router.ts";
+import { importable, throughEngine, wayOf } from "./ways.ts";
+
+/** Pinned volumes. Not part of Docker's API: `/volumes` has those of the node's own Engine. */
+export function addVolumeRoutes(router: Router): void {
+  router.on("GET", "/swarm/volumes", "read", async ({ ports, query }) => {
+    const control = requireControl(ports);
+    const all = strictBooleanParameter(query, "all");
+    const withSizes = strictBooleanParameter(query, "size");
+    return json(await writeVolumes(control, await control.listVolumes({ all, withSizes })));
+  });
+  router.onStrict("/swarm/volumes/:name/remove", "admin", ["node"], async (exchange) => {
+    const control = requireControl(exchange.ports);
+    const node = exchange.query.get("node");
+    // An empty variable in a script must not delete all copies.
+    if (node === "") throw new EngineApiError(400, "the node's name is empty. Nothing changed");
+    const nodeId = node === null ? undefined : await findId(control, "node", node);
+    await control.removeVolume({ name: nameOf(exchange), nodeId });
+    return empty();
+  });
+  router.on("GET", "/swarm/volumes/:name", "read", async (exchange) =>
+    json(await jsonOf(exchange)),
+  );
+  router.on("GET", "/swarm/volumes/:name/export", "admin", exportVolume);
+  router.onStrict("/swarm/volumes/:name/import", "deploy", ["node", "replace"], importVolume);
+  router.onStrict(
+    "/swarm/volumes/:name/move",
+    "admin",
+    ["node", "replace", "noCopy"],
+    async (exchange) => {
+      const { ports, query } = exchange;
+      const control = requireControl(ports);
+      const { move } = await control.moveVolume({
+        name: nameOf(exchange),
+        nodeId: await findId(control, "node", query.get("node") ?? ""),
+        replace: strictBooleanParameter(query, "replace"),
+        withoutCopy: strictBooleanParameter(query, "noCopy"),
+      });
+      const volume = await jsonOf(exchange);
+      const nodeIds = move?.source === undefined ? [] : [move.source.nodeId, move.toNodeId];
+      const warnings = await Promise.all(nodeIds.map((id) => warningsOf(exchange, id)));
+      return json({ ...volume, Warnings: warnings.flat() });
+    },
+  );
+  router.onStrict("/swarm/volumes/:name/release", "admin", [], async (exchange) => {
+    await requireControl(exchange.ports).releaseVolume({ name: nameOf(exchange) });
+    return empty();
+  });
+}
+
+function nameOf({ params }: Exchange): string {
+  const { name = "" } = params;
+  if (isVolumeName(name) || pathOfPin(name) !== undefined) return name;
+  throw new EngineApiError(400, "a volume's name has 2 to 255 letters, digits and signs _.-");
+}
+
+function copyableNameOf(exchange: Exchange): string {
+  const path = pathOfPin(nameOf(exchange));
+  if (path === undefined) return nameOf(exchange);
+  throw new EngineApiError(
+    400,
+    `${path} is a path of the host, not a volume. Nothing changed. Copy its files on the node.`,
+  );
+}
+
+async function jsonOf(exchange: Exchange): Promise<PinnedVolumeJson | undefined> {
+  const control = requireControl(exchange.ports);
+  const [volume] = await writeVolumes(control, [await control.getVolume(nameOf(exchange))]);
+  return volume;
+}
+
+/** Never rejects: the move has begun, and reports its own errors. */
+async function warningsOf(exchange: Exchange, nodeId: string): Promise<string[]> {
+  const ask = async (): Promise<string[]> => {
+    const { node, access } = await open(exchange, nodeId);
+    const { warning } = await wayOf(node, access);
+    return warning === undefined ? [] : [warning];
+  };
+  const unknown = [`Node ${nodeId} has not said whether it keeps extended attributes and ACLs.`];
+  const late = delay(VOLUME_WAY_WAIT_MS, unknown, { signal: signalOf(exchange.response) });
+  return Promise.race([ask(), late]).catch(() => unknown);
+}
+
+async function exportVolume(exchange: Exchange): Promise<Reply> {
+  const { ports, response } = exchange;
+  const { volume } = await requireControl(ports).getVolume(copyableNameOf(exchange));
+  const { name, nodeId, move } = volume;
+  if (nodeId === "" || move?.toNodeId === nodeId)
+    throw new EngineApiError(409, `volume ${name} was released, or is being imported`);
+  const { node, access } = await open(exchange, nodeId);
+  const { files, warning } =
+    (await access.inspect(name))?.isLocal === false
+      ? throughEngine(node, "a driver or a mount has the data")
+      : await wayOf(node, access);
+  if (warning !== undefined) response.setHeader("Waggle-Warning", encodeURIComponent(warning));
+  // `sendError` replaces it. After the first write, an error can only close the connection.
+  response.setHeader("Content-Type", "application/x-tar");
+  const writer = createStreamWriter(response);
+  for await (const data of files?.pack(name) ?? importable(access.read(name)))
+    await writer.write(data);
+  response.end();
+  return { type: "handled" };
+}
+
+/** The archive goes into a volume of its own first. So a broken upload stops no task, and replaces nothing. */
+async function importVolume(exchange: Exchange): Promise<Reply> {
+  const { ports, request, query, caller } = exchange;
+  const control = requireControl(ports);
+  const name = copyableNameOf(exchange);
+  const replace = strictBooleanParameter(query, "replace");
+  if (replace) requireAccess(caller, "admin", "replace a volume");
+  requireOwnVolume(caller, name);
+  const nodeId = await targetOf(control, name, query.get("node") ?? "");
+  const { node, access } = await open(exchange, nodeId);
+  const existing = await access.inspect(name);
+  if (existing !== undefined && !replace)
+    throw new EngineApiError(
+      409,
+      `the node has a volume ${name} already. Nothing changed. Add --replace to delete its data.`,
+    );
+  const uploadId = randomBytes(13).toString("hex").slice(1);
+  const labels = (await labelsOf(exchange, name)) ?? existing?.labels ?? {};
+  const options = { moveId: uploadId, attempt: 0, labels };
+  const { files, warning } = await wayOf(node, access);
+  const warnings = warning === undefined ? [] : [warning];
+  request.setTimeout(VOLUME_UPLOAD_IDLE_MS_MAX, () => request.complete || request.destroy());
+  // Not the request itself: after a refusal its rest is discarded, so that the client gets the answer.
+  const archive = request.pipe(new PassThrough());
+  try {
+    if (files !== undefined) warnings.push(...(await files.stage(name, archive, options)));
+    else
+      await access.write(uploadName(uploadId), wholeArchive(archive), {
+        ...options,
+        replaces: false,
+      });
+  } catch (cause) {
+    const { status, message } = toApiError(cause);
+    throw new EngineApiError(status, `the upload failed, so nothing changed: ${message}`, {
+      cause,
+    });
+  } finally {
+    request.unpipe(archive).resume();
+    archive.destroy();
+  }
+  try {
+    await control.moveVolume({ name, nodeId, replace, uploadId });
+  } catch (error) {
+    // After 500, the move may have begun.
+    if (toApiError(error).status !== 500)
+      await access.discard(uploadName(uploadId), uploadId).catch(() => undefined);
+    throw error;
+  }
+  return json({ ...(await jsonOf(exchange)), Warnings: warnings.map((text) => visibleText(text)) });
+}
+
+/** The labels that the volume has on its node, or else those that its services give it. `undefined` if neither is known. */
+async function labelsOf(exchange: Exchange, name: string): Promise<Labels | undefined> {
+  const views = await requireControl(exchange.ports).listVolumes();
+  const found = views.find(({ volume }) => volume.name === name);
+  if (found === undefined) return undefined;
+  const facts = await open(exchange, found.volume.nodeId)
+    .then(({ access }) => access.inspect(name))
+    .catch(() => undefined);
+  return facts?.labels ?? found.labels;
+}
+
+async function targetOf(control: FullControlApi, name: string, node: string): Promise<string> {
+  if (node !== "") return findId(control, "node", node);
+  const found = (await control.listVolumes()).find(({ volume }) => volume.name === name);
+  if (found !== undefined && found.volume.nodeId !== "") return found.volume.nodeId;
+  throw new EngineApiError(
+    400,
+    `volume ${name} has no node yet. Nothing changed. Choose one with --node.`,
+  );
+}
+
+/** The access ends when the client disconnects. */
+async function open(
+  { ports, response }: Exchange,
+  nodeId: string,
+): Promise<{ readonly node: Node; readonly access: VolumeAccess }> {
+  if (ports.volumes === undefined)
+    throw unimplemented("this node cannot reach the volumes of nodes");
+  const { node } = (await findById(nodeId, (id) => requireControl(ports).getNode(id))) ?? {};
+  if (node !== undefined && node.status.state !== "down")
+    return { node, access: await ports.volumes(node, signalOf(response)) };
+  const fate = node === undefined ? `${nodeId} was removed` : `${hostnameOf(node)} is down`;
+  throw new EngineApiError(
+    409,
+    `node ${fate}. Nothing changed. An import can go to another one, with --node.`,
+  );
+}

@@ -1,0 +1,30 @@
+import { toApiError } from "../errors.ts";
+import type { Exchange, Reply } from "../http/exchange.ts";
+import type { DeclaredRoute } from "./router.ts";
+import { requireAccess } from "../access/access.ts";
+import { isChange, recordRequest, type RequestLog } from "../control/audit.ts";
+import { portsFor } from "../control/caller-ports.ts";
+
+/** Runs a route with the rights of the request's user, and records that. */
+export async function runRoute(
+  { method, path, access, route, action = `use ${method} ${path}` }: DeclaredRoute,
+  given: Exchange,
+  log: RequestLog,
+): Promise<Reply> {
+  const { caller, request } = given;
+  if (caller === undefined) return route(given);
+  const exchange = { ...given, ports: portsFor(given.ports, caller) };
+  const isLogged = access !== "read" || isChange(request);
+  try {
+    requireAccess(caller, access, action);
+    if (access === "admin") recordRequest(exchange);
+    const reply = await route(exchange);
+    if (isLogged) log.answered(exchange, reply);
+    return reply;
+  } catch (thrown) {
+    const error = toApiError(thrown);
+    if (error.status === 403) log.refused(exchange, error);
+    else if (isLogged) log.failed(exchange, error);
+    throw error;
+  }
+}

@@ -1,0 +1,144 @@
+import {
+  createServer,
+  type IncomingMessage,
+  type RequestListener,
+  type Server,
+  type ServerResponse,
+} from "node:http";
+import type { Duplex } from "node:stream";
+import type { Caller } from "@waggle/swarm-state";
+import { RequestLog } from "../control/audit.ts";
+import { runRoute } from "./run-handler.ts";
+import { refuseOwnRequest } from "../engine/headers.ts";
+import { EngineApiError, toApiError } from "../errors.ts";
+import { createTurns, type Turns } from "../http/turns.ts";
+import {
+  CONNECTIONS_CHECK_INTERVAL_MS,
+  HALF_CLOSED_IDLE_MS,
+  HEADERS_TIMEOUT_MS,
+  REQUESTS_TURN_MS,
+  URL_LENGTH_MAX,
+} from "../limits.ts";
+import type { EnginePorts, SystemInfo } from "../ports.ts";
+import type { Routes } from "../handlers/all-handlers.ts";
+import { API_VERSION, refuseOldVersion, splitVersion } from "../http/api-version.ts";
+import { limitConnections } from "./connections.ts";
+import type { Exchange, Reply } from "../http/exchange.ts";
+import { answerHalfClosed } from "./half-close.ts";
+import { sendError, sendReply } from "../http/send-reply.ts";
+import { createUpgradeResponse } from "../http/upgrade-response.ts";
+
+/** Handlers for an HTTP server. */
+export interface HttpListeners {
+  readonly request: RequestListener;
+  /** For requests that upgrade their connection to a byte stream. */
+  readonly upgrade: UpgradeListener;
+}
+
+/** A listener for the event `upgrade` of an HTTP server. */
+export type UpgradeListener = (request: IncomingMessage, socket: Duplex, head: Buffer) => void;
+
+/** Returns the user of a request, or `undefined` for an administrator. What it throws is the answer. */
+export type CallerOf = (request: IncomingMessage) => Caller | undefined | Promise<Caller>;
+
+/** Serves the routes with the headers, API versions and error responses that Docker's clients expect. */
+export function createListeners(
+  ports: EnginePorts,
+  routes: Routes,
+): (callerOf: CallerOf) => HttpListeners {
+  const shared = {
+    ports,
+    routes,
+    setCommonHeaders: createHeaderSetter(ports),
+    turns: createTurns(REQUESTS_TURN_MS),
+    log: new RequestLog(ports),
+  };
+  return (callerOf) => ({
+    request: (request, response) => {
+      void serve({ ...shared, callerOf, request, response, upgrade: undefined });
+    },
+    upgrade: (request, socket, head) => {
+      if (head.length > 0) socket.unshift(head);
+      const response = createUpgradeResponse(request, socket);
+      void serve({ ...shared, callerOf, request, response, upgrade: socket });
+    },
+  });
+}
+
+/** Creates a server with limits for slow clients and many connections. */
+export function createBoundedServer({ request, upgrade }: HttpListeners): Server {
+  const server = createServer(
+    {
+      headersTimeout: HEADERS_TIMEOUT_MS,
+      connectionsCheckingInterval: CONNECTIONS_CHECK_INTERVAL_MS,
+      // Forwarded requests may take any time. `limitRequestTime` limits the others.
+      requestTimeout: 0,
+      // A request that is sent just when a timeout closes its connection would fail. `limitConnections` limits idle ones.
+      keepAliveTimeout: 0,
+      maxHeaderSize: URL_LENGTH_MAX * 2,
+    },
+    request,
+  );
+  server.on("upgrade", upgrade);
+  limitConnections(server);
+  answerHalfClosed(server, HALF_CLOSED_IDLE_MS);
+  return server;
+}
+
+interface Serving extends Pick<Exchange, "ports" | "request" | "response" | "upgrade"> {
+  readonly routes: Routes;
+  readonly setCommonHeaders: (response: ServerResponse) => void;
+  readonly turns: Turns;
+  readonly callerOf: CallerOf;
+  readonly log: RequestLog;
+}
+
+async function serve(serving: Serving): Promise<void> {
+  const { response, setCommonHeaders, turns } = serving;
+  try {
+    // Many requests can arrive together.
+    await turns.pause();
+    setCommonHeaders(response);
+    const reply = await answer(serving);
+    // So can many results: Raft commits the writes of all clients together. Without a pause, the reply is sent at once, so
+    // that its time counts for the next one.
+    const pause = turns.pause();
+    if (pause !== undefined) await pause;
+    await sendReply(serving, reply);
+  } catch (error) {
+    sendError(serving, toApiError(error));
+  }
+}
+
+async function answer({ routes, callerOf, log, ...serving }: Serving): Promise<Reply> {
+  const { ports, request } = serving;
+  refuseOwnRequest(request);
+  const caller = await callerOf(request);
+  const target = request.url ?? "/";
+  if (target.length > URL_LENGTH_MAX) throw new EngineApiError(414, "the URL is too long");
+  const [, path = "", search = ""] = /^([^?]*)\??(.*)/s.exec(target) ?? [];
+  const cleaned = path.replaceAll(/\/{2,}/g, "/");
+  if (cleaned !== path) {
+    return { type: "redirect", location: search === "" ? cleaned : `${cleaned}?${search}` };
+  }
+  const { version, route } = splitVersion(path);
+  const tooOld = refuseOldVersion(version);
+  if (tooOld !== undefined) return { type: "text", status: 400, text: `${tooOld}\n` };
+  if (request.method === "OPTIONS") return { type: "empty", status: 200 };
+  const found = routes(request.method ?? "GET", route, ports);
+  if (found === undefined) throw new EngineApiError(404, "page not found");
+  const query = new URLSearchParams(search);
+  return runRoute(found, { ...serving, caller, params: found.params, query, version }, log);
+}
+
+/** Reads the system's facts only once, because that also counts the node's tasks. */
+function createHeaderSetter(ports: EnginePorts): Serving["setCommonHeaders"] {
+  let info: SystemInfo | undefined;
+  return (response) => {
+    const { version, osType } = (info ??= ports.system.info());
+    response.setHeader("Api-Version", API_VERSION);
+    response.setHeader("Docker-Experimental", "false");
+    response.setHeader("Ostype", osType);
+    response.setHeader("Server", `Waggle/${version} (${osType})`);
+  };
+}
