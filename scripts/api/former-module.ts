@@ -27,9 +27,10 @@ export function writeFormerModule(
       ? former.declarations.get(other)!
       : `import { ${other} } from "${specifier}";`;
   });
-  const { parameters, use } = readParameters(former.declarations.get(inside) ?? "");
+  const { markers, parameters, use } = readParameters(former.declarations.get(inside) ?? "");
   return [
     ...new Set(lines),
+    ...markers,
     `import { ${name} as ${EXPORTS.now} } from "${specifier}";`,
     `export { ${inside} as ${EXPORTS.former}, ${EXPORTS.now} };`,
     `type FormerOf$${parameters} = ${inside}${use};`,
@@ -41,6 +42,8 @@ export function writeFormerModule(
 
 /** Returns the parameters of a generic type, each with a default, and the type with these parameters. */
 function readParameters(declaration: string): {
+  /** Declarations of the defaults. The old and the new type share them, so that their results can be equal. */
+  readonly markers: readonly string[];
   readonly parameters: string;
   readonly use: string;
 } {
@@ -52,15 +55,18 @@ function readParameters(declaration: string): {
       ts.isClassDeclaration(node),
   );
   const all = type?.typeParameters ?? [];
-  if (all.length === 0) return { parameters: "", use: "" };
+  if (all.length === 0) return { markers: [], parameters: "", use: "" };
   const withDefaults = all.map(({ name, constraint }) => {
     const limit = constraint?.getText();
     // If any type is allowed, use one that is different from all others.
     return limit === undefined
-      ? `${name.text} = { readonly ${name.text}: unique symbol }`
+      ? `${name.text} = ${name.text}$["type"]`
       : `${name.text} extends ${limit} = ${limit}`;
   });
   return {
+    markers: all.map(
+      ({ name }) => `interface ${name.text}$ { type: { readonly ${name.text}: unique symbol } }`,
+    ),
     parameters: `<${withDefaults.join(", ")}>`,
     use: `<${all.map(({ name }) => name.text).join(", ")}>`,
   };

@@ -14,6 +14,7 @@ const base = `
   export function isRefused(value: unknown): value is Refused;
   export function first<T>(all: readonly T[]): T | undefined;
   export type Draft<T extends Status> = T extends Status ? Omit<T, "term"> : never;
+  export type Loose<T> = { readonly [K in keyof T]?: T[K] };
   export interface Pair<A, B extends keyof Options> { readonly a: A; readonly b: B }
   export interface Mode { readonly type: "counted"; readonly count: number }
   export const LIMIT = 5;
@@ -239,6 +240,12 @@ const cases: readonly Case[] = [
     from: "first<T>(",
     to: "first<T extends object>(",
     lost: ["first, type argument T is now limited"],
+  },
+  {
+    title: "a mapped type is written differently",
+    from: "[K in keyof T]?: T[K]",
+    to: "[Key in keyof T]?: T[Key]",
+    lost: [],
   },
   {
     title: "a generic type loses a field",
