@@ -72,8 +72,26 @@ const manager: Layers = [
   "index.ts",
 ];
 
+const engineApi: Layers = [
+  "limits.ts",
+  "errors.ts",
+  ["filters.ts", "json", "history", "access"],
+  "ports.ts",
+  "http",
+  ["objects", "control"],
+  "engine",
+  "lookups",
+  ["events", "logs"],
+  ["exec", "server"],
+  "handlers",
+  ["engine-api.ts", "internal.ts"],
+  "deprecated.ts",
+  "index.ts",
+];
+
 /** The source folders whose layers lint checks. Every file in them must belong to a layer. */
 export const layers: Readonly<Record<string, Layers>> = {
+  "packages/engine-api/src": engineApi,
   "packages/node/src": node,
   "packages/deploy/src": deploy,
   "apps/swarm-node/src": app,

@@ -5,6 +5,8 @@ import type { Socket } from "node:net";
 import { dirname } from "node:path";
 import type { Caller } from "@waggle/swarm-state";
 import { EngineApiError } from "./errors.ts";
+import { createHandlerFinder } from "./handlers/all-handlers.ts";
+import type { EnginePorts } from "./ports.ts";
 import {
   createBoundedServer,
   createListeners,
@@ -12,8 +14,6 @@ import {
   type UpgradeListener,
 } from "./server/server.ts";
 import { createUserServer } from "./server/user-server.ts";
-import type { EnginePorts } from "./ports.ts";
-import { createRoutes } from "./handlers/all-handlers.ts";
 
 /** The Docker Engine API of one node. */
 export interface EngineApi {
@@ -44,7 +44,7 @@ export interface EngineApi {
 
 /** Creates the API from what the node provides. Does not listen yet. */
 export function createEngineApi(ports: EnginePorts): EngineApi {
-  const listenersOf = createListeners(ports, createRoutes());
+  const listenersOf = createListeners(ports, createHandlerFinder());
   const listeners = listenersOf(() => undefined);
   const users = createUserServer(listenersOf);
   let server: Server | undefined;

@@ -72,7 +72,7 @@ const taskAccessStatuses: ReadonlyMap<string, number> = new Map([
   ["unavailable", 503],
 ]);
 
-/** Converts anything that a route throws to an error response. */
+/** Converts anything that a handler throws to an error response. */
 export function toApiError(error: unknown): EngineApiError {
   if (isEngineApiError(error)) return error;
   const message = messageOf(error);
@@ -102,4 +102,10 @@ export function messageOf(error: unknown): string {
 function codeOf(error: unknown): string | undefined {
   if (typeof error !== "object" || error === null || !("code" in error)) return undefined;
   return typeof error.code === "string" ? error.code : undefined;
+}
+
+/** Like {@link toApiError}, with `context` before the message. */
+export function withContext(context: string, cause: unknown): EngineApiError {
+  const { status, message } = toApiError(cause);
+  return new EngineApiError(status, `${context}: ${message}`, { cause });
 }

@@ -110,3 +110,19 @@ export function withKnownWords(filters: Filters, key: string, known: readonly st
   });
   return new Map(filters).set(key, words);
 }
+
+/** What users call an object. */
+export interface Named {
+  readonly id: string;
+  readonly name: string;
+}
+
+/** The object with this full id, else those with this name, else those whose id starts so. */
+export function objectsCalled<T extends Named>(objects: readonly T[], wanted: string): T[] {
+  const exact = objects.find(({ id }) => id === wanted);
+  if (exact !== undefined) return [exact];
+  // An empty string matches neither objects without a name nor every id.
+  const candidates = wanted === "" ? [] : objects;
+  const named = candidates.filter(({ name }) => name === wanted);
+  return named.length > 0 ? named : candidates.filter(({ id }) => id.startsWith(wanted));
+}

@@ -3,8 +3,7 @@
  * @packageDocumentation
  */
 export { createEngineApi, type EngineApi } from "./engine-api.ts";
-export { hasStack } from "./access/access.ts";
-export { publicError, withoutCause } from "./access/public-texts.ts";
+export { hasStack, publicError, withoutCause } from "./deprecated.ts";
 export { EngineApiError, isEngineApiError } from "./errors.ts";
 export { createEventHistory, type EventHistory, type EventKinds } from "./history/event-history.ts";
 export { API_VERSION, API_VERSION_MIN } from "./http/api-version.ts";

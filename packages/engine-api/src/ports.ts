@@ -331,7 +331,7 @@ export interface EnginePorts {
   localTasks?(): LocalTasksPort | undefined;
   /** Reaches the volumes of a node, until `signal` is aborted. Default: volumes cannot be exported or imported. */
   volumes?(node: Node, signal: AbortSignal): Promise<VolumeAccess>;
-  /** Asks a node for the CPU and memory of its tasks. Rejects with the reason. Default: its route answers with status 501. */
+  /** Asks a node for the CPU and memory of its tasks. Rejects with the reason. Default: its request gets status 501. */
   usage?(
     node: Node,
     request: { readonly taskIds: readonly string[]; readonly withHistory: boolean },
@@ -346,13 +346,13 @@ export interface EnginePorts {
   attachments?(): AttachmentsPort | undefined;
   /** Returns `undefined` on workers. Default: there are only the events of the Docker Engine. */
   events?(): EventsPort | undefined;
-  /** Returns `undefined` on workers. Default: its routes answer with status 501. */
+  /** Returns `undefined` on workers. Default: its requests get status 501. */
   monitoring?(): MonitoringPort | undefined;
-  /** Returns `undefined` on workers. Default: its routes answer with status 501. */
+  /** Returns `undefined` on workers. Default: its requests get status 501. */
   artifacts?(): ArtifactsPort | undefined;
   /** Returns `undefined` on workers. Default: users cannot be invited. */
   users?(): UsersPort | undefined;
-  /** Probes the network between two nodes, given by id. Resolves to JSON. Default: its route answers with status 501. */
+  /** Probes the network between two nodes, given by id. Resolves to JSON. Default: its request gets status 501. */
   checkPath?(from: string, to: string): Promise<readonly object[]>;
   /** Writes a user's request to the node's log: each that the role `read` cannot make. Never has a body. Default: none. */
   logRequest?(entry: {

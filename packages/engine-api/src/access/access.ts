@@ -2,7 +2,7 @@ import { type Annotations, type Caller, STACK_LABEL } from "@waggle/swarm-state"
 import { EngineApiError } from "../errors.ts";
 
 /**
- * The lowest role that may use a route.
+ * The lowest role that may use a handler.
  *
  * - `read`: changes nothing, and answers with no token, key, secret or variable.
  * - `deploy`: concerns one stack, which must be one of the caller's.

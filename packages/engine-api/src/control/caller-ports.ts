@@ -1,8 +1,9 @@
+import type { FullControlApi } from "@waggle/swarm-manager";
 import type { Caller, VolumeAccess } from "@waggle/swarm-state";
+import { isRestricted, refusal, requireAccess, requireOwnService } from "../access/access.ts";
 import type { EnginePorts } from "../ports.ts";
 import { controlOf } from "./control.ts";
-import { isRestricted, refusal, requireOwnService } from "../access/access.ts";
-import { controlFor } from "./methods.ts";
+import { type Filter, METHODS } from "./methods.ts";
 
 /** The docker command prints it in place of a join token. */
 const NO_TOKEN = "only-for-administrators";
@@ -10,7 +11,7 @@ const NO_TOKEN = "only-for-administrators";
 /** Has every port, so that a new one does not compile without a decision. */
 type EveryPort = { readonly [K in keyof Required<EnginePorts>]: EnginePorts[K] | undefined };
 
-/** What routes get instead of the node's ports, for the request of a user. */
+/** What handlers get instead of the node's ports, for the request of a user. */
 export function portsFor(ports: EnginePorts, caller: Caller | undefined): EnginePorts {
   if (caller === undefined) return ports;
   const control: EnginePorts["control"] = () => {
@@ -83,4 +84,23 @@ function uploadsOnly(access: VolumeAccess, caller: Caller): VolumeAccess {
       leave: refuse,
     },
   };
+}
+
+type AnyMethod = (request: unknown, options?: unknown) => Promise<unknown>;
+
+/** The control API with the rights of a user. So a handler that only uses it cannot show or change too much. */
+function controlFor(control: FullControlApi, caller: Caller): FullControlApi {
+  const methods = control as unknown as Readonly<Record<string, AnyMethod>>;
+  const api: Record<string, AnyMethod> = {};
+  for (const [method, { rule }] of Object.entries(METHODS))
+    api[method] = async (request, options) => {
+      if (rule === "write") return control.writeAs({ caller, method, request });
+      if (rule === "plan") return control.readAs({ caller, method, request });
+      if (rule === "admin") requireAccess(caller, "admin", "read this");
+      const result = await methods[method]?.(request, options);
+      if (typeof rule === "string" || !isRestricted(caller)) return result;
+      return (rule as Filter<unknown, unknown>)(result, { caller, request, control });
+    };
+  // The table has exactly the methods of FullControlApi.
+  return api as unknown as FullControlApi;
 }

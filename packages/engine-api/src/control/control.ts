@@ -1,7 +1,7 @@
 import type { FullControlApi } from "@waggle/swarm-manager";
-import { completeControlApi } from "./complete-control.ts";
-import { EngineApiError, toApiError } from "../errors.ts";
+import { EngineApiError } from "../errors.ts";
 import type { EnginePorts } from "../ports.ts";
+import { completeControlApi } from "./complete-control.ts";
 
 const NO_MEMBER =
   'Use "docker swarm init" or "docker swarm join" to connect this node to swarm and try again.';
@@ -27,21 +27,4 @@ export function requireControl(ports: EnginePorts, status = 503): Required<FullC
   if (state === "locked") throw new EngineApiError(503, error);
   const why = state === "error" ? error : state === "inactive" ? NO_MEMBER : NO_MANAGER;
   throw new EngineApiError(status, `This node is not a swarm manager. ${why}`);
-}
-
-/**
- * If `wanted` is a full id, gets the object with one read. `undefined` for other texts or if there is no such
- * object.
- */
-export async function findById<T>(
-  wanted: string,
-  get: (id: string) => Promise<T>,
-): Promise<T | undefined> {
-  if (!/^[0-9a-z]{25}$/.test(wanted)) return undefined;
-  try {
-    return await get(wanted);
-  } catch (error) {
-    if (toApiError(error).status === 404) return undefined;
-    throw error;
-  }
 }

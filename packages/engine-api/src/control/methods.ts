@@ -1,13 +1,14 @@
 import type {
+  ControlApi,
   FullControlApi,
   FullServiceView,
   NamedObject,
+  ObjectName,
   ObjectSelection,
 } from "@waggle/swarm-manager";
-import { STACK_LABEL } from "@waggle/swarm-state";
+import { hostnameOf, STACK_LABEL, taskName } from "@waggle/swarm-state";
 import type { Annotations, Caller, Config, Network, Secret, Task } from "@waggle/swarm-state";
-import { matchesLabels } from "../filters.ts";
-import { hasStack, isRestricted, requireAccess } from "../access/access.ts";
+import { hasStack } from "../access/access.ts";
 import {
   publicAnnotations,
   publicFile,
@@ -15,7 +16,17 @@ import {
   publicService,
   publicTask,
 } from "../access/public-objects.ts";
-import { publicDeployment, publicExplanation, publicRun, publicStack } from "../access/public-texts.ts";
+import {
+  publicDeployment,
+  publicExplanation,
+  publicRun,
+  publicStack,
+} from "../access/public-texts.ts";
+import { unimplemented } from "../errors.ts";
+import { matchesLabels, type Named, objectsCalled } from "../filters.ts";
+
+type Methods = Required<FullControlApi>;
+export type MethodName = keyof Methods;
 
 interface Reading<Request> {
   readonly caller: Caller;
@@ -24,26 +35,35 @@ interface Reading<Request> {
   readonly control: FullControlApi;
 }
 
-/** Takes out of a result what the caller may not see. */
-type Filter<Request, Result> = (
+/** Removes from a result what the caller may not see. */
+export type Filter<Request, Result> = (
   result: Result,
   reading: Reading<Request>,
 ) => Result | Promise<Result>;
 
 /**
+ * What a method does for a user with a role. A function is a read with a filter.
+ *
  * - `write`, `plan`: the manager checks it against the user's rights, and names the user in the log.
  * - `public`: a read whose result has no token, key, secret, variable or error of a task.
  * - `admin`: a read only for administrators.
  */
-type Treatment<M extends keyof FullControlApi> =
+type Rule<M extends MethodName> =
   | "write"
   | "plan"
   | "public"
   | "admin"
-  | Filter<
-      Parameters<Required<FullControlApi>[M]>[0],
-      Awaited<ReturnType<Required<FullControlApi>[M]>>
-    >;
+  | Filter<Parameters<Methods[M]>[0], Awaited<ReturnType<Methods[M]>>>;
+
+/** Replaces an optional method that a control API lacks. */
+type Fallback<M extends MethodName> = (
+  this: FullControlApi,
+  ...args: Parameters<Methods[M]>
+) => ReturnType<Methods[M]>;
+
+type Method<M extends MethodName> = undefined extends ControlApi[M]
+  ? { readonly rule: Rule<M>; readonly fallback: Fallback<M> }
+  : { readonly rule: Rule<M> };
 
 function filtersOf<T>(annotationsOf: (object: T) => Annotations, hide: (object: T) => T) {
   const one = (object: T, { caller }: Pick<Reading<never>, "caller">): T =>
@@ -67,96 +87,147 @@ const networks = filtersOf<Network>(({ spec }) => spec, publicNetwork);
 const secrets = filtersOf<Secret>(({ spec }) => spec, publicFile);
 const configs = filtersOf<Config>(({ spec }) => spec, publicFile);
 
-/** Has every method, so that a new one does not compile without a decision. */
-const TREATMENTS: { readonly [M in keyof FullControlApi]-?: Treatment<M> } = {
-  findIds: "public",
-  getCluster: (cluster) => ({
-    ...cluster,
-    spec: { ...cluster.spec, ...publicAnnotations(cluster.spec) },
-    joinSecrets: { worker: "", manager: "" },
-  }),
-  listNodes: "public",
-  countNodes: "public",
-  getNode: "public",
-  listServices: services.list,
-  getService: services.one,
-  getServiceWarnings: "public",
-  listTasks: tasks.list,
-  getTask: tasks.one,
-  listNetworks: networks.list,
-  getNetwork: networks.one,
-  getNetworkWarnings: "public",
-  listSecrets: secrets.list,
-  getSecret: secrets.one,
-  listConfigs: configs.list,
-  getConfig: configs.one,
-  listVolumes: "public",
-  getVolume: "public",
-  listRoutes: "public",
-  listCertificates: "public",
-  getIssuers: "public",
-  listStacks: (stacks, { caller }) =>
-    stacks.map((stack) => (hasStack(caller, stack.name) ? stack : publicStack(stack))),
-  getStack: (stack, { caller }) => (hasStack(caller, stack.name) ? stack : publicStack(stack)),
-  listDeployments: (all, { caller, request }) =>
-    hasStack(caller, request) ? all : all.map(publicDeployment),
-  explainStack: (result, { caller, request }) =>
-    hasStack(caller, request) ? result : publicExplanation(result),
-  explain: async (result, { caller, control }) =>
-    result.kind === "node" || hasStack(caller, await stackOf(control, result))
-      ? result
-      : publicExplanation(result),
-  listJobs: (jobs, { caller }) =>
-    jobs.map((job) =>
-      hasStack(caller, job.stack)
-        ? job
-        : { ...job, lastRun: job.lastRun && publicRun(job.lastRun) },
-    ),
-  listRuns: async (runs, { caller, control, request: id }) =>
-    hasStack(caller, await stackOf(control, { kind: "service", id })) ? runs : runs.map(publicRun),
-  previewChange: "plan",
-  planStack: "plan",
-  readAs: "admin",
-  writeAs: "admin",
-  recordAction: "write",
-  shareArtifact: "write",
-  updateCluster: "write",
-  finishClusterUpgrade: "write",
-  updateNode: "write",
-  removeNode: "write",
-  createService: "write",
-  updateService: "write",
-  removeService: "write",
-  rebalanceService: "write",
-  createNetwork: "write",
-  removeNetwork: "write",
-  createAttachment: "write",
-  updateAttachment: "write",
-  removeAttachment: "write",
-  createArtifact: "write",
-  updateArtifact: "write",
-  keepArtifact: "write",
-  createSecret: "write",
-  updateSecret: "write",
-  removeSecret: "write",
-  createConfig: "write",
-  updateConfig: "write",
-  removeConfig: "write",
-  deployStack: "write",
-  removeStack: "write",
-  setAcmeAuthority: "write",
-  unsetAcmeAuthority: "write",
-  renewCertificate: "write",
-  listUsers: "admin",
-  createUser: "write",
-  updateUser: "write",
-  inviteUser: "write",
-  acceptInvitation: "admin",
-  removeUser: "write",
-  runJob: "write",
-  moveVolume: "write",
-  releaseVolume: "write",
-  removeVolume: "write",
+const none = (): Promise<readonly never[]> => Promise.resolve([]);
+
+const lacks = (feature: string) => (): Promise<never> =>
+  Promise.reject(unimplemented(`the control API of this swarm does not support ${feature}`));
+
+/** The table has every method of the control API. So a new method does not compile until it has a rule for roles. */
+export const METHODS: { readonly [M in MethodName]: Method<M> } = {
+  // The swarm and its nodes
+  findIds: { rule: "public", fallback: findIds },
+  getCluster: {
+    rule: (cluster) => ({
+      ...cluster,
+      spec: { ...cluster.spec, ...publicAnnotations(cluster.spec) },
+      joinSecrets: { worker: "", manager: "" },
+    }),
+  },
+  updateCluster: { rule: "write" },
+  finishClusterUpgrade: { rule: "write", fallback: lacks("certificates") },
+  listNodes: { rule: "public" },
+  countNodes: { rule: "public", fallback: countNodes },
+  getNode: { rule: "public" },
+  updateNode: { rule: "write" },
+  removeNode: { rule: "write" },
+
+  // Services and tasks
+  listServices: { rule: services.list },
+  getService: { rule: services.one },
+  getServiceWarnings: { rule: "public", fallback: none },
+  createService: { rule: "write" },
+  updateService: { rule: "write" },
+  removeService: { rule: "write" },
+  rebalanceService: { rule: "write", fallback: lacks("rebalancing") },
+  listTasks: { rule: tasks.list },
+  getTask: { rule: tasks.one },
+  explain: {
+    rule: async (result, { caller, control }) =>
+      result.kind === "node" || hasStack(caller, await stackOf(control, result))
+        ? result
+        : publicExplanation(result),
+    fallback: lacks("explanations"),
+  },
+  previewChange: { rule: "plan", fallback: lacks("plans") },
+
+  // Networks
+  listNetworks: { rule: networks.list, fallback: none },
+  getNetwork: { rule: networks.one, fallback: lacks("networks") },
+  getNetworkWarnings: { rule: "public", fallback: none },
+  createNetwork: { rule: "write", fallback: lacks("networks") },
+  removeNetwork: { rule: "write", fallback: lacks("networks") },
+  createAttachment: { rule: "write", fallback: lacks("attachments") },
+  updateAttachment: { rule: "write", fallback: lacks("attachments") },
+  removeAttachment: { rule: "write", fallback: lacks("attachments") },
+
+  // Secrets and configs
+  listSecrets: { rule: secrets.list, fallback: none },
+  getSecret: { rule: secrets.one, fallback: lacks("secrets") },
+  createSecret: { rule: "write", fallback: lacks("secrets") },
+  updateSecret: { rule: "write", fallback: lacks("secrets") },
+  removeSecret: { rule: "write", fallback: lacks("secrets") },
+  listConfigs: { rule: configs.list, fallback: none },
+  getConfig: { rule: configs.one, fallback: lacks("configs") },
+  createConfig: { rule: "write", fallback: lacks("configs") },
+  updateConfig: { rule: "write", fallback: lacks("configs") },
+  removeConfig: { rule: "write", fallback: lacks("configs") },
+
+  // Stacks
+  listStacks: {
+    rule: (stacks, { caller }) =>
+      stacks.map((stack) => (hasStack(caller, stack.name) ? stack : publicStack(stack))),
+    fallback: none,
+  },
+  getStack: {
+    rule: (stack, { caller }) => (hasStack(caller, stack.name) ? stack : publicStack(stack)),
+    fallback: lacks("stacks"),
+  },
+  listDeployments: {
+    rule: (all, { caller, request }) =>
+      hasStack(caller, request) ? all : all.map(publicDeployment),
+    fallback: lacks("stacks"),
+  },
+  explainStack: {
+    rule: (result, { caller, request }) =>
+      hasStack(caller, request) ? result : publicExplanation(result),
+    fallback: lacks("stacks"),
+  },
+  planStack: { rule: "plan", fallback: lacks("stacks") },
+  deployStack: { rule: "write", fallback: lacks("stacks") },
+  removeStack: { rule: "write", fallback: lacks("stacks") },
+
+  // Routes
+  listRoutes: { rule: "public", fallback: none },
+
+  // HTTPS
+  listCertificates: { rule: "public", fallback: none },
+  getIssuers: { rule: "public", fallback: lacks("certificates of routes") },
+  setAcmeAuthority: { rule: "write", fallback: lacks("certificates of routes") },
+  unsetAcmeAuthority: { rule: "write", fallback: lacks("certificates of routes") },
+  renewCertificate: { rule: "write", fallback: lacks("certificates of routes") },
+
+  // Schedules
+  listJobs: {
+    rule: (jobs, { caller }) =>
+      jobs.map((job) =>
+        hasStack(caller, job.stack)
+          ? job
+          : { ...job, lastRun: job.lastRun && publicRun(job.lastRun) },
+      ),
+    fallback: none,
+  },
+  listRuns: {
+    rule: async (runs, { caller, control, request: id }) =>
+      hasStack(caller, await stackOf(control, { kind: "service", id }))
+        ? runs
+        : runs.map(publicRun),
+    fallback: lacks("schedules"),
+  },
+  runJob: { rule: "write", fallback: lacks("schedules") },
+
+  // Volumes
+  listVolumes: { rule: "public", fallback: none },
+  getVolume: { rule: "public", fallback: lacks("pinned volumes") },
+  moveVolume: { rule: "write", fallback: lacks("pinned volumes") },
+  releaseVolume: { rule: "write", fallback: lacks("pinned volumes") },
+  removeVolume: { rule: "write", fallback: lacks("pinned volumes") },
+
+  // Users
+  listUsers: { rule: "admin", fallback: none },
+  createUser: { rule: "write", fallback: lacks("users") },
+  updateUser: { rule: "write", fallback: lacks("users") },
+  inviteUser: { rule: "write", fallback: lacks("users") },
+  acceptInvitation: { rule: "admin", fallback: lacks("users") },
+  removeUser: { rule: "write", fallback: lacks("users") },
+  readAs: { rule: "admin", fallback: lacks("users") },
+  writeAs: { rule: "admin", fallback: lacks("users") },
+  recordAction: { rule: "write", fallback: lacks("users") },
+
+  // Artifacts
+  createArtifact: { rule: "write", fallback: lacks("artifacts") },
+  updateArtifact: { rule: "write", fallback: lacks("artifacts") },
+  keepArtifact: { rule: "write", fallback: lacks("artifacts") },
+  shareArtifact: { rule: "write", fallback: lacks("users") },
 };
 
 async function stackOf(
@@ -170,21 +241,25 @@ async function stackOf(
   return labels[STACK_LABEL];
 }
 
-type Method = (request: unknown, options?: unknown) => Promise<unknown>;
+async function countNodes(this: FullControlApi): ReturnType<Methods["countNodes"]> {
+  const nodes = await this.listNodes();
+  const managers = nodes.filter(({ manager }) => manager !== undefined);
+  return { nodes: nodes.length, managers: managers.length };
+}
 
-/** The control API with the rights of a user. So a route that only uses it cannot show or change too much. */
-export function controlFor(control: FullControlApi, caller: Caller): FullControlApi {
-  const methods = control as unknown as Readonly<Record<string, Method>>;
-  const api: Record<string, Method> = {};
-  for (const [method, treatment] of Object.entries(TREATMENTS))
-    api[method] = async (request, options) => {
-      if (treatment === "write") return control.writeAs({ caller, method, request });
-      if (treatment === "plan") return control.readAs({ caller, method, request });
-      if (treatment === "admin") requireAccess(caller, "admin", "read this");
-      const result = await methods[method]?.(request, options);
-      if (typeof treatment === "string" || !isRestricted(caller)) return result;
-      return (treatment as Filter<unknown, unknown>)(result, { caller, request, control });
-    };
-  // The table has exactly the methods of FullControlApi.
-  return api as unknown as FullControlApi;
+async function findIds(this: FullControlApi, { kind, text }: ObjectName): Promise<string[]> {
+  return objectsCalled(await listNames(this, kind), text).map(({ id }) => id);
+}
+
+async function listNames(api: FullControlApi, kind: ObjectName["kind"]): Promise<readonly Named[]> {
+  if (kind === "node")
+    return (await api.listNodes()).map(({ node }) => ({ id: node.id, name: hostnameOf(node) }));
+  if (kind === "task")
+    return (await api.listTasks()).map((task) => ({ id: task.id, name: taskName(task) }));
+  const lists = { network: "listNetworks", secret: "listSecrets", config: "listConfigs" } as const;
+  const objects =
+    kind === "service"
+      ? (await api.listServices()).map(({ service }) => service)
+      : await api[lists[kind]]();
+  return objects.map(({ id, spec }) => ({ id, name: spec.name }));
 }

@@ -1,10 +1,10 @@
 import { requireAccess } from "../access/access.ts";
 import { recordRequest } from "../control/audit.ts";
-import { passOn } from "./pass-on.ts";
-import { passOnUpgrade } from "./pass-on-upgrade.ts";
 import { EngineApiError } from "../errors.ts";
 import type { Exchange, Reply } from "../http/exchange.ts";
 import type { EnginePorts, LocalEngine } from "../ports.ts";
+import { passOnUpgrade } from "./pass-on-upgrade.ts";
+import { passOn } from "./pass-on.ts";
 
 /** What only administrators may do. */
 export const USE_ENGINE = "use the node's Docker Engine";
@@ -23,7 +23,7 @@ export function requireEngine(ports: EnginePorts): LocalEngine {
  * Forwards the request to the node's Docker Engine. Pass `body` if the request's body was already read.
  * @throws EngineApiError 501 without an Engine, 503 if it does not answer.
  */
-export function passOnRoute(exchange: Exchange, body?: Uint8Array): Promise<Reply> {
+export function forwardToEngine(exchange: Exchange, body?: Uint8Array): Promise<Reply> {
   requireAccess(exchange.caller, "admin", USE_ENGINE);
   const engine = requireEngine(exchange.ports);
   recordRequest(exchange);

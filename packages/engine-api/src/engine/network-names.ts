@@ -1,10 +1,10 @@
 import type { IncomingMessage } from "node:http";
-import { passOn } from "./pass-on.ts";
-import { wholeParts } from "./whole-parts.ts";
 import type { Exchange, Reply } from "../http/exchange.ts";
 import type { EnginePorts } from "../ports.ts";
+import { forwardToEngine, requireEngine } from "./forward.ts";
 import { ENGINE_NETWORK_PREFIX, listSwarmNetworkIds } from "./node-networks.ts";
-import { passOnRoute, requireEngine } from "./forward.ts";
+import { passOn } from "./pass-on.ts";
+import { wholeParts } from "./whole-parts.ts";
 
 // The Docker Engine knows the swarm's networks by other names and ids. Clients get those of the swarm: Compose compares them,
 // and proxies look them up to skip the ingress network. Answers are changed as text, because parsing would round large numbers.
@@ -14,7 +14,7 @@ const ENGINE_NAME_START = `"${ENGINE_NETWORK_PREFIX}`;
 /** Forwards a request whose answer has containers. */
 export function passOnWithNetworkNames(exchange: Exchange): Promise<Reply> {
   const { ports, request } = exchange;
-  if (networkNames(ports).size === 0) return passOnRoute(exchange);
+  if (networkNames(ports).size === 0) return forwardToEngine(exchange);
   return passOn(requireEngine(ports), exchange, {
     path: withEngineNames(ports, request.url ?? "", (wanted, name) => wanted === name),
     rewrite: (answer) => containersWithNames(ports, answer),

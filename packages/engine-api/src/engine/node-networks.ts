@@ -1,6 +1,6 @@
 import type { NetworkJson } from "@waggle/client";
-import { askEngine, askForJson } from "./ask-engine.ts";
 import type { EnginePorts } from "../ports.ts";
+import { askEngine, askForJson } from "./ask-engine.ts";
 
 /**
  * Label of the networks that agents create in the Docker Engine for networks of the swarm. The API lists those as

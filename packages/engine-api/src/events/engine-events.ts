@@ -1,12 +1,12 @@
 import { text } from "node:stream/consumers";
 import { readWhole } from "../engine/ask-engine.ts";
 import { requestHeaders } from "../engine/headers.ts";
+import { eventsPath, eventsWithNames } from "../engine/network-names.ts";
 import { answerOf, requestEngine } from "../engine/request-engine.ts";
 import { EngineApiError, messageOf } from "../errors.ts";
 import type { Exchange } from "../http/exchange.ts";
 import { ENGINE_TIMEOUT_MS } from "../limits.ts";
 import type { LocalEngine } from "../ports.ts";
-import { eventsPath, eventsWithNames } from "../engine/network-names.ts";
 import type { EventRequest } from "./event-request.ts";
 
 /** An event of the Docker Engine, as it wrote it. */

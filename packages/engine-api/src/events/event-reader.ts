@@ -1,11 +1,11 @@
 import type { Caller } from "@waggle/swarm-state";
 import { hasStack } from "../access/access.ts";
 import { publicError } from "../access/public-texts.ts";
+import type { EventHistory } from "../history/event-history.ts";
+import { type SwarmEvent, writeEvent } from "../history/swarm-event.ts";
 import { EVENTS_PER_WRITE } from "../limits.ts";
 import type { EngineEvent } from "./engine-events.ts";
-import type { EventHistory } from "../history/event-history.ts";
 import { type EventRequest, matchesEvent } from "./event-request.ts";
-import { type SwarmEvent, writeEvent } from "../history/swarm-event.ts";
 
 /** One client's position in the history. It has no queue, so a slow client needs no memory. */
 export class EventReader {

@@ -1,8 +1,8 @@
 import { EngineApiError } from "../errors.ts";
 import { type Filters, matchesAny, matchesLabels, parseFilters } from "../filters.ts";
-import { timeParameter } from "../http/query.ts";
 import type { EventKinds } from "../history/event-history.ts";
 import { SWARM_EVENT_TYPES, type SwarmEvent } from "../history/swarm-event.ts";
+import { timeParameter } from "../http/query.ts";
 
 /** What a client asks for. Times are Unix microseconds, and both are included. */
 export interface EventRequest {

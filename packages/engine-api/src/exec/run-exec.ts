@@ -5,8 +5,8 @@ import { empty, type Exchange, type Reply } from "../http/exchange.ts";
 import { createStreamWriter } from "../http/stream-writer.ts";
 import { visibleLines } from "../json/visible-text.ts";
 import { encodeFrame, streamType } from "../logs/encode-lines.ts";
-import type { ExecStart } from "../objects/exec.ts";
 import { accessTask } from "../lookups/tasks.ts";
+import type { ExecStart } from "../objects/exec.ts";
 import { openClientStreams } from "./client-streams.ts";
 import type { ExecInstance, ExecTable } from "./exec-table.ts";
 

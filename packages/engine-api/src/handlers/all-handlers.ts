@@ -1,34 +1,38 @@
-import type { Route } from "../http/exchange.ts";
-import type { EnginePorts } from "../ports.ts";
-import { addArchiveRoutes } from "./archive.ts";
-import { addArtifactRoutes } from "./artifacts.ts";
-import { addBackupRoutes } from "./backup.ts";
-import { addCertificateRoutes } from "./https.ts";
-import { addContainerRoutes, startContainer } from "./networks/attachments.ts";
+import { forwardToEngine, USE_ENGINE } from "../engine/forward.ts";
 import { passOnWithNetworkNames } from "../engine/network-names.ts";
-import { addDistributionRoutes } from "./distribution.ts";
-import { addEventRoute } from "./events.ts";
-import { addExplainRoutes } from "./explain.ts";
-import { addExecRoutes } from "./exec.ts";
-import { addFileRoutes } from "./files.ts";
-import { addHostRoutes } from "./routes.ts";
-import { addJobRoutes } from "./schedules.ts";
-import { addLocalTaskRoutes } from "./local-tasks.ts";
-import { addLogRoutes } from "./logs.ts";
-import { addNetworkRoutes } from "./networks/handlers.ts";
-import { addNodeRoutes } from "./nodes.ts";
-import { passOnRoute, USE_ENGINE } from "../engine/forward.ts";
-import { addRebalanceRoute } from "./rebalance.ts";
-import { createRouter, type FoundRoute, type Router } from "../server/router.ts";
-import { addServiceRoutes } from "./services.ts";
-import { addStackRoutes } from "./stacks/handlers.ts";
-import { addSwarmRoutes } from "./swarm.ts";
-import { addSystemRoutes } from "./system.ts";
-import { addTaskRoutes } from "./tasks.ts";
-import { addUsageRoute } from "./usage.ts";
-import { addUserRoutes } from "./users.ts";
-import { addVolumeRoutes } from "./volumes/handlers.ts";
-import { addRoutesWithoutEngine } from "./without-engine.ts";
+import type { Handler } from "../http/exchange.ts";
+import {
+  createRouter,
+  type FoundHandler,
+  type HandlerFinder,
+  type Router,
+} from "../server/router.ts";
+import { addArchiveHandlers } from "./archive.ts";
+import { addArtifactHandlers } from "./artifacts.ts";
+import { addBackupHandlers } from "./backup.ts";
+import { addDistributionHandlers } from "./distribution.ts";
+import { addEventHandlers } from "./events.ts";
+import { addExecHandlers } from "./exec.ts";
+import { addExplainHandlers } from "./explain.ts";
+import { addFileHandlers } from "./files.ts";
+import { addHttpsHandlers } from "./https.ts";
+import { addLocalTaskHandlers } from "./local-tasks.ts";
+import { addLogHandlers } from "./logs.ts";
+import { addAttachmentHandlers, startContainer } from "./networks/attachments.ts";
+import { addNetworkHandlers } from "./networks/handlers.ts";
+import { addNodeHandlers } from "./nodes.ts";
+import { addRebalanceHandlers } from "./rebalance.ts";
+import { addRouteHandlers } from "./routes.ts";
+import { addScheduleHandlers } from "./schedules.ts";
+import { addServiceHandlers } from "./services.ts";
+import { addStackHandlers } from "./stacks/handlers.ts";
+import { addSwarmHandlers } from "./swarm.ts";
+import { addSystemHandlers } from "./system.ts";
+import { addTaskHandlers } from "./tasks.ts";
+import { addUsageHandlers } from "./usage.ts";
+import { addUserHandlers } from "./users.ts";
+import { addVolumeHandlers } from "./volumes/handlers.ts";
+import { addHandlersWithoutEngine } from "./without-engine.ts";
 
 /** A Docker Engine would answer these for its own swarm mode. */
 const SWARM_PATH =
@@ -38,37 +42,34 @@ const BUILD_PATH = /^\/(?:build|session|grpc)$/;
 const BUILD =
   "build on a manager: run `swarm-node deploy` on a machine with Docker, which builds there and uploads the image";
 
-/** All routes of the API. */
-export type Routes = (method: string, path: string, ports: EnginePorts) => FoundRoute | undefined;
-
-/** The routes that this API answers itself. */
+/** The handlers of the requests that this API answers itself. */
 export function createSwarmRouter(): Router {
   const router = createRouter();
-  addSystemRoutes(router);
-  addSwarmRoutes(router);
-  addBackupRoutes(router);
-  addArtifactRoutes(router);
-  addUserRoutes(router);
-  addVolumeRoutes(router);
-  addHostRoutes(router);
-  addCertificateRoutes(router);
-  addNodeRoutes(router);
-  addServiceRoutes(router);
-  addRebalanceRoute(router);
-  addExplainRoutes(router);
-  addStackRoutes(router);
-  addJobRoutes(router);
-  addTaskRoutes(router);
-  addUsageRoute(router);
-  addLogRoutes(router);
-  addLocalTaskRoutes(router);
-  addFileRoutes(router);
-  addNetworkRoutes(router);
-  addContainerRoutes(router);
-  addExecRoutes(router);
-  addArchiveRoutes(router);
-  addDistributionRoutes(router);
-  addEventRoute(router);
+  addSystemHandlers(router);
+  addSwarmHandlers(router);
+  addBackupHandlers(router);
+  addArtifactHandlers(router);
+  addUserHandlers(router);
+  addVolumeHandlers(router);
+  addRouteHandlers(router);
+  addHttpsHandlers(router);
+  addNodeHandlers(router);
+  addServiceHandlers(router);
+  addRebalanceHandlers(router);
+  addExplainHandlers(router);
+  addStackHandlers(router);
+  addScheduleHandlers(router);
+  addTaskHandlers(router);
+  addUsageHandlers(router);
+  addLogHandlers(router);
+  addLocalTaskHandlers(router);
+  addFileHandlers(router);
+  addNetworkHandlers(router);
+  addAttachmentHandlers(router);
+  addExecHandlers(router);
+  addArchiveHandlers(router);
+  addDistributionHandlers(router);
+  addEventHandlers(router);
   return router;
 }
 
@@ -76,25 +77,25 @@ export function createSwarmRouter(): Router {
  * Requests that do not concern the swarm are forwarded to the node's Docker Engine. A node without one answers them
  * itself.
  */
-export function createRoutes(): Routes {
+export function createHandlerFinder(): HandlerFinder {
   const router = createSwarmRouter();
   const withoutEngine = createRouter();
-  addRoutesWithoutEngine(withoutEngine);
+  addHandlersWithoutEngine(withoutEngine);
   return (method, path, ports) => {
     const found = router.find(method, path);
     if (found !== undefined || SWARM_PATH.test(path)) return found;
-    const ofEngine: FoundRoute | undefined =
+    const ofEngine: FoundHandler | undefined =
       ports.engine?.() === undefined
         ? withoutEngine.find(method, path)
-        : { method, path, access: "admin", route: engineRoute(method, path), params: {} };
+        : { method, path, access: "admin", handler: engineHandler(method, path), params: {} };
     return ofEngine && { ...ofEngine, action: BUILD_PATH.test(path) ? BUILD : USE_ENGINE };
   };
 }
 
-/** The route of a request that the node's Docker Engine answers. */
-function engineRoute(method: string, path: string): Route {
+/** The handler of a request that the node's Docker Engine answers. */
+function engineHandler(method: string, path: string): Handler {
   if (method === "GET" && ["/containers/json", "/system/df"].includes(path))
     return passOnWithNetworkNames;
   const isStart = method === "POST" && /^\/containers\/[^/]+\/(?:re)?start$/.test(path);
-  return isStart ? startContainer : passOnRoute;
+  return isStart ? startContainer : forwardToEngine;
 }

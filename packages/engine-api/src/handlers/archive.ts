@@ -1,20 +1,20 @@
-import { PassThrough } from "node:stream";
 import type { Task, TaskAccess } from "@waggle/swarm-state";
 import { enterTask } from "../control/audit.ts";
 import { EngineApiError } from "../errors.ts";
+import { streamBody } from "../http/body.ts";
 import { empty, type Exchange, type Reply } from "../http/exchange.ts";
 import { booleanParameter } from "../http/query.ts";
 import { createStreamWriter, signalOf } from "../http/stream-writer.ts";
 import { toTime } from "../json/times.ts";
 import { ARCHIVE_HELD_BYTES } from "../limits.ts";
+import { accessTask, taskHandler } from "../lookups/tasks.ts";
 import type { Router } from "../server/router.ts";
-import { accessTask, taskRoute } from "../lookups/tasks.ts";
 
 /** `docker cp` to and from tasks on any node. Requests for other containers go to the node's Docker Engine. */
-export function addArchiveRoutes(router: Router): void {
-  router.on("HEAD", "/containers/:id/archive", "deploy", taskRoute(stat));
-  router.on("GET", "/containers/:id/archive", "deploy", taskRoute(read));
-  router.on("PUT", "/containers/:id/archive", "deploy", taskRoute(write));
+export function addArchiveHandlers(router: Router): void {
+  router.on("HEAD", "/containers/:id/archive", "deploy", taskHandler(stat));
+  router.on("GET", "/containers/:id/archive", "deploy", taskHandler(read));
+  router.on("PUT", "/containers/:id/archive", "deploy", taskHandler(write));
 }
 
 async function stat(exchange: Exchange, task: Task): Promise<Reply> {
@@ -44,17 +44,12 @@ async function write(exchange: Exchange, task: Task): Promise<Reply> {
   const { request, query } = exchange;
   const path = pathOf(exchange);
   const access = await open(exchange, task);
-  // Not the request itself: after a refusal its rest is discarded, so that the client gets the answer.
-  const archive = request.pipe(new PassThrough());
-  try {
-    await access.writeArchive(path, archive, {
+  await streamBody(request, (archive) =>
+    access.writeArchive(path, archive, {
       copyOwner: booleanParameter(query, "copyUIDGID"),
       keepTypes: booleanParameter(query, "noOverwriteDirNonDir"),
-    });
-  } finally {
-    request.unpipe(archive).resume();
-    archive.destroy();
-  }
+    }),
+  );
   return empty();
 }
 

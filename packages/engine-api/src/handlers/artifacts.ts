@@ -1,16 +1,16 @@
 import { isDigest } from "@waggle/swarm-state";
 import { isRestricted, requireAccess } from "../access/access.ts";
 import { recordRequest } from "../control/audit.ts";
+import { requireControl } from "../control/control.ts";
 import { EngineApiError, unimplemented } from "../errors.ts";
-import { readJson } from "../http/body.ts";
+import { limitIdleUpload, readJson } from "../http/body.ts";
 import { empty, type Exchange, json } from "../http/exchange.ts";
 import { REMEMBERED_UPLOADS_MAX, UPLOAD_IDLE_MS_MAX } from "../limits.ts";
 import type { ArtifactsPort } from "../ports.ts";
-import { requireControl } from "../control/control.ts";
 import type { Router } from "../server/router.ts";
 
 /** The managers' store of images and bundles. Not part of Docker's API. */
-export function addArtifactRoutes(router: Router): void {
+export function addArtifactHandlers(router: Router): void {
   router.on("POST", "/blobs/missing", "deploy", async (exchange) => {
     const digests = await readJson(exchange.request);
     if (!Array.isArray(digests))
@@ -57,7 +57,7 @@ async function upload(exchange: Exchange): Promise<void> {
   if (!/^\d{1,15}$/.test(size)) throw new EngineApiError(400, "size must be a number of bytes");
   const blob = { digest: digestOf(params["digest"]), size: Number(size) };
   // The space stays claimed meanwhile.
-  request.setTimeout(UPLOAD_IDLE_MS_MAX, () => request.complete || request.destroy());
+  limitIdleUpload(request, UPLOAD_IDLE_MS_MAX);
   await store
     .upload(blob, request.iterator({ destroyOnReturn: false }))
     .finally(() => socket.setTimeout(0));

@@ -1,6 +1,7 @@
 import type { RestoreJson } from "@waggle/client";
+import { requireControl } from "../control/control.ts";
 import { EngineApiError, unimplemented } from "../errors.ts";
-import { readJson } from "../http/body.ts";
+import { limitIdleUpload, readJson } from "../http/body.ts";
 import { type Exchange, json, type Reply } from "../http/exchange.ts";
 import { strictBooleanParameter } from "../http/query.ts";
 import { createStreamWriter } from "../http/stream-writer.ts";
@@ -10,13 +11,12 @@ import { text, wrapped } from "../json/values.ts";
 import { visibleText } from "../json/visible-text.ts";
 import { UPLOAD_IDLE_MS_MAX } from "../limits.ts";
 import { AVAILABILITIES } from "../objects/node.ts";
-import { requireControl } from "../control/control.ts";
 import type { Router } from "../server/router.ts";
 
 const backupRequest = wrapped("BackupRequest", field("Key", text));
 
 /** Not part of Docker's API. */
-export function addBackupRoutes(router: Router): void {
+export function addBackupHandlers(router: Router): void {
   router.on("POST", "/swarm/backup", "admin", backup);
   const known = ["listenAddr", "advertiseAddr", "availability", "withoutNodes", "dryRun"];
   router.onStrict("/swarm/restore", "admin", known, restore);
@@ -46,7 +46,7 @@ async function restore({ ports, request, query }: Exchange): Promise<Reply> {
   if (availability === undefined && wanted !== "")
     throw new EngineApiError(400, `availability must be one of ${AVAILABILITIES.join(", ")}`);
   // The node cannot join or create a swarm meanwhile, so a client must not keep it waiting.
-  request.setTimeout(UPLOAD_IDLE_MS_MAX, () => request.complete || request.destroy());
+  limitIdleUpload(request, UPLOAD_IDLE_MS_MAX);
   const restored = await ports.swarm.restore({
     file: request.iterator({ destroyOnReturn: false }),
     key: String(request.headers["x-backup-key"] ?? ""),

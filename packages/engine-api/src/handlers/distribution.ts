@@ -1,13 +1,13 @@
 import { executorFor } from "@waggle/swarm-state";
 import { askEngine } from "../engine/ask-engine.ts";
+import { forwardToEngine } from "../engine/forward.ts";
 import { requestHeaders } from "../engine/headers.ts";
 import { type Exchange, json, type Reply } from "../http/exchange.ts";
 import type { EnginePorts } from "../ports.ts";
-import { passOnRoute } from "../engine/forward.ts";
 import type { Router } from "../server/router.ts";
 
 /** The docker command asks for an image's digest and adds it to the spec, so that all nodes run the same image. */
-export function addDistributionRoutes(router: Router): void {
+export function addDistributionHandlers(router: Router): void {
   router.on("GET", "/distribution/*", "deploy", inspect);
 }
 
@@ -15,7 +15,7 @@ async function inspect(exchange: Exchange): Promise<Reply> {
   const { ports, request } = exchange;
   const image = imageOf(exchange);
   if (executorFor(image) === "process" || ports.engine?.() === undefined) return withoutDigest();
-  if (!(await isOnlyHere(ports, image))) return passOnRoute(exchange);
+  if (!(await isOnlyHere(ports, image))) return forwardToEngine(exchange);
   const path = request.url ?? "";
   const answer = await askEngine(ports, { path, headers: requestHeaders(request) });
   return answer === undefined ? withoutDigest() : json(JSON.parse(answer.text));

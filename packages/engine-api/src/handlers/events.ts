@@ -1,15 +1,15 @@
 import { requireAccess } from "../access/access.ts";
+import { requireControl } from "../control/control.ts";
+import { passOnEvents } from "../engine/network-names.ts";
 import { unimplemented } from "../errors.ts";
 import { readEventRequest } from "../events/event-request.ts";
 import { streamEvents } from "../events/stream-events.ts";
 import { createTurns } from "../http/turns.ts";
 import { EVENT_TURN_MS } from "../limits.ts";
-import { passOnEvents } from "../engine/network-names.ts";
-import { requireControl } from "../control/control.ts";
 import type { Router } from "../server/router.ts";
 
 /** Events of the swarm, on managers, and those of the node's Docker Engine. */
-export function addEventRoute(router: Router): void {
+export function addEventHandlers(router: Router): void {
   const turns = createTurns(EVENT_TURN_MS);
   router.on("GET", "/events", "read", (exchange) => {
     const { ports } = exchange;

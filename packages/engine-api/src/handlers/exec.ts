@@ -2,6 +2,8 @@ import type { ExecJson } from "@waggle/client";
 import { type Task, taskName } from "@waggle/swarm-state";
 import { requireAccess } from "../access/access.ts";
 import { enterTask } from "../control/audit.ts";
+import { requireControl } from "../control/control.ts";
+import { forwardToEngine } from "../engine/forward.ts";
 import { readUpgradeBody } from "../engine/upgrade-body.ts";
 import { EngineApiError } from "../errors.ts";
 import { type ExecInstance, ExecTable } from "../exec/exec-table.ts";
@@ -9,25 +11,23 @@ import { runAttached, runDetached } from "../exec/run-exec.ts";
 import { collectJson, parseJson, readBytes, readJson } from "../http/body.ts";
 import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
 import { findNetworksOf } from "../lookups/objects.ts";
+import { taskHandler } from "../lookups/tasks.ts";
 import { execStart, readExecCommand, readTerminalSize } from "../objects/exec.ts";
 import { writeTask } from "../objects/task.ts";
-import { requireControl } from "../control/control.ts";
-import { passOnRoute } from "../engine/forward.ts";
 import type { Router } from "../server/router.ts";
-import { taskRoute } from "../lookups/tasks.ts";
 
-type ExecRoute = (exchange: Exchange, instance: ExecInstance) => Promise<Reply> | Reply;
+type ExecHandler = (exchange: Exchange, instance: ExecInstance) => Promise<Reply> | Reply;
 
 /** `docker exec` into tasks on any node. Requests for other containers go to the node's Docker Engine. */
-export function addExecRoutes(router: Router): void {
+export function addExecHandlers(router: Router): void {
   const table = new ExecTable();
-  const onExec = (method: "GET" | "POST", action: string, route: ExecRoute): void =>
+  const onExec = (method: "GET" | "POST", action: string, handler: ExecHandler): void =>
     router.on(method, `/exec/:id/${action}`, "deploy", (exchange) => {
       const instance = table.get(exchange.params["id"] ?? "");
-      if (instance === undefined) return passOnRoute(exchange);
+      if (instance === undefined) return forwardToEngine(exchange);
       if (instance.user !== exchange.caller?.name)
         requireAccess(exchange.caller, "admin", "use the command of another user");
-      return route(exchange, instance);
+      return handler(exchange, instance);
     });
   const create = async (exchange: Exchange, task: Task): Promise<Reply> => {
     const { request, caller } = exchange;
@@ -36,8 +36,8 @@ export function addExecRoutes(router: Router): void {
     await enterTask(exchange, "exec", task);
     return json({ Id: table.add(task, command, caller?.name).id }, 201);
   };
-  router.on("GET", "/containers/:id/json", "deploy", taskRoute(inspectTask));
-  router.on("POST", "/containers/:id/exec", "deploy", taskRoute(create));
+  router.on("GET", "/containers/:id/json", "deploy", taskHandler(inspectTask));
+  router.on("POST", "/containers/:id/exec", "deploy", taskHandler(create));
   onExec("POST", "start", (exchange, instance) => start(exchange, table, instance));
   onExec("POST", "resize", resize);
   onExec("GET", "json", (_exchange, instance) => json(writeExec(instance)));

@@ -1,20 +1,20 @@
 import type { ProposedChange } from "@waggle/swarm-manager";
 import type { Service, ServiceSpec } from "@waggle/swarm-state";
+import { requireControl } from "../control/control.ts";
 import { EngineApiError } from "../errors.ts";
 import { readJson } from "../http/body.ts";
 import { type Exchange, json } from "../http/exchange.ts";
 import { field, record } from "../json/record.ts";
 import { count, nullable, text } from "../json/values.ts";
 import { findId } from "../lookups/objects.ts";
+import { tasksOfReplica } from "../lookups/tasks.ts";
 import { writeExplanation, writePreview } from "../objects/explanation.ts";
+import { randomServiceName } from "../objects/service-names.ts";
 import { serviceSpec } from "../objects/service-spec.ts";
 import { withChosenSignal } from "../objects/stop-signal.ts";
-import { randomServiceName } from "../objects/service-names.ts";
-import { requireControl } from "../control/control.ts";
 import type { Router } from "../server/router.ts";
 import { resolveSpec } from "./services.ts";
 import { explainUncreated } from "./stacks/handlers.ts";
-import { tasksOfReplica } from "../lookups/tasks.ts";
 
 const planRequest = record("PlanRequest", {
   fields: {
@@ -39,7 +39,7 @@ const ACTIONS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Why objects are in their state, and what a change would do. Not part of Docker's API. */
-export function addExplainRoutes(router: Router): void {
+export function addExplainHandlers(router: Router): void {
   for (const kind of ["service", "task", "node"] as const) {
     router.on("GET", `/${kind}s/:id/explain`, "read", async ({ ports, params }) => {
       const control = requireControl(ports);

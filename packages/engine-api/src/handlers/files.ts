@@ -1,6 +1,7 @@
 import type { FileJson } from "@waggle/client";
 import type { ObjectSelection } from "@waggle/swarm-manager";
 import type { Config, Secret } from "@waggle/swarm-state";
+import { requireControl } from "../control/control.ts";
 import { type Filters, objectSelection, parseFilters } from "../filters.ts";
 import { readJson } from "../http/body.ts";
 import { empty, type Exchange, json, listOf } from "../http/exchange.ts";
@@ -8,19 +9,18 @@ import { versionParameter } from "../http/query.ts";
 import { findId } from "../lookups/objects.ts";
 import { fileSpecs } from "../objects/file-spec.ts";
 import { writeMeta } from "../objects/meta.ts";
-import { requireControl } from "../control/control.ts";
 import type { Router } from "../server/router.ts";
 
 const filterKeys = ["id", "name", "names", "label"] as const;
 
-/** Routes of secrets and configs. */
-export function addFileRoutes(router: Router): void {
-  addRoutes(router, "secret", "Secret");
-  addRoutes(router, "config", "Config");
+/** Handlers of secrets and configs. */
+export function addFileHandlers(router: Router): void {
+  addHandlers(router, "secret", "Secret");
+  addHandlers(router, "config", "Config");
 }
 
 /** @param noun - The kind in the names of the control API's methods. */
-function addRoutes(router: Router, kind: "secret" | "config", noun: "Secret" | "Config"): void {
+function addHandlers(router: Router, kind: "secret" | "config", noun: "Secret" | "Config"): void {
   const path = `/${kind}s`;
   const codec = fileSpecs[kind];
   const write = (file: Secret | Config): FileJson => ({

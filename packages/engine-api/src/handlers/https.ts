@@ -1,13 +1,13 @@
 import { domainToASCII } from "node:url";
-import type { AcmeJson } from "@waggle/client";
-import type { AcmeRequest } from "@waggle/swarm-manager";
+import type { AcmeJson, CertificateJson } from "@waggle/client";
+import type { AcmeRequest, CertificateView } from "@waggle/swarm-manager";
+import { requireControl } from "../control/control.ts";
 import { EngineApiError } from "../errors.ts";
 import { readJson } from "../http/body.ts";
 import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
 import { field, record } from "../json/record.ts";
+import { toOptionalTime, toTime } from "../json/times.ts";
 import { flag, optional, text } from "../json/values.ts";
-import { writeCertificate } from "../objects/certificate.ts";
-import { requireControl } from "../control/control.ts";
 import type { Router } from "../server/router.ts";
 
 const acmeRequest = record("AcmeRequest", {
@@ -22,8 +22,8 @@ const acmeRequest = record("AcmeRequest", {
   isStrict: true,
 });
 
-/** The automatic certificates of routes, and their authorities. Not part of Docker's API. */
-export function addCertificateRoutes(router: Router): void {
+/** HTTPS for routes: the certificates of host names, and their authorities. Not part of Docker's API. */
+export function addHttpsHandlers(router: Router): void {
   router.on("GET", "/certificates", "read", async ({ ports, query }) => {
     const host = query.get("host") ?? "";
     const selection = host === "" ? {} : { host: hostOf(host) };
@@ -88,4 +88,25 @@ function hostOf(name: string): string {
   const host = /^[^/\\?#]{1,254}$/.test(name) ? domainToASCII(name.replace(/\.$/, "")) : "";
   if (host !== "") return host;
   throw new EngineApiError(400, "expected a host name, such as shop.example.com");
+}
+
+function writeCertificate(view: CertificateView): CertificateJson {
+  const { issued, problem, nextAttemptMs } = view;
+  return {
+    Host: view.host,
+    State: view.state,
+    ...(issued && {
+      Source: issued.directoryUrl === undefined ? "swarm" : "acme",
+      Issuer: issued.issuerName,
+      Serial: issued.serial,
+      NotBefore: toTime(issued.notBeforeMs),
+      NotAfter: toTime(issued.notAfterMs),
+      RenewAt: toTime(issued.renewAtMs),
+    }),
+    Problem: problem && { Cause: problem.cause, Message: problem.message },
+    NextAttempt: toOptionalTime(nextAttemptMs),
+    InUse: view.isUsed,
+    Renewing: view.isRequested,
+    Summary: view.summary,
+  };
 }

@@ -3,11 +3,11 @@ import { EngineApiError } from "../errors.ts";
 import { type Exchange, listOf } from "../http/exchange.ts";
 import { writeLocalTask } from "../objects/task.ts";
 import type { LocalTasksPort } from "../ports.ts";
-import { logParameters, stream } from "./logs.ts";
 import type { Router } from "../server/router.ts";
+import { logParameters, stream } from "./logs.ts";
 
 /** This node's own tasks and their logs, which need no manager. Not part of Docker's API. */
-export function addLocalTaskRoutes(router: Router): void {
+export function addLocalTaskHandlers(router: Router): void {
   router.on("GET", "/swarm/local-tasks", "admin", (exchange) => {
     const name = exchange.query.get("name");
     const tasks = portOf(exchange).tasks();

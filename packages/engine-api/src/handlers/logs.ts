@@ -1,18 +1,17 @@
 import type { Task } from "@waggle/swarm-state";
 import { requireOwnService } from "../access/access.ts";
+import { requireControl } from "../control/control.ts";
 import { EngineApiError } from "../errors.ts";
 import type { Exchange, Reply } from "../http/exchange.ts";
 import { booleanParameter, timeParameter } from "../http/query.ts";
 import { streamType } from "../logs/encode-lines.ts";
 import { type LogSource, type LogStreamOptions, streamLogs } from "../logs/stream-logs.ts";
+import { findById, findService, findTask } from "../lookups/objects.ts";
 import type { LogsPort } from "../ports.ts";
-import { findById, requireControl } from "../control/control.ts";
 import type { Router } from "../server/router.ts";
-import { findService } from "./services.ts";
-import { findTask } from "./tasks.ts";
 
 /** Logs of services and tasks. */
-export function addLogRoutes(router: Router): void {
+export function addLogHandlers(router: Router): void {
   router.on("GET", "/services/:id/logs", "deploy", async (exchange) => {
     const options = logParameters(exchange.query);
     const { service } = await findService(exchange);

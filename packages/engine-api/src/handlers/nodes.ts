@@ -1,18 +1,18 @@
 import type { NodeView, ReadOptions } from "@waggle/swarm-manager";
+import { requireControl } from "../control/control.ts";
 import { unimplemented } from "../errors.ts";
 import { filterWords, labelFilters, objectSelection, parseFilters } from "../filters.ts";
 import { readJson } from "../http/body.ts";
 import { empty, type Exchange, json, listOf, type Reply } from "../http/exchange.ts";
 import { booleanParameter, pageParameters, versionParameter } from "../http/query.ts";
-import { findId } from "../lookups/objects.ts";
+import { findById, findId } from "../lookups/objects.ts";
 import { nodeSpec, writeNode } from "../objects/node.ts";
-import { findById, requireControl } from "../control/control.ts";
 import type { Router } from "../server/router.ts";
 
 const filterKeys = ["id", "name", "label", "node.label", "role", "membership"] as const;
 
 /** Nodes of the swarm. */
-export function addNodeRoutes(router: Router): void {
+export function addNodeHandlers(router: Router): void {
   router.on("GET", "/nodes", "read", list);
   router.on("GET", "/nodes/:id", "read", async (exchange) => json(writeNode(await find(exchange))));
   router.on("POST", "/nodes/:id/update", "admin", update);

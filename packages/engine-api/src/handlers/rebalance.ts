@@ -1,11 +1,11 @@
 import type { RebalanceJson } from "@waggle/client";
 import { hostnameOf } from "@waggle/swarm-state";
+import { requireControl } from "../control/control.ts";
 import { readJson } from "../http/body.ts";
 import { type Exchange, json, type Reply } from "../http/exchange.ts";
 import { field, record } from "../json/record.ts";
 import { flag, texts } from "../json/values.ts";
 import { findId } from "../lookups/objects.ts";
-import { requireControl } from "../control/control.ts";
 import type { Router } from "../server/router.ts";
 
 /** `Services` has names, ids or unique starts of ids. Empty means all. */
@@ -15,7 +15,7 @@ const rebalanceRequest = record("RebalanceRequest", {
 });
 
 /** Moves tasks so that services are spread evenly. Not part of Docker's API. */
-export function addRebalanceRoute(router: Router): void {
+export function addRebalanceHandlers(router: Router): void {
   router.onStrict("/services/rebalance", "admin", [], rebalance);
 }
 

@@ -1,13 +1,13 @@
 import type { RouteJson } from "@waggle/client";
 import type { RouteView } from "@waggle/swarm-manager";
 import { STACK_LABEL } from "@waggle/swarm-state";
+import { requireControl } from "../control/control.ts";
 import { json } from "../http/exchange.ts";
 import { visibleText } from "../json/visible-text.ts";
-import { requireControl } from "../control/control.ts";
 import type { Router } from "../server/router.ts";
 
 /** The routes from host names to services. Not part of Docker's API. */
-export function addHostRoutes(router: Router): void {
+export function addRouteHandlers(router: Router): void {
   router.on("GET", "/routes", "read", async ({ ports }) =>
     json((await requireControl(ports).listRoutes()).map(writeRoute)),
   );

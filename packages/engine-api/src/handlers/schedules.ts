@@ -1,12 +1,15 @@
+import type { JobJson, JobRunJson } from "@waggle/client";
+import type { JobView, RunView } from "@waggle/swarm-manager";
+import { requireControl } from "../control/control.ts";
 import { json, listOf } from "../http/exchange.ts";
 import { strictBooleanParameter } from "../http/query.ts";
+import { toOptionalTime, toTime } from "../json/times.ts";
+import { visibleText } from "../json/visible-text.ts";
 import { findId } from "../lookups/objects.ts";
-import { writeJob, writeRun } from "../objects/job.ts";
-import { requireControl } from "../control/control.ts";
 import type { Router } from "../server/router.ts";
 
 /** Scheduled jobs. Not part of Docker's API. `:id` names a service. */
-export function addJobRoutes(router: Router): void {
+export function addScheduleHandlers(router: Router): void {
   router.on("GET", "/jobs", "read", async ({ ports }) =>
     listOf(await requireControl(ports).listJobs(), writeJob),
   );
@@ -22,4 +25,41 @@ export function addJobRoutes(router: Router): void {
     const run = await control.runJob({ id, replace });
     return json(writeRun({ run, message: "", taskIds: [] }));
   });
+}
+
+function writeJob(job: JobView): JobJson {
+  const { spec, nextAtMs, lastRun, lastSuccessAtMs } = job;
+  return {
+    ID: job.id,
+    Name: job.name,
+    Stack: job.stack,
+    Schedule: {
+      Cron: spec.cron,
+      TimeZone: spec.timeZone,
+      Overlap: spec.overlap,
+      OnLost: spec.onLost,
+      TimeoutMs: spec.timeoutMs,
+      DeadlineMs: spec.deadlineMs,
+    },
+    NextRunAt: toOptionalTime(nextAtMs),
+    LastRun: lastRun && writeRun(lastRun),
+    LastSuccessAt: toOptionalTime(lastSuccessAtMs),
+  };
+}
+
+function writeRun({ run, message, taskIds }: RunView): JobRunJson {
+  const common = { Message: visibleText(message), TaskIDs: taskIds };
+  if ("reason" in run) {
+    const SkippedUntil = run.toMs === run.fromMs ? undefined : toTime(run.toMs);
+    return { State: "skipped", ScheduledAt: toTime(run.fromMs), SkippedUntil, ...common };
+  }
+  return {
+    Number: run.iteration,
+    State: run.state,
+    ScheduledAt: toOptionalTime(run.scheduledAtMs),
+    StartedAt: toTime(run.startedAtMs),
+    DurationMs: run.durationMs,
+    ExitCode: run.exitCode,
+    ...common,
+  };
 }

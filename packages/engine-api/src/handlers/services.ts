@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import type { FullControlApi, ReadOptions, ServiceView } from "@waggle/swarm-manager";
+import type { FullControlApi, ServiceView } from "@waggle/swarm-manager";
 import type { NetworkAddress, Service, ServiceSpec } from "@waggle/swarm-state";
+import { requireControl } from "../control/control.ts";
 import { EngineApiError } from "../errors.ts";
 import { filterWords, objectSelection, parseFilters } from "../filters.ts";
 import { speaksAtLeast } from "../http/api-version.ts";
@@ -8,24 +9,23 @@ import { readJson } from "../http/body.ts";
 import { empty, type Exchange, json, listOf, type Reply } from "../http/exchange.ts";
 import { pageParameters, strictBooleanParameter, versionParameter } from "../http/query.ts";
 import { readWithWarnings } from "../json/ignored-fields.ts";
-import { findId, findNetworksOf } from "../lookups/objects.ts";
+import { resolveNetworks } from "../lookups/networks.ts";
+import { findNetworksOf, findService } from "../lookups/objects.ts";
 import { withOwnFields } from "../objects/own-fields.ts";
 import { refuseForProcess } from "../objects/process-image.ts";
-import { writeService } from "../objects/service.ts";
+import { randomServiceName } from "../objects/service-names.ts";
 import { serviceSpec } from "../objects/service-spec.ts";
 import { serviceWarnings } from "../objects/service-warnings.ts";
+import { writeService } from "../objects/service.ts";
 import { withChosenSignal } from "../objects/stop-signal.ts";
-import { randomServiceName } from "../objects/service-names.ts";
-import { findById, requireControl } from "../control/control.ts";
-import { resolveNetworks } from "../lookups/networks.ts";
-import { withRegistryAuth } from "./registry-auth.ts";
 import type { Router } from "../server/router.ts";
+import { withRegistryAuth } from "./registry-auth.ts";
 
 const filterKeys = ["id", "name", "label", "mode", "runtime"] as const;
 const modes = ["replicated", "global", "replicated-job", "global-job"] as const;
 
 /** Services of the swarm. */
-export function addServiceRoutes(router: Router): void {
+export function addServiceHandlers(router: Router): void {
   router.on("GET", "/services", "read", list);
   router.on("POST", "/services/create", "deploy", create);
   router.on("GET", "/services/:id", "read", inspect);
@@ -35,17 +35,6 @@ export function addServiceRoutes(router: Router): void {
     await requireControl(exchange.ports).removeService({ id: service.id });
     return empty();
   });
-}
-
-/** Finds the service of the path. */
-export async function findService(
-  { ports, params }: Exchange,
-  options?: ReadOptions,
-): Promise<ServiceView> {
-  const control = requireControl(ports);
-  const wanted = params["id"] ?? "";
-  const found = await findById(wanted, (id) => control.getService(id, options));
-  return found ?? control.getService(await findId(control, "service", wanted));
 }
 
 async function list({ ports, query, version }: Exchange): Promise<Reply> {

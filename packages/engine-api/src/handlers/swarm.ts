@@ -1,4 +1,5 @@
 import type { RecoveryJson, SwarmJson } from "@waggle/client";
+import { requireControl } from "../control/control.ts";
 import { EngineApiError, unimplemented } from "../errors.ts";
 import { readJson } from "../http/body.ts";
 import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
@@ -12,11 +13,10 @@ import {
 } from "../objects/swarm-requests.ts";
 import { readOwnRoot, readSwarmSpec } from "../objects/swarm-spec.ts";
 import type { EnginePorts, MonitoringPort } from "../ports.ts";
-import { requireControl } from "../control/control.ts";
 import type { Router } from "../server/router.ts";
 
 /** This node's membership, and the settings of the swarm. */
-export function addSwarmRoutes(router: Router): void {
+export function addSwarmHandlers(router: Router): void {
   router.on("POST", "/swarm/init", "admin", init);
   router.onStrict("/swarm/recover", "admin", [], recover);
   router.on("POST", "/swarm/join", "admin", join);

@@ -1,12 +1,13 @@
 import type { IncomingHttpHeaders } from "node:http";
 import type { InfoJson, SwarmInfoJson } from "@waggle/client";
+import { controlOf } from "../control/control.ts";
 import { askEngine, askForJson } from "../engine/ask-engine.ts";
 import { messageOf } from "../errors.ts";
 import { API_VERSION, commonApiVersion } from "../http/api-version.ts";
-import { type Exchange, json, type Reply, type Route } from "../http/exchange.ts";
-import { toTime } from "../json/times.ts";
-import { rootWarnings, writeCluster } from "../objects/cluster.ts";
+import { type Exchange, type Handler, json, type Reply } from "../http/exchange.ts";
+import { toOptionalTime } from "../json/times.ts";
 import { ENGINE_PING_TIMEOUT_MS } from "../limits.ts";
+import { rootWarnings, writeCluster } from "../objects/cluster.ts";
 import {
   type EngineInfo,
   type EngineVersion,
@@ -15,11 +16,10 @@ import {
   writeVersionWithEngine,
 } from "../objects/system.ts";
 import type { EnginePorts, LocalRaftStatus } from "../ports.ts";
-import { controlOf } from "../control/control.ts";
 import type { Router } from "../server/router.ts";
 
 /** Ping, version and info, which clients request first. */
-export function addSystemRoutes(router: Router): void {
+export function addSystemHandlers(router: Router): void {
   const ping = createPing();
   router.on("GET", "/_ping", "read", ping);
   router.on("HEAD", "/_ping", "read", ping);
@@ -28,7 +28,7 @@ export function addSystemRoutes(router: Router): void {
 }
 
 /** Clients use the returned API version for all later requests, to the swarm and to the Docker Engine. */
-function createPing(): Route {
+function createPing(): Handler {
   // If the Engine is slow, its last answer counts. Otherwise the client would use an API version that the Engine refuses.
   let last: IncomingHttpHeaders = {};
   return async ({ response, ports }) => {
@@ -64,7 +64,7 @@ async function info({ ports }: Exchange): Promise<Reply> {
     askForJson<EngineInfo>(ports, "/info"),
   ]);
   const isSilent = engine === undefined && ports.engine?.() !== undefined;
-  const aloneSince = swarm.aloneSinceMs === undefined ? undefined : toTime(swarm.aloneSinceMs);
+  const aloneSince = toOptionalTime(swarm.aloneSinceMs);
   const warnings = [
     ...(aloneSince === undefined ? [] : [aloneWarning(aloneSince)]),
     ...(isSilent ? ["WARNING: the container engine of this node does not answer"] : []),

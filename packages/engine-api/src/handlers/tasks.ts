@@ -1,5 +1,6 @@
 import type { FullControlApi, TaskSelection } from "@waggle/swarm-manager";
-import { type Task, TASK_STATES } from "@waggle/swarm-state";
+import { TASK_STATES } from "@waggle/swarm-state";
+import { requireControl } from "../control/control.ts";
 import {
   type Filters,
   filterWords,
@@ -7,11 +8,10 @@ import {
   objectSelection,
   parseFilters,
 } from "../filters.ts";
-import { booleanParameterValue, pageParameters } from "../http/query.ts";
 import { type Exchange, json, listOf, type Reply } from "../http/exchange.ts";
-import { findId, findNetworksOf } from "../lookups/objects.ts";
+import { booleanParameterValue, pageParameters } from "../http/query.ts";
+import { findId, findNetworksOf, findTask } from "../lookups/objects.ts";
 import { writeTask } from "../objects/task.ts";
-import { requireControl } from "../control/control.ts";
 import type { Router } from "../server/router.ts";
 
 const filterKeys = [
@@ -29,19 +29,13 @@ const filterKeys = [
 const stateNames = [...TASK_STATES, "allocated"];
 
 /** Tasks of services, including ended ones. */
-export function addTaskRoutes(router: Router): void {
+export function addTaskHandlers(router: Router): void {
   router.on("GET", "/tasks", "read", list);
   router.on("GET", "/tasks/:id", "read", async (exchange) => {
     const task = await findTask(exchange);
     const control = requireControl(exchange.ports);
     return json(writeTask(task, await findNetworksOf(control, [task], (one) => one.addresses)));
   });
-}
-
-/** Finds the task of the path. */
-export async function findTask({ ports, params }: Exchange): Promise<Task> {
-  const control = requireControl(ports);
-  return control.getTask(await findId(control, "task", params["id"] ?? ""));
 }
 
 async function list({ ports, query }: Exchange): Promise<Reply> {

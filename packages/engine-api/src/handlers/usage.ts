@@ -2,17 +2,17 @@ import type { UsageJson } from "@waggle/client";
 import type { FullControlApi } from "@waggle/swarm-manager";
 import { hostnameOf, STACK_LABEL, USAGE_POINTS_MAX, USAGE_STEP_MS } from "@waggle/swarm-state";
 import type { Node, Task, TaskUsage } from "@waggle/swarm-state";
+import { requireControl } from "../control/control.ts";
 import { EngineApiError, messageOf, unimplemented } from "../errors.ts";
 import { type Exchange, json, type Reply } from "../http/exchange.ts";
 import { booleanParameter } from "../http/query.ts";
 import { USAGE_NODES_MAX, USAGE_TASKS_MAX } from "../limits.ts";
 import { findId } from "../lookups/objects.ts";
 import { groupBy, isRunning, writeUsage } from "../objects/usage.ts";
-import { requireControl } from "../control/control.ts";
 import type { Router } from "../server/router.ts";
 
 /** The CPU and memory of tasks and services. Not part of Docker's API. */
-export function addUsageRoute(router: Router): void {
+export function addUsageHandlers(router: Router): void {
   router.on("GET", "/usage", "read", measure);
 }
 

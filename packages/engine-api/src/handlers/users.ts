@@ -1,5 +1,6 @@
 import type { InvitationJson, UserJson, WhoAmIJson } from "@waggle/client";
 import { ROLES, type User } from "@waggle/swarm-state";
+import { requireControl } from "../control/control.ts";
 import { EngineApiError, unimplemented } from "../errors.ts";
 import { readJson } from "../http/body.ts";
 import { empty, type Exchange, json, listOf, type Reply } from "../http/exchange.ts";
@@ -7,7 +8,6 @@ import { field, record } from "../json/record.ts";
 import { toTime } from "../json/times.ts";
 import { duration, flag, invalid, nullable, text, texts, word } from "../json/values.ts";
 import { writeMeta } from "../objects/meta.ts";
-import { requireControl } from "../control/control.ts";
 import type { Router } from "../server/router.ts";
 
 const DEFAULT_VALIDITY_MS = 86_400_000;
@@ -36,7 +36,7 @@ const inviteRequest = record("InviteRequest", {
 });
 
 /** Users and their invitations. Not part of Docker's API. */
-export function addUserRoutes(router: Router): void {
+export function addUserHandlers(router: Router): void {
   router.on("GET", "/whoami", "read", whoAmI);
   router.on("GET", "/users", "admin", async ({ ports }) =>
     listOf(await requireControl(ports).listUsers(), writeUser),

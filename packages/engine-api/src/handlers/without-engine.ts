@@ -1,6 +1,6 @@
+import { requireEngine } from "../engine/forward.ts";
 import { EngineApiError } from "../errors.ts";
 import { type Exchange, json, type Reply } from "../http/exchange.ts";
-import { requireEngine } from "../engine/forward.ts";
 import type { Router } from "../server/router.ts";
 
 /** Paths of the Docker Engine's own API. */
@@ -16,14 +16,14 @@ const enginePaths = [
   "/volumes/*",
 ] as const;
 
-/** Names of images and plugins can contain slashes, so one route handles all paths below. */
+/** Names of images and plugins can contain slashes, so one handler takes all paths below. */
 const pathsOfNames = ["/images/*", "/plugins/*"] as const;
 
 /**
  * Responses of a node without a Docker Engine. Lists are empty and names are not found, so that `docker ps` and `docker
  * inspect` work. All other requests fail with an error that says what is missing.
  */
-export function addRoutesWithoutEngine(router: Router): void {
+export function addHandlersWithoutEngine(router: Router): void {
   for (const path of ["/containers/json", "/images/json", "/plugins"]) {
     router.on("GET", path, "admin", () => json([]));
   }

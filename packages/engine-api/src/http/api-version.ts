@@ -7,14 +7,14 @@ export const API_VERSION = "1.50";
 export const API_VERSION_MIN = "1.24";
 
 /**
- * Splits `/v1.44/services` into version and route. Without a version in the path, the newest one applies.
+ * Splits `/v1.44/services` into version and the rest. Without a version in the path, the newest one applies.
  * @throws EngineApiError 400 if the version is too new.
  */
 export function splitVersion(path: string): {
   readonly version: ApiVersion;
-  readonly route: string;
+  readonly rest: string;
 } {
-  const [, text = API_VERSION, route = path] = /^\/v([0-9][0-9.]*)(\/.*)$/.exec(path) ?? [];
+  const [, text = API_VERSION, rest = path] = /^\/v([0-9][0-9.]*)(\/.*)$/.exec(path) ?? [];
   const version = parseVersion(text);
   if (isOlder(parseVersion(API_VERSION), version)) {
     throw new EngineApiError(
@@ -22,7 +22,7 @@ export function splitVersion(path: string): {
       `client version ${text} is too new. Maximum supported API version is ${API_VERSION}`,
     );
   }
-  return { version, route };
+  return { version, rest };
 }
 
 /** The newest version that both this API and the node's Docker Engine support. */

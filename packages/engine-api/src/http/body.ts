@@ -1,7 +1,8 @@
 import type { IncomingMessage } from "node:http";
+import { PassThrough, type Readable } from "node:stream";
 import { EngineApiError, messageOf } from "../errors.ts";
-import { JsonCounter } from "./json-counter.ts";
 import { JSON_VALUES_MAX, REQUEST_BODY_BYTES_MAX, REQUEST_TIMEOUT_MS } from "../limits.ts";
+import { JsonCounter } from "./json-counter.ts";
 
 /** How large a body may be. */
 interface BodyLimits {
@@ -70,4 +71,23 @@ export async function collectJson(
     chunks.push(bytes);
   }
   return Buffer.concat(chunks);
+}
+
+/** Ends a request whose client sends no part of its body for `idleMs`. */
+export function limitIdleUpload(request: IncomingMessage, idleMs: number): void {
+  request.setTimeout(idleMs, () => request.complete || request.destroy());
+}
+
+/** Passes the body to `read`. Discards the part that `read` leaves unread, so that the client gets the answer. */
+export async function streamBody<T>(
+  request: IncomingMessage,
+  read: (body: Readable) => Promise<T>,
+): Promise<T> {
+  const body = request.pipe(new PassThrough());
+  try {
+    return await read(body);
+  } finally {
+    request.unpipe(body).resume();
+    body.destroy();
+  }
 }

@@ -3,7 +3,7 @@ import type { Duplex } from "node:stream";
 import type { Caller } from "@waggle/swarm-state";
 import type { EnginePorts } from "../ports.ts";
 
-/** A request with everything that its route needs. */
+/** A request with everything that its handler needs. */
 export interface Exchange {
   readonly ports: EnginePorts;
   /** The authenticated user. `undefined` on the local socket, whose clients are administrators. */
@@ -24,7 +24,7 @@ export interface ApiVersion {
   readonly minor: number;
 }
 
-/** The result of a route. `handled`: the route has written the response itself. */
+/** The result of a handler. `handled`: the handler has written the response itself. */
 export type Reply =
   | { readonly type: "json"; readonly status: number; readonly body: unknown }
   | { readonly type: "empty"; readonly status: number }
@@ -33,7 +33,7 @@ export type Reply =
   | { readonly type: "redirect"; readonly location: string }
   | { readonly type: "handled" };
 
-export type Route = (exchange: Exchange) => Promise<Reply> | Reply;
+export type Handler = (exchange: Exchange) => Promise<Reply> | Reply;
 
 export function json(body: unknown, status = 200): Reply {
   return { type: "json", status, body };

@@ -14,6 +14,11 @@ export function toTime(ms: number): string {
   return toExactTime(ms).replace(/\.?0+Z$/, "Z");
 }
 
+/** Like {@link toTime}, for a time that may be missing. */
+export function toOptionalTime(ms: number | undefined): string | undefined {
+  return ms === undefined ? undefined : toTime(ms);
+}
+
 /** Returns an integer, since Go does not parse fractions here. Reverses `fromNanoseconds` exactly. */
 export function toNanoseconds(ms: number): number {
   return Math.round(ms * NANOSECONDS_PER_MILLISECOND);

@@ -1,5 +1,5 @@
-import { setTimeout as pause } from "node:timers/promises";
 import type { ServerResponse } from "node:http";
+import { setTimeout as pause } from "node:timers/promises";
 import type { Task } from "@waggle/swarm-state";
 import { toApiError } from "../errors.ts";
 import { createStreamWriter, signalOf } from "../http/stream-writer.ts";

@@ -1,11 +1,11 @@
 import type { FullControlApi } from "@waggle/swarm-manager";
 import type { ContainerSpec, Network, NetworkReference, ServiceSpec } from "@waggle/swarm-state";
-import { EngineApiError, unimplemented } from "../errors.ts";
-import { lookUp } from "./objects.ts";
-import { networksById } from "../objects/network.ts";
-import type { EnginePorts } from "../ports.ts";
 import { requireControl } from "../control/control.ts";
 import { findNodeNetwork } from "../engine/node-networks.ts";
+import { EngineApiError, unimplemented } from "../errors.ts";
+import { networksById } from "../objects/network.ts";
+import type { EnginePorts } from "../ports.ts";
+import { lookUp } from "./objects.ts";
 
 /** Predefined networks of every Docker Engine. */
 export type EngineNetwork = NonNullable<ContainerSpec["engineNetwork"]>;

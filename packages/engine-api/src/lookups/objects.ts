@@ -1,13 +1,10 @@
-import type { FullControlApi, ObjectName } from "@waggle/swarm-manager";
-import type { NetworkAddress } from "@waggle/swarm-state";
-import { EngineApiError } from "../errors.ts";
+import type { FullControlApi, ObjectName, ReadOptions, ServiceView } from "@waggle/swarm-manager";
+import type { NetworkAddress, Task } from "@waggle/swarm-state";
+import { requireControl } from "../control/control.ts";
+import { EngineApiError, toApiError } from "../errors.ts";
+import { type Named, objectsCalled } from "../filters.ts";
+import type { Exchange } from "../http/exchange.ts";
 import { type NetworksById, networksById } from "../objects/network.ts";
-
-/** What users call an object. */
-export interface Named {
-  readonly id: string;
-  readonly name: string;
-}
 
 /**
  * Finds an object by full id, else by exact name, else by a unique prefix of its id.
@@ -15,16 +12,6 @@ export interface Named {
  */
 export function lookUp<T extends Named>(objects: readonly T[], kind: string, wanted: string): T {
   return onlyOne(objectsCalled(objects, wanted), kind, wanted);
-}
-
-/** The object with this full id, else those with this name, else those whose id starts so. */
-export function objectsCalled<T extends Named>(objects: readonly T[], wanted: string): T[] {
-  const exact = objects.find(({ id }) => id === wanted);
-  if (exact !== undefined) return [exact];
-  // An empty string matches neither objects without a name nor every id.
-  const candidates = wanted === "" ? [] : objects;
-  const named = candidates.filter(({ name }) => name === wanted);
-  return named.length > 0 ? named : candidates.filter(({ id }) => id.startsWith(wanted));
 }
 
 /**
@@ -61,4 +48,38 @@ function onlyOne<T>(matches: readonly T[], kind: string, wanted: string): T {
     );
   }
   return first;
+}
+
+/**
+ * If `wanted` is a full id, gets the object with one read. `undefined` for other texts or if there is no such
+ * object.
+ */
+export async function findById<T>(
+  wanted: string,
+  get: (id: string) => Promise<T>,
+): Promise<T | undefined> {
+  if (!/^[0-9a-z]{25}$/.test(wanted)) return undefined;
+  try {
+    return await get(wanted);
+  } catch (error) {
+    if (toApiError(error).status === 404) return undefined;
+    throw error;
+  }
+}
+
+/** Finds the service of the path. */
+export async function findService(
+  { ports, params }: Exchange,
+  options?: ReadOptions,
+): Promise<ServiceView> {
+  const control = requireControl(ports);
+  const wanted = params["id"] ?? "";
+  const found = await findById(wanted, (id) => control.getService(id, options));
+  return found ?? control.getService(await findId(control, "service", wanted));
+}
+
+/** Finds the task of the path. */
+export async function findTask({ ports, params }: Exchange): Promise<Task> {
+  const control = requireControl(ports);
+  return control.getTask(await findId(control, "task", params["id"] ?? ""));
 }

@@ -1,13 +1,13 @@
 import type { FullControlApi } from "@waggle/swarm-manager";
 import { hostnameOf, replicaNumber, type Task, type TaskAccess } from "@waggle/swarm-state";
+import { controlOf } from "../control/control.ts";
 import { askEngine } from "../engine/ask-engine.ts";
+import { forwardToEngine } from "../engine/forward.ts";
+import { passOnWithNetworkNames } from "../engine/network-names.ts";
 import { EngineApiError, toApiError, unimplemented } from "../errors.ts";
-import type { Exchange, Reply, Route } from "../http/exchange.ts";
+import type { Exchange, Handler, Reply } from "../http/exchange.ts";
 import { TASK_PREFIX_CHARS_MIN } from "../limits.ts";
 import type { EnginePorts } from "../ports.ts";
-import { passOnWithNetworkNames } from "../engine/network-names.ts";
-import { controlOf } from "../control/control.ts";
-import { passOnRoute } from "../engine/forward.ts";
 
 const ID_OR_PREFIX = new RegExp(`^[0-9a-z]{${TASK_PREFIX_CHARS_MIN},25}$`);
 
@@ -17,10 +17,10 @@ const REPLICA = /^([^.]+)\.(.+)$/;
 const FULL_NAME = /^[^.]+\.[0-9a-z]+\.[0-9a-z]{25}$/;
 
 /**
- * Creates a route below `/containers/:id` that also finds running tasks on any node. Containers of the node's Docker
+ * Creates a handler below `/containers/:id` that also finds running tasks on any node. Containers of the node's Docker
  * Engine come first.
  */
-export function taskRoute(route: (exchange: Exchange, task: Task) => Promise<Reply>): Route {
+export function taskHandler(handler: (exchange: Exchange, task: Task) => Promise<Reply>): Handler {
   return async (exchange) => {
     const { ports, params } = exchange;
     const name = params["id"] ?? "";
@@ -28,7 +28,7 @@ export function taskRoute(route: (exchange: Exchange, task: Task) => Promise<Rep
     if (tasks.length === 0) return forwardContainer(exchange, name);
     const path = `/containers/${encodeURIComponent(name)}/json`;
     if ((await askEngine(ports, { path })) !== undefined) return forwardContainer(exchange, name);
-    return route(exchange, chooseTask(tasks, name));
+    return handler(exchange, chooseTask(tasks, name));
   };
 }
 
@@ -52,7 +52,7 @@ function forwardContainer(exchange: Exchange, name: string): Promise<Reply> {
     const reason = isBlind ? ": tasks cannot be found while the swarm has no leader" : "";
     throw new EngineApiError(404, `No such container: ${name}${reason}`);
   }
-  return isInspection ? passOnWithNetworkNames(exchange) : passOnRoute(exchange);
+  return isInspection ? passOnWithNetworkNames(exchange) : forwardToEngine(exchange);
 }
 
 /** Finds none without a leader: local containers must not depend on the swarm. */

@@ -1,12 +1,14 @@
 import { DEFAULT_STOP_GRACE_PERIOD_MS } from "@waggle/swarm-state";
 import type { ContainerSpec, Device, FileReference, HealthCheck } from "@waggle/swarm-state";
-import type { Codec } from "../json/codec.ts";
+import type { Privileges } from "@waggle/swarm-state";
+import { type Codec, convert } from "../json/codec.ts";
 import { field, record, shown } from "../json/record.ts";
 import {
   count,
   duration,
   flag,
   integer,
+  invalid,
   list,
   nullable,
   optional,
@@ -14,10 +16,48 @@ import {
   text,
   textMap,
   texts,
+  word,
+  wrapped,
 } from "../json/values.ts";
 import { mount } from "./mount.ts";
-import { privileges } from "./privileges.ts";
 import { stopSignal } from "./stop-signal.ts";
+
+/** Docker encodes the profile as base64. */
+const profile = convert(text, {
+  read: (base64) => Buffer.from(base64, "base64").toString("utf8"),
+  write: (json) => Buffer.from(json).toString("base64"),
+});
+
+const seccompMode = word(invalid("Seccomp mode"), ["default", "unconfined", "custom"], "default");
+
+const seccompOptions = record("SeccompOpts", {
+  fields: { mode: field("Mode", seccompMode), profile: field("Profile", profile) },
+});
+
+const appArmorMode = word(invalid("AppArmor mode"), ["default", "disabled"], "default");
+
+const seLinuxContext = record("SELinuxContext", {
+  fields: {
+    disable: shown("Disable", flag),
+    user: shown("User", text),
+    role: shown("Role", text),
+    type: shown("Type", text),
+    level: shown("Level", text),
+  },
+});
+
+export const privileges: Codec<Privileges> = record<Privileges>("Privileges", {
+  fields: {
+    seLinux: field("SELinuxContext", optional(seLinuxContext)),
+    seccomp: field("Seccomp", optional(seccompOptions)),
+    appArmor: field("AppArmor", optional(wrapped("AppArmorOpts", field("Mode", appArmorMode)))),
+    noNewPrivileges: shown("NoNewPrivileges", {
+      read: optional(flag).read,
+      write: (isSet) => isSet === true,
+    }),
+  },
+  refused: { CredentialSpec: "only Windows has credential specs" },
+});
 
 const healthConfig = record<HealthCheck>("HealthConfig", {
   fields: {

@@ -7,8 +7,8 @@ import { field, record, shown } from "../json/record.ts";
 import { invalid, text, textMap, word } from "../json/values.ts";
 import { visibleText } from "../json/visible-text.ts";
 import { writeTlsInfo } from "./cluster.ts";
-import { writeGenericResources } from "./resources.ts";
 import { writeMeta } from "./meta.ts";
+import { writeGenericResources } from "./resources.ts";
 
 export const AVAILABILITIES: readonly Availability[] = ["active", "pause", "drain"];
 

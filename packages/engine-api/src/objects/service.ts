@@ -3,7 +3,7 @@ import type { ServiceJson, UpdateStatusJson } from "@waggle/client";
 import type { ServiceView } from "@waggle/swarm-manager";
 import type { Service, UpdateStatus } from "@waggle/swarm-state";
 import type { WriteStyle } from "../json/codec.ts";
-import { toTime } from "../json/times.ts";
+import { toOptionalTime, toTime } from "../json/times.ts";
 import { visibleText } from "../json/visible-text.ts";
 import { endpointSpec, portConfig } from "./endpoint-spec.ts";
 import { writeMeta } from "./meta.ts";
@@ -94,7 +94,7 @@ function writeUpdateStatus(status: UpdateStatus): UpdateStatusJson {
   return {
     State: status.state.replace("-", "_") as UpdateStatusJson["State"],
     StartedAt: toTime(status.startedAtMs),
-    CompletedAt: status.completedAtMs === undefined ? undefined : toTime(status.completedAtMs),
+    CompletedAt: toOptionalTime(status.completedAtMs),
     Message: visibleText(status.message),
   };
 }

@@ -4,9 +4,9 @@ import { replicaNumber, shownDesiredState } from "@waggle/swarm-state";
 import { toTime } from "../json/times.ts";
 import { visibleText } from "../json/visible-text.ts";
 import { portConfig } from "./endpoint-spec.ts";
-import { writeGenericResources } from "./resources.ts";
 import { writeMeta } from "./meta.ts";
 import { type NetworksById, writeAddresses, writeNetworkObject } from "./network.ts";
+import { writeGenericResources } from "./resources.ts";
 import { taskSpec } from "./task-spec.ts";
 
 export function writeTask(task: Task, networks: NetworksById): TaskJson {

@@ -1,24 +1,24 @@
-import { toApiError } from "../errors.ts";
-import type { Exchange, Reply } from "../http/exchange.ts";
-import type { DeclaredRoute } from "./router.ts";
 import { requireAccess } from "../access/access.ts";
 import { isChange, recordRequest, type RequestLog } from "../control/audit.ts";
 import { portsFor } from "../control/caller-ports.ts";
+import { toApiError } from "../errors.ts";
+import type { Exchange, Reply } from "../http/exchange.ts";
+import type { DeclaredHandler } from "./router.ts";
 
-/** Runs a route with the rights of the request's user, and records that. */
-export async function runRoute(
-  { method, path, access, route, action = `use ${method} ${path}` }: DeclaredRoute,
+/** Runs a handler with the rights of the request's user, and records that. */
+export async function runHandler(
+  { method, path, access, handler, action = `use ${method} ${path}` }: DeclaredHandler,
   given: Exchange,
   log: RequestLog,
 ): Promise<Reply> {
   const { caller, request } = given;
-  if (caller === undefined) return route(given);
+  if (caller === undefined) return handler(given);
   const exchange = { ...given, ports: portsFor(given.ports, caller) };
   const isLogged = access !== "read" || isChange(request);
   try {
     requireAccess(caller, access, action);
     if (access === "admin") recordRequest(exchange);
-    const reply = await route(exchange);
+    const reply = await handler(exchange);
     if (isLogged) log.answered(exchange, reply);
     return reply;
   } catch (thrown) {

@@ -8,10 +8,13 @@ import {
 import type { Duplex } from "node:stream";
 import type { Caller } from "@waggle/swarm-state";
 import { RequestLog } from "../control/audit.ts";
-import { runRoute } from "./run-handler.ts";
 import { refuseOwnRequest } from "../engine/headers.ts";
 import { EngineApiError, toApiError } from "../errors.ts";
+import { API_VERSION, refuseOldVersion, splitVersion } from "../http/api-version.ts";
+import type { Exchange, Reply } from "../http/exchange.ts";
+import { sendError, sendReply } from "../http/send-reply.ts";
 import { createTurns, type Turns } from "../http/turns.ts";
+import { createUpgradeResponse } from "../http/upgrade-response.ts";
 import {
   CONNECTIONS_CHECK_INTERVAL_MS,
   HALF_CLOSED_IDLE_MS,
@@ -20,13 +23,10 @@ import {
   URL_LENGTH_MAX,
 } from "../limits.ts";
 import type { EnginePorts, SystemInfo } from "../ports.ts";
-import type { Routes } from "../handlers/all-handlers.ts";
-import { API_VERSION, refuseOldVersion, splitVersion } from "../http/api-version.ts";
 import { limitConnections } from "./connections.ts";
-import type { Exchange, Reply } from "../http/exchange.ts";
 import { answerHalfClosed } from "./half-close.ts";
-import { sendError, sendReply } from "../http/send-reply.ts";
-import { createUpgradeResponse } from "../http/upgrade-response.ts";
+import type { HandlerFinder } from "./router.ts";
+import { runHandler } from "./run-handler.ts";
 
 /** Handlers for an HTTP server. */
 export interface HttpListeners {
@@ -41,14 +41,14 @@ export type UpgradeListener = (request: IncomingMessage, socket: Duplex, head: B
 /** Returns the user of a request, or `undefined` for an administrator. What it throws is the answer. */
 export type CallerOf = (request: IncomingMessage) => Caller | undefined | Promise<Caller>;
 
-/** Serves the routes with the headers, API versions and error responses that Docker's clients expect. */
+/** Serves the handlers with the headers, API versions and error responses that Docker's clients expect. */
 export function createListeners(
   ports: EnginePorts,
-  routes: Routes,
+  findHandler: HandlerFinder,
 ): (callerOf: CallerOf) => HttpListeners {
   const shared = {
     ports,
-    routes,
+    findHandler,
     setCommonHeaders: createHeaderSetter(ports),
     turns: createTurns(REQUESTS_TURN_MS),
     log: new RequestLog(ports),
@@ -86,7 +86,7 @@ export function createBoundedServer({ request, upgrade }: HttpListeners): Server
 }
 
 interface Serving extends Pick<Exchange, "ports" | "request" | "response" | "upgrade"> {
-  readonly routes: Routes;
+  readonly findHandler: HandlerFinder;
   readonly setCommonHeaders: (response: ServerResponse) => void;
   readonly turns: Turns;
   readonly callerOf: CallerOf;
@@ -110,7 +110,7 @@ async function serve(serving: Serving): Promise<void> {
   }
 }
 
-async function answer({ routes, callerOf, log, ...serving }: Serving): Promise<Reply> {
+async function answer({ findHandler, callerOf, log, ...serving }: Serving): Promise<Reply> {
   const { ports, request } = serving;
   refuseOwnRequest(request);
   const caller = await callerOf(request);
@@ -121,14 +121,14 @@ async function answer({ routes, callerOf, log, ...serving }: Serving): Promise<R
   if (cleaned !== path) {
     return { type: "redirect", location: search === "" ? cleaned : `${cleaned}?${search}` };
   }
-  const { version, route } = splitVersion(path);
+  const { version, rest } = splitVersion(path);
   const tooOld = refuseOldVersion(version);
   if (tooOld !== undefined) return { type: "text", status: 400, text: `${tooOld}\n` };
   if (request.method === "OPTIONS") return { type: "empty", status: 200 };
-  const found = routes(request.method ?? "GET", route, ports);
+  const found = findHandler(request.method ?? "GET", rest, ports);
   if (found === undefined) throw new EngineApiError(404, "page not found");
   const query = new URLSearchParams(search);
-  return runRoute(found, { ...serving, caller, params: found.params, query, version }, log);
+  return runHandler(found, { ...serving, caller, params: found.params, query, version }, log);
 }
 
 /** Reads the system's facts only once, because that also counts the node's tasks. */

@@ -141,7 +141,7 @@ async function plant({ engine: { swarm }, docker }: Users): Promise<void> {
       .end(JSON.stringify({ HttpProxy: mark("proxy") }));
 }
 
-/** The answers of all routes that only read, also those of higher roles, for each object. */
+/** The answers of all handlers that only read, also those of higher roles, for each object. */
 async function readEverything(user: UserName): Promise<string> {
   const query = `verbose=1&status=true&insertDefaults=true&stdout=1&${UNTIL}`;
   const paths = createSwarmRouter()

@@ -9,7 +9,7 @@ const { declared } = createSwarmRouter();
 const requestOf = ({ method, path }: (typeof declared)[number]): string => `${method} ${path}`;
 const withAccess = (access: string): string[] =>
   declared
-    .filter((route) => route.access === access)
+    .filter((handler) => handler.access === access)
     .map(requestOf)
     .sort();
 
@@ -22,7 +22,7 @@ const FILE = { Name: "shop_file", Labels: inStack("shop"), Data: btoa("x") };
 const STACK = { Spec: { Name: "shop", Services: [{ Spec: SERVICE }] } };
 const TASK = idOf("task");
 
-/** For each route of the role `deploy`, a request about stack `shop`. `null`: it concerns no stack, and has its own test. */
+/** For each handler of the role `deploy`, a request about stack `shop`. `null`: it concerns no stack, and has its own test. */
 const ABOUT_SHOP: Readonly<Record<string, readonly [path: string, body?: object] | null>> = {
   "POST /services/create": ["/services/create", { ...SERVICE, Name: "shop_new" }],
   "POST /services/:id/update": ["/services/shop_web/update?version=VERSION", SERVICE],
@@ -93,7 +93,7 @@ beforeAll(async () => {
 
 afterAll(() => users.close());
 
-test("each route declares a role, and the role read has only these", () => {
+test("each handler declares a role, and the role read has only these", () => {
   for (const { access } of declared) expect(ROLES).toContain(access);
   expect(withAccess("deploy")).toEqual(Object.keys(ABOUT_SHOP).sort());
   expect(withAccess("read")).toMatchInlineSnapshot(`
@@ -142,13 +142,13 @@ test("each route declares a role, and the role read has only these", () => {
   `);
 });
 
-test("no route of the role deploy reaches another stack", async () => {
-  for (const [route, about] of Object.entries(ABOUT_SHOP)) {
+test("no handler of the role deploy reaches another stack", async () => {
+  for (const [handler, about] of Object.entries(ABOUT_SHOP)) {
     if (about === null) continue;
-    const request = `${route.split(" ")[0]} ${about[0].replace("VERSION", String(version))}`;
+    const request = `${handler.split(" ")[0]} ${about[0].replace("VERSION", String(version))}`;
     const { status, text } = await users.call("other", request, about[1]);
     expect(status, `${request} ${text}`).toBe(403);
-    if (!route.startsWith("HEAD"))
+    if (!handler.startsWith("HEAD"))
       expect(text).toMatch(/user bloggers may not .+\. Nothing changed\. .*administrator/);
   }
   expect(changes).toBe(0);
@@ -207,14 +207,14 @@ test("a user cannot end the access of all users", async () => {
 });
 
 // Last, because the administrator's requests change the swarm.
-test.each(ROLES)("the role %s is refused exactly the routes of higher roles", async (role) => {
+test.each(ROLES)("the role %s is refused exactly the handlers of higher roles", async (role) => {
   users.docker.heard.length = 0;
-  for (const route of declared) {
-    const request = `${requestOf(route).replaceAll(/:\w+|\*/g, "none")}?${route.path === "/events" ? UNTIL : ""}`;
+  for (const handler of declared) {
+    const request = `${requestOf(handler).replaceAll(/:\w+|\*/g, "none")}?${handler.path === "/events" ? UNTIL : ""}`;
     const { status, text } = await users.call(role, request);
     const isRefused =
-      status === 403 && (text === "" || text.includes(`may not use ${requestOf(route)}.`));
-    expect(isRefused, request).toBe(ROLES.indexOf(role) < ROLES.indexOf(route.access));
+      status === 403 && (text === "" || text.includes(`may not use ${requestOf(handler)}.`));
+    expect(isRefused, request).toBe(ROLES.indexOf(role) < ROLES.indexOf(handler.access));
   }
   if (role !== "admin") expect(changes).toBe(0);
   expect(users.docker.heard.length > 0).toBe(role === "admin");

@@ -216,7 +216,7 @@ describe("upgraded connections", () => {
     }
   });
 
-  test("swarm routes ignore the upgrade", async () => {
+  test("swarm handlers ignore the upgrade", async () => {
     const { socket, heard } = open();
     const asked = ["GET /v1.41/services HTTP/1.1", ...head.slice(1, 4)];
     socket.write(`${asked.join("\r\n")}\r\n\r\n`);

@@ -7,8 +7,8 @@ test.each([
   ["/v1.24/", 24, "/"],
   ["/vX/services", 50, "/vX/services"],
   ["/volumes", 50, "/volumes"],
-])("%s", (path, minor, route) => {
-  expect(splitVersion(path)).toEqual({ version: { major: 1, minor }, route });
+])("%s", (path, minor, rest) => {
+  expect(splitVersion(path)).toEqual({ version: { major: 1, minor }, rest });
 });
 
 test.each(["/v1.51/a", "/v2.0/a", "/v99999999999999999999/a"])("%s is too new", (path) => {

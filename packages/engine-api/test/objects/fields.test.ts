@@ -142,8 +142,8 @@ test("the page lists how each field and parameter is handled", async () => {
   const fields = handled.flatMap(({ name, outcomes }) =>
     [...outcomes].map(([field, outcome]) => [`\`${name}\``, `\`${field}\``, outcome]),
   );
-  const routes = Object.entries(parameters).map(([route, names]) => [
-    `\`${route}\``,
+  const requests = Object.entries(parameters).map(([request, names]) => [
+    `\`${request}\``,
     words(names)
       .map((name) => `\`${name}\``)
       .join(" "),
@@ -153,8 +153,8 @@ test("the page lists how each field and parameter is handled", async () => {
     "What becomes of each field that Docker's clients can send for a swarm. Requests with a refused field get status 501, and nothing changes. Zero\nvalues are accepted, because clients send them. Fields that Docker's API does not define are ignored. The answers to creating or updating a service,\nand to creating a network, name them in their warnings.",
     renderTable(["object", "field", "result"], fields),
     "## Query parameters",
-    "All of these are supported. Others are ignored. Only the routes with a dry run (`/swarm/recover`, `/swarm/restore`, `/services/rebalance`) refuse\nunknown parameters and fields, with status 400.",
-    renderTable(["route", "parameters"], routes),
+    "All of these are supported. Others are ignored. Only the requests with a dry run (`/swarm/recover`, `/swarm/restore`, `/services/rebalance`) refuse\nunknown parameters and fields, with status 400.",
+    renderTable(["request", "parameters"], requests),
     "",
   ].join("\n\n");
   // `vitest run --update` writes the page.

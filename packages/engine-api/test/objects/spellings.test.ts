@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { portConfig } from "../../src/objects/endpoint-spec.ts";
 import { mount } from "../../src/objects/mount.ts";
-import { privileges } from "../../src/objects/privileges.ts";
+import { privileges } from "../../src/objects/container-spec.ts";
 
 test("a mount without a type is a bind mount", () => {
   expect(mount.read({ Source: "/a", Target: "/b" }, "").type).toBe("bind");

@@ -1,4 +1,10 @@
 import { askForJson } from "../../engine/ask-engine.ts";
+import { forwardToEngine, requireEngine } from "../../engine/forward.ts";
+import {
+  ENGINE_NETWORK_PREFIX,
+  findNamedNodeNetwork,
+  swarmNetworkIdOf,
+} from "../../engine/node-networks.ts";
 import { passBack, passOnChanged } from "../../engine/pass-on.ts";
 import { EngineApiError, toApiError, unimplemented } from "../../errors.ts";
 import { parseJson, readBytes } from "../../http/body.ts";
@@ -7,8 +13,6 @@ import { spelledAs } from "../../json/codec.ts";
 import { optional, text, texts } from "../../json/values.ts";
 import { CONTAINER_NETWORKS_MAX } from "../../limits.ts";
 import type { EnginePorts, PreparedEndpoint, WantedEndpoint } from "../../ports.ts";
-import { ENGINE_NETWORK_PREFIX, findNamedNodeNetwork, swarmNetworkIdOf } from "../../engine/node-networks.ts";
-import { passOnRoute, requireEngine } from "../../engine/forward.ts";
 import type { Router } from "../../server/router.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -28,7 +32,7 @@ const HOSTNAME = /^(?=.{1,64}$)[\w-]{1,63}(\.[\w-]{1,63})*$/;
  * Containers belong to the node's Docker Engine. Only requests that may name a network of the swarm are handled here: the
  * Engine knows these networks by other names.
  */
-export function addContainerRoutes(router: Router): void {
+export function addAttachmentHandlers(router: Router): void {
   router.on("POST", "/containers/create", "admin", createContainer);
   router.on("POST", "/networks/:id/connect", "admin", connectContainer);
   router.on("POST", "/networks/:id/disconnect", "admin", disconnectContainer);
@@ -55,7 +59,9 @@ async function createContainer(exchange: Exchange): Promise<Reply> {
   const answer = await send().finally(() =>
     Promise.all(Array.from(prepared.values(), (endpoint) => endpoint.finish())),
   );
-  return answer === undefined ? passOnRoute(exchange, bytes) : passBack(answer, exchange.response);
+  return answer === undefined
+    ? forwardToEngine(exchange, bytes)
+    : passBack(answer, exchange.response);
 }
 
 /** `docker network connect`. */
@@ -66,7 +72,7 @@ async function connectContainer(exchange: Exchange): Promise<Reply> {
   const settings = fieldsOf(body["EndpointConfig"]);
   const name = exchange.params["id"] ?? "";
   const endpoint = await prepare(exchange.ports, name, settings);
-  if (endpoint === undefined) return passOnRoute(exchange, bytes);
+  if (endpoint === undefined) return forwardToEngine(exchange, bytes);
   const send = async () => {
     refuseTask(await inspect(exchange, body["Container"]), name);
     return passOnChanged(engine, exchange, {
@@ -119,7 +125,7 @@ async function undoConnect(
 /** `docker start` and `docker restart`. The container's networks may have been pruned a moment ago. */
 export async function startContainer(exchange: Exchange): Promise<Reply> {
   await exchange.ports.attachments?.()?.repair?.();
-  return passOnRoute(exchange);
+  return forwardToEngine(exchange);
 }
 
 /** `docker network disconnect`. It needs no manager: the address is freed as soon as one answers. */
@@ -130,7 +136,7 @@ async function disconnectContainer(exchange: Exchange): Promise<Reply> {
   const name = params["id"] ?? "";
   const network = attachments?.networks().find(({ id, spec }) => name === id || name === spec.name);
   if (network === undefined || (await findNamedNodeNetwork(ports, name)) !== undefined)
-    return passOnRoute(exchange);
+    return forwardToEngine(exchange);
   const answer = await passOnChanged(engine, exchange, {
     path: pathFor(exchange, ENGINE_NETWORK_PREFIX + network.id),
     body: fieldsOf(parseJson(request, await readBytes(request))),

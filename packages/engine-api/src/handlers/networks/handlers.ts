@@ -1,25 +1,29 @@
 import type { NetworkJson } from "@waggle/client";
 import type { Network, Task } from "@waggle/swarm-state";
+import { controlOf, requireControl } from "../../control/control.ts";
+import { forwardToEngine } from "../../engine/forward.ts";
+import {
+  ENGINE_NETWORK_PREFIX,
+  findNodeNetwork,
+  listNodeNetworks,
+} from "../../engine/node-networks.ts";
 import { EngineApiError } from "../../errors.ts";
 import { parseJson, readBytes } from "../../http/body.ts";
 import { empty, type Exchange, json, listOf, type Reply } from "../../http/exchange.ts";
 import { booleanParameter } from "../../http/query.ts";
 import { spelledAs } from "../../json/codec.ts";
 import { readWithWarnings } from "../../json/ignored-fields.ts";
-import { writeEngineNetwork, writeNetwork } from "../../objects/network.ts";
+import { asEngineNetwork, lookUpNetwork, networksCalled } from "../../lookups/networks.ts";
 import { writeNetworkMembers, writeNetworkServices } from "../../objects/network-members.ts";
 import { networkSpec } from "../../objects/network-spec.ts";
+import { writeEngineNetwork, writeNetwork } from "../../objects/network.ts";
 import type { EnginePorts } from "../../ports.ts";
-import { controlOf, requireControl } from "../../control/control.ts";
+import type { Router } from "../../server/router.ts";
 import { matchesNetwork, networkSelection, parseNetworkFilters } from "./filters.ts";
 import { pruneNetworks, usedNetworks } from "./prune.ts";
-import { asEngineNetwork, lookUpNetwork, networksCalled } from "../../lookups/networks.ts";
-import { ENGINE_NETWORK_PREFIX, findNodeNetwork, listNodeNetworks } from "../../engine/node-networks.ts";
-import { passOnRoute } from "../../engine/forward.ts";
-import type { Router } from "../../server/router.ts";
 
 /** Networks of the swarm and of this node. */
-export function addNetworkRoutes(router: Router): void {
+export function addNetworkHandlers(router: Router): void {
   router.on("GET", "/networks", "read", list);
   router.on("GET", "/networks/", "read", list);
   router.on("POST", "/networks/create", "deploy", create);
@@ -67,12 +71,14 @@ async function inspect(exchange: Exchange): Promise<Reply> {
     return json(writeEngineNetwork(engineNetwork));
   }
   const network = await findInSwarm(exchange);
-  return network === undefined ? passOnRoute(exchange) : json(await describe(network, exchange));
+  return network === undefined
+    ? forwardToEngine(exchange)
+    : json(await describe(network, exchange));
 }
 
 async function remove(exchange: Exchange): Promise<Reply> {
   const network = await findInSwarm(exchange);
-  if (network === undefined) return passOnRoute(exchange);
+  if (network === undefined) return forwardToEngine(exchange);
   const control = requireControl(exchange.ports);
   // The managers may not know yet that the last container was just removed.
   if (network.spec.attachable) await exchange.ports.attachments?.()?.synchronise();
@@ -117,7 +123,7 @@ async function create(exchange: Exchange): Promise<Reply> {
   const { ports, request } = exchange;
   const bytes = await readBytes(request);
   const body = parseJson(request, bytes);
-  if (!isForSwarm(body)) return passOnRoute(exchange, bytes);
+  if (!isForSwarm(body)) return forwardToEngine(exchange, bytes);
   const { value: spec, warnings: ignored } = readWithWarnings(networkSpec, body);
   if (asEngineNetwork(spec.name) !== undefined) {
     throw new EngineApiError(403, `${spec.name} is a pre-defined network and cannot be created`);

@@ -1,11 +1,11 @@
 import type { TextMap } from "@waggle/client";
 import type { FullControlApi } from "@waggle/swarm-manager";
+import { controlOf } from "../../control/control.ts";
+import { listUnusedNodeNetworks, removeNodeNetwork } from "../../engine/node-networks.ts";
 import { toApiError } from "../../errors.ts";
 import { matchesLabels, parseFilters } from "../../filters.ts";
 import { type Exchange, json, type Reply } from "../../http/exchange.ts";
 import { parsePastTime } from "../../http/query.ts";
-import { controlOf } from "../../control/control.ts";
-import { listUnusedNodeNetworks, removeNodeNetwork } from "../../engine/node-networks.ts";
 
 const filterKeys = ["until", "label", "label!"] as const;
 

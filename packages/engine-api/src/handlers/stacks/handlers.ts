@@ -2,20 +2,20 @@ import type { ExplanationJson } from "@waggle/client";
 import type { FullControlApi } from "@waggle/swarm-manager";
 import type { HTTPMethod } from "find-my-way";
 import type { Access } from "../../access/access.ts";
+import { requireControl } from "../../control/control.ts";
 import { empty, type Exchange, json, listOf, type Reply } from "../../http/exchange.ts";
 import { writeExplanation } from "../../objects/explanation.ts";
-import { writeRevision, writeStack, writeStackPlan } from "./responses.ts";
-import { requireControl } from "../../control/control.ts";
 import type { Router } from "../../server/router.ts";
 import { readDeployRequest } from "./request.ts";
+import { writeRevision, writeStack, writeStackPlan } from "./responses.ts";
 
-type StackRoute = (control: FullControlApi, name: string, exchange: Exchange) => Promise<Reply>;
+type StackHandler = (control: FullControlApi, name: string, exchange: Exchange) => Promise<Reply>;
 
 /** Stacks with revisions. Not part of Docker's API. */
-export function addStackRoutes(router: Router): void {
-  const on = (method: HTTPMethod, path: string, access: Access, route: StackRoute): void =>
+export function addStackHandlers(router: Router): void {
+  const on = (method: HTTPMethod, path: string, access: Access, handler: StackHandler): void =>
     router.on(method, path, access, (exchange) =>
-      route(requireControl(exchange.ports), exchange.params["id"] ?? "", exchange),
+      handler(requireControl(exchange.ports), exchange.params["id"] ?? "", exchange),
     );
   on("GET", "/stacks", "read", async (control) => listOf(await control.listStacks(), writeStack));
   on("GET", "/stacks/:id", "read", async (control, name) =>

@@ -1,7 +1,7 @@
 import type { DeployRequest, StackSpec } from "@waggle/swarm-manager";
 import { toStackService } from "@waggle/swarm-state";
 import type { ServiceSpec, StackDependency, StackService } from "@waggle/swarm-state";
-import { EngineApiError, toApiError } from "../../errors.ts";
+import { EngineApiError, withContext } from "../../errors.ts";
 import { readJson } from "../../http/body.ts";
 import type { Exchange } from "../../http/exchange.ts";
 import { createTurns } from "../../http/turns.ts";
@@ -20,13 +20,13 @@ import {
   word,
 } from "../../json/values.ts";
 import { LIST_TURN_MS, STACK_BODY_BYTES_MAX, STACK_JSON_VALUES_MAX } from "../../limits.ts";
+import { withTargets } from "../../lookups/networks.ts";
 import { fileSpecs } from "../../objects/file-spec.ts";
 import { networkSpec } from "../../objects/network-spec.ts";
 import { refuseForProcess } from "../../objects/process-image.ts";
 import { serviceSpec } from "../../objects/service-spec.ts";
 import { withChosenSignal } from "../../objects/stop-signal.ts";
 import { taskSpec } from "../../objects/task-spec.ts";
-import { withTargets } from "../../lookups/networks.ts";
 
 /** A part that is read later, between turns of the event loop. */
 const unread: Codec<unknown> = { read: (json) => json, write: (value) => value };
@@ -112,7 +112,6 @@ function readService(json: unknown, path: string): StackSpec["services"][number]
     const jobs = preStart.map((task) => byNames({ ...spec, task, endpoint: undefined }));
     return { ...byNames(spec), dependsOn, preStart: jobs };
   } catch (cause) {
-    const { status, message } = toApiError(cause);
-    throw new EngineApiError(status, `service ${spec.name}: ${message}`, { cause });
+    throw withContext(`service ${spec.name}`, cause);
   }
 }

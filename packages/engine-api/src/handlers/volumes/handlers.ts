@@ -1,25 +1,25 @@
 import { randomBytes } from "node:crypto";
-import { PassThrough } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
 import type { PinnedVolumeJson } from "@waggle/client";
 import type { FullControlApi } from "@waggle/swarm-manager";
 import { hostnameOf, isVolumeName, pathOfPin, uploadName, wholeArchive } from "@waggle/swarm-state";
 import type { Labels, Node, VolumeAccess } from "@waggle/swarm-state";
 import { requireAccess, requireOwnVolume } from "../../access/access.ts";
-import { EngineApiError, toApiError, unimplemented } from "../../errors.ts";
+import { requireControl } from "../../control/control.ts";
+import { EngineApiError, toApiError, unimplemented, withContext } from "../../errors.ts";
+import { limitIdleUpload, streamBody } from "../../http/body.ts";
 import { empty, type Exchange, json, type Reply } from "../../http/exchange.ts";
 import { strictBooleanParameter } from "../../http/query.ts";
 import { createStreamWriter, signalOf } from "../../http/stream-writer.ts";
 import { visibleText } from "../../json/visible-text.ts";
 import { VOLUME_UPLOAD_IDLE_MS_MAX, VOLUME_WAY_WAIT_MS } from "../../limits.ts";
-import { findId } from "../../lookups/objects.ts";
-import { writeVolumes } from "./responses.ts";
-import { findById, requireControl } from "../../control/control.ts";
+import { findById, findId } from "../../lookups/objects.ts";
 import type { Router } from "../../server/router.ts";
+import { writeVolumes } from "./responses.ts";
 import { importable, throughEngine, wayOf } from "./ways.ts";
 
 /** Pinned volumes. Not part of Docker's API: `/volumes` has those of the node's own Engine. */
-export function addVolumeRoutes(router: Router): void {
+export function addVolumeHandlers(router: Router): void {
   router.on("GET", "/swarm/volumes", "read", async ({ ports, query }) => {
     const control = requireControl(ports);
     const all = strictBooleanParameter(query, "all");
@@ -140,25 +140,17 @@ async function importVolume(exchange: Exchange): Promise<Reply> {
   const options = { moveId: uploadId, attempt: 0, labels };
   const { files, warning } = await wayOf(node, access);
   const warnings = warning === undefined ? [] : [warning];
-  request.setTimeout(VOLUME_UPLOAD_IDLE_MS_MAX, () => request.complete || request.destroy());
-  // Not the request itself: after a refusal its rest is discarded, so that the client gets the answer.
-  const archive = request.pipe(new PassThrough());
-  try {
+  limitIdleUpload(request, VOLUME_UPLOAD_IDLE_MS_MAX);
+  await streamBody(request, async (archive) => {
     if (files !== undefined) warnings.push(...(await files.stage(name, archive, options)));
     else
       await access.write(uploadName(uploadId), wholeArchive(archive), {
         ...options,
         replaces: false,
       });
-  } catch (cause) {
-    const { status, message } = toApiError(cause);
-    throw new EngineApiError(status, `the upload failed, so nothing changed: ${message}`, {
-      cause,
-    });
-  } finally {
-    request.unpipe(archive).resume();
-    archive.destroy();
-  }
+  }).catch((cause: unknown) => {
+    throw withContext("the upload failed, so nothing changed", cause);
+  });
   try {
     await control.moveVolume({ name, nodeId, replace, uploadId });
   } catch (error) {

@@ -1,5 +1,5 @@
 // Commands and errors can contain secrets. As in the Engine API, users see them only in their own stacks.
-import { hasStack, publicError, withoutCause } from "@waggle/engine-api";
+import { hasStack, publicError, withoutCause } from "@waggle/engine-api/internal";
 import { type Caller, executorFor, STACK_LABEL, type View } from "@waggle/swarm-state";
 import type { RevisionDetails, RevisionRow, Rows, ServiceRow, TaskRow } from "./protocol.ts";
 
