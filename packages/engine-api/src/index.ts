@@ -3,6 +3,7 @@
  * @packageDocumentation
  */
 export { createEngineApi, type EngineApi } from "./engine-api.ts";
+// eslint-disable-next-line @typescript-eslint/no-deprecated -- released names stay
 export { hasStack, publicError, withoutCause } from "./deprecated.ts";
 export { EngineApiError, isEngineApiError } from "./errors.ts";
 export { createEventHistory, type EventHistory, type EventKinds } from "./history/event-history.ts";

@@ -33,5 +33,6 @@ export type { CodecErrorCode, SwimErrorCode } from "./errors.ts";
 export type { CoreEvent, MemberEvent, SuspicionReason } from "./events.ts";
 export type { SwimHooks } from "./hooks.ts";
 export type { Member, MemberState } from "./member.ts";
-export type { RandomSource, SwimConfig, SwimOptions, SwimProfile } from "./options.ts";
+export type { RandomSource, SwimOptions, SwimProfile } from "./options.ts";
+export type { SwimConfig } from "./config.ts";
 export type { BroadcastOptions, SwimCore, SwimCounts } from "./swim.ts";

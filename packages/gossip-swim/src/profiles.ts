@@ -1,4 +1,4 @@
-import type { SwimConfig } from "./options.ts";
+import type { SwimConfig } from "./config.ts";
 import { membersMaxDefault, packetBytesMax, streamBytesMaxDefault } from "./limits.ts";
 
 /**

@@ -1,9 +1,9 @@
 import type { Address, Seed } from "./address.ts";
 import type { StreamMessage } from "./codec/wire-messages.ts";
+import type { SwimConfig } from "./config.ts";
 import type { Effect, StreamId, Timer } from "./core/effects.ts";
 import type { SuspicionStory } from "./core/members/stories.ts";
 import type { Member } from "./member.ts";
-import type { SwimConfig } from "./options.ts";
 
 /** Counters since the start, and current sizes. */
 export interface SwimCounts {

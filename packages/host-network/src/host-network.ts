@@ -1,6 +1,5 @@
 import type { HostCapabilities } from "./capabilities.ts";
-import type { MemberNamespace } from "./driver/return-path.ts";
-import type { HostNetworkObstacle, NetworkChange, NetworkState } from "./types.ts";
+import type { HostNetworkObstacle, MemberNamespace, NetworkChange, NetworkState } from "./types.ts";
 
 /** What you need to connect a container or process to a network. */
 export interface NetworkBridge {

@@ -25,4 +25,4 @@ export { createHostNetwork } from "./driver/create-host-network.ts";
 export { startNameStandIn } from "./dns/stand-in.ts";
 export { runNameStandIn } from "./dns/stand-in-program.ts";
 export { VXLAN_PORT_DEFAULT, WIREGUARD_PORT_DEFAULT } from "./limits.ts";
-export type { MemberNamespace } from "./driver/return-path.ts";
+export type { MemberNamespace } from "./types.ts";

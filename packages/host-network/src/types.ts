@@ -130,3 +130,11 @@ export interface HostNetworkObstacle {
   /** The reason. */
   readonly message: string;
 }
+
+/** A member's network namespace, and its address in one network. */
+export interface MemberNamespace {
+  readonly networkId: string;
+  readonly address: string;
+  /** File of the namespace, e.g. `/proc/PID/ns/net`. */
+  readonly namespace: string;
+}

@@ -1,6 +1,5 @@
 import type { LogIndex, NodeId } from "@waggle/raft-core";
 import type { RaftNodeEvent } from "./events.ts";
-import type { SnapshotTransfer } from "./telemetry/snapshot-transfers.ts";
 import { channel } from "node:diagnostics_channel";
 
 /** A completed write to the store. */
@@ -69,3 +68,13 @@ export const channels: {
   "waggle:raft:apply": channel("waggle:raft:apply"),
   "waggle:raft:snapshot": channel("waggle:raft:snapshot"),
 };
+
+/** A snapshot transfer in progress. */
+export interface SnapshotTransfer {
+  readonly direction: "sending" | "receiving";
+  readonly peer: NodeId;
+  readonly index: LogIndex;
+  readonly byteLength: number;
+  /** Bytes that are transferred, including those of earlier attempts. */
+  readonly doneBytes: number;
+}

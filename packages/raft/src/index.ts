@@ -47,11 +47,11 @@ export {
 } from "./limits.ts";
 export type {
   RaftCoreSettings,
-  RaftLogger,
   RaftNodeLimits,
   RaftNodeOptions,
   SnapshotSettings,
 } from "./options.ts";
+export type { RaftLogger } from "./logger.ts";
 export type {
   LogPosition,
   NewGroupOptions,
@@ -65,7 +65,6 @@ export type { AppliedEntry, ResultOf, StateMachine } from "./state-machine.ts";
 export type { Applied } from "./replica/proposals.ts";
 export type {
   CallOptions,
-  ElectionSettings,
   LeaderWork,
   NewMember,
   ProposalOutcome,
@@ -76,6 +75,7 @@ export type {
   StorageStatus,
   Tenure,
 } from "./node.ts";
+export type { ElectionSettings } from "./options.ts";
 export type { RaftNodeEvent, RaftNodeListener } from "./events.ts";
 export type { Metrics } from "./metrics.ts";
 export type {
@@ -84,7 +84,7 @@ export type {
   RaftDiagnostics,
   SnapshotDiagnostics,
 } from "./diagnostics.ts";
-export type { SnapshotTransfer } from "./telemetry/snapshot-transfers.ts";
+export type { SnapshotTransfer } from "./diagnostics.ts";
 export type {
   MemberProgress,
   ProposalPlace,

@@ -1,9 +1,10 @@
+import type { SnapshotTransfer } from "./diagnostics.ts";
+import type { ElectionSettings } from "./options.ts";
 import type { Applied } from "./replica/proposals.ts";
 import type { ConfState, NodeId, RaftStatus } from "@waggle/raft-core";
 import type { PeerConnection } from "./network/connection.ts";
 import type { ProposalPlace } from "./errors.ts";
 import type { RaftNodeListener } from "./events.ts";
-import type { SnapshotTransfer } from "./telemetry/snapshot-transfers.ts";
 
 /** Options to cancel a call. */
 export interface CallOptions {
@@ -20,15 +21,6 @@ export interface NewMember {
 export interface ReadOptions extends CallOptions {
   /** Timeout in milliseconds; then the call rejects with `timeout`. Default 5 000; 10 000 for `submit` and `waitForLeader`. */
   readonly timeoutMs?: number;
-}
-
-/** Election settings of a node. They should be the same on all members. */
-export interface ElectionSettings {
-  readonly tickMs: number;
-  readonly electionTicks: number;
-  readonly heartbeatTicks: number;
-  readonly preVote: boolean;
-  readonly checkQuorum: boolean;
 }
 
 /** Writes that the disk has not completed. */

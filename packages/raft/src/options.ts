@@ -1,6 +1,6 @@
 import { type Clock, systemClock } from "./clock.ts";
 import type { NodeId, RaftTracer } from "@waggle/raft-core";
-import type { ElectionSettings } from "./node.ts";
+import type { RaftLogger } from "./logger.ts";
 import type { Dial, RaftTransport } from "./transport.ts";
 import type { Metrics } from "./metrics.ts";
 import type { RaftStore } from "@waggle/raft-storage";
@@ -20,14 +20,6 @@ import {
   TURN_BYTES_MAX_LIMIT,
 } from "./limits.ts";
 import { Recorder } from "./telemetry/recorder.ts";
-
-/** A logger. */
-export interface RaftLogger {
-  debug(message: string, fields?: Readonly<Record<string, unknown>>): void;
-  info(message: string, fields?: Readonly<Record<string, unknown>>): void;
-  warn(message: string, fields?: Readonly<Record<string, unknown>>): void;
-  error(message: string, fields?: Readonly<Record<string, unknown>>): void;
-}
 
 /** Limits for queues inside a node. */
 export interface RaftNodeLimits {
@@ -241,4 +233,13 @@ export function checkInteger(name: string, value: number, minimum: number, maxim
   if (Number.isSafeInteger(value) && value >= minimum && value <= (maximum ?? Infinity)) return;
   const range = maximum === undefined ? `at least ${minimum}` : `${minimum} to ${maximum}`;
   throw new RaftNodeError("invalid-argument", `${name} must be an integer: ${range}`);
+}
+
+/** Election settings of a node. They should be the same on all members. */
+export interface ElectionSettings {
+  readonly tickMs: number;
+  readonly electionTicks: number;
+  readonly heartbeatTicks: number;
+  readonly preVote: boolean;
+  readonly checkQuorum: boolean;
 }

@@ -1,4 +1,4 @@
-import type { Address } from "./transport.ts";
+import type { Address } from "./address.ts";
 
 /**
  * Codes of {@link TransportError}.

@@ -4,16 +4,16 @@
  * @packageDocumentation
  */
 export type {
-  Address,
-  Connection,
-  Transport,
-  Listener,
-  ListenOptions,
-  DialOptions,
   BindOptions,
+  Connection,
   Datagram,
   DatagramSocket,
+  DialOptions,
+  Listener,
+  ListenOptions,
+  Transport,
 } from "./transport.ts";
+export type { Address } from "./address.ts";
 export type { TransportErrorCode, TransportErrorDetails } from "./errors.ts";
 export { resolveLimits, type TransportLimits } from "./options.ts";
 export type {
@@ -24,7 +24,8 @@ export type {
 } from "./listen-and-bind.ts";
 export type { Frame, FrameDecoder, FrameDecoderLimits } from "./framing/decode.ts";
 export { TransportError, isTransportError } from "./errors.ts";
-export { formatAddress, parseAddress } from "./address.ts";
+export { parseAddress } from "./parse-address.ts";
+export { formatAddress } from "./address.ts";
 export { listenAndBind } from "./listen-and-bind.ts";
 export { isProtocolName } from "./protocol-name.ts";
 export { FRAME_HEADER_BYTES, FrameKind, encodeFrame, writeFrameHeader } from "./framing/encode.ts";

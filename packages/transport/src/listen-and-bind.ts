@@ -1,7 +1,7 @@
+import type { Address } from "./address.ts";
 import { isTransportError } from "./errors.ts";
 import { LISTEN_AND_BIND_ATTEMPTS_MAX } from "./limits.ts";
 import type {
-  Address,
   BindOptions,
   DatagramSocket,
   Listener,

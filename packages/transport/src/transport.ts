@@ -1,10 +1,5 @@
+import type { Address } from "./address.ts";
 import type { TransportError } from "./errors.ts";
-
-/** Address of a node. TCP and UDP use the same port. */
-export interface Address {
-  readonly host: string;
-  readonly port: number;
-}
 
 /**
  * An ordered, reliable stream of frames between two nodes, for one protocol. A frame is delivered completely or not at

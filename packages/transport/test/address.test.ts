@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { formatAddress, parseAddress } from "../src/address.ts";
+import { formatAddress } from "../src/address.ts";
+import { parseAddress } from "../src/parse-address.ts";
 import { isTransportError } from "../src/errors.ts";
 
 test("addresses are read and written alike", () => {

@@ -2,10 +2,10 @@ import type { ContainerSpecJson } from "@waggle/client";
 import type { Named } from "../model/common.ts";
 import type { Healthcheck } from "../model/service.ts";
 import type { Context } from "./context.ts";
+import { ownImage } from "./images.ts";
 import { storageOf } from "./mounts.ts";
 import { nanoseconds } from "./scheduling.ts";
 import { securityOf } from "./security.ts";
-import { ownImage } from "./sources.ts";
 import { literal, sortedEntries, STACK_LABEL } from "./text.ts";
 
 /** The container or process of a service. */

@@ -7,9 +7,9 @@ import type { Context } from "./context.ts";
 import type { FileUse } from "./files.ts";
 import { isProjectPath, pathWithin } from "./folders/paths.ts";
 import { innerMounts } from "./folders/volume-mounts.ts";
+import { builtFolder } from "./images.ts";
 import { projectMount } from "./project-paths.ts";
 import type { Report } from "./report.ts";
-import { builtFolder } from "./sources.ts";
 import { literal, literals, STACK_LABEL } from "./text.ts";
 
 /** The files that a task sees. */

@@ -8,6 +8,7 @@ import type {
 import type { Hook } from "../model/common.ts";
 import { containerOf, variablesOf } from "./container.ts";
 import type { Context } from "./context.ts";
+import { namedImage } from "./images.ts";
 import { NAME_LENGTH_MAX } from "./limits.ts";
 import { dirIn } from "./mounts.ts";
 import { attachmentsOf } from "./networks.ts";
@@ -16,7 +17,6 @@ import { folderLabelsOf } from "./project-paths.ts";
 import { routeLabelsOf } from "./routes.ts";
 import { scheduleLabelsOf } from "./schedule.ts";
 import { modeOf, placementOf, resourcesOf, restartOf, rolloutOf } from "./scheduling.ts";
-import { namedImage } from "./sources.ts";
 import { sortedEntries, STACK_LABEL, validName } from "./text.ts";
 
 const CONDITIONS = {

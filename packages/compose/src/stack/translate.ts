@@ -4,12 +4,13 @@ import { checkKeys } from "./check-keys.ts";
 import type { StackContext } from "./context.ts";
 import { Files } from "./files.ts";
 import { Folders } from "./folders/folders.ts";
+import { buildersOf } from "./images.ts";
 import { KEYS } from "./keys.ts";
 import { NAME_LENGTH_MAX } from "./limits.ts";
 import { linksOf, networksOf } from "./networks.ts";
 import { Report } from "./report.ts";
 import { serviceName, serviceOf } from "./service.ts";
-import { buildersOf, Sources } from "./sources.ts";
+import { Sources } from "./sources.ts";
 import { sortedEntries, validName } from "./text.ts";
 import type { Deployed, Translation } from "./translation.ts";
 

@@ -1,5 +1,6 @@
 import type { Address, Seed } from "../address.ts";
 import type { PacketMessage, StreamMessage } from "../codec/wire-messages.ts";
+import type { SwimConfig } from "../config.ts";
 import type { Member } from "../member.ts";
 import type { BroadcastOptions, SwimCore, SwimCounts } from "../swim.ts";
 import type { Effect, StreamId, Timer } from "./effects.ts";
@@ -11,9 +12,8 @@ import { isCodecError, SwimError } from "../errors.ts";
 import { assert } from "../internal/assert.ts";
 import { streamHeaderBytes, userMessageBytesMax } from "../limits.ts";
 import {
-  resolveSwimOptions,
   type ResolvedSwimOptions,
-  type SwimConfig,
+  resolveSwimOptions,
   type SwimOptions,
   validateAddress,
   validateMeta,

@@ -1,15 +1,22 @@
 import type { Changes, NetworkChange, OverlayNetwork } from "../types.ts";
 import { invalid } from "./check-values.ts";
+import type { ClaimHolder } from "./claims.ts";
 import { isHostAddress, overlap, parseIpv4, parseSubnet, type Subnet } from "./ipv4.ts";
 import { overlapIpv6, parseIpv6Subnet } from "./ipv6.ts";
-import type { NetworkModel } from "./model.ts";
+import type { Multimap } from "./multimap.ts";
 import type { Steps } from "./steps.ts";
+
+interface IndexedState extends ClaimHolder {
+  readonly membersByNetwork: Multimap;
+  readonly servicesByNetwork: Multimap;
+  readonly membersByService: Multimap;
+}
 
 /**
  * Checks that networks do not overlap, and that addresses of members and services are in their networks.
  * @throws HostNetworkError for the first error in the change.
  */
-export function* checkReferences(state: NetworkModel, change: NetworkChange): Steps<void> {
+export function* checkReferences(state: IndexedState, change: NetworkChange): Steps<void> {
   const networkOf = lookUp(state.networks, change.networks);
   const members = new Map(change.members?.put?.map((member) => [member.id, member]));
   const services = new Map(change.services?.put?.map((service) => [service.id, service]));

@@ -1,6 +1,5 @@
 import type { Changes, Member, NetworkChange, NetworkService, OverlayNetwork } from "../types.ts";
 import { invalid } from "./check-values.ts";
-import type { NetworkModel } from "./model.ts";
 import type { Steps } from "./steps.ts";
 
 /** Values that must be unique: addresses in a network, VXLAN ids and published ports. */
@@ -35,10 +34,18 @@ export interface Owner {
   readonly id: string;
 }
 
+/** The wanted state before a change. */
+export interface ClaimHolder {
+  readonly networks: ReadonlyMap<string, OverlayNetwork>;
+  readonly members: ReadonlyMap<string, Member>;
+  readonly services: ReadonlyMap<string, NetworkService>;
+  readonly claims: ReadonlyMap<string, Owner>;
+}
+
 /**
  * @throws HostNetworkError if two objects would use the same value. Values that the change itself frees can be used again.
  */
-export function* checkClaims(holder: NetworkModel, change: NetworkChange): Steps<void> {
+export function* checkClaims(holder: ClaimHolder, change: NetworkChange): Steps<void> {
   const released = new Set<string>();
   yield* release(released, holder.networks, change.networks, claimsOfNetwork);
   yield* release(released, holder.members, change.members, claimsOfMember);

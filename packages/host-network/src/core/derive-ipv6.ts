@@ -1,10 +1,9 @@
 import { IPV6_MTU_MIN } from "../limits.ts";
 import type { NetworkService, OverlayNetwork } from "../types.ts";
 import { bridgeName, type HostConfig } from "./config.ts";
-import type { ServiceContext } from "./derive.ts";
 import { isIpv6, mappingOf } from "./ipv6.ts";
 import { mtuOf } from "./mtu.ts";
-import { balancerResources, element, type Resource } from "./resource.ts";
+import { balancerResources, element, type Resource, type ServiceContext } from "./resource.ts";
 
 /**
  * The source of a bridge's neighbour solicitations. Its automatic link-local address can be used only after two seconds.

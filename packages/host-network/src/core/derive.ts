@@ -1,11 +1,11 @@
-import type { Member, NetworkService, OverlayNetwork, PublishedPort } from "../types.ts";
+import type { Member, NetworkService, OverlayNetwork } from "../types.ts";
 import { bridgeName, type HostConfig } from "./config.ts";
 import { ipv6MemberResources, ipv6NetworkResources, ipv6ServiceResources } from "./derive-ipv6.ts";
 import { pathResources, tunnelResources } from "./derive-tunnels.ts";
 import { macOf } from "./ipv4.ts";
 import { isIpv6 } from "./ipv6.ts";
 import { mtuOf } from "./mtu.ts";
-import { balancerResources, element, type Resource } from "./resource.ts";
+import { balancerResources, element, type Resource, type ServiceContext } from "./resource.ts";
 
 /** The resources of a network without members and services. */
 export function networkResources(network: OverlayNetwork, config: HostConfig): Resource[] {
@@ -49,19 +49,6 @@ export function memberResources(
       ...(isLost ? [element("lost", address)] : []),
     ];
   });
-}
-
-/** What the resources of a service depend on. */
-export interface ServiceContext {
-  readonly config: HostConfig;
-  readonly networks: ReadonlyMap<string, OverlayNetwork>;
-  /** Returns the addresses of ready members, ordered by their numbers. */
-  readonly targets: (networkId: string, balancer: string) => readonly string[];
-  /**
-   * The addresses at which other programs listen on the port; `0.0.0.0` and `::` stand for all of their family. Their
-   * traffic is not redirected.
-   */
-  readonly takenAt: (port: PublishedPort) => readonly string[];
 }
 
 /** The resources for a service's virtual IPs and published ports. */

@@ -1,10 +1,9 @@
 import type { Member } from "../types.ts";
 import { arrange, type Arrangements, arrangementsOf } from "./arrange.ts";
 import type { HostConfig } from "./config.ts";
-import type { ServiceContext } from "./derive.ts";
 import { memberResources, networkResources, serviceResources } from "./derive.ts";
 import type { Affected, NetworkModel } from "./model.ts";
-import type { Resource } from "./resource.ts";
+import type { Resource, ServiceContext } from "./resource.ts";
 import { ResourceSet } from "./resource-set.ts";
 import type { Steps } from "./steps.ts";
 

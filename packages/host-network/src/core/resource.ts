@@ -1,3 +1,5 @@
+import type { OverlayNetwork, PublishedPort } from "../types.ts";
+import type { HostConfig } from "./config.ts";
 import type { Ipv4Set } from "./table.ts";
 
 /** Sets and maps of the nftables table whose elements depend on the state. The table for IPv6 adds `6` to their names. */
@@ -155,4 +157,17 @@ export function differsInMtu(before: Resource | undefined, after: Resource | und
   return (
     "mtu" in before && before.mtu !== after.mtu && isSame(before, { ...after, mtu: before.mtu })
   );
+}
+
+/** What the resources of a service depend on. */
+export interface ServiceContext {
+  readonly config: HostConfig;
+  readonly networks: ReadonlyMap<string, OverlayNetwork>;
+  /** Returns the addresses of ready members, ordered by their numbers. */
+  readonly targets: (networkId: string, balancer: string) => readonly string[];
+  /**
+   * The addresses at which other programs listen on the port; `0.0.0.0` and `::` stand for all of their family. Their
+   * traffic is not redirected.
+   */
+  readonly takenAt: (port: PublishedPort) => readonly string[];
 }

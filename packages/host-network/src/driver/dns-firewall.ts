@@ -1,4 +1,4 @@
-import type { HostNetworkParts } from "./host-network-driver.ts";
+import type { HostNetworkParts } from "./parts.ts";
 
 type Parts = Pick<HostNetworkParts, "system" | "config" | "logger">;
 

@@ -1,8 +1,7 @@
 import { type HostCapabilities, mustBeSupported } from "../capabilities.ts";
-import type { HostNetworkClock } from "../clock.ts";
 import { Admission } from "../core/admission.ts";
 import { invalid } from "../core/check-values.ts";
-import { bridgeName, type HostConfig } from "../core/config.ts";
+import { bridgeName } from "../core/config.ts";
 import { obstaclesOf } from "../core/failures.ts";
 import { HostResources } from "../core/host-resources.ts";
 import { mappingOf } from "../core/ipv6.ts";
@@ -25,37 +24,23 @@ import {
   DNS_PORT_PREFERRED,
   RETRY_INTERVAL_MS,
 } from "../limits.ts";
-import type { HostNetworkLogger, NameStandInOptions } from "../options.ts";
-import type { HostSystem } from "../system.ts";
-import type { HostNetworkObstacle, Member, NetworkChange, NetworkState } from "../types.ts";
+import type {
+  HostNetworkObstacle,
+  Member,
+  MemberNamespace,
+  NetworkChange,
+  NetworkState,
+} from "../types.ts";
 import { DamageWatch } from "./damage-watch.ts";
 import { Kernel } from "./kernel.ts";
 import { MemberMtus } from "./member-mtu.ts";
+import type { HostNetworkParts } from "./parts.ts";
 import { PublishedPorts } from "./published-ports.ts";
 import { Reconciler, incomplete } from "./reconciler.ts";
-import { type MemberNamespace, setReturnPath } from "./return-path.ts";
+import { setReturnPath } from "./return-path.ts";
 import { Rounds } from "./rounds.ts";
 import { runInSlices } from "./run-in-slices.ts";
 import { FlowCleaner } from "./stale-flows.ts";
-import type { Underlay } from "./underlay.ts";
-
-/** What a {@link HostNetworkDriver} consists of. */
-export interface HostNetworkParts {
-  readonly config: HostConfig;
-  readonly capabilities: HostCapabilities;
-  /** DNS servers for external names. `undefined`: those of the host. */
-  readonly resolvers: readonly string[] | undefined;
-  readonly standIn: NameStandInOptions | undefined;
-  readonly system: HostSystem;
-  readonly clock: HostNetworkClock;
-  readonly logger: HostNetworkLogger;
-  readonly underlay: Underlay;
-  /** Belongs to the public key in `config`. */
-  readonly privateKey: string;
-  /** See `HostNetworkOptions.partial`. */
-  readonly partial: boolean;
-  readonly unlock: () => Promise<void>;
-}
 
 /** Implements {@link HostNetwork}: keeps the wanted state and applies it to the kernel. */
 export class HostNetworkDriver implements HostNetwork {

@@ -4,7 +4,7 @@ import type { Link as ListedLink } from "../core/read-links.ts";
 import { ATTEMPTS_MAX } from "../limits.ts";
 import type { HostSystem } from "../system.ts";
 import type { OverlayNetwork } from "../types.ts";
-import type { HostNetworkParts } from "./host-network-driver.ts";
+import type { HostNetworkParts } from "./parts.ts";
 
 type Parts = Pick<HostNetworkParts, "system" | "config" | "logger">;
 

@@ -6,7 +6,7 @@ import type { Multimap } from "../core/multimap.ts";
 import { ALL_ADDRESSES, readListeners } from "../core/read-listeners.ts";
 import type { HostNetworkProblem } from "../host-network.ts";
 import type { PublishedPort } from "../types.ts";
-import type { HostNetworkParts } from "./host-network-driver.ts";
+import type { HostNetworkParts } from "./parts.ts";
 import { nameOf, PortReservations } from "./port-reservations.ts";
 import { runInSlices } from "./run-in-slices.ts";
 

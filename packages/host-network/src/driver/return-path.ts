@@ -2,15 +2,8 @@ import { HostNetworkError } from "../errors.ts";
 import type { NetworkBridge } from "../host-network.ts";
 import { HALF_CLOSED_SECONDS } from "../limits.ts";
 import type { HostSystem } from "../system.ts";
+import type { MemberNamespace } from "../types.ts";
 import { HALF_CLOSED_SETTING } from "./half-closed.ts";
-
-/** A member's network namespace, and its address in one network. */
-export interface MemberNamespace {
-  readonly networkId: string;
-  readonly address: string;
-  /** File of the namespace, e.g. `/proc/PID/ns/net`. */
-  readonly namespace: string;
-}
 
 const TABLE = "waggle_clients";
 

@@ -1,7 +1,7 @@
-import type { RaftLogArguments, RaftLogPorts } from "./run.ts";
 import { basename } from "node:path";
 import { recover } from "../file/recovery.ts";
 import { isEntry, type Item } from "../file/segment/items.ts";
+import type { RaftLogArguments, RaftLogPorts } from "./command.ts";
 import { openPlace } from "./key-file.ts";
 
 const SHOWN_BYTES = 16;

@@ -1,10 +1,9 @@
 import type { LogPlace } from "../file/segment/walk.ts";
-import type { RaftLogArguments, RaftLogPorts } from "./run.ts";
 import { readFully, type Vfs } from "../file/vfs/vfs.ts";
 import { KeyRing } from "../file/keys/key-ring.ts";
 import { createKeyProvider, type KeyProvider } from "../file/keys/provider.ts";
 import { KEY_FILE_BYTES_MAX } from "../limits.ts";
-import { UsageError } from "./usage-error.ts";
+import { type RaftLogArguments, type RaftLogPorts, UsageError } from "./command.ts";
 
 /** Reads keys from a file with lines "ID BASE64". The last one is the current key. @throws UsageError */
 export async function readKeyFile(vfs: Vfs, path: string): Promise<KeyProvider> {

@@ -1,32 +1,12 @@
-import type { KeyProvider } from "../file/keys/provider.ts";
-import { systemCode, type Vfs } from "../file/vfs/vfs.ts";
+import { systemCode } from "../file/vfs/vfs.ts";
 import { parseArgs } from "node:util";
 import { isRaftStoreError, type RaftStoreErrorCode } from "../errors.ts";
+import { type RaftLogArguments, type RaftLogPorts, UsageError } from "./command.ts";
 import { dump } from "./dump.ts";
 import { readKeyFile } from "./key-file.ts";
 import { HELP } from "./help.ts";
 import { truncate } from "./truncate.ts";
-import { UsageError } from "./usage-error.ts";
 import { verify } from "./verify.ts";
-
-/** Input, output and file system of the program. */
-export interface RaftLogPorts {
-  readonly vfs: Vfs;
-  readonly out: (line: string) => void;
-  readonly err: (line: string) => void;
-}
-
-/** Validated arguments. */
-export interface RaftLogArguments {
-  readonly directory: string;
-  readonly from: number;
-  readonly to: number;
-  readonly json: boolean;
-  readonly after: string | undefined;
-  /** Decrypts the log; undefined if no key file was given. */
-  readonly provider: KeyProvider | undefined;
-  readonly yes: boolean;
-}
 
 const COMMANDS = { dump, verify, truncate } as const;
 const DAMAGED = 1;

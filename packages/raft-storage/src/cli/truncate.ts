@@ -1,4 +1,3 @@
-import type { RaftLogArguments, RaftLogPorts } from "./run.ts";
 import type { LogPlace, WalkedRecord } from "../file/segment/walk.ts";
 import { logIndex } from "@waggle/raft-core";
 import { join } from "node:path";
@@ -9,8 +8,8 @@ import { recover } from "../file/recovery.ts";
 import { SEGMENT_HEADER_BYTES } from "../file/segment/format.ts";
 import { isEntry } from "../file/segment/items.ts";
 import { fillWithZeros, withFile } from "../file/vfs/vfs.ts";
+import { type RaftLogArguments, type RaftLogPorts, UsageError } from "./command.ts";
 import { openPlace } from "./key-file.ts";
-import { UsageError } from "./usage-error.ts";
 
 const NOT_DONE = 2;
 

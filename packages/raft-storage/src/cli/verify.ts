@@ -1,5 +1,5 @@
-import type { RaftLogArguments, RaftLogPorts } from "./run.ts";
 import { recover, type Recovered } from "../file/recovery.ts";
+import type { RaftLogArguments, RaftLogPorts } from "./command.ts";
 import { openPlace } from "./key-file.ts";
 import { openSnapshotFile } from "../file/snapshot/read.ts";
 

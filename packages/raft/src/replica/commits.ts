@@ -8,23 +8,37 @@ import {
   type SnapshotMetadata,
   type StorageAppend,
 } from "@waggle/raft-core";
+import type { EventHub } from "../events.ts";
 import type { Verdict } from "../network/frames.ts";
-import type { Replica } from "./replica.ts";
 import { confChangeOf } from "@waggle/raft-core/codec";
+import type { Inbound } from "../network/inbound.ts";
 import { DurableMembers } from "./durable-members.ts";
+import type { Inbox } from "./inbox.ts";
 import { membersOf } from "./members.ts";
+import type { ProposePorts } from "./propose.ts";
+import type { Reads } from "./reads.ts";
 import { wasRemoved } from "./refusals.ts";
 import { RemovalDetector } from "./removal-detector.ts";
+import type { StorageWriter } from "./storage-writer.ts";
+
+/** What {@link Commits} needs from the node. */
+export interface CommitsPorts extends ProposePorts {
+  readonly events: EventHub;
+  readonly reads: Reads;
+  readonly inbox: Inbox;
+  readonly inbound: Inbound;
+  readonly writer: StorageWriter;
+}
 
 /** Passes committed entries and installed snapshots to the applier. Their membership changes take effect at once. */
 export class Commits {
   readonly removalDetector: RemovalDetector;
-  readonly #replica: Replica;
+  readonly #replica: CommitsPorts;
   readonly #durableMembers: DurableMembers;
   #confState: ConfState;
   #queuedIndex: LogIndex;
 
-  constructor(replica: Replica) {
+  constructor(replica: CommitsPorts) {
     const { core, options, leadership, inbox, links, reads, events } = replica;
     const { confState, applied } = core.status();
     this.#replica = replica;

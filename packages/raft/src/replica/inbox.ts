@@ -1,18 +1,37 @@
-import { isRaftError, type Message, type NodeId } from "@waggle/raft-core";
+import { isRaftError, type Message, type NodeId, type RaftCore } from "@waggle/raft-core";
 import type { InboundFrame } from "../network/inbound.ts";
-import type { Replica } from "./replica.ts";
 import { FOLLOWER_WRITES_MAX } from "../limits.ts";
 import { laneOf } from "../network/lanes.ts";
+import type { PeerLinks } from "../network/links.ts";
+import type { ResolvedOptions } from "../options.ts";
+import type { Applier } from "./applier.ts";
 import { findLostLog } from "./lost-log.ts";
+import type { RemovalDetector } from "./removal-detector.ts";
+import type { ReplicaState } from "./state.ts";
+import type { StorageWriter } from "./storage-writer.ts";
+
+/** What {@link Inbox} needs from the node. */
+export interface InboxPorts {
+  readonly options: ResolvedOptions;
+  readonly state: ReplicaState;
+  readonly core: RaftCore;
+  readonly applier: Applier;
+  readonly links: PeerLinks;
+  readonly writer: StorageWriter;
+  readonly commits: { readonly removalDetector: RemovalDetector };
+  schedule(): void;
+  turn(): Promise<undefined>;
+  fail(error: unknown): void;
+}
 
 /** Passes messages of peers to the core, no faster than disk and state machine take them. */
 export class Inbox {
-  readonly #replica: Replica;
+  readonly #replica: InboxPorts;
   readonly #heardMs = new Map<NodeId, number>();
   /** Received since the last Ready. */
   #bytes = 0;
 
-  constructor(replica: Replica) {
+  constructor(replica: InboxPorts) {
     this.#replica = replica;
   }
 

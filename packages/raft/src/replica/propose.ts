@@ -1,14 +1,30 @@
 import type { RaftCore } from "@waggle/raft-core";
 import type { Offer } from "../network/forwarding.ts";
-import type { Applied, Place } from "./proposals.ts";
-import type { Replica } from "./replica.ts";
+import type { PeerLinks } from "../network/links.ts";
+import type { ResolvedOptions } from "../options.ts";
+import type { Applier } from "./applier.ts";
+import type { Leadership } from "./leadership.ts";
+import type { Applied, Place, Proposals } from "./proposals.ts";
 import { RaftNodeError } from "../errors.ts";
 import { isCode } from "../internal/is-code.ts";
 import { refusalOf } from "./refusals.ts";
+import type { ReplicaState } from "./state.ts";
+
+/** What proposing needs from the node. */
+export interface ProposePorts {
+  readonly options: ResolvedOptions;
+  readonly state: ReplicaState;
+  readonly core: RaftCore;
+  readonly leadership: Leadership;
+  readonly proposals: Proposals;
+  readonly applier: Applier;
+  readonly links: PeerLinks;
+  schedule(): void;
+}
 
 /** Queues a proposal on the leader. @throws RaftNodeError `not-leader`, `overloaded`. */
 export function propose(
-  replica: Replica,
+  replica: ProposePorts,
   data: Uint8Array,
   signal?: AbortSignal,
   onPlaced?: (place: Place) => void,
@@ -28,7 +44,7 @@ export function propose(
 /**
  * Takes the proposals of `submit`. Each gets its place in the given term, or is refused.
  */
-export function createOffer(replica: Replica): Offer {
+export function createOffer(replica: ProposePorts): Offer {
   return (data, term, onAnswer) => {
     let isPlaced = false;
     const onPlaced = ({ index }: Place): void => {

@@ -1,11 +1,11 @@
 import { atMost, type Clock } from "../clock.ts";
 import type { Message, RaftCore, SnapshotMessage, SnapshotMetadata } from "@waggle/raft-core";
-import type { RaftLogger } from "../options.ts";
 import type { RaftStore, SnapshotStage } from "@waggle/raft-storage";
 import { assert } from "../internal/assert.ts";
 import { isCode } from "../internal/is-code.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
 import { DISK_FULL_RETRY_MS } from "../limits.ts";
+import type { RaftLogger } from "../logger.ts";
 
 /** What {@link ReceivedSnapshots} needs from the node. */
 export interface ReceivedSnapshotsPorts {

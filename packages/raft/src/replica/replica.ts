@@ -28,11 +28,9 @@ import { Reads } from "./reads.ts";
 import { ReceivedSnapshots } from "./received-snapshots.ts";
 import { wasStopped } from "./refusals.ts";
 import { Snapshotter } from "./snapshotter.ts";
+import type { ReplicaState } from "./state.ts";
 import { StorageWriter } from "./storage-writer.ts";
 import { Submissions } from "./submissions.ts";
-
-/** `removed`: it stopped because it is no longer a member. */
-export type ReplicaState = "running" | "removed" | "stopped" | "failed";
 
 /** Everything that a replica needs to start; the state is already loaded. */
 export interface ReplicaParts {

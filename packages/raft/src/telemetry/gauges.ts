@@ -1,6 +1,6 @@
+import type { SnapshotTransfer } from "../diagnostics.ts";
 import type { Metrics } from "../metrics.ts";
 import type { RaftNode, RaftNodeStatus } from "../node.ts";
-import type { SnapshotTransfer } from "./snapshot-transfers.ts";
 
 type Read = (status: RaftNodeStatus) => number;
 

@@ -1,5 +1,5 @@
+import type { RaftLogger } from "../logger.ts";
 import type { Metrics } from "../metrics.ts";
-import type { RaftLogger } from "../options.ts";
 
 /** Buckets for durations: a fast disk syncs in some 100 µs, and above 5 s it counts as stalled by default. */
 const SECONDS_BUCKETS: readonly number[] = [

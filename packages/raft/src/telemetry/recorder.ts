@@ -1,7 +1,7 @@
 import type { Clock } from "../clock.ts";
 import type { Entry, LogIndex, NodeId, Role, StorageAppend } from "@waggle/raft-core";
+import type { RaftLogger } from "../logger.ts";
 import type { Metrics } from "../metrics.ts";
-import type { RaftLogger } from "../options.ts";
 import type { RaftNodeEvent } from "../events.ts";
 import { channels } from "../diagnostics.ts";
 import { createInstruments, type Instruments } from "./instruments.ts";

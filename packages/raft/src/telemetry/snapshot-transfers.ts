@@ -1,16 +1,6 @@
 import type { Instruments } from "./instruments.ts";
-import type { LogIndex, NodeId } from "@waggle/raft-core";
-import { channels } from "../diagnostics.ts";
-
-/** A snapshot transfer in progress. */
-export interface SnapshotTransfer {
-  readonly direction: "sending" | "receiving";
-  readonly peer: NodeId;
-  readonly index: LogIndex;
-  readonly byteLength: number;
-  /** Bytes that are transferred, including those of earlier attempts. */
-  readonly doneBytes: number;
-}
+import type { NodeId } from "@waggle/raft-core";
+import { channels, type SnapshotTransfer } from "../diagnostics.ts";
 
 /** Records the progress of one transfer. */
 export interface TransferRecord {

@@ -1,9 +1,10 @@
+import type { RaftLogger } from "../logger.ts";
 import { type CrashKind, type DiskTrouble, TestMember } from "./member.ts";
 import type { History, Random, Scheduler } from "#simkit";
 import { type NodeId, nodeId } from "@waggle/raft-core";
 import type { Clock } from "../clock.ts";
 import type { RaftNodeEvent } from "../events.ts";
-import type { RaftCoreSettings, RaftLogger, RaftNodeLimits, SnapshotSettings } from "../options.ts";
+import type { RaftCoreSettings, RaftNodeLimits, SnapshotSettings } from "../options.ts";
 import type { StateMachine } from "../state-machine.ts";
 import { TestNetwork, type TestNetworkOptions } from "./network.ts";
 import { createHistory, createRandom, createScheduler } from "#simkit";

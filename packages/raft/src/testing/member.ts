@@ -1,3 +1,4 @@
+import type { RaftLogger } from "../logger.ts";
 import type { AppliedChecker } from "./checked-machine.ts";
 import type { Clock } from "../clock.ts";
 import {
@@ -10,7 +11,7 @@ import {
 import type { NodeId } from "@waggle/raft-core";
 import type { RaftNode } from "../node.ts";
 import type { RaftNodeEvent } from "../events.ts";
-import type { RaftLogger, RaftNodeOptions } from "../options.ts";
+import type { RaftNodeOptions } from "../options.ts";
 import type { Random, Scheduler } from "#simkit";
 import type { ResultOf, StateMachine } from "../state-machine.ts";
 import type { TestNetwork } from "./network.ts";

@@ -1,5 +1,5 @@
+import type { Address } from "../address.ts";
 import { TransportError } from "../errors.ts";
-import type { Address } from "../transport.ts";
 
 // Errors that are the same in all transports.
 

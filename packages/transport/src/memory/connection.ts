@@ -1,14 +1,14 @@
+import type { Address } from "../address.ts";
 import { TransportError } from "../errors.ts";
 import { assert } from "../internal/assert.ts";
 import { FrameQueue } from "../internal/frame-queue.ts";
 import { requireSize } from "../internal/require-room.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
-import type { Address, Connection } from "../transport.ts";
-import type { Fabric } from "./fabric.ts";
+import type { ConnectionEnd, Fabric } from "./fabric.ts";
 import { MemoryPipe } from "./pipe.ts";
 
 /** One side of a memory connection. */
-export class MemoryConnection implements Connection {
+export class MemoryConnection implements ConnectionEnd {
   readonly protocol: string;
   readonly local: Address;
   readonly remote: Address;

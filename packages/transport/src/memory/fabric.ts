@@ -1,13 +1,20 @@
+import type { Address } from "../address.ts";
 import type { TransportLimits } from "../options.ts";
-import type { Address, Datagram } from "../transport.ts";
-import type { MemoryConnection } from "./connection.ts";
+import type { Connection, Datagram } from "../transport.ts";
+
+/** One side of a connection, as the network sees it. */
+export interface ConnectionEnd extends Connection {
+  readonly local: Address;
+  breakOff(message: string): void;
+  resume(): void;
+}
 
 /** Shared state of a memory network: listeners, links and clock. */
 export interface Fabric {
   readonly limits: TransportLimits;
   readonly listeners: PortTable<MemoryListenerEntry>;
   readonly sockets: PortTable<MemorySocketEntry>;
-  readonly connections: Set<MemoryConnection>;
+  readonly connections: Set<ConnectionEnd>;
   readonly counters: { datagramsDropped: number };
   /** Whether data can travel between the two hosts now. */
   isUp(from: string, to: string): boolean;
@@ -19,7 +26,7 @@ export interface Fabric {
 
 /** A listener, as seen by dialers. */
 export interface MemoryListenerEntry {
-  readonly onConnection: (connection: MemoryConnection) => void;
+  readonly onConnection: (connection: ConnectionEnd) => void;
 }
 
 /** A datagram socket, as seen by senders. */

@@ -1,6 +1,5 @@
 import { resolveLimits } from "../options.ts";
 import type { Transport } from "../transport.ts";
-import type { MemoryConnection } from "./connection.ts";
 import type { Fabric, MemoryListenerEntry, MemorySocketEntry } from "./fabric.ts";
 import { PortTable } from "./fabric.ts";
 import type { MemoryNetworkOptions, PartitionOptions } from "./options.ts";
@@ -52,7 +51,7 @@ class Network implements MemoryNetwork {
       limits: resolveLimits(options.limits),
       listeners: new PortTable<MemoryListenerEntry>(),
       sockets: new PortTable<MemorySocketEntry>(),
-      connections: new Set<MemoryConnection>(),
+      connections: new Set(),
       counters: { datagramsDropped: 0 },
       isUp: (from, to) => this.#groupOf.get(from) === this.#groupOf.get(to) && isUp(from, to),
       afterLatency: (from, to, run) =>

@@ -1,10 +1,10 @@
-import { checkAddress, formatAddress } from "../address.ts";
+import { type Address, formatAddress } from "../address.ts";
+import { checkAddress } from "../parse-address.ts";
 import { TransportError } from "../errors.ts";
 import { requireSize } from "../internal/require-room.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
 import { checkProtocolName } from "../protocol-name.ts";
 import type {
-  Address,
   BindOptions,
   Connection,
   DatagramSocket,
@@ -55,7 +55,7 @@ export class MemoryTransport implements Transport {
   listen(options: ListenOptions): Promise<Listener> {
     return attempt(() => {
       const taken = this.#take(this.#fabric.listeners, options.address, {
-        onConnection: (connection: MemoryConnection) => {
+        onConnection: (connection) => {
           this.#adopt(connection);
           try {
             options.onConnection(connection);
@@ -157,7 +157,7 @@ export class MemoryTransport implements Transport {
     return taken;
   }
 
-  #adopt(connection: MemoryConnection): void {
+  #adopt(connection: Connection): void {
     this.#owned.add(connection);
     void connection.closed.then(() => this.#owned.delete(connection));
   }

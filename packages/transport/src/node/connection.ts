@@ -1,3 +1,4 @@
+import type { Address } from "../address.ts";
 import { TransportError } from "../errors.ts";
 import type { Frame } from "../framing/decode.ts";
 import { FrameKind } from "../framing/encode.ts";
@@ -5,7 +6,7 @@ import { connectionBroke, connectionClosed } from "../internal/failures.ts";
 import { FrameQueue } from "../internal/frame-queue.ts";
 import { requireRoom, requireSize } from "../internal/require-room.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
-import type { Address, Connection } from "../transport.ts";
+import type { Connection } from "../transport.ts";
 import type { FramedSocket, FramedSocketHandler } from "./framed-socket.ts";
 import type { NodeSettings } from "./options.ts";
 

@@ -1,9 +1,10 @@
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
-import { checkAddress } from "../address.ts";
+import type { Address } from "../address.ts";
+import { checkAddress } from "../parse-address.ts";
 import { TransportError } from "../errors.ts";
 import { requireSize } from "../internal/require-room.ts";
-import type { Address, BindOptions, DatagramSocket } from "../transport.ts";
+import type { BindOptions, DatagramSocket } from "../transport.ts";
 import { DATAGRAM_QUEUE_BYTES_MAX } from "./limits.ts";
 import { mapError } from "./map-error.ts";
 import { lookupMapped, unmapHost } from "./mapped-address.ts";

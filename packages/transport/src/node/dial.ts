@@ -1,7 +1,8 @@
 import type { Socket } from "node:net";
+import type { Address } from "../address.ts";
 import { isTransportError, TransportError } from "../errors.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
-import type { Address, DialOptions } from "../transport.ts";
+import type { DialOptions } from "../transport.ts";
 import type { NodeConnection } from "./connection.ts";
 import { FramedSocket } from "./framed-socket.ts";
 import { performHandshake } from "./handshake.ts";

@@ -1,10 +1,10 @@
 import type { Socket } from "node:net";
+import type { Address } from "../address.ts";
 import type { TransportError } from "../errors.ts";
 import { createFrameDecoder, type Frame, type FrameDecoder } from "../framing/decode.ts";
 import { FRAME_HEADER_BYTES, type FrameKind, writeFrameHeader } from "../framing/encode.ts";
 import { connectionClosed } from "../internal/failures.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
-import type { Address } from "../transport.ts";
 import { COALESCE_BYTES_MAX, CONTROL_BYTES_MAX } from "./limits.ts";
 import { mapError } from "./map-error.ts";
 

@@ -1,7 +1,8 @@
 import type { Socket } from "node:net";
+import type { Address } from "../address.ts";
 import { TransportError } from "../errors.ts";
 import { BySource } from "../internal/by-source.ts";
-import type { Address, Listener } from "../transport.ts";
+import type { Listener } from "../transport.ts";
 import type { NodeConnection } from "./connection.ts";
 import { FramedSocket } from "./framed-socket.ts";
 import { receive } from "./handshake.ts";

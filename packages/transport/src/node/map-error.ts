@@ -1,5 +1,5 @@
+import type { Address } from "../address.ts";
 import { TransportError, type TransportErrorCode } from "../errors.ts";
-import type { Address } from "../transport.ts";
 
 const codes: Readonly<Record<string, TransportErrorCode>> = {
   ECONNREFUSED: "refused",

@@ -1,5 +1,5 @@
+import type { Address } from "../address.ts";
 import { isTransportError, TransportError } from "../errors.ts";
-import type { Address } from "../transport.ts";
 import { CONTROL_BYTES_MAX } from "./limits.ts";
 
 const unprintable = /[^\x20-\x7e]/g;

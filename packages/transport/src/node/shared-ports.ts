@@ -1,9 +1,8 @@
 import type { Socket } from "node:net";
-import { formatAddress } from "../address.ts";
+import { type Address, formatAddress } from "../address.ts";
 import { TransportError } from "../errors.ts";
 import { BySource } from "../internal/by-source.ts";
 import { readFirstByte, TLS_HANDSHAKE_BYTE } from "../internal/first-byte.ts";
-import type { Address } from "../transport.ts";
 import { HANDSHAKE_TIMEOUT_MS_DEFAULT, SILENT_SOCKETS_MAX } from "./limits.ts";
 import { openTcpPort, type SocketReceiver, type TcpPort } from "./tcp-port.ts";
 

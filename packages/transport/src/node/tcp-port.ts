@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { createServer, type Socket } from "node:net";
-import type { Address } from "../transport.ts";
+import type { Address } from "../address.ts";
 import { KEEP_ALIVE_DELAY_MS, LISTEN_BACKLOG } from "./limits.ts";
 import { mapError } from "./map-error.ts";
 

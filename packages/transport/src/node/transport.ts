@@ -1,11 +1,11 @@
 import { setMaxListeners } from "node:events";
-import { checkAddress } from "../address.ts";
+import type { Address } from "../address.ts";
+import { checkAddress } from "../parse-address.ts";
 import { TransportError } from "../errors.ts";
 import { forwardAbort } from "../internal/forward-abort.ts";
 import { type BoundPort, listenAndBind, type ListenAndBindOptions } from "../listen-and-bind.ts";
 import { checkProtocolName } from "../protocol-name.ts";
 import type {
-  Address,
   BindOptions,
   DatagramSocket,
   DialOptions,

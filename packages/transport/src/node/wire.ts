@@ -1,5 +1,6 @@
 import { connect, type Socket, type TcpNetConnectOpts } from "node:net";
-import type { Address, DialOptions, ListenOptions } from "../transport.ts";
+import type { Address } from "../address.ts";
+import type { DialOptions, ListenOptions } from "../transport.ts";
 import { NodeConnection } from "./connection.ts";
 import type { FramedSocket } from "./framed-socket.ts";
 import type { NodeSettings } from "./options.ts";

@@ -1,10 +1,10 @@
-import { checkAddress } from "../address.ts";
+import type { Address } from "../address.ts";
+import { checkAddress } from "../parse-address.ts";
 import { isTransportError, TransportError } from "../errors.ts";
 import { handshakeRefused } from "../internal/failures.ts";
 import { requireSize } from "../internal/require-room.ts";
 import { checkProtocolName } from "../protocol-name.ts";
 import type {
-  Address,
   BindOptions,
   Connection,
   DatagramSocket,

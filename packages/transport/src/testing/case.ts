@@ -1,6 +1,7 @@
+import type { Address } from "../address.ts";
 import { isTransportError, type TransportErrorCode } from "../errors.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
-import type { Address, Connection, Transport } from "../transport.ts";
+import type { Connection, Transport } from "../transport.ts";
 
 /** Two transports that can reach each other, new for each case. */
 export interface ComplianceNetwork {

@@ -1,6 +1,7 @@
+import type { Address } from "../address.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import { listenAndBind } from "../listen-and-bind.ts";
-import type { Address, Datagram, DatagramSocket } from "../transport.ts";
+import type { Datagram, DatagramSocket } from "../transport.ts";
 import type { ComplianceCase, ComplianceNetwork } from "./case.ts";
 import {
   complianceCase,

@@ -1,6 +1,7 @@
+import type { Address } from "../address.ts";
 import { type NodeTransportStats, TcpUdpTransport } from "../node/transport.ts";
 import { invalid } from "../internal/failures.ts";
-import type { Address, Listener, Transport } from "../transport.ts";
+import type { Listener, Transport } from "../transport.ts";
 import type { TlsConnection } from "./connection.ts";
 import { resolveCredentials, type TlsCredentials } from "./credentials.ts";
 import type { TlsDialOptions, TlsListenOptions, TlsTransportOptions } from "./options.ts";

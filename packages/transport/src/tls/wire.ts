@@ -1,9 +1,9 @@
 import type { Socket } from "node:net";
 import { connect, TLSSocket } from "node:tls";
+import type { Address } from "../address.ts";
 import { isTransportError, TransportError } from "../errors.ts";
 import { KEEP_ALIVE_DELAY_MS } from "../node/limits.ts";
 import type { CreateConnection, DialWire, ListenWire, Wire } from "../node/wire.ts";
-import type { Address } from "../transport.ts";
 import { ALPN_NAME, TlsAcceptor } from "./acceptor.ts";
 import { TlsNodeConnection } from "./connection.ts";
 import type { ResolvedCredentials } from "./credentials.ts";

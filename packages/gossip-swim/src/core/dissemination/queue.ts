@@ -1,5 +1,5 @@
-import type { SwimConfig } from "../../options.ts";
 import { partOverheadBytes } from "../../codec/packet/pack-parts.ts";
+import type { SwimConfig } from "../../config.ts";
 import { packetPartsMax } from "../../limits.ts";
 
 interface Broadcast {

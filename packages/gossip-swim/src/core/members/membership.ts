@@ -12,8 +12,7 @@ import type { Slot } from "./directory.ts";
 import type { Self } from "./self.ts";
 import { incarnationMax } from "../../limits.ts";
 import { sendPacket } from "../dissemination/packets.ts";
-import { isAtSameAddress, isSameMeta, toAddress, toMember } from "./announcement.ts";
-import { isMarker } from "./large-meta.ts";
+import { isAtSameAddress, isMarker, isSameMeta, toAddress, toMember } from "./announcement.ts";
 import { judgeAccusation } from "./precedence.ts";
 import { SuspicionHistory, type SuspicionStory } from "./stories.ts";
 

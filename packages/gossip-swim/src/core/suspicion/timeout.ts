@@ -1,4 +1,4 @@
-import type { SwimConfig } from "../../options.ts";
+import type { SwimConfig } from "../../config.ts";
 
 /** Limits of one suspicion. */
 export interface SuspicionBounds {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { announcedMeta } from "../../../src/core/members/announcement.ts";
 import type { Effect } from "../../../src/index.ts";
-import { announcedMeta } from "../../../src/core/members/large-meta.ts";
 import { metaFetchesMax } from "../../../src/limits.ts";
 import { addressOf, alive, answerPings, pushPull, setup, told } from "../one-core.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { announcedMeta } from "../../../src/core/members/announcement.ts";
 import type { Member } from "../../../src/index.ts";
-import { announcedMeta } from "../../../src/core/members/large-meta.ts";
 import { incarnationMax } from "../../../src/limits.ts";
 import { addressOf, alive, held, pushPull, says, sent, setup, told } from "../one-core.ts";
 

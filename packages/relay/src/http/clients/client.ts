@@ -8,7 +8,14 @@ import {
   LINGER_MS,
 } from "../../limits.ts";
 import { TICK_MS } from "../ticks.ts";
-import type { Exchange } from "./exchange.ts";
+
+/** A request of the client that has not ended. */
+interface OpenExchange {
+  readonly blockedMs: number | undefined;
+  tick(): void;
+  abort(): void;
+  close(): void;
+}
 
 /** The connection of an HTTP client, after its TLS handshake. Closes it when it is idle or too slow. */
 export class Client {
@@ -18,7 +25,7 @@ export class Client {
   readonly network: string;
   /** The name in the TLS handshake. `undefined` without TLS. Empty for a resumed session of TLS 1.2, whose name Node does not tell. */
   readonly serverName: string | undefined;
-  readonly exchanges: Set<Exchange> = new Set<Exchange>();
+  readonly exchanges: Set<OpenExchange> = new Set<OpenExchange>();
   /** For HTTP/2: tells the client to start no further request. */
   goAway: (() => void) | undefined;
   /** Whether the client should use another connection for its next request. */
@@ -41,7 +48,7 @@ export class Client {
     });
   }
 
-  remove(exchange: Exchange): void {
+  remove(exchange: OpenExchange): void {
     this.exchanges.delete(exchange);
     this.#leftMs = this.isClosing ? LINGER_MS : CLIENT_IDLE_MS;
     if (this.goAway === undefined) this.#bytesRead = this.socket.bytesRead;

@@ -1,0 +1,85 @@
+import { isAbsolute } from "node:path";
+import type { ComposeModel } from "../model/project.ts";
+import type { Service } from "../model/service.ts";
+import type { Context } from "./context.ts";
+import type { Report } from "./report.ts";
+
+/** The placeholder of the service's own image. */
+export function ownImage(context: Context): string {
+  const { service, sources, name, isProcess, report } = context;
+  const { build, image = "", platform } = service;
+  if (isProcess || build === undefined) return namedImage(context, image, report.at("image"));
+  for (const [key, path] of Object.entries(build.additional_contexts ?? {})) {
+    if (path.startsWith("service:"))
+      report
+        .at("build", "additional_contexts", key)
+        .refuse("cannot name a service. Use a stage of the same Dockerfile, with `target`");
+  }
+  return sources.add({ kind: "build", name, build, image: service.image, platform });
+}
+
+/** By the name of an image, with its tag, the first service that builds it. */
+export function buildersOf({ services }: ComposeModel): Map<string, Service> {
+  const builders = new Map<string, Service>();
+  for (const service of Object.values(services).reverse()) {
+    if (service.build !== undefined && service.image !== undefined)
+      builders.set(tagged(service.image), service);
+  }
+  return builders;
+}
+
+/** The placeholder of an image with a name. Another service may build it. */
+export function namedImage(
+  { builders, service, sources, name }: Context,
+  image: string,
+  report: Report,
+): string {
+  if (image === "process") return image;
+  // What a variable without a value leaves behind. The managers check the rest.
+  if (/^[/:@]|[/:@](?:$|[/:@-])|\s/.test(image))
+    report.refuse(
+      `"${image}" is not the name of an image. If a variable is missing in it, set that in .env`,
+    );
+  const builder = builders.get(tagged(image));
+  const { platform, pull_policy: pullPolicy } = service;
+  if (builder?.build === undefined)
+    return sources.add({ kind: "image", name, image, platform, pullPolicy });
+  const { build } = builder;
+  return sources.add({
+    kind: "build",
+    name,
+    build,
+    image: builder.image,
+    platform: builder.platform ?? platform,
+  });
+}
+
+/** The placeholder of the folder that a process has as its `build`. */
+export function builtFolder({
+  service,
+  sources,
+  name,
+  isProcess,
+  report,
+}: Context): string | undefined {
+  if (!isProcess || service.build === undefined) return undefined;
+  const { context: path, dockerfile = "Dockerfile", ...others } = service.build;
+  if (!isAbsolute(path))
+    report
+      .at("build")
+      .refuse(
+        "a process needs a folder of this machine. Clone the repository, and name its folder",
+      );
+  for (const key of [
+    ...Object.keys(others),
+    ...(dockerfile === "Dockerfile" ? [] : ["dockerfile"]),
+  ]) {
+    if (!key.startsWith("x-"))
+      report.at("build", key).notice("has no effect: a process gets the folder as it is");
+  }
+  return sources.add({ kind: "folder", name, path });
+}
+
+function tagged(image: string): string {
+  return /[:@][^/]*$/.test(image) ? image : `${image}:latest`;
+}

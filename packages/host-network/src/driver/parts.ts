@@ -1,0 +1,24 @@
+import type { HostCapabilities } from "../capabilities.ts";
+import type { HostNetworkClock } from "../clock.ts";
+import type { HostConfig } from "../core/config.ts";
+import type { HostNetworkLogger, NameStandInOptions } from "../options.ts";
+import type { HostSystem } from "../system.ts";
+import type { Underlay } from "./underlay.ts";
+
+/** What a {@link HostNetworkDriver} consists of. */
+export interface HostNetworkParts {
+  readonly config: HostConfig;
+  readonly capabilities: HostCapabilities;
+  /** DNS servers for external names. `undefined`: those of the host. */
+  readonly resolvers: readonly string[] | undefined;
+  readonly standIn: NameStandInOptions | undefined;
+  readonly system: HostSystem;
+  readonly clock: HostNetworkClock;
+  readonly logger: HostNetworkLogger;
+  readonly underlay: Underlay;
+  /** Belongs to the public key in `config`. */
+  readonly privateKey: string;
+  /** See `HostNetworkOptions.partial`. */
+  readonly partial: boolean;
+  readonly unlock: () => Promise<void>;
+}

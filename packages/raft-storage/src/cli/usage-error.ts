@@ -1,4 +1,0 @@
-/** Wrong arguments. The message is for the user. */
-export class UsageError extends Error {
-  override readonly name = "UsageError";
-}
