@@ -3,13 +3,19 @@ import type { CoreState } from "./consensus/state.ts";
 import { stepMessage } from "./consensus/step.ts";
 import type { Entry, HardState, Snapshot } from "./entry.ts";
 import { RaftError } from "./errors.ts";
-import { type LogIndex, NO_NODE, type NodeId, type Term } from "./ids.ts";
+import {
+  APPEND_THREAD,
+  APPLY_THREAD,
+  type LogIndex,
+  NO_NODE,
+  type NodeId,
+  type Term,
+} from "./ids.ts";
 import { encodedBytesOf, entriesBytes } from "./log/entry-size.ts";
 import { EMPTY_PAGE, type Page } from "./log/raft-log.ts";
 import type { Message } from "./messages.ts";
 import type { Ready, SoftState } from "./ready.ts";
-import type { LocalMessage, StorageAppendResponse } from "./storage-messages.ts";
-import { storageRequests } from "./storage-requests.ts";
+import type { LocalMessage, StorageAppendResponse, StorageRequest } from "./storage-messages.ts";
 
 /** What the last Ready contained and `advance()` has not yet reported as done. */
 interface InFlight {
@@ -217,4 +223,42 @@ function splitAfterPersist({ id, outbox }: CoreState): AfterPersist {
   // A leader answers only itself and a follower only its leader, so the list rarely needs splitting.
   if (toSelf.length === 0) return { toSelf, toPeers: afterPersist };
   return { toSelf, toPeers: afterPersist.filter(({ to }) => to !== id) };
+}
+
+/** Converts a Ready into requests to the threads that write and apply. */
+function storageRequests(state: CoreState, ready: Ready): readonly StorageRequest[] {
+  const { hardState, entries, snapshot, committedEntries } = ready;
+  const { afterPersist } = state.outbox;
+  const from = state.id;
+  const requests: StorageRequest[] = [];
+  const writes = hardState !== undefined || entries.length > 0 || snapshot !== undefined;
+  if (writes || afterPersist.length > 0) {
+    const responses: (Message | StorageAppendResponse)[] = [...afterPersist];
+    // While anything is not durable, every request asks for this response: earlier ones may arrive too late to count.
+    if (state.log.unstableCount > 0 || snapshot !== undefined)
+      responses.push(appendResponse(state, snapshot));
+    const to = APPEND_THREAD;
+    requests.push({ type: "storage-append", from, to, hardState, entries, snapshot, responses });
+  }
+  if (committedEntries.length > 0) {
+    const to = APPLY_THREAD;
+    const response = { type: "storage-apply-response", from: to, to: from } as const;
+    const responses = [{ ...response, entries: committedEntries }];
+    requests.push({ type: "storage-apply", from, to, entries: committedEntries, responses });
+  }
+  return requests;
+}
+
+function appendResponse(state: CoreState, snapshot: Ready["snapshot"]): StorageAppendResponse {
+  const { log, id, term } = state;
+  const open = log.unstableCount > 0;
+  return {
+    type: "storage-append-response",
+    from: APPEND_THREAD,
+    to: id,
+    term,
+    index: open ? log.lastIndex : (0 as LogIndex),
+    logTerm: open ? log.lastTerm : (0 as Term),
+    snapshot,
+  };
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { otherManagers } from "../../../dashboard/src/data/other-managers.ts";
+import { otherManagers } from "../../../dashboard/src/data/failover.ts";
 
 const STOPPED = { nodeId: "a", port: 7377 };
 

@@ -1,10 +1,10 @@
 import type { IncomingMessage } from "node:http";
 import type { Exchange, Reply } from "../http/exchange.ts";
+import { ENGINE_ANSWER_BYTES_MAX } from "../limits.ts";
 import type { EnginePorts } from "../ports.ts";
 import { forwardToEngine, requireEngine } from "./forward.ts";
 import { ENGINE_NETWORK_PREFIX, listSwarmNetworkIds } from "./node-networks.ts";
 import { passOn } from "./pass-on.ts";
-import { wholeParts } from "./whole-parts.ts";
 
 // The Docker Engine knows the swarm's networks by other names and ids. Clients get those of the swarm: Compose compares them,
 // and proxies look them up to skip the ingress network. Answers are changed as text, because parsing would round large numbers.
@@ -116,4 +116,17 @@ function parseFilters(text: string | null): Readonly<Record<string, unknown>> {
   } catch {
     return {};
   }
+}
+
+/** The text of an answer as it arrives, in pieces that end with `separator`. The last one has the rest. */
+async function* wholeParts(answer: IncomingMessage, separator: string): AsyncGenerator<string> {
+  let rest = "";
+  for await (const chunk of answer.setEncoding("utf8")) {
+    const received = rest + (chunk as string);
+    const end = received.lastIndexOf(separator) + 1;
+    rest = received.slice(end);
+    if (rest.length > ENGINE_ANSWER_BYTES_MAX) throw new Error("a part of the answer is too large");
+    if (end > 0) yield received.slice(0, end);
+  }
+  if (rest !== "") yield rest;
 }

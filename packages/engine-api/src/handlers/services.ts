@@ -1,6 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
 import type { FullControlApi, ServiceView } from "@waggle/swarm-manager";
-import type { NetworkAddress, Service, ServiceSpec } from "@waggle/swarm-state";
+import {
+  imageRepository,
+  type NetworkAddress,
+  type Service,
+  type ServiceSpec,
+} from "@waggle/swarm-state";
+import { isRestricted } from "../access/access.ts";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError } from "../errors.ts";
 import { filterWords, objectSelection, parseFilters } from "../filters.ts";
@@ -19,7 +25,6 @@ import { serviceWarnings } from "../objects/service-warnings.ts";
 import { writeService } from "../objects/service.ts";
 import { withChosenSignal } from "../objects/stop-signal.ts";
 import type { Router } from "../server/router.ts";
-import { withRegistryAuth } from "./registry-auth.ts";
 
 const filterKeys = ["id", "name", "label", "mode", "runtime"] as const;
 const modes = ["replicated", "global", "replicated-job", "global-job"] as const;
@@ -148,4 +153,45 @@ function previousSpecOf(service: Service): ServiceSpec {
     400,
     `rpc error: code = FailedPrecondition desc = service ${service.id} does not have a previous spec`,
   );
+}
+
+/**
+ * Adds the credentials for the image's registry, which come in a header, to the spec. They are never returned to
+ * clients. An update without credentials keeps those of the current or of the previous spec.
+ * @throws EngineApiError 500 with Docker's text.
+ */
+function withRegistryAuth(
+  exchange: Pick<Exchange, "request" | "query" | "caller">,
+  spec: ServiceSpec,
+  before?: Service,
+): ServiceSpec {
+  const given = exchange.request.headers["x-registry-auth"];
+  const registryAuth =
+    typeof given === "string" && given !== "" ? given : keptAuth(exchange, spec, before);
+  if (registryAuth === undefined) return spec;
+  return {
+    ...spec,
+    task: { ...spec.task, container: { ...spec.task.container, registryAuth } },
+  };
+}
+
+/** With another image, the role `deploy` could send them to its own registry, or pull what is not for this stack. */
+function keptAuth(
+  { query, caller }: Pick<Exchange, "query" | "caller">,
+  { task }: ServiceSpec,
+  before: Service | undefined,
+): string | undefined {
+  const { image = "", registryAuth } = keptSpec(query, before)?.task.container ?? {};
+  const isSame = imageRepository(image) === imageRepository(task.container.image);
+  return isSame || !isRestricted(caller) ? registryAuth : undefined;
+}
+
+function keptSpec(query: URLSearchParams, before: Service | undefined): ServiceSpec | undefined {
+  const source = query.get("registryAuthFrom") ?? "";
+  if (source === "" || source === "spec") return before?.spec;
+  if (source !== "previous-spec") {
+    throw new EngineApiError(500, "unsupported registryAuthFrom value");
+  }
+  if (before?.previousSpec !== undefined) return before.previousSpec;
+  throw new EngineApiError(500, "service does not have a previous spec");
 }

@@ -1,6 +1,5 @@
 import type { ChangeEvent, SwarmStore } from "@waggle/swarm-state";
 import { OBJECT_EVENTS_MAX, TASK_EVENTS_MAX } from "../limits.ts";
-import { EventRing } from "./event-ring.ts";
 import { eventOf, eventOfAction, type SwarmEvent } from "./swarm-event.ts";
 
 /** Which part of the history to read. Tasks have their own limit, so that their many events do not displace the others. */
@@ -82,5 +81,55 @@ class History implements EventHistory {
 
   #notify(): void {
     for (const listener of this.#listeners) listener();
+  }
+}
+
+/** The newest events, in the order of their times. */
+class EventRing {
+  /** Time of the last event that is no longer kept. */
+  lostUntilUs: number;
+  readonly #capacity: number;
+  #events: SwarmEvent[] = [];
+  /** Position of the oldest event. */
+  #start = 0;
+
+  constructor(capacity: number) {
+    this.#capacity = capacity;
+    this.lostUntilUs = -Infinity;
+  }
+
+  push(event: SwarmEvent): void {
+    if (this.#events.length < this.#capacity) {
+      this.#events.push(event);
+      return;
+    }
+    this.lostUntilUs = this.#at(0)?.timeUs ?? this.lostUntilUs;
+    this.#events[this.#start] = event;
+    this.#start = (this.#start + 1) % this.#capacity;
+  }
+
+  /** Forgets all events. Those until `timeUs` count as lost. */
+  reset(timeUs: number): void {
+    this.#events = [];
+    this.#start = 0;
+    this.lostUntilUs = timeUs;
+  }
+
+  /** The first `max` events after `timeUs`. */
+  after(timeUs: number, max: number): SwarmEvent[] {
+    let low = 0;
+    for (let high = this.#events.length; low < high;) {
+      const middle = (low + high) >>> 1;
+      if ((this.#at(middle)?.timeUs ?? Infinity) > timeUs) high = middle;
+      else low = middle + 1;
+    }
+    const length = Math.min(max, this.#events.length - low);
+    return Array.from({ length }, (_, at) => this.#at(low + at)).filter(
+      (event) => event !== undefined,
+    );
+  }
+
+  #at(position: number): SwarmEvent | undefined {
+    return this.#events[(this.#start + position) % this.#capacity];
   }
 }

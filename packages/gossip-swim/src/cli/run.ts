@@ -1,12 +1,14 @@
-import type { Address } from "../address.ts";
-import { type AgentMember, startMember } from "./start-member.ts";
+import { type Address, addressText } from "../address.ts";
 import { isSwimError } from "../errors.ts";
+import type { MemberEvent } from "../events.ts";
+import type { Member } from "../member.ts";
 import { isSocketError, type SocketErrorCode } from "../node/errors.ts";
 import { isSecurityError } from "../security/errors.ts";
+import type { SerfEvent } from "../serf/core/member.ts";
+import { decodeTags, hasTags, type Tags } from "../serf/core/tags.ts";
 import { parseArguments } from "./arguments.ts";
-import { parseCommand } from "./command.ts";
-import { eventLine, memberLine } from "./event-line.ts";
 import { HELP } from "./help.ts";
+import { type AgentMember, startMember } from "./start-member.ts";
 import { UsageError } from "./usage-error.ts";
 
 /** Input and output of the program. */
@@ -101,4 +103,62 @@ function explain(error: unknown, { err }: AgentPorts): number {
   if (!isUsage) return FAILED;
   err("Try 'gossip-agent --help'.");
   return USAGE;
+}
+
+/** Parses a line of input, `{"tags":{"KEY":"VALUE"}}`. @throws UsageError */
+function parseCommand(line: string): { readonly tags: Tags } {
+  const command = parseJson(line);
+  const tags = isObject(command) ? command["tags"] : undefined;
+  if (isObject(tags) && Object.values(tags).every((value) => typeof value === "string")) {
+    return { tags: tags as Tags };
+  }
+  throw new UsageError(`invalid input: expected {"tags":{"KEY":"VALUE"}}, got '${line}'`);
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** Formats an event as a line of JSON. */
+function eventLine(event: MemberEvent | SerfEvent): string {
+  switch (event.type) {
+    case "user": {
+      const payload = Buffer.from(event.payload).toString();
+      return JSON.stringify({ event: "user", name: event.name, payload });
+    }
+    case "keys":
+      return JSON.stringify({ event: "keys" });
+    case "suspect":
+      return memberLine(event.type, event.member, { by: event.by, reason: event.reason });
+    case "failed":
+      return memberLine(event.type, event.member, { by: event.by });
+    default:
+      return memberLine(event.type, event.member);
+  }
+}
+
+/** Formats an event of a member. Omits an unknown accuser. */
+function memberLine(
+  event: string,
+  member: Member,
+  { by, reason }: { readonly by?: string; readonly reason?: string } = {},
+): string {
+  const { name, address, incarnation, meta } = member;
+  return JSON.stringify({
+    event,
+    name,
+    addr: addressText(address),
+    incarnation,
+    by: by === "" ? undefined : by,
+    reason,
+    tags: hasTags(meta) ? decodeTags(meta) : undefined,
+  });
 }

@@ -1,10 +1,9 @@
 import type { Member } from "../types.ts";
-import { arrange, type Arrangements, arrangementsOf } from "./arrange.ts";
 import type { HostConfig } from "./config.ts";
 import { memberResources, networkResources, serviceResources } from "./derive.ts";
 import type { Affected, NetworkModel } from "./model.ts";
-import type { Resource, ServiceContext } from "./resource.ts";
 import { ResourceSet } from "./resource-set.ts";
+import type { Resource, ServiceContext } from "./resource.ts";
 import type { Steps } from "./steps.ts";
 
 /** Computes the resources of this host from the wanted state, and updates only what a change affects. */
@@ -105,4 +104,34 @@ export class HostResources {
   #isLost({ host }: Member): boolean {
     return host !== undefined && this.#lostHosts.has(host);
   }
+}
+
+/**
+ * Assigns the numbers from 0 to the items of `wanted`, without gaps. Items keep their number if possible, so that
+ * adding or removing one changes one or two numbers, however many there are.
+ */
+function arrange(previous: readonly string[], wanted: ReadonlySet<string>): string[] {
+  const kept = previous.slice(0, wanted.size).map((item) => (wanted.has(item) ? item : undefined));
+  const placed = new Set(kept);
+  const rest = [...wanted].filter((item) => !placed.has(item)).values();
+  return Array.from(wanted, (_, index) => kept[index] ?? rest.next().value ?? "");
+}
+
+/** The addresses of members by load balancer, ordered by their numbers. */
+type Arrangements = ReadonlyMap<string, readonly string[]>;
+
+/** Reads the members' numbers from existing resources. */
+function arrangementsOf(resources: Iterable<Resource>): Arrangements {
+  const arrangements = new Map<string, string[]>();
+  for (const resource of resources) {
+    if (resource.kind !== "element") continue;
+    const kind = /^(vip|tcp|udp)_targets$/.exec(resource.set)?.[1];
+    if (kind === undefined) continue;
+    const [end, index] = resource.key.split(" . ");
+    const balancer = `${kind}-${end}`;
+    const members = arrangements.get(balancer) ?? [];
+    members[Number(index)] = resource.value.replace(/ \. .*/, "");
+    arrangements.set(balancer, members);
+  }
+  return arrangements;
 }

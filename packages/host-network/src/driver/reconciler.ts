@@ -3,8 +3,8 @@ import type { HostConfig } from "../core/config.ts";
 import { isIpv6 } from "../core/ipv6.ts";
 import { planOf } from "../core/plan.ts";
 import type { Link } from "../core/read-links.ts";
-import { element, identityOf, type Resource } from "../core/resource.ts";
 import type { ResourceChange, ResourceSet } from "../core/resource-set.ts";
+import { element, identityOf, type Resource } from "../core/resource.ts";
 import { HostNetworkError } from "../errors.ts";
 import { ATTEMPTS_MAX, FAILURES_NAMED_MAX } from "../limits.ts";
 import type { HostNetworkLogger } from "../options.ts";
@@ -16,9 +16,35 @@ import { startForwarding, stopForwarding } from "./forwarding.ts";
 import { keepHalfClosed } from "./half-closed.ts";
 import { Ipv6Routing } from "./ipv6-routing.ts";
 import type { Kernel } from "./kernel.ts";
-import { findMissingPrograms } from "./missing-programs.ts";
 import { runInSlices } from "./run-in-slices.ts";
 import { findUplinks, type Underlay } from "./underlay.ts";
+
+const EFFECTS = {
+  conntrack: "UDP clients keep sending to members that have stopped",
+  iptables: "the firewall of this host drops connections from other machines to published ports",
+};
+
+/** Looks for the programs that this host needs besides those of `probeCapabilities`. */
+async function findMissingPrograms(system: HostSystem): Promise<HostNetworkObstacle[]> {
+  const isMissing = async (name: string): Promise<boolean> =>
+    (await system.run(name, ["--version"])).exitCode !== 0;
+  const names: (keyof typeof EFFECTS)[] = [];
+  if (await isMissing("conntrack")) names.push("conntrack");
+  if ((await isMissing("iptables")) && (await hasIptablesRules(system))) names.push("iptables");
+  return names.map((name) => ({
+    kind: "program",
+    id: name,
+    message: `the program ${name} is missing, so ${EFFECTS[name]}. Install ${name}`,
+  }));
+}
+
+/** The rules of iptables-legacy cannot be read without it, so its table counts. */
+async function hasIptablesRules(system: HostSystem): Promise<boolean> {
+  const { output } = await system.run("nft", ["list", "chain", "ip", "filter", "FORWARD"]);
+  if (/\b(drop|reject|DOCKER-USER)\b/.test(output)) return true;
+  const script = 'while read -r name; do echo "$name"; done </proc/net/ip_tables_names';
+  return (await system.run("sh", ["-c", script])).output.includes("filter");
+}
 
 /** What a reconciler needs. */
 export interface ReconcilerParts {

@@ -1,11 +1,32 @@
+import { createPrivateKey, createPublicKey, randomBytes } from "node:crypto";
 import type { HostConfig } from "../core/config.ts";
 import { isKey, tunnelAddress, wireGuardPrefix } from "../core/encryption.ts";
-import type { Resource } from "../core/resource.ts";
-import type { ResourceChange } from "../core/resource-set.ts";
 import { parseLinks } from "../core/read-links.ts";
+import type { ResourceChange } from "../core/resource-set.ts";
+import type { Resource } from "../core/resource.ts";
 import { WIREGUARD_KEEPALIVE_SECONDS, WIREGUARD_PEERS_AT_ONCE_MAX } from "../limits.ts";
 import type { HostSystem } from "../system.ts";
-import { type KeyPair, keyPairOf } from "./wireguard-key.ts";
+
+/** The keys of a WireGuard device, in base64. */
+interface KeyPair {
+  readonly privateKey: string;
+  readonly publicKey: string;
+}
+
+const KEY_BYTES = 32;
+
+/** What precedes the bytes of an X25519 private key in PKCS #8 (RFC 8410). */
+const PKCS8_HEADER = Buffer.from("302e020100300506032b656e04220420", "hex");
+
+/** Completes a private key. Default: a new one. */
+function keyPairOf(privateKey: string = randomBytes(KEY_BYTES).toString("base64")): KeyPair {
+  const key = Buffer.concat([PKCS8_HEADER, Buffer.from(privateKey, "base64")]);
+  const encoded = createPublicKey(createPrivateKey({ key, format: "der", type: "pkcs8" })).export({
+    format: "der",
+    type: "spki",
+  });
+  return { privateKey, publicKey: encoded.subarray(-KEY_BYTES).toString("base64") };
+}
 
 type Device = Extract<Resource, { readonly kind: "wireguard" }>;
 type Peer = Extract<Resource, { readonly kind: "peer" }>;

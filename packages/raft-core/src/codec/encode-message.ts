@@ -1,9 +1,9 @@
+import type { EntryDraft } from "../entry.ts";
 import type { AppendMessage, Message, VoteMessage } from "../messages.ts";
-import { draftsSize, writeDrafts } from "./entry-draft.ts";
-import { ENTRY_TAG, entriesSize, writeEntries } from "./entry.ts";
+import { entriesSize, ENTRY_TAG, kindNumber, writeEntries } from "./entry.ts";
 import { STANDARD, type WireFormat } from "./format.ts";
 import { fullMessageSize, writeFullMessage } from "./full-message.ts";
-import { MESSAGE_NUMBERS, TAG, TRANSFER, prioritySize, writePriority } from "./message-fields.ts";
+import { MESSAGE_NUMBERS, prioritySize, TAG, TRANSFER, writePriority } from "./message-fields.ts";
 import { snapshotSize, writeSnapshot } from "./snapshot.ts";
 import { idSize, type WideIds, wireId, writeId } from "./wide-ids.ts";
 import { blockSize, bytesSize, varintSize, writeBytes, writeUint } from "./write.ts";
@@ -157,4 +157,26 @@ function writePosition(
 function writeRead(target: Uint8Array, offset: number, context: Uint8Array): number {
   const at = writeUint(target, offset, TAG.entries, bytesSize(context));
   return writeBytes(target, at, ENTRY_TAG.data, context);
+}
+
+function draftSize({ kind, data }: EntryDraft): number {
+  return (kind === "normal" ? 0 : 2) + bytesSize(data);
+}
+
+/** Encoded size of entries that have no term and index yet. */
+function draftsSize(drafts: readonly EntryDraft[]): number {
+  let size = 0;
+  for (const draft of drafts) size += blockSize(draftSize(draft));
+  return size;
+}
+
+/** Writes the kind and data of such entries; returns the offset after them. */
+function writeDrafts(target: Uint8Array, offset: number, drafts: readonly EntryDraft[]): number {
+  let at = offset;
+  for (const draft of drafts) {
+    at = writeUint(target, at, TAG.entries, draftSize(draft));
+    if (draft.kind !== "normal") at = writeUint(target, at, ENTRY_TAG.type, kindNumber(draft.kind));
+    at = writeBytes(target, at, ENTRY_TAG.data, draft.data);
+  }
+  return at;
 }

@@ -1,12 +1,11 @@
 import type { LogIndex, NodeId } from "../ids.ts";
 import { assert } from "../internal/assert.ts";
-import { EMPTY_PAGE } from "../log/raft-log.ts";
+import { EMPTY_PAGE, type Page } from "../log/raft-log.ts";
 import type { AppendMessage } from "../messages.ts";
 import type { Progress } from "../progress/progress.ts";
-import { joinWaiting, queueAppend } from "./append-batch.ts";
 import { envelope, send } from "./outbox.ts";
 import { encodeRound } from "./read-round.ts";
-import type { CoreState } from "./state.ts";
+import type { CoreState, WaitingAppend } from "./state.ts";
 import { peerStatus } from "./status.ts";
 
 /**
@@ -94,4 +93,42 @@ export function broadcastHeartbeat(state: CoreState): void {
 /** Sends appends to a peer until its in-flight window is full or it has all entries. */
 export function fillWindow(state: CoreState, to: NodeId): void {
   while (maybeSendAppend(state, to, false));
+}
+
+/** Queues an append. With `batchAppends`, later entries may still join it. */
+function queueAppend(state: CoreState, append: AppendMessage, bytes: number): void {
+  if (!state.options.batchAppends) {
+    send(state, append);
+    return;
+  }
+  const message = { ...append, entries: [...append.entries] };
+  send(state, message);
+  state.outbox.waitingAppends.set(append.to, { message, bytes });
+}
+
+/**
+ * Adds a page and the commit index to the append that waits for a replicating peer. False when the page does not follow
+ * that append, or when both together are too large for one message.
+ */
+function joinWaiting(
+  state: CoreState,
+  peer: Progress,
+  waiting: WaitingAppend,
+  page: Page,
+): boolean {
+  const { message, bytes } = waiting;
+  const { log, options } = state;
+  if (peer.state !== "replicate" || message.term !== state.term) return false;
+  const last = message.index + message.entries.length;
+  if (last !== peer.next - 1 || bytes + page.bytes > options.maxBytesPerAppend) return false;
+  // The peer left `replicate` and came back since this append was queued. That cleared its in-flight window, so the
+  // append is no longer counted there and must not grow.
+  if (message.entries.length > 0 && peer.inflights.last !== last) return false;
+  if (message.entries.length === 0) peer.sent(page.entries.length, page.bytes);
+  else peer.sentMore(page.entries.length, page.bytes);
+  for (const entry of page.entries) message.entries.push(entry);
+  message.commit = log.committed;
+  waiting.bytes += page.bytes;
+  peer.sentCommit(message.commit);
+  return true;
 }

@@ -1,13 +1,6 @@
-import type {
-  AppendBatch,
-  RaftStore,
-  SnapshotReader,
-  SnapshotStage,
-  StoredState,
-} from "../store.ts";
 import type { Entry, LogIndex, SnapshotMetadata } from "@waggle/raft-core";
-import { memoryBytesMax, type MemoryStoreOptions } from "./options.ts";
 import { RaftStoreError } from "../errors.ts";
+import { crc32 } from "../internal/crc32.ts";
 import {
   checkBatch,
   checkCompaction,
@@ -19,9 +12,16 @@ import {
   notStaged,
 } from "../internal/log-bounds.ts";
 import { readSource } from "../internal/snapshot-source.ts";
-import { Staging } from "../internal/staging.ts";
+import { type StageSink, Staging } from "../internal/staging.ts";
 import { BATCH_BYTES_MAX, QUEUE_LENGTH_MAX, SNAPSHOT_CHUNK_BYTES } from "../limits.ts";
-import { SnapshotBuffer } from "./snapshot-buffer.ts";
+import type {
+  AppendBatch,
+  RaftStore,
+  SnapshotReader,
+  SnapshotStage,
+  StoredState,
+} from "../store.ts";
+import { memoryBytesMax, type MemoryStoreOptions } from "./options.ts";
 
 /** Creates a store in memory. It behaves like a durable store, but loses everything when the process ends. */
 export function createMemoryStore(options: MemoryStoreOptions = {}): RaftStore {
@@ -224,5 +224,50 @@ async function* readChunks(data: Uint8Array): AsyncGenerator<Uint8Array> {
   for (let offset = 0; offset < data.byteLength; offset += SNAPSHOT_CHUNK_BYTES) {
     await Promise.resolve();
     yield data.slice(offset, offset + SNAPSHOT_CHUNK_BYTES);
+  }
+}
+
+/** Collects the bytes of a snapshot. */
+class SnapshotBuffer implements StageSink {
+  readonly #bytesMax: number;
+  #parts: Uint8Array[] = [];
+  byteLength = 0;
+  crc32 = 0;
+
+  constructor(bytesMax: number) {
+    this.#bytesMax = bytesMax;
+  }
+
+  /** @throws RaftStoreError `disk-full`. */
+  async write(chunk: Uint8Array): Promise<void> {
+    await Promise.resolve();
+    if (this.byteLength + chunk.byteLength > this.#bytesMax) {
+      const message = `the snapshot exceeds the limit of ${this.#bytesMax} bytes`;
+      throw new RaftStoreError("disk-full", message);
+    }
+    // `slice` of a Buffer would not copy.
+    this.#parts.push(new Uint8Array(chunk));
+    this.byteLength += chunk.byteLength;
+    this.crc32 = crc32(chunk, this.crc32);
+  }
+
+  finish(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  discard(): Promise<void> {
+    this.#parts = [];
+    return Promise.resolve();
+  }
+
+  /** Returns all bytes in one array. */
+  bytes(): Uint8Array {
+    const data = new Uint8Array(this.byteLength);
+    let offset = 0;
+    for (const part of this.#parts) {
+      data.set(part, offset);
+      offset += part.byteLength;
+    }
+    return data;
   }
 }

@@ -1,3 +1,6 @@
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import { setImmediate } from "node:timers/promises";
+import { createSecureContext } from "node:tls";
 import {
   checkCertificate,
   checkListener,
@@ -10,7 +13,6 @@ import type { HostCertificate } from "../http-types.ts";
 import { CERTIFICATES_MAX, LISTENERS_MAX, PEERS_MAX, ROUTES_MAX, TARGETS_MAX } from "../limits.ts";
 import type { Model } from "../model.ts";
 import type { Changes, RelayChange } from "../types.ts";
-import { unusableCertificates } from "./usable-certificates.ts";
 
 /** A change without its invalid items, and without new ones beyond a limit. `refusal` is the reason for the first. */
 export async function acceptedPart(
@@ -55,4 +57,30 @@ export async function acceptedPart(
     acmeThumbprint: isThumbprint ? acmeThumbprint : undefined,
   };
   return { change, refusal };
+}
+
+/** Finds the certificates that TLS cannot use. Each new one takes about a millisecond, so other work runs between them. */
+async function unusableCertificates(
+  certificates: readonly HostCertificate[],
+  known: ReadonlyMap<string, HostCertificate>,
+): Promise<Set<HostCertificate>> {
+  const unusable = new Set<HostCertificate>();
+  for (const certificate of certificates) {
+    const { id, chain, key } = certificate;
+    const before = known.get(id);
+    if (known.has(id) && before?.chain === chain && before.key === key) continue;
+    if (!isUsable(certificate)) unusable.add(certificate);
+    await setImmediate();
+  }
+  return unusable;
+}
+
+function isUsable({ chain, key }: HostCertificate): boolean {
+  try {
+    createSecureContext({ cert: chain, key });
+    // A context also accepts an empty text, and a key of another type than the certificate's.
+    return new X509Certificate(chain).checkPrivateKey(createPrivateKey(key));
+  } catch {
+    return false;
+  }
 }

@@ -1,10 +1,11 @@
 import type { Socket } from "node:dgram";
 import { type AddressInfo, isIPv6, Server } from "node:net";
+import { networkInterfaces } from "node:os";
 import type { ListenerReport, PortsReport } from "../control/messages.ts";
 import { type Forwarder, PEER_PORT_ID } from "../forward/forwarder.ts";
+import { SINGLE_ADDRESSES_MAX } from "../limits.ts";
 import type { Address, Listener, RelayProblem } from "../types.ts";
 import { bindTcp, bindUdp, problemOf } from "./bind.ts";
-import { isLoopback, ownAddresses, singleAddressesOf } from "./own-addresses.ts";
 import type { WorkerRequest } from "./worker.ts";
 import type { Workers } from "./workers.ts";
 
@@ -170,4 +171,31 @@ export class Ports {
 
 function isSamePort(a: Listener | undefined, b: Listener | undefined): boolean {
   return (["protocol", "host", "ipv6Only", "port"] as const).every((key) => a?.[key] === b?.[key]);
+}
+
+/**
+ * The addresses of this machine, without link-local ones. Empty except on Linux: other systems let a socket on one address
+ * take the traffic of a program that listens on all.
+ */
+function ownAddresses(): readonly string[] {
+  if (process.platform !== "linux") return [];
+  const all = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses);
+  const usable = all.filter(({ scopeid = 0 }) => scopeid === 0).map(({ address }) => address);
+  return [...new Set(usable)].slice(0, SINGLE_ADDRESSES_MAX);
+}
+
+/** The addresses that a listener on `0.0.0.0` or `::` stands for, those of IPv4 first. Empty for other listeners. */
+function singleAddressesOf(
+  { host, ipv6Only = false }: Listener,
+  addresses: readonly string[],
+): readonly string[] {
+  const hasIpv4 = host === "0.0.0.0" || (host === "::" && !ipv6Only);
+  return [
+    ...(hasIpv4 ? addresses.filter((address) => !isIPv6(address)) : []),
+    ...(host === "::" ? addresses.filter((address) => isIPv6(address)) : []),
+  ];
+}
+
+function isLoopback(address: string): boolean {
+  return address.startsWith("127.") || address === "::1";
 }

@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Server } from "node:net";
+import type { RouteStats } from "../http-types.ts";
 import { ANSWER_TIMEOUT_MS } from "../limits.ts";
 import type { RelayStats } from "../types.ts";
 import { watchProcess } from "../watchdog.ts";
-import { sumStats } from "./sum-stats.ts";
 import type { WorkerReply, WorkerRequest } from "./worker.ts";
 
 /** The further processes of a relay, as the primary sees them. */
@@ -92,4 +92,33 @@ class Worker {
       this.child.send(request, server);
     });
   }
+}
+
+/** Adds up the numbers of several processes. */
+function sumStats(all: readonly RelayStats[]): RelayStats {
+  const sum = (key: Exclude<keyof RelayStats, "routes">): number =>
+    all.reduce((total, stats) => total + stats[key], 0);
+  const routes = new Map<string, RouteStats>();
+  for (const route of all.flatMap((stats) => stats.routes ?? [])) {
+    const before = routes.get(route.id);
+    routes.set(route.id, before === undefined ? route : addRoute(before, route));
+  }
+  return {
+    processes: sum("processes"),
+    connectionsTotal: sum("connectionsTotal"),
+    connectionsFailedTotal: sum("connectionsFailedTotal"),
+    connectionsOpen: sum("connectionsOpen"),
+    targetFailuresTotal: sum("targetFailuresTotal"),
+    ...(routes.size > 0 && { routes: [...routes.values()] }),
+  };
+}
+
+function addRoute(a: RouteStats, b: RouteStats): RouteStats {
+  return {
+    id: a.id,
+    statusCounts: a.statusCounts.map((count, at) => count + (b.statusCounts[at] ?? 0)),
+    latencyCounts: a.latencyCounts.map((count, at) => count + (b.latencyCounts[at] ?? 0)),
+    latencySumMs: a.latencySumMs + b.latencySumMs,
+    open: a.open + b.open,
+  };
 }

@@ -1,4 +1,5 @@
-import { TransportError } from "../errors.ts";
+import type { Address } from "../address.ts";
+import { isTransportError, TransportError } from "../errors.ts";
 import type { Frame } from "../framing/decode.ts";
 import { FrameKind } from "../framing/encode.ts";
 import { handshakeRefused } from "../internal/failures.ts";
@@ -6,9 +7,36 @@ import { withResolvers } from "../internal/with-resolvers.ts";
 import { isProtocolName } from "../protocol-name.ts";
 import type { NodeConnection } from "./connection.ts";
 import type { FramedSocket } from "./framed-socket.ts";
+import { CONTROL_BYTES_MAX } from "./limits.ts";
 import type { NodeSettings } from "./options.ts";
-import { encodeRefusal, readRefusal } from "./refusal.ts";
 import type { CreateConnection } from "./wire.ts";
+
+const unprintable = /[^\x20-\x7e]/g;
+
+/** Word for a refusal without a `reason`. */
+const noReason = "-";
+
+/**
+ * Payload of the goodbye frame with which a listener refuses a handshake: `REASON MESSAGE` in ASCII. Errors other than
+ * {@link TransportError} could contain anything, so their message stays here.
+ */
+function encodeRefusal(error: unknown): Uint8Array {
+  const text = isTransportError(error)
+    ? `${error.reason ?? noReason} ${error.message}`
+    : `${noReason} the peer may not use this protocol`;
+  return Buffer.from(text.replace(unprintable, "?").slice(0, CONTROL_BYTES_MAX), "latin1");
+}
+
+/** Returns the dialer's error for such a payload. */
+function readRefusal(payload: Uint8Array, address: Address): TransportError {
+  const text = Buffer.from(payload).toString("latin1").replace(unprintable, "?");
+  const [reason = noReason] = text.split(" ", 1);
+  return new TransportError(
+    "refused",
+    `the peer refused this node: ${text.slice(reason.length + 1)}`,
+    { address, ...(reason === noReason ? {} : { reason }) },
+  );
+}
 
 /**
  * First bytes of the payload of `hello` and `accept`: `WGTR` and the framing version. In `hello`, the protocol name in

@@ -1,9 +1,10 @@
 import type { Socket } from "node:net";
 import { createServer, type Server, type TLSSocket } from "node:tls";
 import { TransportError } from "../errors.ts";
+import { BySource } from "../internal/by-source.ts";
 import { readFirstByte, TLS_HANDSHAKE_BYTE } from "../internal/first-byte.ts";
 import type { ResolvedCredentials } from "./credentials.ts";
-import { HandshakeTurns } from "./handshake-turns.ts";
+import { HANDSHAKE_TURN_MS_MAX } from "./limits.ts";
 
 /** The name of this transport in the TLS handshake (ALPN). The protocol of the application follows in the first frame. */
 export const ALPN_NAME = "waggle/1";
@@ -89,4 +90,36 @@ export class TlsAcceptor {
 function endpointsOf(socket: Socket): string {
   const { localAddress, localPort, remoteAddress, remotePort } = socket;
   return [localAddress, localPort, remoteAddress, remotePort].join(" ");
+}
+
+/** Limits how many handshakes are computed at the same time. The others wait, and their IP addresses take turns. */
+class HandshakeTurns {
+  readonly #waiting = new BySource<() => void>();
+  #free: number;
+
+  constructor(concurrentMax: number) {
+    this.#free = concurrentMax;
+  }
+
+  /** Waits for a turn. Resolves to a function that ends it; it ends by itself after {@link HANDSHAKE_TURN_MS_MAX}. */
+  async next(source: string): Promise<() => void> {
+    if (this.#free > 0) this.#free -= 1;
+    else await new Promise<void>((resolve) => this.#waiting.add(source, resolve));
+    let ended = false;
+    const end = (): void => {
+      if (ended) return;
+      ended = true;
+      clearTimeout(timer);
+      // Other events come first.
+      setImmediate(() => this.#pass());
+    };
+    const timer = setTimeout(end, HANDSHAKE_TURN_MS_MAX);
+    return end;
+  }
+
+  #pass(): void {
+    const resolve = this.#waiting.takeNext();
+    if (resolve === undefined) this.#free += 1;
+    else resolve();
+  }
 }

@@ -1,12 +1,19 @@
-import { type Body, MARK_BODY } from "./items.ts";
-import { type FileCipher, SEAL_BYTES } from "../keys/cipher.ts";
-import type { LogEnd } from "./walk.ts";
-import type { Pace } from "../vfs/pace.ts";
-import { blockEnd, isNoRoom, type VfsFile, writeDurably } from "../vfs/vfs.ts";
 import { assert } from "../../internal/assert.ts";
-import { UNWRITTEN_BYTES_MAX } from "../../limits.ts";
+import { TAIL_BYTES, UNWRITTEN_BYTES_MAX } from "../../limits.ts";
+import { type FileCipher, SEAL_BYTES } from "../keys/cipher.ts";
+import type { Pace } from "../vfs/pace.ts";
+import { pageAligned } from "../vfs/page-aligned.ts";
+import {
+  blockEnd,
+  blockStart,
+  isNoRoom,
+  readFully,
+  type VfsFile,
+  writeDurably,
+} from "../vfs/vfs.ts";
 import { RECORD_HEADER_BYTES, recordBytes, type RecordPlace, sealRecord } from "./format.ts";
-import { LogTail } from "./tail.ts";
+import { type Body, MARK_BODY } from "./items.ts";
+import type { LogEnd } from "./walk.ts";
 
 /** Number of the first encrypted piece of a segment. */
 export const FIRST_PIECE = 0;
@@ -203,4 +210,48 @@ export function writeRecord(record: Uint8Array, body: Body, place: RecordPlace):
   assert(end === RECORD_HEADER_BYTES + byteLength, "a body must take the bytes that were counted");
   record.fill(0, end);
   sealRecord(record, byteLength, place);
+}
+
+/**
+ * The end of the log in memory. Disks write whole blocks, so the last block is kept and written again together with new
+ * data. Its old content is the same in both versions, so either may survive a crash.
+ */
+class LogTail {
+  #bytes = pageAligned(TAIL_BYTES);
+  /** Offset in the file. */
+  #start = 0;
+
+  /** Continues at `end` of a file. Reads the beginning of the last block from the file. */
+  async moveTo(file: VfsFile, end: number): Promise<void> {
+    this.#start = blockStart(end);
+    this.#bytes.set(await readFully(file, this.#start, end - this.#start));
+  }
+
+  /** Returns space for a record of this size at `offset`. Keeps the data between `needed` and `offset`. */
+  place(offset: number, bytes: number, needed: number): Uint8Array {
+    // Moves data to the front of the buffer, which is likely to be in the CPU cache.
+    const start = blockStart(needed);
+    const kept = this.#bytes.subarray(start - this.#start, offset - this.#start);
+    const size = this.#sizeFor(blockEnd(offset + bytes) - start);
+    if (size !== this.#bytes.byteLength) this.#bytes = pageAligned(size);
+    this.#bytes.set(kept);
+    this.#start = start;
+    return this.#bytes.subarray(offset - start, offset + bytes - start);
+  }
+
+  /** Returns the blocks that contain the range, padded with zeros. */
+  blocks(start: number, end: number): { readonly data: Uint8Array; readonly position: number } {
+    const position = blockStart(start);
+    this.#bytes.fill(0, end - this.#start, blockEnd(end) - this.#start);
+    const data = this.#bytes.subarray(position - this.#start, blockEnd(end) - this.#start);
+    return { data, position };
+  }
+
+  // Large records usually come in series. Only a much smaller one reduces the buffer.
+  #sizeFor(bytes: number): number {
+    let size = TAIL_BYTES;
+    while (size < bytes) size *= 2;
+    const present = this.#bytes.byteLength;
+    return size <= present && 8 * size > present ? present : size;
+  }
 }
