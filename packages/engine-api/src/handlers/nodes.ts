@@ -1,11 +1,10 @@
-import type { NodeView, ReadOptions } from "@waggle/swarm-manager";
 import { requireControl } from "../control/control.ts";
 import { unimplemented } from "../errors.ts";
 import { filterWords, labelFilters, objectSelection, parseFilters } from "../filters.ts";
 import { readJson } from "../http/body.ts";
 import { empty, type Exchange, json, listOf, type Reply } from "../http/exchange.ts";
 import { booleanParameter, pageParameters, versionParameter } from "../http/query.ts";
-import { findById, findId } from "../lookups/objects.ts";
+import { findId, findNode } from "../lookups/objects.ts";
 import { nodeSpec, writeNode } from "../objects/node.ts";
 import type { Router } from "../server/router.ts";
 
@@ -14,11 +13,13 @@ const filterKeys = ["id", "name", "label", "node.label", "role", "membership"] a
 /** Nodes of the swarm. */
 export function addNodeHandlers(router: Router): void {
   router.on("GET", "/nodes", "read", list);
-  router.on("GET", "/nodes/:id", "read", async (exchange) => json(writeNode(await find(exchange))));
+  router.on("GET", "/nodes/:id", "read", async (exchange) =>
+    json(writeNode(await findNode(exchange))),
+  );
   router.on("POST", "/nodes/:id/update", "admin", update);
   router.on("DELETE", "/nodes/:id", "admin", async (exchange) => {
     const control = requireControl(exchange.ports);
-    const { node } = await find(exchange);
+    const { node } = await findNode(exchange);
     await control.removeNode({ id: node.id, force: booleanParameter(exchange.query, "force") });
     return empty();
   });
@@ -32,13 +33,6 @@ async function checkPath({ ports, params, query }: Exchange): Promise<Reply> {
   const from = await findId(control, "node", params["id"] ?? "");
   const to = await findId(control, "node", query.get("to") ?? from);
   return json(await ports.checkPath(from, to));
-}
-
-async function find({ ports, params }: Exchange, options?: ReadOptions): Promise<NodeView> {
-  const control = requireControl(ports);
-  const wanted = params["id"] ?? "";
-  const found = await findById(wanted, (id) => control.getNode(id, options));
-  return found ?? control.getNode(await findId(control, "node", wanted));
 }
 
 async function list({ ports, query }: Exchange): Promise<Reply> {
@@ -62,7 +56,7 @@ async function update(exchange: Exchange): Promise<Reply> {
   const control = requireControl(exchange.ports);
   const version = versionParameter(exchange.query, "node");
   const spec = nodeSpec.read(await readJson(exchange.request), "");
-  const { node } = await find(exchange, { seenVersion: version });
+  const { node } = await findNode(exchange, { seenVersion: version });
   await control.updateNode({ id: node.id, version, spec });
   return empty();
 }

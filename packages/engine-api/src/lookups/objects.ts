@@ -1,4 +1,10 @@
-import type { FullControlApi, ObjectName, ReadOptions, ServiceView } from "@waggle/swarm-manager";
+import type {
+  FullControlApi,
+  NodeView,
+  ObjectName,
+  ReadOptions,
+  ServiceView,
+} from "@waggle/swarm-manager";
 import type { NetworkAddress, Task } from "@waggle/swarm-state";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError, toApiError } from "../errors.ts";
@@ -82,4 +88,15 @@ export async function findService(
 export async function findTask({ ports, params }: Exchange): Promise<Task> {
   const control = requireControl(ports);
   return control.getTask(await findId(control, "task", params["id"] ?? ""));
+}
+
+/** Finds the node of the path. */
+export async function findNode(
+  { ports, params }: Exchange,
+  options?: ReadOptions,
+): Promise<NodeView> {
+  const control = requireControl(ports);
+  const wanted = params["id"] ?? "";
+  const found = await findById(wanted, (id) => control.getNode(id, options));
+  return found ?? control.getNode(await findId(control, "node", wanted));
 }

@@ -1,5 +1,6 @@
 import type { Address } from "../address.ts";
 import { TransportError } from "../errors.ts";
+import type { Connection } from "../transport.ts";
 
 // Errors that are the same in all transports.
 
@@ -20,4 +21,16 @@ export function connectionBroke(address: Address): TransportError {
 export function handshakeRefused(address: Address, cause?: unknown): TransportError {
   const message = "the peer closed the connection during the handshake";
   return new TransportError("refused", message, { address, cause });
+}
+
+/** Passes an accepted connection to the user's callback. If the callback throws, the connection is destroyed. */
+export function handOver<C extends Connection>(
+  connection: C,
+  onConnection: (connection: C) => void,
+): void {
+  try {
+    onConnection(connection);
+  } catch (cause) {
+    connection.destroy(new TransportError("aborted", "onConnection threw", { cause }));
+  }
 }

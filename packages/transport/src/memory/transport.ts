@@ -1,4 +1,5 @@
 import { type Address, formatAddress } from "../address.ts";
+import { handOver } from "../internal/failures.ts";
 import { checkAddress } from "../parse-address.ts";
 import { TransportError } from "../errors.ts";
 import { requireSize } from "../internal/require-room.ts";
@@ -57,13 +58,7 @@ export class MemoryTransport implements Transport {
       const taken = this.#take(this.#fabric.listeners, options.address, {
         onConnection: (connection) => {
           this.#adopt(connection);
-          try {
-            options.onConnection(connection);
-          } catch (error) {
-            connection.destroy(
-              new TransportError("aborted", "onConnection threw", { cause: error }),
-            );
-          }
+          handOver(connection, (accepted) => options.onConnection(accepted));
         },
       });
       return this.#own({ address: taken }, () => this.#fabric.listeners.release(taken));

@@ -2,6 +2,7 @@ import type { Socket } from "node:net";
 import type { Address } from "../address.ts";
 import { TransportError } from "../errors.ts";
 import { BySource } from "../internal/by-source.ts";
+import { handOver } from "../internal/failures.ts";
 import type { Listener } from "../transport.ts";
 import type { NodeConnection } from "./connection.ts";
 import { FramedSocket } from "./framed-socket.ts";
@@ -126,11 +127,7 @@ class NodeListener<C extends NodeConnection> implements Listener, SocketReceiver
       return;
     }
     this.#host.adopt(connection);
-    try {
-      this.#onConnection(connection);
-    } catch (error) {
-      connection.destroy(new TransportError("aborted", "onConnection threw", { cause: error }));
-    }
+    handOver(connection, this.#onConnection);
   }
 
   async #receive(socket: Socket): Promise<C> {

@@ -1,7 +1,7 @@
 import type { Address } from "../address.ts";
 import { checkAddress } from "../parse-address.ts";
 import { isTransportError, TransportError } from "../errors.ts";
-import { handshakeRefused } from "../internal/failures.ts";
+import { handOver, handshakeRefused } from "../internal/failures.ts";
 import { requireSize } from "../internal/require-room.ts";
 import { checkProtocolName } from "../protocol-name.ts";
 import type {
@@ -196,11 +196,7 @@ class Sealed implements SealedTransport {
       sealed.destroy(new TransportError("closed", "the listener is closed"));
       return;
     }
-    try {
-      onConnection(sealed);
-    } catch (error) {
-      sealed.destroy(new TransportError("aborted", "onConnection threw", { cause: error }));
-    }
+    handOver(sealed, onConnection);
   }
 
   /** Runs one side of the handshake with a timeout. A failure leaves no connection open. */
