@@ -66,7 +66,7 @@ export const LOG: readonly Fault[] = [
     name: "a write without entries does not report the last index",
     edits: [
       [
-        "storage-requests.ts",
+        "ready-gate.ts",
         "state.log.unstableCount > 0 || snapshot !== undefined",
         "entries.length > 0 || snapshot !== undefined",
       ],
