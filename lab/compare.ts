@@ -4,11 +4,13 @@
 //   npm run compare -- --all          also prints the explained differences
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
+import { WAGGLE } from "@waggle/local-swarm/testing";
 import { missingForHosts } from "@waggle/test-hosts";
 import { compare, type Difference } from "./compare/facts.ts";
 import { judge, parseList } from "./compare/list.ts";
 import { scenarios } from "./compare/scenarios.ts";
-import { openDocker, type Opened, openWaggle } from "./compare/sides.ts";
+import { openSide } from "./compare/sides.ts";
+import { DOCKER_SWARM } from "./support/docker-swarm.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -21,15 +23,10 @@ if (missing !== undefined || positionals.some((name) => !(name in scenarios))) {
   process.exit(2);
 }
 
-const opened: Opened = [];
-await using _ = {
-  [Symbol.asyncDispose]: async () => {
-    await Promise.all(opened.map((one) => one.close()));
-  },
-};
+await using opened = new AsyncDisposableStack();
 // One after the other, so that a failure leaves no start in progress.
-const docker = await openDocker(opened);
-const waggle = await openWaggle(opened);
+const docker = await openSide(DOCKER_SWARM, opened);
+const waggle = await openSide(WAGGLE, opened);
 const { Version } = await docker.must<{ Version: string }>("GET /version");
 console.log(`Docker Engine ${Version}`);
 

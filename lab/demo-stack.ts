@@ -3,7 +3,6 @@
 //   npm run demo:stack [-- --keep]    with --keep, the swarm runs until Ctrl-C
 import { once } from "node:events";
 import { parseArgs } from "node:util";
-import { abortWithNpm } from "../apps/swarm-node/src/processes/abort-with-npm.ts";
 import { messageOf } from "@waggle/node/host";
 import { HostSwarm, loadShopImages, missingForShop, Shop } from "@waggle/local-swarm/testing";
 import { Narrator } from "./demo-stack/narrator.ts";
@@ -14,6 +13,7 @@ import {
   removeStack,
   updateApi,
 } from "./demo-stack/tour.ts";
+import { watchInterrupts } from "./support/interrupt.ts";
 
 const narrator = new Narrator((text) => process.stdout.write(text));
 
@@ -92,16 +92,12 @@ if (options === undefined) {
   console.error("The programs must only be installed. They need not run as services.");
   process.exitCode = 1;
 } else {
-  const interrupted = new AbortController();
-  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
-    process.on(signal, () => interrupted.abort());
-  }
-  await abortWithNpm(interrupted);
+  const interrupted = await watchInterrupts();
   try {
-    await run(options.keep, interrupted.signal);
+    await run(options.keep, interrupted);
     narrator.end();
   } catch (error) {
-    if (interrupted.signal.aborted) process.exitCode = 130;
+    if (interrupted.aborted) process.exitCode = 130;
     else {
       console.error(`\nwaggle: ${messageOf(error)}`);
       process.exitCode = 1;

@@ -29,15 +29,14 @@ if (missing !== undefined) {
 }
 
 const results = new Map<string, readonly Outcome[]>();
-const swarm = await openTrialSwarm();
-try {
+{
+  await using opened = new AsyncDisposableStack();
+  const tryAll = await openTrialSwarm(opened);
   for (const program of values.docker) {
     const version = readVersion(program);
     console.log(`Docker ${version}`);
-    results.set(version, await swarm.tryAll(program, values.only));
+    results.set(version, await tryAll(program, values.only));
   }
-} finally {
-  await swarm.close();
 }
 
 const faults = [...results.values()].flat().filter(({ fault }) => fault !== undefined);

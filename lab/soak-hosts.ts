@@ -2,10 +2,10 @@
 import { randomInt } from "node:crypto";
 import { parseArgs } from "node:util";
 import { messageOf } from "@waggle/node/host";
-import { abortWithNpm } from "../apps/swarm-node/src/processes/abort-with-npm.ts";
 import { findPostgres, missingForHosts } from "@waggle/test-hosts";
 import { type CampaignOptions, runCampaign } from "./soak-hosts/campaign.ts";
 import { FAULTS } from "./soak-hosts/faults.ts";
+import { watchInterrupts } from "./support/interrupt.ts";
 
 const NAMES = FAULTS.map(({ name }) => name);
 const USAGE = `usage: npm run soak -- --only hosts [--minutes MINUTES] [--seed SEED] [--faults NAME,…] [--without NAME,…] [--earlier COMMIT]
@@ -65,13 +65,9 @@ async function main(): Promise<number> {
     console.error(`the campaign cannot run here: ${missing}`);
     return 2;
   }
-  const interrupted = new AbortController();
-  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
-    process.on(signal, () => interrupted.abort());
-  }
-  await abortWithNpm(interrupted);
-  const hasPassed = await runCampaign(options, interrupted.signal);
-  return interrupted.signal.aborted ? 130 : hasPassed ? 0 : 1;
+  const interrupted = await watchInterrupts();
+  const hasPassed = await runCampaign(options, interrupted);
+  return interrupted.aborted ? 130 : hasPassed ? 0 : 1;
 }
 
 // Requests that got no answer would keep the process alive.

@@ -1,12 +1,21 @@
 import { execFileSync } from "node:child_process";
 import { join, resolve } from "node:path";
+import { installProgram } from "@waggle/local-swarm/testing";
 
 const app = resolve(import.meta.dirname, "../../apps/swarm-node");
 
-/** Builds `swarm-node` as users get it, and returns its command. The sources take ten times longer to start. */
-export function buildNode(): readonly string[] {
+/** The Node that runs npm. An installed `swarm-node` would run on it. */
+export const USERS_NODE = process.env["npm_node_execpath"] ?? process.execPath;
+
+/** Builds `swarm-node` as users get it, and returns its file. The sources take ten times longer to start. */
+export function buildNode(): string {
   execFileSync(process.execPath, [join(app, "bundler/bundle.mjs")], {
     stdio: ["ignore", "ignore", "inherit"],
   });
-  return [process.execPath, join(app, "bin/swarm-node.cjs")];
+  return join(app, "bin/swarm-node.cjs");
+}
+
+/** The option `program` of a `HostSwarm`: a copy of the built program, on the Node that runs npm. */
+export async function installNode(folder: string): Promise<readonly string[]> {
+  return [USERS_NODE, await installProgram(folder)];
 }

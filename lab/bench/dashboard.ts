@@ -11,7 +11,7 @@ import {
 } from "@waggle/local-swarm/testing/browser";
 import { processSpec, startDashboardSwarm, type TestSwarm } from "@waggle/local-swarm/testing";
 import { type PartOptions, type Report, row, summary } from "./figures.ts";
-import { type Fleet, startFleet } from "./orchestration/fleet-figures.ts";
+import { startFleet } from "./orchestration/fleet-figures.ts";
 
 /** Replicas in the small swarm. */
 const SERVICES = { web: 8, api: 6, queue: 4, search: 3, cache: 3, db: 1 };
@@ -42,44 +42,36 @@ export function missingForDashboard(): string | undefined {
 
 export async function measureDashboard({ rounds, isQuick, say }: PartOptions): Promise<Report> {
   const large = isQuick ? { nodes: 50, tasks: 500 } : { nodes: 500, tasks: 10_000 };
-  const swarm = await startDashboardSwarm(3, 2);
-  let browser: Browser | undefined;
-  let fleet: Fleet | undefined;
-  try {
-    browser = await startBrowser();
-    const stage = { swarm, browser, link: await swarm.managers[1]!.client.swarm.dashboardLink() };
-    await createServices(swarm);
-    const all = [await measure(stage, SMALL, rounds)];
-    say(`dashboard: starting ${large.nodes} nodes with ${large.tasks} tasks`);
-    fleet = await startFleet(swarm, large.nodes - SMALL.nodes);
-    for (const [name, replicas] of Object.entries(SERVICES)) {
-      const mode = { Replicated: { Replicas: (replicas * large.tasks) / SMALL.tasks } };
-      await swarm.updateService(name, (spec) => ({ ...spec, Mode: mode }));
-    }
-    all.push(await measure(stage, large, rounds));
-    const folder = process.env["SCREENSHOTS"];
-    if (folder !== undefined) await takePicture(stage, large, folder);
-    return {
-      rows: all.flatMap(({ nodes, tasks, bytes, openedMs, shownMs }) => [
-        row(
-          `dashboard, ${nodes} nodes, ${tasks} tasks: opened (${Math.round(bytes / 1000)} KB)`,
-          openedMs,
-        ),
-        row(`dashboard, ${nodes} nodes, ${tasks} tasks: change shown`, shownMs),
-      ]),
-      json: {
-        dashboard: all.map((each) => ({
-          ...each,
-          openedMs: summary(each.openedMs),
-          shownMs: summary(each.shownMs),
-        })),
-      },
-    };
-  } finally {
-    await browser?.close();
-    fleet?.stop();
-    await swarm.stop();
+  await using swarm = await startDashboardSwarm(3, 2);
+  await using browser = await startBrowser();
+  const stage = { swarm, browser, link: await swarm.managers[1]!.client.swarm.dashboardLink() };
+  await createServices(swarm);
+  const all = [await measure(stage, SMALL, rounds)];
+  say(`dashboard: starting ${large.nodes} nodes with ${large.tasks} tasks`);
+  using _fleet = await startFleet(swarm, large.nodes - SMALL.nodes);
+  for (const [name, replicas] of Object.entries(SERVICES)) {
+    const mode = { Replicated: { Replicas: (replicas * large.tasks) / SMALL.tasks } };
+    await swarm.updateService(name, (spec) => ({ ...spec, Mode: mode }));
   }
+  all.push(await measure(stage, large, rounds));
+  const folder = process.env["SCREENSHOTS"];
+  if (folder !== undefined) await takePicture(stage, large, folder);
+  return {
+    rows: all.flatMap(({ nodes, tasks, bytes, openedMs, shownMs }) => [
+      row(
+        `dashboard, ${nodes} nodes, ${tasks} tasks: opened (${Math.round(bytes / 1000)} KB)`,
+        openedMs,
+      ),
+      row(`dashboard, ${nodes} nodes, ${tasks} tasks: change shown`, shownMs),
+    ]),
+    json: {
+      dashboard: all.map((each) => ({
+        ...each,
+        openedMs: summary(each.openedMs),
+        shownMs: summary(each.shownMs),
+      })),
+    },
+  };
 }
 
 async function createServices(swarm: TestSwarm): Promise<void> {

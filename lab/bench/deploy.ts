@@ -2,7 +2,6 @@ import { randomBytes } from "node:crypto";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createClient } from "@waggle/client";
-import type { Laptop } from "@waggle/local-swarm/testing";
 import { type Host, missingForHosts } from "@waggle/test-hosts";
 import { buildNode } from "./built-node.ts";
 import { openDocker, openEngineAlone, openWaggle, type Side } from "./deploy/sides.ts";
@@ -16,22 +15,11 @@ export function missingForDeploy(): string | undefined {
 }
 
 /** Measures `swarm-node deploy` beside `docker build`, `push` and `stack deploy`, each from a laptop to three hosts. */
-export async function measureDeploy(options: PartOptions): Promise<Report> {
-  process.env["WAGGLE_BUILT_PROGRAM"] = buildNode()[1];
-  const opened: Laptop[] = [];
-  try {
-    options.say("starting both swarms");
-    return await compare(await openWaggle(opened), await openDocker(opened), options);
-  } finally {
-    await Promise.all(opened.map((laptop) => laptop.close()));
-  }
-}
-
-async function compare(
-  waggle: Side,
-  docker: Side,
-  { rounds, isQuick, say }: PartOptions,
-): Promise<Report> {
+export async function measureDeploy({ rounds, isQuick, say }: PartOptions): Promise<Report> {
+  process.env["WAGGLE_BUILT_PROGRAM"] = buildNode();
+  await using opened = new AsyncDisposableStack();
+  say("starting both swarms");
+  const [waggle, docker] = [await openWaggle(opened), await openDocker(opened)];
   const alone = await openEngineAlone(docker);
   for (const side of [waggle, docker]) await timeChange(side, "0");
   const failedBefore = waggle.failures();

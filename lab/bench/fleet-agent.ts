@@ -2,6 +2,7 @@ import { SimulatedTasks } from "../../packages/node/src/testing/tasks.ts";
 import { createRandom } from "@waggle/simkit";
 import { type Agent, type AgentOptions, createAgent } from "@waggle/swarm-agent";
 import { parseAddress } from "@waggle/transport";
+import { mapLimited } from "../support/map-limited.ts";
 import { type FleetNode, joinFleetNode } from "./fleet-node.ts";
 
 /** Agents that join at the same time. */
@@ -27,17 +28,13 @@ type Overrides = (node: FleetNode) => Partial<AgentOptions>;
 export async function startAgents(args: readonly string[], overrides: Overrides): Promise<Agent[]> {
   const [token = "", manager = "", count = "1"] = args;
   const sessions: Promise<Agent>[] = [];
-  let joined = 0;
-  const joinInTurn = async (): Promise<void> => {
-    while (joined < Number(count)) {
-      const number = (joined += 1);
-      const node = await joinFleetNode(token, parseAddress(manager), `agent-${number}`);
-      const agent = createAgent({ ...optionsOf(node, number), ...overrides(node) });
-      sessions.push(untilSession(agent));
-      await agent.start();
-    }
-  };
-  await Promise.all(Array.from({ length: JOINING }, joinInTurn));
+  const numbers = Array.from({ length: Number(count) }, (_, at) => at + 1);
+  await mapLimited(numbers, JOINING, async (number) => {
+    const node = await joinFleetNode(token, parseAddress(manager), `agent-${number}`);
+    const agent = createAgent({ ...optionsOf(node, number), ...overrides(node) });
+    sessions.push(untilSession(agent));
+    await agent.start();
+  });
   return Promise.all(sessions);
 }
 

@@ -1,13 +1,13 @@
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ServiceSpecJson } from "@waggle/client";
-import { formSwarm, waitUntil } from "@waggle/local-swarm/testing";
-import { createHosts, type Host, missingForHosts } from "@waggle/test-hosts";
+import { HostSwarm, waitUntil } from "@waggle/local-swarm/testing";
+import { type Host, missingForHosts } from "@waggle/test-hosts";
+import { installNode } from "./built-node.ts";
 import type { PartOptions, Report } from "./figures.ts";
 import { describeCost, idleCosts } from "./idle/cost.ts";
-import { installNode, nodeOn } from "./installed-node.ts";
+import { startOn } from "./start-on.ts";
 
 const WAIT = { timeoutMs: 900_000, pollMs: 5_000 };
 
@@ -19,12 +19,10 @@ export function missingForIdle(): string | undefined {
 export async function measureIdle({ agents, isQuick, say }: PartOptions): Promise<Report> {
   const sizes = [50, agents ?? (isQuick ? 200 : 5_000)];
   const minutes = isQuick ? 1 : 20;
-  await using hosts = await createHosts({ count: 2 * sizes.length, engines: false });
-  const program = installNode(join(hosts.all[0]!.directory, "program"));
+  await using small = await createSwarm();
+  await using large = await createSwarm();
   say(`starting swarms of ${sizes.join(" and ")} nodes`);
-  const pids = await Promise.all(
-    sizes.map((size, at) => startSwarm(hosts.all.slice(2 * at, 2 * at + 2), program, size)),
-  );
+  const pids = await Promise.all([small, large].map((swarm, at) => startSwarm(swarm, sizes[at]!)));
   // V8 collects the garbage of the start.
   await sleep(60_000);
   say(`measuring for ${minutes} minutes`);
@@ -35,19 +33,22 @@ export async function measureIdle({ agents, isQuick, say }: PartOptions): Promis
   return { rows, json: { idle: costs.map((cost, at) => ({ nodes: sizes[at], ...cost })) } };
 }
 
-/** Resolves to the pid of the worker, when it has no more news to pass on. */
-async function startSwarm(
-  hosts: readonly Host[],
-  program: readonly string[],
-  size: number,
-): Promise<number> {
-  const [managerHost, workerHost] = hosts as [Host, Host];
-  // The simulated agent joins on loopback.
-  const addresses = ["--listen-addr=0.0.0.0", `--advertise-addr=${managerHost.address}`];
-  const manager = nodeOn(managerHost, program, addresses);
-  const worker = nodeOn(workerHost, program, ["--metrics-addr=127.0.0.1"]);
-  await Promise.all([manager.start(), worker.start()]);
-  await formSwarm([manager], []);
+function createSwarm(): Promise<HostSwarm> {
+  return HostSwarm.create({
+    ...{ managers: 1, workers: 1, engines: [], program: installNode, keepsTasks: true },
+    nodeOptions: ({ host, isManager }) =>
+      isManager
+        ? // The simulated agent joins on loopback.
+          { listenAddress: "0.0.0.0", flags: [`--advertise-addr=${host.address}`] }
+        : { flags: ["--metrics-addr=127.0.0.1"] },
+  });
+}
+
+/** Resolves to the pid of the worker, when it has passed on all changes of membership. */
+async function startSwarm(real: HostSwarm, size: number): Promise<number> {
+  await real.start({ joinsWorkers: false });
+  const { host: managerHost, node: manager } = real.managers[0]!;
+  const { host: workerHost, node: worker } = real.workers[0]!;
   const { networks, services, swarm } = manager.client;
   const JoinToken = (await swarm.inspect()).JoinTokens.Worker;
   const { address } = managerHost;
@@ -82,14 +83,13 @@ async function startSwarm(
 /** Resolves when the script has printed a line. It ends with its host. */
 async function startScript(host: Host, name: string, words: readonly string[]): Promise<void> {
   const script = join(import.meta.dirname, "idle", name);
-  const [file, ...args] = host.command([
+  const { output } = startOn(host, [
     process.execPath,
     "--conditions=@waggle/source",
     script,
     ...words,
   ]);
-  const { stdout } = spawn(file, args, { stdio: ["ignore", "pipe", "inherit"] });
-  await once(stdout, "data", { signal: AbortSignal.timeout(WAIT.timeoutMs) });
+  await once(output, "line", { signal: AbortSignal.timeout(WAIT.timeoutMs) });
 }
 
 function specOf(port: number, hostname: string, replicas: number): ServiceSpecJson {

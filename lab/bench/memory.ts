@@ -1,9 +1,8 @@
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { formSwarm } from "@waggle/local-swarm/testing";
-import { createHosts, missingForHosts } from "@waggle/test-hosts";
+import { HostSwarm } from "@waggle/local-swarm/testing";
+import { missingForHosts } from "@waggle/test-hosts";
+import { installNode } from "./built-node.ts";
 import { median, type PartOptions, type Report } from "./figures.ts";
-import { installNode, nodeOn } from "./installed-node.ts";
 import { Churn } from "./memory/churn.ts";
 import { liveSizes, residentSizes, type Sizes, withLiveHeap } from "./memory/sizes.ts";
 
@@ -18,16 +17,18 @@ export function missingForMemory(): string | undefined {
 /** Measures the memory of the processes of a manager and a worker, during an hour of changes and traffic. */
 export async function measureMemory({ isQuick, say }: PartOptions): Promise<Report> {
   const periodMinutes = isQuick ? 0.5 : 20;
-  const names = ["manager", "worker", "visitor"];
-  await using hosts = await createHosts({ count: 3, engines: false, names });
-  const visitor = hosts.get("visitor");
-  const program = withLiveHeap(installNode(join(visitor.directory, "program")), visitor.directory);
-  const machines = hosts.all.slice(0, 2).map((host) => ({ host, node: nodeOn(host, program) }));
-  const nodes = machines.map(({ node }) => node);
-  await Promise.all(nodes.map((node) => node.start()));
-  await formSwarm(nodes.slice(0, 1), nodes.slice(1));
+  await using swarm = await HostSwarm.create({
+    ...{ managers: 1, workers: 1, clients: ["visitor"], engines: [], keepsTasks: true },
+    program: installNode,
+    nodeOptions: ({ host, isManager }, program) => ({
+      name: isManager ? "manager" : "worker",
+      program: withLiveHeap(program, host),
+    }),
+  });
+  await swarm.start();
+  const { machines, hosts } = swarm;
   const addresses = machines.map(({ host }) => host.address);
-  const churn = new Churn(nodes[0]!.client, visitor, addresses);
+  const churn = new Churn(machines[0]!.node.client, hosts.get("visitor"), addresses);
   await churn.start();
 
   const startedMs = performance.now();
@@ -46,7 +47,7 @@ export async function measureMemory({ isQuick, say }: PartOptions): Promise<Repo
       // V8 grows and shrinks its heap all the time. So a figure is the median of the second half of a period.
       if (minute() > end - periodMinutes / 2) samples.push(await residentSizes(machines));
     } while (samples.length === 0 || minute() < end);
-    const live = await liveSizes(machines, visitor.directory);
+    const live = await liveSizes(machines);
     marks.push({ minute: end, resident: medianOf(samples), live });
     say(JSON.stringify(marks.at(-1)));
   }

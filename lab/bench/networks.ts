@@ -1,9 +1,10 @@
-import { missingForHosts } from "@waggle/test-hosts";
+import { HostSwarm, startSwarm } from "@waggle/local-swarm/testing";
+import { createHosts, missingForHosts } from "@waggle/test-hosts";
+import { installNode } from "./built-node.ts";
 import type { PartOptions, Report } from "./figures.ts";
 import { measureFleetChanges, measureRealChanges } from "./networks/endpoint-changes.ts";
 import { measureNames } from "./networks/names.ts";
 import { measurePublishedPort, startWebServer } from "./networks/published-port.ts";
-import { withSwarm } from "./networks/swarm.ts";
 
 export function missingForNetworks(): string | undefined {
   const programs = {
@@ -21,14 +22,15 @@ export function missingForNetworks(): string | undefined {
 /** Measures published ports, DNS, and how fast nodes follow a change of endpoints. */
 export async function measureNetworks(options: PartOptions): Promise<Report> {
   options.say("starting five nodes with overlay networks");
-  const reports = await withSwarm({ nodes: 5, hosts: 6 }, async (swarm) => {
-    const server = await startWebServer(swarm);
-    return [
-      await measurePublishedPort(swarm, server, options),
-      await measureNames(swarm, server, options),
-      await measureRealChanges(swarm, options),
-    ];
-  });
+  const size = { managers: 3, workers: 2, clients: ["outside"] };
+  await using swarm = await HostSwarm.create({ ...size, engines: [], program: installNode });
+  await swarm.start();
+  const server = await startWebServer(swarm);
+  const reports = [
+    await measurePublishedPort(swarm, server, options),
+    await measureNames(swarm, server, options),
+    await measureRealChanges(swarm, options),
+  ];
   const networks = Object.assign({}, ...reports.map(({ json }) => json)) as unknown;
   return { rows: reports.flatMap(({ rows }) => rows), json: { networks } };
 }
@@ -38,6 +40,13 @@ export function missingForEndpoints(): string | undefined {
 }
 
 /** Measures how fast three managers bring a change of endpoints to thousands of agents. */
-export function measureEndpoints(options: PartOptions): Promise<Report> {
-  return withSwarm({ nodes: 3, hosts: 1 }, (swarm) => measureFleetChanges(swarm, options));
+export async function measureEndpoints(options: PartOptions): Promise<Report> {
+  // The managers and the agents share one host, and connect on loopback.
+  await using hosts = await createHosts({ count: 1, engines: false });
+  const host = hosts.get("h1");
+  await using swarm = await startSwarm({
+    ...{ managers: 3, workers: 0, logLevel: "info", flags: ["--engine=none", "--no-overlay"] },
+    program: host.command(await installNode(host.directory)),
+  });
+  return await measureFleetChanges(host, swarm.managers[0]!, options);
 }

@@ -18,34 +18,30 @@ export async function measureNodeLosses({ rounds, say }: PartOptions): Promise<R
     return times;
   };
   say("starting three managers and two workers");
-  const swarm = await startSwarm({ managers: 3, workers: 2, logLevel: "warn" });
-  try {
-    const service = await swarm.createService("bench", REPLICAS);
-    await swarm.running(service, REPLICAS);
-    const leader = await measure("leader killed → next write accepted", (round) =>
-      leaderKilled(swarm, service, round),
-    );
-    const stopped = await measure("leader stopped gracefully → next write accepted", () =>
-      leaderStopped(swarm, service),
-    );
-    const worker = await measure("worker killed → all replicas running", () =>
-      workerKilled(swarm, service),
-    );
-    return {
-      rows: [
-        row("leader killed → next write accepted", leader),
-        row("leader stopped gracefully → next write", stopped),
-        row("worker killed → all replicas running", worker),
-      ],
-      json: {
-        leaderKilledToNextWriteMs: { ...summary(leader), all: leader },
-        leaderStoppedToNextWriteMs: { ...summary(stopped), all: stopped },
-        workerKilledToAllRunningMs: { ...summary(worker), all: worker },
-      },
-    };
-  } finally {
-    await swarm.stop();
-  }
+  await using swarm = await startSwarm({ managers: 3, workers: 2, logLevel: "warn" });
+  const service = await swarm.createService("bench", REPLICAS);
+  await swarm.running(service, REPLICAS);
+  const leader = await measure("leader killed → next write accepted", (round) =>
+    leaderKilled(swarm, service, round),
+  );
+  const stopped = await measure("leader stopped gracefully → next write accepted", () =>
+    leaderStopped(swarm, service),
+  );
+  const worker = await measure("worker killed → all replicas running", () =>
+    workerKilled(swarm, service),
+  );
+  return {
+    rows: [
+      row("leader killed → next write accepted", leader),
+      row("leader stopped gracefully → next write", stopped),
+      row("worker killed → all replicas running", worker),
+    ],
+    json: {
+      leaderKilledToNextWriteMs: { ...summary(leader), all: leader },
+      leaderStoppedToNextWriteMs: { ...summary(stopped), all: stopped },
+      workerKilledToAllRunningMs: { ...summary(worker), all: worker },
+    },
+  };
 }
 
 /** Time from `kill -9` of the leader until another manager accepts a write. */

@@ -1,11 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { median, type PartOptions, type Report } from "./figures.ts";
 import { HOST, startNginx, STREAM_MODULE } from "./relay/nginx.ts";
-import { nginxPaths, type PathOptions, PROCESSES, relayPaths } from "./relay/paths.ts";
+import { nginxPaths, PROCESSES, relayPaths } from "./relay/paths.ts";
 import { LOADS, rateOf, site, writeSiteFiles } from "./web-load.ts";
 
 export function missingForRelay(): string | undefined {
@@ -15,25 +13,13 @@ export function missingForRelay(): string | undefined {
 }
 
 /** Compares the relay with nginx's stream proxy. They take turns in front of the same web server. */
-export async function measureRelay(options: PartOptions): Promise<Report> {
-  const directory = await mkdtemp(join(tmpdir(), "waggle-bench-"));
-  const stops: PathOptions["stops"] = [];
-  try {
-    return await compare({ directory, stops }, options);
-  } finally {
-    for (const stop of stops.reverse()) await stop();
-    await rm(directory, { recursive: true, force: true });
-  }
-}
-
-async function compare(
-  { directory, stops }: Omit<PathOptions, "serverPort">,
-  { rounds, isQuick, say }: PartOptions,
-): Promise<Report> {
+export async function measureRelay({ rounds, isQuick, say }: PartOptions): Promise<Report> {
+  await using opened = new AsyncDisposableStack();
+  const directory = await temporaryFolder(opened);
   await writeSiteFiles(directory);
   const server = await startNginx(directory, 1, (listen) => site(listen, directory));
-  stops.push(server.stop);
-  const options = { directory, serverPort: server.port, stops };
+  opened.defer(server.stop);
+  const options = { directory, serverPort: server.port, opened };
   const [ours, theirs] = [await relayPaths(options), await nginxPaths(options)];
 
   const rows = [`relay and nginx with ${PROCESSES} processes each:`];

@@ -1,8 +1,6 @@
-import { mkdtemp, rm } from "node:fs/promises";
 import type { Socket } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { findProgram } from "@waggle/test-hosts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { median, type PartOptions, type Report } from "./figures.ts";
 import { missingForRelay } from "./relay.ts";
 import { startNginx } from "./relay/nginx.ts";
@@ -26,29 +24,24 @@ export function missingForRoutes(): string | undefined {
 
 /** Compares the relay's HTTPS proxy with Caddy and Traefik. They take turns in front of the same web server. */
 export async function measureRoutes(options: PartOptions): Promise<Report> {
-  const directory = await mkdtemp(join(tmpdir(), "waggle-bench-"));
-  const stops: PathOptions["stops"] = [];
-  try {
-    await writeSiteFiles(directory);
-    writeCertificate(directory);
-    const page = "x".repeat(1_024);
-    const server = await startNginx(directory, 1, (listen) => site(listen, directory, page));
-    stops.push(server.stop);
-    const paths = { directory, serverPort: server.port, stops };
-    const relay = await startRelay(paths, 1);
-    const rivals = await compare(
-      [relay, await startCaddy(paths), await startTraefik(paths)],
-      options,
-    );
-    const many = await compareWithMany(relay, paths, options);
-    return {
-      rows: [...rivals.rows, ...many.rows],
-      json: { routes: { rivals: rivals.json, many: many.json } },
-    };
-  } finally {
-    for (const stop of stops.reverse()) await stop();
-    await rm(directory, { recursive: true, force: true });
-  }
+  await using opened = new AsyncDisposableStack();
+  const directory = await temporaryFolder(opened);
+  await writeSiteFiles(directory);
+  writeCertificate(directory);
+  const page = "x".repeat(1_024);
+  const server = await startNginx(directory, 1, (listen) => site(listen, directory, page));
+  opened.defer(server.stop);
+  const paths = { directory, serverPort: server.port, opened };
+  const relay = await startRelay(paths, 1);
+  const rivals = await compare(
+    [relay, await startCaddy(paths), await startTraefik(paths)],
+    options,
+  );
+  const many = await compareWithMany(relay, paths, options);
+  return {
+    rows: [...rivals.rows, ...many.rows],
+    json: { routes: { rivals: rivals.json, many: many.json } },
+  };
 }
 
 /** Compares `relay` with one that has many routes and idle connections. */

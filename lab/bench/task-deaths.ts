@@ -1,17 +1,10 @@
-import { spawn } from "node:child_process";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import {
-  createDocker,
-  createTestNode,
-  formSwarm,
-  type LocalNode,
-  waitUntil,
-} from "@waggle/local-swarm/testing";
-import { createHosts, type Host, loadTestImage, missingForHosts } from "@waggle/test-hosts";
+import { HostSwarm, waitUntil } from "@waggle/local-swarm/testing";
+import { type Host, loadTestImage, missingForHosts } from "@waggle/test-hosts";
+import { installNode } from "./built-node.ts";
 import { type PartOptions, type Report, row } from "./figures.ts";
-import { installNode } from "./installed-node.ts";
+import { startOn } from "./start-on.ts";
 
 const SERVICE = "web";
 const PORT = 8080;
@@ -41,45 +34,29 @@ export function missingForTaskDeaths(): string | undefined {
  * time from the kill to the start of the last failed connection: with the only manager, and after it was killed.
  */
 export async function measureTaskDeaths(options: PartOptions): Promise<Report> {
-  const hosts = await createHosts({ count: 4, engines: false });
-  try {
-    const [manager, worker, entry, client] = hosts.all as [Host, Host, Host, Host];
-    const program = installNode(join(manager.directory, "program"));
-    await worker.startEngine();
-    const image = await loadTestImage([worker], { programs: [process.execPath] });
-    const nodes = [manager, worker, entry].map((host) =>
-      createTestNode({
-        name: host.name,
-        directory: host.directory,
-        program,
-        launcher: host.command([]),
-        listenAddress: host.address,
-        engine: host === worker ? host.engineSocket : "none",
-      }),
-    ) as [LocalNode, ...LocalNode[]];
-    await Promise.all(nodes.map((node) => node.start()));
-    await formSwarm(nodes.slice(0, 1), nodes.slice(1));
-    await createDocker({ directory: manager.directory, socketPath: nodes[0].socketPath }).run(
-      ...["service", "create", "--detach", "--no-resolve-image", "--name", SERVICE],
-      ...["--replicas", String(REPLICAS), "--restart-delay", RESTART_DELAY],
-      ...["--constraint", `node.hostname==${worker.name}`, "--publish", `${PORT}:80`],
-      ...[image, "node", "-e", SERVER],
-    );
-    const connections = connectSteadily(client, entry.address);
-    const withManagers = await killTasks(worker, connections, options);
-    await untilServing(worker, connections);
-    nodes[0].signal("SIGKILL");
-    const without = await killTasks(worker, connections, options);
-    return {
-      rows: [
-        row("task killed → last connection to it", withManagers),
-        row("the same without managers", without),
-      ],
-      json: { taskKilledToLastFailedConnectionMs: { withManagers, without } },
-    };
-  } finally {
-    await hosts.close();
-  }
+  const size = { managers: 1, workers: 2, clients: ["client"] };
+  await using swarm = await HostSwarm.create({ ...size, engines: ["h2"], program: installNode });
+  const [, worker, entry, client] = swarm.hosts.all as [Host, Host, Host, Host];
+  const image = await loadTestImage([worker], { programs: [process.execPath] });
+  await swarm.start();
+  await swarm.docker([
+    ...["service", "create", "--detach", "--no-resolve-image", "--name", SERVICE],
+    ...["--replicas", String(REPLICAS), "--restart-delay", RESTART_DELAY],
+    ...["--constraint", `node.hostname==${worker.name}`, "--publish", `${PORT}:80`],
+    ...[image, "node", "-e", SERVER],
+  ]);
+  const connections = connectSteadily(client, entry.address);
+  const withManagers = await killTasks(worker, connections, options);
+  await untilServing(worker, connections);
+  swarm.managers[0]!.node.signal("SIGKILL");
+  const without = await killTasks(worker, connections, options);
+  return {
+    rows: [
+      row("task killed → last connection to it", withManagers),
+      row("the same without managers", without),
+    ],
+    json: { taskKilledToLastFailedConnectionMs: { withManagers, without } },
+  };
 }
 
 async function killTasks(
@@ -116,10 +93,9 @@ async function untilServing(worker: Host, connections: Connections): Promise<num
 /** The client ends with its host. */
 function connectSteadily(client: Host, address: string): Connections {
   const program = join(import.meta.dirname, "connect.ts");
-  const [file, ...args] = client.command([process.execPath, program, address, String(PORT)]);
-  const child = spawn(file, args, { stdio: ["ignore", "pipe", "inherit"] });
+  const { output } = startOn(client, [process.execPath, program, address, String(PORT)]);
   const connections: Connections = { failed: [], made: [] };
-  createInterface({ input: child.stdout }).on("line", (line) => {
+  output.on("line", (line) => {
     const [begunAt, result] = line.split(" ");
     (result === "failed" ? connections.failed : connections.made).push(Number(begunAt));
   });

@@ -1,13 +1,13 @@
 import { spawn } from "node:child_process";
 import { waitUntil } from "@waggle/local-swarm/testing";
+import type { Host } from "@waggle/test-hosts";
 import {
   measureRate,
   measureRoundTrip,
   type RunAtStart,
 } from "../../packages/host-network/benchmarks/path.ts";
-import type { Host } from "@waggle/test-hosts";
 import { median, type PartOptions, type Report } from "./figures.ts";
-import { type ContainerSwarm, containersOf, removeService, waitForRunning } from "./swarms.ts";
+import { type ContainerSwarm, containersOf, removeService, runningTasks } from "./swarms.ts";
 
 const PORT = 5201;
 const NETWORK = "traffic";
@@ -74,7 +74,7 @@ async function startContainer(
     ...["--network", NETWORK, "--constraint", `node.hostname==${host.name}`],
     ...["--stop-signal", "SIGKILL", swarm.image, ...command],
   );
-  await waitForRunning(swarm, service, 1);
+  await waitUntil(`${service} to run`, async () => (await runningTasks(swarm, service))[0]);
   const [id] = await containersOf(host, service);
   if (id === undefined) throw new Error(`${service} has no container on ${host.name}`);
   return id;

@@ -25,7 +25,7 @@ export function missingForTraffic(): string | undefined {
 export async function measureTraffic(options: PartOptions): Promise<Report> {
   const rows: string[] = [];
   const traffic: Record<string, unknown> = {};
-  const program = buildNode();
+  const program = [process.execPath, buildNode()];
   for (const path of PATHS) {
     const report = await measurePath({ path, program }, options);
     rows.push(`lost requests with ${path}:`, ...report.rows.map((row) => `  ${row}`));
@@ -38,37 +38,32 @@ async function measurePath(
   { path, program }: Omit<SiteOptions, "managers">,
   { isQuick, say }: PartOptions,
 ): Promise<Report> {
-  const site = await Site.create({ managers: isQuick ? 1 : 3, path, program });
+  await using site = await Site.create({ managers: isQuick ? 1 : 3, path, program });
   const rows: string[] = [];
   const traffic: Record<string, Tally> = {};
-  try {
-    say(`starting the nodes and a service with a published port: ${path}`);
-    await site.start({ updateParallelism: isQuick ? 4 : 2 });
-    const tally = site.startLoad();
-    const isSteady = async (): Promise<true | undefined> => {
-      const { answered, failures } = await tally();
-      return (answered > 0 && failures.length === 0) || undefined;
-    };
-    for (const { name, run } of EVENTS.filter((event) => !isQuick || event.isQuick === true)) {
-      await waitUntil("all requests to succeed", isSteady, { timeoutMs: 60_000, pollMs: 500 });
-      const startedMs = performance.now();
-      const killedMs = await run(site);
-      await sleep(1_000);
-      const tookMs = performance.now() - startedMs;
-      const { answered, failures } = (traffic[name] = await tally());
-      const rate = Math.round((answered / tookMs) * 1_000);
-      rows.push(
-        `${`${name}:`.padEnd(42)} ${failures.length} lost of ${answered + failures.length} (${rate}/s)` +
-          describe(failures, killedMs),
-      );
-      say(rows.at(-1)!);
-      if (killedMs === undefined ? failures.length > 0 : failures.some(isHang))
-        process.exitCode = 1;
-    }
-    return { rows, json: traffic };
-  } finally {
-    await site.hosts.close();
+  say(`starting the nodes and a service with a published port: ${path}`);
+  await site.start({ updateParallelism: isQuick ? 4 : 2 });
+  const tally = site.startLoad();
+  const isSteady = async (): Promise<true | undefined> => {
+    const { answered, failures } = await tally();
+    return (answered > 0 && failures.length === 0) || undefined;
+  };
+  for (const { name, run } of EVENTS.filter((event) => !isQuick || event.isQuick === true)) {
+    await waitUntil("all requests to succeed", isSteady, { timeoutMs: 60_000, pollMs: 500 });
+    const startedMs = performance.now();
+    const killedMs = await run(site);
+    await sleep(1_000);
+    const tookMs = performance.now() - startedMs;
+    const { answered, failures } = (traffic[name] = await tally());
+    const rate = Math.round((answered / tookMs) * 1_000);
+    rows.push(
+      `${`${name}:`.padEnd(42)} ${failures.length} lost of ${answered + failures.length} (${rate}/s)` +
+        describe(failures, killedMs),
+    );
+    say(rows.at(-1)!);
+    if (killedMs === undefined ? failures.length > 0 : failures.some(isHang)) process.exitCode = 1;
   }
+  return { rows, json: traffic };
 }
 
 function isHang({ kind, reason }: Failure): boolean {

@@ -1,4 +1,4 @@
-import { createHosts, missingForHosts } from "@waggle/test-hosts";
+import { missingForHosts } from "@waggle/test-hosts";
 import { median, type PartOptions, type Report, seconds } from "./figures.ts";
 import { describeCost, type IdleCost, idleCosts } from "./idle/cost.ts";
 import { LargeSwarm, MANAGERS } from "./workers/swarm.ts";
@@ -11,10 +11,9 @@ export function missingForWorkers(): string | undefined {
 export async function measureWorkers({ agents, isQuick, say }: PartOptions): Promise<Report> {
   const count = agents ?? (isQuick ? 10 : 200);
   const minutes = isQuick ? 1 : 20;
-  await using hosts = await createHosts({ count: MANAGERS + count, engines: false });
-  const swarm = new LargeSwarm(hosts);
+  await using opened = new AsyncDisposableStack();
   say(`starting ${MANAGERS} managers and ${count} workers`);
-  await swarm.start();
+  const swarm = await LargeSwarm.start(count, opened);
   const downs = watchDowns(swarm);
 
   const figures: Record<string, string> = {};

@@ -72,7 +72,11 @@ interface Container {
 /** Inspects the container as a user does, at the socket of its node. */
 async function noteContainer(side: Side, key: string, task: Task): Promise<void> {
   const line = `GET /containers/${task.Status.ContainerStatus!.ContainerID}/json`;
-  const container = await side.must<Container>(line, undefined, memberOf(side, task).socketPath);
+  const container = await side.must<Container>(
+    line,
+    undefined,
+    memberOf(side, task).node.socketPath,
+  );
   const stable = merge(
     { ...container },
     {

@@ -179,7 +179,7 @@ export async function requests(side: Side): Promise<void> {
   }
   await noteEvents(side, since);
   for (const line of ["GET /services", "GET /nodes/h2", "GET /swarm"]) {
-    await side.ask(`worker/${line}`, line, undefined, side.worker.socketPath);
+    await side.ask(`worker/${line}`, line, undefined, side.worker.node.socketPath);
   }
 }
 

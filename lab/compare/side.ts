@@ -1,18 +1,11 @@
 import { request } from "node:http";
 import { buffer } from "node:stream/consumers";
-import type { Host } from "@waggle/test-hosts";
+import type { Machine, SwarmNode } from "@waggle/local-swarm/testing";
 import { type Facts, flatten } from "./facts.ts";
 
 const ANSWER_TIMEOUT_MS = 60_000;
 
-/** A host of a swarm. */
-export interface Member {
-  readonly host: Host;
-  /** Serves the swarm's API: the node's socket, or the Engine's in Docker Swarm. */
-  readonly socketPath: string;
-  /** Restarts the program that is the node. */
-  restart(): Promise<void>;
-}
+export type Member = Machine<SwarmNode>;
 
 export interface Answer {
   readonly status: number;
@@ -63,7 +56,7 @@ export class Side {
   }
 
   /** @param line - Method and path, such as `GET /info`. */
-  call(line: string, body?: unknown, socketPath = this.manager.socketPath): Promise<Answer> {
+  call(line: string, body?: unknown, socketPath = this.manager.node.socketPath): Promise<Answer> {
     const [method, path = ""] = this.fill(line).split(/ (.*)/);
     return new Promise((resolve, reject) => {
       const options = {

@@ -1,5 +1,10 @@
-import { HostSwarm, waitUntil } from "@waggle/local-swarm/testing";
-import { createHosts, type Host, loadTestImage } from "@waggle/test-hosts";
+import {
+  HostSwarm,
+  type Orchestrator,
+  type SwarmNode,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
+import { loadTestImage } from "@waggle/test-hosts";
 import { type Member, Side } from "./side.ts";
 
 const engineFlags = ["--label=disk=ssd", "--node-generic-resource=seat=4"];
@@ -19,46 +24,17 @@ const CONFIGURED = {
   WorkingDir: "/www",
 };
 
-/** Gets what must be closed at the end, also if the start fails. */
-export type Opened = { close(): Promise<void> }[];
-
-/** Starts Waggle on two hosts. */
-export async function openWaggle(opened: Opened): Promise<Side> {
-  const swarm = await HostSwarm.create({ managers: 1, workers: 1, engineFlags });
-  opened.push(swarm);
-  await swarm.start();
-  return prepare(
-    swarm.machines.map(({ host, node }) => ({
-      host,
-      socketPath: node.socketPath,
-      restart: () => node.stop().then(() => node.start()),
-    })),
-  );
-}
-
-/** Starts Docker Swarm on two hosts with the same names and addresses. */
-export async function openDocker(opened: Opened): Promise<Side> {
-  const hosts = await createHosts({ count: 2, engines: true, engineFlags });
-  opened.push(hosts);
-  const [manager, worker] = hosts.all as [Host, Host];
-  const address = `${manager.address}:2377`;
-  await manager.docker(["swarm", "init", "--listen-addr", address, "--advertise-addr", address]);
-  const token = await manager.docker(["swarm", "join-token", "--quiet", "worker"]);
-  await worker.docker(["swarm", "join", "--token", token.trim(), address]);
-  return prepare(
-    hosts.all.map((host) => ({
-      host,
-      socketPath: host.engineSocket,
-      restart: () => host.stopEngine().then(() => host.startEngine()),
-    })),
-  );
-}
-
-async function prepare(members: readonly Member[]): Promise<Side> {
-  const [manager, worker] = members as [Member, Member];
+/** Starts a swarm on two hosts, which are removed with `opened`. Both sides have the same names and addresses. */
+export async function openSide(
+  orchestrator: Orchestrator<SwarmNode>,
+  opened: AsyncDisposableStack,
+): Promise<Side> {
+  const swarm = await HostSwarm.create({ managers: 1, workers: 1, orchestrator, engineFlags });
+  await opened.use(swarm).start();
+  const [manager, worker] = swarm.machines as [Member, Member];
   const version = await manager.host.docker(["version", "--format={{.Server.APIVersion}}"]);
   const side = new Side(manager, worker, Math.min(Number(version.split(".")[1]), API_MINOR_MAX));
-  const hosts = members.map(({ host }) => host);
+  const hosts = swarm.hosts.all;
   for (const [name, config] of Object.entries({ plain: {}, configured: CONFIGURED })) {
     const reference = `${name}:1`;
     await loadTestImage(hosts, { reference, config });

@@ -9,7 +9,7 @@ import { labelNodes } from "./sides.ts";
 export async function swarm(side: Side): Promise<void> {
   const { manager, worker } = side;
   await noteSwarm(side, "default");
-  await side.ask("leave", "POST /swarm/leave", undefined, worker.socketPath);
+  await side.ask("leave", "POST /swarm/leave", undefined, worker.node.socketPath);
   await side.ask("leave-manager", "POST /swarm/leave?force=true");
   await noteInfo(side, "left/info", manager);
   await side.ask("left/services", "GET /services");
@@ -20,8 +20,13 @@ export async function swarm(side: Side): Promise<void> {
   const { UnlockKey } = await side.must<{ UnlockKey: string }>("GET /swarm/unlockkey");
   side.label(JoinTokens.Worker, "join");
   side.label(UnlockKey, "unlock");
-  await side.ask("join-bad", "POST /swarm/join", { ...JOIN, JoinToken: "bad" }, worker.socketPath);
-  await side.ask("join", "POST /swarm/join", JOIN, worker.socketPath);
+  await side.ask(
+    "join-bad",
+    "POST /swarm/join",
+    { ...JOIN, JoinToken: "bad" },
+    worker.node.socketPath,
+  );
+  await side.ask("join", "POST /swarm/join", JOIN, worker.node.socketPath);
   await labelNodes(side);
   side.noteAnswer("update-node", await update(side, "/nodes/h2", NODE));
   await noteSwarm(side, "set");
@@ -32,7 +37,8 @@ export async function swarm(side: Side): Promise<void> {
   side.note("entry", (await side.must<Body>("GET /networks/entry"))["Ingress"]);
 
   await side.ask("unlock-open", "POST /swarm/unlock", UNLOCK);
-  await manager.restart();
+  await manager.node.stop();
+  await manager.node.start();
   await noteInfo(side, "locked/info", manager);
   await side.ask("locked/services", "GET /services");
   await side.ask("unlock-bad", "POST /swarm/unlock", { UnlockKey: "bad" });
@@ -64,11 +70,11 @@ async function noteSwarm(side: Side, key: string): Promise<void> {
 }
 
 /** The rest of `/info` is the Engine's. */
-async function noteInfo(side: Side, key: string, { socketPath }: Member): Promise<void> {
+async function noteInfo(side: Side, key: string, { node }: Member): Promise<void> {
   const { Swarm, Name, ServerVersion, Labels } = await side.must<Body>(
     "GET /info",
     undefined,
-    socketPath,
+    node.socketPath,
   );
   side.note(key, { Swarm, Name, ServerVersion, Labels });
 }

@@ -1,8 +1,12 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { createTestNode, HostSwarm, type LocalNode } from "@waggle/local-swarm/testing";
+import {
+  createTestNode,
+  HostSwarm,
+  type LocalNode,
+  type Machine,
+} from "@waggle/local-swarm/testing";
 import { loadTestImage } from "@waggle/test-hosts";
+import { mapLimited } from "../support/map-limited.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { Docker, Refusal } from "./docker.ts";
 import { membershipTrials } from "./nodes.ts";
 import { objectTrials } from "./objects.ts";
@@ -20,42 +24,19 @@ const INDEPENDENT: ReadonlySet<string> = new Set([
 ]);
 const TRIALS_AT_ONCE = 4;
 
-/** A swarm with Docker Engines, and nodes without a swarm. */
-export interface TrialSwarm {
-  /** Tries every option that the program's help lists, or only those of commands that begin with `only`. */
-  tryAll(program: string, only: string): Promise<readonly Outcome[]>;
-  close(): Promise<void>;
-}
+/** Tries every option that the program's help lists, or only those of commands that begin with `only`. */
+type TryAll = (program: string, only: string) => Promise<readonly Outcome[]>;
 
-export async function openTrialSwarm(): Promise<TrialSwarm> {
-  const directory = await mkdtemp(join(tmpdir(), "waggle-docker-cli-"));
-  const swarm = await HostSwarm.create({
-    managers: 1,
-    workers: 1,
-    // The API has the version of the node's Engine, if that is older.
-    managersHaveEngines: false,
-  });
+/** Starts a swarm, and two nodes without a swarm. They end with `opened`. */
+export async function openTrialSwarm(opened: AsyncDisposableStack): Promise<TryAll> {
+  const directory = await temporaryFolder(opened);
+  // The manager has no Engine, because its API would have the version of an older one.
+  const swarm = opened.use(await HostSwarm.create({ managers: 1, workers: 1, engines: ["h2"] }));
   const [first, second] = ["first", "second"].map((name) =>
-    createTestNode({ name, directory, engine: "none" }),
+    opened.adopt(createTestNode({ name, directory, engine: "none" }), (node) => node.stop()),
   ) as [LocalNode, LocalNode];
-  const close = async (): Promise<void> => {
-    await Promise.all([first.stop(), second.stop()]);
-    await swarm.close();
-    await rm(directory, { recursive: true });
-  };
-  const [manager, worker] = swarm.machines;
-  if (manager === undefined || worker === undefined) throw new Error("the swarm has no nodes");
-  try {
-    await Promise.all([
-      loadTestImage(swarm.hosts.all),
-      swarm.start(),
-      first.start(),
-      second.start(),
-    ]);
-  } catch (error) {
-    await close();
-    throw error;
-  }
+  const [manager, worker] = swarm.machines as [Machine, Machine];
+  await Promise.all([loadTestImage(worker.host), swarm.start(), first.start(), second.start()]);
   const trials: Readonly<Record<string, Trials>> = {
     ...serviceTrials,
     ...stackTrials,
@@ -66,43 +47,21 @@ export async function openTrialSwarm(): Promise<TrialSwarm> {
     socketPath: manager.node.socketPath,
     workerSocketPath: worker.node.socketPath,
   };
-  return {
-    tryAll: async (program, only) => {
-      const docker = new Docker({ ...sockets, program, directory });
-      const outcomes: Outcome[] = [];
-      for (const [command, options] of readCommands(program)) {
-        if (!command.startsWith(only)) continue;
-        const atOnce = INDEPENDENT.has(command) ? TRIALS_AT_ONCE : 1;
-        outcomes.push(...(await tryCommand(docker, { command, options, atOnce }, trials)));
-      }
-      return outcomes;
-    },
-    close,
-  };
-}
-
-async function tryCommand(
-  docker: Docker,
-  command: {
-    readonly command: string;
-    readonly options: readonly string[];
-    readonly atOnce: number;
-  },
-  trials: Readonly<Record<string, Trials>>,
-): Promise<readonly Outcome[]> {
-  const { command: name, options, atOnce } = command;
-  const outcomes = new Map<string, Outcome>();
-  const all = ["", ...options];
-  const waiting = all.values();
-  const work = async (): Promise<void> => {
-    for (const option of waiting) {
-      const result = await tryOption(docker, trials[name]?.[option]);
-      console.log(`  ${name} ${option}: ${result.fault ?? result.refusal ?? "works"}`);
-      outcomes.set(option, { command: name, option, ...result });
+  return async (program, only) => {
+    const docker = new Docker({ ...sockets, program, directory });
+    const outcomes: Outcome[] = [];
+    for (const [command, options] of readCommands(program)) {
+      if (!command.startsWith(only)) continue;
+      const atOnce = INDEPENDENT.has(command) ? TRIALS_AT_ONCE : 1;
+      const tried = await mapLimited(["", ...options], atOnce, async (option) => {
+        const result = await tryOption(docker, trials[command]?.[option]);
+        console.log(`  ${command} ${option}: ${result.fault ?? result.refusal ?? "works"}`);
+        return { command, option, ...result };
+      });
+      outcomes.push(...tried);
     }
+    return outcomes;
   };
-  await Promise.all(Array.from({ length: atOnce }, work));
-  return all.map((option) => outcomes.get(option)!);
 }
 
 async function tryOption(

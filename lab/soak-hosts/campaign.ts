@@ -2,9 +2,8 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { messageOf } from "@waggle/node/host";
-import { removeWireGuardSockets } from "@waggle/local-swarm/testing";
+import { type HostSwarm, removeWireGuardSockets } from "@waggle/local-swarm/testing";
 import { createRandom, type Random } from "@waggle/simkit";
-import { createHosts, type Hosts } from "@waggle/test-hosts";
 import { checkSwarm, checkWrites } from "./checks.ts";
 import { checkStack } from "./data/checks.ts";
 import { Stack } from "./data/stack.ts";
@@ -14,7 +13,7 @@ import { findNamespaces, recordHost } from "./leftovers.ts";
 import { leave } from "./operator.ts";
 import { playFaults } from "./round.ts";
 import { refuse, Run } from "./run.ts";
-import { LAPTOP, Swarm } from "./swarm.ts";
+import { createCampaignHosts, Swarm } from "./swarm.ts";
 import { watchTraffic } from "./traffic.ts";
 import { Users } from "./users.ts";
 
@@ -37,12 +36,11 @@ export async function runCampaign(
   const run = new Run(await mkdtemp(join(tmpdir(), `waggle-soak-${seed}-`)), interrupted);
   const swarm = new Swarm(run);
   run.say(`hosts seed ${seed}: building the program, and starting ${count} hosts`);
-  let hosts: Hosts | undefined;
+  let servers: HostSwarm | undefined;
   try {
-    const names = [...Array.from({ length: count }, (_, at) => `h${at + 1}`), LAPTOP];
-    hosts = await createHosts({ count: names.length, names, engines: true });
-    await swarm.install(hosts, earlier);
-    await playRounds(swarm, options);
+    servers = await createCampaignHosts(earlier);
+    await swarm.install(servers);
+    await playRounds(swarm, servers, options);
   } catch (error) {
     run.fail(messageOf(error));
   }
@@ -58,18 +56,23 @@ export async function runCampaign(
     run.say(`logs: ${run.folder}`);
     run.say(`again: npm run soak -- --only hosts --minutes ${minutes} --seed ${seed}${only}${old}`);
   }
-  if (hosts !== undefined) await removeHosts(swarm, hosts);
+  if (servers !== undefined) await removeHosts(swarm, servers);
   if (!hasFailed) await rm(run.folder, { recursive: true });
   return !hasFailed;
 }
 
-async function playRounds(swarm: Swarm, { seed, minutes, faults }: CampaignOptions): Promise<void> {
+async function playRounds(
+  swarm: Swarm,
+  servers: HostSwarm,
+  { seed, minutes, faults }: CampaignOptions,
+): Promise<void> {
   const { run } = swarm;
   const random = createRandom(seed);
   const users = new Users(swarm);
   const stack = new Stack(swarm);
   const records = await Promise.all(swarm.machines.map(recordHost));
-  await swarm.form();
+  await run.all(swarm.machines.map((machine) => machine.start()));
+  await servers.form();
   await users.deploy(random.fork("deploy"));
   await stack.create();
   await checkSwarm(swarm, users);
@@ -135,7 +138,7 @@ async function playRound(
   ]);
 }
 
-async function removeHosts({ machines }: Swarm, hosts: Hosts): Promise<void> {
+async function removeHosts({ machines }: Swarm, { hosts }: HostSwarm): Promise<void> {
   await removeWireGuardSockets(hosts.all).catch(() => undefined);
   // A second Ctrl-C ends the programs that remove the hosts, but not this process, which then tries again.
   await hosts.close().catch(() => hosts.close());

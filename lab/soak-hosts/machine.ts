@@ -1,12 +1,7 @@
 import { readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Client } from "@waggle/client";
-import {
-  createTestNode,
-  foldersInMemory,
-  forgetBoot,
-  type LocalNode,
-} from "@waggle/local-swarm/testing";
+import { foldersInMemory, forgetBoot, type LocalNode } from "@waggle/local-swarm/testing";
 import type { Disk, Host } from "@waggle/test-hosts";
 import type { Run } from "./run.ts";
 
@@ -18,7 +13,8 @@ interface MachineParts {
   readonly host: Host;
   /** Holds the data directory. */
   readonly disk: Disk;
-  readonly program: readonly string[];
+  readonly node: LocalNode;
+  readonly isManager: boolean;
   readonly isEarlier: boolean;
   /** All unlock keys that the swarm has had. */
   readonly unlockKeys: ReadonlySet<string>;
@@ -33,7 +29,7 @@ export class Machine {
   /** Whether its program is of an earlier release. It can only be a worker. */
   readonly isEarlier: boolean;
   /** The role that the operator has given it. */
-  role: "manager" | "worker" = "worker";
+  role: "manager" | "worker";
   hasPower = true;
   /** All ids that its node has had. */
   readonly nodeIds = new Set<string>();
@@ -41,25 +37,13 @@ export class Machine {
   #shouldRun = false;
 
   constructor(parts: MachineParts) {
-    const { host, program } = parts;
     this.#parts = parts;
-    this.name = host.name;
-    this.host = host;
+    this.name = parts.host.name;
+    this.host = parts.host;
     this.disk = parts.disk;
+    this.node = parts.node;
     this.isEarlier = parts.isEarlier;
-    this.node = createTestNode({
-      name: host.name,
-      directory: host.directory,
-      launcher: host.command([]),
-      program,
-      listenAddress: `${host.address}:2377`,
-      engine: host.engineSocket,
-      flags: [
-        ...(host.name === RELAY_HOST ? ["--no-overlay"] : []),
-        ...(parts.isEarlier ? [] : ["--resume-tasks=safe", "--store-secrets"]),
-      ],
-      keepsTasks: true,
-    });
+    this.role = parts.isManager ? "manager" : "worker";
   }
 
   /**

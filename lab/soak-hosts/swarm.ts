@@ -2,17 +2,35 @@ import { execFile } from "node:child_process";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import type { Client, NodeJson } from "@waggle/client";
-import { formSwarm } from "@waggle/local-swarm/testing";
-import { type Hosts, loadPostgresImage, loadTestImage, mountDisk } from "@waggle/test-hosts";
+import { HostSwarm, installProgram } from "@waggle/local-swarm/testing";
+import { loadPostgresImage, loadTestImage, mountDisk } from "@waggle/test-hosts";
 import { Laptop } from "./data/laptop.ts";
-import { Machine } from "./machine.ts";
+import { Machine, RELAY_HOST } from "./machine.ts";
 import type { Run } from "./run.ts";
 
 /** With fewer, the loss of one manager's data is the loss of the quorum. */
 export const MANAGERS_MIN = 3;
 /** A manager stores images only while 1 GB stays free. */
 const DISK_MEGABYTES = 1_536;
-export const LAPTOP = "laptop";
+const LAPTOP = "laptop";
+const EARLIER_HOST = "h6";
+
+/** Creates five hosts with nodes, and a laptop. With `earlier`, a sixth node runs the program of that commit. */
+export function createCampaignHosts(earlier: string | undefined): Promise<HostSwarm> {
+  return HostSwarm.create({
+    managers: MANAGERS_MIN,
+    workers: earlier === undefined ? 2 : 3,
+    clients: [LAPTOP],
+    program: async (folder) => [process.execPath, await installProgram(folder)],
+    keepsTasks: true,
+    nodeOptions: async ({ host }) => {
+      if (host.name === EARLIER_HOST)
+        return { program: await buildCommit(earlier!, host.directory) };
+      const network = host.name === RELAY_HOST ? ["--no-overlay"] : [];
+      return { flags: [...network, "--resume-tasks=safe", "--store-secrets"] };
+    },
+  });
+}
 
 /** The machines of a campaign, and the way to their managers. */
 export class Swarm {
@@ -37,30 +55,17 @@ export class Swarm {
     return this.#laptop;
   }
 
-  /**
-   * Installs the program, the image and a disk on each host. The last one gets the program of the commit `earlier`. Only
-   * the laptop has the image of the database, so the managers store it.
-   */
-  async install(hosts: Hosts, earlier: string | undefined): Promise<void> {
+  /** Gives each host its images and a disk. Only the laptop has the image of the database, so the managers store it. */
+  async install({ hosts, machines, program }: HostSwarm): Promise<void> {
     const { run, unlockKeys } = this;
-    const current = await buildCopy(hosts.get("h1").directory);
     await loadTestImage(hosts.all);
-    this.#laptop = new Laptop(run, hosts.get(LAPTOP), current);
+    this.#laptop = new Laptop(run, hosts.get(LAPTOP), program);
     await loadPostgresImage(this.laptop.host);
-    const servers = hosts.all.filter(({ name }) => name !== LAPTOP);
-    for (const host of servers) {
-      const disk = await mountDisk(host, host.name, DISK_MEGABYTES);
-      const isEarlier = earlier !== undefined && host === servers.at(-1);
-      const program = isEarlier ? await buildCommit(earlier, host.directory) : current;
-      this.machines.push(new Machine({ run, host, disk, program, isEarlier, unlockKeys }));
+    for (const machine of machines) {
+      const disk = await mountDisk(machine.host, machine.host.name, DISK_MEGABYTES);
+      const isEarlier = machine.host.name === EARLIER_HOST;
+      this.machines.push(new Machine({ ...machine, run, disk, isEarlier, unlockKeys }));
     }
-  }
-
-  async form(): Promise<void> {
-    await this.run.all(this.machines.map((machine) => machine.start()));
-    for (const machine of this.machines.slice(0, MANAGERS_MIN)) machine.role = "manager";
-    const nodes = this.machines.map(({ node }) => node);
-    await formSwarm(nodes.slice(0, MANAGERS_MIN), nodes.slice(MANAGERS_MIN));
   }
 
   /** The next manager whose node has a process. That one may be frozen or cut off. Without one, any manager. */
@@ -85,19 +90,6 @@ export class Swarm {
       return machine;
     });
   }
-}
-
-/** A build first deletes the former one. So campaigns build one after the other, and each runs its own copy. */
-async function buildCopy(folder: string): Promise<string[]> {
-  const script = '"$1" bundler/bundle.mjs && cp -r bin bundle package.json "$2"';
-  await promisify(execFile)(
-    "flock",
-    ["bundler", "sh", "-c", script, "sh", process.execPath, folder],
-    {
-      cwd: resolve(import.meta.dirname, "../../apps/swarm-node"),
-    },
-  );
-  return [process.execPath, join(folder, "bin/swarm-node.cjs")];
 }
 
 /** Needs the history of this repository, and npm's registry. */

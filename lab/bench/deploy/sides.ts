@@ -1,10 +1,10 @@
-import { spawn } from "node:child_process";
 import { EventEmitter, on } from "node:events";
 import { appendFile, mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { createLaptop, type Laptop } from "@waggle/local-swarm/testing";
 import { loadTestImage, startRegistry } from "@waggle/test-hosts";
+import { formDockerSwarm } from "../../support/docker-swarm.ts";
+import { startOn } from "../start-on.ts";
 
 const TIMEOUT_MS = 600_000;
 
@@ -22,9 +22,8 @@ export interface Side {
   failures(): number;
 }
 
-export async function openWaggle(opened: Laptop[]): Promise<Side> {
-  const laptop = await createLaptop({ servers: 3, engines: true });
-  opened.push(laptop);
+export async function openWaggle(opened: AsyncDisposableStack): Promise<Side> {
+  const laptop = opened.use(await createLaptop({ servers: 3, engines: true }));
   for (const { name } of laptop.servers) await laptop.run(["machine", "add", `deploy@${name}`]);
   const side = await prepare(laptop, { build: "." }, `http://${laptop.servers[0]!.address}:8080/`);
   return {
@@ -35,16 +34,12 @@ export async function openWaggle(opened: Laptop[]): Promise<Side> {
 }
 
 /** Docker's published ports answer only with IPVS, which not every kernel has. So the visitor sends no requests. */
-export async function openDocker(opened: Laptop[]): Promise<Side> {
-  const laptop = await createLaptop({ servers: 3, engines: true });
-  opened.push(laptop);
-  const [first, ...others] = laptop.servers;
-  const { address } = await startRegistry(first!);
-  await first!.docker(["swarm", "init", "--advertise-addr", first!.address]);
-  const token = (await first!.docker(["swarm", "join-token", "--quiet", "manager"])).trim();
-  for (const other of others)
-    await other.docker(["swarm", "join", "--token", token, `${first!.address}:2377`]);
-  await first!.run(["usermod", "--append", "--groups=docker", "deploy"]);
+export async function openDocker(opened: AsyncDisposableStack): Promise<Side> {
+  const laptop = opened.use(await createLaptop({ servers: 3, engines: true }));
+  const first = laptop.servers[0]!;
+  const { address } = await startRegistry(first);
+  await formDockerSwarm(laptop.servers, []);
+  await first.run(["usermod", "--append", "--groups=docker", "deploy"]);
   // As `swarm-node` does by itself.
   const shared = `ControlMaster auto\nControlPersist 60\nControlPath ${laptop.host.directory}/%h\n`;
   await appendFile(join(laptop.host.directory, "ssh_config"), shared);
@@ -55,7 +50,7 @@ export async function openDocker(opened: Laptop[]): Promise<Side> {
     await build();
     await docker(laptop, "push", "--quiet", image);
     const file = join(side.folder, "compose.yaml");
-    const host = `--host=ssh://deploy@${first!.name}`;
+    const host = `--host=ssh://deploy@${first.name}`;
     await docker(laptop, host, "stack", "deploy", "--detach=false", "-c", file, "site");
   };
   return { ...side, build, deploy };
@@ -105,16 +100,11 @@ async function prepare(laptop: Laptop, source: object, url?: string) {
   await writeFile(join(folder, "compose.yaml"), JSON.stringify({ services: { web } }));
   await writeFile(join(folder, "Dockerfile"), "FROM waggle-test:1\nCOPY www /www\n");
   await mkdir(join(folder, "www"));
-  const visitor = [
-    process.execPath,
-    join(import.meta.dirname, "visitor.ts"),
-    ...(url ? [url] : []),
-  ];
-  const [file, ...args] = host.command(visitor);
+  const visitor = [process.execPath, join(import.meta.dirname, "visitor.ts")];
   const lines = new EventEmitter();
   let failures = 0;
   lines.on("failed", () => (failures += 1));
-  createInterface({ input: spawn(file, args).stdout }).on("line", (line) => lines.emit(line));
+  startOn(host, url ? [...visitor, url] : visitor).output.on("line", (line) => lines.emit(line));
   const seen = async (line: string, times = 1): Promise<void> => {
     const events = on(lines, line, { signal: AbortSignal.timeout(TIMEOUT_MS) });
     for (let count = 0; count < times; count += 1) await events.next();

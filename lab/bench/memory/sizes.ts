@@ -1,24 +1,25 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { waitUntil } from "@waggle/local-swarm/testing";
-import type { Machine } from "../installed-node.ts";
+import { type Machine, waitUntil } from "@waggle/local-swarm/testing";
+import type { Host } from "@waggle/test-hosts";
 import { residentMb } from "../process-usage.ts";
 
 /** Megabytes by the name of the process. */
 export type Sizes = Record<string, number>;
 
 interface NamedProcess {
+  readonly host: Host;
   readonly pid: number;
   readonly name: string;
   /** A shell or another program that the node keeps open. */
   readonly isHelper: boolean;
 }
 
-/** Returns a command whose processes can report their live heap in the folder. */
-export function withLiveHeap(program: readonly string[], folder: string): readonly string[] {
+/** Returns a command whose processes can report their live heap in the folder of the host. */
+export function withLiveHeap(program: readonly string[], host: Host): readonly string[] {
   const script = new URL("live-heap.mjs", import.meta.url).href;
   const options = `--expose-gc --import=${script} ${process.env["NODE_OPTIONS"] ?? ""}`;
-  return ["env", `NODE_OPTIONS=${options}`, `LIVE_HEAP_FOLDER=${folder}`, ...program];
+  return ["env", `NODE_OPTIONS=${options}`, `LIVE_HEAP_FOLDER=${host.directory}`, ...program];
 }
 
 export async function residentSizes(machines: readonly Machine[]): Promise<Sizes> {
@@ -29,11 +30,11 @@ export async function residentSizes(machines: readonly Machine[]): Promise<Sizes
 }
 
 /** The heap and the buffers that remain after a full garbage collection. */
-export async function liveSizes(machines: readonly Machine[], folder: string): Promise<Sizes> {
+export async function liveSizes(machines: readonly Machine[]): Promise<Sizes> {
   const sizes: Sizes = {};
-  for (const { pid, name, isHelper } of await processesOf(machines)) {
+  for (const { host, pid, name, isHelper } of await processesOf(machines)) {
     if (isHelper) continue;
-    const file = join(folder, String(pid));
+    const file = join(host.directory, String(pid));
     process.kill(pid, "SIGUSR2");
     const read = (): number | undefined => Number(readFileSync(file, "utf8")) || undefined;
     sizes[name] = (await waitUntil(`the heap of the ${name}`, read)) / 1e6 + (sizes[name] ?? 0);
@@ -46,14 +47,14 @@ export async function liveSizes(machines: readonly Machine[], folder: string): P
 async function processesOf(machines: readonly Machine[]): Promise<NamedProcess[]> {
   const found: NamedProcess[] = [];
   for (const { host, node } of machines) {
-    if (node.pid === undefined) throw new Error(`the ${host.name} has ended`);
-    found.push({ pid: node.pid, name: host.name, isHelper: false });
+    if (node.pid === undefined) throw new Error(`the ${node.name} has ended`);
+    found.push({ host, pid: node.pid, name: node.name, isHelper: false });
     for (const pid of await host.processes()) {
       const read = (name: string): string =>
         unlessEnded(() => readFileSync(`/proc/${pid}/${name}`, "utf8")) ?? "";
       if (pid === node.pid || read("environ").includes("WAGGLE_TASK_")) continue;
       const isHelper = !read("cmdline").includes("relay.js");
-      found.push({ pid, name: `${host.name}'s ${isHelper ? "helpers" : "relay"}`, isHelper });
+      found.push({ host, pid, name: `${node.name}'s ${isHelper ? "helpers" : "relay"}`, isHelper });
     }
   }
   return found;

@@ -1,12 +1,12 @@
-import { spawn } from "node:child_process";
 import { on } from "node:events";
 import { join } from "node:path";
-import { createInterface, type Interface } from "node:readline";
-import type { Writable } from "node:stream";
+import type { Interface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { HostSwarm, LocalNode } from "@waggle/local-swarm/testing";
 import type { Host } from "@waggle/test-hosts";
+import { docker } from "../docker.ts";
 import { median, p99, type PartOptions, type Report, seconds } from "../figures.ts";
-import type { Swarm } from "./swarm.ts";
+import { startOn } from "../start-on.ts";
 
 const PORT = 8081;
 const CHANGES_PER_ROUND = 20;
@@ -19,28 +19,34 @@ const TIMEOUT_MS = 600_000;
 type InForce = (tasks: number) => Promise<unknown>;
 
 /** A change is in force on a real node when its kernel reports the new rule of the balancer. */
-export async function measureRealChanges(swarm: Swarm, options: PartOptions): Promise<Report> {
-  const monitors = swarm.hosts.all
-    .slice(0, swarm.nodes.length)
-    .map((host) => startOn(host, MONITOR).output);
+export async function measureRealChanges(
+  { machines }: HostSwarm,
+  options: PartOptions,
+): Promise<Report> {
+  const manager = machines[0]!.node;
+  const monitors = machines.map(({ host }) => startOn(host, MONITOR).output);
   const inForce: InForce = (tasks) => {
     const rule = new RegExp(`^add rule ip waggle tcp-${PORT} .* mod ${tasks}( |$)`);
     return Promise.all(monitors.map((monitor) => untilLine(monitor, rule)));
   };
-  await createService(swarm);
-  return measureChanges(swarm, { nodes: `${swarm.nodes.length} nodes`, inForce }, options);
+  await createService(manager);
+  return measureChanges(manager, { nodes: `${machines.length} nodes`, inForce }, options);
 }
 
 /** A change is in force on a simulated node when it has decoded the message. */
-export async function measureFleetChanges(swarm: Swarm, options: PartOptions): Promise<Report> {
+export async function measureFleetChanges(
+  host: Host,
+  manager: LocalNode,
+  options: PartOptions,
+): Promise<Report> {
   const agents = options.agents ?? (options.isQuick ? 20 : 5_000);
   options.say(`starting ${agents} simulated nodes`);
-  const { client } = swarm.nodes[0];
+  const { client } = manager;
   const { JoinTokens: tokens } = await client.swarm.inspect();
   const { Swarm: info } = await client.info();
   // Otherwise V8 collects the whole heap after each 64 MB of buffers.
   const flags = ["--external-memory-accounted-in-global-limit", "--conditions=@waggle/source"];
-  const { output: fleet, input } = startOn(swarm.hosts.get("h1"), [
+  const { output: fleet, input } = startOn(host, [
     ...[process.execPath, ...flags],
     ...[join(import.meta.dirname, "endpoint-fleet.ts"), tokens.Worker],
     ...[info.RemoteManagers![0]!.Addr, String(agents)],
@@ -48,28 +54,28 @@ export async function measureFleetChanges(swarm: Swarm, options: PartOptions): P
   await untilLine(fleet, /^joined$/);
   options.say("giving each node an address");
   // The default subnet has too few addresses.
-  await swarm.docker("network create --driver overlay --ingress --subnet 10.99.0.0/16 ingress");
-  await createService(swarm);
+  await docker(manager, "network create --driver overlay --ingress --subnet 10.99.0.0/16 ingress");
+  await createService(manager);
   input.write("\n");
   await untilLine(fleet, /^entered$/);
   const inForce: InForce = (tasks) => untilLine(fleet, new RegExp(`^${tasks}$`));
-  return measureChanges(swarm, { nodes: `${agents} simulated nodes`, inForce }, options);
+  return measureChanges(manager, { nodes: `${agents} simulated nodes`, inForce }, options);
 }
 
-function createService(swarm: Swarm): Promise<string> {
-  return swarm.docker(
+function createService(manager: LocalNode): Promise<string> {
+  return docker(
+    manager,
     `service create -d --name many --replicas 0 -p ${PORT}:80 --constraint node.role==worker process sleep 3600`,
   );
 }
 
 /** Scales the service down, one task at a time. Measures from before the request until the last node follows it. */
 async function measureChanges(
-  swarm: Swarm,
+  { client }: LocalNode,
   { nodes, inForce }: { readonly nodes: string; readonly inForce: InForce },
   { rounds, isQuick, say }: PartOptions,
 ): Promise<Report> {
   say(`measuring changes of endpoints on ${nodes}`);
-  const { client } = swarm.nodes[0];
   const scale = async (tasks: number): Promise<number> => {
     const { Spec: spec, Version: version } = await client.services.inspect("many");
     const body = { ...spec, Mode: { Replicated: { Replicas: tasks } } };
@@ -94,13 +100,6 @@ async function measureChanges(
   const what = `endpoint change → ${nodes}`;
   const figures = `median ${seconds(median(timesMs))}, p99 ${seconds(p99(timesMs))} of ${timesMs.length}`;
   return { rows: [`${`${what}:`.padEnd(44)} ${figures}`], json: { [what]: timesMs } };
-}
-
-/** Starts a program, which ends with its host. */
-function startOn(host: Host, argv: readonly string[]): { input: Writable; output: Interface } {
-  const [file, ...args] = host.command(argv);
-  const { stdin, stdout } = spawn(file, args, { stdio: ["pipe", "pipe", "inherit"] });
-  return { input: stdin, output: createInterface({ input: stdout }) };
 }
 
 async function untilLine(output: Interface, pattern: RegExp): Promise<void> {

@@ -1,10 +1,9 @@
 import { spawn } from "node:child_process";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { waitUntil } from "@waggle/local-swarm/testing";
+import { type HostSwarm, waitUntil } from "@waggle/local-swarm/testing";
 import { median, p99, type PartOptions, type Report } from "../figures.ts";
 import type { WebServer } from "./published-port.ts";
-import type { Swarm } from "./swarm.ts";
 
 const NAMES = ["web", "tasks.web"];
 const DNSMASQ_PORT = 5353;
@@ -28,12 +27,12 @@ type Ask = (server: Server, ...options: string[]) => Promise<string>;
 
 /** dnsperf runs in the network of a task. It asks the node's DNS server, and dnsmasq at the same address, in turns. */
 export async function measureNames(
-  { hosts, nodes }: Swarm,
+  { machines }: HostSwarm,
   task: WebServer,
   { rounds, isQuick, say }: PartOptions,
 ): Promise<Report> {
   say("measuring DNS");
-  const host = hosts.get("h2");
+  const { host, node: asked } = machines[1]!;
   const settings = await readFile(`/proc/${task.pid}/root/etc/resolv.conf`, "utf8");
   const address = /nameserver (\S+)/.exec(settings)![1]!;
   const queries = join(host.directory, "queries");
@@ -44,7 +43,7 @@ export async function measureNames(
     ...NAMES.map((name) => `--host-record=${name},${task.address}`),
   ]);
   const other = spawn(file, args, { stdio: ["ignore", "ignore", "inherit"] });
-  const ours = { port: 53, pid: nodes[1]!.pid! };
+  const ours = { port: 53, pid: asked.pid! };
   const theirs = { port: DNSMASQ_PORT, pid: other.pid! };
   const ask: Ask = ({ port }, ...options) =>
     host.run([

@@ -1,10 +1,10 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { waitUntil } from "@waggle/local-swarm/testing";
+import { type HostSwarm, waitUntil } from "@waggle/local-swarm/testing";
 import type { Host } from "@waggle/test-hosts";
+import { docker } from "../docker.ts";
 import { median, type PartOptions, type Report } from "../figures.ts";
 import { LOADS, rateOf, site, writeSiteFiles } from "../web-load.ts";
-import type { Swarm } from "./swarm.ts";
 
 const PUBLISHED_PORT = 8080;
 
@@ -24,7 +24,8 @@ interface InspectedTask {
 }
 
 /** Starts nginx with a published port, and in the network `front`. */
-export async function startWebServer(swarm: Swarm): Promise<WebServer> {
+export async function startWebServer(swarm: HostSwarm): Promise<WebServer> {
+  const { host: client, node: manager } = swarm.machines[0]!;
   const { directory } = swarm.hosts.get("h2");
   const config = join(directory, "nginx.conf");
   await writeSiteFiles(directory);
@@ -33,16 +34,16 @@ export async function startWebServer(swarm: Swarm): Promise<WebServer> {
     `daemon off; user root; pid ${config}.pid; events { worker_connections 4096; }
     ${site("listen 80 backlog=4096", directory)}`,
   );
-  await swarm.docker("network create --driver overlay front");
-  await swarm.docker(
-    `service create -d --name web --network front -p ${PUBLISHED_PORT}:80 --constraint node.hostname==n2`,
+  await docker(manager, "network create --driver overlay front");
+  await docker(
+    manager,
+    `service create -d --name web --network front -p ${PUBLISHED_PORT}:80 --constraint node.hostname==h2`,
     ...["process", "nginx", "-e", "stderr", "-c", config],
   );
-  const client = swarm.hosts.get("h1");
   const ask = () => rateOf(`${client.address}:${PUBLISHED_PORT}`, LOADS[0], 1, client.command([]));
   await waitUntil("nginx to answer", ask, { timeoutMs: 60_000, pollMs: 500 });
-  const id = await swarm.docker("service ps -q --filter desired-state=running web");
-  const [task] = JSON.parse(await swarm.docker(`inspect ${id}`)) as [InspectedTask];
+  const id = await docker(manager, "service ps -q --filter desired-state=running web");
+  const [task] = JSON.parse(await docker(manager, `inspect ${id}`)) as [InspectedTask];
   const ingress = task.NetworksAttachments.find(({ Network }) => Network.Spec.Name === "ingress")!;
   return { pid: task.Status.ContainerStatus.PID, address: ingress.Addresses[0].split("/")[0]! };
 }
@@ -52,11 +53,11 @@ export async function startWebServer(swarm: Swarm): Promise<WebServer> {
  * task from h1. All use the same tunnel.
  */
 export async function measurePublishedPort(
-  { hosts }: Swarm,
+  { hosts }: HostSwarm,
   server: WebServer,
   { rounds, isQuick, say }: PartOptions,
 ): Promise<Report> {
-  const [node, outside] = [hosts.get("h1"), hosts.all.at(-1)!];
+  const [node, outside] = [hosts.get("h1"), hosts.get("outside")];
   const port = `${node.address}:${PUBLISHED_PORT}`;
   const rows = ["published port, relative to a direct connection:"];
   const publishedPort: Record<string, unknown> = {};

@@ -1,5 +1,5 @@
 import { type LocalNode, processSpec } from "@waggle/local-swarm/testing";
-import { type Fleet, startFleet } from "./fleet-figures.ts";
+import { startFleet } from "./fleet-figures.ts";
 import { longestPause, startManagers, termOf } from "./managers.ts";
 import { type Connection, openConnection, perSecond } from "./requests.ts";
 
@@ -42,23 +42,17 @@ export async function measureApi(
   serviceCounts: readonly number[],
   load: ApiLoad,
 ): Promise<readonly ApiFigures[]> {
-  const swarm = await startManagers();
-  let fleet: Fleet | undefined = undefined;
-  try {
-    const leader = await swarm.leader();
-    // Each client changes its own node.
-    fleet = await startFleet(swarm, load.clients);
-    const ids: string[] = [];
-    const figures: ApiFigures[] = [];
-    for (const count of serviceCounts) {
-      await createServices(leader.socketPath, count, ids);
-      figures.push(await measureBeside(leader, ids, load));
-    }
-    return figures;
-  } finally {
-    fleet?.stop();
-    await swarm.stop();
+  await using swarm = await startManagers();
+  const leader = await swarm.leader();
+  // Each client changes its own node.
+  using _fleet = await startFleet(swarm, load.clients);
+  const ids: string[] = [];
+  const figures: ApiFigures[] = [];
+  for (const count of serviceCounts) {
+    await createServices(leader.socketPath, count, ids);
+    figures.push(await measureBeside(leader, ids, load));
   }
+  return figures;
 }
 
 /** Services without replicas: only the number of objects counts. */

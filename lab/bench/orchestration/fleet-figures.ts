@@ -35,12 +35,11 @@ export interface FleetLoad {
 }
 
 /** The process of the agents. */
-export interface Fleet {
+export interface Fleet extends Disposable {
   readonly pid: number;
   /** Resolves when all agents have joined and have a session. */
   join(): Promise<unknown>;
   sessions(): Promise<number>;
-  stop(): void;
 }
 
 const TASKS_PER_SERVICE = 1_000;
@@ -59,45 +58,39 @@ export async function measureFleetOf(
   agents: number,
   { tasks, writes, watchMs, say }: FleetLoad,
 ): Promise<FleetFigures> {
-  const swarm = await startManagers();
-  let started: Fleet | undefined = undefined;
-  try {
-    const leader = await swarm.leader();
-    const term = await termOf(leader);
-    const fleet = (started = await prepareFleet(swarm, agents));
-    const others = (than: LocalNode) => swarm.managers.filter((manager) => manager !== than);
-    const all = { managers: [leader, ...others(leader)], agentsPid: fleet.pid };
-    const joining = await costOf(all, () => fleet.join());
-    say(`all agents joined after ${seconds(joining.elapsedMs)}`);
-    const starting = await costOf(all, () => runTasks(leader.socketPath, tasks));
-    say(`all tasks run after ${seconds(starting.elapsedMs)}`);
-    let slowestWriteMs = 0;
-    const writing = await costOf(all, async () => {
-      slowestWriteMs = await slowestWrite(leader.socketPath, writes);
-    });
-    const known = new Set(await taskIds(leader.socketPath));
-    const elections = (await termOf(leader)) - term;
-    const sessions = await fleet.sessions();
-    const victim = await swarm.leader();
-    const managers = others(victim);
-    const { socketPath } = managers[0]!;
-    let nextWriteMs = 0;
-    const takingOver = await costOf({ ...all, managers }, async () => {
-      victim.signal("SIGKILL");
-      const connection = openConnection(socketPath);
-      nextWriteMs = await untilWritten(connection, "after");
-      connection.close();
-      say(`leader killed, next write after ${seconds(nextWriteMs)}`);
-      await sleep(watchMs);
-    });
-    const newSessions = (await fleet.sessions()) - sessions;
-    const newTasks = (await taskIds(socketPath)).filter((id) => !known.has(id)).length;
-    const steps = { joining, starting, writing, takingOver };
-    return { agents, tasks, steps, slowestWriteMs, nextWriteMs, newTasks, newSessions, elections };
-  } finally {
-    started?.stop();
-    await swarm.stop();
-  }
+  await using swarm = await startManagers();
+  const leader = await swarm.leader();
+  const term = await termOf(leader);
+  using fleet = await prepareFleet(swarm, agents);
+  const others = (than: LocalNode) => swarm.managers.filter((manager) => manager !== than);
+  const all = { managers: [leader, ...others(leader)], agentsPid: fleet.pid };
+  const joining = await costOf(all, () => fleet.join());
+  say(`all agents joined after ${seconds(joining.elapsedMs)}`);
+  const starting = await costOf(all, () => runTasks(leader.socketPath, tasks));
+  say(`all tasks run after ${seconds(starting.elapsedMs)}`);
+  let slowestWriteMs = 0;
+  const writing = await costOf(all, async () => {
+    slowestWriteMs = await slowestWrite(leader.socketPath, writes);
+  });
+  const known = new Set(await taskIds(leader.socketPath));
+  const elections = (await termOf(leader)) - term;
+  const sessions = await fleet.sessions();
+  const victim = await swarm.leader();
+  const managers = others(victim);
+  const { socketPath } = managers[0]!;
+  let nextWriteMs = 0;
+  const takingOver = await costOf({ ...all, managers }, async () => {
+    victim.signal("SIGKILL");
+    const connection = openConnection(socketPath);
+    nextWriteMs = await untilWritten(connection, "after");
+    connection.close();
+    say(`leader killed, next write after ${seconds(nextWriteMs)}`);
+    await sleep(watchMs);
+  });
+  const newSessions = (await fleet.sessions()) - sessions;
+  const newTasks = (await taskIds(socketPath)).filter((id) => !known.has(id)).length;
+  const steps = { joining, starting, writing, takingOver };
+  return { agents, tasks, steps, slowestWriteMs, nextWriteMs, newTasks, newSessions, elections };
 }
 
 /** Resolves when all agents have joined. */
@@ -109,16 +102,10 @@ export async function startFleet(swarm: TestSwarm, agents: number): Promise<Flee
 
 /** Resolves when the process of the agents has loaded its code. */
 async function prepareFleet(swarm: TestSwarm, agents: number): Promise<Fleet> {
-  const leader = await swarm.leader();
-  const connection = openConnection(leader.socketPath);
-  const { JoinTokens: tokens } = await connection.send<{
-    readonly JoinTokens: { readonly Worker: string };
-  }>("GET", "/swarm");
-  const { Swarm: info } = await connection.send<{
-    readonly Swarm: { readonly NodeAddr: string; readonly RemoteManagers: readonly Peer[] };
-  }>("GET", "/info");
-  connection.close();
-  const address = info.RemoteManagers[0]?.Addr ?? info.NodeAddr;
+  const { client } = await swarm.leader();
+  const { JoinTokens: tokens } = await client.swarm.inspect();
+  const { Swarm: info } = await client.info();
+  const address = info.RemoteManagers?.[0]?.Addr ?? info.NodeAddr;
   const program = resolve(import.meta.dirname, "agent-fleet.ts");
   // Thousands of agents share one heap. In a small young generation, their short-lived objects would be copied often.
   // Without the last flag, V8 collects the whole heap after each 64 MB of buffers.
@@ -148,12 +135,8 @@ async function prepareFleet(swarm: TestSwarm, agents: number): Promise<Fleet> {
     pid: fleet.pid!,
     join: ask,
     sessions: async () => Number(await ask()),
-    stop: () => fleet.kill("SIGKILL"),
+    [Symbol.dispose]: () => fleet.kill("SIGKILL"),
   };
-}
-
-interface Peer {
-  readonly Addr: string;
 }
 
 async function runTasks(socketPath: string, tasks: number): Promise<void> {

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { type LocalNode, startSwarm, type TestSwarm, waitUntil } from "@waggle/local-swarm/testing";
-import { buildNode } from "../built-node.ts";
+import { buildNode, USERS_NODE } from "../built-node.ts";
 import { openConnection } from "./requests.ts";
 
 /** Starts three managers of the built program, on the Node that runs npm. They measure the pauses of their event loops. */
@@ -10,7 +10,7 @@ export async function startManagers(): Promise<TestSwarm> {
     "env",
     `NODE_OPTIONS=--import=${watcher.href} ${process.env["NODE_OPTIONS"] ?? ""}`,
   ];
-  const program = [process.env["npm_node_execpath"] ?? process.execPath, buildNode()[1]!];
+  const program = [USERS_NODE, buildNode()];
   return startSwarm({ managers: 3, workers: 0, logLevel: "warn", launcher, program });
 }
 

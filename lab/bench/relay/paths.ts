@@ -22,8 +22,8 @@ export interface Paths {
 export interface PathOptions {
   readonly directory: string;
   readonly serverPort: number;
-  /** Gets everything that must be stopped. */
-  readonly stops: (() => Promise<void>)[];
+  /** Stops the proxies. */
+  readonly opened: AsyncDisposableStack;
 }
 
 const authority = createAuthority();
@@ -35,7 +35,7 @@ function credentialsOf(nodeId: string): RelayCredentials {
   return { certificate, key, roots: [authority.certificate] };
 }
 
-export async function relayPaths({ directory, serverPort, stops }: PathOptions): Promise<Paths> {
+export async function relayPaths({ directory, serverPort, opened }: PathOptions): Promise<Paths> {
   const open = async (id: string): Promise<Relay> => {
     const relay = await createRelay({
       directory: join(directory, id),
@@ -43,7 +43,7 @@ export async function relayPaths({ directory, serverPort, stops }: PathOptions):
       processesMin: PROCESSES,
       endsWithController: true,
     });
-    stops.push(() => relay.close({ keep: false }));
+    opened.defer(() => relay.close({ keep: false }));
     await relay.setCredentials(credentialsOf(id));
     return relay;
   };
@@ -71,7 +71,7 @@ export async function relayPaths({ directory, serverPort, stops }: PathOptions):
 }
 
 /** With nginx's defaults, plus resumed TLS sessions. */
-export async function nginxPaths({ directory, serverPort, stops }: PathOptions): Promise<Paths> {
+export async function nginxPaths({ directory, serverPort, opened }: PathOptions): Promise<Paths> {
   const settings = async (id: string, prefix: string): Promise<string> => {
     const { certificate, key } = credentialsOf(id);
     const file = join(directory, `${id}.pem`);
@@ -83,7 +83,7 @@ export async function nginxPaths({ directory, serverPort, stops }: PathOptions):
   const proxy = async (server: (listen: string) => string): Promise<number> => {
     const config = (listen: string): string => `stream { server { ${server(listen)} } }`;
     const { port, stop } = await startNginx(directory, PROCESSES, config);
-    stops.push(stop);
+    opened.defer(stop);
     return port;
   };
   const [asExit, asEntry] = [await settings("exit", "ssl"), await settings("entry", "proxy_ssl")];

@@ -25,14 +25,14 @@ export function writeCertificate(directory: string): void {
 }
 
 export async function startRelay(options: PathOptions, routes: number): Promise<Proxy> {
-  const { directory, serverPort, stops } = options;
+  const { directory, serverPort, opened } = options;
   const folder = join(directory, `relay-${routes}`);
   const relay = await createRelay({
     directory: folder,
     processesMin: PROCESSES,
     endsWithController: true,
   });
-  stops.push(() => relay.close({ keep: false }));
+  opened.defer(() => relay.close({ keep: false }));
   const chain = await readFile(join(directory, "chain.pem"), "utf8");
   const key = await readFile(join(directory, "key.pem"), "utf8");
   const hosts = Array.from({ length: routes }, (_, at) => hostOf(at));
@@ -97,7 +97,7 @@ export async function startTraefik(options: PathOptions): Promise<Proxy> {
 }
 
 async function start(
-  { directory, stops }: PathOptions,
+  { directory, opened }: PathOptions,
   { name, port, file, config }: Omit<Proxy, "folder"> & { file: string; config: string },
   [program, ...args]: readonly [string, ...string[]],
 ): Promise<Proxy> {
@@ -107,7 +107,7 @@ async function start(
   const env = { ...process.env, XDG_DATA_HOME: folder, XDG_CONFIG_HOME: folder };
   const child = spawn(program, args, { cwd: folder, env, stdio: "ignore" });
   const ended = once(child, "exit");
-  stops.push(async () => {
+  opened.defer(async () => {
     child.kill("SIGKILL");
     await ended;
   });

@@ -63,7 +63,7 @@ async function changeLeader(site: Site): Promise<undefined> {
 async function pause(site: Site): Promise<undefined> {
   await scale(site);
   const tasks = await site.settled(4);
-  const nodeId = (await site.docker("node inspect --format {{.ID}} h4")).trim();
+  const nodeId = await site.docker("node inspect --format {{.ID}} h4");
   const local = tasks.filter(({ NodeID }) => NodeID === nodeId);
   const pids = [site.node("h4").pid!, ...local.map(({ Status }) => Status.ContainerStatus!.PID)];
   for (const pid of pids) process.kill(pid, "SIGSTOP");
@@ -83,7 +83,7 @@ async function killTask(site: Site): Promise<number> {
 }
 
 async function killHost(site: Site): Promise<number> {
-  const nodeId = (await site.docker("node inspect --format {{.ID}} h4")).trim();
+  const nodeId = await site.docker("node inspect --format {{.ID}} h4");
   if (!(await site.settled(4)).some(({ NodeID }) => NodeID === nodeId))
     throw new Error("the host that is killed has no task");
   const killedMs = Date.now();

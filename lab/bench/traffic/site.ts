@@ -1,16 +1,15 @@
-import { spawn } from "node:child_process";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import type { TaskJson } from "@waggle/client";
 import {
-  createDocker,
   createRootlessNode,
-  createTestNode,
-  formSwarm,
+  HostSwarm,
   type LocalNode,
+  WAGGLE,
   waitUntil,
 } from "@waggle/local-swarm/testing";
-import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
+import type { Hosts } from "@waggle/test-hosts";
+import { docker } from "../docker.ts";
+import { startOn } from "../start-on.ts";
 import type { Tally } from "./load.ts";
 
 const PORT = 8080;
@@ -27,38 +26,32 @@ export interface SiteOptions {
   readonly path: (typeof PATHS)[number];
 }
 
-/**
- * A service with a published port on some managers and a worker. Clients on the last host use the port of h2. The worker
- * is on the host before it.
- */
-export class Site {
+/** A service with a published port on some managers and a worker. Clients on a further host use the port of h2. */
+export class Site implements AsyncDisposable {
   readonly hosts: Hosts;
-  readonly #nodes: readonly LocalNode[];
+  readonly #swarm: HostSwarm;
   /** The last manager. */
   readonly #manager: LocalNode;
 
-  private constructor(hosts: Hosts, nodes: readonly LocalNode[]) {
-    this.hosts = hosts;
-    this.#nodes = nodes;
-    this.#manager = nodes.at(-2)!;
+  private constructor(swarm: HostSwarm) {
+    this.hosts = swarm.hosts;
+    this.#swarm = swarm;
+    this.#manager = swarm.managers.at(-1)!.node;
   }
 
-  /** Close its `hosts` at the end. */
   static async create({ managers, path, program }: SiteOptions): Promise<Site> {
-    const hosts = await createHosts({ count: managers + 2, engines: false });
-    const nodeOn = async (host: Host): Promise<LocalNode> => {
-      const { name, directory, address: listenAddress } = host;
-      const options = { name, directory, listenAddress, program, engine: "none", keepsTasks: true };
-      return path === "relay"
-        ? createRootlessNode(host, options)
-        : createTestNode({ ...options, launcher: host.command([]) });
-    };
-    return new Site(hosts, await Promise.all(hosts.all.slice(0, -1).map(nodeOn)));
+    const orchestrator = path === "relay" ? { ...WAGGLE, createNode: createRootlessNode } : WAGGLE;
+    const size = { managers, workers: 1, clients: ["clients"], engines: [] };
+    const nodes = { orchestrator, program: () => program, keepsTasks: true };
+    return new Site(await HostSwarm.create({ ...size, ...nodes }));
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#swarm.close();
   }
 
   async start({ updateParallelism }: { readonly updateParallelism: number }): Promise<void> {
-    await Promise.all(this.#nodes.map((node) => node.start()));
-    await formSwarm(this.#nodes.slice(0, -1), this.#nodes.slice(-1));
+    await this.#swarm.start();
     await this.docker(
       `service create --detach --name web --replicas 4 --publish ${PORT}:3000 --publish ${PORT}:3000/udp` +
         ` --restart-delay 1s --update-parallelism ${updateParallelism} --update-monitor 1s` +
@@ -70,16 +63,12 @@ export class Site {
   }
 
   node(name: string): LocalNode {
-    return this.#nodes.find((node) => node.name === name)!;
+    return this.#swarm.machines.find(({ host }) => host.name === name)!.node;
   }
 
   /** Runs the docker command line with a manager. The first words are separated by spaces. */
   docker(words: string, ...more: string[]): Promise<string> {
-    const { socketPath, name } = this.#manager;
-    return createDocker({ directory: this.hosts.get(name).directory, socketPath }).run(
-      ...words.split(" "),
-      ...more,
-    );
+    return docker(this.#manager, words, ...more);
   }
 
   /** Waits until exactly this number of tasks run, all of them are wanted, and all others have ended. */
@@ -102,17 +91,12 @@ export class Site {
 
   /** Starts the clients, which end with the hosts. Returns a function for their results since its previous call. */
   startLoad(): () => Promise<Tally> {
-    const words = [
-      process.execPath,
-      join(import.meta.dirname, "load.ts"),
-      this.hosts.get("h2").address,
-      String(PORT),
-    ];
-    const [file, ...args] = this.hosts.all.at(-1)!.command(words);
-    const load = spawn(file, args, { stdio: ["pipe", "pipe", "inherit"] });
-    const lines = createInterface({ input: load.stdout })[Symbol.asyncIterator]();
+    const load = [process.execPath, join(import.meta.dirname, "load.ts")];
+    const target = [this.hosts.get("h2").address, String(PORT)];
+    const { input, output } = startOn(this.hosts.get("clients"), [...load, ...target]);
+    const lines = output[Symbol.asyncIterator]();
     return async () => {
-      load.stdin.write("\n");
+      input.write("\n");
       return JSON.parse(String((await lines.next()).value)) as Tally;
     };
   }

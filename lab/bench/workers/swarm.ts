@@ -1,8 +1,7 @@
-import { join } from "node:path";
 import type { Client } from "@waggle/client";
-import { formSwarm, waitUntil } from "@waggle/local-swarm/testing";
-import type { Hosts } from "@waggle/test-hosts";
-import { installNode, type Machine, nodeOn } from "../installed-node.ts";
+import { HostSwarm, type Machine, waitUntil } from "@waggle/local-swarm/testing";
+import { mapLimited } from "../../support/map-limited.ts";
+import { installNode } from "../built-node.ts";
 
 export const MANAGERS = 3;
 /** Nodes that start or join at the same time. With more, the others wait so long for the CPU that they seem dead. */
@@ -16,41 +15,41 @@ const WAIT = { timeoutMs: 600_000, pollMs: 500 };
 /** Three managers and many workers, each on its own host. */
 export class LargeSwarm {
   readonly managers: readonly Machine[];
-  /** Those that were not killed. */
+  /** The workers that were not killed. */
   workers: readonly Machine[];
   readonly api: Client;
 
-  constructor(hosts: Hosts) {
-    const program = installNode(join(hosts.all[0]!.directory, "program"));
-    const machines = hosts.all.map((host, at) => {
-      const command = at < MANAGERS ? [...WITH_PRIORITY, ...program] : program;
-      // One kernel cannot follow the overlay networks of hundreds of hosts.
-      const flags = ["--no-overlay", `--metrics-addr=${host.address}`];
-      return { host, node: nodeOn(host, command, flags) };
+  private constructor({ managers, workers }: HostSwarm) {
+    this.managers = managers;
+    this.workers = workers;
+    this.api = managers[0]!.node.client;
+  }
+
+  /** Starts all nodes. Only the managers are in the swarm afterwards. The hosts are removed with `opened`. */
+  static async start(workers: number, opened: AsyncDisposableStack): Promise<LargeSwarm> {
+    const swarm = await HostSwarm.create({
+      ...{ managers: MANAGERS, workers, engines: [], program: installNode, keepsTasks: true },
+      nodeOptions: ({ host, isManager }, program) => ({
+        program: isManager ? [...WITH_PRIORITY, ...program] : program,
+        // One kernel cannot follow the overlay networks of hundreds of hosts.
+        flags: ["--no-overlay", `--metrics-addr=${host.address}`],
+      }),
     });
-    this.managers = machines.slice(0, MANAGERS);
-    this.workers = machines.slice(MANAGERS);
-    this.api = machines[0]!.node.client;
+    opened.use(swarm);
+    await mapLimited(swarm.machines, AT_ONCE, ({ node }) => node.start());
+    await swarm.form({ joinsWorkers: false });
+    return new LargeSwarm(swarm);
   }
 
   get machines(): readonly Machine[] {
     return [...this.managers, ...this.workers];
   }
 
-  /** Starts all nodes. Only the managers are in the swarm afterwards. */
-  async start(): Promise<void> {
-    await inTurn(this.machines, ({ node }) => node.start());
-    await formSwarm(
-      this.managers.map(({ node }) => node),
-      [],
-    );
-  }
-
   async join(): Promise<void> {
     const { JoinTokens: tokens } = await this.api.swarm.inspect();
     const RemoteAddrs = this.managers.map(({ host }) => host.address);
     const request = { ListenAddr: "0.0.0.0:2377", RemoteAddrs, JoinToken: tokens.Worker };
-    await inTurn(this.workers, ({ node }) => node.client.swarm.join(request, WAIT));
+    await mapLimited(this.workers, AT_ONCE, ({ node }) => node.client.swarm.join(request, WAIT));
     await this.untilReady();
   }
 
@@ -128,15 +127,4 @@ export class LargeSwarm {
     if (values.length === machines.length) return values;
     throw new Error(`${values.length} of ${machines.length} nodes have the metric ${name}`);
   }
-}
-
-async function inTurn(
-  machines: readonly Machine[],
-  work: (machine: Machine) => Promise<unknown>,
-): Promise<void> {
-  const waiting = machines.values();
-  const takeTurns = async (): Promise<void> => {
-    for (const machine of waiting) await work(machine);
-  };
-  await Promise.all(Array.from({ length: AT_ONCE }, takeTurns));
 }

@@ -53,6 +53,10 @@ export class LocalNode {
     return this.#process?.pid;
   }
 
+  get isRunning(): boolean {
+    return this.#process !== undefined;
+  }
+
   /** Starts or restarts the process. Resolves when its API answers. @throws NodeError with the end of its log. */
   async start(): Promise<void> {
     await mkdir(this.dataDirectory, { recursive: true, mode: 0o700 });

@@ -79,7 +79,7 @@ export function startDashboardSwarm(managers: number, workers: number): Promise<
 }
 
 /** A real swarm for one test file, with its own processes, sockets and disks. `stop` removes everything. */
-export class TestSwarm {
+export class TestSwarm implements AsyncDisposable {
   readonly managers: readonly LocalNode[];
   readonly workers: readonly LocalNode[];
   /** Contains the nodes' data and logs. `stop` deletes it. */
@@ -117,6 +117,10 @@ export class TestSwarm {
     if (this.managers.length === 0) return;
     await formSwarm(this.managers, this.workers);
     for (const node of this.nodes) await this.nodeIdOf(node);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
   }
 
   /**

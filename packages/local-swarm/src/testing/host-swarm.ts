@@ -1,80 +1,124 @@
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type CommandOptions, createHosts, type Host, type Hosts } from "@waggle/test-hosts";
-import { formSwarm, type LocalNode, type LocalNodeOptions } from "../index.ts";
+import type { LocalNode, LocalNodeOptions } from "../index.ts";
+import { type Machine, type Orchestrator, type SwarmNode, WAGGLE } from "./orchestrator.ts";
 import { foldersInMemory, forgetBoot } from "./reboot.ts";
-import { createTestNode } from "./test-node.ts";
+import { swarmNodeProgram } from "./test-node.ts";
 import { waitUntil } from "./wait-until.ts";
 
-/** A machine of the swarm: a host with a Docker Engine and a node. */
-export interface Machine {
-  readonly host: Host;
-  readonly node: LocalNode;
-  readonly isManager: boolean;
-}
+type NodeOptions = Partial<LocalNodeOptions>;
 
-export interface HostSwarmOptions extends Pick<LocalNodeOptions, "flags" | "keepsTasks"> {
+export interface HostSwarmOptions<Node extends SwarmNode = LocalNode> extends Pick<
+  LocalNodeOptions,
+  "flags" | "keepsTasks" | "logLevel"
+> {
+  /** The hosts of the nodes are `h1`, `h2`, …, managers first. */
   readonly managers: number;
   readonly workers: number;
-  /** Whether the managers run containers. Default: they do. */
-  readonly managersHaveEngines?: boolean;
+  /** Names of further hosts, which get no node. */
+  readonly clients?: readonly string[];
+  /** Default: `WAGGLE`. Another orchestrator may ignore the options for `swarm-node`. */
+  readonly orchestrator?: Orchestrator<Node>;
+  /** Names of the hosts that have a Docker Engine. Default: all. */
+  readonly engines?: readonly string[];
   /** Flags of `dockerd`. */
   readonly engineFlags?: readonly string[];
+  /**
+   * Returns the command of `swarm-node`. It may install the program in `folder`, which is removed with the hosts.
+   * Default: the program of this repository.
+   */
+  readonly program?: (folder: string) => readonly string[] | Promise<readonly string[]>;
+  /** Returns the options in which the node of one host differs from the others. */
+  readonly nodeOptions?: (
+    machine: Omit<Machine, "node">,
+    program: readonly string[],
+  ) => NodeOptions | Promise<NodeOptions>;
 }
 
-const SWARM_PORT = 2377;
+export interface FormOptions {
+  /** If false, the workers stay outside of the swarm. Default: true. */
+  readonly joinsWorkers?: boolean;
+}
 
-/** A swarm on several hosts with a Docker Engine each. `start` starts the nodes. */
-export class HostSwarm {
+/** A swarm with one node on each of several hosts. `start` starts the nodes. */
+export class HostSwarm<Node extends SwarmNode = LocalNode> implements AsyncDisposable {
   readonly hosts: Hosts;
   /** Managers first. */
-  readonly machines: readonly Machine[];
-  readonly #nodeIds = new Map<Machine, string>();
+  readonly machines: readonly Machine<Node>[];
+  readonly orchestrator: Orchestrator<Node>;
+  /** The command of `swarm-node`. */
+  readonly program: readonly string[];
+  readonly #nodeIds = new Map<Host, string>();
 
   private constructor(
-    hosts: Hosts,
-    { managers, managersHaveEngines = true, ...nodeOptions }: Omit<HostSwarmOptions, "workers">,
+    parts: Pick<HostSwarm<Node>, "hosts" | "machines" | "orchestrator" | "program">,
   ) {
-    this.hosts = hosts;
-    this.machines = hosts.all.map((host, index) => ({
-      host,
-      node: createTestNode({
-        ...nodeOptions,
-        name: host.name,
-        directory: host.directory,
-        launcher: host.command([]),
-        listenAddress: `${host.address}:${SWARM_PORT}`,
-        engine: index < managers && !managersHaveEngines ? "none" : host.engineSocket,
-      }),
-      isManager: index < managers,
-    }));
+    this.hosts = parts.hosts;
+    this.machines = parts.machines;
+    this.orchestrator = parts.orchestrator;
+    this.program = parts.program;
   }
 
-  /** @throws if this machine does not support such hosts. */
-  static async create({
+  /** @throws if this machine does not support such hosts. Then nothing is left. */
+  static async create<Node extends SwarmNode = LocalNode>({
+    managers,
     workers,
+    clients = [],
+    // Without this option, `Node` has its default.
+    orchestrator = WAGGLE as Orchestrator<SwarmNode> as Orchestrator<Node>,
+    engines,
     engineFlags = [],
-    ...options
-  }: HostSwarmOptions): Promise<HostSwarm> {
-    const count = options.managers + workers;
-    return new HostSwarm(await createHosts({ count, engines: true, engineFlags }), options);
+    program: install = swarmNodeProgram,
+    nodeOptions,
+    ...common
+  }: HostSwarmOptions<Node>): Promise<HostSwarm<Node>> {
+    const members = Array.from({ length: managers + workers }, (_, index) => `h${index + 1}`);
+    const names = [...members, ...clients];
+    const hosts = await createHosts({ count: names.length, names, engines: !engines, engineFlags });
+    try {
+      await Promise.all((engines ?? []).map((name) => hosts.get(name).startEngine()));
+      const program = await install(join(hosts.get("h1").directory, "program"));
+      const machines: Machine<Node>[] = [];
+      for (const [index, name] of members.entries()) {
+        const [host, isManager] = [hosts.get(name), index < managers];
+        const engine = (engines ?? names).includes(name) ? host.engineSocket : "none";
+        const own = await nodeOptions?.({ host, isManager }, program);
+        const node = await orchestrator.createNode(host, { ...common, program, engine, ...own });
+        machines.push({ host, node, isManager });
+      }
+      return new HostSwarm({ hosts, machines, orchestrator, program });
+    } catch (error) {
+      await hosts.close();
+      throw error;
+    }
+  }
+
+  get managers(): readonly Machine<Node>[] {
+    return this.machines.filter(({ isManager }) => isManager);
+  }
+
+  get workers(): readonly Machine<Node>[] {
+    return this.machines.filter(({ isManager }) => !isManager);
   }
 
   /** The machines with a running node. */
-  get running(): readonly Machine[] {
-    return this.machines.filter(({ node }) => node.pid !== undefined);
+  get running(): readonly Machine<Node>[] {
+    return this.machines.filter(({ node }) => node.isRunning);
   }
 
-  /** Starts a node on every host, and creates a swarm with them. */
-  async start(): Promise<void> {
+  /** Starts all nodes, and creates a swarm with them. */
+  async start(options?: FormOptions): Promise<void> {
     await Promise.all(this.machines.map(({ node }) => node.start()));
-    const nodesOf = (isManager: boolean): LocalNode[] =>
-      this.machines.filter((machine) => machine.isManager === isManager).map(({ node }) => node);
-    await formSwarm(nodesOf(true), nodesOf(false));
-    for (const machine of this.machines) {
-      const { Swarm: swarm } = await machine.node.client.info();
-      this.#nodeIds.set(machine, swarm.NodeID);
-    }
+    await this.form(options);
+  }
+
+  /** Creates a swarm with nodes that the caller has started. */
+  async form({ joinsWorkers = true }: FormOptions = {}): Promise<void> {
+    const workers = joinsWorkers ? this.workers : [];
+    await this.orchestrator.form(this.managers, workers);
+    for (const { host, node } of [...this.managers, ...workers])
+      this.#nodeIds.set(host, (await node.client.info()).Swarm.NodeID);
   }
 
   /** Runs the docker command line with a running manager, and resolves to its output. */
@@ -85,16 +129,16 @@ export class HostSwarm {
     return manager.host.docker(args, { ...options, env });
   }
 
-  /** Stops a machine as a power failure does. */
-  async crash(machine: Machine): Promise<void> {
-    const exited = machine.node.exited();
-    await machine.host.crash();
+  /** Stops a machine of Waggle as a power failure does. */
+  async crash({ host, node }: Machine): Promise<void> {
+    const exited = node.exited();
+    await host.crash();
     await exited;
-    await this.#clearMemory(machine);
-    await forgetBoot(machine.node);
+    await this.#clearMemory(host);
+    await forgetBoot(node);
   }
 
-  /** Starts a crashed machine. A manager has found the leader when this resolves. */
+  /** Starts a crashed machine that has an Engine. A manager has found the leader when this resolves. */
   async restart({ host, node, isManager }: Machine): Promise<void> {
     await host.reconnect();
     await host.startEngine();
@@ -105,7 +149,11 @@ export class HostSwarm {
   /** Stops everything at once, and removes the hosts. */
   async close(): Promise<void> {
     await this.hosts.close();
-    await Promise.all(this.machines.map((machine) => this.#clearMemory(machine)));
+    await Promise.all(this.machines.map(({ host }) => this.#clearMemory(host)));
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   /** The files in memory with the secrets and configs of tasks. */
@@ -118,8 +166,8 @@ export class HostSwarm {
   }
 
   /** A killed node leaves its files in memory. */
-  async #clearMemory(machine: Machine): Promise<void> {
-    const id = this.#nodeIds.get(machine);
+  async #clearMemory(host: Host): Promise<void> {
+    const id = this.#nodeIds.get(host);
     const folders = id === undefined ? [] : await foldersInMemory(id);
     await Promise.all(folders.map((path) => rm(path, { recursive: true, force: true })));
   }

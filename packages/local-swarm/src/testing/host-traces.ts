@@ -1,4 +1,4 @@
-import type { Machine } from "./host-swarm.ts";
+import type { Machine } from "./orchestrator.ts";
 
 const ENGINE_LISTS: readonly (readonly string[])[] = [
   ["container", "ls", "--all", "--format", "container {{.Names}}"],

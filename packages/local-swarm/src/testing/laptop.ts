@@ -1,9 +1,8 @@
-import { cp, mkdir, writeFile } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { mkdir, writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { createHosts, type Host, type Hosts, setUpSsh, type SshAccess } from "@waggle/test-hosts";
 import { type CommandOptions, type RunningCommand, startCommand } from "./run-command.ts";
-
-const APP = resolve(import.meta.dirname, "../../../../apps/swarm-node");
+import { installProgram } from "./test-node.ts";
 
 /** A host from which a user controls bare servers over ssh. */
 export interface Laptop extends SshAccess, AsyncDisposable {
@@ -90,15 +89,5 @@ async function install({ directory }: Host): Promise<string> {
   const configuration = join(directory, ".config", "waggle");
   await mkdir(configuration, { recursive: true });
   await writeFile(join(configuration, "contexts.json"), '{ "current": "default", "contexts": {} }');
-  const built = process.env["WAGGLE_BUILT_PROGRAM"];
-  if (built !== undefined) return built;
-  const folder = join(directory, "swarm-node");
-  for (const name of ["bin", "package.json"])
-    await cp(join(APP, name), join(folder, name), { recursive: true });
-  const env = { WAGGLE_BUNDLE_FOLDER: join(folder, "bundle") };
-  const { code, stderr } = await startCommand(process.execPath, [join(APP, "bundler/bundle.mjs")], {
-    env,
-  }).result;
-  if (code !== 0) throw new Error(`swarm-node was not built: ${stderr}`);
-  return join(folder, "bundle", "main.js");
+  return process.env["WAGGLE_BUILT_PROGRAM"] ?? installProgram(join(directory, "swarm-node"));
 }

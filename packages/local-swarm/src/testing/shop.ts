@@ -4,7 +4,8 @@ import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { lines } from "./docker-cli.ts";
 import { findLeftovers, type Traces } from "./host-traces.ts";
-import type { HostSwarm, Machine } from "./host-swarm.ts";
+import type { HostSwarm } from "./host-swarm.ts";
+import type { Machine } from "./orchestrator.ts";
 import { waitUntil } from "./wait-until.ts";
 
 const EXAMPLE = resolve(import.meta.dirname, "../../../../examples/shop");

@@ -1,0 +1,14 @@
+import { spawn } from "node:child_process";
+import { createInterface, type Interface } from "node:readline";
+import type { Writable } from "node:stream";
+import type { Host } from "@waggle/test-hosts";
+
+/** Starts a program, which ends with its host. `output` has the lines that it prints. */
+export function startOn(
+  host: Host,
+  argv: readonly string[],
+): { input: Writable; output: Interface } {
+  const [file, ...args] = host.command(argv);
+  const { stdin, stdout } = spawn(file, args, { stdio: ["pipe", "pipe", "inherit"] });
+  return { input: stdin, output: createInterface({ input: stdout }) };
+}

@@ -1,0 +1,10 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+/** Creates a folder that is deleted with `opened`. */
+export async function temporaryFolder(opened: AsyncDisposableStack): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), "waggle-lab-"));
+  opened.defer(() => rm(folder, { recursive: true, force: true }));
+  return folder;
+}
