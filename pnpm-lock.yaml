@@ -100,6 +100,9 @@ importers:
       '@waggle/engine-api':
         specifier: workspace:^
         version: link:../packages/engine-api
+      '@waggle/gossip-swim':
+        specifier: workspace:^
+        version: link:../packages/gossip-swim
       '@waggle/local-swarm':
         specifier: workspace:^
         version: link:../packages/local-swarm

@@ -8,15 +8,15 @@
  */
 import { randomBytes } from "node:crypto";
 import { Readable } from "node:stream";
-import { encodeMessage } from "../../../packages/gossip-swim/src/codec/message/encode-message.ts";
-import { defaultVersions } from "../../../packages/gossip-swim/src/codec/message/versions.ts";
-import { decodePacket } from "../../../packages/gossip-swim/src/codec/packet/decode-packet.ts";
-import { encodeStream } from "../../../packages/gossip-swim/src/codec/stream/encode-stream.ts";
-import type {
-  Announcement,
-  PacketMessage,
-} from "../../../packages/gossip-swim/src/codec/wire-messages.ts";
-import { ipBytes } from "../../../packages/gossip-swim/src/ip.ts";
+import {
+  type Announcement,
+  decodePacket,
+  defaultVersions,
+  encodeMessage,
+  encodeStream,
+  ipBytes,
+  type PacketMessage,
+} from "@waggle/gossip-swim/internal";
 import { readIdentity } from "../../../packages/node/src/base/identity/identity-file.ts";
 import type { Identity } from "../../../packages/node/src/base/identity/identity.ts";
 import { openNodeNetwork } from "../../../packages/node/src/peer/network/node-network.ts";
