@@ -4,14 +4,14 @@
 //                      [--only writes|reads|catch-up|store] [--etcd install|if-present|none] [--directory DIR] [--json]
 // packages/raft/docs/benchmarks.md describes the method.
 import { spawnSync } from "node:child_process";
-import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { type CatchUp, describe, measureCatchUp } from "../packages/raft/benchmarks/catch-up.ts";
 import { ETCD_PACKAGES, etcdVersion } from "../packages/raft/benchmarks/clusters/etcd.ts";
 import { compare, tableOf } from "../packages/raft/benchmarks/report.ts";
 import { checkPerf, measureThroughput } from "../packages/raft/benchmarks/throughput.ts";
+import { parseOrExit } from "./support/arguments.ts";
+import { temporaryFolder } from "./support/temporary-folder.ts";
 
 const usage =
   "usage: npm run bench:raft -- [--quick] [--rounds 3] [--seconds 3] [--clients 1,16,64,256,1000]\n" +
@@ -20,40 +20,35 @@ const usage =
 const parts = ["writes", "reads", "catch-up", "store"] as const;
 
 function parse() {
-  try {
-    const { values } = parseArgs({
-      options: {
-        quick: { type: "boolean", default: false },
-        rounds: { type: "string" },
-        seconds: { type: "string" },
-        clients: { type: "string" },
-        only: { type: "string" },
-        mib: { type: "string" },
-        etcd: { type: "string", default: "install" },
-        directory: { type: "string", default: tmpdir() },
-        json: { type: "boolean", default: false },
-      },
-    });
-    const { only, quick } = values;
-    const wanted = only?.split(",");
-    const chosen = parts.filter((part) => wanted?.includes(part) ?? !(quick && part === "store"));
-    if (chosen.length < (wanted?.length ?? 1))
-      throw new RangeError(`--only takes one of ${parts.join(", ")}`);
-    if (!["install", "if-present", "none"].includes(values.etcd)) throw new RangeError("--etcd");
-    const kinds = (["write", "read"] as const).filter((kind) => chosen.includes(`${kind}s`));
-    const levels = (values.clients ?? (quick ? "1,64" : "1,16,64,256,1000")).split(",").map(Number);
-    const rounds = Number(values.rounds ?? (quick ? 1 : 3));
-    const seconds = Number(values.seconds ?? (quick ? 1 : 3));
-    const mib = Number(values.mib ?? (quick ? 16 : 1_024));
-    const whole = [...levels, rounds, mib];
-    if (!(seconds > 0) || !whole.every((number) => Number.isInteger(number) && number > 0)) {
-      throw new RangeError("counts are whole numbers, and all are above 0");
-    }
-    return { ...values, chosen, kinds, levels, rounds, mib, measureMs: seconds * 1_000 };
-  } catch (error) {
-    console.error(`${error instanceof Error ? error.message : String(error)}\n${usage}`);
-    return process.exit(2);
+  const { values } = parseArgs({
+    options: {
+      quick: { type: "boolean", default: false },
+      rounds: { type: "string" },
+      seconds: { type: "string" },
+      clients: { type: "string" },
+      only: { type: "string" },
+      mib: { type: "string" },
+      etcd: { type: "string", default: "install" },
+      directory: { type: "string", default: tmpdir() },
+      json: { type: "boolean", default: false },
+    },
+  });
+  const { only, quick } = values;
+  const wanted = only?.split(",");
+  const chosen = parts.filter((part) => wanted?.includes(part) ?? !(quick && part === "store"));
+  if (chosen.length < (wanted?.length ?? 1))
+    throw new RangeError(`--only takes one of ${parts.join(", ")}`);
+  if (!["install", "if-present", "none"].includes(values.etcd)) throw new RangeError("--etcd");
+  const kinds = (["write", "read"] as const).filter((kind) => chosen.includes(`${kind}s`));
+  const levels = (values.clients ?? (quick ? "1,64" : "1,16,64,256,1000")).split(",").map(Number);
+  const rounds = Number(values.rounds ?? (quick ? 1 : 3));
+  const seconds = Number(values.seconds ?? (quick ? 1 : 3));
+  const mib = Number(values.mib ?? (quick ? 16 : 1_024));
+  const whole = [...levels, rounds, mib];
+  if (!(seconds > 0) || !whole.every((number) => Number.isInteger(number) && number > 0)) {
+    throw new RangeError("counts are whole numbers, and all are above 0");
   }
+  return { ...values, chosen, kinds, levels, rounds, mib, measureMs: seconds * 1_000 };
 }
 
 /** Finds Debian's etcd. Installs it if it is missing and the option allows this. */
@@ -127,21 +122,18 @@ function store(): unknown {
   return options.json ? (JSON.parse(stdout) as unknown) : undefined;
 }
 
-const options = parse();
+const options = parseOrExit(usage, parse);
 const say = (line: string): void => {
   console.error(line);
 };
 const isCompared = options.kinds.length > 0 && options.etcd !== "none";
 const version = isCompared ? await findEtcd() : undefined;
-const directory = await mkdtemp(join(options.directory, "waggle-bench-raft-"));
-try {
-  const { chosen, kinds } = options;
-  const throughput = kinds.length > 0 ? await compareWithEtcd(directory, version) : undefined;
-  const joined = chosen.includes("catch-up") ? await catchUp(directory) : undefined;
-  const alone = chosen.includes("store") ? store() : undefined;
-  if (options.json) {
-    console.log(JSON.stringify({ ...throughput, catchUp: joined, store: alone }, null, 2));
-  }
-} finally {
-  await rm(directory, { recursive: true, force: true });
+await using opened = new AsyncDisposableStack();
+const directory = await temporaryFolder(opened, options.directory);
+const { chosen, kinds } = options;
+const throughput = kinds.length > 0 ? await compareWithEtcd(directory, version) : undefined;
+const joined = chosen.includes("catch-up") ? await catchUp(directory) : undefined;
+const alone = chosen.includes("store") ? store() : undefined;
+if (options.json) {
+  console.log(JSON.stringify({ ...throughput, catchUp: joined, store: alone }, null, 2));
 }

@@ -23,9 +23,7 @@ import { measureStart } from "./bench/start.ts";
 import { measureTaskDeaths, missingForTaskDeaths } from "./bench/task-deaths.ts";
 import { measureTraffic, missingForTraffic } from "./bench/traffic.ts";
 import { measureWorkers, missingForWorkers } from "./bench/workers.ts";
-
-const USAGE =
-  "usage: npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,deaths,endpoints,networks,relay,routes,dashboard,deploy,idle,workers,memory] [--rounds COUNT] [--agents COUNT] [--quick] [--json]";
+import { parseOrExit } from "./support/arguments.ts";
 
 interface Part {
   readonly measure: (options: PartOptions) => Promise<Report>;
@@ -54,37 +52,25 @@ const parts = new Map<string, Part>([
   ["workers", { measure: measureWorkers, missing: missingForWorkers, isLong: true }],
   ["memory", { measure: measureMemory, missing: missingForMemory, isLong: true }],
 ]);
+const USAGE = `usage: npm run bench [-- --only ${[...parts.keys()].join()}] [--rounds COUNT] [--agents COUNT] [--quick] [--json]`;
 const usualParts = [...parts].flatMap(([name, { isLong }]) => (isLong === true ? [] : [name]));
 
-interface Arguments {
-  readonly only: readonly string[];
-  readonly rounds: number;
-  readonly agents: number | undefined;
-  readonly quick: boolean;
-  readonly json: boolean;
-}
-
-function parse(): Arguments {
-  try {
-    const { values } = parseArgs({
-      options: {
-        only: { type: "string", default: usualParts.join(",") },
-        rounds: { type: "string", default: "5" },
-        agents: { type: "string" },
-        quick: { type: "boolean", default: false },
-        json: { type: "boolean", default: false },
-      },
-    });
-    const only = values.only.split(",");
-    const unknown = only.find((name) => !parts.has(name));
-    if (unknown !== undefined) throw new RangeError(`--only does not know "${unknown}"`);
-    const rounds = countOf("--rounds", values.rounds);
-    const agents = values.agents === undefined ? undefined : countOf("--agents", values.agents);
-    return { only, rounds, agents, quick: values.quick, json: values.json };
-  } catch (error) {
-    console.error(`${error instanceof Error ? error.message : String(error)}\n${USAGE}`);
-    return process.exit(2);
-  }
+function parse() {
+  const { values } = parseArgs({
+    options: {
+      only: { type: "string", default: usualParts.join(",") },
+      rounds: { type: "string", default: "5" },
+      agents: { type: "string" },
+      quick: { type: "boolean", default: false },
+      json: { type: "boolean", default: false },
+    },
+  });
+  const only = values.only.split(",");
+  const unknown = only.find((name) => !parts.has(name));
+  if (unknown !== undefined) throw new RangeError(`--only does not know "${unknown}"`);
+  const rounds = countOf("--rounds", values.rounds);
+  const agents = values.agents === undefined ? undefined : countOf("--agents", values.agents);
+  return { only, rounds, agents, quick: values.quick, json: values.json };
 }
 
 function countOf(option: string, text: string): number {
@@ -93,7 +79,7 @@ function countOf(option: string, text: string): number {
   throw new RangeError(`${option} takes a whole number above 0`);
 }
 
-const { agents, json, only, quick, rounds } = parse();
+const { agents, json, only, quick, rounds } = parseOrExit(USAGE, parse);
 const say = (text: string): void => {
   if (!json) console.log(text);
 };

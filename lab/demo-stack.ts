@@ -13,6 +13,7 @@ import {
   removeStack,
   updateApi,
 } from "./demo-stack/tour.ts";
+import { parseOrExit } from "./support/arguments.ts";
 import { watchInterrupts } from "./support/interrupt.ts";
 
 const narrator = new Narrator((text) => process.stdout.write(text));
@@ -61,7 +62,7 @@ async function tour(swarm: HostSwarm, keep: boolean, signal: AbortSignal): Promi
 }
 
 function instructions(swarm: HostSwarm): string[] {
-  const [{ host, node }] = swarm.machines as [(typeof swarm.machines)[0]];
+  const { host, node } = swarm.machines[0]!;
   return [
     "",
     "The swarm runs until Ctrl-C. Try this in another terminal, as root:",
@@ -72,22 +73,13 @@ function instructions(swarm: HostSwarm): string[] {
   ];
 }
 
-function readArguments(): { keep: boolean } | undefined {
-  try {
-    return parseArgs({ options: { keep: { type: "boolean", default: false } } }).values;
-  } catch (error) {
-    console.error(`waggle: ${messageOf(error)}\nusage: npm run demo:stack [-- --keep]`);
-    return undefined;
-  }
-}
-
-const options = readArguments();
+const { values: options } = parseOrExit("usage: npm run demo:stack [-- --keep]", () =>
+  parseArgs({ options: { keep: { type: "boolean", default: false } } }),
+);
 // Some shells of root do not have these folders in their PATH, but `ip` and others are there.
 process.env["PATH"] = `${process.env["PATH"] ?? ""}:/usr/sbin:/sbin`;
 const missing = missingForShop();
-if (options === undefined) {
-  process.exitCode = 2;
-} else if (missing !== undefined) {
+if (missing !== undefined) {
   console.error(`waggle: the demo cannot run here: ${missing}`);
   console.error("The programs must only be installed. They need not run as services.");
   process.exitCode = 1;

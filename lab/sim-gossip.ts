@@ -12,6 +12,7 @@ import {
   type ScaleReport,
   type ScaleRun,
 } from "../packages/gossip-swim/benchmarks/scale/measure.ts";
+import { parseOrExit } from "./support/arguments.ts";
 
 type Run = Omit<ScaleRun, "onProgress">;
 
@@ -21,42 +22,37 @@ const usage =
   "       [--slow PERCENT] [--churn PERCENT] [--seed 1] [--minutes 5] [--json]";
 
 function parse(): { readonly runs: readonly Run[]; readonly json: boolean } {
-  try {
-    const { values } = parseArgs({
-      options: {
-        members: { type: "string", default: "1000" },
-        profile: { type: "string", default: "lan" },
-        loss: { type: "string", default: "0" },
-        slow: { type: "string", default: "0" },
-        churn: { type: "string", default: "0" },
-        seed: { type: "string", default: "1" },
-        minutes: { type: "string", default: "5" },
-        json: { type: "boolean", default: false },
-      },
-    });
-    const percent = { min: 0, max: 100 };
-    const common = {
-      seed: number(values.seed, "--seed", { min: 0, max: 1e15, whole: true }),
-      minutes: number(values.minutes, "--minutes", { min: 0.1, max: 10_000 }),
-      slowPercent: number(values.slow, "--slow", percent),
-      churnPercent: number(values.churn, "--churn", percent),
-    };
-    const sizes = { min: 2, max: 100_000, whole: true };
-    const runs = values.members.split(",").flatMap((members) =>
-      values.loss.split(",").flatMap((loss) =>
-        values.profile.split(",").map((name) => ({
-          ...common,
-          members: number(members, "--members", sizes),
-          lossPercent: number(loss, "--loss", percent),
-          profile: profileOf(name),
-        })),
-      ),
-    );
-    return { runs, json: values.json };
-  } catch (error) {
-    console.error(`${error instanceof Error ? error.message : String(error)}\n${usage}`);
-    return process.exit(2);
-  }
+  const { values } = parseArgs({
+    options: {
+      members: { type: "string", default: "1000" },
+      profile: { type: "string", default: "lan" },
+      loss: { type: "string", default: "0" },
+      slow: { type: "string", default: "0" },
+      churn: { type: "string", default: "0" },
+      seed: { type: "string", default: "1" },
+      minutes: { type: "string", default: "5" },
+      json: { type: "boolean", default: false },
+    },
+  });
+  const percent = { min: 0, max: 100 };
+  const common = {
+    seed: number(values.seed, "--seed", { min: 0, max: 1e15, whole: true }),
+    minutes: number(values.minutes, "--minutes", { min: 0.1, max: 10_000 }),
+    slowPercent: number(values.slow, "--slow", percent),
+    churnPercent: number(values.churn, "--churn", percent),
+  };
+  const sizes = { min: 2, max: 100_000, whole: true };
+  const runs = values.members.split(",").flatMap((members) =>
+    values.loss.split(",").flatMap((loss) =>
+      values.profile.split(",").map((name) => ({
+        ...common,
+        members: number(members, "--members", sizes),
+        lossPercent: number(loss, "--loss", percent),
+        profile: profileOf(name),
+      })),
+    ),
+  );
+  return { runs, json: values.json };
 }
 
 function profileOf(text: string): Run["profile"] {
@@ -117,7 +113,7 @@ function simulate(run: Run): Promise<ScaleReport> {
 }
 
 async function main(): Promise<void> {
-  const { runs, json } = parse();
+  const { runs, json } = parseOrExit(usage, parse);
   const row = (cells: readonly (string | number)[]): void => {
     console.log(`| ${cells.join(" | ")} |`);
   };

@@ -1,10 +1,10 @@
 // `npm run soak -- --only hosts`: faults on a real swarm of five hosts, while users change it. See CONTRIBUTING.md.
 import { randomInt } from "node:crypto";
 import { parseArgs } from "node:util";
-import { messageOf } from "@waggle/node/host";
 import { findPostgres, missingForHosts } from "@waggle/test-hosts";
 import { type CampaignOptions, runCampaign } from "./soak-hosts/campaign.ts";
 import { FAULTS } from "./soak-hosts/faults.ts";
+import { parseOrExit } from "./support/arguments.ts";
 import { watchInterrupts } from "./support/interrupt.ts";
 
 const NAMES = FAULTS.map(({ name }) => name);
@@ -49,13 +49,7 @@ function readOptions(): CampaignOptions {
 }
 
 async function main(): Promise<number> {
-  let options: CampaignOptions;
-  try {
-    options = readOptions();
-  } catch (error) {
-    console.error(`${messageOf(error)}\n${USAGE}`);
-    return 2;
-  }
+  const options = parseOrExit(USAGE, readOptions);
   // Some shells of root do not have these folders in their PATH, but `ip` and others are there.
   process.env["PATH"] = `${process.env["PATH"] ?? ""}:/usr/sbin:/sbin`;
   const missing =

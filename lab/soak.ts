@@ -18,8 +18,8 @@ import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { Worker } from "node:worker_threads";
 import type { SoakOrder, SoakReport } from "./soak/worker.ts";
-import { simulationNames, simulations } from "./soak/simulations.ts";
-import type { SimulationName } from "./soak/simulations.ts";
+import { type SimulationName, simulationNames, simulations } from "./soak/simulations.ts";
+import { parseOrExit } from "./support/arguments.ts";
 
 const ownNames = ["storage", "kill", "cluster", "gossip-fuzz"] as const;
 const storeSoak = new URL("../packages/raft-storage/test/soak.ts", import.meta.url).pathname;
@@ -57,52 +57,46 @@ interface Options {
   readonly replay: number | undefined;
 }
 
-function fail(message: string): never {
-  console.error(`${message}\n${usage}`);
-  process.exit(2);
-}
-
 function wholeNumber(text: string, flag: string): number {
-  if (!/^\d{1,15}$/.test(text)) fail(`${flag} takes a whole number`);
+  if (!/^\d{1,15}$/.test(text)) throw new RangeError(`${flag} takes a whole number`);
   return Number(text);
 }
 
 function parse(): Options {
-  try {
-    const { values } = parseArgs({
-      options: {
-        seeds: { type: "string" },
-        "swarm-seeds": { type: "string" },
-        first: { type: "string", default: "1" },
-        only: { type: "string" },
-        jobs: { type: "string", default: String(availableParallelism()) },
-        coverage: { type: "boolean", default: false },
-        replay: { type: "string" },
-        seconds: { type: "string" },
-      },
-    });
-    const chosen = simulationNames.filter(
-      (name) => values.only === undefined || values.only === name,
-    );
-    const own = ownNames.filter((name) => values.only === undefined || values.only === name);
-    if (chosen.length + own.length === 0) fail(`--only takes one of ${only}`);
-    const seeds = wholeNumber(values.seeds ?? "1000", "--seeds");
-    return {
-      seeds,
-      swarmSeeds: wholeNumber(values["swarm-seeds"] ?? String(seeds), "--swarm-seeds"),
-      killRounds: wholeNumber(values.seeds ?? KILL_ROUNDS, "--seeds"),
-      first: wholeNumber(values.first, "--first"),
-      only: chosen,
-      own,
-      clusterSeconds: Math.max(1, wholeNumber(values.seconds ?? CLUSTER_SECONDS, "--seconds")),
-      fuzzSeconds: Math.max(1, wholeNumber(values.seconds ?? FUZZ_SECONDS, "--seconds")),
-      jobs: Math.max(1, wholeNumber(values.jobs, "--jobs")),
-      coverage: values.coverage,
-      replay: values.replay === undefined ? undefined : wholeNumber(values.replay, "--replay"),
-    };
-  } catch (error) {
-    return fail(error instanceof Error ? error.message : String(error));
-  }
+  const { values } = parseArgs({
+    options: {
+      seeds: { type: "string" },
+      "swarm-seeds": { type: "string" },
+      first: { type: "string", default: "1" },
+      only: { type: "string" },
+      jobs: { type: "string", default: String(availableParallelism()) },
+      coverage: { type: "boolean", default: false },
+      replay: { type: "string" },
+      seconds: { type: "string" },
+    },
+  });
+  const chosen = simulationNames.filter(
+    (name) => values.only === undefined || values.only === name,
+  );
+  const own = ownNames.filter((name) => values.only === undefined || values.only === name);
+  if (chosen.length + own.length === 0) throw new RangeError(`--only takes one of ${only}`);
+  const isReplayable = chosen.length === 1 || values.only === "storage";
+  if (values.replay !== undefined && !isReplayable)
+    throw new RangeError(`--replay needs --only ${replayable}`);
+  const seeds = wholeNumber(values.seeds ?? "1000", "--seeds");
+  return {
+    seeds,
+    swarmSeeds: wholeNumber(values["swarm-seeds"] ?? String(seeds), "--swarm-seeds"),
+    killRounds: wholeNumber(values.seeds ?? KILL_ROUNDS, "--seeds"),
+    first: wholeNumber(values.first, "--first"),
+    only: chosen,
+    own,
+    clusterSeconds: Math.max(1, wholeNumber(values.seconds ?? CLUSTER_SECONDS, "--seconds")),
+    fuzzSeconds: Math.max(1, wholeNumber(values.seconds ?? FUZZ_SECONDS, "--seconds")),
+    jobs: Math.max(1, wholeNumber(values.jobs, "--jobs")),
+    coverage: values.coverage,
+    replay: values.replay === undefined ? undefined : wholeNumber(values.replay, "--replay"),
+  };
 }
 
 async function replay(name: SimulationName, seed: number): Promise<boolean> {
@@ -202,13 +196,10 @@ function soakOwn(name: (typeof ownNames)[number], options: Options): Promise<num
 if (parseArgs({ options: { only: { type: "string" } }, strict: false }).values.only === "hosts") {
   process.exit(await runOwn(hostsSoak, ...process.argv.slice(2)));
 }
-const options = parse();
+const options = parseOrExit(usage, parse);
 if (options.replay !== undefined) {
-  if (options.only.length === 0 && options.own[0] === "storage") {
-    process.exit(await runOwn(storeSoak, "storage", 1, options.replay));
-  }
   const [name] = options.only;
-  if (options.only.length !== 1 || name === undefined) fail(`--replay needs --only ${replayable}`);
+  if (name === undefined) process.exit(await runOwn(storeSoak, "storage", 1, options.replay));
   process.exit((await replay(name, options.replay)) ? 0 : 1);
 }
 let failed = 0;

@@ -1,5 +1,7 @@
-import { measurePlanning } from "../../packages/swarm-manager/benchmarks/measure-planning.ts";
-import type { PlanningFigures } from "../../packages/swarm-manager/benchmarks/measure-planning.ts";
+import {
+  measurePlanning,
+  type PlanningFigures,
+} from "../../packages/swarm-manager/benchmarks/measure-planning.ts";
 import type { PartOptions, Report } from "./figures.ts";
 import { type ApiFigures, CROWD, measureApi } from "./orchestration/api-figures.ts";
 

@@ -17,7 +17,6 @@ const ANSWERS_MS = 1500;
 const RESTART_DELAY = "3s";
 /** Accepts connections at once. A slow server with a short queue would drop some itself. */
 const SERVER = "require('net').createServer((socket) => socket.on('error', () => 0)).listen(80)";
-const TIMEOUT_MS = 60_000;
 
 /** The start times of one client's connections, in Unix milliseconds. */
 interface Connections {
@@ -82,11 +81,10 @@ async function killTasks(
 
 /** Waits until all replicas get connections. Returns the first process of one of them. */
 async function untilServing(worker: Host, connections: Connections): Promise<number> {
-  const options = { timeoutMs: TIMEOUT_MS };
-  const pids = await waitUntil("all replicas to run", () => firstProcesses(worker), options);
+  const pids = await waitUntil("all replicas to run", () => firstProcesses(worker));
   // The new one gets traffic before its server listens.
   await sleep(ANSWERS_MS);
-  await waitUntil("all connections to succeed", () => allSucceed(connections), options);
+  await waitUntil("all connections to succeed", () => allSucceed(connections));
   return pids[0]!;
 }
 

@@ -49,7 +49,7 @@ async function measurePath(
     return (answered > 0 && failures.length === 0) || undefined;
   };
   for (const { name, run } of EVENTS.filter((event) => !isQuick || event.isQuick === true)) {
-    await waitUntil("all requests to succeed", isSteady, { timeoutMs: 60_000, pollMs: 500 });
+    await waitUntil("all requests to succeed", isSteady, { pollMs: 500 });
     const startedMs = performance.now();
     const killedMs = await run(site);
     await sleep(1_000);

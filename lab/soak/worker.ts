@@ -1,7 +1,6 @@
 // A worker thread of `npm run soak`: runs the seeds that it receives, and returns the results.
 import { parentPort } from "node:worker_threads";
-import { simulations } from "./simulations.ts";
-import type { SimulationName } from "./simulations.ts";
+import { type SimulationName, simulations } from "./simulations.ts";
 
 /** Seeds to run. */
 export interface SoakOrder {

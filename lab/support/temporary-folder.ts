@@ -3,8 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 /** Creates a folder that is deleted with `opened`. */
-export async function temporaryFolder(opened: AsyncDisposableStack): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), "waggle-lab-"));
+export async function temporaryFolder(
+  opened: AsyncDisposableStack,
+  parent = tmpdir(),
+): Promise<string> {
+  const folder = await mkdtemp(join(parent, "waggle-lab-"));
   opened.defer(() => rm(folder, { recursive: true, force: true }));
   return folder;
 }

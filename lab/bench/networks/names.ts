@@ -53,7 +53,7 @@ export async function measureNames(
   const all = { node: [] as Figures[], dnsmasq: [] as Figures[] };
   // This also warms them up.
   for (const server of [ours, theirs])
-    await waitUntil("DNS answers", async () => answersIn(await ask(server)), { timeoutMs: 60_000 });
+    await waitUntil("DNS answers", async () => answersIn(await ask(server)));
   for (let round = 0; round < rounds; round++) {
     all.node.push(await measure(ask, ours));
     all.dnsmasq.push(await measure(ask, theirs));

@@ -41,7 +41,7 @@ export async function startWebServer(swarm: HostSwarm): Promise<WebServer> {
     ...["process", "nginx", "-e", "stderr", "-c", config],
   );
   const ask = () => rateOf(`${client.address}:${PUBLISHED_PORT}`, LOADS[0], 1, client.command([]));
-  await waitUntil("nginx to answer", ask, { timeoutMs: 60_000, pollMs: 500 });
+  await waitUntil("nginx to answer", ask, { pollMs: 500 });
   const id = await docker(manager, "service ps -q --filter desired-state=running web");
   const [task] = JSON.parse(await docker(manager, `inspect ${id}`)) as [InspectedTask];
   const ingress = task.NetworksAttachments.find(({ Network }) => Network.Spec.Name === "ingress")!;

@@ -1,7 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { type LocalNode, startSwarm, type TestSwarm, waitUntil } from "@waggle/local-swarm/testing";
 import { buildNode, USERS_NODE } from "../built-node.ts";
-import { openConnection } from "./requests.ts";
 
 /** Starts three managers of the built program, on the Node that runs npm. They measure the pauses of their event loops. */
 export async function startManagers(): Promise<TestSwarm> {
@@ -22,15 +21,10 @@ export async function longestPause(manager: LocalNode): Promise<number> {
   };
   const { length } = await logged();
   manager.signal("SIGUSR2");
-  return waitUntil("the longest pause", async () => (await logged())[length], {
-    timeoutMs: 60_000,
-  });
+  return waitUntil("the longest pause", async () => (await logged())[length]);
 }
 
 /** The Raft term increases with each election. */
-export async function termOf({ socketPath }: LocalNode): Promise<number> {
-  const connection = openConnection(socketPath);
-  const info = await connection.send<{ Swarm: { Raft: { Term: number } } }>("GET", "/info");
-  connection.close();
-  return info.Swarm.Raft.Term;
+export async function termOf({ client }: LocalNode): Promise<number> {
+  return (await client.info()).Swarm.Raft!.Term;
 }

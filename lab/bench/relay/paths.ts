@@ -65,7 +65,7 @@ export async function relayPaths({ directory, serverPort, opened }: PathOptions)
   });
   for (const relay of [entry, exit]) {
     const isComplete = async () => (await relay.stats()).processes === PROCESSES || undefined;
-    await waitUntil("the processes of the relay", isComplete, { timeoutMs: 60_000 });
+    await waitUntil("the processes of the relay", isComplete);
   }
   return { plain: entry.portOf("plain")!, tls: entry.portOf("tls")! };
 }

@@ -45,7 +45,7 @@ export async function startRelay(options: PathOptions, routes: number): Promise<
     certificates: hosts.map((id) => ({ id, chain, key })),
   });
   const isComplete = async () => (await relay.stats()).processes === PROCESSES || undefined;
-  await waitUntil("the processes of the relay", isComplete, { timeoutMs: 60_000 });
+  await waitUntil("the processes of the relay", isComplete);
   return {
     name: routes === 1 ? "relay" : `relay, ${routes} routes`,
     port: relay.portOf("https")!,
@@ -111,8 +111,6 @@ async function start(
     child.kill("SIGKILL");
     await ended;
   });
-  await waitUntil(name, async () => (await openIdle(port, "localhost", HOST)).destroy(), {
-    timeoutMs: 60_000,
-  });
+  await waitUntil(name, async () => (await openIdle(port, "localhost", HOST)).destroy());
   return { name, port, folder };
 }

@@ -89,6 +89,6 @@ async function killHost(site: Site): Promise<number> {
   const killedMs = Date.now();
   await site.hosts.get("h4").crash();
   const isDown = async () => (await site.docker("node ls")).includes("Down") || undefined;
-  await waitUntil("h4 to be down", isDown, { timeoutMs: 60_000, pollMs: 500 });
+  await waitUntil("h4 to be down", isDown, { pollMs: 500 });
   return killedMs;
 }
