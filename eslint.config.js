@@ -11,6 +11,7 @@ import {
   testingImports,
   USE_PLATFORM,
 } from "./scripts/import-rules.ts";
+import { labPathImports } from "./scripts/lab-imports.ts";
 import { layerRule } from "./scripts/layer-rule.ts";
 import { nodeLayers } from "./scripts/layers.ts";
 
@@ -40,9 +41,8 @@ const coreGlobals = [
 const exportAll = { selector: "ExportAllDeclaration", message: "Name what you export." };
 const exportDefault = { selector: "ExportDefaultDeclaration", message: "Named exports only." };
 
-/** The rules for what the files of a package may import. `no-restricted-imports` does not look at `import()`. */
-function imports(name, place) {
-  const setting = restrictedImports(name, place);
+/** The rules that forbid these imports. `no-restricted-imports` does not look at `import()`. */
+function forbid(setting) {
   const calls = setting[1].patterns.map(({ regex, message }) => ({
     selector: `ImportExpression[source.value=/${regex.replaceAll("/", "\\x2f")}/]`,
     message,
@@ -51,6 +51,18 @@ function imports(name, place) {
     "no-restricted-imports": setting,
     "no-restricted-syntax": ["error", exportAll, exportDefault, ...calls],
   };
+}
+
+/** The rules for what the files of a package may import. */
+function imports(name, place) {
+  return forbid(restrictedImports(name, place));
+}
+
+/** Forbids these files of the lab to import a package or an app by its path, except for `allowed`. */
+function labImports(files, allowed) {
+  const regex = `^(\\.\\./)+${allowed === undefined ? "" : `(?!${allowed})`}(packages|apps)/`;
+  const message = "Import an entry point of the package: see scripts/lab-imports.ts.";
+  return { files: [`lab/${files}`], rules: forbid(["error", { patterns: [{ regex, message }] }]) };
 }
 
 /** What the sources of a package may import, and what its cores may use. */
@@ -162,6 +174,8 @@ export default defineConfig(
   },
   Object.keys(allowedImports).flatMap(limitsOf),
   simulated,
+  labImports("**/*.{ts,mjs}"),
+  Object.entries(labPathImports).map(([file, allowed]) => labImports(file, allowed)),
   { plugins: { waggle: { rules: { layers: layerRule } } }, rules: { "waggle/layers": "error" } },
   {
     files: ["**/{test,benchmarks,examples}/**/*.ts", "{scripts,lab}/**/*.ts"],
