@@ -1,8 +1,8 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { findLeftovers, readTraces } from "@waggle/local-swarm/testing";
+import { readProc } from "../support/processes.ts";
 import type { Machine } from "./machine.ts";
-import { read } from "./replicas.ts";
 
 /** What belongs to a host with an Engine, also if it has never had a node. */
 const ENGINE_PROGRAMS = ["dockerd\n", "containerd\n"];
@@ -17,8 +17,8 @@ export async function recordHost(machine: Machine): Promise<() => Promise<string
     const { host, node } = machine;
     const traces = await findLeftovers(machine, before);
     const processes = (await host.processes())
-      .filter((pid) => pid !== node.pid && !ENGINE_PROGRAMS.includes(read(pid, "comm")))
-      .map((pid) => `process ${read(pid, "cmdline").replaceAll("\0", " ")}`);
+      .filter((pid) => pid !== node.pid && !ENGINE_PROGRAMS.includes(readProc(pid, "comm")))
+      .map((pid) => `process ${readProc(pid, "cmdline").replaceAll("\0", " ")}`);
     const folders = await listFolder(join(node.dataDirectory, "processes"));
     const files = (await machine.filesInMemory()).map((path) => `file ${path}`);
     return [...traces, ...processes, ...folders, ...files].map(

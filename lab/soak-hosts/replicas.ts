@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { allPids, readProc, statusOf } from "../support/processes.ts";
 import { MARK } from "./services.ts";
 
 /** A server that runs on a host, as a process or in a container. */
@@ -21,22 +21,11 @@ export function findReplicas(): Replica[] {
 /** The processes whose command line begins with these words, without their forks. */
 export function findProcesses(words: readonly string[]): Pick<Replica, "pid" | "env">[] {
   const start = `${words.join("\0")}\0`;
-  const all = readdirSync("/proc").filter(
-    (pid) => /^\d+$/.test(pid) && read(pid, "cmdline").startsWith(start),
-  );
+  const all = allPids().filter((pid) => readProc(pid, "cmdline").startsWith(start));
   return all.flatMap((pid) => {
-    if (all.includes(/^PPid:\s*(\d+)/m.exec(read(pid, "status"))?.[1] ?? pid)) return [];
-    const variables = read(pid, "environ").split("\0");
+    if (all.includes(statusOf(pid)?.parent ?? pid)) return [];
+    const variables = readProc(pid, "environ").split("\0");
     const env = new Map(variables.map((line) => line.split("=", 2) as [string, string]));
-    return [{ pid: Number(pid), env }];
+    return [{ pid, env }];
   });
-}
-
-/** Empty if the process has ended. */
-export function read(pid: number | string, file: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/${file}`, "utf8");
-  } catch {
-    return "";
-  }
 }

@@ -2,7 +2,7 @@ import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { type Machine, waitUntil } from "@waggle/local-swarm/testing";
 import type { Host } from "@waggle/test-hosts";
-import { residentMb } from "../process-usage.ts";
+import { readProc, residentKib } from "../../support/processes.ts";
 
 /** Megabytes by the name of the process. */
 export type Sizes = Record<string, number>;
@@ -25,7 +25,7 @@ export function withLiveHeap(program: readonly string[], host: Host): readonly s
 export async function residentSizes(machines: readonly Machine[]): Promise<Sizes> {
   const sizes: Sizes = {};
   for (const { pid, name } of await processesOf(machines))
-    sizes[name] = (unlessEnded(() => residentMb(pid)) ?? 0) + (sizes[name] ?? 0);
+    sizes[name] = ((residentKib(pid) ?? 0) * 1024) / 1e6 + (sizes[name] ?? 0);
   return sizes;
 }
 
@@ -50,20 +50,10 @@ async function processesOf(machines: readonly Machine[]): Promise<NamedProcess[]
     if (node.pid === undefined) throw new Error(`the ${node.name} has ended`);
     found.push({ host, pid: node.pid, name: node.name, isHelper: false });
     for (const pid of await host.processes()) {
-      const read = (name: string): string =>
-        unlessEnded(() => readFileSync(`/proc/${pid}/${name}`, "utf8")) ?? "";
-      if (pid === node.pid || read("environ").includes("WAGGLE_TASK_")) continue;
-      const isHelper = !read("cmdline").includes("relay.js");
+      if (pid === node.pid || readProc(pid, "environ").includes("WAGGLE_TASK_")) continue;
+      const isHelper = !readProc(pid, "cmdline").includes("relay.js");
       found.push({ host, pid, name: `${node.name}'s ${isHelper ? "helpers" : "relay"}`, isHelper });
     }
   }
   return found;
-}
-
-function unlessEnded<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }

@@ -1,5 +1,5 @@
-import { readFileSync } from "node:fs";
 import type { LocalNode } from "@waggle/local-swarm/testing";
+import { statusOf } from "../../support/processes.ts";
 import { longestPause } from "./managers.ts";
 
 /** What one step of a benchmark cost. Times are in milliseconds. */
@@ -21,6 +21,7 @@ export async function costOf(
   { managers, agentsPid }: StepProcesses,
   step: () => Promise<unknown>,
 ): Promise<StepCost> {
+  const cpuMsOf = (pid: number): number => statusOf(pid)!.cpuMs;
   const pids = [agentsPid, ...managers.map(({ pid }) => pid!)];
   await Promise.all(managers.map(longestPause));
   const before = pids.map(cpuMsOf);
@@ -30,10 +31,4 @@ export async function costOf(
   const [agents, ...others] = pids.map((pid, at) => cpuMsOf(pid) - before[at]!);
   const pauseMs = Math.max(...(await Promise.all(managers.map(longestPause))));
   return { elapsedMs, pauseMs, cpuMs: { managers: others, agents: agents! } };
-}
-
-/** Linux counts in hundredths of a second. */
-function cpuMsOf(pid: number): number {
-  const fields = readFileSync(`/proc/${pid}/stat`, "latin1").split(") ").at(-1)!.split(" ");
-  return 10 * (Number(fields[11]) + Number(fields[12]));
 }

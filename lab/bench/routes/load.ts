@@ -1,11 +1,12 @@
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { readdirSync, readFileSync, readlinkSync, realpathSync } from "node:fs";
+import { readlinkSync, realpathSync } from "node:fs";
 import { readFile, rm } from "node:fs/promises";
 import { connect as connectTcp } from "node:net";
 import { join } from "node:path";
 import { connect, createSecureContext, type TLSSocket } from "node:tls";
 import { promisify } from "node:util";
+import { allPids, residentKib, statusOf } from "../../support/processes.ts";
 import { p99 } from "../figures.ts";
 import { HOST } from "../relay/nginx.ts";
 
@@ -13,7 +14,6 @@ import { HOST } from "../relay/nginx.ts";
 export const LOADS = { "HTTP/1.1": ["--h1", "-c64"], "HTTP/2": ["-c16", "-m4"] } as const;
 
 /** The unit of processor times in `/proc`. */
-const MICROSECONDS_PER_TICK = 10_000;
 
 export interface Figures {
   readonly perSecond: number;
@@ -28,13 +28,13 @@ export async function runLoad(
   args: readonly string[],
 ): Promise<Figures> {
   const log = join(folder, "requests.tsv");
-  const before = usageOf(folder).ticks;
+  const before = usageOf(folder).cpuMs;
   const { stdout } = await promisify(execFile)(
     "h2load",
     [...args, `--log-file=${log}`, `--connect-to=${HOST}:${port}`, `https://localhost:${port}/`],
     { timeout: 60_000 },
   );
-  const ticks = usageOf(folder).ticks - before;
+  const cpuMs = usageOf(folder).cpuMs - before;
   // Each line has the start, the status, and the microseconds of a request.
   const requests = (await readFile(log, "utf8"))
     .trim()
@@ -46,23 +46,19 @@ export async function runLoad(
   return {
     perSecond: Number(/([\d.]+) req\/s/.exec(stdout)?.[1]),
     p99Ms: p99(requests.map(([, , microseconds]) => Number(microseconds))) / 1_000,
-    cpuMicroseconds: (ticks * MICROSECONDS_PER_TICK) / requests.length,
+    cpuMicroseconds: (cpuMs * 1_000) / requests.length,
   };
 }
 
 /** Processor time and resident memory of the processes that run in the folder. */
-export function usageOf(folder: string): { ticks: number; megabytes: number } {
-  const usage = { ticks: 0, megabytes: 0 };
+export function usageOf(folder: string): { cpuMs: number; megabytes: number } {
+  const usage = { cpuMs: 0, megabytes: 0 };
   const path = realpathSync(folder);
-  for (const pid of readdirSync("/proc").filter((name) => /^\d+$/.test(name))) {
+  for (const pid of allPids()) {
     try {
       if (readlinkSync(`/proc/${pid}/cwd`) !== path) continue;
-      const stat = readFileSync(`/proc/${pid}/stat`, "utf8")
-        .replace(/^.*\) /s, "")
-        .split(" ");
-      usage.ticks += Number(stat[11]) + Number(stat[12]);
-      const status = readFileSync(`/proc/${pid}/status`, "utf8");
-      usage.megabytes += Number(/VmRSS:\s*(\d+)/.exec(status)?.[1]) / 1_000;
+      usage.cpuMs += statusOf(pid)?.cpuMs ?? 0;
+      usage.megabytes += (residentKib(pid) ?? 0) / 1_000;
     } catch {
       // It has ended, or belongs to another user.
     }

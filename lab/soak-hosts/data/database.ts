@@ -1,7 +1,8 @@
 import { join } from "node:path";
 import { findPostgres } from "@waggle/test-hosts";
 import type { Machine } from "../machine.ts";
-import { findProcesses, read } from "../replicas.ts";
+import { readProc } from "../../support/processes.ts";
+import { findProcesses } from "../replicas.ts";
 import type { Swarm } from "../swarm.ts";
 import { CREATE_TABLE, DATABASE_COMMAND, DATABASE_PORT } from "./project.ts";
 import { Rows } from "./rows.ts";
@@ -63,7 +64,7 @@ export class Database {
     const { run } = this.#swarm;
     while (!isOver()) {
       // One may have ended and the next begun during the search.
-      const servers = this.findServers().filter(({ pid }) => read(pid, "cmdline") !== "");
+      const servers = this.findServers().filter(({ pid }) => readProc(pid, "cmdline") !== "");
       const hosts = servers.map(({ hostName }) => hostName);
       if (hosts.length > (this.mayUseOldCopy ? new Set(hosts).size : 1))
         run.fail(`two writers: the database runs on ${hosts.join(" and on ")}`);
