@@ -9,6 +9,11 @@ export const labPathImports: Readonly<Record<string, string>> = {
   "bench/throughput.ts": "packages/host-network/benchmarks/",
   "sim-gossip.ts": "packages/gossip-swim/benchmarks/",
   "soak/simulations.ts": "packages/[^/]+/test/simulation/",
+  // These play thousands of nodes with the private protocols and tasks of a node. `@waggle/node/internal` cannot export
+  // those, because the command line imports it and must not load a node.
+  "bench/fleet-agent.ts": "packages/node/src/testing/",
+  "bench/fleet-node.ts": "packages/node/src/",
+  "bench/idle/crowd.ts": "packages/node/src/",
   // The app is published as a bundle, and exports nothing.
   "support/interrupt.ts": "apps/swarm-node/src/processes/abort-with-npm",
   // This test watches the private tables of the API's fields, to find those that the comparison does not send.

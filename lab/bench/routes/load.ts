@@ -13,8 +13,6 @@ import { HOST } from "../relay/nginx.ts";
 /** Each with the arguments of h2load: 64 requests at a time. */
 export const LOADS = { "HTTP/1.1": ["--h1", "-c64"], "HTTP/2": ["-c16", "-m4"] } as const;
 
-/** The unit of processor times in `/proc`. */
-
 export interface Figures {
   readonly perSecond: number;
   readonly p99Ms: number;
