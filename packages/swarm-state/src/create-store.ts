@@ -5,7 +5,7 @@ import { StoreError } from "./errors.ts";
 import { Fork } from "./fork.ts";
 import { assert } from "./internal/assert.ts";
 import { CAPTURED_OBJECTS_PER_ENTRY, FORKS_MAX } from "./limits.ts";
-import { resolveOptions, type SwarmStoreOptions } from "./options.ts";
+import { type ResolvedOptions, resolveOptions, type SwarmStoreOptions } from "./options.ts";
 import { Pipeline } from "./pipeline.ts";
 import { readSnapshot, snapshotOf } from "./snapshot.ts";
 import type { ChangeEvent, FullSwarmStore, StateFork, Transaction, View } from "./store.ts";
@@ -45,7 +45,7 @@ class ReplicatedStore implements FullSwarmStore {
     timeUs: 0,
   };
   #pipeline: Pipeline;
-  readonly #options: ReturnType<typeof resolveOptions>;
+  readonly #options: ResolvedOptions;
   readonly #watchers: Watchers;
   readonly #forks = new Set<Fork>();
   /** States of snapshots that are not complete yet. */
@@ -83,12 +83,8 @@ class ReplicatedStore implements FullSwarmStore {
     if (this.#forks.size >= FORKS_MAX)
       throw new StoreError("busy", `${FORKS_MAX} forks of the state are open`);
     const onClose = (): void => void this.#forks.delete(fork);
-    const fork: Fork = new Fork({
-      tables: this.#state.tables,
-      index: this.#state.index,
-      now,
-      onClose,
-    });
+    const { tables, index } = this.#state;
+    const fork: Fork = new Fork({ tables, index, now, onClose });
     this.#forks.add(fork);
     return fork;
   }
@@ -140,12 +136,8 @@ class ReplicatedStore implements FullSwarmStore {
     const capture = new Capture(this.#state.tables);
     this.#captures.add(capture);
     this.#collect();
-    const position = {
-      index: this.#state.index,
-      lineage: this.#state.lineage,
-      timeUs: this.#state.timeUs,
-    };
-    return snapshotOf(capture, position);
+    const { index, lineage, timeUs } = this.#state;
+    return snapshotOf(capture, { index, lineage, timeUs });
   }
 
   /** Advances the captures, so that also one that is never read comes to an end. */

@@ -37,7 +37,7 @@ interface InFlight {
   readonly data: Uint8Array;
   readonly changes: readonly Change[];
   /** The transaction's own caller, and callers that read its changes without writing. Emptied when they are settled. */
-  waiters: Waiter[];
+  readonly waiters: Waiter[];
   /** The proposer does not know whether the entry is in the log. Its changes stay in the head, since it may be. */
   unknown: boolean;
 }
@@ -138,7 +138,7 @@ export class Pipeline {
       if (effective) this.#settle(entry);
       else this.#void(entry);
     } else if (effective && this.#inFlight.size > 0) {
-      this.#cut([...this.#inFlight.values()], () => superseded());
+      this.#cut([...this.#inFlight.values()], superseded);
     }
   }
 
@@ -256,7 +256,7 @@ export class Pipeline {
     const lost = [...this.#inFlight.values()].filter(
       (other) => other.token < entry.token && other.unknown,
     );
-    this.#cut([...lost, ...later], () => superseded());
+    this.#cut([...lost, ...later], superseded);
   }
 
   #settle(entry: InFlight): void {
@@ -264,9 +264,7 @@ export class Pipeline {
     if (this.#newest === entry) this.#newest = undefined;
     this.#inFlightBytes -= entry.data.length;
     this.#head.release(entry.token, entry.changes);
-    const waiters = entry.waiters;
-    entry.waiters = [];
-    for (const waiter of waiters) waiter.resolve();
+    for (const waiter of entry.waiters.splice(0)) waiter.resolve();
   }
 
   /**
@@ -286,9 +284,7 @@ export class Pipeline {
   }
 
   #reject(entry: InFlight, error: () => StoreError): void {
-    const waiters = entry.waiters;
-    entry.waiters = [];
-    for (const waiter of waiters) waiter.reject(error());
+    for (const waiter of entry.waiters.splice(0)) waiter.reject(error());
   }
 
   /** The transaction and all later ones, which were built on it. */

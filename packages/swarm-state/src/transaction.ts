@@ -15,6 +15,15 @@ import type { TableReader } from "./tables/table.ts";
 import { overlayTables, type TablesOf } from "./tables/tables.ts";
 import { TablesView } from "./view.ts";
 
+const ADDRESS_HOLDERS = ["task", "node", "service"] as const;
+
+/** The net change of two successive changes to one object. */
+const NET_CHANGE = {
+  create: { create: "create", update: "create" },
+  update: { create: "update", update: "update" },
+  delete: { create: "update", update: "update" },
+} as const;
+
 /** What a transaction starts with. */
 export interface TransactionSetup {
   /** The speculative state: committed objects and changes in flight. */
@@ -180,15 +189,6 @@ export class OpenTransaction extends TablesView implements Transaction {
     if (!this.#open) throw new StoreError("misuse", "the transaction has ended");
   }
 }
-
-const ADDRESS_HOLDERS = ["task", "node", "service"] as const;
-
-/** The net change of two successive changes to one object. */
-const NET_CHANGE = {
-  create: { create: "create", update: "create" },
-  update: { create: "update", update: "update" },
-  delete: { create: "update", update: "update" },
-} as const;
 
 function notFound(kind: string, id: string): StoreError {
   return new StoreError("not-found", `no ${kind} ${id}`);

@@ -56,7 +56,7 @@ export class Watchers {
 class EventQueue {
   readonly #eventsMax: number;
   #events: ChangeEvent[] = [];
-  #readers: ((result: IteratorResult<ChangeEvent, undefined>) => void)[] = [];
+  readonly #readers: ((result: IteratorResult<ChangeEvent, undefined>) => void)[] = [];
   #closed = false;
 
   constructor(eventsMax: number) {
@@ -86,8 +86,6 @@ class EventQueue {
   close(): void {
     this.#closed = true;
     this.#events = [];
-    const readers = this.#readers;
-    this.#readers = [];
-    for (const reader of readers) reader({ done: true, value: undefined });
+    for (const reader of this.#readers.splice(0)) reader({ done: true, value: undefined });
   }
 }

@@ -3,6 +3,9 @@ import { list, textMap } from "../schema/composites.ts";
 import { integer, matching, number, text } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 
+/** User-defined metadata, as in Docker. */
+export type Labels = Readonly<Record<string, string>>;
+
 const ID_PATTERN = /^[0-9a-z]{25}$/;
 
 /** Whether `id` has the format of an object id: 25 characters `[0-9a-z]`. */
@@ -29,6 +32,3 @@ export const wireGuardKey: Schema<string> = matching(
   /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/,
   "32 bytes in base64",
 );
-
-/** User-defined metadata, as in Docker. */
-export type Labels = Readonly<Record<string, string>>;

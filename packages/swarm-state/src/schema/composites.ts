@@ -21,18 +21,16 @@ export function record<T>(fields: Fields<T>): Schema<T> {
       }
       return result as T;
     },
-    ...(versioned.length === 0
-      ? {}
-      : {
-          newest: (value: T): NewContent | undefined => {
-            let newest: NewContent | undefined;
-            for (const [key, field] of versioned) {
-              const found = field.newest?.(value[key as keyof T]);
-              if (found !== undefined) newest = newerOf(newest, within(key, found));
-            }
-            return newest;
-          },
-        }),
+    ...(versioned.length > 0 && {
+      newest: (value: T): NewContent | undefined => {
+        let newest: NewContent | undefined;
+        for (const [key, field] of versioned) {
+          const found = field.newest?.(value[key as keyof T]);
+          if (found !== undefined) newest = newerOf(newest, within(key, found));
+        }
+        return newest;
+      },
+    }),
   };
 }
 
@@ -69,12 +67,10 @@ export function optional<T>(
       const item = schema.read(value, path);
       return isEmpty(item) ? undefined : item;
     },
-    ...(isVersioned
-      ? {
-          newest: (value: T | undefined): NewContent | undefined =>
-            value === undefined ? undefined : newerOf(whole, schema.newest?.(value)),
-        }
-      : {}),
+    ...(isVersioned && {
+      newest: (value: T | undefined): NewContent | undefined =>
+        value === undefined ? undefined : newerOf(whole, schema.newest?.(value)),
+    }),
   };
 }
 
@@ -125,15 +121,13 @@ export function list<T>(item: Schema<T>, itemsMax: number): Schema<readonly T[]>
       if (!Array.isArray(value) || value.length > itemsMax) return fail(path, expected);
       return value.map((each: unknown, i) => item.read(each, `${path}[${i}]`));
     },
-    ...(item.newest === undefined
-      ? {}
-      : {
-          newest: (value: readonly T[]): NewContent | undefined => {
-            let newest: NewContent | undefined;
-            for (const each of value) newest = newerOf(newest, item.newest?.(each));
-            return newest;
-          },
-        }),
+    ...(item.newest !== undefined && {
+      newest: (value: readonly T[]): NewContent | undefined => {
+        let newest: NewContent | undefined;
+        for (const each of value) newest = newerOf(newest, item.newest?.(each));
+        return newest;
+      },
+    }),
   };
 }
 

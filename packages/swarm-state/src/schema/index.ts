@@ -17,7 +17,7 @@ export { serviceSchema, serviceSpecSchema } from "../objects/service.ts";
 export { stackServiceSchema } from "../objects/revision.ts";
 export { deploymentSchema } from "../objects/stack.ts";
 export { taskSchema, taskStatusSchema } from "../objects/task.ts";
-export { dependencySchema } from "../session/message-schemas.ts";
+export { dependencySchema } from "../session/dependencies.ts";
 export { trustSchema } from "../session/trust.ts";
 export { attachedContainerSchema, attachmentSchema } from "../objects/attachment.ts";
 export { actionSchema } from "../codec/entry.ts";

@@ -9,33 +9,9 @@ import {
   SESSION_VALUES_MAX,
 } from "../limits.ts";
 import { fail, type Schema, ShapeError } from "../schema/schema.ts";
-import type { Dependency } from "./dependencies.ts";
-import {
-  agentMessageSchema,
-  dependencySchema,
-  dispatcherMessageSchema,
-} from "./message-schemas.ts";
+import { type Dependency, dependencySchema } from "./dependencies.ts";
+import { agentMessageSchema, dispatcherMessageSchema } from "./message-schemas.ts";
 import type { AgentMessage, DispatcherMessage } from "./messages.ts";
-
-/**
- * Encodings of frozen dependencies. They are cached because each member of a network is sent to every node of that
- * network.
- */
-const encodings = new WeakMap<Dependency, Uint8Array>();
-
-/**
- * Encodes a dependency as JSON in UTF-8. A frozen one is checked and encoded only once. `at` is its position in the
- * message, for the {@link ShapeError}.
- */
-function encodeDependency(dependency: Dependency, at: number): Uint8Array {
-  const kept = encodings.get(dependency);
-  if (kept !== undefined) return kept;
-  const isFrozen = isFrozenPlain(dependency, PLAIN_VALUES_MAX);
-  dependencySchema.check(dependency, `dependencies[${at}]`);
-  const data = encodeUtf8(JSON.stringify(dependency));
-  if (isFrozen && data.length <= KEPT_ENCODING_BYTES_MAX) encodings.set(dependency, data);
-  return data;
-}
 
 /**
  * First byte of a message. Raised when the format changes, so that older releases refuse the message instead of
@@ -44,6 +20,12 @@ function encodeDependency(dependency: Dependency, at: number): Uint8Array {
 const SESSION_VERSION = 1;
 
 const COMMA = 0x2c;
+
+/**
+ * Encodings of frozen dependencies. They are cached because each member of a network is sent to every node of that
+ * network.
+ */
+const encodings = new WeakMap<Dependency, Uint8Array>();
 
 /**
  * Encodes a message of an agent: a version byte, then JSON in UTF-8.
@@ -58,9 +40,7 @@ export function encodeAgentMessage(message: AgentMessage): Uint8Array {
  * @throws SessionCodecError for any input that is not a valid message.
  */
 export function decodeAgentMessage(data: Uint8Array): AgentMessage {
-  const value = parse(data);
-  check(value, agentMessageSchema);
-  return value as AgentMessage;
+  return decode(data, agentMessageSchema);
 }
 
 /**
@@ -78,9 +58,7 @@ export function encodeDispatcherMessage(message: DispatcherMessage): Uint8Array 
 
 /** Decodes and checks a message of a dispatcher, like {@link decodeAgentMessage}. @throws SessionCodecError */
 export function decodeDispatcherMessage(data: Uint8Array): DispatcherMessage {
-  const value = parse(data);
-  check(value, dispatcherMessageSchema);
-  return value as DispatcherMessage;
+  return decode(data, dispatcherMessageSchema);
 }
 
 function encode(message: object, schema: Schema<unknown>): Uint8Array {
@@ -91,10 +69,30 @@ function encode(message: object, schema: Schema<unknown>): Uint8Array {
   return data;
 }
 
+function decode<T>(data: Uint8Array, schema: Schema<T>): T {
+  const value = parse(data);
+  check(value, schema);
+  return value as T;
+}
+
 function encodeAll(dependencies: readonly Dependency[]): Uint8Array[] {
   if (dependencies.length > SESSION_ITEMS_MAX)
     fail("dependencies", `a list of at most ${SESSION_ITEMS_MAX} items`);
   return dependencies.map(encodeDependency);
+}
+
+/**
+ * Encodes a dependency as JSON in UTF-8. A frozen one is checked and encoded only once. `at` is its position in the
+ * message, for the {@link ShapeError}.
+ */
+function encodeDependency(dependency: Dependency, at: number): Uint8Array {
+  const kept = encodings.get(dependency);
+  if (kept !== undefined) return kept;
+  const isFrozen = isFrozenPlain(dependency, PLAIN_VALUES_MAX);
+  dependencySchema.check(dependency, `dependencies[${at}]`);
+  const data = encodeUtf8(JSON.stringify(dependency));
+  if (isFrozen && data.length <= KEPT_ENCODING_BYTES_MAX) encodings.set(dependency, data);
+  return data;
 }
 
 /** Adds a last field to an encoded message: a list of encoded items. */

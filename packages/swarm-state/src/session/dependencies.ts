@@ -1,4 +1,4 @@
-import { list, optional, record } from "../schema/composites.ts";
+import { list, optional, record, variants } from "../schema/composites.ts";
 import { flag, integer, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { LIST_ITEMS_MAX } from "../limits.ts";
@@ -120,16 +120,15 @@ const endpointSchema = record<NetworkService>({
   proxyProtocol: optional(integer(1, 2)),
 });
 
-export const dependencySchemas: {
-  readonly [K in Dependency["kind"]]: Schema<Extract<Dependency, { readonly kind: K }>>;
-} = {
-  secret: secretSchema,
-  config: configSchema,
-  network: networkSchema,
-  member: memberSchema,
-  endpoint: endpointSchema,
-  site: siteSchema,
-};
+/** Schema of {@link Dependency}. */
+export const dependencySchema: Schema<Dependency> = variants<Dependency, "kind">("kind", {
+  secret: { schema: secretSchema },
+  config: { schema: configSchema },
+  network: { schema: networkSchema },
+  member: { schema: memberSchema },
+  endpoint: { schema: endpointSchema },
+  site: { schema: siteSchema },
+});
 
 /** Key of a dependency: its kind, a slash, its id. */
 export function dependencyKey({ kind, id }: Pick<Dependency, "kind" | "id">): string {

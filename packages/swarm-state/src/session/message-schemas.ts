@@ -6,7 +6,7 @@ import { count, longText, objectId, shortText } from "../objects/fields.ts";
 import type { ObjectMeta } from "../objects/meta.ts";
 import { nodeDescriptionSchema } from "../objects/node.ts";
 import { type Task, taskSchema, taskStatusSchema } from "../objects/task.ts";
-import { type Dependency, dependencySchemas } from "./dependencies.ts";
+import { dependencySchema } from "./dependencies.ts";
 import type {
   AgentMessage,
   Assignments,
@@ -47,16 +47,6 @@ const storedTask: Schema<Task> = {
     storedMeta.check(value, path);
   },
 };
-
-/** Schema of {@link Dependency}. */
-export const dependencySchema: Schema<Dependency> = variants<Dependency, "kind">("kind", {
-  secret: { schema: dependencySchemas.secret },
-  config: { schema: dependencySchemas.config },
-  network: { schema: dependencySchemas.network },
-  member: { schema: dependencySchemas.member },
-  endpoint: { schema: dependencySchemas.endpoint },
-  site: { schema: dependencySchemas.site },
-});
 
 const assignmentFields = {
   type: oneOf(["assignments"]),

@@ -15,6 +15,15 @@ import {
   sizedKey,
 } from "./subnet-index.ts";
 
+/** Which routes {@link findHostRoute} looks for. */
+export interface HostRouteSearch {
+  /** A subnet with a prefix length from 8 to 28, or to 124 for IPv6. */
+  readonly subnet: string;
+  readonly isDirect: boolean;
+  /** `true`: routes that contain the subnet and more. `false`: routes that are the subnet or a part of it. */
+  readonly isWider: boolean;
+}
+
 /** Finds one node with a route that overlaps a subnet. */
 export function findHostRoute(
   view: View,
@@ -64,15 +73,6 @@ export function hasNodeAddressIn(view: View, subnet: string): boolean {
   return blocksOf(bits, level).some(
     (block) => view.countBy("node", "subnet", `address/${block}`) > 0,
   );
-}
-
-/** Which routes {@link findHostRoute} looks for. */
-export interface HostRouteSearch {
-  /** A subnet with a prefix length from 8 to 28, or to 124 for IPv6. */
-  readonly subnet: string;
-  readonly isDirect: boolean;
-  /** `true`: routes that contain the subnet and more. `false`: routes that are the subnet or a part of it. */
-  readonly isWider: boolean;
 }
 
 function* widerKeys({ space, bits }: Range): Generator<string> {
