@@ -54,7 +54,7 @@ export type { RouteCertificate, RouteReads, RouteView } from "./features/routes/
 export { type OwnCertificate, ownCertificateOf } from "./rules/routes/sites.ts";
 export { createManager, type Manager } from "./manager/manager.ts";
 export type { FailingWork } from "./loop/reconcilers.ts";
-export type { ManagerOptions } from "./manager/options.ts";
+export type { EndReason, ManagerOptions } from "./manager/options.ts";
 export type { Grant, Promotion } from "./membership/certificate-calls.ts";
 export type { CertificateService } from "./membership/certificate-service.ts";
 export type {
@@ -67,7 +67,6 @@ export type {
 export type { Applicant, NodeChain } from "./authority/issue.ts";
 export { isKeyOfNode, type ProvenKey } from "./authority/node-key.ts";
 export type { RootRequest } from "./authority/root-rotation.ts";
-export type { EndReason } from "./manager/follow-raft.ts";
 export type { Joiner, JoinService } from "./membership/join-service.ts";
 export { createLocalRaft } from "./manager/local-raft.ts";
 export type { ManagerChannels } from "./ports/manager-channels.ts";

@@ -6,6 +6,9 @@ import { ID_LENGTH_MAX } from "./limits.ts";
 /** An id in a request. */
 export const requestId: Schema<string> = text(ID_LENGTH_MAX);
 
+/** Text of any length. If a limit applies, the method checks it. */
+export const anyText: Schema<string> = text(Infinity);
+
 /** Checks and normalises a request or a part of it. @throws ControlError `invalid-argument` that names the field. */
 export function readParameters<T>(schema: Schema<T>, name: string, value: unknown): T {
   return checked(() => schema.read(value, name));

@@ -98,7 +98,8 @@ export class AuthorityReconciler implements LeaderReconciler {
       return [this.#gossipStep(secured), ...this.#certificateSteps(view, secured)];
     const cluster = clusterOf(view);
     if (cluster === undefined || stateVersionOf(view) < AUTHORITY_STATE_VERSION) return [];
-    return [{ dueMs: 0, take: (nowMs) => createAuthority(cluster, nowMs, this.#options) }];
+    const { crypto, sharedSecret } = this.#options;
+    return [{ dueMs: 0, take: (nowMs) => createAuthority(cluster, nowMs, crypto, sharedSecret) }];
   }
 
   #gossipStep(cluster: SecuredCluster): Step {

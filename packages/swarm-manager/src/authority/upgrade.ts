@@ -9,10 +9,8 @@ export const AUTHORITY_STATE_VERSION = 4;
 export function createAuthority(
   cluster: Cluster,
   nowMs: number,
-  {
-    crypto,
-    sharedSecret,
-  }: { readonly crypto: CryptoPort; readonly sharedSecret?: string | undefined },
+  crypto: CryptoPort,
+  sharedSecret: string | undefined,
 ): SecuredCluster {
   const { root, key } = crypto.createRoot();
   const upgrade =

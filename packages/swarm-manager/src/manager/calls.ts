@@ -1,6 +1,6 @@
 import type { Client } from "@waggle/swarm-state/calls";
 import { withDeadline } from "@waggle/swarm-state/internal";
-import { flag, list, number, optional, record, text } from "@waggle/swarm-state/schema";
+import { flag, list, number, optional, record } from "@waggle/swarm-state/schema";
 import type { Schema } from "@waggle/swarm-state/schema";
 import { WRITE_METHODS } from "../api/control-methods.ts";
 import type { Clock } from "../clock.ts";
@@ -8,7 +8,7 @@ import { DISPATCHER_CALLS } from "../dispatcher/leader-calls.ts";
 import type { FailingWork, WorkSelection } from "../loop/reconcilers.ts";
 import { CERTIFICATE_CALLS, type CertificateCalls } from "../membership/certificate-calls.ts";
 import type { ManagerChannels } from "../ports/manager-channels.ts";
-import { type CallOptions, managerClient } from "../requests.ts";
+import { anyText, type CallOptions, managerClient } from "../requests.ts";
 import type { LeaderRoute } from "./leader-route.ts";
 import { FAILING_WORK_ANSWER_MS } from "./limits.ts";
 
@@ -24,8 +24,6 @@ interface PeerCalls {
     readonly answer: Schema<readonly FailingWork[]>;
   };
 }
-
-const anyText = text(Infinity);
 
 const PEER_CALLS: PeerCalls = {
   getStateVersion: { answer: number() },

@@ -2,6 +2,7 @@ import type { Dispatcher } from "../dispatcher/dispatcher.ts";
 import type { Leadership } from "./leadership.ts";
 import type { PeerDirectory } from "../membership/peer-directory.ts";
 import type { RaftPort, RaftPortEvent } from "../ports/raft.ts";
+import type { EndReason } from "./options.ts";
 
 /** Options of {@link followRaft}. */
 export interface FollowRaftOptions {
@@ -11,12 +12,6 @@ export interface FollowRaftOptions {
   readonly dispatcher: Pick<Dispatcher, "announce">;
   readonly onEnded: (reason: EndReason) => void;
 }
-
-/**
- * Why this node stopped being a manager. `removed`: it was removed from the Raft group. Otherwise its log or its state
- * machine failed.
- */
-export type EndReason = "removed" | { readonly error: unknown };
 
 /**
  * Reacts to events of the Raft group: starts and stops the services of the leader, and updates the directory of

@@ -1,8 +1,6 @@
-import type { Availability, SwarmStore } from "@waggle/swarm-state";
-import type { NewClusterSettings } from "../control/validate/cluster.ts";
 import type { NodeMonitor } from "../liveness/node-monitor.ts";
 import type { Logger } from "../logger.ts";
-import { createPlannerLoop, type PlannerRun } from "../loop/planner-loop.ts";
+import { createPlannerLoop } from "../loop/planner-loop.ts";
 import {
   type FailingWork,
   type LeaderReconciler,
@@ -12,30 +10,22 @@ import {
 } from "../loop/reconcilers.ts";
 import { initialiseCluster } from "../membership/initialise-cluster.ts";
 import { setManagerMembership } from "../membership/joining.ts";
-import type { KnownManager } from "../membership/peer-directory.ts";
+import type { PeerDirectory } from "../membership/peer-directory.ts";
 import { createPlanners } from "../planner/create-planners.ts";
 import type { SteadyClock } from "../steady-clock.ts";
+import type { ManagerOptions } from "./options.ts";
 
 /** Options of {@link createLeadership}. */
-export interface LeadershipOptions {
-  readonly store: SwarmStore;
+export interface LeadershipOptions extends Pick<
+  ManagerOptions,
+  "self" | "store" | "availability" | "hostname" | "newCluster" | "newId" | "onPlannerRun"
+> {
   readonly monitor: NodeMonitor;
   /** Called at the beginning of each leadership. */
   readonly createReconcilers: () => readonly LeaderReconciler[];
-  /** This manager. If the swarm has no state yet, it becomes its first node. */
-  readonly self: KnownManager;
-  readonly asFirst: {
-    readonly availability: Availability;
-    readonly hostname: string | undefined;
-  };
-  /** Settings of the swarm, if this node creates it. */
-  readonly newCluster: NewClusterSettings;
-  /** Returns the members of the Raft group with their nodes. */
-  readonly members: () => readonly KnownManager[];
-  readonly newId: () => string;
+  readonly peers: Pick<PeerDirectory, "all">;
   readonly clock: SteadyClock;
   readonly logger: Logger;
-  readonly onPlannerRun?: ((run: PlannerRun) => void) | undefined;
 }
 
 /**
@@ -91,10 +81,10 @@ export function createLeadership(options: LeadershipOptions): Leadership {
  * Records the address of this manager if it changed.
  */
 async function completeState(options: LeadershipOptions): Promise<void> {
-  const { store, self, asFirst, newCluster, members, newId } = options;
+  const { store, self, availability = "active", hostname, newCluster, peers, newId } = options;
   if (store.view().count("cluster") === 0) {
     const { nodeId: id, raftId, address } = self;
-    const node = { id, raftId, address, ...asFirst };
+    const node = { id, raftId, address, availability, hostname };
     await initialiseCluster(store, { ...newCluster, node, newId });
     return;
   }
@@ -103,7 +93,7 @@ async function completeState(options: LeadershipOptions): Promise<void> {
   if (own !== undefined && own.address !== self.address) {
     await setManagerMembership(store, self.nodeId, { ...own, address: self.address });
   }
-  for (const { nodeId, raftId, address } of members()) {
+  for (const { nodeId, raftId, address } of peers.all()) {
     const node = store.view().get("node", nodeId);
     if (node === undefined || node.manager !== undefined || node.spec.role !== "manager") continue;
     await setManagerMembership(store, nodeId, { raftId, address });

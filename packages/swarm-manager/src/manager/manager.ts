@@ -1,4 +1,5 @@
 import type { SwarmStore } from "@waggle/swarm-state";
+import { orAborted, withResolvers } from "@waggle/swarm-state/internal";
 import { contentTooNew } from "../api/content-too-new.ts";
 import type { FullControlApi } from "../api/control-api.ts";
 import { WRITE_METHODS } from "../api/control-methods.ts";
@@ -11,14 +12,14 @@ import type { CertificateService } from "../membership/certificate-service.ts";
 import type { JoinService } from "../membership/join-service.ts";
 import { createPeerDirectory, type KnownManager } from "../membership/peer-directory.ts";
 import { isRaftMember } from "../membership/raft-membership.ts";
-import type { RaftPort, RaftPortEvent } from "../ports/raft.ts";
+import type { RaftPort } from "../ports/raft.ts";
 import { managerClient } from "../requests.ts";
 import { createSteadyClock } from "../steady-clock.ts";
 import { type AskPeersOptions, askStateVersions, findQuorum } from "./ask-peers.ts";
-import { type EndReason, followRaft } from "./follow-raft.ts";
+import { followRaft } from "./follow-raft.ts";
 import type { LeaderRoute } from "./leader-route.ts";
 import { LogWatch } from "./log-watch.ts";
-import type { ManagerOptions } from "./options.ts";
+import type { EndReason, ManagerOptions } from "./options.ts";
 import { createServices } from "./services.ts";
 
 /** A manager of a swarm, leader or follower. */
@@ -119,20 +120,18 @@ function forwardTo(
 
 /** Calls `changed` when there is a new leader, and when this manager can write as leader. */
 function onLeaderChanged(raft: RaftPort, changed: () => void): () => void {
-  return raft.subscribe((event: RaftPortEvent) => {
+  return raft.subscribe((event) => {
     if (event.type === "leading") changed();
     if (event.type === "role" && event.leader !== undefined) changed();
   });
 }
 
 async function untilInitialised(store: SwarmStore, signal: AbortSignal): Promise<void> {
-  let wake = (): void => undefined;
-  const onChange = (): void => wake();
-  const unsubscribe = store.subscribe(onChange);
-  signal.addEventListener("abort", onChange, { once: true });
-  while (!signal.aborted && store.view().count("cluster") === 0)
-    await new Promise<void>((resolve) => (wake = resolve));
-  unsubscribe();
-  signal.removeEventListener("abort", onChange);
-  signal.throwIfAborted();
+  const initialised = withResolvers<undefined>();
+  const check = (): void => {
+    if (store.view().count("cluster") > 0) initialised.resolve(undefined);
+  };
+  const unsubscribe = store.subscribe(check);
+  check();
+  await orAborted(initialised.promise, signal).finally(unsubscribe);
 }

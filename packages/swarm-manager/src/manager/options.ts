@@ -12,7 +12,12 @@ import type { ManagerChannels } from "../ports/manager-channels.ts";
 import type { RaftPort } from "../ports/raft.ts";
 import type { OpenData, OpenVolumes } from "../ports/volumes.ts";
 import type { NextTime } from "../rules/schedules/times.ts";
-import type { EndReason } from "./follow-raft.ts";
+
+/**
+ * Why this node stopped being a manager. `removed`: it was removed from the Raft group. Otherwise its log or its state
+ * machine failed.
+ */
+export type EndReason = "removed" | { readonly error: unknown };
 
 /** Options of {@link createManager}. */
 export interface ManagerOptions {

@@ -16,8 +16,7 @@ import { CERTIFICATE_CALLS } from "../membership/certificate-calls.ts";
 import { Certificates } from "../membership/certificate-service.ts";
 import { createJoinService, type JoinService } from "../membership/join-service.ts";
 import type { PeerDirectory } from "../membership/peer-directory.ts";
-import { createRaftMembership, isRaftMember } from "../membership/raft-membership.ts";
-import { retireMember } from "../membership/retire-member.ts";
+import { createRaftMembership } from "../membership/raft-membership.ts";
 import { nodeRoleReconciler } from "../membership/role-reconciler.ts";
 import { StateVersionReconciler } from "../membership/state-version-reconciler.ts";
 import type { RaftPort } from "../ports/raft.ts";
@@ -48,41 +47,33 @@ export function createServices(
   clock: SteadyClock,
   peers: PeerDirectory,
 ): Services {
-  const { self, store, raft, gossip, channels, crypto, newId, logger = silentLogger } = options;
-  const { admitWrite, sharedSecret, issuer, nextTime, openData, clock: systemClock } = options;
+  const { self, store, raft, gossip, channels, crypto, logger = silentLogger } = options;
   const barrier = (): Promise<void> => passBarrier(raft);
-  const shared = { store, newId, clock, systemClock, issuer, nextTime, openData, logger, barrier };
+  const shared = { ...options, clock, systemClock: options.clock, peers, logger, barrier };
   const stateVersion = (): number =>
     options.holdStateVersion === true ? stateVersionOf(store.view()) : STATE_VERSION;
   const membership = createRaftMembership(raft, peers);
-  const monitor = createNodeMonitor({ ...shared, gossip });
-  const versions = new StateVersionReconciler({ store, raft });
+  const monitor = createNodeMonitor(shared);
+  const versions = new StateVersionReconciler(shared);
   const service = createLeaderService({
     store,
     sessions: monitor,
     now: () => clock.now(),
     onAnnounced: (from) => versions.announced(from.managerId, from.stateVersion ?? 1),
   });
-  const managers = () => viewManagers(store, raft, gossip);
   const controlled = {
     ...shared,
-    managers,
     membership,
-    admitWrite,
-    crypto,
-    gossip,
+    managers: () => viewManagers(store, raft, gossip),
     askFailingWork: (selection: WorkSelection) => askFailingWork(leader, clock, selection),
   };
   const local = createControlApi(controlled);
   const answer: Server = (method, params) => server(method, params);
   const leader = createLeaderRoute({ raft, channels, here: service, answer });
-  const joins = createJoinService({ ...options, clock, peers, versions, logger });
+  const joins = createJoinService({ ...shared, versions });
   const certificates = new Certificates({
     ...shared,
-    crypto,
     joins,
-    isRaftMember: (raftId) => isRaftMember(raft, raftId),
-    retireMember: (nodeId) => retireMember({ store, raft, peers }, nodeId),
     leader: managerClient(CERTIFICATE_CALLS, (...call) => leader.call(...call)),
   });
   const handlers = {
@@ -99,32 +90,18 @@ export function createServices(
     managerId: self.nodeId,
     leader: leader.port,
     managers: () => managerPeers(store),
-    hasOtherHolder: options.hasOtherHolder,
     stateVersion,
   });
+  const authorityOptions = crypto && { ...shared, crypto, onTheftEnded: dropExposedIssuers };
   const leadership = createLeadership({
     ...shared,
-    self,
     monitor,
     createReconcilers: () => [
       nodeRoleReconciler({ store, clock, membership }),
       versions,
-      ...(crypto
-        ? [
-            new AuthorityReconciler({
-              ...shared,
-              crypto,
-              sharedSecret,
-              onTheftEnded: dropExposedIssuers,
-            }),
-          ]
-        : []),
-      ...createFeatureReconcilers({ ...shared, openVolumes: options.openVolumes }),
+      ...(authorityOptions ? [new AuthorityReconciler(authorityOptions)] : []),
+      ...createFeatureReconcilers(shared),
     ],
-    asFirst: { availability: options.availability ?? "active", hostname: options.hostname },
-    newCluster: options.newCluster ?? {},
-    members: () => peers.all(),
-    onPlannerRun: options.onPlannerRun,
   });
   return { local, joins, certificates, dispatcher, leader, leadership, answer };
 }

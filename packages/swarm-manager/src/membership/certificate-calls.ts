@@ -13,7 +13,7 @@ import {
 import type { Trust } from "@waggle/swarm-state";
 import type { Applicant, NodeChain } from "../authority/issue.ts";
 import { PEM_LENGTH_MAX } from "../authority/limits.ts";
-import { requestId } from "../requests.ts";
+import { anyText, requestId } from "../requests.ts";
 
 /** What a node gets from the authority. */
 export interface Grant {
@@ -43,7 +43,7 @@ export interface CertificateCalls {
 
 const grant = record<Grant>({
   trust: trustSchema,
-  certificate: optional(record<NodeChain>({ chain: text(Infinity), issuer: issuerSchema })),
+  certificate: optional(record<NodeChain>({ chain: anyText, issuer: issuerSchema })),
 });
 
 export const CERTIFICATE_CALLS: CertificateCalls = {

@@ -1,4 +1,4 @@
-import type { SwarmStore, Trust } from "@waggle/swarm-state";
+import type { Trust } from "@waggle/swarm-state";
 import type { Client, Handlers, RequestOf } from "@waggle/swarm-state/calls";
 import {
   ControlError,
@@ -22,6 +22,8 @@ import {
 } from "../authority/issue.ts";
 import { isKeyOfNode, type ProvenKey } from "../authority/node-key.ts";
 import { trustOf } from "../authority/trust-of.ts";
+import { isRaftMember } from "./raft-membership.ts";
+import { retireMember, type RetireMemberOptions } from "./retire-member.ts";
 
 /**
  * The swarm's authority, as nodes use it. Works on every manager. Requests are PKCS#10 as PEM.
@@ -48,12 +50,9 @@ export interface CertificateService {
 }
 
 /** Options of {@link Certificates}. */
-export interface CertificatesOptions {
-  readonly store: SwarmStore;
-  readonly crypto: CryptoPort | undefined;
+export interface CertificatesOptions extends RetireMemberOptions {
+  readonly crypto?: CryptoPort | undefined;
   readonly joins: Pick<JoinService, "activate">;
-  readonly isRaftMember: (raftId: number) => boolean;
-  readonly retireMember: (nodeId: string) => Promise<void>;
   readonly barrier: () => Promise<void>;
   readonly leader: Client<CertificateCalls>;
   readonly logger: Logger;
@@ -118,7 +117,7 @@ export class Certificates implements CertificateService {
   }
 
   async #promoteHere(joiner: Promotion & { readonly nodeId: string }): Promise<void> {
-    const { store, joins, isRaftMember } = this.#options;
+    const { store, joins, raft } = this.#options;
     const { nodeId, raftId, address, stateVersion } = joiner;
     const { spec, manager } = requireMember(store.view(), nodeId);
     if (manager !== undefined || this.#promoting.has(nodeId)) return;
@@ -127,15 +126,15 @@ export class Certificates implements CertificateService {
     }
     this.#promoting.add(nodeId);
     // An earlier attempt may have added the member without recording it.
-    const added = isRaftMember(raftId)
+    const added = isRaftMember(raft, raftId)
       ? setManagerMembership(store, nodeId, { raftId, address, stateVersion })
       : joins.activate(joiner);
     await added.finally(() => this.#promoting.delete(nodeId));
   }
 
   async #retireHere(nodeId: string): Promise<Grant> {
-    const { retireMember, logger } = this.#options;
-    await retireMember(nodeId).catch(throwAsControlError);
+    const { logger } = this.#options;
+    await retireMember(this.#options, nodeId).catch(throwAsControlError);
     const grant = this.#grant(nodeId, undefined);
     // A demoted node asks too, if its manager's state was behind.
     if (grant.trust.role === "manager")

@@ -1,5 +1,5 @@
 import { defaultClusterSpec, STATE_VERSION } from "@waggle/swarm-state";
-import type { Annotations, Availability, Cluster, Node, SwarmStore } from "@waggle/swarm-state";
+import type { Availability, Cluster, Node, SwarmStore } from "@waggle/swarm-state";
 import { ControlError, precondition, throwAsControlError } from "../errors.ts";
 import { type NewClusterSettings, validateNewCluster } from "../control/validate/cluster.ts";
 
@@ -30,7 +30,6 @@ export async function initialiseCluster(
   validateNewCluster({ spec, addressPool, dataPathPort });
   const id = newId();
   const joinSecrets = { worker: newId(), manager: newId() };
-  const annotations: Annotations = { name: "", labels: {} };
   await store
     .update((tx) => {
       if (tx.count("cluster") > 0) {
@@ -48,7 +47,7 @@ export async function initialiseCluster(
       tx.create<Node>({
         kind: "node",
         id: node.id,
-        spec: { ...annotations, role: "manager", availability: node.availability },
+        spec: { name: "", labels: {}, role: "manager", availability: node.availability },
         description: undefined,
         hostname: node.hostname,
         status: { state: "unknown", message: "", address: node.address },

@@ -5,6 +5,17 @@ import { precondition, throwAsControlError } from "../errors.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import { requireObject } from "../require.ts";
 
+/** A machine's request to join the swarm. It comes through the join protocol, not through the control API. */
+export interface JoinRequest {
+  readonly role: "worker" | "manager";
+  readonly availability: Availability;
+  readonly hostname: string;
+  /** Address of the joining node's transport: `host:port`. */
+  readonly address: string;
+  /** The `STATE_VERSION` of the joining machine's release. Default 1. */
+  readonly stateVersion?: number | undefined;
+}
+
 /**
  * Registers a machine that joins the swarm. Runs on the leader. The node's state is `unknown` until its agent opens a
  * session. A manager becomes a Raft member with {@link setManagerMembership}.
@@ -73,15 +84,4 @@ export async function withdrawNode(store: SwarmStore, nodeId: string): Promise<v
       deleteNode(tx, node);
     })
     .catch(throwAsControlError);
-}
-
-/** A machine's request to join the swarm. It comes through the join protocol, not through {@link ControlApi}. */
-export interface JoinRequest {
-  readonly role: "worker" | "manager";
-  readonly availability: Availability;
-  readonly hostname: string;
-  /** Address of the joining node's transport: `host:port`. */
-  readonly address: string;
-  /** The `STATE_VERSION` of the joining machine's release. Default 1. */
-  readonly stateVersion?: number | undefined;
 }

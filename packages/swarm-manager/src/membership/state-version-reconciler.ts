@@ -1,6 +1,7 @@
 import { clusterOf } from "@waggle/swarm-state";
-import type { Change, Node, SwarmStore, Transaction, View } from "@waggle/swarm-state";
+import type { Change, SwarmObject, SwarmStore, Transaction, View } from "@waggle/swarm-state";
 import { type ControlError, invalid } from "../errors.ts";
+import { stateVersionOf } from "../internal/state-version-of.ts";
 import type { LeaderReconciler } from "../loop/reconcilers.ts";
 import type { RaftPort } from "../ports/raft.ts";
 
@@ -12,11 +13,6 @@ export interface StateVersionReconcilerOptions {
 
 const KEY = "managers";
 
-interface StoredManager {
-  readonly raftId: number;
-  readonly stateVersion: number;
-}
-
 /**
  * Stores the state version of each manager, and raises the swarm's version once all managers understand a newer one.
  * It has one key. Unlike other reconcilers, it outlives a leadership, because joins do.
@@ -24,8 +20,6 @@ interface StoredManager {
 export class StateVersionReconciler implements LeaderReconciler {
   readonly name = "state-version";
   readonly #options: StateVersionReconcilerOptions;
-  /** The managers in the state, by node id. */
-  readonly #stored = new Map<string, StoredManager>();
   /** Versions announced to this leader, by node id. A manager may announce its version before it is in the state. */
   readonly #announced = new Map<string, number>();
   readonly #joining = new Set<{ readonly stateVersion: number }>();
@@ -50,14 +44,14 @@ export class StateVersionReconciler implements LeaderReconciler {
     };
   }
 
-  allKeys(view: View): string[] {
-    this.#stored.clear();
-    for (const node of view.list("node")) this.#read(node, false);
+  allKeys(): string[] {
     return [KEY];
   }
 
-  keysOf({ type, object }: Change): string[] {
-    return object.kind === "node" && this.#read(object, type === "delete") ? [KEY] : [];
+  /** The key is due if a node is or was a manager. */
+  keysOf(change: Change): string[] {
+    const before = change.type === "update" ? change.previous : undefined;
+    return isManager(change.object) || isManager(before) ? [KEY] : [];
   }
 
   async reconcile(): Promise<undefined> {
@@ -81,8 +75,7 @@ export class StateVersionReconciler implements LeaderReconciler {
    */
   async whileJoining<T>(stateVersion: number, join: () => Promise<T>): Promise<T> {
     while (this.#write !== undefined) await this.#write;
-    const { stateVersion: needed = 1 } = clusterOf(this.#options.store.view()) ?? {};
-    if (stateVersion < needed) throw joinerTooOld();
+    if (stateVersion < stateVersionOf(this.#options.store.view())) throw joinerTooOld();
     const joiner = { stateVersion };
     this.#joining.add(joiner);
     try {
@@ -93,22 +86,15 @@ export class StateVersionReconciler implements LeaderReconciler {
     }
   }
 
-  /** Returns whether the node is or was a manager. */
-  #read({ id, manager }: Node, isDeleted: boolean): boolean {
-    if (manager === undefined || isDeleted) return this.#stored.delete(id);
-    const { raftId, stateVersion = 1 } = manager;
-    this.#stored.set(id, { raftId, stateVersion });
-    return true;
-  }
-
   #nextChange(): ((tx: Transaction) => void) | undefined {
+    const view = this.#options.store.view();
     const news = [...this.#announced].filter(([id, stateVersion]) => {
-      const stored = this.#stored.get(id);
-      return stored !== undefined && stored.stateVersion !== stateVersion;
+      const stored = view.get("node", id)?.manager;
+      return stored !== undefined && (stored.stateVersion ?? 1) !== stateVersion;
     });
     if (news.length > 0) return (tx) => news.forEach((each) => writeVersion(tx, ...each));
-    const cluster = clusterOf(this.#options.store.view());
-    const lowest = this.#lowestVersion();
+    const cluster = clusterOf(view);
+    const lowest = this.#lowestVersion(view);
     if (cluster === undefined || lowest <= (cluster.stateVersion ?? 1)) return undefined;
     return (tx) => {
       const newest = clusterOf(tx);
@@ -117,14 +103,20 @@ export class StateVersionReconciler implements LeaderReconciler {
   }
 
   /** The lowest version of all members, including joining ones. A member that is not in the state yet counts as 1. */
-  #lowestVersion(): number {
+  #lowestVersion(view: View): number {
     const { voters, learners } = this.#options.raft.status().core.confState;
-    const stored = [...this.#stored.values()];
+    const stored = [...view.listBy("node", "role", "member")].flatMap(
+      ({ manager }) => manager ?? [],
+    );
     const known = new Set(stored.map(({ raftId }) => raftId));
     const isComplete = [...voters, ...learners].every((raftId) => known.has(raftId));
     if (!isComplete || stored.length === 0) return 1;
-    return Math.min(...[...stored, ...this.#joining].map(({ stateVersion }) => stateVersion));
+    return Math.min(...[...stored, ...this.#joining].map(({ stateVersion = 1 }) => stateVersion));
   }
+}
+
+function isManager(object: SwarmObject | undefined): boolean {
+  return object?.kind === "node" && object.manager !== undefined;
 }
 
 function writeVersion(tx: Transaction, nodeId: string, stateVersion: number): void {
