@@ -1,3 +1,4 @@
+import type { Transaction } from "@waggle/swarm-state";
 import type { ControlContext, ReadMethods } from "../control/method.ts";
 import { type ExplainContext, ranked } from "../explain/context.ts";
 import type { ChangePreview, Explanation, ProposedChange } from "../explain/explanation.ts";
@@ -34,11 +35,9 @@ export const explainReads: ReadMethods<ExplainReads> = {
   previewChange: (_view, change, context) =>
     withFork(context, async (work) => {
       const { previewChange } = await import("../explain/preview-change.ts");
-      const { newId, membership, caller } = context;
-      return previewChange(
-        { ...work, newId, membership, guard: (tx) => transactionOf(tx, caller) },
-        change,
-      );
+      const { membership, caller } = context;
+      const guard = (tx: Transaction): Transaction => transactionOf(tx, caller);
+      return previewChange({ ...work, membership, guard }, change);
     }),
 };
 

@@ -1,4 +1,5 @@
 import type { Service, Task, View } from "@waggle/swarm-state";
+import { addCount } from "../internal/maps.ts";
 import { isInCurrentRun, isResult } from "../planner/replicas.ts";
 import { isLive } from "../planner/task-facts.ts";
 import type { FullServiceView } from "./api.ts";
@@ -33,7 +34,7 @@ function tasksOnDownNodes(view: View, services: readonly Service[]): ReadonlyMap
   for (const tasks of shorterLists(view, services))
     for (const { serviceId, nodeId, status } of tasks)
       if (status.state === "running" && view.get("node", nodeId)?.status.state === "down")
-        counts.set(serviceId, (counts.get(serviceId) ?? 0) + 1);
+        addCount(counts, serviceId, 1);
   return counts;
 }
 

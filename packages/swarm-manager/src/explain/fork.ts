@@ -4,7 +4,10 @@ import type { ControlContext } from "../control/method.ts";
 import { ControlError, controlErrorOf } from "../errors.ts";
 import { PREVIEW_MS_MAX } from "./limits.ts";
 
-export interface ForkWork extends Pick<ControlContext, "nextTime" | "clock" | "openData"> {
+export interface ForkWork extends Pick<
+  ControlContext,
+  "newId" | "nextTime" | "clock" | "openData"
+> {
   readonly fork: StateFork;
   /** The user whose change is tried. */
   readonly caller?: Caller | undefined;
@@ -20,7 +23,7 @@ export async function withFork<T>(
   context: ControlContext,
   use: (work: ForkWork) => Promise<T>,
 ): Promise<T> {
-  const { store, clock, caller, nextTime, openData } = context;
+  const { store, clock } = context;
   if (store.fork === undefined)
     throw new ControlError("unimplemented", "explanations and plans need a store that can fork");
   const time = { nowMs: Math.max(nowOf(context), (store.latestMs ?? -Infinity) + 1) };
@@ -35,16 +38,7 @@ export async function withFork<T>(
   const endMs = nowOf(context) + PREVIEW_MS_MAX;
   const isLate = (): boolean => nowOf(context) > endMs;
   try {
-    return await use({
-      fork,
-      caller,
-      time,
-      pause: () => turns?.pause(),
-      isLate,
-      nextTime,
-      clock,
-      openData,
-    });
+    return await use({ ...context, fork, time, pause: () => turns?.pause(), isLate });
   } catch (error) {
     throw controlErrorOf(error);
   } finally {

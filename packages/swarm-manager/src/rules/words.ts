@@ -2,6 +2,14 @@ import { hostnameOf, replicaNumber } from "@waggle/swarm-state";
 import type { StopCause, Task, View } from "@waggle/swarm-state";
 import { NAMED_NODES_MAX, SHOWN_ERROR_CHARS_MAX } from "./limits.ts";
 
+/** A service, task or node. It may have been deleted; its name is then its id. */
+export interface NamedObject {
+  readonly kind: "service" | "task" | "node";
+  readonly id: string;
+  /** For a task `SERVICE.SLOT`, or `SERVICE.HOSTNAME` in a global service. */
+  readonly name: string;
+}
+
 export function namedNode(view: View, id: string): NamedObject {
   const node = view.get("node", id);
   const hostname = node === undefined ? "" : hostnameOf(node);
@@ -29,10 +37,13 @@ export function quoted(word: string): string {
 }
 
 /** `a, b, c and 2 more` */
+export function firstFew<T>(items: readonly T[], max: number, textOf: (item: T) => string): string {
+  const more = items.length > max ? ` and ${items.length - max} more` : "";
+  return items.slice(0, max).map(textOf).join(", ") + more;
+}
+
 export function nodeNames(view: View, ids: readonly string[]): string {
-  const names = ids.slice(0, NAMED_NODES_MAX).map((id) => namedNode(view, id).name);
-  const more = ids.length - names.length;
-  return names.join(", ") + (more > 0 ? ` and ${more} more` : "");
+  return firstFew(ids, NAMED_NODES_MAX, (id) => namedNode(view, id).name);
 }
 
 /** `1 task`, `2 tasks` */
@@ -79,12 +90,4 @@ const STOP_CAUSES: Readonly<Record<StopCause, (node: string) => string>> = {
 /** The end of the sentence `It was stopped because …`. */
 export function stopText(view: View, cause: StopCause, nodeId: string): string {
   return STOP_CAUSES[cause](namedNode(view, nodeId).name);
-}
-
-/** A service, task or node. It may have been deleted; its name is then its id. */
-export interface NamedObject {
-  readonly kind: "service" | "task" | "node";
-  readonly id: string;
-  /** For a task `SERVICE.SLOT`, or `SERVICE.HOSTNAME` in a global service. */
-  readonly name: string;
 }

@@ -70,14 +70,12 @@ export const attachmentWrites: WriteMethods<Writes> = {
       nodeId: requestId,
       id: requestId,
     }),
-    run: async ({ store }, request) => {
-      await store.update((tx) => replace(tx, request, () => []));
-    },
+    run: ({ store }, request) => store.update((tx) => replace(tx, request, () => [])),
   },
 };
 
 /** @throws ControlError `failed-precondition` if a container is attached to the network. */
-export function refuseAttached(view: View, { id }: Network): void {
+export function refuseAttached(view: View, id: string): void {
   for (const node of view.listBy("node", "network", id)) {
     const attachment = node.attachments?.find(({ networkId }) => networkId === id);
     if (attachment === undefined) continue;

@@ -11,12 +11,13 @@ import { deepEqual } from "../../internal/deep-equal.ts";
 import { readParameters, requestId } from "../../requests.ts";
 import { requireObject, requireSpecSeen } from "../../require.ts";
 import { requireOwner } from "../../rules/ownership.ts";
+import type { FileKind } from "../../rules/stack-members.ts";
 import type { CoreReads, CoreWrites } from "../api.ts";
 import type { ControlContext, ReadMethods, WriteMethods } from "../method.ts";
 import { validateFileContent } from "../validate/file-content.ts";
 import { selectObjects } from "./select-objects.ts";
 
-type FileKind = "secret" | "config";
+type UpdateRequest = Parameters<CoreWrites["updateSecret" | "updateConfig"]>[0];
 
 /** API responses never contain the data of a secret. Only nodes with a task that uses it get the data. */
 function withoutData(secret: Secret): Secret {
@@ -81,12 +82,6 @@ async function create<K extends FileKind>(
     tx.create<Secret | Config>({ kind, id, spec });
   });
   return requireObject(store.view(), kind, id);
-}
-
-interface UpdateRequest {
-  readonly id: string;
-  readonly version: number;
-  readonly spec: FileContent;
 }
 
 /** Only labels can change, because running tasks keep the old content. */

@@ -18,11 +18,9 @@ import { isFree, refuseOverlap } from "./network-subnet.ts";
  */
 export function ipv6Fields(
   view: View,
-  {
-    id,
-    spec,
-    subnet,
-  }: { readonly id: string; readonly spec: NetworkSpec; readonly subnet: Subnet },
+  id: string,
+  spec: NetworkSpec,
+  subnet: Subnet,
 ): Pick<Network, "ipv6Subnet" | "overIpv6"> {
   const between = areNodesIpv6(view) ? { overIpv6: true } : {};
   if (spec.ipv6 !== true) {

@@ -16,6 +16,15 @@ import { subnetFor, subnetWarnings } from "./network-subnet.ts";
 import { byId, type Candidates } from "./read-list.ts";
 import { selectObjects } from "./select-objects.ts";
 
+export const DEFAULT_INGRESS: NetworkSpec = {
+  name: "ingress",
+  labels: {},
+  driver: { name: "overlay", options: {} },
+  internal: false,
+  attachable: false,
+  ingress: true,
+};
+
 export const networkReads: ReadMethods<
   Pick<CoreReads, "listNetworks" | "getNetwork" | "getNetworkWarnings">
 > = {
@@ -66,37 +75,23 @@ export const networkWrites: WriteMethods<Pick<CoreWrites, "createNetwork" | "rem
   },
   removeNetwork: {
     request: record<Parameters<CoreWrites["removeNetwork"]>[0]>({ id: requestId }),
-    run: async ({ store }, { id }) => {
-      await store.update((tx) => {
+    run: ({ store }, { id }) =>
+      store.update((tx) => {
         refuseRemoval(tx, requireObject(tx, "network", id));
         tx.delete("network", id);
-      });
-    },
+      }),
   },
 };
 
 /** `spec` must be valid. */
 export function writeNewNetwork(tx: Transaction, id: string, spec: NetworkSpec): void {
-  if (spec.ingress) refuseSecondIngress(tx);
+  const ingress = spec.ingress ? findIngress(tx) : undefined;
+  if (ingress !== undefined)
+    throw new ControlError("already-exists", `ingress network (${ingress.id}) is already present`);
   if (tx.byName("network", spec.name) !== undefined)
     throw new ControlError("already-exists", `network with name ${spec.name} already exists`);
   createNetwork(tx, id, spec);
 }
-
-/** @throws ControlError `failed-precondition` while the network is in use. */
-export function refuseRemoval(view: View, network: Network): void {
-  refuseInUse(view, network);
-  refuseAttached(view, network);
-}
-
-export const DEFAULT_INGRESS: NetworkSpec = {
-  name: "ingress",
-  labels: {},
-  driver: { name: "overlay", options: {} },
-  internal: false,
-  attachable: false,
-  ingress: true,
-};
 
 /** The ingress network, which carries traffic to published ports. Created when the first service needs it. */
 export function requireIngress(tx: Transaction, newId: () => string): Network {
@@ -124,7 +119,7 @@ function createNetwork(tx: Transaction, id: string, spec: NetworkSpec): void {
     vxlanId: freeVxlanId(tx, id),
     subnet: formatSubnet(subnet),
     engineRange: formatSubnet({ ...engineRange, size: engineSize }),
-    ...ipv6Fields(tx, { id, spec, subnet }),
+    ...ipv6Fields(tx, id, spec, subnet),
   });
 }
 
@@ -138,16 +133,11 @@ function freeVxlanId(view: View, networkId: string): number {
   }
 }
 
-function refuseSecondIngress(view: View): void {
-  const existing = findIngress(view);
-  if (existing === undefined) return;
-  throw new ControlError("already-exists", `ingress network (${existing.id}) is already present`);
-}
-
 /**
  * Tasks that will be stopped do not count, because `docker stack rm` removes networks directly after their services.
+ * @throws ControlError `failed-precondition` while the network is in use.
  */
-function refuseInUse(view: View, { id, spec }: Network): void {
+export function refuseRemoval(view: View, { id, spec }: Network): void {
   for (const service of view.listBy("service", "network", id))
     throw precondition(
       spec.ingress
@@ -156,6 +146,7 @@ function refuseInUse(view: View, { id, spec }: Network): void {
     );
   for (const task of view.listBy("task", "network", id))
     if (isUsing(view, task)) throw precondition(`network ${id} is in use by task ${task.id}`);
+  refuseAttached(view, id);
 }
 
 /** Tasks of a removed service do not count: the orchestrator stops them soon. */

@@ -62,14 +62,13 @@ export const nodeWrites: WriteMethods<Pick<CoreWrites, "updateNode" | "removeNod
   },
   removeNode: {
     request: record<Parameters<CoreWrites["removeNode"]>[0]>({ id: requestId, force: flag }),
-    run: async ({ store, membership }, { id, force }) => {
-      await store.update((tx) => {
+    run: ({ store, membership }, { id, force }) =>
+      store.update((tx) => {
         const node = requireObject(tx, "node", id);
         validateNodeRemoval(node, { force, membership });
         if (!force) requireNoVolumes(tx, node);
         deleteNode(tx, node);
-      });
-    },
+      }),
   },
 };
 

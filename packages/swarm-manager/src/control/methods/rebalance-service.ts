@@ -1,6 +1,6 @@
 import { localVolumesOf } from "@waggle/swarm-state";
 import type { Service, SwarmStore, Transaction, View } from "@waggle/swarm-state";
-import { flag, integer, list, record, text } from "@waggle/swarm-state/schema";
+import { flag, integer, list, record } from "@waggle/swarm-state/schema";
 import { createTurns } from "../../clock.ts";
 import { invalid, precondition } from "../../errors.ts";
 import { Ids } from "../../loop/planner-queue.ts";
@@ -11,7 +11,7 @@ import { isLive } from "../../planner/task-facts.ts";
 import { phaseOf } from "../../planner/updater/update-progress.ts";
 import { placeText } from "../../planner/volumes/filters.ts";
 import { pinnedVolumesOf } from "../../planner/volumes/pins.ts";
-import { requestId } from "../../requests.ts";
+import { anyText, requestId } from "../../requests.ts";
 import { requireObject } from "../../require.ts";
 import type { CoreWrites, Rebalance } from "../api.ts";
 import { MOVES_AT_ONCE_MAX, PREVIEWED_MOVES_MAX, REBALANCED_SERVICES_MAX } from "../limits.ts";
@@ -19,7 +19,6 @@ import type { ControlContext, WriteMethods } from "../method.ts";
 
 type Request = Parameters<CoreWrites["rebalanceService"]>[0];
 
-const anyText = text(Infinity);
 const moveSchema = record<Rebalance["moves"][number]>({
   serviceId: requestId,
   taskId: requestId,

@@ -1,5 +1,5 @@
 import { hostnameOf, taskName } from "@waggle/swarm-state";
-import type { Labels, ObjectOf, SwarmObject, View } from "@waggle/swarm-state";
+import type { Labels, ObjectOf, View } from "@waggle/swarm-state";
 import type { ObjectSelection } from "../api.ts";
 import { byId, readList, withAnyKey, withIdPrefix, withNamePrefix } from "./read-list.ts";
 import type { ListRequest } from "./read-list.ts";
@@ -51,13 +51,7 @@ export function hasLabels(labels: Labels, wanted: readonly string[]): boolean {
 }
 
 /** The name by which users find the object. */
-export function nameOf(object: SwarmObject): string {
+export function nameOf(object: ObjectOf<SelectableKind | "task">): string {
   if (object.kind === "node") return hostnameOf(object);
-  if (object.kind === "stack" || object.kind === "user") return object.name;
-  if (object.kind === "revision") return object.id;
-  if (object.kind === "volume") return object.name;
-  if (object.kind === "certificate") return object.name;
-  if (object.kind === "issuers") return object.id;
-  if (object.kind === "artifact") return object.digest;
   return object.kind === "task" ? taskName(object) : object.spec.name;
 }

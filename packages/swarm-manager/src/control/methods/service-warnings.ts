@@ -2,12 +2,24 @@ import { executorFor, readRouteLabels, targetPortsOf } from "@waggle/swarm-state
 import type { ProcessFeature, ServiceSpec, View } from "@waggle/swarm-state";
 import { meetsConstraints } from "../../planner/placement.ts";
 import { canUseRelay, fitsOverlayNode } from "../../planner/task-relay.ts";
+import { templateWarnings } from "../validate/templates.ts";
 
 /** On Linux, only root may open lower ports by default. */
 const UNPRIVILEGED_PORT_MIN = 1_024;
 
+const HOSTNAME_FEATURE: ProcessFeature = "process-hostname";
+
+/** Sentences about the parts of a spec that may not work as the user expects. */
+export function serviceWarnings(view: View, spec: ServiceSpec): readonly string[] {
+  return [
+    ...networkWarnings(view, spec),
+    ...hostnameWarnings(view, spec),
+    ...templateWarnings(spec),
+  ];
+}
+
 /** Sentences about what will not work for a service, because nodes of the swarm have no overlay networks. */
-export function networkWarnings(view: View, spec: ServiceSpec): readonly string[] {
+function networkWarnings(view: View, spec: ServiceSpec): readonly string[] {
   if (view.countBy("node", "mode", "relay") === 0) return [];
   const lowPorts = (spec.endpoint?.ports ?? [])
     .filter(({ publishMode, publishedPort }) => publishMode === "ingress" && publishedPort > 0)
@@ -45,17 +57,15 @@ function warningsOfNetworks(view: View, spec: ServiceSpec): readonly string[] {
   ];
 }
 
-const FEATURE: ProcessFeature = "process-hostname";
-
-/** A process with a host name also runs on nodes that cannot set it. This says so. */
-export function hostnameWarnings(view: View, { name, task }: ServiceSpec): readonly string[] {
+/** A process with a host name also runs on nodes that cannot set it. */
+function hostnameWarnings(view: View, { name, task }: ServiceSpec): readonly string[] {
   const { image, hostname } = task.container;
   if (hostname === "" || executorFor(image) !== "process") return [];
   let unable = 0;
   for (const node of view.list("node")) {
     const { executors = [], features = [] } = node.description?.engine ?? {};
     const mayRun = executors.includes("process") && meetsConstraints(node, task);
-    if (mayRun && !features.includes(FEATURE)) unable += 1;
+    if (mayRun && !features.includes(HOSTNAME_FEATURE)) unable += 1;
   }
   if (unable === 0) return [];
   return [

@@ -33,12 +33,26 @@ import type { CoreReads, CoreWrites } from "../api.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
 import { serviceView, serviceViews } from "../service-view.ts";
 import { validateService } from "../validate/service.ts";
-import { templateWarnings, withValidTemplates } from "../validate/templates.ts";
+import { withValidTemplates } from "../validate/templates.ts";
 import { validateGracePeriod, validateStopSignal } from "../validate/values.ts";
 import { requireIngress } from "./network.ts";
 import { withAnyKey } from "./read-list.ts";
 import { selectObjects } from "./select-objects.ts";
-import { hostnameWarnings, networkWarnings } from "./service-warnings.ts";
+import { serviceWarnings } from "./service-warnings.ts";
+
+/** Managers of earlier releases would not clear `isSpecRepeated`. */
+const REPEATED_SPEC_STATE_VERSION = 7;
+
+interface ServiceUpdate {
+  readonly id: string;
+  /** Absent if the service was read in this transaction. */
+  readonly version?: number;
+  readonly spec: ServiceSpec;
+  readonly rollback?: boolean | undefined;
+  /** The stack whose deployment writes the service. */
+  readonly stack?: string | undefined;
+  readonly newId: () => string;
+}
 
 export const serviceReads: ReadMethods<
   Pick<CoreReads, "listServices" | "getService" | "getServiceWarnings">
@@ -52,14 +66,7 @@ export const serviceReads: ReadMethods<
     return serviceViews(view, services);
   },
   getService: (view, id) => serviceView(view, requireObject(view, "service", id)),
-  getServiceWarnings: (view, id) => {
-    const { spec } = requireObject(view, "service", id);
-    return [
-      ...networkWarnings(view, spec),
-      ...hostnameWarnings(view, spec),
-      ...templateWarnings(spec),
-    ];
-  },
+  getServiceWarnings: (view, id) => serviceWarnings(view, requireObject(view, "service", id).spec),
 };
 
 /** Checks that depend on the state run in the transaction, so that the state cannot change in between. */
@@ -95,12 +102,11 @@ export const serviceWrites: WriteMethods<
   },
   removeService: {
     request: record<Parameters<CoreWrites["removeService"]>[0]>({ id: requestId }),
-    run: async ({ store }, { id }) => {
-      await store.update((tx) => {
+    run: ({ store }, { id }) =>
+      store.update((tx) => {
         requireObject(tx, "service", id);
         tx.delete("service", id);
-      });
-    },
+      }),
   },
 };
 
@@ -160,20 +166,6 @@ export function isJob({ mode }: ServiceSpec): boolean {
 /** Whether writing the spec can start a run. A job with a schedule waits for its time. */
 export function runsAtOnce(spec: ServiceSpec): boolean {
   return isJob(spec) && !isScheduled(spec);
-}
-
-/** Managers of earlier releases would not clear `isSpecRepeated`. */
-const REPEATED_SPEC_STATE_VERSION = 7;
-
-interface ServiceUpdate {
-  readonly id: string;
-  /** Absent if the service was read in this transaction. */
-  readonly version?: number;
-  readonly spec: ServiceSpec;
-  readonly rollback?: boolean | undefined;
-  /** The stack whose deployment writes the service. */
-  readonly stack?: string | undefined;
-  readonly newId: () => string;
 }
 
 export function writeServiceUpdate(

@@ -1,5 +1,6 @@
 import { isStoreError, shownDesiredState, taskName } from "@waggle/swarm-state";
 import type { StateFork, SwarmStore, Task, View } from "@waggle/swarm-state";
+import { oneAtATime } from "@waggle/swarm-state/internal";
 import { type Clock, nextTurn } from "../../clock.ts";
 import { isInCurrentRun } from "../../planner/replicas.ts";
 import { isTaskDirty } from "../../planner/task-dirt.ts";
@@ -27,15 +28,13 @@ export const taskReads: ReadMethods<Pick<CoreReads, "listTasks" | "getTask">> = 
   getTask: (view, id) => requireObject(view, "task", id),
 };
 
-/** The last long list that was requested from each store. */
-const lastLists = new WeakMap<SwarmStore, Promise<void>>();
+const listQueues = new WeakMap<SwarmStore, ReturnType<typeof oneAtATime>>();
 
 /** Long lists are read one after the other, so that they need one fork and leave the others to `explain` and plans. */
 function afterOtherLists(store: SwarmStore, read: () => Promise<Task[]>): Promise<Task[]> {
-  const list = (lastLists.get(store) ?? Promise.resolve()).then(read);
-  const ignore = (): void => undefined;
-  lastLists.set(store, list.then(ignore, ignore));
-  return list;
+  const enqueue = listQueues.get(store) ?? oneAtATime();
+  listQueues.set(store, enqueue);
+  return enqueue(read);
 }
 
 /**

@@ -3,6 +3,8 @@ import type { ContainerSpec, Device, HealthCheck, Mount } from "@waggle/swarm-st
 import { invalid } from "../../errors.ts";
 import { isImageReference, validateDuration } from "./values.ts";
 
+const TMPFS_OPTION = /^(?:(?:no)?(?:exec|suid|dev|atime)|(?:uid|gid|nr_inodes)=\d+)$/;
+
 /** Checks a container spec on its own. @throws ControlError `invalid-argument` with Docker's text. */
 export function validateContainer(container: ContainerSpec): void {
   const { image, env, stopGracePeriodMs, mounts = [], healthCheck } = container;
@@ -45,8 +47,6 @@ function validateMounts(mounts: readonly Mount[]): void {
   }
 }
 
-const TMPFS_OPTION = /^(?:(?:no)?(?:exec|suid|dev|atime)|(?:uid|gid|nr_inodes)=\d+)$/;
-
 function validateDevice({ source, target, permissions }: Device): void {
   if (!source.startsWith("/") || !(target || source).startsWith("/"))
     throw invalid(`ContainerSpec: the paths of device ${JSON.stringify(source)} must be absolute`);
@@ -68,8 +68,6 @@ function validateBundles(container: ContainerSpec): void {
   }
 }
 
-const MILLISECOND = "cannot be less than 1ms";
-
 function validateHealthCheck(check: HealthCheck): void {
   const durations = {
     Interval: check.intervalMs,
@@ -79,7 +77,7 @@ function validateHealthCheck(check: HealthCheck): void {
   };
   for (const [name, durationMs] of Object.entries(durations)) {
     if (durationMs !== 0 && durationMs < 1) {
-      throw invalid(`ContainerSpec: ${name} in HealthConfig ${MILLISECOND}`);
+      throw invalid(`ContainerSpec: ${name} in HealthConfig cannot be less than 1ms`);
     }
   }
   if (check.retries < 0) {

@@ -5,7 +5,7 @@ import { ControlError, invalid, precondition } from "../../errors.ts";
 import type { MembershipPort } from "../../ports/membership.ts";
 import { NAMED_VOLUMES_MAX } from "../../rules/limits.ts";
 import { waysOut } from "../../rules/volume-advice.ts";
-import { namedNode } from "../../rules/words.ts";
+import { firstFew, namedNode } from "../../rules/words.ts";
 import { NODE_LABEL_NAME_LENGTH_MAX } from "../limits.ts";
 
 /** Checks a node spec on its own. @throws ControlError `invalid-argument` */
@@ -26,12 +26,7 @@ export function validateDemotion(
   node: Node,
   membership: Pick<MembershipPort, "canRemoveManager" | "isMember">,
 ): void {
-  const managers = view.list("node");
-  let others = 0;
-  for (const other of managers) {
-    if (other.id !== node.id && other.spec.role === "manager") others += 1;
-  }
-  if (others === 0) {
+  if ([...view.listBy("node", "role", "manager")].every(({ id }) => id === node.id)) {
     throw precondition("attempting to demote the last manager of the swarm");
   }
   if (node.manager === undefined) {
@@ -83,10 +78,9 @@ export function requireNoVolumes(view: View, node: Node): void {
   const volumes = [...view.listBy("volume", "node", node.id)];
   const [first] = volumes;
   if (first === undefined) return;
-  const names = volumes.slice(0, NAMED_VOLUMES_MAX).map(({ name }) => `volume ${name}`);
-  const more = volumes.length > names.length ? ` and ${volumes.length - names.length} more` : "";
+  const names = firstFew(volumes, NAMED_VOLUMES_MAX, ({ name }) => `volume ${name}`);
   throw precondition(
-    `node ${namedNode(view, node.id).name} has the data of ${names.join(", ")}${more}. Nothing changed. The ways out: ` +
+    `node ${namedNode(view, node.id).name} has the data of ${names}. Nothing changed. The ways out: ` +
       `${waysOut(view, first).join(" ")} Or remove the node with --force, and tasks wait for these data.`,
   );
 }

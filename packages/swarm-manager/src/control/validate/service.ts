@@ -1,5 +1,6 @@
 import { CLIENT_ADDRESS_LABEL, type ServiceSpec, type UpdateConfig } from "@waggle/swarm-state";
 import { invalid } from "../../errors.ts";
+import { PROXY_PROTOCOL_LABEL } from "../../rules/endpoints/allocate.ts";
 import { validateRoutesFit } from "../../rules/endpoints/routes.ts";
 import { validateEndpoint } from "../../rules/endpoints/validate.ts";
 import { parseSchedule } from "../../rules/schedules/labels.ts";
@@ -74,6 +75,6 @@ function validateClientAddress({ labels, endpoint }: ServiceSpec): void {
     throw refusal(
       "needs a port that is published in mode ingress: publish one, or remove the label",
     );
-  if (labels["waggle.proxy-protocol"] !== undefined)
-    throw refusal("cannot be combined with waggle.proxy-protocol: remove one of them");
+  if (labels[PROXY_PROTOCOL_LABEL] !== undefined)
+    throw refusal(`cannot be combined with ${PROXY_PROTOCOL_LABEL}: remove one of them`);
 }

@@ -10,13 +10,16 @@ import { MEMORY_BYTES_MIN, NANO_CPUS_MIN, SERVICE_ALIASES_MAX } from "../limits.
 import { validateContainer } from "./container.ts";
 import { validateAliases, validateDuration } from "./values.ts";
 
+const CONSTRAINT_KEY = /^[a-z_][a-z0-9\-_.]+$/i;
+
 /** @throws ControlError `invalid-argument` with Docker's text. */
 export function validateTask(task: TaskSpec): void {
   validateResources(task.limits);
   validateResources(task.reservations);
   validateGeneric(task.reservations.generic);
   validateRestart(task.restart);
-  validateConstraints(task.placement.constraints);
+  const unparsed = task.placement.constraints.find((text) => parseConstraint(text) === undefined);
+  if (unparsed !== undefined) throw invalid(constraintMistake(unparsed));
   if (task.placement.maxReplicasPerNode < 0) {
     throw invalid("TaskSpec: max-replicas-per-node cannot be negative");
   }
@@ -59,21 +62,11 @@ function validateRestart(restart: RestartPolicy): void {
   if (restart.maxAttempts < 0) throw invalid("TaskSpec: restart-max-attempts cannot be negative");
 }
 
-const key = /^[a-z_][a-z0-9\-_.]+$/i;
-
-/** Checks that the scheduler can parse all constraints. @throws ControlError `invalid-argument` with Docker's text. */
-export function validateConstraints(constraints: readonly string[]): void {
-  for (const text of constraints) {
-    if (parseConstraint(text) === undefined) {
-      throw invalid(explain(text));
-    }
-  }
-}
-
-function explain(text: string): string {
+/** Why the scheduler cannot parse a constraint, in Docker's words. */
+function constraintMistake(text: string): string {
   const at = text.search(/[=!]=/);
   if (at < 0) return "constraint expected one operator from ==, !=";
   const name = text.slice(0, at).trim();
-  if (!key.test(name)) return `key '${name}' is invalid`;
+  if (!CONSTRAINT_KEY.test(name)) return `key '${name}' is invalid`;
   return `value '${text.slice(at + 2).trim()}' is invalid`;
 }

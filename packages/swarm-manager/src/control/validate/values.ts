@@ -11,6 +11,22 @@ import {
 
 const dnsName = /^[a-zA-Z0-9](?:[a-zA-Z0-9_-]*[a-zA-Z0-9])?$/;
 
+/** The names that Linux, macOS or a Docker Engine know. */
+const SIGNAL_NAMES: ReadonlySet<string> = new Set(
+  `ABRT ALRM BUS CHLD CLD CONT EMT FPE HUP ILL INFO INT IO IOT KILL PIPE POLL PROF PWR QUIT SEGV STKFLT STOP SYS TERM
+  TRAP TSTP TTIN TTOU URG USR1 USR2 VTALRM WINCH XCPU XFSZ`.split(/\s+/),
+);
+const REALTIME_FIRST = 34;
+const REALTIME_LAST = 64;
+
+const domainLabel = "(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9-]*[a-zA-Z0-9])";
+const domain = `(?:${domainLabel}(?:\\.${domainLabel})*|\\[[a-fA-F0-9:]+\\])(?::[0-9]+)?`;
+const pathPart = "[a-z0-9]+(?:(?:\\.|_|__|-+)[a-z0-9]+)*";
+const reference = new RegExp(
+  `^((?:${domain}/)?${pathPart}(?:/${pathPart})*)(?::[\\w][\\w.-]{0,127})?` +
+    `(?:@[A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]{32,})?$`,
+);
+
 /**
  * Checks the name of a service or network: a DNS label, as Docker defines it. @throws ControlError `invalid-argument`
  */
@@ -48,16 +64,6 @@ export function validateGracePeriod(durationMs: number): void {
     );
 }
 
-/** The names that Linux, macOS or a Docker Engine know. */
-const NAMES: ReadonlySet<string> = new Set(
-  `ABRT ALRM BUS CHLD CLD CONT EMT FPE HUP ILL INFO INT IO IOT KILL PIPE POLL PROF PWR QUIT SEGV STKFLT STOP SYS TERM
-  TRAP TSTP TTIN TTOU URG USR1 USR2 VTALRM WINCH XCPU XFSZ`.split(/\s+/),
-);
-
-const REALTIME_FIRST = 34;
-
-const REALTIME_LAST = 64;
-
 /** Refuses a stop signal that no node can send. Empty means the default. @throws ControlError `invalid-argument` */
 export function validateStopSignal(signal: string): void {
   if (signal === "" || isSignal(signal)) return;
@@ -72,19 +78,8 @@ function isSignal(signal: string): boolean {
   const name = signal.toUpperCase().replace(/^SIG/, "");
   const offset = /^(?:RTMIN\+|RTMAX-)(\d{1,2})$/.exec(name)?.[1];
   if (offset !== undefined) return Number(offset) <= REALTIME_LAST - REALTIME_FIRST;
-  return name === "RTMIN" || name === "RTMAX" || NAMES.has(name);
+  return name === "RTMIN" || name === "RTMAX" || SIGNAL_NAMES.has(name);
 }
-
-const domainLabel = "(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9-]*[a-zA-Z0-9])";
-
-const domain = `(?:${domainLabel}(?:\\.${domainLabel})*|\\[[a-fA-F0-9:]+\\])(?::[0-9]+)?`;
-
-const pathPart = "[a-z0-9]+(?:(?:\\.|_|__|-+)[a-z0-9]+)*";
-
-const reference = new RegExp(
-  `^((?:${domain}/)?${pathPart}(?:/${pathPart})*)(?::[\\w][\\w.-]{0,127})?` +
-    `(?:@[A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]{32,})?$`,
-);
 
 /** Whether `text` is an image reference of the OCI distribution specification: `[host[:port]/]path[:tag][@digest]`. */
 export function isImageReference(text: string): boolean {

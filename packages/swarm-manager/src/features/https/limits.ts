@@ -37,10 +37,7 @@ export const POLLS_MAX = 35;
 export const ORDER_AGE_MS_MAX: number = 24 * HOUR_MS;
 
 /** First and longest back-off while the authority is unavailable. It doubles. */
-export const UNAVAILABLE_BACKOFF_MS: Readonly<Record<"first" | "max", number>> = {
-  first: 10_000,
-  max: HOUR_MS,
-};
+export const UNAVAILABLE_BACKOFF: BackoffRange = { minMs: 10_000, maxMs: HOUR_MS };
 
 /** The back-off after the first, second, … failed order. The last one repeats. */
 export const ORDER_BACKOFF_MS: readonly number[] = [1, 3, 9, 27, 81, 180, 360].map(

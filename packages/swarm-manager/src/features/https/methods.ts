@@ -1,5 +1,6 @@
 import { certificateOf, issuersOf, type Transaction } from "@waggle/swarm-state";
-import { flag, optional, record, text } from "@waggle/swarm-state/schema";
+import { flag, optional, record } from "@waggle/swarm-state/schema";
+import { anyText } from "../../requests.ts";
 import { forAccount, heldUntilMs } from "./attempts.ts";
 import type { AcmeRequest, CertificateReads, CertificateWrites } from "./api.ts";
 import { describeCertificate, NO_AUTHORITY, timeText } from "./describe.ts";
@@ -10,8 +11,6 @@ import { writeIssuers } from "./writes.ts";
 import { ControlError, precondition } from "../../errors.ts";
 import { FORWARD_RETRY_FOR_MS } from "../../control/limits.ts";
 import type { ReadMethods, WriteMethods } from "../../control/method.ts";
-
-const anyText = text(Infinity);
 
 export const certificateReads: ReadMethods<CertificateReads> = {
   listCertificates: (view, { host } = {}, { clock, systemClock = clock }) => {

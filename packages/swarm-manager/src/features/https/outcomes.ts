@@ -1,4 +1,5 @@
 import type { Certificate, CertificateProblem, KeyedCertificate } from "@waggle/swarm-state";
+import { backoffMs } from "@waggle/swarm-state/internal";
 import type { AcmePort } from "../../ports/issuer.ts";
 import { heldUntilMs } from "./attempts.ts";
 import {
@@ -8,7 +9,7 @@ import {
   ORDER_BACKOFF_MS,
   RATE_LIMIT_MS,
   RENEWAL_PAUSE_MS,
-  UNAVAILABLE_BACKOFF_MS,
+  UNAVAILABLE_BACKOFF,
 } from "./limits.ts";
 
 /** An error of {@link AcmePort}. */
@@ -101,9 +102,8 @@ export function afterFailure(
   }
   const isLimited = failure.code === "rate-limited";
   const { retryAfterMs = isLimited ? RATE_LIMIT_MS.unknown : 0 } = failure;
-  const { first, max } = UNAVAILABLE_BACKOFF_MS;
-  const askedMs = Math.min(retryAfterMs, isLimited ? RATE_LIMIT_MS.max : max);
-  const nextAttemptMs = nowMs + Math.max(Math.min(first * 2 ** failures, max), askedMs);
+  const askedMs = Math.min(retryAfterMs, isLimited ? RATE_LIMIT_MS.max : UNAVAILABLE_BACKOFF.maxMs);
+  const nextAttemptMs = nowMs + Math.max(backoffMs(failures, UNAVAILABLE_BACKOFF), askedMs);
   const mayContinue = order?.url !== undefined && nowMs - order.startedAtMs < ORDER_AGE_MS_MAX;
   return { ...failed, order: mayContinue ? order : undefined, nextAttemptMs };
 }

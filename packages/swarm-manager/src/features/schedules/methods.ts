@@ -10,18 +10,21 @@ import { requireObject } from "../../require.ts";
 import { settleRun } from "./advance.ts";
 import type { JobReads, JobView, JobWrites, RunView } from "./api.ts";
 import { LISTED_RUN_TASKS_MAX } from "./limits.ts";
-import { isScheduledJob, SKIP_REASONS, nextRun, startRun } from "../../rules/schedules/runs.ts";
+import {
+  isScheduledJob,
+  nextRun,
+  scheduledJobs,
+  SKIP_REASONS,
+  startRun,
+} from "../../rules/schedules/runs.ts";
 import type { ScheduledJob } from "../../rules/schedules/runs.ts";
 import type { ReadMethods, WriteMethods } from "../../control/method.ts";
 
 export const jobReads: ReadMethods<JobReads> = {
   listJobs: async (view, _none, { store, clock }) => {
-    const jobs = ["replicated-job", "global-job"]
-      .flatMap((mode) => [...view.listBy("service", "mode", mode)])
-      .filter(isScheduledJob);
     const views: JobView[] = [];
     const turns = clock && createTurns(clock);
-    for (const service of jobs) {
+    for (const service of scheduledJobs(view)) {
       await turns?.pause();
       views.push(jobView(store.view(), service));
     }

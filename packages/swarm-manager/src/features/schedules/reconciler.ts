@@ -2,7 +2,12 @@ import type { View } from "@waggle/swarm-state";
 import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
 import { isLive } from "../../planner/task-facts.ts";
 import { CLOCK_CHECK_MS } from "../../rules/schedules/limits.ts";
-import { isScheduledJob, type ScheduledJob, timeLimitOf } from "../../rules/schedules/runs.ts";
+import {
+  isScheduledJob,
+  type ScheduledJob,
+  scheduledJobs,
+  timeLimitOf,
+} from "../../rules/schedules/runs.ts";
 import { needsTimes } from "../../rules/schedules/times.ts";
 import { advanceJob } from "./advance.ts";
 import { JOBS_IN_FLIGHT_MAX } from "./limits.ts";
@@ -48,9 +53,4 @@ export function createScheduleReconciler({
       });
     },
   };
-}
-
-function scheduledJobs(view: View): ScheduledJob[] {
-  const modes = ["replicated-job", "global-job"];
-  return modes.flatMap((mode) => [...view.listBy("service", "mode", mode)]).filter(isScheduledJob);
 }

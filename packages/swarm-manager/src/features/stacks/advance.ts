@@ -19,10 +19,11 @@ import {
   STEP_CHARACTERS_MAX,
   STEPS_PER_TRANSACTION_MAX,
 } from "./limits.ts";
-import { nextSteps, type NextSteps, type Step, type Times } from "./next-steps.ts";
+import { nextSteps, type NextSteps, type Step } from "./next-steps.ts";
 import { about } from "./proposal.ts";
 import { removableNetworks } from "./remove.ts";
 import { Rollout } from "./rollout.ts";
+import type { Times } from "./verdict.ts";
 import { update, writeService, type Writing } from "./write-service.ts";
 
 type End = Extract<Step, { type: "end" }>;
@@ -164,7 +165,7 @@ function end({ tx, rollout }: Writing, stack: Stack, { failure, isFinal }: End):
  * Holds back the steps that change services while an earlier job runs. At the deadline, a deployment fails. A rollback
  * first restores the other services. Neither stops the job.
  */
-export function holdForJobs(rollout: Rollout, times: Times, next: NextSteps): NextSteps {
+function holdForJobs(rollout: Rollout, times: Times, next: NextSteps): NextSteps {
   const jobs = awaitedJobs(rollout);
   const [job] = jobs;
   const hasFailed = next.steps.some((step) => step.type === "end" && step.failure !== undefined);

@@ -1,19 +1,11 @@
-import type {
-  Caller,
-  Deployment,
-  Revision,
-  RevisionSpec,
-  Stack,
-  Transaction,
-} from "@waggle/swarm-state";
+import type { Deployment, Revision, RevisionSpec, Stack, Transaction } from "@waggle/swarm-state";
 import type { ControlContext } from "../../control/method.ts";
 import { ControlError, precondition } from "../../errors.ts";
 import { withFork } from "../../explain/fork.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
-import type { Pin } from "../../planner/volumes/pins.ts";
 import { contentOf, deploymentsOf, findStack } from "../../rules/stack-members.ts";
 import type { DeployRequest } from "./api.ts";
-import { locateData } from "./data/locate.ts";
+import { type Located, locateData } from "./data/locate.ts";
 import { pinAhead } from "./data/pin-ahead.ts";
 import { beginDeployment } from "./deployments.ts";
 import { writeFile } from "./files.ts";
@@ -30,14 +22,14 @@ export async function deployStack(
   context: ControlContext,
   request: DeployRequest,
 ): Promise<Deployment> {
-  const { store, newId, caller } = context;
+  const { store } = context;
   const { name } = request;
   // Fails on a follower, and waits for writes in flight.
   await store.update(() => undefined);
   const checked = await withFork(context, async (work) => {
     const view = work.fork.view();
     const latest = findStack(view, name)?.deployment;
-    const proposal = await propose({ ...work, newId }, request);
+    const proposal = await propose(work, request);
     const isSame = latest !== undefined && deepEqual(contentOf(view, latest), proposal.content);
     const addsForce = request.force === true && latest?.isForced !== true;
     if (isSame && latest.state === "deploying" && !addsForce) return { latest };
@@ -46,7 +38,7 @@ export async function deployStack(
       requireVersion(name, awaited.number, request.version);
       throw notItsTurn(name, awaited);
     }
-    const changes = await rehearse({ ...work, newId }, name, proposal);
+    const changes = await rehearse(work, name, proposal);
     return isSame && latest.state === "deployed" && changes.length === 0
       ? { latest }
       : { latest, proposal };
@@ -60,7 +52,7 @@ export async function deployStack(
   const written = await store.update((tx) => {
     const present = findStack(tx, name)?.deployment.number ?? 0;
     if (present !== version) return undefined;
-    return writeDeployment(tx, { request, proposal, newId, caller, pins });
+    return writeDeployment(tx, context, request, { ...proposal, pins });
   });
   // Not thrown in the transaction, which would answer before the other revision is committed and can be read.
   if (written === undefined) throw changedMeanwhile(name);
@@ -77,19 +69,15 @@ function changedMeanwhile(name: string): ControlError {
   );
 }
 
-interface Submission {
-  readonly request: DeployRequest;
-  readonly proposal: Proposal;
-  readonly pins: readonly Pin[];
-  readonly newId: () => string;
-  readonly caller: Caller | undefined;
-}
-
-function writeDeployment(tx: Transaction, submission: Submission): Deployment {
-  const { request, proposal, newId, caller } = submission;
+function writeDeployment(
+  tx: Transaction,
+  { newId, caller }: ControlContext,
+  request: DeployRequest,
+  { content, files, restores, pins }: Proposal & Pick<Located, "pins">,
+): Deployment {
   const author = caller?.name ?? request.author ?? "";
   const { name, onFailure = "rollback", timeoutMs = DEPLOYMENT_TIMEOUT_MS } = request;
-  if (proposal.files.some(({ kind, id }) => tx.get(kind, id) === undefined))
+  if (files.some(({ kind, id }) => tx.get(kind, id) === undefined))
     throw new ControlError("unavailable", "a secret or config was removed just now. Try again.");
   const create = (spec: RevisionSpec): string => {
     const id = newId();
@@ -109,8 +97,7 @@ function writeDeployment(tx: Transaction, submission: Submission): Deployment {
       revisionId: create(running),
     });
   }
-  const { content, restores } = proposal;
-  pinAhead(tx, content, submission.pins);
+  pinAhead(tx, content, pins);
   const revisionId = restores?.revisionId ?? create(content);
   const begun = beginDeployment(
     tx,

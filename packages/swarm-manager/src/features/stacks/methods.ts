@@ -73,10 +73,7 @@ export const stackReads: ReadMethods<StackReads> = {
     withFork(context, async (work) => {
       checkParameters(deployRequest, "request", request);
       const { planStack } = await import("./plan.ts");
-      return planStack(
-        { ...work, newId: context.newId, stored: () => context.store.view() },
-        request,
-      );
+      return planStack({ ...work, stored: () => context.store.view() }, request);
     }),
   explainStack: async (_view, name, context) => {
     const explanation = await withFork(context, async ({ fork, time, pause }) => {

@@ -11,7 +11,7 @@ import { durationText } from "../../rules/words.ts";
 import { Handover, surplusServices } from "./handover.ts";
 import { FAILING_DEPENDENT_MS_MAX, FAILING_MS_MAX } from "./limits.ts";
 import type { Rollout } from "./rollout.ts";
-import { judge } from "./verdict.ts";
+import { judge, type Times } from "./verdict.ts";
 
 /** One thing that a deployment can do now. */
 export type Step =
@@ -28,21 +28,13 @@ export type Step =
       readonly isFinal?: true;
     };
 
-/** By the leader's clock. */
-export interface Times {
-  readonly nowMs: number;
-  /** When the deployment began. */
-  readonly beganAtMs: number;
-  readonly timeoutMs: number;
-  /** No deadline ends before this time. */
-  readonly graceUntilMs: number;
-}
-
 /** What a deployment does next, and when time alone can change that. */
 export interface NextSteps {
   readonly steps: readonly Step[];
   readonly wakeAtMs: number;
 }
+
+const WAIT = now([]);
 
 /**
  * Networks come first. Then each service is written when its dependencies allow it, and watched until it is ready. Last,
@@ -80,8 +72,6 @@ export function nextSteps(rollout: Rollout, times: Times): NextSteps {
   if (networks.length > 0 && failed === undefined) return now(networks);
   return now([{ type: "end", failure: failed?.failure }]);
 }
-
-const WAIT = now([]);
 
 function stepsOfService(
   rollout: Rollout,

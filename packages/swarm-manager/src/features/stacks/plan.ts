@@ -1,7 +1,6 @@
 import { artifactIdOf, artifactsOf, findArtifact } from "@waggle/swarm-state";
 import type { RevisionSpec, Service, Stack, Transaction, View } from "@waggle/swarm-state";
-import { hostnameWarnings, networkWarnings } from "../../control/methods/service-warnings.ts";
-import { templateWarnings } from "../../control/validate/templates.ts";
+import { serviceWarnings } from "../../control/methods/service-warnings.ts";
 import type { ExplainContext } from "../../explain/context.ts";
 import type { ForkWork } from "../../explain/fork.ts";
 import { FINDINGS_MAX } from "../../explain/limits.ts";
@@ -25,7 +24,7 @@ import { awaitedDeployment } from "./turns.ts";
 
 /** Rehearses the deployment, and then runs the planners on the fork to see which tasks would not fit. */
 export async function planStack(
-  work: ForkWork & { readonly newId: () => string; readonly stored: () => View },
+  work: ForkWork & { readonly stored: () => View },
   request: DeployRequest,
 ): Promise<StackPlan> {
   const { fork, time, pause } = work;
@@ -133,8 +132,6 @@ async function warningsOf(
   ];
   return [
     ...findings.map(({ text, details }) => [text, ...details].join(" ")),
-    ...networkWarnings(view, service.spec),
-    ...hostnameWarnings(view, service.spec),
-    ...templateWarnings(service.spec),
+    ...serviceWarnings(view, service.spec),
   ];
 }

@@ -39,12 +39,10 @@ export interface Proposal {
   readonly restores?: Deployment | undefined;
 }
 
-type Context = ForkWork & { readonly newId: () => string };
-
 const jobsSchema = list(stackServiceSchema, STACK_SERVICES_MAX);
 
 /** @throws ControlError `invalid-argument`, `not-found`, `failed-precondition`; the errors of the store. */
-export async function propose(context: Context, request: DeployRequest): Promise<Proposal> {
+export async function propose(context: ForkWork, request: DeployRequest): Promise<Proposal> {
   const { fork, newId, pause } = context;
   const { name, spec, rollbackTo } = request;
   requireStackAccess(context.caller, name);
@@ -74,7 +72,7 @@ export function about<T>(subject: string, run: () => T): T {
   }
 }
 
-async function fromSpec(context: Context, stack: string, spec: StackSpec): Promise<Proposal> {
+async function fromSpec(context: ForkWork, stack: string, spec: StackSpec): Promise<Proposal> {
   const { fork, newId, pause } = context;
   const view = fork.view();
   for (const [at, service] of spec.services.entries()) {
@@ -125,7 +123,7 @@ async function fromSpec(context: Context, stack: string, spec: StackSpec): Promi
 }
 
 /** A service keeps its credentials while its image comes from the same place. For the role `deploy`, that is the repository. */
-function withCredentials({ fork, caller }: Context, { spec }: StackService): StackService["spec"] {
+function withCredentials({ fork, caller }: ForkWork, { spec }: StackService): StackService["spec"] {
   const placeOf = isRestricted(caller) ? imageRepository : originOf;
   const { container } = spec.task;
   const live = fork.view().byName("service", spec.name)?.spec.task.container;

@@ -28,7 +28,7 @@ type Write = (step: Parameters<typeof take>[1]) => void;
  * @throws the first error of a step.
  */
 export async function rehearse(
-  { fork, time, pause, newId, caller }: ForkWork & { readonly newId: () => string },
+  { fork, time, pause, newId, caller }: ForkWork,
   name: string,
   { content, files, restores }: Proposal,
 ): Promise<StackChange[]> {

@@ -9,18 +9,24 @@ import { durationText, errorText, namedNode, namedTask } from "../../rules/words
 import { SCHEDULER_TURN_MS, UNPLACED_MS_MAX } from "./limits.ts";
 import { hasReached, progressText, type Survey } from "./survey.ts";
 
-/** A service that a deployment has written, and now watches. */
-export interface Watched {
-  readonly view: View;
+/** By the leader's clock. */
+export interface Times {
   readonly nowMs: number;
+  /** When the deployment began. */
+  readonly beganAtMs: number;
+  readonly timeoutMs: number;
+  /** No deadline ends before this time. */
+  readonly graceUntilMs: number;
+}
+
+/** A service that a deployment has written, and now watches. */
+export interface Watched extends Omit<Times, "beganAtMs"> {
+  readonly view: View;
   readonly service: Service;
   readonly survey: Survey;
   readonly progress: ServiceProgress;
-  readonly timeoutMs: number;
   /** How long its tasks may keep failing. */
   readonly patienceMs: number;
-  /** No deadline ends before this time. */
-  readonly graceUntilMs: number;
 }
 
 export type Verdict =

@@ -7,7 +7,6 @@ import {
   oneOf,
   optional,
   record,
-  text,
   userSchema,
 } from "@waggle/swarm-state/schema";
 import { requireCertificates } from "../../authority/secured-cluster.ts";
@@ -15,6 +14,7 @@ import { managersTooOld } from "../../control/managers-too-old.ts";
 import type { ControlContext, ReadMethods, WriteMethods } from "../../control/method.ts";
 import { validateName } from "../../control/validate/values.ts";
 import { ControlError, invalid, precondition } from "../../errors.ts";
+import { anyText } from "../../requests.ts";
 import { INVITATION_VALIDITY_MS_MAX, USER_KEYS_MAX, USER_STACKS_MAX, USERS_MAX } from "./limits.ts";
 import type { NewInvitation, UserReads, UserWrites } from "./api.ts";
 
@@ -23,7 +23,6 @@ type Request<Name extends keyof UserWrites> = Parameters<UserWrites[Name]>[0];
 const USERS = { kind: "user", path: "", stateVersion: 9 } as const;
 const USER_NAME = /^[a-z\d][\w.@-]{0,62}$/i;
 
-const anyText = text(Infinity);
 const role = oneOf(ROLES);
 const stacks = list(anyText, Infinity);
 const invitation = record<NewInvitation>({ secretHash: anyText, validityMs: number() });

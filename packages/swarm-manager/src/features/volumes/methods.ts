@@ -1,10 +1,10 @@
 import { isVolumeName, pathOfPin, volumeNamed } from "@waggle/swarm-state";
 import type { Transaction, View, Volume } from "@waggle/swarm-state";
-import { flag, optional, record, text, volumeSchema } from "@waggle/swarm-state/schema";
+import { flag, optional, record, volumeSchema } from "@waggle/swarm-state/schema";
 import { precondition } from "../../errors.ts";
 import { mayStillRun } from "../../planner/task-facts.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
-import { requestId } from "../../requests.ts";
+import { anyText, requestId } from "../../requests.ts";
 import { REMOVAL_MS_MAX } from "./limits.ts";
 import { cancelCompanions } from "./moving.ts";
 import { removeVolume } from "./remove.ts";
@@ -15,8 +15,6 @@ import { notPinned } from "./validate.ts";
 import type { VolumeMoveRequest, VolumeReads, VolumeRemovals, VolumeWrites } from "./api.ts";
 import { beginMove } from "./begin-move.ts";
 
-const anyName = text(Infinity);
-
 export const volumeReads: ReadMethods<VolumeReads> = {
   listVolumes: (view, request, context) => listVolumes(context, view, request),
   getVolume: (view, name) => volumeView(view, requireVolume(view, name)),
@@ -25,7 +23,7 @@ export const volumeReads: ReadMethods<VolumeReads> = {
 export const volumeWrites: WriteMethods<VolumeWrites> = {
   moveVolume: {
     request: record<VolumeMoveRequest>({
-      name: anyName,
+      name: anyText,
       nodeId: requestId,
       replace: optional(flag),
       withoutCopy: optional(flag),
@@ -38,16 +36,14 @@ export const volumeWrites: WriteMethods<VolumeWrites> = {
     },
   },
   releaseVolume: {
-    request: record({ name: anyName }),
-    run: async ({ store }, { name }) => {
-      await store.update((tx) => release(tx, requireVolume(tx, name)));
-    },
+    request: record({ name: anyText }),
+    run: ({ store }, { name }) => store.update((tx) => release(tx, requireVolume(tx, name))),
   },
 };
 
 export const volumeRemovals: WriteMethods<VolumeRemovals> = {
   removeVolume: {
-    request: record({ name: anyName, nodeId: optional(requestId) }),
+    request: record({ name: anyText, nodeId: optional(requestId) }),
     timeoutMs: REMOVAL_MS_MAX,
     run: removeVolume,
   },

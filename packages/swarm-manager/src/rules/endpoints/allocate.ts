@@ -13,6 +13,8 @@ import { requireObject } from "../../require.ts";
 import { CHOSEN_PORT_MAX, CHOSEN_PORT_MIN } from "../limits.ts";
 import { resolveRoutes } from "./routes.ts";
 
+export const PROXY_PROTOCOL_LABEL = "waggle.proxy-protocol";
+
 /** What {@link allocateEndpoint} needs to know of the service. */
 export interface EndpointRequest {
   readonly serviceId: string;
@@ -115,25 +117,24 @@ function freePort(view: View, port: PortConfig, chosen: ReadonlySet<string>): Po
   );
 }
 
-const LABEL = "waggle.proxy-protocol";
-
 /**
  * The version of the PROXY protocol that the service's label asks for.
  * @throws ControlError `invalid-argument`; `failed-precondition` if a node would send connections without the header.
  */
-export function proxyProtocolOf(view: View, { labels, endpoint }: ServiceSpec): 1 | 2 | undefined {
-  const value = labels[LABEL];
+function proxyProtocolOf(view: View, { labels, endpoint }: ServiceSpec): 1 | 2 | undefined {
+  const value = labels[PROXY_PROTOCOL_LABEL];
   if (value === undefined) return undefined;
-  if (value !== "1" && value !== "2") throw invalid(`the label ${LABEL} must be 1 or 2`);
+  if (value !== "1" && value !== "2")
+    throw invalid(`the label ${PROXY_PROTOCOL_LABEL} must be 1 or 2`);
   const ports = endpoint?.ports ?? [];
   if (!ports.some(({ protocol, publishMode }) => protocol === "tcp" && publishMode === "ingress"))
     throw invalid(
-      `the label ${LABEL} needs a TCP port that is published in mode ingress: publish one, or remove the label`,
+      `the label ${PROXY_PROTOCOL_LABEL} needs a TCP port that is published in mode ingress: publish one, or remove the label`,
     );
   for (const node of view.listBy("node", "mode", "overlay"))
     if (node.description?.engine.relay === undefined)
       throw precondition(
-        `node ${hostnameOf(node)} cannot send the PROXY protocol: update or remove the node, or remove the label ${LABEL}`,
+        `node ${hostnameOf(node)} cannot send the PROXY protocol: update or remove the node, or remove the label ${PROXY_PROTOCOL_LABEL}`,
       );
   return value === "1" ? 1 : 2;
 }

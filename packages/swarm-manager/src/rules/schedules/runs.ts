@@ -1,6 +1,6 @@
 // The record of a scheduled job's runs. Each function returns the changed service.
 import { KEPT_RUNS_MAX, openRunOf } from "@waggle/swarm-state";
-import type { JobRun, Schedule, Service, SkippedTimes, TimeSpan } from "@waggle/swarm-state";
+import type { JobRun, Schedule, Service, SkippedTimes, TimeSpan, View } from "@waggle/swarm-state";
 
 /** A service with a schedule. */
 export type ScheduledJob = Service & { readonly schedule: Schedule };
@@ -25,6 +25,11 @@ export const SKIP_REASONS: Readonly<Record<SkippedTimes["reason"], string>> = {
 
 export function isScheduledJob(service: Service | undefined): service is ScheduledJob {
   return service?.schedule !== undefined;
+}
+
+export function scheduledJobs(view: View): ScheduledJob[] {
+  const modes = ["replicated-job", "global-job"];
+  return modes.flatMap((mode) => [...view.listBy("service", "mode", mode)]).filter(isScheduledJob);
 }
 
 /** Whether the service is a scheduled job without a run under way. */

@@ -8,7 +8,7 @@ import { ownershipOf } from "../../../planner/volumes/ownership.ts";
 import { isPlacedByPins, type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
 import { NAMED_NODES_MAX } from "../../../rules/limits.ts";
 import { waysOfPath } from "../../../rules/volume-advice.ts";
-import { bytesText, namedNode, nodeArgument, nodeNames } from "../../../rules/words.ts";
+import { bytesText, firstFew, namedNode, nodeArgument, nodeNames } from "../../../rules/words.ts";
 import { type Answer, type Asker, bytesOf, isEmpty, measure } from "../../volumes/measure.ts";
 import { type Place, placesOf, type Replica } from "./places.ts";
 
@@ -163,12 +163,10 @@ function suitingSharers(
 
 /** `a (41 MiB), b (size unknown)` */
 function sizesText(view: View, findings: readonly Finding[]): string {
-  const shown = findings.slice(0, NAMED_NODES_MAX).map(({ node, answer }) => {
+  return firstFew(findings, NAMED_NODES_MAX, ({ node, answer }) => {
     const bytes = bytesOf(answer);
     return `${namedNode(view, node.id).name} (${bytes === undefined ? "size unknown" : bytesText(bytes)})`;
   });
-  const more = findings.length - shown.length;
-  return shown.join(", ") + (more > 0 ? ` and ${more} more` : "");
 }
 
 /**
