@@ -55,7 +55,7 @@ export function nodeRoleReconciler({
   /** When this leader first saw each demotion, by the id of the node. */
   const demotedAtMs = new Map<string, number>();
   const allKeys = (view: View): string[] =>
-    [...view.list("node")].filter(({ manager }) => manager !== undefined).map(({ id }) => id);
+    Array.from(view.listBy("node", "role", "member"), ({ id }) => id);
 
   /** No deadline deletes the last copy of an artifact. */
   const mayLeave = (node: Member): boolean => {

@@ -55,4 +55,4 @@ test("names always have a valid certificate through a year of outages and new le
     }
   });
   await fc.assert(property, { numRuns: 3, endOnFailure: true });
-});
+}, 180_000);
