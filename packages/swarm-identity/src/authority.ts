@@ -1,4 +1,3 @@
-import { createPublicKey } from "node:crypto";
 import { type Entropy, systemEntropy } from "./entropy.ts";
 import { toBase36 } from "./internal/base36.ts";
 import {
@@ -14,8 +13,13 @@ import {
   parseAuthority,
   type Authority,
 } from "./x509/authority.ts";
-import { certificateToPem, sha256, signCertificate } from "./x509/certificate.ts";
-import { authorityExtensions, keyIdOf } from "./x509/extensions.ts";
+import {
+  certificateToPem,
+  createCertifiedKey,
+  sha256,
+  signCertificate,
+} from "./x509/certificate.ts";
+import { AUTHORITY_EXTENSIONS } from "./x509/extensions.ts";
 import { encodeName } from "./x509/name.ts";
 import { exportKey } from "./x509/private-key.ts";
 import { formatTime } from "./x509/time.ts";
@@ -44,23 +48,13 @@ export function createAuthority(
   nowMs: number = Date.now(),
   entropy: Entropy = systemEntropy,
 ): Authority {
-  const privateKey = entropy.createKey();
-  const publicKeyDer = createPublicKey(privateKey).export({ type: "spki", format: "der" });
-  const keyId = keyIdOf(publicKeyDer);
-  const fields = {
-    issuer: NAME,
+  const draft = {
     subject: NAME,
     notBeforeMs: nowMs - AUTHORITY_BACKDATING_MS,
     notAfterMs: nowMs + AUTHORITY_VALIDITY_MS,
-    publicKey: publicKeyDer,
+    extensions: AUTHORITY_EXTENSIONS,
   };
-  const certificate = signCertificate(
-    fields,
-    authorityExtensions(keyId, keyId),
-    privateKey,
-    entropy,
-  );
-  return { certificate, key: exportKey(privateKey) };
+  return createCertifiedKey(draft, entropy);
 }
 
 /**
@@ -119,10 +113,10 @@ export function crossSignAuthority(
   if (signer.certificate.publicKey.equals(successor.publicKey)) {
     throw badAuthority("it has the key of the present one; create a new key");
   }
+  const keyId = authorityKeyId(successor);
   return signCertificate(
-    { ...successor, issuer: signer.certificate.subject },
-    authorityExtensions(authorityKeyId(successor), authorityKeyId(signer.certificate)),
-    signer.key,
+    { ...successor, keyId, extensions: AUTHORITY_EXTENSIONS },
+    signer,
     entropy,
   );
 }

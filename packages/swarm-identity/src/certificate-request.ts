@@ -1,4 +1,4 @@
-import { createPublicKey } from "node:crypto";
+import { createPublicKey, verify } from "node:crypto";
 import { type Entropy, systemEntropy } from "./entropy.ts";
 import { IdentityError } from "./errors.ts";
 import { REQUEST_LENGTH_MAX } from "./limits.ts";
@@ -15,7 +15,7 @@ import {
 import { hostsExtension } from "./x509/extensions.ts";
 import { fromPem, toPem } from "./x509/pem.ts";
 import { exportKey, parsePrivateKey } from "./x509/private-key.ts";
-import { algorithmOf, signStructure, verifyRequestSignature } from "./x509/signer.ts";
+import { algorithmOf, signStructure } from "./x509/signer.ts";
 import { sha256 } from "./x509/certificate.ts";
 
 /** A request for a certificate, and the key that the certificate will be for. */
@@ -100,7 +100,8 @@ function verifyRequest(der: Buffer): RequestedKey {
   }
   const key = createPublicKey({ key: publicKey.raw, type: "spki", format: "der" });
   const signatureBytes = bodyOf(signature, Tag.bitString).subarray(1);
-  if (!verifyRequestSignature(content.raw, key, signatureBytes)) {
+  // All requests are signed by a P-256 key with SHA-256.
+  if (!verify("sha256", content.raw, key, signatureBytes)) {
     throw badRequest(
       "its signature is wrong, so it was changed or its sender does not have the key",
     );

@@ -1,12 +1,9 @@
-import { createPublicKey } from "node:crypto";
 import { type Entropy, systemEntropy } from "./entropy.ts";
 import { AUTHORITY_BACKDATING_MS, HOST_VALIDITY_MS } from "./limits.ts";
-import { type Authority, authorityKeyId, openAuthority } from "./x509/authority.ts";
-import { badCertificate, parseCertificates, signCertificate } from "./x509/certificate.ts";
-import type { ParsedCertificate } from "./x509/certificate.ts";
-import { authorityExtensions, keyIdOf, serverExtensions } from "./x509/extensions.ts";
+import { type Authority, openAuthority } from "./x509/authority.ts";
+import { createCertifiedKey, firstOf } from "./x509/certificate.ts";
+import { AUTHORITY_EXTENSIONS, serverExtensions } from "./x509/extensions.ts";
 import { encodeName } from "./x509/name.ts";
-import { exportKey } from "./x509/private-key.ts";
 
 /** What a web server's certificate says. */
 export interface HostCertificate {
@@ -38,19 +35,13 @@ const NO_END_MS = Date.UTC(9999, 11, 31, 23, 59, 59);
  * @param name its common name: at most 64 letters, digits and spaces
  */
 export function createHostAuthority(name: string, entropy: Entropy = systemEntropy): Authority {
-  const key = entropy.createKey();
-  const publicKey = createPublicKey(key).export({ type: "spki", format: "der" });
-  const subject = encodeName([["commonName", name]]);
-  const fields = {
-    issuer: subject,
-    subject,
-    publicKey,
+  const draft = {
+    subject: encodeName([["commonName", name]]),
     notBeforeMs: Date.UTC(2000, 0),
     notAfterMs: NO_END_MS,
+    extensions: AUTHORITY_EXTENSIONS,
   };
-  const keyId = keyIdOf(publicKey);
-  const certificate = signCertificate(fields, authorityExtensions(keyId, keyId), key, entropy);
-  return { certificate, key: exportKey(key) };
+  return createCertifiedKey(draft, entropy);
 }
 
 /**
@@ -64,25 +55,14 @@ export function issueHostCertificate(
 ): { readonly certificate: string; readonly key: string } {
   const hosts = [host].flat();
   const signer = openAuthority(authority);
-  const key = entropy.createKey();
-  const publicKey = createPublicKey(key).export({ type: "spki", format: "der" });
-  const fields = {
-    issuer: signer.certificate.subject,
+  const draft = {
     // A common name has at most 64 characters. Clients read only the alternative name.
     subject: encodeName([["commonName", (hosts[0] ?? "").replaceAll("_", "-").slice(-64)]]),
-    publicKey,
     notBeforeMs: nowMs - AUTHORITY_BACKDATING_MS,
     notAfterMs: nowMs + validityMs,
+    extensions: serverExtensions(hosts),
   };
-  const extensions = serverExtensions(
-    keyIdOf(publicKey),
-    authorityKeyId(signer.certificate),
-    hosts,
-  );
-  return {
-    certificate: signCertificate(fields, extensions, signer.key, entropy),
-    key: exportKey(key),
-  };
+  return createCertifiedKey(draft, entropy, signer);
 }
 
 /**
@@ -97,11 +77,4 @@ export function readHostCertificate(chain: string): HostCertificate {
     /^CN=(.+)$/m.exec(issuer) ?? /^O=(.+)$/m.exec(issuer) ?? [];
   const serial = x509.serialNumber.toLowerCase();
   return { issuerName: name.slice(0, 64), serial: serial.slice(0, 64), notBeforeMs, notAfterMs };
-}
-
-/** @throws IdentityError `bad-certificate`. */
-export function firstOf(chain: string): ParsedCertificate {
-  const [first] = parseCertificates(chain);
-  if (first === undefined) throw badCertificate("it is missing");
-  return first;
 }

@@ -1,12 +1,8 @@
-import { hkdfSync, randomBytes, timingSafeEqual } from "node:crypto";
+import { randomBytes } from "node:crypto";
 import { IdentityError } from "./errors.ts";
 import { toBase36 } from "./internal/base36.ts";
-import {
-  FINGERPRINT_DIGITS,
-  JOIN_SECRET_DIGITS,
-  SECRET_BYTES,
-  TOKEN_LENGTH_MAX,
-} from "./limits.ts";
+import { FINGERPRINT_DIGITS, JOIN_SECRET_DIGITS, TOKEN_LENGTH_MAX } from "./limits.ts";
+import { equalSecrets, hkdf } from "./secret.ts";
 
 /** The content of a join token. */
 export interface JoinToken {
@@ -75,16 +71,12 @@ export function joinKey(secret: string): Uint8Array {
       `a join secret has ${JOIN_SECRET_DIGITS} digits or lower-case letters`,
     );
   }
-  const bytes = Buffer.from(secret, "latin1");
-  return new Uint8Array(
-    hkdfSync("sha256", bytes, new Uint8Array(0), "waggle swarm/1 join", SECRET_BYTES),
-  );
+  return hkdf(Buffer.from(secret, "latin1"), "waggle swarm/1 join");
 }
 
 /** Compares join secrets or fingerprints in constant time. */
 export function equalJoinSecrets(left: string, right: string): boolean {
-  const [leftBytes, rightBytes] = [Buffer.from(left, "utf8"), Buffer.from(right, "utf8")];
-  return leftBytes.length === rightBytes.length && timingSafeEqual(leftBytes, rightBytes);
+  return equalSecrets(Buffer.from(left, "utf8"), Buffer.from(right, "utf8"));
 }
 
 function withoutQuotes(text: string): string {

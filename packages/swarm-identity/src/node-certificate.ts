@@ -1,6 +1,6 @@
 import type { X509Certificate } from "node:crypto";
 import { readCertificateRequest } from "./certificate-request.ts";
-import type { Entropy } from "./entropy.ts";
+import { type Entropy, systemEntropy } from "./entropy.ts";
 import { IdentityError } from "./errors.ts";
 import {
   NAME_LENGTH_MAX,
@@ -8,17 +8,17 @@ import {
   NODE_VALIDITY_MIN_MS,
   NODE_VALIDITY_MS,
 } from "./limits.ts";
-import { authorityKeyId, openAuthority, type Authority } from "./x509/authority.ts";
+import { type Authority, openAuthority } from "./x509/authority.ts";
 import {
   badCertificate,
+  firstOf,
   parseCertificate,
-  parseCertificates,
+  type ParsedCertificate,
   sha256,
   signCertificate,
-  type ParsedCertificate,
 } from "./x509/certificate.ts";
 import { DerError } from "./x509/der.ts";
-import { keyIdOf, nodeExtensions } from "./x509/extensions.ts";
+import { nodeExtensions } from "./x509/extensions.ts";
 import { decodeName, encodeName } from "./x509/name.ts";
 import { formatTime } from "./x509/time.ts";
 
@@ -79,25 +79,21 @@ export function issueCertificate(
   const { organization, role, nodeId, validityMs = NODE_VALIDITY_MS, nowMs = Date.now() } = options;
   checkOptions(options, validityMs);
   const publicKey = Buffer.from(readCertificateRequest(request).publicKey);
-  const { certificate: issuer, key } = openAuthority(authority);
-  checkTime("the authority", issuer, nowMs);
+  const signer = openAuthority(authority);
+  checkTime("the authority", signer.certificate, nowMs);
   const names = [role, nodeId, ...(role === MANAGER_ROLE ? [AUTHORITY_NAME] : [])];
-  return signCertificate(
-    {
-      issuer: issuer.subject,
-      notBeforeMs: nowMs - NODE_BACKDATING_MS,
-      notAfterMs: Math.min(nowMs + validityMs, issuer.notAfterMs),
-      subject: encodeName([
-        ["organization", organization],
-        ["organizationalUnit", role],
-        ["commonName", nodeId],
-      ]),
-      publicKey,
-    },
-    nodeExtensions(keyIdOf(publicKey), authorityKeyId(issuer), names),
-    key,
-    options.entropy,
-  );
+  const draft = {
+    notBeforeMs: nowMs - NODE_BACKDATING_MS,
+    notAfterMs: Math.min(nowMs + validityMs, signer.certificate.notAfterMs),
+    subject: encodeName([
+      ["organization", organization],
+      ["organizationalUnit", role],
+      ["commonName", nodeId],
+    ]),
+    publicKey,
+    extensions: nodeExtensions(names),
+  };
+  return signCertificate(draft, signer, options.entropy ?? systemEntropy);
 }
 
 /**
@@ -106,12 +102,9 @@ export function issueCertificate(
  * @throws IdentityError `bad-certificate`.
  */
 export function readCertificate(certificate: string | X509Certificate): NodeCertificate {
-  const [parsed] =
-    typeof certificate === "string"
-      ? parseCertificates(certificate)
-      : [parseCertificate(certificate)];
-  if (!parsed) throw badCertificate("it is missing");
-  return contentOf(parsed);
+  return contentOf(
+    typeof certificate === "string" ? firstOf(certificate) : parseCertificate(certificate),
+  );
 }
 
 /** Returns the content of a node's certificate that was parsed. */

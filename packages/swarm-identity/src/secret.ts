@@ -52,5 +52,10 @@ function derive(secret: Uint8Array, info: string): Uint8Array {
       `the secret of a swarm has ${SECRET_BYTES} bytes, not ${secret.length}`,
     );
   }
+  return hkdf(secret, info);
+}
+
+/** HKDF-SHA-256 without salt. */
+export function hkdf(secret: Uint8Array, info: string): Uint8Array {
   return new Uint8Array(hkdfSync("sha256", secret, new Uint8Array(0), info, SECRET_BYTES));
 }

@@ -1,10 +1,9 @@
-import { createPublicKey, type X509Certificate } from "node:crypto";
+import type { X509Certificate } from "node:crypto";
 import { systemEntropy } from "./entropy.ts";
 import { AUTHORITY_VALIDITY_MS, NODE_BACKDATING_MS } from "./limits.ts";
-import { sha256, signCertificate } from "./x509/certificate.ts";
-import { nodeExtensions, keyIdOf } from "./x509/extensions.ts";
+import { createCertifiedKey, sha256 } from "./x509/certificate.ts";
+import { nodeExtensions } from "./x509/extensions.ts";
 import { encodeName } from "./x509/name.ts";
-import { exportKey } from "./x509/private-key.ts";
 
 /** A certificate and its private key, both as PEM. */
 export interface CertifiedKey {
@@ -16,20 +15,13 @@ const NAME = "swarm-user";
 
 /** Creates a key for a user, with a self-signed certificate for TLS clients. Servers know the user by {@link keyHashOf}. */
 export function createUserKey(nowMs: number = Date.now()): CertifiedKey {
-  const key = systemEntropy.createKey();
-  const publicKey = createPublicKey(key).export({ type: "spki", format: "der" });
-  const keyId = keyIdOf(publicKey);
-  const subject = encodeName([["commonName", NAME]]);
-  const validity = {
+  const draft = {
+    subject: encodeName([["commonName", NAME]]),
     notBeforeMs: nowMs - NODE_BACKDATING_MS,
     notAfterMs: nowMs + AUTHORITY_VALIDITY_MS,
+    extensions: nodeExtensions([NAME]),
   };
-  const certificate = signCertificate(
-    { ...validity, issuer: subject, subject, publicKey },
-    nodeExtensions(keyId, keyId, [NAME]),
-    key,
-  );
-  return { certificate, key: exportKey(key) };
+  return createCertifiedKey(draft, systemEntropy);
 }
 
 /** The SHA-256 of a certificate's public key in DER (SPKI), in hexadecimal digits. */

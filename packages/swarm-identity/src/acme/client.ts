@@ -1,4 +1,4 @@
-import { firstOf } from "../host-certificate.ts";
+import { firstOf } from "../x509/certificate.ts";
 import { fieldsOf, isUrl, requireUrl, retryAfterOf } from "./answers.ts";
 import { AcmeError } from "./errors.ts";
 import { bindAccount } from "./jws.ts";

@@ -1,6 +1,5 @@
-import type { KeyObject } from "node:crypto";
 import { IdentityError } from "../errors.ts";
-import { parseCertificates, type ParsedCertificate } from "./certificate.ts";
+import { type Issuer, parseCertificates, type ParsedCertificate } from "./certificate.ts";
 import { parsePrivateKey } from "./private-key.ts";
 import { algorithmOf } from "./signer.ts";
 
@@ -17,17 +16,16 @@ const recent = new Map<string, ParsedCertificate>();
 const RECENT_MAX = 16;
 
 /** Reads certificate and key, to sign with them. */
-export function openAuthority(authority: Authority): {
-  readonly certificate: ParsedCertificate;
-  readonly key: KeyObject;
-} {
+export function openAuthority(
+  authority: Authority,
+): Issuer & { readonly certificate: ParsedCertificate } {
   const certificate = parseAuthority(authority.certificate);
   const key = parsePrivateKey(authority.key);
   if (typeof key === "string") throw badAuthority(key);
   if (!certificate.x509.checkPrivateKey(key)) {
     throw badAuthority("the key does not belong to the certificate");
   }
-  return { certificate, key };
+  return { certificate, name: certificate.subject, keyId: authorityKeyId(certificate), key };
 }
 
 /** Reads and checks the certificate of an authority, except for its dates. */

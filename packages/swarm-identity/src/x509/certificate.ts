@@ -1,10 +1,18 @@
-import { createHash, X509Certificate, type KeyObject } from "node:crypto";
-import { type Entropy, systemEntropy } from "../entropy.ts";
+import { createHash, createPublicKey, type KeyObject, X509Certificate } from "node:crypto";
+import type { Entropy } from "../entropy.ts";
 import { IdentityError } from "../errors.ts";
 import { CERTIFICATE_LENGTH_MAX } from "../limits.ts";
 import { bodyOf, DerError, encode, readElements, sequence, Tag } from "./der.ts";
-import { authorityKeyIdOf, decodeExtensions, restrictionOf, subjectKeyIdOf } from "./extensions.ts";
+import {
+  authorityKeyIdOf,
+  decodeExtensions,
+  keyIdOf,
+  keyIds,
+  restrictionOf,
+  subjectKeyIdOf,
+} from "./extensions.ts";
 import { fromPem, toPem } from "./pem.ts";
+import { exportKey } from "./private-key.ts";
 import { algorithmOf, signStructure } from "./signer.ts";
 import { decodeTime, encodeTime } from "./time.ts";
 
@@ -32,27 +40,53 @@ export interface ParsedCertificate extends Fields {
 
 const LABEL = "CERTIFICATE";
 
+/** The content of a new certificate, except for its issuer. */
+export interface Draft extends Omit<Fields, "issuer"> {
+  /** Without the identifiers of the keys. */
+  readonly extensions: readonly Buffer[];
+  /** Default: computed from `publicKey`. */
+  readonly keyId?: Buffer;
+}
+
+/** The signer of a certificate. */
+export interface Issuer {
+  /** In DER. */
+  readonly name: Buffer;
+  readonly keyId: Buffer;
+  /** The private key. */
+  readonly key: KeyObject;
+}
+
+/** Creates a key and its certificate, both as PEM. Without `issuer`, the certificate is self-signed. */
+export function createCertifiedKey(
+  draft: Omit<Draft, "publicKey">,
+  entropy: Entropy,
+  issuer?: Issuer,
+): { readonly certificate: string; readonly key: string } {
+  const key = entropy.createKey();
+  const publicKey = createPublicKey(key).export({ type: "spki", format: "der" });
+  const signer = issuer ?? { name: draft.subject, keyId: keyIdOf(publicKey), key };
+  const certificate = signCertificate({ ...draft, publicKey }, signer, entropy);
+  return { certificate, key: exportKey(key) };
+}
+
 /** Signs a certificate and returns it as PEM. */
-export function signCertificate(
-  fields: Fields,
-  extensions: readonly Buffer[],
-  key: KeyObject,
-  entropy: Entropy = systemEntropy,
-): string {
-  const algorithm = algorithmOf(key);
+export function signCertificate(draft: Draft, issuer: Issuer, entropy: Entropy): string {
+  const { subject, publicKey, extensions, keyId = keyIdOf(publicKey) } = draft;
+  const algorithm = algorithmOf(issuer.key);
   if (!algorithm) throw new IdentityError("bad-authority", "the authority's key cannot sign");
   const content = sequence(
     // Version 3
     encode(0xa0, encode(Tag.integer, Buffer.from([2]))),
     encode(Tag.integer, randomSerial(entropy)),
     algorithm.id,
-    fields.issuer,
-    sequence(encodeTime(fields.notBeforeMs), encodeTime(fields.notAfterMs)),
-    fields.subject,
-    fields.publicKey,
-    encode(0xa3, sequence(...extensions)),
+    issuer.name,
+    sequence(encodeTime(draft.notBeforeMs), encodeTime(draft.notAfterMs)),
+    subject,
+    publicKey,
+    encode(0xa3, sequence(...extensions, ...keyIds(keyId, issuer.keyId))),
   );
-  return toPem(LABEL, signStructure(content, key, algorithm, entropy));
+  return toPem(LABEL, signStructure(content, issuer.key, algorithm, entropy));
 }
 
 /**
@@ -66,6 +100,16 @@ export function parseCertificates(pem: string): ParsedCertificate[] {
   const blocks = fromPem(LABEL, pem);
   if (blocks.length === 0) throw badCertificate("it is not in PEM format");
   return blocks.map(parseCertificate);
+}
+
+/**
+ * Reads the first certificate in a PEM text.
+ * @throws IdentityError `bad-certificate`.
+ */
+export function firstOf(chain: string): ParsedCertificate {
+  const [first] = parseCertificates(chain);
+  if (first === undefined) throw badCertificate("it is missing");
+  return first;
 }
 
 /**

@@ -42,45 +42,34 @@ const serverAuth = objectId("1.3.6.1.5.5.7.3.1");
 const clientAuth = objectId("1.3.6.1.5.5.7.3.2");
 
 /** Extensions of a certificate that signs certificates. */
-export function authorityExtensions(subjectKeyId: Buffer, authorityKeyId: Buffer): Buffer[] {
-  return [
-    extension("basicConstraints", sequence(isCritical), true),
-    // keyCertSign and cRLSign
-    extension("keyUsage", encode(Tag.bitString, Buffer.from([0x01, 0x06])), true),
-    ...keyIds(subjectKeyId, authorityKeyId),
-  ];
-}
+export const AUTHORITY_EXTENSIONS: readonly Buffer[] = [
+  extension("basicConstraints", sequence(isCritical), true),
+  // keyCertSign and cRLSign
+  extension("keyUsage", encode(Tag.bitString, Buffer.from([0x01, 0x06])), true),
+];
+
+const LEAF_EXTENSIONS = [
+  extension("basicConstraints", sequence(), true),
+  // digitalSignature
+  extension("keyUsage", encode(Tag.bitString, Buffer.from([0x07, 0x80])), true),
+];
 
 /** Extensions of a certificate for clients and servers with these DNS names. */
-export function nodeExtensions(
-  subjectKeyId: Buffer,
-  authorityKeyId: Buffer,
-  names: readonly string[],
-): Buffer[] {
+export function nodeExtensions(names: readonly string[]): Buffer[] {
   const dnsNames = names.map((name) => encode(0x82, Buffer.from(name, "latin1")));
   return [
-    extension("basicConstraints", sequence(), true),
-    // digitalSignature
-    extension("keyUsage", encode(Tag.bitString, Buffer.from([0x07, 0x80])), true),
+    ...LEAF_EXTENSIONS,
     extension("extendedKeyUsage", sequence(serverAuth, clientAuth)),
     extension("alternativeNames", sequence(...dnsNames)),
-    ...keyIds(subjectKeyId, authorityKeyId),
   ];
 }
 
 /** Extensions of a web server's certificate. */
-export function serverExtensions(
-  subjectKeyId: Buffer,
-  authorityKeyId: Buffer,
-  hosts: readonly string[],
-): Buffer[] {
+export function serverExtensions(hosts: readonly string[]): Buffer[] {
   return [
-    extension("basicConstraints", sequence(), true),
-    // digitalSignature
-    extension("keyUsage", encode(Tag.bitString, Buffer.from([0x07, 0x80])), true),
+    ...LEAF_EXTENSIONS,
     extension("extendedKeyUsage", sequence(serverAuth)),
     hostsExtension(hosts),
-    ...keyIds(subjectKeyId, authorityKeyId),
   ];
 }
 
@@ -145,7 +134,8 @@ export function restrictionOf(extensions: readonly Extension[]): string | undefi
   return others ? "an unknown critical extension" : undefined;
 }
 
-function keyIds(subjectKeyId: Buffer, authorityKeyId: Buffer): Buffer[] {
+/** Extensions that identify the key of a certificate, and the key that signed it. */
+export function keyIds(subjectKeyId: Buffer, authorityKeyId: Buffer): Buffer[] {
   return [
     extension("subjectKeyId", encode(Tag.octetString, subjectKeyId)),
     extension("authorityKeyId", sequence(encode(0x80, authorityKeyId))),

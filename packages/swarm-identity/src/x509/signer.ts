@@ -1,4 +1,4 @@
-import { verify, type KeyObject } from "node:crypto";
+import type { KeyObject } from "node:crypto";
 import type { Entropy } from "../entropy.ts";
 import { RSA_BITS_MIN } from "../limits.ts";
 import { bitString, encode, objectId, sequence, Tag } from "./der.ts";
@@ -28,11 +28,6 @@ export function algorithmOf(key: KeyObject): Algorithm | undefined {
   const { namedCurve = "", modulusLength = 0 } = key.asymmetricKeyDetails ?? {};
   if (key.asymmetricKeyType === "rsa") return modulusLength >= RSA_BITS_MIN ? rsa : undefined;
   return key.asymmetricKeyType === "ec" ? byCurve[namedCurve] : undefined;
-}
-
-/** Verifies a signature by a P-256 key with SHA-256, which all requests use. */
-export function verifyRequestSignature(data: Buffer, key: KeyObject, signature: Buffer): boolean {
-  return verify("sha256", data, key, signature);
 }
 
 /** Signs `content` and returns the signed structure: content, algorithm, signature. */
