@@ -55,7 +55,7 @@ export class Files {
     const { template_driver: driver, labels } = object;
     if (driver !== undefined && driver !== "golang")
       report.at("template_driver").refuse("write `golang`");
-    const content = Buffer.from((await this.#contentOf(kind, object, report)) ?? []);
+    const content = await this.#contentOf(kind, object, report);
     if (content.length >= FILE_BYTES_END[kind])
       report.refuse(
         `a ${kind} must be smaller than ${FILE_BYTES_END[kind] / 1024} KiB. Mount the folder of the file with \`:ro\`, or copy it into the image`,
@@ -75,7 +75,7 @@ export class Files {
     kind: FileKind,
     { file, environment, content = "" }: FileObject,
     report: Report,
-  ): Promise<Uint8Array | undefined> {
+  ): Promise<Buffer> {
     if (file !== undefined) return readContent(file, FILE_BYTES_END[kind], report);
     if (environment === undefined) return Buffer.from(content);
     const value = this.#project.env[environment];
@@ -85,21 +85,17 @@ export class Files {
   }
 }
 
-/** Reads a file, or a little more than `limit` bytes of it. Refuses one that cannot be read. */
-export async function readContent(
-  path: string,
-  limit: number,
-  report: Report,
-): Promise<Uint8Array | undefined> {
+/** Reads a file, or a little more than `limit` bytes of it. Refuses one that cannot be read, and then returns no bytes. */
+export async function readContent(path: string, limit: number, report: Report): Promise<Buffer> {
   try {
     const content = await nodeFileSystem.read(path, limit);
     if (content === undefined)
       report.refuse(`${path} does not exist. Create it, or correct the path`);
-    return content;
+    return Buffer.from(content ?? []);
   } catch (error) {
     report.refuse(
       `cannot read ${path} (${(error as Error).message}). Name a file that you may read`,
     );
-    return undefined;
+    return Buffer.alloc(0);
   }
 }

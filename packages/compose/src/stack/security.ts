@@ -78,9 +78,7 @@ async function seccompOf(
 ): Promise<PrivilegesJson["Seccomp"]> {
   if (value === "unconfined") return { Mode: value };
   if (value === "builtin") return { Mode: "default" };
-  const profile = Buffer.from(
-    (await readContent(resolve(project.directory, value), PROFILE_BYTES_MAX, report)) ?? [],
-  );
+  const profile = await readContent(resolve(project.directory, value), PROFILE_BYTES_MAX, report);
   if (profile.length > PROFILE_BYTES_MAX)
     report.refuse(`${value} has more than ${PROFILE_BYTES_MAX / 1024} KiB. Shorten it`);
   return { Mode: "custom", Profile: profile.toString("base64") };

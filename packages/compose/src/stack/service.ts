@@ -9,7 +9,6 @@ import type { Hook } from "../model/common.ts";
 import { containerOf, variablesOf } from "./container.ts";
 import type { Context } from "./context.ts";
 import { namedImage } from "./images.ts";
-import { NAME_LENGTH_MAX } from "./limits.ts";
 import { dirIn } from "./mounts.ts";
 import { attachmentsOf } from "./networks.ts";
 import { endpointOf } from "./ports.ts";
@@ -17,18 +16,13 @@ import { folderLabelsOf } from "./project-paths.ts";
 import { routeLabelsOf } from "./routes.ts";
 import { scheduleLabelsOf } from "./schedule.ts";
 import { modeOf, placementOf, resourcesOf, restartOf, rolloutOf } from "./scheduling.ts";
-import { sortedEntries, STACK_LABEL, validName } from "./text.ts";
+import { serviceName, sortedEntries, STACK_LABEL } from "./text.ts";
 
 const CONDITIONS = {
   service_started: "started",
   service_healthy: "healthy",
   service_completed_successfully: "completed",
 } as const;
-
-/** The name of a service in the swarm. */
-export function serviceName(stack: string, key: string): string {
-  return validName(`${stack}_${key}`, NAME_LENGTH_MAX);
-}
 
 /** Translates a service. Its images and bundles are placeholders. */
 export async function serviceOf(context: Context): Promise<StackServiceJson> {

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { NAME_LENGTH_MAX } from "./limits.ts";
 
 /** The label by which the docker command line finds the objects of a stack. */
 export const STACK_LABEL = "com.docker.stack.namespace";
@@ -9,6 +10,11 @@ const HASH_LENGTH = 6;
 export function validName(name: string, lengthMax: number): string {
   const isValid = name.length <= lengthMax && /^[a-z\d](?:[\w-]*[a-z\d])?$/i.test(name);
   return isValid ? name : distinctName(name, lengthMax);
+}
+
+/** The name of a service in the swarm. */
+export function serviceName(stack: string, key: string): string {
+  return validName(`${stack}_${key}`, NAME_LENGTH_MAX);
 }
 
 /** A valid name that resembles `text`. A hash of all of `text` keeps it apart from similar ones. */

@@ -9,9 +9,9 @@ import { KEYS } from "./keys.ts";
 import { NAME_LENGTH_MAX } from "./limits.ts";
 import { linksOf, networksOf } from "./networks.ts";
 import { Report } from "./report.ts";
-import { serviceName, serviceOf } from "./service.ts";
+import { serviceOf } from "./service.ts";
 import { Sources } from "./sources.ts";
-import { sortedEntries, validName } from "./text.ts";
+import { serviceName, sortedEntries, validName } from "./text.ts";
 import type { Deployed, Translation } from "./translation.ts";
 
 /**

@@ -5,8 +5,8 @@ import { posix, relative, sep } from "node:path";
 import type { Project } from "../../model/project.ts";
 import type { Mount } from "../../model/service.ts";
 import type { Path } from "../../tree.ts";
-import { FILE_NAME_LENGTH_MAX, NAME_LENGTH_MAX } from "../limits.ts";
-import { distinctName, validName } from "../text.ts";
+import { FILE_NAME_LENGTH_MAX } from "../limits.ts";
+import { distinctName, serviceName } from "../text.ts";
 
 /** A relative bind mount of a service. */
 export interface Use {
@@ -23,7 +23,7 @@ export interface Use {
 export function usesOf(project: Project): Use[] {
   const { name, services } = project.model;
   return Object.entries(services).flatMap(([key, { volumes = [] }]) => {
-    const service = validName(`${name}_${key}`, NAME_LENGTH_MAX);
+    const service = serviceName(name, key);
     return volumes
       .filter((mount, index) => isProjectPath(project, mount, ["services", key, "volumes", index]))
       .map((mount) => ({ key, service, mount, path: mount.source ?? "" }));
