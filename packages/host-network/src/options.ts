@@ -56,13 +56,12 @@ export interface HostNetworkOptions {
 }
 
 /** The options with defaults filled in. */
-export interface CheckedOptions {
-  readonly underlayAddress: string;
-  readonly vxlanPort: number;
-  readonly wireGuardPort: number;
-  readonly table: string;
-  readonly devicePrefix: string;
-}
+export type CheckedOptions = Required<
+  Pick<
+    HostNetworkOptions,
+    "underlayAddress" | "vxlanPort" | "wireGuardPort" | "table" | "devicePrefix"
+  >
+>;
 
 /** @throws HostNetworkError `invalid-argument` that names the option. */
 export function checkOptions(options: HostNetworkOptions): CheckedOptions {

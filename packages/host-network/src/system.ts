@@ -42,13 +42,11 @@ export function createHostSystem(): HostSystem {
   return {
     run: runProgram,
     start: startProgram,
-    readSetting: async (path) => {
-      try {
-        return (await readFile(`/proc/sys/${path}`, "utf8")).trim();
-      } catch {
-        return undefined;
-      }
-    },
+    readSetting: (path) =>
+      readFile(`/proc/sys/${path}`, "utf8").then(
+        (text) => text.trim(),
+        () => undefined,
+      ),
     writeSetting: (path, value) => writeFile(`/proc/sys/${path}`, value),
   };
 }

@@ -51,28 +51,27 @@ export function* checkClaims(holder: ClaimHolder, change: NetworkChange): Steps<
   yield* release(released, holder.members, change.members, claimsOfMember);
   yield* release(released, holder.services, change.services, claimsOfService);
   const taken = new Map<string, Owner>();
-  const take = (owner: Owner, claims: readonly string[]): void => {
-    for (const claim of claims) {
-      const other =
-        taken.get(claim) ?? (released.has(claim) ? undefined : holder.claims.get(claim));
-      if (other !== undefined) {
-        throw invalid(`${owner.kind} ${owner.id}: ${other.kind} ${other.id} has the ${claim}`);
+  function* take<T extends { readonly id: string }>(
+    kind: Owner["kind"],
+    { put = [] }: Changes<T> = {},
+    claimsOf: (item: T) => string[],
+  ): Steps<void> {
+    // If a change contains an item twice, the last version counts.
+    for (const [id, item] of new Map(put.map((each) => [each.id, each]))) {
+      for (const claim of claimsOf(item)) {
+        const other =
+          taken.get(claim) ?? (released.has(claim) ? undefined : holder.claims.get(claim));
+        if (other !== undefined) {
+          throw invalid(`${kind} ${id}: ${other.kind} ${other.id} has the ${claim}`);
+        }
+        taken.set(claim, { kind, id });
       }
-      taken.set(claim, owner);
+      yield;
     }
-  };
-  for (const item of lastVersions(change.networks)) {
-    take({ kind: "network", id: item.id }, claimsOfNetwork(item));
-    yield;
   }
-  for (const item of lastVersions(change.members)) {
-    take({ kind: "member", id: item.id }, claimsOfMember(item));
-    yield;
-  }
-  for (const item of lastVersions(change.services)) {
-    take({ kind: "service", id: item.id }, claimsOfService(item));
-    yield;
-  }
+  yield* take("network", change.networks, claimsOfNetwork);
+  yield* take("member", change.members, claimsOfMember);
+  yield* take("service", change.services, claimsOfService);
 }
 
 function* release<T extends { readonly id: string }>(
@@ -86,11 +85,4 @@ function* release<T extends { readonly id: string }>(
     if (old !== undefined) for (const claim of claimsOf(old)) released.add(claim);
     yield;
   }
-}
-
-/** If a change contains an item twice, the last version counts. */
-function lastVersions<T extends { readonly id: string }>({
-  put = [],
-}: Changes<T> = {}): Iterable<T> {
-  return new Map(put.map((item) => [item.id, item])).values();
 }

@@ -1,7 +1,7 @@
 import { IPV6_MTU_MIN } from "../limits.ts";
 import type { NetworkService, OverlayNetwork } from "../types.ts";
 import { bridgeName, type HostConfig } from "./config.ts";
-import { isIpv6, mappingOf } from "./ipv6.ts";
+import { mappingOf } from "./ipv6.ts";
 import { mtuOf } from "./mtu.ts";
 import { balancerResources, element, type Resource, type ServiceContext } from "./resource.ts";
 
@@ -56,10 +56,10 @@ export function ipv6MemberResources(
   ];
 }
 
-/** The resources for a service's virtual IPs and published ports in networks with IPv6. */
-export function ipv6ServiceResources(service: NetworkService, context: ServiceContext): Resource[] {
-  const { config, networks, targets, takenAt } = context;
-  const vips = service.addresses.flatMap(({ networkId, virtualIp }): Resource[] => {
+/** The resources for a service's virtual IPs in networks with IPv6. */
+export function ipv6VipResources(service: NetworkService, context: ServiceContext): Resource[] {
+  const { config, networks, targets } = context;
+  return service.addresses.flatMap(({ networkId, virtualIp }): Resource[] => {
     const network = networks.get(networkId);
     const mapping = network && mappingOf(network);
     if (network === undefined || mapping === undefined || virtualIp === undefined) return [];
@@ -76,27 +76,4 @@ export function ipv6ServiceResources(service: NetworkService, context: ServiceCo
       }),
     ];
   });
-  const ports = service.ports.flatMap((port): Resource[] => {
-    const { networkId, protocol, publishedPort, targetPort } = port;
-    const network = networks.get(networkId);
-    const mapping = network && mappingOf(network);
-    const taken = takenAt(port).filter(isIpv6);
-    if (mapping === undefined || taken.includes("::")) return [];
-    const key = `${protocol} . ${publishedPort}`;
-    const members = targets(networkId, `${protocol}-${publishedPort}`);
-    return [
-      element("published6", key),
-      ...taken.map((address) => element("taken6", `${address} . ${key}`)),
-      ...balancerResources(`${protocol}6-${publishedPort}`, members, {
-        entries: [["ports6", key]],
-        target: (address, index) =>
-          element(
-            `${protocol}_targets6`,
-            `${publishedPort} . ${index}`,
-            `${mapping.toIpv6(address)} . ${targetPort}`,
-          ),
-      }),
-    ];
-  });
-  return [...vips, ...ports];
 }

@@ -1,11 +1,12 @@
-import type { Member, NetworkService, OverlayNetwork } from "../types.ts";
+import type { Member, NetworkService, OverlayNetwork, PublishedPort } from "../types.ts";
 import { bridgeName, type HostConfig } from "./config.ts";
-import { ipv6MemberResources, ipv6NetworkResources, ipv6ServiceResources } from "./derive-ipv6.ts";
+import { ipv6MemberResources, ipv6NetworkResources, ipv6VipResources } from "./derive-ipv6.ts";
 import { pathResources, tunnelResources } from "./derive-tunnels.ts";
 import { macOf } from "./ipv4.ts";
-import { isIpv6 } from "./ipv6.ts";
+import { isIpv6, mappingOf } from "./ipv6.ts";
 import { mtuOf } from "./mtu.ts";
 import { balancerResources, element, type Resource, type ServiceContext } from "./resource.ts";
+import type { Family } from "./table.ts";
 
 /** The resources of a network without members and services. */
 export function networkResources(network: OverlayNetwork, config: HostConfig): Resource[] {
@@ -53,7 +54,7 @@ export function memberResources(
 
 /** The resources for a service's virtual IPs and published ports. */
 export function serviceResources(service: NetworkService, context: ServiceContext): Resource[] {
-  const { config, networks, targets, takenAt } = context;
+  const { config, networks, targets } = context;
   const vips = service.addresses.flatMap(({ networkId, virtualIp }): Resource[] => {
     const network = networks.get(networkId);
     if (network === undefined || virtualIp === undefined) return [];
@@ -68,25 +69,37 @@ export function serviceResources(service: NetworkService, context: ServiceContex
       }),
     ];
   });
-  const ports = service.ports.flatMap((port): Resource[] => {
-    const { networkId, protocol, publishedPort, targetPort } = port;
-    const taken = takenAt(port).filter((address) => !isIpv6(address));
-    if (!networks.has(networkId) || taken.includes("0.0.0.0")) return [];
-    const balancer = `${protocol}-${publishedPort}`;
-    const key = `${protocol} . ${publishedPort}`;
-    return [
-      element("published", key),
-      ...taken.map((address) => element("taken", `${address} . ${key}`)),
-      ...balancerResources(balancer, targets(networkId, balancer), {
-        entries: [["ports", key]],
-        target: (address, index) =>
-          element(
-            `${protocol}_targets`,
-            `${publishedPort} . ${index}`,
-            `${address} . ${targetPort}`,
-          ),
-      }),
-    ];
-  });
-  return [...vips, ...ports, ...ipv6ServiceResources(service, context)];
+  return [
+    ...vips,
+    ...service.ports.flatMap((port) => portResources(port, "ip", context)),
+    ...ipv6VipResources(service, context),
+    ...service.ports.flatMap((port) => portResources(port, "ip6", context)),
+  ];
+}
+
+/** The resources for a published port in one address family. */
+function portResources(port: PublishedPort, family: Family, context: ServiceContext): Resource[] {
+  const { networkId, protocol, publishedPort, targetPort } = port;
+  const isSix = family === "ip6";
+  const network = context.networks.get(networkId);
+  const mapping = isSix ? network && mappingOf(network) : undefined;
+  if (network === undefined || (isSix && mapping === undefined)) return [];
+  const taken = context.takenAt(port).filter((address) => isIpv6(address) === isSix);
+  if (taken.includes(isSix ? "::" : "0.0.0.0")) return [];
+  const six = isSix ? "6" : "";
+  const key = `${protocol} . ${publishedPort}`;
+  const members = context.targets(networkId, `${protocol}-${publishedPort}`);
+  return [
+    element(`published${six}`, key),
+    ...taken.map((address) => element(`taken${six}`, `${address} . ${key}`)),
+    ...balancerResources(`${protocol}${six}-${publishedPort}`, members, {
+      entries: [[`ports${six}`, key]],
+      target: (address, index) =>
+        element(
+          `${protocol}_targets${six}`,
+          `${publishedPort} . ${index}`,
+          `${mapping?.toIpv6(address) ?? address} . ${targetPort}`,
+        ),
+    }),
+  ];
 }

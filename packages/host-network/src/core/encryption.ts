@@ -1,7 +1,7 @@
 import { ENCRYPTION_HEADER_BYTES, IPV6_MTU_MIN, VXLAN_OVER_IPV6_HEADER_BYTES } from "../limits.ts";
 import type { HostConfig } from "./config.ts";
 import { formatIpv6, isIpv6 } from "./ipv6.ts";
-import type { Resource } from "./resource.ts";
+import type { OfKind } from "./resource.ts";
 
 /*
  * An encrypted network is VXLAN between link-local addresses of the hosts' WireGuard devices. The kernel never routes
@@ -38,10 +38,7 @@ export function wireGuardName(config: HostConfig, publicKey: string): string {
 }
 
 /** This host's WireGuard device, which all encrypted networks share. */
-export function wireGuardDevice(
-  config: HostConfig,
-  publicKey: string,
-): Extract<Resource, { readonly kind: "wireguard" }> {
+export function wireGuardDevice(config: HostConfig, publicKey: string): OfKind<"wireguard"> {
   const frameBytes = Math.max(config.mtu - ENCRYPTION_HEADER_BYTES, IPV6_MTU_MIN);
   return {
     kind: "wireguard",

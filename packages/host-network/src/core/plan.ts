@@ -1,5 +1,5 @@
 import { isIpv6 } from "./ipv6.ts";
-import { differsInMtu, isDevice, type Resource, type TableSet } from "./resource.ts";
+import { differsInMtu, isDevice, type OfKind, type Resource, type TableSet } from "./resource.ts";
 import type { ResourceChange } from "./resource-set.ts";
 import type { Steps } from "./steps.ts";
 import { balancerRule, familyOf } from "./table.ts";
@@ -44,8 +44,6 @@ function goneDevices(changes: readonly ResourceChange[]): ReadonlySet<string> {
     ),
   );
 }
-
-type OfKind<K extends Resource["kind"]> = Extract<Resource, { readonly kind: K }>;
 
 /** Collects the lines by kind, because their order matters. */
 class PlanLines {

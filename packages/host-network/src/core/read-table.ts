@@ -1,4 +1,4 @@
-import type { Resource, TableSet } from "./resource.ts";
+import { element, type Resource, type TableSet } from "./resource.ts";
 import type { Steps } from "./steps.ts";
 
 /** A key or value, or a part of it, in the output of `nft -j`. */
@@ -41,8 +41,8 @@ export function* readTable(listing: string, staticChains: readonly string[]): St
   const resources: Resource[] = [];
   for (const { set, map, chain, rule } of nftables) {
     const { name = "", elem = [] } = set ?? map ?? {};
-    for (const element of elem) {
-      resources.push(elementOf(name as TableSet, element));
+    for (const listed of elem) {
+      resources.push(elementOf(name as TableSet, listed));
       yield;
     }
     if (chain !== undefined && !isStatic.has(chain.name)) balancers.set(chain.name, []);
@@ -59,17 +59,12 @@ export function* readTable(listing: string, staticChains: readonly string[]): St
   return { resources, staticRules: staticRules.join("\n") };
 }
 
-function elementOf(set: TableSet, element: Value): Resource {
-  const [key, value] = Array.isArray(element) ? (element as readonly Value[]) : [element];
+function elementOf(set: TableSet, listed: Value): Resource {
+  const [key, value] = Array.isArray(listed) ? (listed as readonly Value[]) : [listed];
   const keyText = textOf(key ?? null);
   // Earlier releases had a set of VXLAN ids instead of a map.
   const noValue = set.startsWith("vxlan_ids") ? keyText : "";
-  return {
-    kind: "element",
-    set,
-    key: keyText,
-    value: value === undefined ? noValue : textOf(value),
-  };
+  return element(set, keyText, value === undefined ? noValue : textOf(value));
 }
 
 /** nft prints a `classid` as `none`, or as its hexadecimal halves: `1:a`. */

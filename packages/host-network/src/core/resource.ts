@@ -65,6 +65,9 @@ export type Resource =
   /** A chain that distributes connections evenly over its targets. */
   | { readonly kind: "balancer"; readonly chain: string; readonly targets: number };
 
+/** The resources of one kind. */
+export type OfKind<K extends Resource["kind"]> = Extract<Resource, { readonly kind: K }>;
+
 /** Identifies a resource. Two resources with the same identity are versions of one object. */
 export function identityOf(resource: Resource): string {
   switch (resource.kind) {

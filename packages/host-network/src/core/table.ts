@@ -13,6 +13,9 @@ export const UDP_FLOW_MARK = "0x20000000";
  */
 const NUMBER = "meta priority";
 
+/** IPv4 or IPv6, as nftables names them. */
+export type Family = "ip" | "ip6";
+
 /** Settings that the table depends on. */
 export interface TableOptions {
   readonly table: string;
@@ -69,7 +72,7 @@ export function resetPriority(): string {
 }
 
 /** Only other hosts send frames. Those of a container would get this host's address, and could enter any of its networks. */
-export function frameRules(family: TableDefinition["family"], vxlanPort: number): string[] {
+export function frameRules(family: Family, vxlanPort: number): string[] {
   const six = family === "ip6" ? "6" : "";
   const frames = `udp dport ${vxlanPort} ${NUMBER} set @th,96,24 map @vxlan_ids${six}`;
   return [
@@ -167,7 +170,7 @@ function filteringChains({ vxlanPort, dnsPort }: TableOptions): TableDefinition[
 
 /** The part of an nftables table that does not depend on the state. */
 export interface TableDefinition {
-  readonly family: "ip" | "ip6";
+  readonly family: Family;
   readonly table: string;
   readonly sets: readonly string[];
   readonly chains: Readonly<Record<string, string[]>>;
@@ -180,7 +183,7 @@ export function ipv4Table(options: TableOptions): TableDefinition {
 }
 
 /** The family of the table that has this set or balancer: `peers6` and `tcp6-80` are for IPv6. */
-export function familyOf(name: string): TableDefinition["family"] {
+export function familyOf(name: string): Family {
   return /^[a-z_]+6(-|$)/.test(name) ? "ip6" : "ip";
 }
 

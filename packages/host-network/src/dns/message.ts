@@ -7,8 +7,6 @@ import { DNS_TTL_SECONDS } from "../limits.ts";
 export interface Query {
   readonly id: number;
   readonly flags: number;
-  readonly name: string;
-  readonly type: string;
   /** Largest UDP response that the client accepts, in bytes. */
   readonly datagramBytesMax: number;
   readonly question: packet.Question;
@@ -30,14 +28,7 @@ export function decodeQuery(bytes: Buffer): Query | undefined {
     if (type !== "query" || questions.length !== 1 || question === undefined) return undefined;
     const options = additionals.find((each) => each.type === "OPT");
     const size = options?.type === "OPT" ? options.udpPayloadSize : 0;
-    return {
-      id,
-      flags,
-      name: question.name,
-      type: question.type,
-      datagramBytesMax: Math.max(size, DATAGRAM_BYTES_DEFAULT),
-      question,
-    };
+    return { id, flags, question, datagramBytesMax: Math.max(size, DATAGRAM_BYTES_DEFAULT) };
   } catch {
     return undefined;
   }
@@ -49,7 +40,7 @@ export function decodeQuery(bytes: Buffer): Query | undefined {
  */
 export function encodeAnswer(query: Query, answer: Answer, bytesMax: number): Buffer {
   if (answer.kind === "no-such-name") return encodeFailure(query, "no-such-name");
-  let answers = answersOf(query.name, answer);
+  let answers = answersOf(query.question.name, answer);
   let bytes = encode(query, { flags: packet.AUTHORITATIVE_ANSWER, answers });
   while (bytes.length > bytesMax) {
     answers = answers.slice(0, Math.floor((answers.length * bytesMax) / (bytes.length + 1)));

@@ -55,6 +55,7 @@ export class NameServer {
   /** Listens on exactly this port, or on the inherited UDP socket and its port. Returns the port. */
   async resume(place: { readonly port: number } | { readonly fd: number }): Promise<number> {
     const server = createServer((socket) => this.#serve(socket));
+    server.maxConnections = DNS_CONNECTIONS_MAX;
     const datagrams = createSocket({ type: "udp4", lookup: asItIs });
     datagrams.on("message", (bytes, { address, port }) => {
       this.#respond(bytes, { address, transport: "udp" }, (response) => {
@@ -95,10 +96,6 @@ export class NameServer {
   }
 
   #serve(socket: Socket): void {
-    if (this.#connections.size >= DNS_CONNECTIONS_MAX) {
-      socket.destroy();
-      return;
-    }
     this.#connections.add(socket);
     socket.setTimeout(DNS_CONNECTION_IDLE_MS, () => socket.destroy());
     socket.on("error", () => undefined).on("close", () => this.#connections.delete(socket));
@@ -121,7 +118,7 @@ export class NameServer {
       return;
     }
     const asker = askerOf(this.#directory.model, client.address);
-    const answer = resolveName(this.#directory, query, asker);
+    const answer = resolveName(this.#directory, query.question, asker);
     if (answer.kind !== "not-ours") {
       const turned =
         answer.kind === "addresses"

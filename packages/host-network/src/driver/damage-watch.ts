@@ -1,12 +1,10 @@
-import type { HostNetworkClock } from "../clock.ts";
 import { DAMAGES, damageInLinks, damageInRules } from "../core/read-events.ts";
 import type { Damage, EventContext } from "../core/read-events.ts";
 import { MONITOR_OUTPUT_CHARS_MAX, REPAIR_DELAY_MS } from "../limits.ts";
-import type { HostSystem, RunningProgram } from "../system.ts";
+import type { RunningProgram } from "../system.ts";
+import type { HostNetworkParts } from "./parts.ts";
 
-export interface DamageWatchParts extends EventContext {
-  readonly system: HostSystem;
-  readonly clock: HostNetworkClock;
+export interface DamageWatchParts extends EventContext, Pick<HostNetworkParts, "system" | "clock"> {
   /** Must not reject. Calls do not overlap. */
   readonly repair: (damage: Damage) => Promise<void>;
 }

@@ -2,7 +2,6 @@ import type { HostSystem } from "../system.ts";
 
 /** What the rules depend on. */
 export interface FirewallOptions {
-  readonly table: string;
   readonly devicePrefix: string;
   /** Devices through which members reach other networks. */
   readonly uplinks: readonly string[];

@@ -1,5 +1,6 @@
 import type { Flow } from "../core/flows.ts";
 import type { Steps } from "../core/steps.ts";
+import type { TableDefinition } from "../core/table.ts";
 import { MOVED_FLOWS_MAX, MOVED_FLOW_IDLE_MS } from "../limits.ts";
 import type { HostSystem } from "../system.ts";
 import { runInSlices } from "./run-in-slices.ts";
@@ -9,34 +10,30 @@ const FIRST_ZONE = 0xf100;
 const ZONES = 256;
 
 /**
- * Moves UDP flows to other members without losing answers.
+ * Moves UDP flows to other members without losing answers: the first ones, if there is no room for all.
  *
  * A flow stays with its member as long as its conntrack entry exists. But without the entry, the member's answers are
  * not translated back. So the entry stays, and the client's next datagrams are put into another conntrack zone. There
  * they start a new flow, which is balanced again. Answers have no zone, so they find the old and the new entry.
  *
  * The rules have their own table, which exists only after the first move. A kernel may lack zones.
+ *
+ * @returns The error, if any.
  */
-export class FlowZones {
-  readonly #system: HostSystem;
-  readonly #table: string;
-
-  constructor(system: HostSystem, table: string) {
-    this.#system = system;
-    this.#table = flowTable(table);
-  }
-
-  /** Moves flows, the first ones if there is no room for all. Returns the error, if any. */
-  async move(family: "ip" | "ip6", flows: readonly Flow[]): Promise<string | undefined> {
-    if (flows.length === 0) return undefined;
-    const { output } = await this.#system.run("nft", ["list", "table", family, this.#table]);
-    const found = await runInSlices(readMovedFlows(output));
-    const commands = await runInSlices(moveCommands(`${family} ${this.#table}`, flows, found));
-    if (commands.length === 0) return undefined;
-    const input = `${[...tableCommands(family, this.#table), ...commands].join("\n")}\n`;
-    const { exitCode, errors } = await this.#system.run("nft", ["-f", "-"], input);
-    return exitCode === 0 ? undefined : errors.split("\n", 1).join("");
-  }
+export async function moveFlows(
+  system: HostSystem,
+  { family, table }: Pick<TableDefinition, "family" | "table">,
+  flows: readonly Flow[],
+): Promise<string | undefined> {
+  if (flows.length === 0) return undefined;
+  const name = flowTable(table);
+  const { output } = await system.run("nft", ["list", "table", family, name]);
+  const found = await runInSlices(readMovedFlows(output));
+  const commands = await runInSlices(moveCommands(`${family} ${name}`, flows, found));
+  if (commands.length === 0) return undefined;
+  const input = `${[...tableCommands(family, name), ...commands].join("\n")}\n`;
+  const { exitCode, errors } = await system.run("nft", ["-f", "-"], input);
+  return exitCode === 0 ? undefined : errors.split("\n", 1).join("");
 }
 
 /** Name of the table with the moved flows. */

@@ -1,39 +1,56 @@
-import { type Link, parseLinks } from "../core/read-links.ts";
+import type { ResourceSet } from "../core/resource-set.ts";
+import { element, type Resource } from "../core/resource.ts";
+import type { Family } from "../core/table.ts";
 import type { HostSystem } from "../system.ts";
+import { listLinks } from "./underlay.ts";
 
-const IP_FORWARD = "net/ipv4/ip_forward";
+/** The setting that enables forwarding, and the set of devices that did not forward before. */
+export const FORWARDING = {
+  ip: { setting: "net/ipv4/ip_forward", set: "unrouted" },
+  ip6: { setting: "net/ipv6/conf/all/forwarding", set: "unrouted6" },
+} as const;
+
+interface Parts {
+  readonly system: HostSystem;
+  /** The elements of each set have the name of that set as their subject. */
+  readonly resources: ResourceSet;
+}
+
+/** Takes over from an earlier process, which left these resources. */
+export function adoptForwarding(
+  { resources }: Parts,
+  family: Family,
+  left: readonly Resource[],
+): void {
+  const { set } = FORWARDING[family];
+  const unrouted = left.filter((each) => each.kind === "element" && each.set === set);
+  resources.replace(set, unrouted);
+}
 
 /**
- * Enables IP forwarding on this host, which members need as their gateway.
- * @returns The devices between which the host must still not forward packets, because it did not before. Empty if forwarding was enabled
- * already.
+ * Enables IP forwarding on this host, which members need as their gateway. If it was disabled, the host must still not
+ * forward packets between its other devices, so these are added to the set.
  */
-export async function startForwarding(
-  system: HostSystem,
-  setting: string = IP_FORWARD,
-): Promise<string[]> {
-  if ((await system.readSetting(setting)) !== "0") return [];
-  const devices = (await listLinks(system)).flatMap(({ ifname, link_type, linkinfo }) =>
+export async function startForwarding({ system, resources }: Parts, family: Family): Promise<void> {
+  const { setting, set } = FORWARDING[family];
+  if ((await system.readSetting(setting)) !== "0") return;
+  const links = await listLinks(system, "-d", "-j", "link", "show");
+  const unrouted = links.flatMap(({ ifname, link_type, linkinfo }) =>
     // Frames between ports of a bridge would count as forwarded packets too.
     ifname === undefined || link_type === "loopback" || linkinfo?.info_kind === "bridge"
       ? []
-      : [ifname],
+      : [element(set, ifname)],
   );
   await system.writeSetting(setting, "1");
-  return devices;
+  if (unrouted.length > 0) resources.replace(set, unrouted);
 }
 
-/** Disables IP forwarding again, unless the host has other bridges, which may need it. */
-export async function stopForwarding(
-  system: HostSystem,
-  setting: string = IP_FORWARD,
-): Promise<void> {
-  const links = await listLinks(system);
-  if (links.some(({ linkinfo }) => linkinfo?.info_kind === "bridge")) return;
-  await system.writeSetting(setting, "0");
-}
-
-async function listLinks(system: HostSystem): Promise<readonly Link[]> {
-  const { output } = await system.run("ip", ["-d", "-j", "link", "show"]);
-  return parseLinks(output);
+/** Disables IP forwarding if this package has enabled it, unless the host has other bridges, which may need it. */
+export async function stopForwarding({ system, resources }: Parts, family: Family): Promise<void> {
+  const { setting, set } = FORWARDING[family];
+  if (resources.of(set).length === 0) return;
+  const links = await listLinks(system, "-d", "-j", "link", "show");
+  const hasBridges = links.some(({ linkinfo }) => linkinfo?.info_kind === "bridge");
+  if (!hasBridges) await system.writeSetting(setting, "0");
+  resources.replace(set, []);
 }

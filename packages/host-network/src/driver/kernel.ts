@@ -2,7 +2,7 @@ import { portLines } from "../core/bridge-ports.ts";
 import type { HostConfig } from "../core/config.ts";
 import { wireGuardPrefix } from "../core/encryption.ts";
 import { type Plan, planOf } from "../core/plan.ts";
-import { type Link, parseLinks, readLinks } from "../core/read-links.ts";
+import { type Link, readLinks } from "../core/read-links.ts";
 import { type FoundTable, readTable } from "../core/read-table.ts";
 import { isDevice, type Resource } from "../core/resource.ts";
 import type { TableDefinition, TableOptions } from "../core/table.ts";
@@ -18,6 +18,7 @@ import { Conversation } from "./conversation.ts";
 import { flowTable } from "./flow-zones.ts";
 import { readFailures } from "./read-failures.ts";
 import { runInSlices } from "./run-in-slices.ts";
+import { listLinks } from "./underlay.ts";
 import { wakeTable } from "./wake-clients.ts";
 import { WireGuard } from "./wireguard.ts";
 
@@ -97,8 +98,7 @@ export class Kernel {
     only?: string,
   ): Promise<{ readonly failures: string[]; readonly links: readonly Link[] }> {
     const filter = only === undefined ? [] : ["master", only];
-    const { output } = await this.#system.run("ip", ["-d", "-j", "link", "show", ...filter]);
-    const links = parseLinks(output);
+    const links = await listLinks(this.#system, "-d", "-j", "link", "show", ...filter);
     return { failures: await runLines(this.#ip, portLines(links, isWanted)), links };
   }
 

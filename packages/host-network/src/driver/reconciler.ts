@@ -1,23 +1,22 @@
 import { compare, withLosses } from "../core/compare.ts";
-import type { HostConfig } from "../core/config.ts";
 import { isIpv6 } from "../core/ipv6.ts";
 import { planOf } from "../core/plan.ts";
 import type { Link } from "../core/read-links.ts";
 import type { ResourceChange, ResourceSet } from "../core/resource-set.ts";
-import { element, identityOf, type Resource } from "../core/resource.ts";
+import { identityOf, type Resource } from "../core/resource.ts";
 import { HostNetworkError } from "../errors.ts";
 import { ATTEMPTS_MAX, FAILURES_NAMED_MAX } from "../limits.ts";
-import type { HostNetworkLogger } from "../options.ts";
 import type { HostSystem } from "../system.ts";
 import type { HostNetworkObstacle, OverlayNetwork } from "../types.ts";
 import { DnsFirewall } from "./dns-firewall.ts";
 import { Firewall } from "./firewall.ts";
-import { startForwarding, stopForwarding } from "./forwarding.ts";
+import { adoptForwarding, startForwarding, stopForwarding } from "./forwarding.ts";
 import { keepHalfClosed } from "./half-closed.ts";
 import { Ipv6Routing } from "./ipv6-routing.ts";
 import type { Kernel } from "./kernel.ts";
+import type { HostNetworkParts } from "./parts.ts";
 import { runInSlices } from "./run-in-slices.ts";
-import { findUplinks, type Underlay } from "./underlay.ts";
+import { findUplinks } from "./underlay.ts";
 
 const EFFECTS = {
   conntrack: "UDP clients keep sending to members that have stopped",
@@ -47,17 +46,13 @@ async function hasIptablesRules(system: HostSystem): Promise<boolean> {
 }
 
 /** What a reconciler needs. */
-export interface ReconcilerParts {
-  readonly system: HostSystem;
+export interface ReconcilerParts extends Pick<
+  HostNetworkParts,
+  "system" | "config" | "underlay" | "logger"
+> {
   readonly kernel: Kernel;
-  readonly config: HostConfig;
-  readonly underlay: Underlay;
-  readonly logger: HostNetworkLogger;
   readonly resources: ResourceSet;
 }
-
-/** Subject of the resources that keep this host from forwarding other traffic. */
-const FORWARDING = "forwarding";
 
 /**
  * Applies wanted resources to the kernel: normally only the changes; after an error, and regularly, all differences.
@@ -125,10 +120,8 @@ export class Reconciler {
 
   /** Reads the resources that an earlier process left, and returns them. */
   async adopt(): Promise<readonly Resource[]> {
-    const { kernel, resources } = this.#parts;
-    const left = await kernel.peekTable();
-    const unrouted = left.filter((each) => each.kind === "element" && each.set === "unrouted");
-    resources.replace(FORWARDING, unrouted);
+    const left = await this.#parts.kernel.peekTable();
+    adoptForwarding(this.#parts, "ip", left);
     this.#ipv6.adopt(left);
     // That process may have ended between a change of rules and the change of flows.
     this.#wereRulesMissing = left.length > 0;
@@ -142,7 +135,8 @@ export class Reconciler {
   async reconcile(hasNetworks: boolean): Promise<void> {
     const known = new Set(this.#failures);
     for (let attempt = 1; ; attempt += 1) {
-      const failures = hasNetworks ? await this.#attempt() : await this.#empty();
+      const applying = hasNetworks ? this.#attempt() : this.#empty();
+      const failures = await applying.catch((error: unknown) => [messageOf(error)]);
       this.#isStale = failures.length > 0;
       this.#isSettled = !this.#isStale;
       const isNew = failures.some((failure) => !known.has(failure));
@@ -163,12 +157,10 @@ export class Reconciler {
 
   /** Removes everything. Returns the errors. */
   async removeAll(): Promise<string[]> {
-    const { system, kernel, resources } = this.#parts;
     await this.#firewall.remove();
     await this.#dnsFirewall.remove();
-    const failures = await kernel.removeAll();
-    if (resources.of(FORWARDING).length > 0) await stopForwarding(system);
-    resources.replace(FORWARDING, []);
+    const failures = await this.#parts.kernel.removeAll();
+    await stopForwarding(this.#parts, "ip");
     await this.#ipv6.remove();
     this.#missingPrograms = [];
     return failures;
@@ -176,33 +168,25 @@ export class Reconciler {
 
   async #empty(): Promise<string[]> {
     if (this.#isHostEmpty) return [];
-    try {
-      const failures = await this.removeAll();
-      this.#isHostEmpty = failures.length === 0;
-      this.#isHostPrepared = false;
-      return failures;
-    } catch (error) {
-      return [messageOf(error)];
-    }
+    const failures = await this.removeAll();
+    this.#isHostEmpty = failures.length === 0;
+    this.#isHostPrepared = false;
+    return failures;
   }
 
   async #attempt(): Promise<string[]> {
     const { kernel, config, resources } = this.#parts;
-    try {
-      if (this.#isHostEmpty) this.#isStale = true;
-      this.#isHostEmpty = false;
-      const failures = await this.#prepareHost();
-      const changes = this.#isStale
-        ? await this.#compare()
-        : withLosses(await runInSlices(resources.takeChanges()), resources);
-      const plan = await runInSlices(planOf(changes, config.table));
-      this.#wereRulesMissing ||= this.#isStale ? changes.length > 0 : changes.some(isNewUdpPort);
-      failures.push(...(await kernel.carryOut(plan)));
-      if (this.#isStale) await this.setUpPorts();
-      return failures;
-    } catch (error) {
-      return [messageOf(error)];
-    }
+    if (this.#isHostEmpty) this.#isStale = true;
+    this.#isHostEmpty = false;
+    const failures = await this.#prepareHost();
+    const changes = this.#isStale
+      ? await this.#compare()
+      : withLosses(await runInSlices(resources.takeChanges()), resources);
+    const plan = await runInSlices(planOf(changes, config.table));
+    this.#wereRulesMissing ||= this.#isStale ? changes.length > 0 : changes.some(isNewUdpPort);
+    failures.push(...(await kernel.carryOut(plan)));
+    if (this.#isStale) await this.setUpPorts();
+    return failures;
   }
 
   async #compare(): Promise<ResourceChange[]> {
@@ -225,14 +209,10 @@ export class Reconciler {
   /** Sets up IP forwarding and the firewall. */
   async #prepareHost(): Promise<string[]> {
     if (this.#isHostPrepared && !this.#isStale) return [];
-    const { system, kernel, underlay, config, resources } = this.#parts;
+    const { system, kernel, underlay, config } = this.#parts;
     await kernel.holdTranslation();
     await keepHalfClosed(system);
-    const unrouted = await startForwarding(system);
-    if (unrouted.length > 0) {
-      const elements = unrouted.map((device) => element("unrouted", device));
-      resources.replace(FORWARDING, elements);
-    }
+    await startForwarding(this.#parts, "ip");
     const uplinks = await findUplinks(system, underlay);
     const failures = await this.#firewall.ensure({ ...config, uplinks });
     failures.push(...(await this.#ipv6.ensure()));

@@ -1,21 +1,16 @@
 import { networkInterfaces } from "node:os";
 import { findStaleFlows, type Flow, flowsOf, readFlows } from "../core/flows.ts";
 import type { Directory } from "../core/resolve-name.ts";
-import { UDP_FLOW_MARK } from "../core/table.ts";
+import { type Family, UDP_FLOW_MARK } from "../core/table.ts";
 import { CONNTRACK_AT_ONCE_MAX } from "../limits.ts";
-import type { HostNetworkLogger } from "../options.ts";
-import type { HostSystem } from "../system.ts";
-import { FlowZones } from "./flow-zones.ts";
+import { moveFlows } from "./flow-zones.ts";
+import type { HostNetworkParts } from "./parts.ts";
 import { runInSlices } from "./run-in-slices.ts";
 import { wakeClients } from "./wake-clients.ts";
 
-export interface FlowCleanerParts extends Directory {
-  readonly system: HostSystem;
+export interface FlowCleanerParts extends Directory, Pick<HostNetworkParts, "system" | "logger"> {
   readonly table: string;
-  readonly logger: HostNetworkLogger;
 }
-
-type Family = "ip" | "ip6";
 
 interface Pass {
   readonly removed: Set<string>;
@@ -39,7 +34,6 @@ const DEAD_STATES = ["SYN_SENT", "CLOSE"];
  */
 export class FlowCleaner {
   readonly #parts: FlowCleanerParts;
-  readonly #zones: FlowZones;
   #last: Promise<void> = Promise.resolve();
   /** The pass that has not begun yet. */
   #next: Pass | undefined;
@@ -47,7 +41,6 @@ export class FlowCleaner {
 
   constructor(parts: FlowCleanerParts) {
     this.#parts = parts;
-    this.#zones = new FlowZones(parts.system, parts.table);
   }
 
   /**
@@ -106,15 +99,16 @@ export class FlowCleaner {
   }
 
   async #cleanUdp(family: Family, removed: ReadonlySet<string>): Promise<void> {
+    const { system, table, logger } = this.#parts;
     const udp = ["-p", "udp", ...FAMILIES[family]];
     const flows = await this.#list(udp);
     const { leaving, gone, untranslated } = await runInSlices(
       findStaleFlows(flows, { ...this.#parts, removed, ownAddresses: ownAddresses() }),
     );
-    const error = await this.#zones.move(family, leaving);
+    const error = await moveFlows(system, { family, table }, leaving);
     if (error !== undefined) {
       const message = "could not move UDP flows by conntrack zones; answers under way are lost";
-      this.#parts.logger.warn(message, { error });
+      logger.warn(message, { error });
     }
     const unmoved = error === undefined ? [] : leaving.map(({ target }) => target);
     await this.#delete([

@@ -1,5 +1,5 @@
 import { invalid } from "../core/check-values.ts";
-import { parseLinks, parseListing } from "../core/read-links.ts";
+import { type Link, parseLinks, parseListing } from "../core/read-links.ts";
 import type { HostSystem } from "../system.ts";
 
 /** The network device that leads to the other hosts. */
@@ -13,8 +13,7 @@ export interface Underlay {
  * @throws HostNetworkError `invalid-argument` if there is none.
  */
 export async function findUnderlay(system: HostSystem, address: string): Promise<Underlay> {
-  const { output } = await system.run("ip", ["-j", "addr", "show"]);
-  const links = parseLinks(output);
+  const links = await listLinks(system, "-j", "addr", "show");
   const own = links.find(({ addr_info = [] }) => addr_info.some(({ local }) => local === address));
   if (own?.ifname === undefined || own.mtu === undefined) {
     throw invalid(`underlayAddress must be an address of this host, not ${address}`);
@@ -31,4 +30,9 @@ export async function findUplinks(
   const { output } = await system.run("ip", ["-j", family, "route", "show", "default"]);
   const routes = parseListing(output) as readonly { readonly dev?: string }[];
   return [...new Set([device, ...routes.flatMap(({ dev }) => (dev === undefined ? [] : [dev]))])];
+}
+
+/** Runs `ip` with arguments that list devices as JSON. */
+export async function listLinks(system: HostSystem, ...args: string[]): Promise<readonly Link[]> {
+  return parseLinks((await system.run("ip", args)).output);
 }

@@ -1,11 +1,11 @@
 import { createPrivateKey, createPublicKey, randomBytes } from "node:crypto";
 import type { HostConfig } from "../core/config.ts";
 import { isKey, tunnelAddress, wireGuardPrefix } from "../core/encryption.ts";
-import { parseLinks } from "../core/read-links.ts";
 import type { ResourceChange } from "../core/resource-set.ts";
-import type { Resource } from "../core/resource.ts";
+import type { OfKind, Resource } from "../core/resource.ts";
 import { WIREGUARD_KEEPALIVE_SECONDS, WIREGUARD_PEERS_AT_ONCE_MAX } from "../limits.ts";
 import type { HostSystem } from "../system.ts";
+import { listLinks } from "./underlay.ts";
 
 /** The keys of a WireGuard device, in base64. */
 interface KeyPair {
@@ -28,8 +28,8 @@ function keyPairOf(privateKey: string = randomBytes(KEY_BYTES).toString("base64"
   return { privateKey, publicKey: encoded.subarray(-KEY_BYTES).toString("base64") };
 }
 
-type Device = Extract<Resource, { readonly kind: "wireguard" }>;
-type Peer = Extract<Resource, { readonly kind: "peer" }>;
+type Device = OfKind<"wireguard">;
+type Peer = OfKind<"peer">;
 
 /**
  * The keys of the device that an earlier process left, or else those of the private key `given`, or new ones.
@@ -97,8 +97,8 @@ export class WireGuard {
   }
 
   async #readDevice(name: string, [, publicKey, port]: readonly string[]): Promise<Device> {
-    const { output } = await this.#system.run("ip", ["-j", "addr", "show", "dev", name]);
-    const [{ flags = [], mtu = 0, addr_info = [] } = {}] = parseLinks(output);
+    const [link] = await listLinks(this.#system, "-j", "addr", "show", "dev", name);
+    const { flags = [], mtu = 0, addr_info = [] } = link ?? {};
     const isSound = flags.includes("UP") && publicKey === this.#config.publicKey;
     const own = addr_info.find(({ local }) => local === tunnelAddress(publicKey ?? ""));
     const address = isSound && own !== undefined ? `${own.local ?? ""}/${own.prefixlen ?? 0}` : "";
@@ -155,9 +155,7 @@ function allowedAddress(publicKey: string): string {
 }
 
 async function listDevices(system: HostSystem, devicePrefix: string): Promise<string[]> {
-  const { output } = await system.run("ip", ["-brief", "-j", "link", "show"]);
+  const links = await listLinks(system, "-brief", "-j", "link", "show");
   const prefix = wireGuardPrefix({ devicePrefix });
-  return parseLinks(output).flatMap(({ ifname = "" }) =>
-    ifname.startsWith(prefix) ? [ifname] : [],
-  );
+  return links.flatMap(({ ifname = "" }) => (ifname.startsWith(prefix) ? [ifname] : []));
 }
