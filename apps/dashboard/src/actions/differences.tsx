@@ -30,7 +30,6 @@ export function Differences({ changes }: { readonly changes: readonly Difference
       label="Changed fields"
       rows={changes}
       keyOf={({ field }) => field}
-      empty=""
       columns={{
         Field: ({ field }) => <code class="long">{field.replace(/^TaskTemplate\./, "")}</code>,
         Now: ({ before }) => (before === "" ? "–" : <del class="long">{before}</del>),

@@ -24,7 +24,6 @@ export function Plan({ plan }: { readonly plan: PlanJson }) {
           label="Affected tasks"
           rows={steps}
           keyOf={({ key }) => key}
-          empty=""
           columns={{
             Task: ({ name }) => name,
             Effect: ({ step, tone }) => <span class={`badge ${tone}`}>{step}</span>,
@@ -50,7 +49,6 @@ export function StackPlan({ plan }: { readonly plan: StackPlanJson }) {
         label="Planned changes"
         rows={plan.Changes}
         keyOf={({ Kind, Name }) => `${Kind} ${Name}`}
-        empty=""
         columns={{
           Object: ({ Kind, Name }) => (
             <>

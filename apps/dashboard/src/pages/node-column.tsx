@@ -1,5 +1,5 @@
 import { useMemo } from "preact/hooks";
-import type { NodeLoad } from "../data/measurements.ts";
+import { loads, type NodeLoad } from "../data/measurements.ts";
 import { conditionOf, isRunning, roleOf, tasksByNode } from "../data/swarm.ts";
 import { count } from "../format.ts";
 import { Badge, Bar, Meter } from "../parts/basics.tsx";
@@ -21,14 +21,11 @@ export function LoadMeters({ load }: { readonly load: NodeLoad | undefined }) {
 }
 
 /** A node of a small swarm. */
-export function NodeColumn(
-  props: NodeProps & { readonly load: NodeLoad | undefined; readonly hasNames: boolean },
-) {
-  const { node, search } = props;
+export function NodeColumn({ node, search, hasNames }: NodeProps & { readonly hasNames: boolean }) {
   const tasks = tasksByNode.list(node.id);
-  const Tiles = props.hasNames ? NamedTiles : Squares;
+  const Tiles = hasNames ? NamedTiles : Squares;
   return (
-    <article id={node.id} class={`column ${conditionOf(node)}`} aria-label={node.name}>
+    <article id={node.id} class={`panel column ${conditionOf(node)}`} aria-label={node.name}>
       <h2>
         <a href={`#/nodes/${node.id}`}>{node.name}</a>
       </h2>
@@ -36,7 +33,7 @@ export function NodeColumn(
         <Badge word={roleOf(node)} /> <Badge word={conditionOf(node)} />
       </p>
       {node.problems && <p>Problem: {node.problems.join(", ")}</p>}
-      <LoadMeters load={node.state === "down" ? undefined : props.load} />
+      <LoadMeters load={node.state === "down" ? undefined : loads.value.get(node.id)} />
       <p class="muted">{count(tasks.filter(isRunning).length, "task")} running</p>
       <Tiles tasks={tasks} search={search} />
     </article>

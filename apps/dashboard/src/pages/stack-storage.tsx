@@ -25,7 +25,6 @@ export function StoragePanel({ serviceId }: { readonly serviceId: string }) {
             label="Volumes"
             rows={byName(data.volumes)}
             keyOf={({ name }) => name}
-            empty=""
             columns={{ Volume: nameOf, Node: ({ pin }) => <Place pin={pin} />, "Used by": usersOf }}
             noteOf={({ pin }) => pin?.move?.problem?.message ?? pin?.failure}
           />
@@ -37,7 +36,6 @@ export function StoragePanel({ serviceId }: { readonly serviceId: string }) {
             label="Secrets and configs"
             rows={files}
             keyOf={({ kind, name }) => `${kind} ${name}`}
-            empty=""
             columns={{
               Name: nameOf,
               Kind: ({ kind }) => <Badge word={kind} />,

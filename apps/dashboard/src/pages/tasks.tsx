@@ -73,12 +73,7 @@ function NodeGrid({ search }: { readonly search: string }) {
         return isLarge ? (
           <NodeCell key={id} {...props} cpu={loads.value.get(id)?.CPU} />
         ) : (
-          <NodeColumn
-            key={id}
-            {...props}
-            load={loads.value.get(id)}
-            hasNames={!hasManyTasks.value}
-          />
+          <NodeColumn key={id} {...props} hasNames={!hasManyTasks.value} />
         );
       })}
     </section>

@@ -32,7 +32,6 @@ export function Routes({ routes }: { readonly routes: readonly RouteJson[] }) {
         label="Routes"
         rows={routes}
         keyOf={({ Host, Path }) => Host + Path}
-        empty=""
         columns={{
           Address: (route) => <RouteLink route={route} />,
           Certificate: (route) => <Certificate certificate={route.Certificate} />,

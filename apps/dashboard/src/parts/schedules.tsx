@@ -27,7 +27,6 @@ export function Schedules({ services }: { readonly services: readonly ServiceRow
         label="Schedules"
         rows={jobs}
         keyOf={({ ID }) => ID}
-        empty=""
         columns={{
           Job: ({ ID }) => <ServiceLink id={ID} isShort />,
           "Last run": ({ LastRun: run }) =>

@@ -15,10 +15,10 @@ interface TableProps<T> {
   /** A problem, which gets a line below its row. */
   readonly noteOf?: (row: T) => string | undefined;
   /** Shown instead of a table without rows. */
-  readonly empty: string;
+  readonly empty?: string;
 }
 
-export function Table<T>({ label, rows, keyOf, columns, noteOf, empty }: TableProps<T>) {
+export function Table<T>({ label, rows, keyOf, columns, noteOf, empty = "" }: TableProps<T>) {
   const [limit, setLimit] = useState(TABLE_ROWS);
   if (rows.length === 0) return <p class="muted">{empty}</p>;
   const shown = rows.slice(0, limit);

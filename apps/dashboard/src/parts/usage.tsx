@@ -2,7 +2,7 @@ import type { MeasuredJson, UsageJson } from "@waggle/client";
 import { nowMs } from "../data/clock.ts";
 import { type Loaded, useJson } from "../data/use-json.ts";
 import { formatBytes } from "../format.ts";
-import { ErrorText, Panel } from "./basics.tsx";
+import { ErrorText, Panel, Stat } from "./basics.tsx";
 
 /** The points of a full history. A shorter one begins further to the right. */
 const POINTS = 60;
@@ -64,17 +64,14 @@ export function UsagePanel(props: {
             const [value, limit = 0] = [measured[measure], limits?.[measure]];
             const points = measured.History?.[measure] ?? [];
             return (
-              <div key={measure} class="stat">
-                <dt>{label}</dt>
-                <dd>
-                  {value === null ? "–" : format(value)}{" "}
-                  <small>
-                    {limit > 0 && `of ${format(limit)}, `}peak{" "}
-                    {format(Math.max(value ?? 0, peakOf(points)))}
-                  </small>
-                  <Plot measure={measure} points={points} />
-                </dd>
-              </div>
+              <Stat key={measure} label={label}>
+                {value === null ? "–" : format(value)}{" "}
+                <small>
+                  {limit > 0 && `of ${format(limit)}, `}peak{" "}
+                  {format(Math.max(value ?? 0, peakOf(points)))}
+                </small>
+                <Plot measure={measure} points={points} />
+              </Stat>
             );
           })}
       </dl>
