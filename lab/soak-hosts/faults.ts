@@ -1,51 +1,10 @@
-import type { Random } from "@waggle/simkit";
 import { DATA_FAULTS } from "./data/faults.ts";
 import { VOLUME } from "./data/project.ts";
-import type { Stack } from "./data/stack.ts";
 import type { Machine } from "./machine.ts";
 import { join, leave, removeNode, rotateRoot, setAutolock, setRole } from "./operator.ts";
 import { playOutage } from "./outage.ts";
-import { MANAGERS_MIN, type Swarm } from "./swarm.ts";
-import type { Users } from "./users.ts";
-
-export interface Scene {
-  readonly swarm: Swarm;
-  readonly users: Users;
-  readonly stack: Stack;
-  /** No other fault of the round has this machine. */
-  readonly machine: Machine;
-  /** The id and the role of its node before the round. */
-  readonly nodeId: string;
-  readonly role: Machine["role"];
-  readonly random: Random;
-  /** Resolves when the fault has lasted long enough. */
-  readonly hold: () => Promise<void>;
-}
-
-export type Fault = {
-  readonly name: string;
-  /** How often it is drawn, compared with others. Default: 1. */
-  readonly weight?: number;
-  /** The role that the machine must have. */
-  readonly role?: Machine["role"];
-  /** It changes the members, or loses a manager's data. A round has one of these at most: two can end the quorum. */
-  readonly changesMembers?: true;
-  /** It is over before the other faults of the round begin. */
-  readonly isFirst?: true;
-  /** It concerns all machines. Its round has no other fault, and users change nothing. */
-  readonly hasOwnRound?: true;
-  /** It concerns the stack, and not its machine. A round has it once at most. */
-  readonly isOfStack?: true;
-} & (
-  | {
-      /** Causes the fault and heals it. */
-      readonly play: (scene: Scene) => Promise<void>;
-    }
-  | {
-      /** Runs before the faults of the round. Resolves to the function that causes the fault and heals it. */
-      readonly prepare: (scene: Scene) => Promise<() => Promise<void>>;
-    }
-);
+import type { Fault, Scene } from "./scene.ts";
+import { MANAGERS_MIN } from "./swarm.ts";
 
 /** A fault that begins, lasts and ends. */
 function lasting(

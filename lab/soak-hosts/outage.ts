@@ -1,9 +1,9 @@
 import type { Random } from "@waggle/simkit";
 import { checkSwarm } from "./checks.ts";
-import type { Scene } from "./faults.ts";
 import type { Machine } from "./machine.ts";
 import { findReplicas, type Replica } from "./replicas.ts";
 import { refuse } from "./run.ts";
+import type { Scene } from "./scene.ts";
 import type { Swarm } from "./swarm.ts";
 import { checkTraffic } from "./traffic.ts";
 

@@ -1,6 +1,6 @@
 import type { Random } from "@waggle/simkit";
-import type { Fault, Scene } from "./faults.ts";
 import type { Machine } from "./machine.ts";
+import type { Fault, Scene } from "./scene.ts";
 
 const FAULTS_MAX = 3;
 /** The faults of a round begin within this time. */

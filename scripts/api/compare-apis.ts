@@ -1,5 +1,5 @@
 import { createExportComparison } from "./compare-exports.ts";
-import type { Direction } from "./compare-types.ts";
+import type { Direction } from "./comparison.ts";
 import { findDirections } from "./directions.ts";
 import { packageOf } from "./entry-points.ts";
 import { writeFormerModule } from "./former-module.ts";

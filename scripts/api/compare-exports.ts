@@ -1,5 +1,6 @@
 import ts from "typescript";
-import { type Break, createTypeComparison, type Direction, type Place } from "./compare-types.ts";
+import { createTypeComparison } from "./compare-types.ts";
+import type { Break, Direction, Place } from "./comparison.ts";
 import { EXPORTS } from "./former-module.ts";
 import type { TypeProgram } from "./type-program.ts";
 

@@ -1,5 +1,5 @@
 import ts from "typescript";
-import type { Break, Direction, Place, TypeComparison } from "./compare-types.ts";
+import type { Break, Direction, Place, TypeComparison } from "./comparison.ts";
 
 export interface ObjectComparison {
   readonly compareObjects: (former: ts.Type, now: ts.Type, direction: Direction) => Break[];

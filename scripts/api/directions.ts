@@ -1,5 +1,5 @@
 import ts from "typescript";
-import type { Direction } from "./compare-types.ts";
+import type { Direction } from "./comparison.ts";
 import { packageOf } from "./entry-points.ts";
 import type { Report } from "./report.ts";
 

@@ -1,7 +1,7 @@
 // What operators do to the stack and its volume. Other faults overlap with it.
 import { copyFile, rm, stat, truncate } from "node:fs/promises";
-import type { Fault, Scene } from "../faults.ts";
 import { refuse } from "../run.ts";
+import type { Fault, Scene } from "../scene.ts";
 import { findVolume, pinVolume } from "./checks.ts";
 import { on } from "./laptop.ts";
 import { VOLUME } from "./project.ts";

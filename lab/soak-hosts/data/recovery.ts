@@ -1,8 +1,8 @@
 // The loss of most or all managers, and the steps of docs/OPERATING.md after it. The state that is left may be from the
 // middle of a move that has ended since.
-import type { Scene } from "../faults.ts";
 import type { Machine } from "../machine.ts";
 import { join, leave } from "../operator.ts";
+import type { Scene } from "../scene.ts";
 import { findVolume, pinVolume } from "./checks.ts";
 import { on } from "./laptop.ts";
 import { VOLUME } from "./project.ts";
