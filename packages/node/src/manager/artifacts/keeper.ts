@@ -23,7 +23,7 @@ export interface KeeperOptions {
   readonly signal: AbortSignal;
 }
 
-/** The keys besides the ids of artifacts. They run after those, in this order. */
+/** The keys besides the ids of artifacts. They run after those, in this order. Keys that have failed run last. */
 const ROOM = "room";
 const TIDY = "tidy";
 
@@ -45,7 +45,10 @@ export class ArtifactKeeper {
       // Also artifacts that this manager holds: after a restart, the last entries are applied only now.
       keysOf: ({ type, object }) =>
         object.kind === "artifact" && type !== "delete" ? [object.id] : [],
-      placeOf: (key) => ({ lane: "", rank: [ROOM, TIDY].indexOf(key) + 1 }),
+      placeOf: (key) => {
+        const isFailing = this.#queue.failures.some((failure) => failure.key === key);
+        return { lane: "", rank: isFailing ? 3 : [ROOM, TIDY].indexOf(key) + 1 };
+      },
       reconcile: async (key) => {
         if (key === ROOM) return this.#report();
         if (key === TIDY) await this.#tidy().catch(warn);
