@@ -3,8 +3,8 @@
 //   npm run demo:stack [-- --keep]    with --keep, the swarm runs until Ctrl-C
 import { once } from "node:events";
 import { parseArgs } from "node:util";
-import { messageOf } from "@waggle/node/host";
 import { HostSwarm, loadShopImages, missingForShop, Shop } from "@waggle/local-swarm/testing";
+import { messageOf } from "@waggle/node/internal";
 import { Narrator } from "./demo-stack/narrator.ts";
 import {
   deployAndOrder,

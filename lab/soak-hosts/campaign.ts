@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type HostSwarm, removeWireGuardSockets } from "@waggle/local-swarm/testing";
-import { messageOf } from "@waggle/node/host";
+import { messageOf } from "@waggle/node/internal";
 import { createRandom, type Random } from "@waggle/simkit";
 import { checkSwarm, checkWrites } from "./checks.ts";
 import { checkStack } from "./data/checks.ts";

@@ -1,7 +1,7 @@
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { messageOf } from "@waggle/node/host";
+import { messageOf } from "@waggle/node/internal";
 
 /** Time for the swarm to reach a state. Generous, because several campaigns may share a few cores. */
 const DEADLINE_MS = 240_000;

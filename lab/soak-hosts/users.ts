@@ -1,5 +1,5 @@
 import type { Client, FileJson, ServiceJson } from "@waggle/client";
-import { messageOf } from "@waggle/node/host";
+import { messageOf } from "@waggle/node/internal";
 import type { Random } from "@waggle/simkit";
 import { type Kind, KINDS, Ledger, type Revision } from "./ledger.ts";
 import { FIXED_SERVICES, NETWORKS, type Service, specOf, TARGET_PORT } from "./services.ts";

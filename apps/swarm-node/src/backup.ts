@@ -4,7 +4,8 @@ import { open, stat, writeFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import type { Client, NodeSpecJson, RestoreJson } from "@waggle/client";
 import { writeWhole } from "@waggle/client/internal";
-import { NodeError, systemDisk } from "@waggle/node/host";
+import { NodeError } from "@waggle/node/host";
+import { systemDisk } from "@waggle/node/internal";
 import {
   type BackupHeader,
   checkBackup,

@@ -1,6 +1,6 @@
 import { NodeError } from "@waggle/node/host";
 
-export { codeOf, messageOf } from "@waggle/node/host";
+export { codeOf, messageOf } from "@waggle/node/internal";
 
 /** The command cannot be carried out as it was given. */
 export function refusal(message: string, options?: ErrorOptions): NodeError {

@@ -28,6 +28,7 @@ it("a client command loads no code of a node", () => {
     "@waggle/client",
     "@waggle/client/internal",
     "@waggle/node/host",
+    "@waggle/node/internal",
     "commander",
     "string-width",
   ]);

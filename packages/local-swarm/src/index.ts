@@ -4,7 +4,8 @@ import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, createClient } from "@waggle/client";
-import { messageOf, NodeError } from "@waggle/node/host";
+import { NodeError } from "@waggle/node/host";
+import { messageOf } from "@waggle/node/internal";
 
 const START_TIMEOUT_MS = 60_000;
 const STOP_TIMEOUT_MS = 20_000;

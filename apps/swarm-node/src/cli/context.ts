@@ -1,15 +1,11 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { connectFailure } from "@waggle/node/internal";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { type Client, ClientError, createClient, isClientError } from "@waggle/client";
 import { type Context, currentContext, findContext, onAbort } from "@waggle/client/internal";
-import {
-  connectFailure,
-  isDataDirectoryLocked,
-  sharedSocketOf,
-  SYSTEM_DATA_DIRECTORY,
-} from "@waggle/node/host";
+import { isDataDirectoryLocked, sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
 import { codeOf, messageOf } from "../errors.ts";
 import { type CliIo, defaultDataDirectory, print, variable } from "../io/cli-io.ts";
 import { formatOption } from "../io/output.ts";

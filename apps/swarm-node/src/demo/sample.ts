@@ -8,7 +8,7 @@ import { dirname } from "node:path";
 import type { Client } from "@waggle/client";
 import { loadProject } from "@waggle/compose";
 import { deployProject } from "@waggle/deploy";
-import { isFreeForTcp, isRoot, LockedPorts, LOOPBACK } from "@waggle/node/host";
+import { isFreeForTcp, isRoot, LockedPorts, LOOPBACK } from "@waggle/node/internal";
 import { unavailable } from "../errors.ts";
 import { sampleProject } from "../own-files.ts";
 

@@ -14,7 +14,7 @@ import {
   withMachines,
   withSwarmNode,
 } from "@waggle/client/internal/machines";
-import type { Finding } from "@waggle/node/host";
+import type { Finding } from "@waggle/node/internal";
 import { messageOf } from "../errors.ts";
 import type { CliIo } from "../io/cli-io.ts";
 import { describeUser } from "../io/describe.ts";

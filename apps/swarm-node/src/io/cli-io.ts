@@ -1,7 +1,8 @@
 import { userInfo } from "node:os";
 import { join } from "node:path";
+import { isRoot } from "@waggle/node/internal";
 import { InvalidArgumentError } from "commander";
-import { isRoot, SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
+import { SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
 import { renderJson, useCliTerms } from "./output.ts";
 
 /** Streams and environment of the command line. Tests pass their own. */

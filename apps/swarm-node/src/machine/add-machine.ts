@@ -13,7 +13,8 @@ import {
   Ssh,
   withMachines,
 } from "@waggle/client/internal/machines";
-import { isLoopback, type NodeError } from "@waggle/node/host";
+import type { NodeError } from "@waggle/node/host";
+import { isLoopback } from "@waggle/node/internal";
 import { initBesideDocker, LISTEN_BESIDE_DOCKER } from "../doctor/machine/docker-swarm.ts";
 import { messageOf, refusal, unavailable } from "../errors.ts";
 import type { CliIo } from "../io/cli-io.ts";

@@ -2,13 +2,8 @@ import { copyFile, mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs
 import { basename, dirname, join, resolve } from "node:path";
 import { createClient } from "@waggle/client";
 import { quote, writeWhole } from "@waggle/client/internal";
-import {
-  connectFailure,
-  findEngine,
-  isRoot,
-  sharedSocketOf,
-  SYSTEM_DATA_DIRECTORY,
-} from "@waggle/node/host";
+import { findEngine, sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
+import { connectFailure, isRoot } from "@waggle/node/internal";
 import { askSocket, dockerSwarmPortOf } from "../doctor/machine/subject.ts";
 import { refusal } from "../errors.ts";
 import type { CliIo } from "../io/cli-io.ts";

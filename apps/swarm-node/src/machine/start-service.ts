@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { isRoot, isServed } from "@waggle/node/host";
+import { isServed } from "@waggle/node/host";
+import { isRoot } from "@waggle/node/internal";
 import { refusal } from "../errors.ts";
 import { type CliIo, defaultDataDirectory } from "../io/cli-io.ts";
 import { findSystemd, installUnit, readUnit, UNIT } from "../systemd/install.ts";

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import type { Ssh } from "@waggle/client/internal/machines";
-import { LOOPBACK } from "@waggle/node/host";
+import { LOOPBACK } from "@waggle/node/internal";
 import type { CliIo } from "../io/cli-io.ts";
 
 /**

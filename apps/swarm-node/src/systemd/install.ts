@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { isRoot } from "@waggle/node/host";
+import { isRoot } from "@waggle/node/internal";
 import { codeOf, messageOf, refusal, unavailable } from "../errors.ts";
 import type { CliIo } from "../io/cli-io.ts";
 import { TASKS_UNIT, UNIT_MARK } from "./unit.ts";

@@ -1,5 +1,5 @@
+import type { Finding } from "@waggle/node/internal";
 import { expect, it } from "vitest";
-import type { Finding } from "@waggle/node/host";
 import { printFindings } from "../../src/doctor/machine/report.ts";
 
 const fine: Finding = { level: "ok", check: "mtu", subject: "a", message: "packets arrive" };

@@ -6,8 +6,8 @@ import {
   startCommand,
   swarmNodeProgram,
 } from "@waggle/local-swarm/testing";
+import { systemDisk } from "@waggle/node/internal";
 import { type Identity, readIdentity } from "@waggle/node/maintenance";
-import { systemDisk } from "@waggle/node/host";
 import { expect } from "vitest";
 import { unlockIdentity } from "../../../../packages/node/src/base/identity/identity-file.ts";
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { messageOf } from "@waggle/node/host";
+import { messageOf } from "@waggle/node/internal";
 
 /** Most checks start a program, so those of a long wait become rarer. */
 const POLL_MS_MIN = 50;

@@ -1,5 +1,5 @@
+import { forwardAbort } from "@waggle/node/internal";
 import { Option } from "commander";
-import { forwardAbort } from "@waggle/node/host";
 import type { CliIo } from "../../io/cli-io.ts";
 import type { CliCommand } from "../context.ts";
 import { port as readPort } from "../service-options/values.ts";

@@ -1,7 +1,7 @@
+import type { Finding } from "@waggle/node/internal";
 import type { Command } from "commander";
 import type { Client } from "@waggle/client";
 import { isUserContext } from "@waggle/client/internal";
-import type { Finding } from "@waggle/node/host";
 import { printFindings } from "../../doctor/machine/report.ts";
 import type { CliIo, Format, FormatOptions } from "../../io/cli-io.ts";
 import { formatOption } from "../../io/output.ts";

@@ -1,10 +1,9 @@
 import { once } from "node:events";
 import { hostname } from "node:os";
 import { delimiter, dirname } from "node:path";
+import { forwardAbort, isRoot } from "@waggle/node/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import {
-  forwardAbort,
-  isRoot,
   openDataDirectory,
   restoreDockerSocket,
   sharedSocketOf,

@@ -1,6 +1,6 @@
+import { isLoopback } from "@waggle/node/internal";
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
 import type { InfoJson, InitRequestJson, NodeSpecJson, SwarmSpecJson } from "@waggle/client";
-import { isLoopback } from "@waggle/node/host";
 import { type CliIo, type FormatOptions, print } from "../../io/cli-io.ts";
 import { ago, counted, useCliTerms } from "../../io/output.ts";
 import { readDurationMs } from "../arguments.ts";

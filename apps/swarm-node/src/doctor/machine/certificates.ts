@@ -1,8 +1,8 @@
+import type { Finding } from "@waggle/node/internal";
 import { readAuthority, readCertificate, renewalTime } from "@waggle/swarm-identity";
 import { formatAge } from "../../io/output.ts";
 import { messageOf } from "../../errors.ts";
 import { DOCTOR_ROOT_WARNING_MS } from "../../limits.ts";
-import type { Finding } from "@waggle/node/host";
 import type { ManagerProbe } from "@waggle/node/maintenance";
 import { reportOn } from "./report.ts";
 

@@ -1,4 +1,4 @@
-import { type Finding, isRoot } from "@waggle/node/host";
+import { type Finding, isRoot } from "@waggle/node/internal";
 import {
   CLOCK_DIFFERENCE_MS_MAX,
   DEFAULT_PORT,

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { open, rm, statfs } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
+import type { Finding } from "@waggle/node/internal";
 import { codeOf, messageOf } from "../../errors.ts";
 import * as limits from "../../limits.ts";
-import type { Finding } from "@waggle/node/host";
 import { reportOn } from "./report.ts";
 
 const BLOCK_BYTES = 4_096;

@@ -1,7 +1,7 @@
 // The checks of ports, host names and MTUs.
 import { readFile } from "node:fs/promises";
 import { isIP } from "node:net";
-import { type Finding, type Host, isLoopback, outsideAddresses } from "@waggle/node/host";
+import { type Finding, type Host, isLoopback, outsideAddresses } from "@waggle/node/internal";
 import {
   assertCanListen,
   DEFAULT_PORT,

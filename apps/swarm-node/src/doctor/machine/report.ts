@@ -1,4 +1,4 @@
-import type { Finding } from "@waggle/node/host";
+import type { Finding } from "@waggle/node/internal";
 import type { CliIo, Format } from "../../io/cli-io.ts";
 import { counted, oneLine, renderJson, useCliTerms } from "../../io/output.ts";
 

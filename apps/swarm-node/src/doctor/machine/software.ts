@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import type { Finding } from "@waggle/node/host";
+import type { Finding } from "@waggle/node/internal";
 import { runProgram } from "@waggle/node/maintenance";
 import { codeOf } from "../../errors.ts";
 import { VERSION } from "../../version.ts";

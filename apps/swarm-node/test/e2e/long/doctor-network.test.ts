@@ -10,7 +10,7 @@ import {
   startCommand,
   swarmNodeProgram,
 } from "@waggle/local-swarm/testing";
-import type { Finding } from "@waggle/node/host";
+import type { Finding } from "@waggle/node/internal";
 import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 

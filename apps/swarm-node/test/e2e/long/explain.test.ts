@@ -1,5 +1,5 @@
 import { type LocalNode, startSwarm, type TestSwarm, waitUntil } from "@waggle/local-swarm/testing";
-import type { Finding } from "@waggle/node/host";
+import type { Finding } from "@waggle/node/internal";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { swarmNode, trySwarmNode } from "../swarm-node-command.ts";
 
