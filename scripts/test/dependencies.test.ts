@@ -20,9 +20,12 @@ function installedWith(name: string): string[] {
     .flatMap((dependency) => [dependency, ...installedWith(dependency)]);
 }
 
-test.each(["client", "compose"])("installing %s installs no package of the server", (name) => {
-  expect(installedWith(name).filter((other) => SERVER_PACKAGES.includes(other))).toEqual([]);
-});
+test.each(["client", "compose", "deploy"])(
+  "installing %s installs no package of the server",
+  (name) => {
+    expect(installedWith(name).filter((other) => SERVER_PACKAGES.includes(other))).toEqual([]);
+  },
+);
 
 test("indirect dependencies count as installed", () => {
   expect(installedWith("local-swarm")).toEqual(expect.arrayContaining(SERVER_PACKAGES));

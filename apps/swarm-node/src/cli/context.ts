@@ -83,7 +83,7 @@ export class CliCommand extends Command {
     return new CliCommand(name, this.#io);
   }
 
-  /** Adds a subcommand, and returns it. With a description, `command` would run another program. */
+  /** Adds a subcommand, and returns it. Commander's `command(name, description)` would run another program instead. */
   subcommand(name: string, description: string): CliCommand {
     return this.command(name).description(description);
   }

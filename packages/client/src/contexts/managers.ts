@@ -148,7 +148,7 @@ export class NoMachineError extends Error {
  * Connects to the first manager with a leader. Without one, it takes the best node that answers, whose refusals then say
  * what is wrong. ssh asks no questions while several run; it may if all have failed. @throws NoMachineError
  */
-export async function chooseManager(all: readonly Machine[], signal: AbortSignal): Promise<Tunnel> {
+async function chooseManager(all: readonly Machine[], signal: AbortSignal): Promise<Tunnel> {
   const results = await race(all, signal);
   const [best, ...others] = results
     .filter((result) => result instanceof Tunnel)

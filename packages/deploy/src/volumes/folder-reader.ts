@@ -19,7 +19,14 @@ const BSD_OPTIONS = ["--format=pax", "--no-xattrs"];
 
 const ERROR_CHARS_MAX = 1_000;
 
-/** Reads the folders that fill volumes: with tar, or through the Engine of this machine if this user may not. */
+const ANSWER = { timeoutMs: DOCKER_ANSWER_TIMEOUT_MS };
+const EMPTY_IMAGE = "waggle-empty";
+const EMPTY_ARCHIVE = new Uint8Array(1024);
+
+/**
+ * Reads the folders that fill volumes: with tar, or through the Engine of this machine if this user may not.
+ * The Engine also knows which containers write to a folder.
+ */
 export class FolderReader {
   readonly #project: string;
   readonly #deployment: Deployment;
@@ -138,12 +145,6 @@ async function* packWithTar(
     child.kill();
   }
 }
-
-// The Docker Engine of this machine knows who writes to a folder, and can read what its containers have made private.
-
-const ANSWER = { timeoutMs: DOCKER_ANSWER_TIMEOUT_MS };
-const EMPTY_IMAGE = "waggle-empty";
-const EMPTY_ARCHIVE = new Uint8Array(1024);
 
 interface ListedContainer {
   readonly Names: readonly string[];
