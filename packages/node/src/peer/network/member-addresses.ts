@@ -7,9 +7,8 @@ import { type Host, isLoopback, isUnspecified, outsideAddresses } from "../../ba
 import {
   DEFAULT_PORT,
   invalidAddress,
-  readTypedAddress,
   resolveListenAddress,
-  resolveTypedHost,
+  resolveTypedAddress,
 } from "./typed-address.ts";
 
 /** An address for documentation (RFC 5737). The route to it is the default route. Nothing is sent there. */
@@ -67,11 +66,8 @@ async function assertDataPath(
 ): Promise<void> {
   if (text === undefined || text === "") return;
   const name = "--data-path-addr";
-  const found = await resolveTypedHost(
-    { text, name, host: readTypedAddress(text, name).host },
-    host,
-  );
-  if (text === advertised || found.includes(advertised)) return;
+  const { ips } = await resolveTypedAddress(text, name, host);
+  if (text === advertised || ips.includes(advertised)) return;
   throw invalidAddress(
     text,
     name,
@@ -90,16 +86,15 @@ async function choose(request: AddressRequest, host: Host): Promise<ChosenAddres
   }
   const text = request.advertiseAddress;
   const name = "--advertise-addr";
-  const typed = readTypedAddress(text, name);
-  const found = await resolveTypedHost({ text, name, host: typed.host }, host);
-  if (isUnspecified(found[0]) || typed.port === 0) {
+  const typed = await resolveTypedAddress(text, name, host);
+  if (isUnspecified(typed.ips[0]) || typed.port === 0) {
     throw invalidAddress(
       text,
       name,
       "other nodes cannot connect to it. Give one IP address and port",
     );
   }
-  const owns = found.filter((address) => isOwn(address, host));
+  const owns = typed.ips.filter((address) => isOwn(address, host));
   // A host name can have several addresses. One at which this node listens is enough.
   const ownHost = owns.find((address) => address === named?.host) ?? owns[0];
   const own =
@@ -126,7 +121,7 @@ async function choose(request: AddressRequest, host: Host): Promise<ChosenAddres
       `this node listens on ${listen.host} only. Start it with \`swarm-node run --listen-addr ${advised}\``,
     );
   }
-  return { listen, advertise: { host: isName ? typed.host : found[0], port: typed.port ?? 0 } };
+  return { listen, advertise: { host: isName ? typed.host : typed.ips[0], port: typed.port ?? 0 } };
 }
 
 /**

@@ -51,45 +51,41 @@ export function invalidAddress(text: string, name: string, reason: string): Node
 }
 
 /**
- * Returns the IP addresses of a host that a user typed: an IP address itself, the address of a network interface, or
- * those of a host name.
- * @throws NodeError `invalid-argument` if there are none.
+ * Reads a typed address, and adds the IP addresses of its host: an IP address itself, the address of a network
+ * interface, or those of a host name.
+ * @throws NodeError `invalid-argument` if the address is invalid, or its host has no IP address.
  */
-export async function resolveTypedHost(
-  typed: { readonly text: string; readonly host: string; readonly name: string },
+export async function resolveTypedAddress(
+  text: string,
+  name: string,
   host: Host,
-): Promise<readonly [string, ...string[]]> {
-  if (isIP(typed.host) !== 0) return [typed.host];
-  const ofInterface = interfaceAddress(typed, host);
-  if (ofInterface !== undefined) return [ofInterface];
-  const [first, ...others] = await host.lookUp(typed.host);
-  if (first !== undefined) return [first, ...others];
+): Promise<TypedAddress & { readonly ips: readonly [string, ...string[]] }> {
+  const typed = readTypedAddress(text, name);
+  if (isIP(typed.host) !== 0) return { ...typed, ips: [typed.host] };
+  const ofInterface = interfaceAddresses(typed.host, host);
+  if (ofInterface.length > 1) {
+    const reason = `interface ${typed.host} has several addresses. Use one of ${ofInterface.join(", ")}`;
+    throw invalidAddress(text, name, reason);
+  }
+  const [first, ...others] = ofInterface.length > 0 ? ofInterface : await host.lookUp(typed.host);
+  if (first !== undefined) return { ...typed, ips: [first, ...others] };
   const names = [...new Set(host.addresses().map(({ interfaceName }) => interfaceName))];
   throw invalidAddress(
-    typed.text,
-    typed.name,
+    text,
+    name,
     `"${typed.host}" is neither a known host name nor a network interface with an address. This machine has ${names.join(", ")}`,
   );
 }
 
-/** The interface's only IPv4 address, or otherwise its only IPv6 address, as in Docker. */
-function interfaceAddress(
-  { text, host: interfaceName, name }: { text: string; host: string; name: string },
-  host: Host,
-): string | undefined {
+/** The interface's IPv4 addresses, or otherwise its IPv6 addresses, as in Docker. */
+function interfaceAddresses(interfaceName: string, host: Host): readonly string[] {
   const own = host
     .addresses()
     .filter((found) => found.interfaceName === interfaceName)
     .map(({ address }) => address);
   const ipv4 = own.filter((address) => isIP(address) === 4);
   const ipv6 = own.filter((address) => isIP(address) === 6 && !/^fe80:/i.test(address));
-  const candidates = ipv4.length > 0 ? ipv4 : ipv6;
-  if (candidates.length <= 1) return candidates[0];
-  throw invalidAddress(
-    text,
-    name,
-    `interface ${interfaceName} has several addresses. Use one of ${candidates.join(", ")}`,
-  );
+  return ipv4.length > 0 ? ipv4 : ipv6;
 }
 
 /** Resolves the value of `--listen-addr`, or of a similar option. @throws NodeError `invalid-argument` */
@@ -99,9 +95,8 @@ export async function resolveListenAddress(
   name = "--listen-addr",
   defaultPort = DEFAULT_PORT,
 ): Promise<Address> {
-  const typed = readTypedAddress(text, name);
-  const found = await resolveTypedHost({ text, name, host: typed.host }, host);
-  return { host: found[0], port: typed.port ?? defaultPort };
+  const { ips, port = defaultPort } = await resolveTypedAddress(text, name, host);
+  return { host: ips[0], port };
 }
 
 /** Suggests a `--listen-addr` that can be reached from `remote`. */
