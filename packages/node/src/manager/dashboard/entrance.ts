@@ -12,7 +12,7 @@ export interface Visitor {
   readonly api: Pick<ClientRequestArgs, "socketPath" | "agent" | "createConnection">;
 }
 
-/** What differs between the dashboard on loopback and that over HTTPS. Its methods throw a `Refusal`. */
+/** What differs between the dashboard on loopback and that over HTTPS. Its methods throw an `EngineApiError`. */
 export interface Entrance {
   /** Sets the headers that every response has, and checks what every request needs. */
   receive(exchange: Omit<Exchange, "url">): void;

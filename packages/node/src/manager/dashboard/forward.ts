@@ -1,8 +1,9 @@
 import { type IncomingMessage, request as send } from "node:http";
 import { pipeline } from "node:stream/promises";
+import { EngineApiError } from "@waggle/engine-api";
 import { messageOf } from "../../base/errors.ts";
 import type { Visitor } from "./entrance.ts";
-import { type Exchange, Refusal } from "./http.ts";
+import type { Exchange } from "./http.ts";
 
 /** The routes of the Engine API that the page uses. No others are forwarded. */
 const ROUTES = [
@@ -20,7 +21,7 @@ const ROUTES = [
   /^GET \/exec\/\w+\/json$/,
 ];
 
-/** Passes a request for `/api/PATH` to this node's Engine API, without the browser's headers. @throws Refusal */
+/** Passes a request for `/api/PATH` to this node's Engine API, without the browser's headers. @throws EngineApiError */
 export async function forwardToEngineApi(
   { request, response, url }: Exchange,
   { api }: Visitor,
@@ -28,7 +29,7 @@ export async function forwardToEngineApi(
   const { method = "" } = request;
   const path = /^\/api(\/.*)$/.exec(url.pathname)?.[1] ?? "";
   if (!ROUTES.some((route) => route.test(`${method} ${path}`))) {
-    throw new Refusal(404, "the dashboard has no such page");
+    throw new EngineApiError(404, "the dashboard has no such page");
   }
   const sent = send({
     ...api,
@@ -41,7 +42,7 @@ export async function forwardToEngineApi(
   else request.pipe(sent);
   const answer = await new Promise<IncomingMessage>((resolve, reject) => {
     sent.on("response", resolve).on("error", (error) => {
-      reject(new Refusal(503, `the API of this node does not answer: ${messageOf(error)}`));
+      reject(new EngineApiError(503, `the API of this node does not answer: ${messageOf(error)}`));
     });
   });
   const { statusCode = 502, headers } = answer;

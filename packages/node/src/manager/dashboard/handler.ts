@@ -1,15 +1,15 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { extname } from "node:path";
-import { isEngineApiError } from "@waggle/engine-api";
+import { EngineApiError, isEngineApiError } from "@waggle/engine-api";
 import { hasEnded, type SwarmStore, type Task } from "@waggle/swarm-state";
 import { messageOf } from "../../base/errors.ts";
 import type { HandlerOptions } from "./dashboard.ts";
 import type { Entrance, Visitor } from "./entrance.ts";
 import { forwardToEngineApi } from "./forward.ts";
-import { type Exchange, Refusal, sendJson } from "./http.ts";
+import { type Exchange, sendJson } from "./http.ts";
 import { inBatches } from "./in-batches.ts";
 import { HISTORY_TASKS_MAX, HISTORY_VERSIONS_MAX, LIVE_STREAMS_MAX } from "./limits.ts";
-import { streamLive } from "./live-stream.ts";
+import { LiveStream } from "./live-stream.ts";
 import type { History, TaskRow } from "./protocol.ts";
 import { taskRow } from "./rows.ts";
 import { readRevisions, readStorage } from "./stacks.ts";
@@ -62,7 +62,7 @@ export async function createHandler(options: HandlerOptions): Promise<RequestLis
   const handler = new Handler(options, pageFilesOf(await options.loadPage()));
   return (request, response) => {
     handler.answer(request, response).catch((error: unknown) => {
-      const status = error instanceof Refusal || isEngineApiError(error) ? error.status : 500;
+      const status = isEngineApiError(error) ? error.status : 500;
       if (response.headersSent) response.destroy();
       else sendJson(response, status, { message: messageOf(error) });
     });
@@ -84,7 +84,7 @@ class Handler {
 
   async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     this.#entrance.receive({ request, response });
-    if (request.url?.startsWith("/") !== true) throw new Refusal(400, "the path is invalid");
+    if (request.url?.startsWith("/") !== true) throw new EngineApiError(400, "the path is invalid");
     const url = new URL(`http://dashboard${request.url}`);
     const isGet = request.method === "GET";
     const file = isGet ? this.#files.get(url.pathname) : undefined;
@@ -138,12 +138,15 @@ class Handler {
 
   async #streamLive(response: ServerResponse, { token, caller }: Visitor): Promise<void> {
     if (this.#liveStreams >= LIVE_STREAMS_MAX) {
-      throw new Refusal(503, `this manager already serves ${LIVE_STREAMS_MAX} pages. Close one`);
+      throw new EngineApiError(
+        503,
+        `this manager already serves ${LIVE_STREAMS_MAX} pages. Close one`,
+      );
     }
     const { manager, nodeId, port } = this.#options;
     this.#liveStreams += 1;
     try {
-      await streamLive(response, { manager, server: { nodeId, port }, token, caller });
+      await new LiveStream(response, { manager, server: { nodeId, port }, token, caller }).run();
     } finally {
       this.#liveStreams -= 1;
     }

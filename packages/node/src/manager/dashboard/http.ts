@@ -1,4 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { EngineApiError } from "@waggle/engine-api";
 
 export interface Exchange {
   readonly request: IncomingMessage;
@@ -6,19 +7,8 @@ export interface Exchange {
   readonly url: URL;
 }
 
-/** Ends a request with this status. The message is for users. */
-export class Refusal extends Error {
-  override readonly name = "Refusal";
-  readonly status: number;
-
-  constructor(status: number, message: string) {
-    super(message);
-    this.status = status;
-  }
-}
-
-export function invalidToken(): Refusal {
-  return new Refusal(
+export function invalidToken(): EngineApiError {
+  return new EngineApiError(
     401,
     "the token is missing or outdated. `swarm-node dashboard` prints a link with the token",
   );
@@ -50,26 +40,26 @@ export function setSafetyHeaders(response: ServerResponse, managers: string): vo
   response.setHeader("Cache-Control", "no-store");
 }
 
-/** Another site can point its own name at 127.0.0.1. Its requests then have that name. @throws Refusal */
+/** Another site can point its own name at 127.0.0.1. Its requests then have that name. @throws EngineApiError */
 export function assertLoopbackHost({ headers }: IncomingMessage): void {
   if (LOOPBACK.test(headers.host ?? "")) return;
-  throw new Refusal(403, "the dashboard answers only to the names 127.0.0.1 and localhost");
+  throw new EngineApiError(403, "the dashboard answers only to the names 127.0.0.1 and localhost");
 }
 
-/** @throws Refusal if a browser sent the request for a page of another origin. */
+/** @throws EngineApiError if a browser sent the request for a page of another origin. */
 export function assertSameOrigin({ headers }: IncomingMessage, scheme: "http" | "https"): void {
   const own = `${scheme}://${headers.host ?? ""}`;
   const { origin = own, "sec-fetch-site": site = "same-origin" } = headers;
   if (origin === own && site === "same-origin") return;
-  throw new Refusal(403, "the request comes from another site. Nothing changed");
+  throw new EngineApiError(403, "the request comes from another site. Nothing changed");
 }
 
-/** Lets the dashboards of other managers read the response. @throws Refusal for pages that are not on loopback. */
+/** Lets the dashboards of other managers read the response. @throws EngineApiError for pages that are not on loopback. */
 export function allowLoopbackOrigin({ headers }: IncomingMessage, response: ServerResponse): void {
   const { origin } = headers;
   if (origin === undefined) return;
   if (!LOOPBACK.test(origin.replace(/^http:\/\//, ""))) {
-    throw new Refusal(403, "the request comes from another site");
+    throw new EngineApiError(403, "the request comes from another site");
   }
   response.setHeader("Access-Control-Allow-Origin", origin);
 }

@@ -26,16 +26,11 @@ export interface LiveOptions {
   readonly caller?: Caller | undefined;
 }
 
-/** Sends the state, and then its changes and measurements, as server-sent events. Resolves when the stream has ended. */
-export function streamLive(response: ServerResponse, options: LiveOptions): Promise<void> {
-  return new LiveStream(response, options).run();
-}
-
 /**
- * Remembers only the ids of changed objects, and reads the objects when it sends them. So a slow page skips states, and
- * needs little memory.
+ * Sends the state, and then its changes and measurements, as server-sent events. Remembers only the ids of changed
+ * objects, and reads the objects when it sends them. So a slow page skips states, and needs little memory.
  */
-class LiveStream {
+export class LiveStream {
   readonly #response: ServerResponse;
   readonly #options: LiveOptions;
   readonly #changed = new Map<string, Shown["kind"]>();
@@ -47,6 +42,7 @@ class LiveStream {
     this.#options = options;
   }
 
+  /** Resolves when the stream has ended. */
   async run(): Promise<void> {
     const { manager, server, caller } = this.#options;
     const { signal } = this.#ended;

@@ -1,4 +1,5 @@
 import type { ServerResponse } from "node:http";
+import { EngineApiError } from "@waggle/engine-api";
 import type { DashboardOptions } from "./options.ts";
 import type { Entrance } from "./entrance.ts";
 import {
@@ -6,7 +7,6 @@ import {
   assertLoopbackHost,
   assertSameOrigin,
   invalidToken,
-  Refusal,
   sendJson,
   setSafetyHeaders,
 } from "./http.ts";
@@ -26,7 +26,7 @@ export function loopbackEntrance(options: DashboardOptions, port: number): Entra
   });
   const requireToken = (): string => {
     const token = tokenOf(store.view());
-    if (token === undefined) throw new Refusal(503, "this manager has no state yet");
+    if (token === undefined) throw new EngineApiError(503, "this manager has no state yet");
     return token;
   };
   return {

@@ -1,8 +1,8 @@
 import { type IncomingMessage, request as send, type ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
+import { EngineApiError } from "@waggle/engine-api";
 import type { Visitor } from "./entrance.ts";
-import { Refusal } from "./http.ts";
 
 /**
  * Connects pages to commands in tasks. The Engine API uses one connection for both directions, which a browser cannot do.
@@ -49,11 +49,11 @@ export class Terminals {
     }
   }
 
-  /** Passes the body of the request to the command, if the same user has started it. @throws Refusal */
+  /** Passes the body of the request to the command, if the same user has started it. @throws EngineApiError */
   async write(execId: string, request: IncomingMessage, { caller }: Visitor): Promise<void> {
     const { terminal, user } = this.#open.get(execId) ?? {};
     if (terminal === undefined || user !== caller?.name)
-      throw new Refusal(404, "this terminal is closed");
+      throw new EngineApiError(404, "this terminal is closed");
     for await (const chunk of request)
       await new Promise((resolve) => terminal.write(chunk, resolve));
   }
