@@ -1,16 +1,10 @@
 import type { Changes, Listener, RelayChange } from "@waggle/relay";
 import type { NetworkUpdate } from "@waggle/swarm-agent";
 import { dependencyKey, type NetworkService, portKey } from "@waggle/swarm-state";
-
-/** The overlay networks of this node. */
-export interface Overlay {
-  update(update: NetworkUpdate): void;
-  /** Resolves when all updates so far were applied or refused. */
-  applied(): Promise<void>;
-}
+import type { NodeNetworks } from "./overlay/node-networks.ts";
 
 export interface PublishedPortsOptions {
-  readonly overlay: Overlay;
+  readonly overlay: Pick<NodeNetworks, "update" | "applied">;
   /** Resolves when this change and all earlier ones were applied or refused. */
   readonly applyToRelay: (change: RelayChange) => Promise<void>;
 }

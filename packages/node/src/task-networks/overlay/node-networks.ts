@@ -92,7 +92,12 @@ export async function openNodeNetworks(options: NodeNetworksOptions): Promise<No
     return withoutOverlay({ reason: "The node runs with --no-overlay.", isExpected: true });
   }
   try {
-    const host = await createCapableHostNetwork({ ...options, standIn }, keys);
+    const host = await createCapableHostNetwork(options, {
+      ...keys,
+      underlayAddress: options.address,
+      standIn,
+      ...(options.dataPathPort !== undefined && { vxlanPort: options.dataPathPort }),
+    });
     await setMarker(options, true);
     return new HostNodeNetworks(host, options);
   } catch (error) {
@@ -109,10 +114,11 @@ export async function openNodeNetworks(options: NodeNetworksOptions): Promise<No
  * Removes the devices and rules that an earlier process left on this machine. Those of a running node stay.
  * @returns False if it failed. The log then has the reason.
  */
-export async function removeOverlayNetworks({ platform, logger }: HostContext): Promise<boolean> {
+export async function removeOverlayNetworks(context: HostContext): Promise<boolean> {
+  const { logger } = context;
   try {
     // Any address of this host will do, and the advertised one may be gone.
-    const host = await createCapableHostNetwork({ address: "127.0.0.1", platform, logger });
+    const host = await createCapableHostNetwork(context, { underlayAddress: "127.0.0.1" });
     await host.close({ keep: false });
     logger.info("removed the overlay networks of an earlier run");
     return true;
@@ -126,25 +132,10 @@ export async function removeOverlayNetworks({ platform, logger }: HostContext): 
 
 /** @throws HostNetworkError with the reason if this host does not support overlay networks. */
 async function createCapableHostNetwork(
-  {
-    address,
-    dataPathPort,
-    standIn,
-    platform,
-    logger,
-  }: Pick<NodeNetworksOptions, "address" | "dataPathPort"> &
-    HostContext &
-    Pick<HostNetworkOptions, "standIn">,
-  keys: Partial<HostNetworkOptions> = {},
+  { platform, logger }: HostContext,
+  options: HostNetworkOptions,
 ): Promise<HostNetwork> {
-  const host = await platform.hostNetwork.open({
-    ...keys,
-    underlayAddress: address,
-    partial: true,
-    ...(standIn && { standIn }),
-    ...(dataPathPort !== undefined && { vxlanPort: dataPathPort }),
-    logger,
-  });
+  const host = await platform.hostNetwork.open({ ...options, partial: true, logger });
   const { overlay, reason = "" } = host.capabilities;
   if (overlay) return host;
   await host.close({ keep: true });

@@ -1,3 +1,4 @@
+import { oneAtATime } from "@waggle/swarm-state/internal";
 import * as z from "zod";
 import { codeOf, messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
@@ -47,11 +48,8 @@ export async function openLocalPorts(
   logger: Logger,
 ): Promise<LocalPorts> {
   try {
-    return new LocalPorts(
-      platform,
-      file,
-      fileSchema.parse(JSON.parse(await platform.disk.read(file))),
-    );
+    const stored = fileSchema.parse(JSON.parse(await platform.disk.read(file)));
+    return new LocalPorts(platform, file, stored);
   } catch (error) {
     if (codeOf(error) !== "ENOENT")
       logger.warn(
@@ -72,8 +70,8 @@ export class LocalPorts {
   readonly #users = new Map<number, number>();
   readonly #claims: PortClaims;
   readonly #disk: Disk;
-  #choosing: Promise<unknown> = Promise.resolve();
-  #writing: Promise<unknown> = Promise.resolve();
+  readonly #chooseInTurn = oneAtATime();
+  readonly #writeInTurn = oneAtATime();
   #nextWrite: Promise<void> | undefined;
 
   constructor(
@@ -106,11 +104,9 @@ export class LocalPorts {
     targetPorts: readonly number[],
     destinations: readonly Destination[],
   ): Promise<Reservation> {
-    const chosen = this.#choosing.then(() => this.#choose(taskId, targetPorts, destinations));
-    this.#choosing = chosen.catch(() => undefined);
-    const reservation = await chosen;
+    const chosen = await this.#chooseInTurn(() => this.#choose(taskId, targetPorts, destinations));
     await this.#write();
-    return reservation;
+    return chosen;
   }
 
   /** Returns whether the task had ports. The file keeps them until its next write, which does no harm. */
@@ -183,13 +179,10 @@ export class LocalPorts {
 
   /** Tasks that reserve ports during one write share the next one. */
   #write(): Promise<void> {
-    if (this.#nextWrite !== undefined) return this.#nextWrite;
-    const written = this.#writing.then(() => {
+    this.#nextWrite ??= this.#writeInTurn(() => {
       this.#nextWrite = undefined;
       return this.#disk.replace(this.#file, JSON.stringify(Object.fromEntries(this.#ofTask)));
     });
-    this.#nextWrite = written;
-    this.#writing = written.catch(() => undefined);
-    return written;
+    return this.#nextWrite;
   }
 }

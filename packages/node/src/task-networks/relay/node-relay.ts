@@ -201,15 +201,9 @@ export class NodeRelay implements TaskRelay {
   }
 
   #newState(): RelayState {
-    const { nodeId, hasOverlay, host, routePorts, ports } = this.#options;
-    const localPortOf = (taskId: string, port: number): number | undefined =>
-      ports.portOf(taskId, port);
     const state = new RelayState({
-      nodeId,
-      hasOverlay,
-      host,
-      routePorts,
-      localPortOf,
+      ...this.#options,
+      localPortOf: (taskId, port) => this.#options.ports.portOf(taskId, port),
       localTaskOf: (taskId) => this.#localTasks.get(taskId),
       lost: this.#lost,
     });

@@ -26,25 +26,18 @@ export interface RunningRelay {
 }
 
 export async function startNodeRelay(
-  {
-    dataDirectory,
-    program,
-    platform,
-    logger,
-    conditions,
-    stopsTasks = false,
-    routePorts,
-  }: NodeContext,
+  context: NodeContext,
   identity: IdentityStore,
   hasOverlay: boolean,
 ): Promise<RunningRelay> {
+  const { dataDirectory, program, platform, logger, conditions, routePorts } = context;
   const { nodeId, listenAddress } = identity.current;
   const file = join(dataDirectory, PORTS_FILE);
   const ports = await openLocalPorts(platform, file, logger);
   const relay = await platform.hostNetwork.openRelay({
     directory: join(dataDirectory, "relay"),
     peerAddress: { host: parseAddress(listenAddress).host, port: RELAY_PORT },
-    endsWithController: stopsTasks,
+    endsWithController: context.stopsTasks ?? false,
     version: program.version,
     partial: true,
     command: program.relay,
