@@ -99,9 +99,8 @@ export interface LateEngine {
 }
 
 /** The socket of the node's Engine now. `undefined`: it has none. */
-export function engineSocketOf(context: {
-  readonly engineSocket: string | undefined;
-  readonly lateEngine?: LateEngine | undefined;
-}): string | undefined {
+export function engineSocketOf(
+  context: Pick<NodeSetup, "engineSocket" | "lateEngine">,
+): string | undefined {
   return context.engineSocket ?? context.lateEngine?.socket();
 }

@@ -1,7 +1,6 @@
 import type {
   LocalSwarmStatus,
   SwarmInitRequest,
-  SwarmJoinRequest,
   SwarmPort,
   SwarmRecovery,
   SwarmRecoveryRequest,
@@ -43,7 +42,11 @@ export function createSwarmPort(context: NodeContext, state: NodeState): SwarmPo
     status: () => statusOf(context, state),
     init: (request) => whenUnlocked(() => init(context, state, request)),
     recover: (request) => whenUnlocked(() => recover(context, state, request)),
-    join: (request) => whenUnlocked(() => join(context, state, request)),
+    join: (request) =>
+      whenUnlocked(async () => {
+        if (state.member !== undefined) throw new NodeError("already-member", ALREADY_MEMBER);
+        state.member = await joinSwarm(context, request);
+      }),
     leave: ({ force }) =>
       state.exclusively(async () => {
         await leave(context, state, force);
@@ -211,15 +214,6 @@ async function restore(
   const { member, result } = await restoreBackup(context, request);
   state.member = member;
   return result;
-}
-
-async function join(
-  context: NodeContext,
-  state: NodeState,
-  request: SwarmJoinRequest,
-): Promise<void> {
-  if (state.member !== undefined) throw new NodeError("already-member", ALREADY_MEMBER);
-  state.member = await joinSwarm(context, request);
 }
 
 async function leave(context: NodeContext, state: NodeState, force: boolean): Promise<void> {

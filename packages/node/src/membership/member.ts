@@ -196,8 +196,7 @@ export class Member {
       usesCertificates: !isHeld,
       network,
       initialManagers: () => this.knownManagers(),
-      announcedAddressOf: (id) => gossip.addressOf(id),
-      reachesOthers: () => gossip.summary().members.alive > 1,
+      gossip,
       managerPorts: () => ({
         dashboardPort: this.dashboard?.port,
         userPorts: this.users?.report(),

@@ -45,7 +45,7 @@ export class PeerAddresses {
    * Where to look for the gossip network. If all managers have new addresses, they find each other through a worker, or
    * through the addresses that the user gave. Without managers, a worker needs the `stored` ones.
    */
-  seeds(stored: readonly Address[] = []): readonly Address[] {
+  seeds(stored: readonly Address[]): readonly Address[] {
     const { nodeId: ownId, given, managers, nodes } = this.#sources;
     const others = [
       ...managers().map(({ nodeId, address }) => ({ id: nodeId, address })),

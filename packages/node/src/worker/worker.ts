@@ -7,7 +7,7 @@ import {
   type SecretsOnDisk,
 } from "@waggle/swarm-agent";
 import type { ManagerPeer, NodeDescription } from "@waggle/swarm-state";
-import { type Address, parseAddress } from "@waggle/transport";
+import { parseAddress } from "@waggle/transport";
 import type { NodeAttachments } from "../protocols/attachments/node-attachments.ts";
 import { describeTls } from "../protocols/certificates/own-certificate.ts";
 import { type NodeNetworks, openNodeNetworks } from "../task-networks/overlay/node-networks.ts";
@@ -18,6 +18,7 @@ import { NodeError } from "../base/errors.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
 import type { Identity } from "../base/identity/identity.ts";
 import { LOCKED } from "../base/identity/lock.ts";
+import type { GossipNetwork } from "../peer/gossip/gossip-network.ts";
 import { dialMoved } from "../peer/network/dial.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
@@ -34,10 +35,7 @@ export interface StartAgentOptions extends NodeContext {
   readonly usesCertificates: boolean;
   readonly network: NodeNetwork;
   readonly initialManagers: () => readonly ManagerPeer[];
-  /** The address that a living node announces by gossip. */
-  readonly announcedAddressOf: (nodeId: string) => Address | undefined;
-  /** Whether another node is alive in gossip. */
-  readonly reachesOthers: () => boolean;
+  readonly gossip: Pick<GossipNetwork, "addressOf" | "summary">;
   readonly managerPorts: () => Pick<NodeDescription, "dashboardPort" | "userPorts">;
   readonly containerNetworks: NodeNetworks;
   readonly relay: RunningRelay;
@@ -48,14 +46,14 @@ export interface StartAgentOptions extends NodeContext {
 
 /** Starts the agent with its executors, and serves the output of its tasks. All nodes do this, managers too. */
 export async function startAgent(options: StartAgentOptions): Promise<Agent> {
-  const { identity, network, containerNetworks } = options;
+  const { identity, network, gossip, containerNetworks } = options;
   const local = localOptions(options, identity.current, containerNetworks, options);
   const agent = createAgent({
     ...local,
     dial: ({ nodeId, address }, { signal }) =>
       dialMoved(
         network,
-        { stored: parseAddress(address), announced: options.announcedAddressOf(nodeId) },
+        { stored: parseAddress(address), announced: gossip.addressOf(nodeId) },
         PROTOCOLS.session.name,
         { signal, hasDeadline: true },
       ),
@@ -82,7 +80,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
     },
     tasksWhenRemoved: options.tasksWhenRemoved,
     resumeTasks: options.resumeTasks,
-    isCutOff: () => hasOtherWorkers(identity.current) && !options.reachesOthers(),
+    isCutOff: () => hasOtherWorkers(identity.current) && gossip.summary().members.alive <= 1,
     secretsOnDisk: () => secretsOnDisk(options, identity.current),
     whyNotReady: (task) => options.relay.routing.whyNotReady(task),
   });

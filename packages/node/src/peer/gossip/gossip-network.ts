@@ -4,7 +4,6 @@ import { createSwimDriver, type SwimDriver } from "@waggle/gossip-swim/driver";
 import type { GossipPort, Silence, Suspicion } from "@waggle/swarm-manager";
 import { sleep } from "@waggle/swarm-state/internal";
 import type { Address } from "@waggle/transport";
-import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
 import type { Platform } from "../../base/platform.ts";
@@ -18,35 +17,23 @@ import { recordSuspicions } from "./suspicion-log.ts";
 /** As `Silence.endedAgoMs` defines it. */
 const SILENCE_MS = 2_000;
 
-/** Implements `GossipPort.silence`. */
-interface SilenceMeter {
-  /** Call it for each packet of gossip that arrives. */
-  readonly heard: () => void;
-  readonly silence: () => Silence;
-}
-
-/** `now` returns monotonic milliseconds that include the time while the machine is suspended. */
-function createSilenceMeter(now: () => number): SilenceMeter {
+/** Passes the packets of gossip to the driver, and notes their times. Returns `GossipPort.silence`. */
+function receivePackets(network: NodeNetwork, driver: SwimDriver): () => Silence {
+  // This clock includes the time while the machine is suspended.
+  const now = network.clock.monotonic;
   let heardAtMs = now();
   let endedAtMs = -Infinity;
-  return {
-    heard: () => {
-      const nowMs = now();
-      if (nowMs - heardAtMs >= SILENCE_MS) endedAtMs = nowMs;
-      heardAtMs = nowMs;
-    },
-    silence: () => ({ currentMs: now() - heardAtMs, endedAgoMs: now() - endedAtMs }),
-  };
+  network.onDatagram((from, data) => {
+    const nowMs = now();
+    if (nowMs - heardAtMs >= SILENCE_MS) endedAtMs = nowMs;
+    heardAtMs = nowMs;
+    driver.handleDatagram(from, data);
+  });
+  return () => ({ currentMs: now() - heardAtMs, endedAgoMs: now() - endedAtMs });
 }
 
 /** How often this node checks whether it has lost contact to all others. */
 const REJOIN_INTERVAL_MS = 2_000;
-
-interface KeepJoinedOptions {
-  readonly logger: Pick<Logger, "debug">;
-  readonly clock: Pick<Clock, "setTimer">;
-  readonly signal: AbortSignal;
-}
 
 /**
  * Joins the seeds again whenever no other node is alive: after a start of this node or the others, or a network
@@ -54,8 +41,8 @@ interface KeepJoinedOptions {
  */
 async function keepJoined(
   driver: SwimDriver,
-  seeds: () => readonly Address[],
-  { logger, clock, signal }: KeepJoinedOptions,
+  { seeds, logger, platform }: GossipNetworkOptions,
+  signal: AbortSignal,
 ): Promise<void> {
   let companion: string | undefined;
   const isAlone = (): boolean => {
@@ -72,7 +59,7 @@ async function keepJoined(
     } catch (error) {
       logger.debug("gossip: no other node reached yet", { error: messageOf(error) });
     }
-    await sleep(clock, REJOIN_INTERVAL_MS, signal);
+    await sleep(platform.clock, REJOIN_INTERVAL_MS, signal);
   }
 }
 
@@ -153,11 +140,7 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
     onListenerError: (error) =>
       logger.error("error in a gossip listener", { error: messageOf(error) }),
   });
-  const { heard, silence } = createSilenceMeter(clock.monotonic);
-  network.onDatagram((from, data) => {
-    heard();
-    driver.handleDatagram(from, data);
-  });
+  const silence = receivePackets(network, driver);
   network.serve(PROTOCOLS.gossip.name, (connection) => driver.acceptStream(connection));
   driver.subscribe((event) =>
     logger.debug("gossip", { event: event.type, node: event.member.name }),
@@ -166,7 +149,7 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
   const exchange = new LoadExchange(driver, () => platform.machine.load(), clock);
   driver.start();
   const stopped = new AbortController();
-  void keepJoined(driver, options.seeds, { logger, clock, signal: stopped.signal });
+  void keepJoined(driver, options, stopped.signal);
   const following = { first, intervalMs: LOOKUP_INTERVAL_MS, signal: stopped.signal };
   void followName({ ...addresses, ...following }, (address) => {
     if (driver.status() === "running") driver.update({ address });
