@@ -1,4 +1,5 @@
 import type { Writable } from "node:stream";
+import { withResolvers } from "@waggle/swarm-state/internal";
 
 /** Writes to a response with back-pressure. Several callers can write at the same time. */
 export interface StreamWriter {
@@ -8,24 +9,20 @@ export interface StreamWriter {
 
 /** Create only one per response. */
 export function createStreamWriter(response: Writable): StreamWriter {
-  let drained: Promise<void> | undefined;
-  let resolveDrained: () => void;
+  let drained: { readonly promise: Promise<void>; resolve(): void } | undefined;
   const release = (): void => {
-    if (drained === undefined) return;
+    drained?.resolve();
     drained = undefined;
-    resolveDrained();
   };
   response.on("drain", release);
   response.on("close", release);
   return {
     write: async (bytes) => {
       // All waiting writers continue at once, and the first may fill the buffer again.
-      while (drained !== undefined) await drained;
+      while (drained !== undefined) await drained.promise;
       if (response.destroyed || response.write(bytes)) return;
-      drained = new Promise((resolve) => {
-        resolveDrained = resolve;
-      });
-      await drained;
+      drained = withResolvers();
+      await drained.promise;
     },
   };
 }

@@ -1,5 +1,5 @@
 import { EngineApiError, unimplemented } from "../errors.ts";
-import { type Codec, invalidJson, isAbsent, isZero, type WriteStyle } from "./codec.ts";
+import { type Codec, invalidJson, isAbsent, isZero } from "./codec.ts";
 
 /** A field of Docker's object and its codec. */
 export interface Field<T> {
@@ -55,7 +55,7 @@ export const tables: RecordCodec<unknown>[] = [];
  */
 export function record<T extends object, J = unknown>(name: string, table: Table<T>): Codec<T, J> {
   const { refused = {}, settled = {}, isStrict = false } = table;
-  const fields = Object.entries(table.fields) as [string, Field<unknown>][];
+  const fields = Object.entries(table.fields) as [keyof T & string, Field<unknown>][];
   const outcomes = new Map([
     ...fields.map(([, { name: docker }]) => [docker, "done"] as const),
     ...Object.entries(settled).map(([key, rule]) => [key, refusalOf(rule)] as const),
@@ -85,10 +85,19 @@ export function record<T extends object, J = unknown>(name: string, table: Table
         if (!isZero(given.get(key)))
           throw unimplemented(`${name}.${key} is not supported: ${reason}`);
       for (const [key, rule] of rules) requireSettled(`${name}.${key}`, rule, given.get(key));
-      return readFields(fields, given, path, ignored) as T;
+      const read: Record<string, unknown> = {};
+      for (const [key, field] of fields) {
+        const value = field.codec.read(given.get(field.name), pathOf(path, field.name), ignored);
+        if (value !== undefined) read[key] = value;
+      }
+      return read as T;
     },
     write: (value, style) => {
-      const written = writeFields(fields, value as Readonly<Record<string, unknown>>, style);
+      const written: Record<string, unknown> = {};
+      for (const [key, field] of fields) {
+        const json = field.codec.write(value[key], style);
+        if (json !== undefined && (field.isShown || !isEmpty(json))) written[field.name] = json;
+      }
       return Object.assign(written, constants) as J;
     },
   };
@@ -100,7 +109,8 @@ function pathOf(parent: string, name: string): string {
   return parent === "" ? name : `${parent}.${name}`;
 }
 
-function entriesOf(json: unknown, path: string): [string, unknown][] {
+/** The fields of an object. An absent one has none. @throws EngineApiError 400 for other values. */
+export function entriesOf(json: unknown, path: string): [string, unknown][] {
   if (isAbsent(json)) return [];
   if (typeof json !== "object" || Array.isArray(json)) throw invalidJson(path, "an object");
   return Object.entries(json);
@@ -118,33 +128,6 @@ function refusalOf({ values, reason }: Settled): string {
   if (reason !== undefined) return `cannot be changed: ${reason}`;
   const known = values.filter((value) => value !== "").map((value) => JSON.stringify(value));
   return `can only be ${known.join(" or ")}`;
-}
-
-function readFields(
-  fields: readonly (readonly [string, Field<unknown>])[],
-  given: ReadonlyMap<string, unknown>,
-  path: string,
-  ignored: string[] | undefined,
-): object {
-  const read: Record<string, unknown> = {};
-  for (const [key, { name, codec }] of fields) {
-    const value = codec.read(given.get(name), pathOf(path, name), ignored);
-    if (value !== undefined) read[key] = value;
-  }
-  return read;
-}
-
-function writeFields(
-  fields: readonly (readonly [string, Field<unknown>])[],
-  value: Readonly<Record<string, unknown>>,
-  style: WriteStyle,
-): object {
-  const written: Record<string, unknown> = {};
-  for (const [key, { name, codec, isShown }] of fields) {
-    const json = codec.write(value[key], style);
-    if (json !== undefined && (isShown || !isEmpty(json))) written[name] = json;
-  }
-  return written;
 }
 
 /** Whether Go would omit the value (`omitempty`). */

@@ -1,6 +1,6 @@
 import { EngineApiError, unimplemented } from "../errors.ts";
 import { type Codec, convert, invalidJson, isAbsent, isZero } from "./codec.ts";
-import { type Field, record, type Table } from "./record.ts";
+import { entriesOf, type Field, record, type Table } from "./record.ts";
 import { fromNanoseconds, toNanoseconds } from "./times.ts";
 
 function scalar<T>(zero: T, accepts: (json: unknown) => boolean, expected: string): Codec<T> {
@@ -31,16 +31,10 @@ export const count: Codec<number> = scalar(
 export const fraction: Codec<number> = scalar(0, (json) => typeof json === "number", "a number");
 
 /** Converts between milliseconds and the integer nanoseconds of Docker's JSON. */
-export const duration: Codec<number> = {
-  read: (json, path) => {
-    if (isAbsent(json)) return 0;
-    if (typeof json !== "number" || !Number.isInteger(json) || Math.abs(json) >= 2 ** 63) {
-      throw invalidJson(path, "an int64");
-    }
-    return fromNanoseconds(json);
-  },
-  write: toNanoseconds,
-};
+export const duration: Codec<number> = convert(
+  scalar(0, (json) => Number.isInteger(json) && Math.abs(Number(json)) < 2 ** 63, "an int64"),
+  { read: fromNanoseconds, write: toNanoseconds },
+);
 
 export function list<T>(item: Codec<T>): Codec<readonly T[]> {
   return {
@@ -57,13 +51,10 @@ export const texts: Codec<readonly string[]> = list(text);
 
 /** An object with any keys and string values, e.g. labels. */
 export const textMap: Codec<Readonly<Record<string, string>>> = {
-  read: (json, path) => {
-    if (isAbsent(json)) return {};
-    if (typeof json !== "object" || Array.isArray(json)) throw invalidJson(path, "an object");
-    return Object.fromEntries(
-      Object.entries(json).map(([key, value]) => [key, text.read(value, `${path}.${key}`)]),
-    );
-  },
+  read: (json, path) =>
+    Object.fromEntries(
+      entriesOf(json, path).map(([key, value]) => [key, text.read(value, `${path}.${key}`)]),
+    ),
   write: (map) => map,
 };
 

@@ -88,17 +88,15 @@ export class LogMerge {
   async changed(): Promise<void> {
     const [first] = this.#ready;
     const waitMs = first === undefined ? Infinity : this.#waitMs(first, this.#now());
-    if (this.#hasChanged || waitMs <= 0) {
-      this.#hasChanged = false;
-      return;
+    if (!this.#hasChanged && waitMs > 0) {
+      await new Promise<void>((resolve) => {
+        const timer = waitMs === Infinity ? undefined : setTimeout(resolve, waitMs);
+        this.#wake = (): void => {
+          clearTimeout(timer);
+          resolve();
+        };
+      });
     }
-    await new Promise<void>((resolve) => {
-      const timer = waitMs === Infinity ? undefined : setTimeout(resolve, waitMs);
-      this.#wake = (): void => {
-        clearTimeout(timer);
-        resolve();
-      };
-    });
     this.#hasChanged = false;
   }
 
@@ -139,16 +137,14 @@ export class LogMerge {
     const { isFollowing } = this.#options;
     if (this.#surplus === undefined) {
       const missing = this.#backlogs.filter((log) => !log.hasReported);
-      const waits = missing.map((log) =>
-        log.holdsBackForMs(first.arrivedAtMs, { nowMs, isFollowing }),
-      );
+      const waits = missing.map((log) => log.holdsBackForMs(first.arrivedAtMs, nowMs, isFollowing));
       const longest = Math.max(0, ...waits);
       if (longest > 0) return longest;
       this.#surplus = this.#countSurplus();
     }
     let waitMs = 0;
     for (const log of this.#empty) {
-      waitMs = Math.max(waitMs, log.holdsBackForMs(first.arrivedAtMs, { nowMs, isFollowing }));
+      waitMs = Math.max(waitMs, log.holdsBackForMs(first.arrivedAtMs, nowMs, isFollowing));
     }
     return waitMs;
   }

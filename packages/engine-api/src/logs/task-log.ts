@@ -67,8 +67,7 @@ export class TaskLog {
    * How long a line of another task still has to wait because an earlier one of this task may come. `lineAtMs`: when
    * that line arrived.
    */
-  holdsBackForMs(lineAtMs: number, options: { nowMs: number; isFollowing: boolean }): number {
-    const { nowMs, isFollowing } = options;
+  holdsBackForMs(lineAtMs: number, nowMs: number, isFollowing: boolean): number {
     if (isFollowing && (this.#isLive || this.#taken >= (this.backlog ?? Infinity))) {
       return lineAtMs + LOG_ORDER_WAIT_MS - nowMs;
     }

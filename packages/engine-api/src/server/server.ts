@@ -13,7 +13,7 @@ import { EngineApiError, toApiError } from "../errors.ts";
 import { API_VERSION, refuseOldVersion, splitVersion } from "../http/api-version.ts";
 import type { Exchange, Reply } from "../http/exchange.ts";
 import { sendError, sendReply } from "../http/send-reply.ts";
-import { createTurns, type Turns } from "../http/turns.ts";
+import { createTurns } from "../http/turns.ts";
 import { createUpgradeResponse } from "../http/upgrade-response.ts";
 import {
   CONNECTIONS_CHECK_INTERVAL_MS,
@@ -46,21 +46,32 @@ export function createListeners(
   ports: EnginePorts,
   findHandler: HandlerFinder,
 ): (callerOf: CallerOf) => HttpListeners {
-  const shared = {
-    ports,
-    findHandler,
-    setCommonHeaders: createHeaderSetter(ports),
-    turns: createTurns(REQUESTS_TURN_MS),
-    log: new RequestLog(ports),
+  const setCommonHeaders = createHeaderSetter(ports);
+  const turns = createTurns(REQUESTS_TURN_MS);
+  const log = new RequestLog(ports);
+  const serve = async (serving: Serving, callerOf: CallerOf): Promise<void> => {
+    try {
+      // Many requests can arrive together.
+      await turns.pause();
+      setCommonHeaders(serving.response);
+      const reply = await answer(serving, callerOf, findHandler, log);
+      // So can many results: Raft commits the writes of all clients together. Without a pause, the reply is sent at once, so
+      // that its time counts for the next one.
+      const pause = turns.pause();
+      if (pause !== undefined) await pause;
+      await sendReply(serving, reply);
+    } catch (error) {
+      sendError(serving, toApiError(error));
+    }
   };
   return (callerOf) => ({
     request: (request, response) => {
-      void serve({ ...shared, callerOf, request, response, upgrade: undefined });
+      void serve({ ports, request, response, upgrade: undefined }, callerOf);
     },
     upgrade: (request, socket, head) => {
       if (head.length > 0) socket.unshift(head);
       const response = createUpgradeResponse(request, socket);
-      void serve({ ...shared, callerOf, request, response, upgrade: socket });
+      void serve({ ports, request, response, upgrade: socket }, callerOf);
     },
   });
 }
@@ -85,32 +96,14 @@ export function createBoundedServer({ request, upgrade }: HttpListeners): Server
   return server;
 }
 
-interface Serving extends Pick<Exchange, "ports" | "request" | "response" | "upgrade"> {
-  readonly findHandler: HandlerFinder;
-  readonly setCommonHeaders: (response: ServerResponse) => void;
-  readonly turns: Turns;
-  readonly callerOf: CallerOf;
-  readonly log: RequestLog;
-}
+type Serving = Pick<Exchange, "ports" | "request" | "response" | "upgrade">;
 
-async function serve(serving: Serving): Promise<void> {
-  const { response, setCommonHeaders, turns } = serving;
-  try {
-    // Many requests can arrive together.
-    await turns.pause();
-    setCommonHeaders(response);
-    const reply = await answer(serving);
-    // So can many results: Raft commits the writes of all clients together. Without a pause, the reply is sent at once, so
-    // that its time counts for the next one.
-    const pause = turns.pause();
-    if (pause !== undefined) await pause;
-    await sendReply(serving, reply);
-  } catch (error) {
-    sendError(serving, toApiError(error));
-  }
-}
-
-async function answer({ findHandler, callerOf, log, ...serving }: Serving): Promise<Reply> {
+async function answer(
+  serving: Serving,
+  callerOf: CallerOf,
+  findHandler: HandlerFinder,
+  log: RequestLog,
+): Promise<Reply> {
   const { ports, request } = serving;
   refuseOwnRequest(request);
   const caller = await callerOf(request);
@@ -132,7 +125,7 @@ async function answer({ findHandler, callerOf, log, ...serving }: Serving): Prom
 }
 
 /** Reads the system's facts only once, because that also counts the node's tasks. */
-function createHeaderSetter(ports: EnginePorts): Serving["setCommonHeaders"] {
+function createHeaderSetter(ports: EnginePorts): (response: ServerResponse) => void {
   let info: SystemInfo | undefined;
   return (response) => {
     const { version, osType } = (info ??= ports.system.info());
