@@ -1,4 +1,5 @@
 import { type Address, addressText } from "../address.ts";
+import { onAbort } from "../driver/or-aborted.ts";
 import { isSwimError } from "../errors.ts";
 import type { MemberEvent } from "../events.ts";
 import type { Member } from "../member.ts";
@@ -60,13 +61,9 @@ async function runMember(
   const [self] = driver.members();
   if (self !== undefined) ports.out(memberLine("join", self));
   member.subscribe((event) => ports.out(eventLine(event)));
-  const stopped = new Promise<void>((resolve) => {
-    if (ports.stop.aborted) resolve();
-    ports.stop.addEventListener("abort", () => resolve(), { once: true });
-  });
   void readCommands(member, ports);
   if (seeds.length > 0) await join(member, seeds, ports);
-  await stopped;
+  await new Promise<void>((resolve) => onAbort(ports.stop, resolve));
   await member.leave();
 }
 

@@ -57,8 +57,7 @@ class Swim implements SwimCore {
     this.#stalls = new Stalls(ctx);
     this.#suspicions = new Suspicions(ctx);
     this.#self = new Self(ctx);
-    const parts = { suspicions: this.#suspicions, self: this.#self };
-    this.#membership = new Membership(ctx, parts, {
+    this.#membership = new Membership(ctx, this.#suspicions, this.#self, {
       onAccused: (slot) => {
         this.#prober.maybeConfirm(slot);
       },

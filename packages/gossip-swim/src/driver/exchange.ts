@@ -1,4 +1,5 @@
 import type { StreamMessage } from "../codec/wire-messages.ts";
+import { onAbort } from "./or-aborted.ts";
 import type { ClockPort, StreamConnection } from "./ports.ts";
 import { encodeStream } from "../codec/stream/encode-stream.ts";
 import { StreamReader } from "../codec/stream/stream-reader.ts";
@@ -110,16 +111,14 @@ async function withDeadline(
   const abort = new AbortController();
   const cut = (): void => abort.abort(new SwimError("aborted", "the exchange took too long"));
   const cancelTimer = options.clock.setTimer(options.timeoutMs, cut);
-  if (options.signal.aborted) cut();
-  options.signal.addEventListener("abort", cut, { once: true });
-  const cutOff = new Promise<unknown>((resolve) => {
-    if (abort.signal.aborted) resolve(abort.signal.reason);
-    abort.signal.addEventListener("abort", () => resolve(abort.signal.reason), { once: true });
+  const release = onAbort(options.signal, cut);
+  const cutOff = new Promise((resolve) => {
+    onAbort(abort.signal, () => resolve(abort.signal.reason));
   });
   try {
     return await Promise.race([cutOff, work(abort.signal).catch((error: unknown) => error)]);
   } finally {
     cancelTimer();
-    options.signal.removeEventListener("abort", cut);
+    release();
   }
 }

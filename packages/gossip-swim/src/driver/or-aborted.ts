@@ -1,4 +1,5 @@
 import { SwimError } from "../errors.ts";
+import { withResolvers } from "../internal/with-resolvers.ts";
 
 /** Returns the promise's result, or rejects as soon as the signal aborts. @throws SwimError `aborted` */
 export async function orAborted<T>(
@@ -6,16 +7,20 @@ export async function orAborted<T>(
   signal: AbortSignal | undefined,
 ): Promise<T> {
   if (signal === undefined) return await promise;
-  let onAbort: (() => void) | undefined;
-  const aborted = new Promise<never>((_, reject) => {
-    onAbort = () =>
-      reject(new SwimError("aborted", "the call was aborted", { cause: signal.reason }));
-    if (signal.aborted) onAbort();
-    else signal.addEventListener("abort", onAbort, { once: true });
-  });
+  const aborted = withResolvers<never>();
+  const release = onAbort(signal, () =>
+    aborted.reject(new SwimError("aborted", "the call was aborted", { cause: signal.reason })),
+  );
   try {
-    return await Promise.race([promise, aborted]);
+    return await Promise.race([promise, aborted.promise]);
   } finally {
-    if (onAbort !== undefined) signal.removeEventListener("abort", onAbort);
+    release();
   }
+}
+
+/** Calls `call` when `signal` is aborted, or at once if it already is. Returns a function that removes the listener. */
+export function onAbort(signal: AbortSignal | undefined, call: () => void): () => void {
+  if (signal?.aborted === true) call();
+  else signal?.addEventListener("abort", call, { once: true });
+  return () => signal?.removeEventListener("abort", call);
 }

@@ -184,13 +184,11 @@ class MemberTables implements Tables {
     const abort = (): void => {
       watcher.end();
     };
-    const watcher = new TableWatcher(topic, {
-      look: (key) => this.get(topic, key),
-      onEnd: (ended) => {
-        this.#watchers.delete(ended);
-        signal?.removeEventListener("abort", abort);
-      },
-    });
+    const forget = (): void => {
+      this.#watchers.delete(watcher);
+      signal?.removeEventListener("abort", abort);
+    };
+    const watcher = new TableWatcher(topic, (key) => this.get(topic, key), forget);
     this.#watchers.add(watcher);
     for (const { key } of this.list(topic)) watcher.touch(key);
     signal?.addEventListener("abort", abort);

@@ -32,14 +32,14 @@ export class SocketConnection implements SwimConnection {
   readonly #options: ConnectionOptions;
   #isClosing = false;
   #reason: SocketError | undefined;
-  #deadline: NodeJS.Timeout;
+  #deadline: NodeJS.Timeout | undefined;
   #changed: PromiseWithResolvers<void> = withResolvers();
 
   constructor(socket: Socket, options: ConnectionOptions) {
     this.#socket = socket;
     this.#options = options;
     this.remote = options.remote;
-    this.#deadline = this.#cutAfter(options.timeoutMs);
+    this.#cutAfter(options.timeoutMs);
     // Has no `return`, so that leaving a loop does not end the iteration.
     const chunks = { next: () => this.#nextChunk() };
     this.frames = { [Symbol.asyncIterator]: () => chunks };
@@ -48,10 +48,7 @@ export class SocketConnection implements SwimConnection {
     socket.on("readable", () => this.#onReadable());
     socket.on("end", () => this.#wake());
     socket.on("close", () => this.#onGone());
-    socket.on("finish", () => {
-      clearTimeout(this.#deadline);
-      this.#deadline = this.#cutAfter(lingerMs);
-    });
+    socket.on("finish", () => this.#cutAfter(lingerMs));
   }
 
   /** Why the connection ended, or will end. */
@@ -61,8 +58,7 @@ export class SocketConnection implements SwimConnection {
 
   async send(frame: Uint8Array): Promise<void> {
     if (this.#isClosing || this.#socket.destroyed) throw this.reason;
-    clearTimeout(this.#deadline);
-    this.#deadline = this.#cutAfter(this.#options.timeoutMs);
+    this.#cutAfter(this.#options.timeoutMs);
     const { promise, resolve, reject } = withResolvers<undefined>();
     this.#socket.write(frame, (error) => {
       if (error) reject(this.#reason ?? toSocketError(error));
@@ -116,8 +112,10 @@ export class SocketConnection implements SwimConnection {
     this.#changed = withResolvers();
   }
 
-  #cutAfter(timeoutMs: number): NodeJS.Timeout {
-    return setTimeout(
+  /** Replaces the earlier deadline. */
+  #cutAfter(timeoutMs: number): void {
+    clearTimeout(this.#deadline);
+    this.#deadline = setTimeout(
       () => this.destroy(new SocketError("timeout", `the stream took longer than ${timeoutMs} ms`)),
       timeoutMs,
     );

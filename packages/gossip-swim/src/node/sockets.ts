@@ -1,6 +1,6 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
 import type { Address } from "../address.ts";
-import { withResolvers } from "../internal/with-resolvers.ts";
+import { onAbort } from "../driver/or-aborted.ts";
 import { SocketConnection, type SwimConnection } from "./connection.ts";
 import { createCounts, type SwimSocketsCounts } from "./counts.ts";
 import { isSocketError, SocketError, toSocketError } from "./errors.ts";
@@ -101,16 +101,28 @@ class Sockets implements SwimSockets {
     this.#parts.packets.send(to, bytes);
   }
 
+  /** A failed attempt leaves nothing open. */
   async dial(
     to: Address,
-    options: { readonly signal?: AbortSignal } = {},
+    { signal }: { readonly signal?: AbortSignal } = {},
   ): Promise<SwimConnection> {
     if (this.#isClosed) throw new SocketError("closed", "the sockets are closed");
-    return await dialStream(to, {
-      signal: options.signal,
-      timeoutMs: this.#parts.settings.streamTimeoutMs,
-      onBegun: (connection) => this.#keep(connection),
+    if (signal?.aborted === true) throw aborted(signal);
+    const socket = begin(to);
+    const timeoutMs = this.#parts.settings.streamTimeoutMs;
+    const connection = new SocketConnection(socket, {
+      remote: to,
+      timeoutMs,
+      mayBuffer: () => true,
     });
+    // `close` must also cut a connection that is not established yet.
+    this.#keep(connection);
+    const release = onAbort(signal, () => connection.destroy(signal && aborted(signal)));
+    await new Promise((resolve, reject) => {
+      socket.once("connect", resolve);
+      socket.once("close", () => reject(connection.reason));
+    }).finally(release);
+    return connection;
   }
 
   counts(): SwimSocketsCounts {
@@ -155,35 +167,6 @@ class Sockets implements SwimSockets {
   #keep(connection: SocketConnection): void {
     this.#connections.add(connection);
     void connection.gone.then(() => this.#connections.delete(connection));
-  }
-}
-
-interface DialOptions {
-  readonly signal?: AbortSignal | undefined;
-  readonly timeoutMs: number;
-  /** Called with the connection before it is established, so that it can be cut. */
-  readonly onBegun: (connection: SocketConnection) => void;
-}
-
-/** Opens a stream. A failed attempt leaves nothing open. @throws SocketError */
-async function dialStream(
-  to: Address,
-  { signal, timeoutMs, onBegun }: DialOptions,
-): Promise<SocketConnection> {
-  if (signal?.aborted === true) throw aborted(signal);
-  const socket = begin(to);
-  const connection = new SocketConnection(socket, { remote: to, timeoutMs, mayBuffer: () => true });
-  onBegun(connection);
-  const { promise, resolve, reject } = withResolvers<undefined>();
-  socket.once("connect", () => resolve(undefined));
-  socket.once("close", () => reject(connection.reason));
-  const onAbort = (): void => connection.destroy(signal && aborted(signal));
-  signal?.addEventListener("abort", onAbort, { once: true });
-  try {
-    await promise;
-    return connection;
-  } finally {
-    signal?.removeEventListener("abort", onAbort);
   }
 }
 

@@ -87,15 +87,13 @@ class Ring implements KeyRing {
 
   remove(input: KeyInput): void {
     const key = toRingKey(input);
-    const [primary, ...others] = this.#keys;
-    if (primary !== undefined && isSameKey(primary, key)) {
+    if (this.#keys.findIndex((other) => isSameKey(other, key)) === 0) {
       throw new SecurityError(
         "primary-key",
         "the primary key cannot be removed; make another key primary first",
       );
     }
-    if (primary !== undefined)
-      this.#keys = [primary, ...others.filter((other) => !isSameKey(other, key))];
+    this.#keys = this.#keys.filter((other) => !isSameKey(other, key));
   }
 }
 

@@ -7,15 +7,16 @@ import { tableEntriesMax, tableTimeLeadMax } from "../limits.ts";
 export const TABLE_PARTS = 256;
 
 /** Called for each entry that replaces another one. */
-export type OnStored = (entry: TableEntry, before: TableEntry | undefined) => void;
+export type OnStored = (entry: TableEntry) => void;
 
 /**
  * This node's copy of all tables, including deleted entries for a while. It decides which entry wins. Notifications and
  * the hiding of entries are handled elsewhere.
  */
 export class TableStore {
+  /** Digest of the entries that are not deleted: equal on two nodes with equal tables. */
+  readonly digest: PartsDigest = new PartsDigest(TABLE_PARTS);
   readonly #entries = new Map<string, TableEntry>();
-  readonly #digest = new PartsDigest(TABLE_PARTS);
   readonly #onStored: OnStored;
   #time = 0;
 
@@ -25,11 +26,6 @@ export class TableStore {
 
   get size(): number {
     return this.#entries.size;
-  }
-
-  /** Digest of the entries that are not deleted: equal on two nodes with equal tables. */
-  get digest(): PartsDigest {
-    return this.#digest;
   }
 
   get(topic: string, key: string): TableEntry | undefined {
@@ -74,7 +70,7 @@ export class TableStore {
     if (before !== undefined) this.#toggleDigest(place, before);
     this.#entries.set(place, entry);
     this.#toggleDigest(place, entry);
-    this.#onStored(entry, before);
+    this.#onStored(entry);
   }
 
   // Without deletions, because nodes forget them at different times.
@@ -82,7 +78,7 @@ export class TableStore {
     if (value === undefined) return;
     // Includes the value, because an owner that lost its memory may write another value at the same time.
     const content = hashOfText(`${place} ${owner}`) ^ hashOfBytes(value);
-    this.#digest.toggle(hashOfText(place), mix32(content + Math.imul(time, 0x9e3779b1)));
+    this.digest.toggle(hashOfText(place), mix32(content + Math.imul(time, 0x9e3779b1)));
   }
 }
 

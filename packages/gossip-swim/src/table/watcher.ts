@@ -19,24 +19,18 @@ export type TableChange =
  */
 export class TableWatcher implements AsyncIterableIterator<TableChange, undefined> {
   readonly topic: string;
+  /** Returns the currently visible value of a key. */
   readonly #lookUp: (key: string) => TableValue | undefined;
-  readonly #onEnd: (watcher: TableWatcher) => void;
+  readonly #onEnd: () => void;
   readonly #seen = new Map<string, TableValue>();
   readonly #changed = new Set<string>();
   readonly #waiting: (() => void)[] = [];
   #isOver = false;
 
-  constructor(
-    topic: string,
-    ports: {
-      /** Returns the currently visible value of a key. */
-      readonly look: (key: string) => TableValue | undefined;
-      readonly onEnd: (watcher: TableWatcher) => void;
-    },
-  ) {
+  constructor(topic: string, lookUp: (key: string) => TableValue | undefined, onEnd: () => void) {
     this.topic = topic;
-    this.#lookUp = ports.look;
-    this.#onEnd = ports.onEnd;
+    this.#lookUp = lookUp;
+    this.#onEnd = onEnd;
   }
 
   /** Marks a key as possibly changed. */
@@ -48,7 +42,7 @@ export class TableWatcher implements AsyncIterableIterator<TableChange, undefine
   end(): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    this.#onEnd(this);
+    this.#onEnd();
     this.#wake();
   }
 

@@ -35,7 +35,8 @@ export class BroadcastQueue {
   readonly #tiers: Map<string, Broadcast>[] = [];
   readonly #byKey = new Map<string, Broadcast>();
   readonly #firstKey: string | undefined;
-  #onFinished: (key: string) => void = () => undefined;
+  /** Called with the key when a message was sent for the last time. Not called when it is replaced. */
+  onFinished: (key: string) => void = () => undefined;
 
   /**
    * The message under `firstKey` always goes first, however often it was sent. It is this node's own announcement,
@@ -43,11 +44,6 @@ export class BroadcastQueue {
    */
   constructor(firstKey?: string) {
     this.#firstKey = firstKey;
-  }
-
-  /** Called with the key when a message was sent for the last time. Not called when it is replaced. */
-  set onFinished(listener: (key: string) => void) {
-    this.#onFinished = listener;
   }
 
   get size(): number {
@@ -118,7 +114,7 @@ export class BroadcastQueue {
       return;
     }
     this.#byKey.delete(key);
-    this.#onFinished(key);
+    this.onFinished(key);
   }
 
   #tierOf({ key, sent }: Broadcast): Map<string, Broadcast> {

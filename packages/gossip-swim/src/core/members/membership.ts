@@ -5,16 +5,17 @@ import type {
   StateEntry,
 } from "../../codec/wire-messages.ts";
 import type { SuspicionReason } from "../../events.ts";
+import { BoundedMap } from "../../internal/bounded-map.ts";
 import type { Member } from "../../member.ts";
 import type { Context } from "../context.ts";
 import type { Suspicions } from "../suspicion/suspicions.ts";
 import type { Slot } from "./directory.ts";
 import type { Self } from "./self.ts";
-import { incarnationMax } from "../../limits.ts";
+import { incarnationMax, storiesMax } from "../../limits.ts";
 import { sendPacket } from "../dissemination/packets.ts";
 import { isAtSameAddress, isMarker, isSameMeta, toAddress, toMember } from "./announcement.ts";
 import { judgeAccusation } from "./precedence.ts";
-import { SuspicionHistory, type SuspicionStory } from "./stories.ts";
+import type { SuspicionStory } from "./stories.ts";
 
 /** Callbacks to other parts of the core. */
 export interface MembershipHooks {
@@ -26,20 +27,17 @@ export interface MembershipHooks {
 
 /** Applies messages about other members. Member state changes only here. */
 export class Membership {
-  readonly #stories = new SuspicionHistory();
+  /** The last suspicion of each member, by name. */
+  readonly #stories = new BoundedMap<string, SuspicionStory>(storiesMax);
   readonly #ctx: Context;
   readonly #suspicions: Suspicions;
   readonly #self: Self;
   readonly #hooks: MembershipHooks;
 
-  constructor(
-    ctx: Context,
-    parts: { readonly suspicions: Suspicions; readonly self: Self },
-    hooks: MembershipHooks,
-  ) {
+  constructor(ctx: Context, suspicions: Suspicions, self: Self, hooks: MembershipHooks) {
     this.#ctx = ctx;
-    this.#suspicions = parts.suspicions;
-    this.#self = parts.self;
+    this.#suspicions = suspicions;
+    this.#self = self;
     this.#hooks = hooks;
   }
 
@@ -118,7 +116,7 @@ export class Membership {
     const suspectedMs = this.#endSuspicion(slot, outcome);
     // The member died without a suspicion on this node, so an older story must not explain its death.
     if (suspectedMs === undefined && !hasLeft)
-      this.#stories.put(name, { accusers: [from], startedMs: nowMs, endedMs: nowMs, outcome });
+      this.#stories.set(name, { accusers: [from], startedMs: nowMs, endedMs: nowMs, outcome });
     roster.setState(slot, hasLeft ? "left" : "dead", nowMs);
     this.#ctx.broadcast(name, rumour);
     const member = this.memberAt(slot);
@@ -232,11 +230,7 @@ export class Membership {
     if (roster.size >= config.membersMax) return;
     if (hooks.mayJoin?.(toMember(received)) === false) return;
     const slot = roster.add(received);
-    this.#ctx.broadcast(received.name, {
-      type: "alive",
-      announcement: roster.announcementOf(slot),
-    });
-    this.#fetchMeta(slot);
+    this.#spreadAnnouncement(slot);
     this.#ctx.notify({ type: "join", member: this.memberAt(slot), previous: undefined });
   }
 
@@ -253,11 +247,7 @@ export class Membership {
       incarnation: received.incarnation,
     });
     if (previous !== "alive") roster.setState(slot, "alive", nowMs);
-    this.#ctx.broadcast(received.name, {
-      type: "alive",
-      announcement: roster.announcementOf(slot),
-    });
-    this.#fetchMeta(slot);
+    this.#spreadAnnouncement(slot);
     const member = this.memberAt(slot);
     if (isBack) this.#ctx.notify({ type: "join", member, previous });
     if (suspectedMs !== undefined) this.#ctx.notify({ type: "refuted", member, suspectedMs });
@@ -265,10 +255,12 @@ export class Membership {
     if (!isBack && !isSame) this.#ctx.notify({ type: "update", member });
   }
 
-  #fetchMeta(slot: Slot): void {
-    const { roster, largeMeta } = this.#ctx;
-    if (!isMarker(roster.announcementOf(slot).meta)) largeMeta.forget(slot);
-    else if (this.isMetaMissing(slot)) this.#hooks.onMetaMissing(roster.nameOf(slot));
+  /** Passes a member's new announcement on, and fetches its meta if that is large. */
+  #spreadAnnouncement(slot: Slot): void {
+    const announcement = this.#ctx.roster.announcementOf(slot);
+    this.#ctx.broadcast(announcement.name, { type: "alive", announcement });
+    if (!isMarker(announcement.meta)) this.#ctx.largeMeta.forget(slot);
+    else if (this.isMetaMissing(slot)) this.#hooks.onMetaMissing(announcement.name);
   }
 
   /** How long it was suspected; undefined when it was not. */
@@ -276,7 +268,7 @@ export class Membership {
     const suspicion = this.#suspicions.stop(slot);
     const { roster, nowMs } = this.#ctx;
     if (suspicion === undefined) return undefined;
-    this.#stories.put(roster.nameOf(slot), { ...suspicion, endedMs: nowMs, outcome });
+    this.#stories.set(roster.nameOf(slot), { ...suspicion, endedMs: nowMs, outcome });
     return nowMs - suspicion.startedMs;
   }
 

@@ -23,24 +23,21 @@ export type RosterChange = "added" | "forgotten" | "revived";
 export class Roster {
   readonly directory: Directory;
   readonly self: Slot;
+  /** Digest of the alive members: equal on two nodes with equal views. */
+  readonly digest: PartsDigest = new PartsDigest(DIGEST_PARTS);
+  /** Called for each member that is added, forgotten or revived. */
+  onChange: (slot: Slot, change: RosterChange) => void = () => undefined;
   #states = new Uint8Array(CAPACITY_MIN);
   #incarnations = new Uint32Array(CAPACITY_MIN);
   #announcementIds = new Uint32Array(CAPACITY_MIN);
   /** Time of the last state change of members that are not alive. */
   readonly #changedMs = new Map<Slot, number>();
-  readonly #digest = new PartsDigest(DIGEST_PARTS);
   readonly #counts = [0, 0, 0, 0, 0];
-  #onChange: (slot: Slot, change: RosterChange) => void = () => undefined;
 
   constructor(directory: Directory, self: Announcement) {
     this.directory = directory;
     this.self = directory.retain(self.name);
     this.#insert(this.self, self);
-  }
-
-  /** Called for each member that is added, forgotten or revived. */
-  set onChange(listener: (slot: Slot, change: RosterChange) => void) {
-    this.#onChange = listener;
   }
 
   /** Number of members in any state, including the local one. */
@@ -56,11 +53,6 @@ export class Roster {
   /** Number of dead members, without those that left. */
   get deadCount(): number {
     return this.#count(NUMBERS.dead);
-  }
-
-  /** Digest of the alive members: equal on two nodes with equal views. */
-  get digest(): PartsDigest {
-    return this.#digest;
   }
 
   /** Returns the slot of a known member. */
@@ -116,7 +108,7 @@ export class Roster {
     const slot = this.directory.retain(announcement.name);
     assert(!this.has(slot), "a member is added once");
     this.#insert(slot, announcement);
-    this.#onChange(slot, "added");
+    this.onChange(slot, "added");
     return slot;
   }
 
@@ -145,7 +137,7 @@ export class Roster {
     if (state !== "alive") this.#changedMs.set(slot, nowMs);
     else {
       this.#changedMs.delete(slot);
-      this.#onChange(slot, "revived");
+      this.onChange(slot, "revived");
     }
   }
 
@@ -157,7 +149,7 @@ export class Roster {
       this.#states[slot] = 0;
       this.directory.releaseSaying(slot, this.#announcementIds[slot] ?? 0);
       this.#changedMs.delete(slot);
-      this.#onChange(slot, "forgotten");
+      this.onChange(slot, "forgotten");
       this.directory.release(slot);
     }
   }
@@ -215,10 +207,7 @@ export class Roster {
     // Includes the content, because a member that restarted quickly may announce other content under the same
     // incarnation.
     const content = hash ^ this.directory.markOf(this.#announcementIds[slot] ?? 0);
-    this.#digest.toggle(
-      hash,
-      mix32(content + Math.imul(this.#incarnations[slot] ?? 0, 0x9e3779b1)),
-    );
+    this.digest.toggle(hash, mix32(content + Math.imul(this.#incarnations[slot] ?? 0, 0x9e3779b1)));
   }
 }
 

@@ -7,6 +7,7 @@ import type {
   PingSource,
   StreamMessage,
 } from "../../codec/wire-messages.ts";
+import { BoundedMap } from "../../internal/bounded-map.ts";
 import type { Context } from "../context.ts";
 import type { Slot } from "../members/directory.ts";
 import type { Membership } from "../members/membership.ts";
@@ -14,12 +15,11 @@ import type { Suspicions } from "../suspicion/suspicions.ts";
 import type { Streams } from "../sync/streams.ts";
 import { noBytes } from "../../codec/bytes.ts";
 import { ipText } from "../../ip.ts";
-import { probesMax } from "../../limits.ts";
+import { probesMax, relaysMax } from "../../limits.ts";
 import { sendPacket } from "../dissemination/packets.ts";
 import { toAddress } from "../members/announcement.ts";
 import { Round } from "../round.ts";
 import { Neighbour } from "./neighbour.ts";
-import { Relays } from "./relays.ts";
 
 /** Index of the highest protocol version that a member understands. */
 const NEWEST_UNDERSTOOD = 1;
@@ -38,6 +38,13 @@ interface Probe {
   isOver: boolean;
 }
 
+/** A ping on behalf of another member. */
+interface Relay {
+  readonly requester: Address;
+  readonly requesterSequence: number;
+  readonly wantsNack: boolean;
+}
+
 interface ProberParts {
   readonly membership: Membership;
   readonly suspicions: Suspicions;
@@ -49,7 +56,8 @@ export class Prober {
   readonly #ctx: Context;
   readonly #parts: ProberParts;
   readonly #round: Round;
-  readonly #relays = new Relays();
+  /** Relayed pings by this node's own sequence number. */
+  readonly #relays = new BoundedMap<number, Relay>(relaysMax);
   readonly #probes = new Map<number, Probe>();
   readonly #probed = new Set<Slot>();
   readonly neighbour: Neighbour;
@@ -242,7 +250,7 @@ export class Prober {
     const { target, wantsNack, sequence: requesterSequence } = request;
     const sequence = this.#nextSequence();
     const requester = sourceAddress(request.source, from);
-    this.#relays.add(sequence, { requester, requesterSequence, wantsNack });
+    this.#relays.set(sequence, { requester, requesterSequence, wantsNack });
     this.#ctx.schedule({ kind: "relay-timeout", sequence }, config.nackAfterMs);
     // Uses the known address if the target is a member, so that a request cannot direct these pings elsewhere.
     const slot = roster.find(target);

@@ -1,3 +1,4 @@
+import { BoundedMap } from "../../internal/bounded-map.ts";
 import type { Audience } from "./filters.ts";
 import { INTERNAL, type Query, type Response } from "./messages.ts";
 import { SwimError } from "../../errors.ts";
@@ -42,12 +43,10 @@ interface OpenQuery {
 
 /** The queries of this node that wait for answers. */
 export class OpenQueries {
-  readonly #byId = new Map<number, OpenQuery>();
+  readonly #byId = new BoundedMap<number, OpenQuery>(questionsMax);
 
   /** Starts to report the answers to a query. */
   open({ id, time }: Query, onAnswer: (answer: SerfAnswer) => void): void {
-    const [oldest] = this.#byId.keys();
-    if (oldest !== undefined && this.#byId.size >= questionsMax) this.#byId.delete(oldest);
     this.#byId.set(id, { time, onAnswer, acked: new Set(), answered: new Set() });
   }
 

@@ -23,10 +23,7 @@ export class Statuses {
   readonly #intents = new Intents();
 
   /** All members with the time of their latest intent. */
-  get all(): readonly (readonly [
-    string,
-    { readonly status: SerfStatus; readonly time: number },
-  ])[] {
+  get all(): readonly (readonly [string, Readonly<MemberRecord>])[] {
     return [...this.#records];
   }
 
