@@ -17,6 +17,11 @@ export function connectionBroke(address: Address): TransportError {
   return new TransportError("broken", message, { address });
 }
 
+export function dialAborted(signal: AbortSignal | undefined, address?: Address): TransportError {
+  const details = { cause: signal?.reason as unknown, ...(address && { address }) };
+  return new TransportError("aborted", "the dial was aborted", details);
+}
+
 /** A peer that closes the connection during the handshake has refused it: it is at a limit, or shutting down. */
 export function handshakeRefused(address: Address, cause?: unknown): TransportError {
   const message = "the peer closed the connection during the handshake";

@@ -1,12 +1,10 @@
 import type { TransportError } from "../errors.ts";
+import type { TransportLimits } from "../options.ts";
 import { invalid } from "./failures.ts";
 import { type PromiseWithResolvers, withResolvers } from "./with-resolvers.ts";
 
 /** Limits of a {@link FrameQueue}. It is `full` when it reaches either one. */
-export interface FrameQueueLimits {
-  readonly inboundFramesMax: number;
-  readonly inboundBytesMax: number;
-}
+type FrameQueueLimits = Pick<TransportLimits, "inboundFramesMax" | "inboundBytesMax">;
 
 type Waiter = PromiseWithResolvers<IteratorResult<Uint8Array, undefined>>;
 

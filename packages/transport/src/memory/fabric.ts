@@ -12,8 +12,10 @@ export interface ConnectionEnd extends Connection {
 /** Shared state of a memory network: listeners, links and clock. */
 export interface Fabric {
   readonly limits: TransportLimits;
-  readonly listeners: PortTable<MemoryListenerEntry>;
-  readonly sockets: PortTable<MemorySocketEntry>;
+  /** The listeners, as seen by dialers. */
+  readonly listeners: PortTable<(connection: ConnectionEnd) => void>;
+  /** The datagram sockets, as seen by senders. */
+  readonly sockets: PortTable<(datagram: Datagram) => void>;
   readonly connections: Set<ConnectionEnd>;
   readonly counters: { datagramsDropped: number };
   /** Whether data can travel between the two hosts now. */
@@ -22,16 +24,6 @@ export interface Fabric {
   afterLatency(from: string, to: string, run: () => void): void;
   /** Decides whether the next datagram is lost. */
   losesDatagram(): boolean;
-}
-
-/** A listener, as seen by dialers. */
-export interface MemoryListenerEntry {
-  readonly onConnection: (connection: ConnectionEnd) => void;
-}
-
-/** A datagram socket, as seen by senders. */
-export interface MemorySocketEntry {
-  readonly onDatagram: (datagram: Datagram) => void;
 }
 
 /** First port for requests of port 0. */

@@ -1,6 +1,6 @@
 import { resolveLimits } from "../options.ts";
 import type { Transport } from "../transport.ts";
-import type { Fabric, MemoryListenerEntry, MemorySocketEntry } from "./fabric.ts";
+import type { Fabric } from "./fabric.ts";
 import { PortTable } from "./fabric.ts";
 import type { MemoryNetworkOptions, PartitionOptions } from "./options.ts";
 import { checkMemoryOptions, createLossGenerator, systemTimers } from "./options.ts";
@@ -46,11 +46,11 @@ class Network implements MemoryNetwork {
 
   constructor(options: MemoryNetworkOptions) {
     const { latencyMs = 0, lossRate = 0, timers = systemTimers, isUp = () => true } = options;
-    const random = options.random ?? createLossGenerator(1);
+    const random = options.random ?? createLossGenerator();
     this.#fabric = {
       limits: resolveLimits(options.limits),
-      listeners: new PortTable<MemoryListenerEntry>(),
-      sockets: new PortTable<MemorySocketEntry>(),
+      listeners: new PortTable(),
+      sockets: new PortTable(),
       connections: new Set(),
       counters: { datagramsDropped: 0 },
       isUp: (from, to) => this.#groupOf.get(from) === this.#groupOf.get(to) && isUp(from, to),
@@ -66,11 +66,8 @@ class Network implements MemoryNetwork {
 
   partition(groups: readonly (readonly string[])[], options: PartitionOptions = {}): void {
     this.#groupOf = new Map(groups.flatMap((hosts, group) => hosts.map((host) => [host, group])));
-    if (options.connections === "stall") {
-      this.#resume();
-      return;
-    }
-    for (const connection of [...this.#fabric.connections]) {
+    const breaking = options.connections === "stall" ? [] : [...this.#fabric.connections];
+    for (const connection of breaking) {
       if (!this.#fabric.isUp(connection.local.host, connection.remote.host)) {
         connection.breakOff("the network between the two sides is cut");
       }

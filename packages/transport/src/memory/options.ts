@@ -54,9 +54,9 @@ export const systemTimers: MemoryTimers = {
   },
 };
 
-/** A small seeded generator (32-bit xorshift) for losses. */
-export function createLossGenerator(seed: number): () => number {
-  let state = seed >>> 0 || 1;
+/** A small generator (32-bit xorshift) with a fixed seed, for losses. */
+export function createLossGenerator(): () => number {
+  let state = 1;
   return () => {
     state ^= state << 13;
     state ^= state >>> 17;

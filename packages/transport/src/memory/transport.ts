@@ -1,5 +1,6 @@
 import { type Address, formatAddress } from "../address.ts";
-import { handOver } from "../internal/failures.ts";
+import { dialAborted, handOver } from "../internal/failures.ts";
+import { onAbort } from "../internal/on-abort.ts";
 import { checkAddress } from "../parse-address.ts";
 import { TransportError } from "../errors.ts";
 import { requireSize } from "../internal/require-room.ts";
@@ -35,9 +36,8 @@ export class MemoryTransport implements Transport {
     this.#checkOpen();
     const { signal } = options;
     const outcome = withResolvers<Connection>();
-    const onAbort = (): void => outcome.reject(aborted(signal));
-    if (signal?.aborted === true) throw aborted(signal);
-    signal?.addEventListener("abort", onAbort, { once: true });
+    if (signal?.aborted === true) throw dialAborted(signal);
+    const release = onAbort(signal, () => outcome.reject(dialAborted(signal)));
     this.#fabric.afterLatency(this.#host, to.host, () => {
       if (signal?.aborted === true) return;
       try {
@@ -49,17 +49,15 @@ export class MemoryTransport implements Transport {
     try {
       return await outcome.promise;
     } finally {
-      signal?.removeEventListener("abort", onAbort);
+      release();
     }
   }
 
   listen(options: ListenOptions): Promise<Listener> {
     return attempt(() => {
-      const taken = this.#take(this.#fabric.listeners, options.address, {
-        onConnection: (connection) => {
-          this.#adopt(connection);
-          handOver(connection, (accepted) => options.onConnection(accepted));
-        },
+      const taken = this.#take(this.#fabric.listeners, options.address, (connection) => {
+        this.#adopt(connection);
+        handOver(connection, (accepted) => options.onConnection(accepted));
       });
       return this.#own({ address: taken }, () => this.#fabric.listeners.release(taken));
     });
@@ -68,15 +66,13 @@ export class MemoryTransport implements Transport {
   bind(options: BindOptions): Promise<DatagramSocket> {
     return attempt(() => {
       const { counters, sockets } = this.#fabric;
-      const taken = this.#take(sockets, options.address, {
-        onDatagram: (datagram) => {
-          try {
-            options.onDatagram(datagram);
-          } catch {
-            // As on a real network, errors of a receiver do not affect the sender.
-            counters.datagramsDropped += 1;
-          }
-        },
+      const taken = this.#take(sockets, options.address, (datagram) => {
+        try {
+          options.onDatagram(datagram);
+        } catch {
+          // As on a real network, errors of a receiver do not affect the sender.
+          counters.datagramsDropped += 1;
+        }
       });
       let open = true;
       const send = (to: Address, data: Uint8Array): void => {
@@ -98,13 +94,13 @@ export class MemoryTransport implements Transport {
   #connect(to: Address, protocol: string, outcome: PromiseWithResolvers<Connection>): void {
     const fabric = this.#fabric;
     this.#checkOpen();
-    const listener = fabric.listeners.get(to);
+    const onConnection = fabric.listeners.get(to);
     if (!fabric.isUp(this.#host, to.host) || !fabric.isUp(to.host, this.#host)) {
       throw new TransportError("unreachable", `${formatAddress(to)} is unreachable`, {
         address: to,
       });
     }
-    if (listener === undefined) {
+    if (onConnection === undefined) {
       throw new TransportError("refused", `no listener at ${formatAddress(to)}`, {
         address: to,
       });
@@ -115,7 +111,7 @@ export class MemoryTransport implements Transport {
     MemoryConnection.join(fabric, near, far);
     this.#adopt(near);
     outcome.promise.catch(() => near.destroy());
-    listener.onConnection(far);
+    onConnection(far);
     fabric.afterLatency(to.host, this.#host, () => outcome.resolve(near));
   }
 
@@ -126,11 +122,11 @@ export class MemoryTransport implements Transport {
     const copy = new Uint8Array(data);
     const lost = this.#fabric.losesDatagram();
     this.#fabric.afterLatency(from.host, to.host, () => {
-      const socket = sockets.get(to);
-      if (lost || socket === undefined || !this.#fabric.isUp(from.host, to.host)) {
+      const onDatagram = sockets.get(to);
+      if (lost || onDatagram === undefined || !this.#fabric.isUp(from.host, to.host)) {
         counters.datagramsDropped += 1;
       } else {
-        socket.onDatagram({ from, data: copy });
+        onDatagram({ from, data: copy });
       }
     });
   }
@@ -177,8 +173,4 @@ export class MemoryTransport implements Transport {
 /** Runs at once. An error rejects the promise. */
 function attempt<T>(run: () => T): Promise<T> {
   return new Promise((resolve) => resolve(run()));
-}
-
-function aborted(signal: AbortSignal | undefined): TransportError {
-  return new TransportError("aborted", "the dial was aborted", { cause: signal?.reason });
 }

@@ -88,7 +88,7 @@ export class NodeConnection implements Connection, FramedSocketHandler {
       case FrameKind.ping:
         // Sends a pong only if nothing is queued, so that a peer that pings and does not read uses no memory.
         if (this.#state === "open" && this.#socket.outboundBytes === 0)
-          this.#sayAlive(FrameKind.pong);
+          this.#socket.write(FrameKind.pong, empty);
         return;
       case FrameKind.pong:
         return;
@@ -154,7 +154,7 @@ export class NodeConnection implements Connection, FramedSocketHandler {
   #watchIdle(): void {
     if (this.#socket.paused) {
       // While the consumer is slow, the peer's pings are not read. So send pongs without being asked.
-      if (this.#socket.outboundBytes === 0) this.#sayAlive(FrameKind.pong);
+      if (this.#socket.outboundBytes === 0) this.#socket.write(FrameKind.pong, empty);
       return;
     }
     const { idlePingMs, idleTimeoutMs } = this.#settings;
@@ -164,7 +164,7 @@ export class NodeConnection implements Connection, FramedSocketHandler {
       setImmediate(() => this.#cutIfSilent());
     } else if (silentMs >= idlePingMs / 2) {
       // Also behind queued frames: a peer that receives them regularly has no reason to send anything.
-      this.#sayAlive(FrameKind.ping);
+      this.#socket.write(FrameKind.ping, empty);
     }
   }
 
@@ -178,9 +178,5 @@ export class NodeConnection implements Connection, FramedSocketHandler {
         limit,
       }),
     );
-  }
-
-  #sayAlive(kind: typeof FrameKind.ping | typeof FrameKind.pong): void {
-    this.#socket.write(kind, empty);
   }
 }

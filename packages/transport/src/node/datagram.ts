@@ -10,15 +10,10 @@ import { mapError } from "./map-error.ts";
 import { lookupMapped, unmapHost } from "./mapped-address.ts";
 import type { NodeSettings } from "./options.ts";
 
-/** Counters of a transport's datagram sockets. */
-export interface DatagramCounters {
-  datagramsDropped: number;
-}
-
 /** What a datagram socket needs from its transport. */
 export interface DatagramHost {
   readonly settings: NodeSettings;
-  readonly counters: DatagramCounters;
+  readonly counters: { datagramsDropped: number };
   /** Called when a socket closes. */
   forget(socket: DatagramSocket): void;
 }

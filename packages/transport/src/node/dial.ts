@@ -1,6 +1,8 @@
 import type { Socket } from "node:net";
 import type { Address } from "../address.ts";
 import { isTransportError, TransportError } from "../errors.ts";
+import { dialAborted } from "../internal/failures.ts";
+import { onAbort } from "../internal/on-abort.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import type { DialOptions } from "../transport.ts";
 import type { NodeConnection } from "./connection.ts";
@@ -41,8 +43,7 @@ export async function dialNode<C extends NodeConnection>(
         ),
     },
   });
-  const onAbort = (): void => framed.destroy(aborted(signal, to));
-  signal?.addEventListener("abort", onAbort, { once: true });
+  const release = onAbort(signal, () => framed.destroy(aborted(signal, to)));
   const cutAfter = (limit: number): NodeJS.Timeout =>
     setTimeout(() => framed.destroy(connectTimeout(to, limit)), limit);
   let timer = cutAfter(settings.connectTimeoutMs);
@@ -60,7 +61,7 @@ export async function dialNode<C extends NodeConnection>(
     return await performHandshake(framed, settings, protocol, identify(framed, socket, wire));
   } finally {
     clearTimeout(timer);
-    signal?.removeEventListener("abort", onAbort);
+    release();
   }
 }
 
@@ -81,13 +82,9 @@ function identify<C extends NodeConnection>(
 function aborted(signal: AbortSignal | undefined, address: Address): TransportError {
   const cause: unknown = signal?.reason;
   // The shutdown of the transport also arrives here.
-  if (isTransportError(cause) && cause.code === "closed") return cause;
-  return new TransportError("aborted", "the dial was aborted", { address, cause });
+  return isTransportError(cause) && cause.code === "closed" ? cause : dialAborted(signal, address);
 }
 
 function connectTimeout(address: Address, limit: number): TransportError {
-  return new TransportError("timeout", `no connection within ${limit} ms`, {
-    address,
-    limit,
-  });
+  return new TransportError("timeout", `no connection within ${limit} ms`, { address, limit });
 }

@@ -35,11 +35,14 @@ export async function listenNode<C extends NodeConnection>(
   options: ListenOptionsOf<C>,
 ): Promise<Listener> {
   const listener = new NodeListener(host, wire, options);
-  await listener.start(options.address);
+  await listener.start();
   return listener;
 }
 
 class NodeListener<C extends NodeConnection> implements Listener, SocketReceiver {
+  /** Has the actual port after `start`. */
+  address: Address;
+
   readonly #host: ListenerHost<C>;
   readonly #wire: ListenWire<C>;
   readonly #onConnection: (connection: C) => void;
@@ -47,7 +50,6 @@ class NodeListener<C extends NodeConnection> implements Listener, SocketReceiver
   readonly #pending = new BySource<Socket>();
   #open = 0;
   #port: TcpPort | undefined;
-  #address: Address;
   #closing: Promise<void> | undefined;
 
   constructor(host: ListenerHost<C>, wire: ListenWire<C>, options: ListenOptionsOf<C>) {
@@ -56,19 +58,15 @@ class NodeListener<C extends NodeConnection> implements Listener, SocketReceiver
     this.#onConnection = options.onConnection;
     const { frameBytesMax } = host.settings.limits;
     this.#frameBytesMax = Math.min(options.frameBytesMax ?? frameBytesMax, frameBytesMax);
-    this.#address = options.address;
+    this.address = options.address;
   }
 
-  get address(): Address {
-    return this.#address;
-  }
-
-  async start(address: Address): Promise<void> {
+  async start(): Promise<void> {
     const { sharedPorts } = this.#host.settings;
     this.#port = await (sharedPorts === undefined
-      ? openTcpPort(address, this)
-      : sharedPorts.open(this.#wire.kind, address, this));
-    this.#address = this.#port.address;
+      ? openTcpPort(this.address, this)
+      : sharedPorts.open(this.#wire.kind, this.address, this));
+    this.address = this.#port.address;
   }
 
   /** Stops listening and drops incomplete handshakes. Established connections stay open. */

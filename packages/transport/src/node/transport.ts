@@ -1,8 +1,8 @@
 import { setMaxListeners } from "node:events";
 import type { Address } from "../address.ts";
+import { onAbort } from "../internal/on-abort.ts";
 import { checkAddress } from "../parse-address.ts";
 import { TransportError } from "../errors.ts";
-import { forwardAbort } from "../internal/forward-abort.ts";
 import { type BoundPort, listenAndBind, type ListenAndBindOptions } from "../listen-and-bind.ts";
 import { checkProtocolName } from "../protocol-name.ts";
 import type {
@@ -74,8 +74,9 @@ export class TcpUdpTransport<C extends NodeConnection> implements NodeTransport 
     checkProtocolName(options.protocol);
     this.#checkOpen();
     const over = new AbortController();
+    // `AbortSignal.any` leaks memory in each call on Node 20.
     const releases = [this.#shutdown.signal, options.signal].map((signal) =>
-      forwardAbort(signal, over),
+      onAbort(signal, () => over.abort(signal?.reason)),
     );
     try {
       const connection = await dialNode(to, this.#wire.dialer(options), this.settings, {

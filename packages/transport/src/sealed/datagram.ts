@@ -65,15 +65,24 @@ export class DatagramOpener {
 
   /** Returns undefined if the datagram has no accepted key or was modified. */
   open(keys: KeySet, datagram: Uint8Array): Uint8Array | undefined {
-    const parsed = parse(datagram);
-    if (parsed === undefined || !keys.acceptDatagramIds.has(parsed.keyId)) return undefined;
-    const secret = keys.byId.get(parsed.keyId);
+    const idBytes = datagram[1];
+    if (datagram[0] !== VERSION || idBytes === undefined) return undefined;
+    const saltAt = 2 + idBytes;
+    const counterAt = saltAt + DATAGRAM_SALT_BYTES;
+    const headBytes = counterAt + DATAGRAM_COUNTER_BYTES;
+    if (datagram.length < headBytes + TAG_BYTES) return undefined;
+
+    const keyId = Buffer.from(datagram.subarray(2, saltAt)).toString("latin1");
+    const secret = keys.acceptDatagramIds.has(keyId) ? keys.byId.get(keyId) : undefined;
     if (secret === undefined) return undefined;
-    const name = Buffer.from(parsed.salt).toString("latin1");
+
+    const salt = datagram.subarray(saltAt, counterAt);
+    const name = Buffer.from(salt).toString("latin1");
     const known = this.#senders.get(name);
     const sender =
-      known?.secret === secret ? known : { secret, key: deriveDatagramKey(secret, parsed.salt) };
-    const data = decrypt(sender.key, nonceOf(parsed.counter), datagram, parsed.headBytes);
+      known?.secret === secret ? known : { secret, key: deriveDatagramKey(secret, salt) };
+    const nonce = nonceOf(datagram.subarray(counterAt, headBytes));
+    const data = decrypt(sender.key, nonce, datagram, headBytes);
     if (data !== undefined) this.#remember(name, sender);
     return data;
   }
@@ -83,33 +92,9 @@ export class DatagramOpener {
     this.#senders.delete(name);
     this.#senders.set(name, sender);
     if (this.#senders.size <= DATAGRAM_SENDERS_MAX) return;
-    for (const oldest of this.#senders.keys()) {
-      this.#senders.delete(oldest);
-      return;
-    }
+    const [oldest = name] = this.#senders.keys();
+    this.#senders.delete(oldest);
   }
-}
-
-interface Parsed {
-  readonly keyId: string;
-  readonly salt: Uint8Array;
-  readonly counter: Uint8Array;
-  readonly headBytes: number;
-}
-
-function parse(datagram: Uint8Array): Parsed | undefined {
-  const idBytes = datagram[1];
-  if (datagram[0] !== VERSION || idBytes === undefined) return undefined;
-  const saltAt = 2 + idBytes;
-  const counterAt = saltAt + DATAGRAM_SALT_BYTES;
-  const headBytes = counterAt + DATAGRAM_COUNTER_BYTES;
-  if (datagram.length < headBytes + TAG_BYTES) return undefined;
-  return {
-    keyId: Buffer.from(datagram.subarray(2, saltAt)).toString("latin1"),
-    salt: datagram.subarray(saltAt, counterAt),
-    counter: datagram.subarray(counterAt, headBytes),
-    headBytes,
-  };
 }
 
 function nonceOf(counter: Uint8Array): Uint8Array {

@@ -1,4 +1,4 @@
-import { randomBytes, timingSafeEqual } from "node:crypto";
+import { type KeyObject, randomBytes, timingSafeEqual } from "node:crypto";
 import { TransportError } from "../errors.ts";
 import type { Connection } from "../transport.ts";
 import { deriveSessionKeys, type SessionKeys } from "./key-schedule.ts";
@@ -43,13 +43,8 @@ export interface InnerConnection {
  */
 export async function authenticateDial(
   inner: InnerConnection,
-  options: { readonly keys: KeySet; readonly keyId: string; readonly protocol: string },
+  { secret, keyId, protocol }: { secret: KeyObject; keyId: string; protocol: string },
 ): Promise<Session> {
-  const { keyId, protocol } = options;
-  const secret = options.keys.byId.get(keyId);
-  if (secret === undefined) {
-    throw new TransportError("invalid-argument", `this transport has no key '${keyId}'`);
-  }
   const hello = encodeHello({ nonce: randomBytes(NONCE_BYTES), keyId, protocol });
   await inner.connection.send(hello);
   const challenge = decodeChallenge(await nextMessage(inner));

@@ -21,14 +21,14 @@ export function deriveSessionKeys(
   listenerNonce: Uint8Array,
 ): SessionKeys {
   const transcript = createHash("sha256").update(hello).update(listenerNonce).digest();
-  const [listenerMac, dialerMac, dialerToListener, listenerToDialer] = split(
-    hkdfSync("sha256", secret, transcript, "waggle sealed/1 stream", 4 * SECRET_BYTES),
-  );
+  const bytes = hkdfSync("sha256", secret, transcript, "waggle sealed/1 stream", 4 * SECRET_BYTES);
+  const keyAt = (at: number): KeyObject =>
+    createSecretKey(Buffer.from(bytes, at * SECRET_BYTES, SECRET_BYTES));
   return {
-    listenerProof: createHmac("sha256", listenerMac).update(transcript).digest(),
-    dialerProof: createHmac("sha256", dialerMac).update(transcript).digest(),
-    dialerToListener,
-    listenerToDialer,
+    listenerProof: createHmac("sha256", keyAt(0)).update(transcript).digest(),
+    dialerProof: createHmac("sha256", keyAt(1)).update(transcript).digest(),
+    dialerToListener: keyAt(2),
+    listenerToDialer: keyAt(3),
   };
 }
 
@@ -44,10 +44,4 @@ export function deriveDatagramKey(secret: KeyObject, salt: Uint8Array): KeyObjec
 
 function derive(key: KeyObject, salt: Uint8Array, info: string): KeyObject {
   return createSecretKey(Buffer.from(hkdfSync("sha256", key, salt, info, SECRET_BYTES)));
-}
-
-function split(bytes: ArrayBuffer): [KeyObject, KeyObject, KeyObject, KeyObject] {
-  const part = (at: number): KeyObject =>
-    createSecretKey(Buffer.from(bytes, at * SECRET_BYTES, SECRET_BYTES));
-  return [part(0), part(1), part(2), part(3)];
 }

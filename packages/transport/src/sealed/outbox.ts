@@ -1,6 +1,7 @@
 import type { TransportError } from "../errors.ts";
 import { requireRoom } from "../internal/require-room.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
+import type { TransportLimits } from "../options.ts";
 import { BATCH_BYTES_MAX } from "./limits.ts";
 
 interface Entry {
@@ -13,17 +14,14 @@ interface Entry {
  * record is never refused after its encryption; a gap in the record numbers would break the connection.
  */
 export class Outbox {
-  readonly #limits: { readonly frameBytesMax: number; readonly outboundBytesMax: number };
+  readonly #limits: TransportLimits;
   readonly #write: (frames: readonly Uint8Array[]) => Promise<void>;
   #entries: Entry[] = [];
   #bytes = 0;
   #writing: Promise<void> | undefined;
   #failure: TransportError | undefined;
 
-  constructor(
-    limits: { readonly frameBytesMax: number; readonly outboundBytesMax: number },
-    write: (frames: readonly Uint8Array[]) => Promise<void>,
-  ) {
+  constructor(limits: TransportLimits, write: (frames: readonly Uint8Array[]) => Promise<void>) {
     this.#limits = limits;
     this.#write = write;
   }

@@ -1,7 +1,8 @@
 import type { Address } from "../address.ts";
+import { onAbort } from "../internal/on-abort.ts";
 import { checkAddress } from "../parse-address.ts";
 import { isTransportError, TransportError } from "../errors.ts";
-import { handOver, handshakeRefused } from "../internal/failures.ts";
+import { dialAborted, handOver, handshakeRefused } from "../internal/failures.ts";
 import { requireSize } from "../internal/require-room.ts";
 import { checkProtocolName } from "../protocol-name.ts";
 import type {
@@ -91,27 +92,20 @@ class Sealed implements SealedTransport {
     checkAddress(to, 1);
     const protocol = checkProtocolName(options.protocol);
     const { signal } = options;
-    const keys = this.#keys;
-    const keyId = options.keyId ?? keys.defaultId;
-    if (!keys.byId.has(keyId)) {
+    const keyId = options.keyId ?? this.#keys.defaultId;
+    const secret = this.#keys.byId.get(keyId);
+    if (secret === undefined) {
       throw new TransportError("invalid-argument", `this transport has no key '${keyId}'`);
     }
     const innerOptions = { protocol: INNER_PROTOCOL, ...(signal === undefined ? {} : { signal }) };
     const connection = await this.#inner.dial(to, innerOptions);
-    const onAbort = (): void => {
-      const cause: unknown = signal?.reason;
-      connection.destroy(
-        new TransportError("aborted", "the dial was aborted", { address: to, cause }),
-      );
-    };
-    signal?.addEventListener("abort", onAbort, { once: true });
-    if (signal?.aborted === true) onAbort();
+    const release = onAbort(signal, () => connection.destroy(dialAborted(signal, to)));
     try {
       return await this.#establish(connection, (over) =>
-        authenticateDial(over, { keys, keyId, protocol }),
+        authenticateDial(over, { secret, keyId, protocol }),
       );
     } finally {
-      signal?.removeEventListener("abort", onAbort);
+      release();
     }
   }
 

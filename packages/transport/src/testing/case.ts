@@ -66,16 +66,18 @@ export function expect(condition: boolean, message: string): asserts condition {
   if (!condition) throw new ComplianceFailure(message);
 }
 
+/** The code of a TransportError, or the text of another error. */
+export function codeOf(error: unknown): string {
+  return isTransportError(error) ? error.code : String(error);
+}
+
 /** Fails the case unless the promise rejects with a TransportError with one of these codes. */
 export async function expectRejection(
   promise: Promise<unknown>,
   ...codes: readonly TransportErrorCode[]
 ): Promise<void> {
   const outcome = await within(
-    promise.then(
-      () => "no error",
-      (error: unknown) => (isTransportError(error) ? error.code : String(error)),
-    ),
+    promise.then(() => "no error", codeOf),
     "a rejection",
   );
   expect(

@@ -30,11 +30,13 @@ async function bindPair(
 
 /** Sends repeatedly until the promise settles. */
 async function sendUntil<T>(
-  options: { socket: DatagramSocket; to: Address; data: Uint8Array },
+  socket: DatagramSocket,
+  to: Address,
+  data: Uint8Array,
   seen: Promise<T>,
 ): Promise<T> {
-  options.socket.send(options.to, options.data);
-  const timer = setInterval(() => options.socket.send(options.to, options.data), RESEND_MS);
+  socket.send(to, data);
+  const timer = setInterval(() => socket.send(to, data), RESEND_MS);
   try {
     return await within(seen, "a datagram");
   } finally {
@@ -50,10 +52,7 @@ export const datagramCases: readonly ComplianceCase[] = [
       const seen = withResolvers<Datagram>();
       const { sender, receiver } = await bindPair(network, seen.resolve);
       const data = pattern(4, 200);
-      const datagram = await sendUntil(
-        { socket: sender, to: receiver.address, data },
-        seen.promise,
-      );
+      const datagram = await sendUntil(sender, receiver.address, data, seen.promise);
       expect(sameBytes(datagram.data, data), "the bytes are the same");
       expect(datagram.from.port === sender.address.port, "the port is the sender's");
     },
@@ -69,7 +68,7 @@ export const datagramCases: readonly ComplianceCase[] = [
       onDatagram: ({ from, data }) => right.send(from, data),
     });
     const data = pattern(5, 64);
-    const echo = await sendUntil({ socket: left, to: right.address, data }, answered.promise);
+    const echo = await sendUntil(left, right.address, data, answered.promise);
     expect(sameBytes(echo.data, data), "the echo is the same");
   }),
   complianceCase(
@@ -79,10 +78,7 @@ export const datagramCases: readonly ComplianceCase[] = [
       const seen = withResolvers<Datagram>();
       const { sender, receiver } = await bindPair(network, seen.resolve);
       const data = pattern(6, datagramBytesMax);
-      const datagram = await sendUntil(
-        { socket: sender, to: receiver.address, data },
-        seen.promise,
-      );
+      const datagram = await sendUntil(sender, receiver.address, data, seen.promise);
       expect(sameBytes(datagram.data, data), "the largest datagram arrived");
       expectThrow(
         () => sender.send(receiver.address, pattern(7, datagramBytesMax + 1)),
@@ -98,7 +94,7 @@ export const datagramCases: readonly ComplianceCase[] = [
       if (calls === 2) seen.resolve(calls);
       else if (calls === 1) expect(false, "the receiver throws at its first datagram");
     });
-    await sendUntil({ socket: sender, to: receiver.address, data: pattern(1, 1) }, seen.promise);
+    await sendUntil(sender, receiver.address, pattern(1, 1), seen.promise);
   }),
   complianceCase("sending to nobody is no error, sending after close is", async (network) => {
     const { sender, receiver } = await bindPair(network, () => undefined);

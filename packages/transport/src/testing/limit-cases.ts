@@ -1,5 +1,5 @@
-import { isTransportError } from "../errors.ts";
 import {
+  codeOf,
   type ComplianceCase,
   complianceCase,
   connectPair,
@@ -54,10 +54,7 @@ export const limitCases: readonly ComplianceCase[] = [
       const frame = pattern(1, Math.min(network.limits.frameBytesMax, 16_384));
       const count = Math.ceil((network.limits.outboundBytesMax * 2) / frame.length) + 2;
       const outcomes = Array.from({ length: count }, () =>
-        near.send(frame).then(
-          () => "sent",
-          (error: unknown) => (isTransportError(error) ? error.code : String(error)),
-        ),
+        near.send(frame).then(() => "sent", codeOf),
       );
       const reading = (async () => {
         let received = 0;

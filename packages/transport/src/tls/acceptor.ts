@@ -5,6 +5,7 @@ import { BySource } from "../internal/by-source.ts";
 import { readFirstByte, TLS_HANDSHAKE_BYTE } from "../internal/first-byte.ts";
 import type { ResolvedCredentials } from "./credentials.ts";
 import { HANDSHAKE_TURN_MS_MAX } from "./limits.ts";
+import type { TlsSettings } from "./options.ts";
 
 /** The name of this transport in the TLS handshake (ALPN). The protocol of the application follows in the first frame. */
 export const ALPN_NAME = "waggle/1";
@@ -18,13 +19,10 @@ export class TlsAcceptor {
   readonly #timeoutMs: number;
   readonly #pending = new Map<string, (socket: TLSSocket) => void>();
 
-  constructor(
-    credentials: ResolvedCredentials,
-    options: { readonly concurrentHandshakesMax: number; readonly handshakeTimeoutMs: number },
-  ) {
-    this.#turns = new HandshakeTurns(options.concurrentHandshakesMax);
-    this.#lastTurns = new HandshakeTurns(options.concurrentHandshakesMax);
-    this.#timeoutMs = options.handshakeTimeoutMs;
+  constructor(credentials: ResolvedCredentials, settings: TlsSettings) {
+    this.#turns = new HandshakeTurns(settings.concurrentHandshakesMax);
+    this.#lastTurns = new HandshakeTurns(settings.concurrentHandshakesMax);
+    this.#timeoutMs = settings.node.handshakeTimeoutMs;
     // This server does not listen. It gets the sockets of the TCP listeners.
     this.#server = createServer({
       ...credentials.contextOptions,
@@ -32,7 +30,7 @@ export class TlsAcceptor {
       // Peers without a valid certificate may be allowed to use some protocols, and others learn why they are refused.
       rejectUnauthorized: false,
       ALPNProtocols: [ALPN_NAME],
-      handshakeTimeout: options.handshakeTimeoutMs,
+      handshakeTimeout: this.#timeoutMs,
     });
     this.#server.on("secureConnection", (socket) =>
       this.#pending.get(endpointsOf(socket))?.(socket),

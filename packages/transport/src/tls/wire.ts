@@ -73,10 +73,7 @@ export class TlsWire implements Wire<TlsNodeConnection> {
     options: Pick<TlsListenOptions, "address" | "authorize">,
   ): ListenWire<TlsNodeConnection> {
     const { authorize = this.#authorize } = options;
-    const acceptor = (this.#acceptor ??= new TlsAcceptor(this.#credentials, {
-      concurrentHandshakesMax: this.#settings.concurrentHandshakesMax,
-      handshakeTimeoutMs: this.#settings.node.handshakeTimeoutMs,
-    }));
+    const acceptor = (this.#acceptor ??= new TlsAcceptor(this.#credentials, this.#settings));
     return {
       kind: "tls",
       secure: (socket) => acceptor.secure(socket),
