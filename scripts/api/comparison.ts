@@ -1,3 +1,5 @@
+import type ts from "typescript";
+
 /** `out`: users get the value from the package. `in`: users pass it to the package. */
 export type Direction = "out" | "in";
 
