@@ -64,7 +64,7 @@ export function runProgram(
 
 /** An id that changes with each boot. Empty on other systems than Linux. */
 export async function readBootId(): Promise<string> {
-  return (await readFile("/proc/sys/kernel/random/boot_id", "utf8").catch(() => "")).trim();
+  return (await readText("/proc/sys/kernel/random/boot_id")).trim();
 }
 
 /**
@@ -88,4 +88,9 @@ export async function writeFileAtomically(path: string, content: string): Promis
 export async function syncEntries(folder: string): Promise<void> {
   const handle = await open(folder, "r");
   await handle.sync().finally(() => handle.close());
+}
+
+/** The text of a file. Empty if the file cannot be read. */
+export function readText(path: string): Promise<string> {
+  return readFile(path, "utf8").catch(() => "");
 }

@@ -70,7 +70,7 @@ export async function endAbandonedProcesses(options: AbandonedProcesses): Promis
     try {
       await removeGroups(await groups.groupsFor(taskId, anyLimits), clock);
       const files = createTaskFiles(join(resolve(directory), taskId), table);
-      await discardProcess(taskId, files, table, clock);
+      await discardProcess(taskId, files, clock);
     } catch (error) {
       errors.push(error);
     }

@@ -2,7 +2,7 @@ import { constants } from "node:os";
 import type { ContainerStatus, PortConfig, Task, TaskAccess } from "@waggle/swarm-state";
 import { orAborted, withResolvers } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
-import { ExecutorError, failAs, textOf, textOfExit, unsupported } from "../errors.ts";
+import { ExecutorError, failAs, textOf, textOfExit, unhealthy, unsupported } from "../errors.ts";
 import type {
   Controller,
   LogLine,
@@ -16,8 +16,8 @@ import { killExecs } from "./access/exec-records.ts";
 import type { ProcessBundles } from "./bundle.ts";
 import { startFailed } from "./command.ts";
 import { type FolderWatch, watchFolder } from "./folder-watch.ts";
-import { createProcessHealth, type ProcessHealth } from "./health/process-health.ts";
-import type { ProcessTable } from "./identity.ts";
+import { hasHealthCheck, HealthMonitor } from "./health/health-monitor.ts";
+import { probeOf } from "./health/run-probe.ts";
 import { launch, type Launch } from "./launch.ts";
 import { KILLED_POLL_MS, KILL_TIMEOUT_MS, LAUNCH_TIMEOUT_MS } from "./limits.ts";
 import { LogCollector } from "./logs/collector.ts";
@@ -36,7 +36,6 @@ import { usageOfSession } from "./usage.ts";
 export interface ProcessControllerOptions {
   readonly task: Task;
   readonly files: TaskFiles;
-  readonly table: ProcessTable;
   readonly clock: AgentClock;
   readonly network: ProcessNetwork;
   readonly limits: ProcessLimits;
@@ -64,7 +63,8 @@ class ProcessController implements Controller {
   readonly #options: ProcessControllerOptions;
   readonly #files: TaskFiles;
   readonly #collector: LogCollector;
-  readonly #health: ProcessHealth;
+  /** `undefined` before the checks begin, and for a task without a health check. */
+  #health: HealthMonitor | undefined;
   #watch: FolderWatch | undefined;
   #output: OutputWatch | undefined;
   #status: ContainerStatus | undefined;
@@ -75,18 +75,9 @@ class ProcessController implements Controller {
   constructor(options: ProcessControllerOptions) {
     this.#options = options;
     this.#files = options.files;
-    this.#collector = new LogCollector({
-      directory: options.files.logs,
-      stdout: options.files.stdout,
-      stderr: options.files.stderr,
-      clock: options.clock,
-      limits: { fileBytesMax: logSettings(options.task.spec.logDriver).fileBytesMax },
-    });
-    this.#health = createProcessHealth({
-      task: options.task,
-      clock: options.clock,
-      plan: (task) => this.#planInside(task),
-    });
+    const { logs: directory, stdout, stderr } = options.files;
+    const limits = { fileBytesMax: logSettings(options.task.spec.logDriver).fileBytesMax };
+    this.#collector = new LogCollector({ directory, stdout, stderr, clock: options.clock, limits });
   }
 
   /** Continues a process that an earlier agent started, if any. */
@@ -123,7 +114,7 @@ class ProcessController implements Controller {
       const enterNetwork = await this.#options.network.create(options);
       await this.#options.mounts.create(options, async (namespaceFd) => {
         signal.throwIfAborted();
-        await this.#files.putLaunch(await this.#options.table.bootId());
+        await this.#files.putLaunch(await this.#files.table.bootId());
         this.#follow();
         const enter = [...enterGroups, ...enterNetwork, ...planned.enter];
         await launch(this.#files, { ...planned, enter, namespaceFd }, () => this.#watch?.poke());
@@ -136,11 +127,11 @@ class ProcessController implements Controller {
 
   async wait({ signal, onServing }: StepOptions): Promise<TaskExit> {
     this.#assertUsable();
-    this.#health.start(() => this.#watch?.poke());
+    const health = this.#checkHealth();
     const state = await this.#untilState(
-      (current) => isOver(current) || this.#health.status === "unhealthy",
+      (current) => isOver(current) || health?.status === "unhealthy",
       { signal },
-    ).finally(keepNameFiles(this.#options));
+    ).finally(keepNameFiles(this.#files));
     onServing?.(false);
     if (!isOver(state)) throw await this.#stopUnhealthy({ signal });
     await this.#cleanUp();
@@ -154,7 +145,7 @@ class ProcessController implements Controller {
   }
 
   async shutdown({ signal }: StepOptions): Promise<void> {
-    this.#health.stop();
+    this.#health?.close();
     let state = await this.#launchedOrNever(signal);
     if (state.kind === "running") await this.#options.network.leave({ signal });
     if (state.kind === "running" && this.#options.stopSignal !== constants.signals.SIGKILL) {
@@ -183,7 +174,7 @@ class ProcessController implements Controller {
 
   async release(): Promise<void> {
     this.#released = true;
-    this.#health.stop();
+    this.#health?.close();
     this.#output?.close();
     this.#watch?.close();
     this.#watch = undefined;
@@ -207,11 +198,8 @@ class ProcessController implements Controller {
       const reason = "configured logging driver does not support reading";
       throw unsupported(`reading the log failed: ${reason}`);
     }
-    return readLog({
-      collector: this.#collector,
-      options,
-      ended: () => this.#outputEnded || this.#released,
-    });
+    const ended = (): boolean => this.#outputEnded || this.#released;
+    return readLog({ collector: this.#collector, options, ended });
   }
 
   async access({ signal }: StepOptions): Promise<TaskAccess> {
@@ -242,15 +230,30 @@ class ProcessController implements Controller {
     return { exitCode, ...(reason === undefined ? {} : { reason }) };
   }
 
+  /** Starts the health checks, if the task has any and they have not begun. */
+  #checkHealth(): HealthMonitor | undefined {
+    const { task, clock } = this.#options;
+    const check = task.spec.container.healthCheck;
+    if (!hasHealthCheck(check)) return undefined;
+    const probe = probeOf(check, () => this.#planInside(task));
+    this.#health ??= new HealthMonitor({
+      check,
+      probe,
+      clock,
+      onChange: () => this.#watch?.poke(),
+    });
+    return this.#health;
+  }
+
   /** As with containers, a task with a health check runs only when it is healthy. */
   async #untilHealthy(options: StepOptions): Promise<void> {
-    this.#health.start(() => this.#watch?.poke());
-    if (this.#health.status === "healthy") return;
+    const health = this.#checkHealth();
+    if (health === undefined || health.status === "healthy") return;
     const hasResult = (state: ProcessState): boolean =>
-      isOver(state) || this.#health.status !== "starting";
+      isOver(state) || health.status !== "starting";
     const state = await this.#untilState(hasResult, options);
     if (!isOver(state)) {
-      if (this.#health.status === "unhealthy") throw await this.#stopUnhealthy(options);
+      if (health.status === "unhealthy") throw await this.#stopUnhealthy(options);
       return;
     }
     await this.#cleanUp();
@@ -260,7 +263,7 @@ class ProcessController implements Controller {
 
   async #stopUnhealthy(options: StepOptions): Promise<ExecutorError> {
     await this.shutdown(options);
-    return this.#health.error();
+    return unhealthy(this.#health?.output ?? "");
   }
 
   async #kill(signal: AbortSignal): Promise<void> {
@@ -277,17 +280,17 @@ class ProcessController implements Controller {
   }
 
   async #signal(send: typeof signalMain, number: number): Promise<void> {
-    await send(this.#files, this.#options.table, number).catch(
+    await send(this.#files, number).catch(
       failAs("stop-failed", "could not send a signal to the process"),
     );
   }
 
   async #observe(): Promise<ProcessState> {
-    const { files, table, task } = this.#options;
+    const { files, task } = this.#options;
     let state: ProcessState;
     let known: number | undefined;
     try {
-      state = await observeProcess(files, table);
+      state = await observeProcess(files);
       known = (await files.main())?.pid;
     } catch (cause) {
       // E.g. no free file descriptors. This says nothing about the process.
@@ -362,20 +365,17 @@ class ProcessController implements Controller {
   /** Starts to copy the process's output into the log. */
   #follow(): void {
     if (this.#watch !== undefined || this.#released) return;
-    const { clock } = this.#options;
-    this.#watch = watchFolder(this.#options);
-    this.#output = new OutputWatch({
-      directory: this.#files.output,
-      clock,
-      collect: () => this.#collector.collect(),
-    });
+    const { files, clock } = this.#options;
+    const collect = (): Promise<boolean> => this.#collector.collect();
+    this.#watch = watchFolder(files, clock);
+    this.#output = new OutputWatch({ directory: files.output, clock, collect });
   }
 
   /** Call it after the task has ended, and before its end is reported: managers may then assign its addresses again. */
   async #cleanUp(): Promise<void> {
     if (this.#outputEnded) return;
-    this.#health.stop();
-    await killExecs(this.#files, this.#options.table);
+    this.#health?.close();
+    await killExecs(this.#files);
     await this.#options.limits.remove();
     await this.#options.network.remove();
     await this.#options.mounts.remove();

@@ -4,7 +4,6 @@ import { type AgentClock, monotonicMs } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
 import { killExecs } from "./access/exec-records.ts";
 import { removeBundleCopy } from "./bundle.ts";
-import type { ProcessTable } from "./identity.ts";
 import { removeGroups } from "./groups/control-groups.ts";
 import { KILLED_POLL_MS, KILL_TIMEOUT_MS } from "./limits.ts";
 import { removePrivateFolder } from "./mounts/private-folder.ts";
@@ -16,21 +15,21 @@ import type { TaskFiles } from "./task-files.ts";
 export async function discardProcess(
   taskId: string,
   files: TaskFiles,
-  table: ProcessTable,
+
   clock: AgentClock,
 ): Promise<void> {
   const untilMs = monotonicMs(clock) + KILL_TIMEOUT_MS;
   for (;;) {
-    const { kind } = await observeProcess(files, table);
+    const { kind } = await observeProcess(files);
     if (kind !== "running" && kind !== "launching") break;
     if (monotonicMs(clock) >= untilMs) {
       if (kind === "launching") break;
       throw new ExecutorError("temporary", "the process did not end after SIGKILL");
     }
-    await signalGroup(files, table, constants.signals.SIGKILL);
+    await signalGroup(files, constants.signals.SIGKILL);
     await sleep(clock, KILLED_POLL_MS);
   }
-  await killExecs(files, table);
+  await killExecs(files);
   await removeGroups(await files.groups(), clock);
   await removeNamespace(taskId);
   await removePrivateFolder(files);

@@ -1,4 +1,4 @@
-import { constants, mkdir, readdir, readFile } from "node:fs/promises";
+import { constants, mkdir, readdir } from "node:fs/promises";
 import { hostname, machine } from "node:os";
 import { join, resolve } from "node:path";
 import {
@@ -11,15 +11,15 @@ import {
 } from "@waggle/swarm-state";
 import type { ProcessFeature, Task } from "@waggle/swarm-state";
 import { BundleStore } from "../bundles/bundle-store.ts";
-import { createSystemClock } from "../clock.ts";
+import { type AgentClock, createSystemClock } from "../clock.ts";
 import { ExecutorError, unsupported } from "../errors.ts";
 import type { Controller, Executor, TaskContext } from "../executor.ts";
-import { ignoreMissing, isAccessible } from "../internal/system.ts";
+import { ignoreMissing, isAccessible, isRoot, readText } from "../internal/system.ts";
 import type { TemplateNode } from "../internal/templates.ts";
 import { isTaskId } from "../worker/task-id.ts";
 import { holdBundles } from "./bundle.ts";
 import { resolveCommand, resolveTaskCommand } from "./command.ts";
-import { openProcessController, type ProcessControllerOptions } from "./controller.ts";
+import { openProcessController } from "./controller.ts";
 import { discardProcess } from "./discard.ts";
 import { PATH_DEFAULT, environmentOf } from "./environment.ts";
 import { type ControlGroups, createControlGroups } from "./groups/control-groups.ts";
@@ -50,11 +50,10 @@ async function findFeatures(path: string): Promise<readonly ProcessFeature[]> {
       () => true,
       () => false,
     );
-  const isRoot = process.getuid?.() === 0;
   const features: ProcessFeature[] = ["process-files", "process-oom-score"];
   if (await has("prlimit")) features.push("process-ulimits");
-  if (isRoot && (await has("setpriv"))) features.push("process-privileges");
-  if (isRoot && (await mayMount()) && (await has("unshare", "nsenter", "mount"))) {
+  if (isRoot() && (await has("setpriv"))) features.push("process-privileges");
+  if (isRoot() && (await mayMount()) && (await has("unshare", "nsenter", "mount"))) {
     features.push("process-mounts");
     // The file is read-only in most containers.
     if (await isAccessible(HOSTNAME_FILE, constants.W_OK)) features.push("process-hostname");
@@ -64,7 +63,7 @@ async function findFeatures(path: string): Promise<readonly ProcessFeature[]> {
 
 /** Root in a container usually may not. */
 async function mayMount(): Promise<boolean> {
-  const status = await readFile("/proc/self/status", "utf8").catch(() => "");
+  const status = await readText("/proc/self/status");
   const capabilities = /^CapEff:\s*([\da-f]+)$/m.exec(status)?.[1] ?? "0";
   return ((BigInt(`0x${capabilities}`) >> CAP_SYS_ADMIN) & 1n) === 1n;
 }
@@ -87,7 +86,7 @@ function checkSpec(task: Task, features: readonly ProcessFeature[]): void {
   if (missing !== undefined) {
     throw unsupported(`this node lacks the feature "${missing}": the task needs another node`);
   }
-  const leavesRoot = bundle !== undefined && user === "" && process.getuid?.() === 0;
+  const leavesRoot = bundle !== undefined && user === "" && isRoot();
   if (leavesRoot && !features.includes("process-privileges")) {
     throw unsupported(
       'this node needs Linux and util-linux to run a bundle as another user than root: install them, or set the user "root"',
@@ -128,7 +127,7 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
       assertTaskId(assigned.id);
       await mkdir(directory, { recursive: true, mode: 0o700 });
       const offered = (features ??= await findFeatures(path));
-      const parts = { taskFiles: files(assigned.id), offered, store, table, groups, clock, path };
+      const parts = { taskFiles: files(assigned.id), offered, store, groups, clock, path };
       return openController(assigned, context, parts, options);
     },
     reset: ({ id }) => files(id).reset(),
@@ -149,12 +148,13 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
       (await readdir(directory).catch(ignoreMissing))?.filter(isTaskId) ?? [],
     discard: async (taskId) => {
       assertTaskId(taskId);
-      await discardProcess(taskId, files(taskId), table, clock);
+      await discardProcess(taskId, files(taskId), clock);
     },
   };
 }
 
-interface ControllerParts extends Pick<ProcessControllerOptions, "table" | "clock"> {
+interface ControllerParts {
+  readonly clock: AgentClock;
   readonly taskFiles: TaskFiles;
   readonly offered: readonly ProcessFeature[];
   readonly store: BundleStore;
@@ -166,7 +166,7 @@ interface ControllerParts extends Pick<ProcessControllerOptions, "table" | "cloc
 function openController(
   assigned: Task,
   context: TaskContext | undefined,
-  { taskFiles, offered, store, table, groups, clock, path }: ControllerParts,
+  { taskFiles, offered, store, groups, clock, path }: ControllerParts,
   options: ProcessExecutorOptions,
 ): Promise<Controller> {
   const defaultGraceMs = options.stopGracePeriodMs ?? STOP_GRACE_PERIOD_MS_DEFAULT;
@@ -192,7 +192,6 @@ function openController(
       path,
     }),
     limits: createProcessLimits({ task, files: taskFiles, groups, clock }),
-    table,
     clock,
     onHeld: options.onHeld,
     plan: (planned) => planLaunch(planned, { taskFiles, mounts, ownName, folder }, options),
@@ -262,7 +261,7 @@ function userOf(task: Task, options: ProcessExecutorOptions): Promise<ProcessUse
 }
 
 function readerOf(task: Task, options: ProcessExecutorOptions): ProcessMountsOptions["reader"] {
-  if (task.spec.container.user === "" || process.getuid?.() !== 0) return undefined;
+  if (task.spec.container.user === "" || !isRoot()) return undefined;
   return async () => (await userOf(task, options)).uid ?? 0;
 }
 

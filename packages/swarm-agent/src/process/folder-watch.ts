@@ -1,6 +1,5 @@
 import { type FSWatcher, watch } from "node:fs";
 import type { AgentClock, AgentTimer } from "../clock.ts";
-import type { ProcessTable } from "./identity.ts";
 import { LIVENESS_POLL_MS } from "./limits.ts";
 import { livingMain } from "./process-state.ts";
 import type { TaskFiles } from "./task-files.ts";
@@ -14,13 +13,7 @@ export interface FolderWatch {
   close(): void;
 }
 
-export interface FolderWatchOptions {
-  readonly clock: AgentClock;
-  readonly files: TaskFiles;
-  readonly table: ProcessTable;
-}
-
-export function watchFolder({ clock, files, table }: FolderWatchOptions): FolderWatch {
+export function watchFolder(files: TaskFiles, clock: AgentClock): FolderWatch {
   const listeners = new Set<() => void>();
   const poke = (): void => {
     for (const listener of [...listeners]) listener();
@@ -30,7 +23,7 @@ export function watchFolder({ clock, files, table }: FolderWatchOptions): Folder
   const schedule = (): void => {
     timer = clock.setTimer(LIVENESS_POLL_MS, () => {
       // The listeners read much more, and would find nothing new while the command runs.
-      livingMain(files, table).then((pid) => pid ?? poke(), poke);
+      livingMain(files).then((pid) => pid ?? poke(), poke);
       schedule();
     });
   };
@@ -38,9 +31,7 @@ export function watchFolder({ clock, files, table }: FolderWatchOptions): Folder
   return {
     subscribe: (listener) => {
       listeners.add(listener);
-      return () => {
-        listeners.delete(listener);
-      };
+      return () => void listeners.delete(listener);
     },
     poke,
     close: () => {

@@ -1,5 +1,4 @@
 import { kill } from "../internal/system.ts";
-import type { ProcessTable } from "./identity.ts";
 import type { TaskFiles } from "./task-files.ts";
 
 /** The observed state of a task's process. */
@@ -15,7 +14,8 @@ export type ProcessState =
 const KILLED_EXIT_CODE = 137;
 
 /** Determines the state from the task's files and the process table. Changes nothing. */
-export async function observeProcess(files: TaskFiles, table: ProcessTable): Promise<ProcessState> {
+export async function observeProcess(files: TaskFiles): Promise<ProcessState> {
+  const { table } = files;
   const ended = await endOf(files);
   if (ended !== undefined) return ended;
   const bootId = await files.launchedInBoot();
@@ -43,21 +43,14 @@ async function endOf(files: TaskFiles): Promise<ProcessState | undefined> {
 }
 
 /** The pid of the task's command, while that runs. */
-export async function livingMain(
-  files: TaskFiles,
-  table: ProcessTable,
-): Promise<number | undefined> {
+export async function livingMain(files: TaskFiles): Promise<number | undefined> {
   const main = await files.main();
-  return main !== undefined && (await table.isAlive(main)) ? main.pid : undefined;
+  return main !== undefined && (await files.table.isAlive(main)) ? main.pid : undefined;
 }
 
 /** Sends a signal to the command of a running task, but not to the processes that it started. */
-export async function signalMain(
-  files: TaskFiles,
-  table: ProcessTable,
-  signal: number,
-): Promise<void> {
-  const pid = await livingMain(files, table);
+export async function signalMain(files: TaskFiles, signal: number): Promise<void> {
+  const pid = await livingMain(files);
   if (pid !== undefined) kill(pid, signal);
 }
 
@@ -65,11 +58,8 @@ export async function signalMain(
  * Sends a signal to the process group of a running task. The group's id is the shell's pid. The system cannot reuse it
  * while the shell or the command lives, which is checked first. Does nothing if the group does not exist.
  */
-export async function signalGroup(
-  files: TaskFiles,
-  table: ProcessTable,
-  signal: number,
-): Promise<void> {
+export async function signalGroup(files: TaskFiles, signal: number): Promise<void> {
+  const { table } = files;
   const shim = await files.shim();
   if (shim === undefined) return;
   const main = await files.main();

@@ -35,6 +35,8 @@ export interface TaskFiles {
   readonly hosts: string;
   readonly variables: string;
   readonly execs: string;
+  /** Tells whether the processes that the folder names are alive. */
+  readonly table: ProcessTable;
   create(): Promise<void>;
   /** The boot id at the task's start. `undefined` if it was never started. */
   launchedInBoot(): Promise<string | undefined>;
@@ -90,6 +92,7 @@ export function createTaskFiles(directory: string, table: ProcessTable): TaskFil
     hosts: at("hosts"),
     variables: at("variables"),
     execs: at("exec"),
+    table,
     create: async () => {
       for (const name of ["log", "output"]) {
         await mkdir(at(name), { recursive: true, mode: 0o700 });

@@ -48,7 +48,6 @@ async function start(script: string, limits: Partial<ResourceAmounts>): Promise<
   const controller = await openProcessController({
     task,
     files,
-    table,
     clock,
     limits: createProcessLimits({ task, files, groups, clock }),
     mounts: NO_MOUNTS,

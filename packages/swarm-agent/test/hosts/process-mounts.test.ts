@@ -182,7 +182,7 @@ describe("a process with a mount namespace", { tags: ["hosts", "mount"] }, () =>
     await writeFile(own.resolver, "of the task\n");
     await rename(next, target);
     await untilLine(controller, "of the node");
-    onTestFinished(keepNameFiles({ files: own, table }, etc));
+    onTestFinished(keepNameFiles(own, etc));
     await untilLine(controller, "of the task");
     expect(await readFile(target, "utf8")).toBe("of the node\n");
   });

@@ -37,7 +37,6 @@ async function setup(
   return openProcessController({
     task,
     files,
-    table: whole,
     clock,
     limits: createProcessLimits({ task, files, groups: createControlGroups(), clock }),
     mounts: NO_MOUNTS,

@@ -1,7 +1,7 @@
-import { mkdir, readFile, readdir, rm } from "node:fs/promises";
+import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { tryKill } from "../../internal/system.ts";
-import { type ProcessTable, READ_START_TIME } from "../identity.ts";
+import { readText, tryKill } from "../../internal/system.ts";
+import { READ_START_TIME } from "../identity.ts";
 import { EXEC_SWEEPS_MAX } from "../limits.ts";
 import type { TaskFiles } from "../task-files.ts";
 
@@ -26,12 +26,13 @@ export async function provideRecords({ execs }: TaskFiles): Promise<void> {
 }
 
 /** Kills what `docker exec` and `docker cp` started in a task, also under an earlier agent. */
-export async function killExecs(files: TaskFiles, table: ProcessTable): Promise<void> {
+export async function killExecs(files: TaskFiles): Promise<void> {
+  const { table } = files;
   const records = await readdir(files.execs).catch(() => undefined);
   if (records === undefined) return;
   const isSameBoot = (await files.launchedInBoot()) === (await table.bootId());
   for (const name of isSameBoot ? records : []) {
-    const line = await readFile(join(files.execs, name), "utf8").catch(() => "");
+    const line = await readText(join(files.execs, name));
     const identity = table.parseIdentity(line.trim());
     if (identity !== undefined && (await table.isAlive(identity))) tryKill(-identity.pid);
   }
@@ -48,7 +49,7 @@ async function killMarked(variable: string): Promise<boolean> {
   let isFound = false;
   for (const name of await readdir("/proc").catch(() => [])) {
     if (!/^\d+$/.test(name)) continue;
-    const environment = await readFile(`/proc/${name}/environ`, "utf8").catch(() => "");
+    const environment = await readText(`/proc/${name}/environ`);
     if (!environment.split("\0").includes(variable)) continue;
     isFound = true;
     tryKill(Number(name));

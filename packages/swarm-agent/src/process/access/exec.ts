@@ -12,7 +12,6 @@ import { onAbort, orAborted } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../../clock.ts";
 import { textOf } from "../../errors.ts";
 import { splitForShell } from "../environment.ts";
-import type { ProcessTable } from "../identity.ts";
 import type { Launch } from "../launch.ts";
 import { EXECS_PER_TASK_MAX } from "../limits.ts";
 import type { TaskFiles } from "../task-files.ts";
@@ -24,7 +23,6 @@ import { TERMINAL_NAME_FD, inTerminal, readTerminalName, resizeTerminal } from "
 export interface ExecContext {
   readonly task: Task;
   readonly files: TaskFiles;
-  readonly table: ProcessTable;
   readonly clock: AgentClock;
   /** Resolves the task's command with changes to its spec. @throws TaskAccessError */
   readonly plan: (changes: Partial<ContainerSpec>) => Promise<Launch>;
@@ -39,7 +37,7 @@ export async function execInProcess(
   command: ExecCommand,
   input: AsyncIterable<Uint8Array>,
 ): Promise<Exec> {
-  const { files, table, clock, signal } = context;
+  const { files, clock, signal } = context;
   const record = join(files.execs, randomUUID());
   const plain = await planExec(context, command, record);
   const invocation = command.tty ? await inTerminal(plain, command.size) : plain;
@@ -59,7 +57,7 @@ export async function execInProcess(
   if (command.stdin && stdin !== null) pipeline(input, stdin).catch(() => undefined);
   await context.assertRunning().catch(async (error: unknown) => {
     // The task ended just before the command began.
-    if (error instanceof TaskAccessError) await killExecs(files, table);
+    if (error instanceof TaskAccessError) await killExecs(files);
     throw error;
   });
   return {

@@ -1,25 +1,32 @@
 import { spawn } from "node:child_process";
+import type { HealthCheck } from "@waggle/swarm-state";
 import { onAbort } from "@waggle/swarm-state/internal";
 import { textOf } from "../../errors.ts";
 import { tryKill } from "../../internal/system.ts";
 import { HEALTH_OUTPUT_CHARS_MAX } from "../../limits.ts";
-import type { ProbeResult } from "./health-monitor.ts";
+import type { Launch } from "../launch.ts";
+import type { Probe, ProbeResult } from "./health-monitor.ts";
 
-/** A command that checks a task, with the environment of the task. */
-export interface ProbeCommand {
-  readonly argv: readonly string[];
-  readonly environment: Readonly<Record<string, string>>;
-  readonly cwd: string;
+/** Returns a probe that runs the check's command in a task. `plan` resolves the task's environment and command prefix. */
+export function probeOf(check: HealthCheck, plan: () => Promise<Launch>): Probe {
+  return async (signal) => {
+    try {
+      const planned = await plan();
+      return await runProbe({ ...planned, argv: probeArguments(check.test) }, signal);
+    } catch (error) {
+      return { isHealthy: false, output: textOf(error) };
+    }
+  };
 }
 
 /** The command of a check in Docker's format: `CMD` with a program and arguments, or `CMD-SHELL` with a line. */
-export function probeArguments([kind, ...rest]: readonly string[]): readonly string[] {
+function probeArguments([kind, ...rest]: readonly string[]): readonly string[] {
   return kind === "CMD-SHELL" ? ["/bin/sh", "-c", ...rest] : rest;
 }
 
 /** Runs the command. Kills it, with all that it started, when `signal` is aborted. Exit code 0 means healthy. */
-export function runProbe(command: ProbeCommand, signal: AbortSignal): Promise<ProbeResult> {
-  const [program = "", ...args] = command.argv;
+function runProbe(command: Launch, signal: AbortSignal): Promise<ProbeResult> {
+  const [program = "", ...args] = [...command.enter, ...command.argv];
   return new Promise((resolve) => {
     const child = spawn(program, args, {
       cwd: command.cwd,

@@ -2,23 +2,18 @@ import { execFile } from "node:child_process";
 import { existsSync, unwatchFile, watchFile } from "node:fs";
 import { readFile, realpath, stat } from "node:fs/promises";
 import { promisify } from "node:util";
-import type { ProcessTable } from "../identity.ts";
 import { NAME_FILES_POLL_MS, NAME_FILE_MOUNT_MS } from "../limits.ts";
+import { livingMain } from "../process-state.ts";
 import type { TaskFiles } from "../task-files.ts";
-
-interface RunningTask {
-  readonly files: TaskFiles;
-  readonly table: ProcessTable;
-}
 
 /**
  * When the node replaces a file, the kernel removes the mounts on it in all namespaces. This mounts the task's own
  * `resolv.conf` and `hosts` again: now, and after each change. Returns a function that ends that.
  */
-export function keepNameFiles(task: RunningTask, etc = "/etc"): () => void {
+export function keepNameFiles(files: TaskFiles, etc = "/etc"): () => void {
   const pairs = [
-    [task.files.resolver, `${etc}/resolv.conf`],
-    [task.files.hosts, `${etc}/hosts`],
+    [files.resolver, `${etc}/resolv.conf`],
+    [files.hosts, `${etc}/hosts`],
   ] as const;
   // Most tasks have no such file.
   const own = pairs.filter(([source]) => existsSync(source));
@@ -26,7 +21,7 @@ export function keepNameFiles(task: RunningTask, etc = "/etc"): () => void {
     let last = Promise.resolve();
     // The node's file may be missing for a moment, and the task may have ended.
     const check = (): void => {
-      last = last.then(() => restore(task, source, target)).catch(() => undefined);
+      last = last.then(() => restore(files, source, target)).catch(() => undefined);
     };
     // All watchers of a path share one timer.
     watchFile(target, { interval: NAME_FILES_POLL_MS, persistent: false }, check);
@@ -36,19 +31,15 @@ export function keepNameFiles(task: RunningTask, etc = "/etc"): () => void {
   return () => stops.forEach((stop) => stop());
 }
 
-async function restore(
-  { files, table }: RunningTask,
-  source: string,
-  target: string,
-): Promise<void> {
-  const main = await files.main();
-  if (main === undefined || !(await table.isAlive(main))) return;
+async function restore(files: TaskFiles, source: string, target: string): Promise<void> {
+  const pid = await livingMain(files);
+  if (pid === undefined) return;
   const path = await realpath(target);
-  const [ofNode, ofTask] = [await stat(path), await stat(`/proc/${main.pid}/root${path}`)];
+  const [ofNode, ofTask] = [await stat(path), await stat(`/proc/${pid}/root${path}`)];
   if (ofNode.dev !== ofTask.dev || ofNode.ino !== ofTask.ino) return;
-  if (!(await hasOwnMounts(main.pid))) return;
+  if (!(await hasOwnMounts(pid))) return;
   const mount = ["mount", "--no-mtab", "-o", "bind,ro", source, path];
-  await promisify(execFile)("nsenter", [`--mount=/proc/${main.pid}/ns/mnt`, "--", ...mount], {
+  await promisify(execFile)("nsenter", [`--mount=/proc/${pid}/ns/mnt`, "--", ...mount], {
     timeout: NAME_FILE_MOUNT_MS,
   });
 }
