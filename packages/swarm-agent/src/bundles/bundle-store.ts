@@ -1,4 +1,4 @@
-import { readFile, statfs, writeFile } from "node:fs/promises";
+import { statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type BlobReference, BUNDLES_FEATURE, bundlesOf, isDigest } from "@waggle/swarm-state";
 import type { Mount, Task } from "@waggle/swarm-state";
@@ -6,6 +6,7 @@ import type { ArtifactSource } from "../artifacts.ts";
 import type { AgentClock } from "../clock.ts";
 import { ExecutorError, isExecutorError, textOf, unsupported } from "../errors.ts";
 import type { StepOptions } from "../executor.ts";
+import { readText } from "../internal/system.ts";
 import { repeat, withScope } from "../internal/waits.ts";
 import {
   BUNDLE_DISK_RESERVE_BYTES,
@@ -109,7 +110,7 @@ export class BundleStore {
   async sweep(signal: AbortSignal): Promise<void> {
     for (const digest of new Set([...this.#held.values()].flat())) {
       const list = join(this.#cache.folderOf(digest), "layers");
-      const layers = (await readFile(list, "utf8").catch(() => "")).split("\n").filter(isDigest);
+      const layers = (await readText(list)).split("\n").filter(isDigest);
       for (const each of [digest, ...layers]) await this.#cache.touch(each);
     }
     await this.#cache.sweep(signal);

@@ -14,14 +14,8 @@ import {
 import { join, posix } from "node:path";
 import { BUNDLE_FILES_MAX } from "@waggle/swarm-state";
 import { systemCodeOf, unsupported } from "../errors.ts";
+import type { Owner } from "../files/write-owned.ts";
 import { isRoot } from "../internal/system.ts";
-
-/** The owner and mode of an entry in its source. */
-interface Access {
-  readonly uid: number;
-  readonly gid: number;
-  readonly mode: number;
-}
 
 /**
  * Fills a new folder from a source that is not trusted. Nothing is written through a link or over another entry, and no link
@@ -44,14 +38,14 @@ export class Tree {
     return new Tree(root);
   }
 
-  async addFolder(name: string, access?: Access): Promise<void> {
+  async addFolder(name: string, access?: Owner): Promise<void> {
     if (!this.#folders.has(name)) await this.#add(name, makeFolder);
     this.#folders.add(name);
     // An agent that is not root must be able to fill the folder, and to delete it.
     if (name !== ".") await keepPrivate(join(this.#root, name), access, isRoot() ? 0 : 0o700);
   }
 
-  addFile(name: string, access: Access, content: AsyncIterable<Uint8Array>): Promise<void> {
+  addFile(name: string, access: Owner, content: AsyncIterable<Uint8Array>): Promise<void> {
     return this.#add(name, async (path) => {
       const file = await open(path, "wx");
       try {
@@ -114,7 +108,7 @@ async function share(from: string, to: string): Promise<void> {
 }
 
 /** Gives an entry that others may not read its mode, without the right to write. Only root can also give it its owner. */
-async function keepPrivate(path: string, access: Access | undefined, added = 0): Promise<void> {
+async function keepPrivate(path: string, access: Owner | undefined, added = 0): Promise<void> {
   if (access === undefined || (access.mode & 0o004) !== 0) return;
   if (isRoot()) await chown(path, access.uid, access.gid);
   await chmod(path, (access.mode & 0o551) | 0o400 | added);

@@ -7,7 +7,7 @@ import { Tree } from "../bundles/tree.ts";
 import { failAs } from "../errors.ts";
 import type { StepOptions } from "../executor.ts";
 import { isOwnFolder } from "../files/memory-folder.ts";
-import { isAccessible } from "../internal/system.ts";
+import { isAccessible, isRoot } from "../internal/system.ts";
 import type { TaskFiles } from "./task-files.ts";
 
 /** Where a task with a mount namespace sees its bundle. */
@@ -39,9 +39,8 @@ export function holdBundles(
 ): ProcessBundles {
   store.hold(task);
   const { bundle, mounts = [], user } = task.spec.container;
-  const isRoot = process.getuid?.() === 0;
   const stored = bundle === undefined ? undefined : store.pathOf(bundle);
-  const isCopied = stored !== undefined && isRoot && !mayMount;
+  const isCopied = stored !== undefined && isRoot() && !mayMount;
   const own: Mount | undefined =
     stored !== undefined && mayMount
       ? { type: "bind", source: stored, target: MOUNT_POINT, readOnly: true }
@@ -49,7 +48,7 @@ export function holdBundles(
   const container = {
     ...task.spec.container,
     ...(own && { mounts: [own, ...mounts] }),
-    user: bundle !== undefined && isRoot && user === "" ? UNPRIVILEGED_USER : user,
+    user: bundle !== undefined && isRoot() && user === "" ? UNPRIVILEGED_USER : user,
   };
   return {
     task: store.withLocalMounts({ ...task, spec: { ...task.spec, container } }),

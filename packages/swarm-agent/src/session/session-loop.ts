@@ -218,10 +218,8 @@ export class SessionLoop {
       dialTimeoutMs: SESSION_OPEN_TIMEOUT_MS + this.#swarmSize() * DIAL_TIMEOUT_MS_PER_NODE,
       clock,
       signal: abandon.signal,
-      handlers: {
-        onOpened: (session, accepted) => this.#opened(attempt, session, accepted),
-        onMessage: (session, message) => this.#take(session, message),
-      },
+      onOpened: (session, accepted) => this.#opened(attempt, session, accepted),
+      onMessage: (session, message) => this.#take(session, message),
     }).finally(release);
     const attempt = { manager, describedAs: JSON.stringify(description), abandon, outcome };
     return attempt;
@@ -327,19 +325,15 @@ export class SessionLoop {
     this.#apply({ ...message, tasks, dependencies });
     if (this.#complete) return;
     this.#complete = true;
-    this.#attachReporter(session);
+    this.#options.reporter.attach({
+      send: (report) => session.send(report),
+      stalled: () => session.abandon("status reports are not acknowledged"),
+    });
   }
 
   #apply(assignments: Assignments): void {
     this.#applied.note(assignments);
     this.#options.onAssignments(assignments);
-  }
-
-  #attachReporter(session: Session): void {
-    this.#options.reporter.attach({
-      send: (report) => session.send(report),
-      stalled: () => session.abandon("status reports are not acknowledged"),
-    });
   }
 
   #learn(managers: readonly ManagerPeer[]): void {

@@ -4,6 +4,7 @@ import type {
   DispatcherMessage,
   ManagerPeer,
   NodeDescription,
+  SessionAccepted,
 } from "@waggle/swarm-state";
 import { onAbort, orAborted, withDeadline } from "@waggle/swarm-state/internal";
 import type { AgentClock, AgentTimer } from "../clock.ts";
@@ -12,15 +13,6 @@ import { SESSION_OPEN_TIMEOUT_MS } from "../limits.ts";
 
 /** Messages of an open session. */
 export type SessionMessage = Exclude<DispatcherMessage, { readonly type: "accepted" | "refused" }>;
-
-/** Callbacks of a session. */
-export interface SessionHandlers {
-  readonly onOpened: (
-    session: Session,
-    accepted: Extract<DispatcherMessage, { type: "accepted" }>,
-  ) => void;
-  readonly onMessage: (session: Session, message: SessionMessage) => void;
-}
 
 export type SessionOutcome =
   | { readonly kind: "lost"; readonly opened: boolean; readonly reason: string }
@@ -33,7 +25,8 @@ export interface SessionOptions {
   readonly dial: DialManager;
   readonly dialTimeoutMs: number;
   readonly clock: AgentClock;
-  readonly handlers: SessionHandlers;
+  readonly onOpened: (session: Session, accepted: SessionAccepted) => void;
+  readonly onMessage: (session: Session, message: SessionMessage) => void;
   /** Ends the session at once. */
   readonly signal: AbortSignal;
 }
@@ -126,7 +119,7 @@ export class Session {
         if (this.#opened) throw protocolError("accepted twice");
         this.#opened = true;
         this.#answerTimer?.cancel();
-        this.#options.handlers.onOpened(this, message);
+        this.#options.onOpened(this, message);
         return;
       case "refused":
         this.#outcome ??= { kind: "refused", fatal: message.fatal, reason: message.reason };
@@ -134,7 +127,7 @@ export class Session {
         return;
       default:
         if (!this.#opened) throw protocolError(`${message.type} before accepted`);
-        this.#options.handlers.onMessage(this, message);
+        this.#options.onMessage(this, message);
     }
   }
 

@@ -8,28 +8,25 @@ import { RECORDS_AT_ONCE_MAX } from "../limits.ts";
 import { nodeRecordFiles, type RecordFiles } from "./record-files.ts";
 import { isTaskId } from "./task-id.ts";
 
+const TASK_FORMAT = "waggle-task";
+const STATUS_FORMAT = "waggle-task-status";
 const VERSION = 1;
 
-/** Encodes an assigned task for the disk. */
-function taskRecord(task: Task): string {
-  return `${JSON.stringify({ format: "waggle-task", version: VERSION, value: task })}\n`;
-}
-
-/** Encodes a task's status for the disk. */
-function statusRecord(status: TaskStatus): string {
-  return `${JSON.stringify({ format: "waggle-task-status", version: VERSION, value: status })}\n`;
+/** Encodes a task or its status for the disk. */
+function encodeRecord(format: string, value: Task | TaskStatus): string {
+  return `${JSON.stringify({ format, version: VERSION, value })}\n`;
 }
 
 /** @throws AgentError `directory-unusable` if the text is not a valid record of that task. */
 function parseTaskRecord(text: string, taskId: string): Task {
-  const task = parseRecord(text, "waggle-task", taskSchema);
+  const task = parseRecord(text, TASK_FORMAT, taskSchema);
   if (task.id !== taskId) throw damaged("it belongs to another task");
   return task;
 }
 
 /** @throws AgentError `directory-unusable` if the text is not a valid record of a status. */
 function parseStatusRecord(text: string): TaskStatus {
-  return parseRecord(text, "waggle-task-status", taskStatusSchema);
+  return parseRecord(text, STATUS_FORMAT, taskStatusSchema);
 }
 
 function parseRecord<T>(text: string, format: string, schema: Schema<T>): T {
@@ -51,6 +48,12 @@ function parseRecord<T>(text: string, format: string, schema: Schema<T>): T {
 
 function damaged(what: string, cause?: unknown): AgentError {
   return new AgentError("directory-unusable", `damaged task record: ${what}`, { cause });
+}
+
+function unusable(what: string): (cause: unknown) => never {
+  return (cause) => {
+    throw new AgentError("directory-unusable", `${what}: ${textOf(cause)}`, { cause });
+  };
 }
 
 /** A task that an earlier agent recorded. */
@@ -86,12 +89,7 @@ export async function openTaskStore(
   files: RecordFiles = nodeRecordFiles,
 ): Promise<TaskStore> {
   const root = join(directory, "tasks");
-  try {
-    await files.makeFolder(root);
-  } catch (cause) {
-    const message = `could not create the agent's directory: ${textOf(cause)}`;
-    throw new AgentError("directory-unusable", message, { cause });
-  }
+  await files.makeFolder(root).catch(unusable("could not create the agent's directory"));
   const folder = (taskId: string): string => join(root, taskId);
   const inTurn = createTurns();
   return {
@@ -99,11 +97,11 @@ export async function openTaskStore(
     putTask: (task) =>
       inTurn(task.id, async () => {
         await files.makeFolder(folder(task.id));
-        await files.replace(join(folder(task.id), "task.json"), taskRecord(task));
+        await files.replace(join(folder(task.id), "task.json"), encodeRecord(TASK_FORMAT, task));
       }),
     putStatus: (taskId, status) =>
       inTurn(taskId, () =>
-        files.replace(join(folder(taskId), "status.json"), statusRecord(status)),
+        files.replace(join(folder(taskId), "status.json"), encodeRecord(STATUS_FORMAT, status)),
       ),
     remove: (taskId) => inTurn(taskId, () => files.removeFolder(folder(taskId))),
   };
@@ -132,17 +130,8 @@ function createTurns(): (taskId: string, work: () => Promise<void>) => Promise<v
 async function loadAll(root: string, files: RecordFiles): Promise<LoadedTasks> {
   const tasks: StoredTask[] = [];
   const damaged: { taskId: string; reason: string }[] = [];
-  let names: string[];
-  try {
-    names = [...(await files.list(root))].sort();
-  } catch (cause) {
-    throw new AgentError(
-      "directory-unusable",
-      `could not read the task records: ${textOf(cause)}`,
-      { cause },
-    );
-  }
-  for (const taskId of names.filter(isTaskId)) {
+  const names = await files.list(root).catch(unusable("could not read the task records"));
+  for (const taskId of names.filter(isTaskId).sort()) {
     try {
       const task = parseTaskRecord(await files.read(join(root, taskId, "task.json")), taskId);
       const status = await files.read(join(root, taskId, "status.json")).catch(ignoreMissing);

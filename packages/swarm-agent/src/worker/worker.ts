@@ -105,8 +105,7 @@ export class Worker {
    * `expectNoOthers`. Call it again and again, and when a Docker Engine is back.
    */
   clearLeftovers(): void {
-    if (!this.#isComplete) return;
-    for (const executor of this.#options.executors) void this.#clearLeftoversOf(executor);
+    if (this.#isComplete) void this.discardUnknown();
   }
 
   /** Whether a task of the node, including one that is being removed, uses the network. */

@@ -25,11 +25,8 @@ export async function provideContainer(engine: EngineClient, plan: ContainerPlan
     throw new ExecutorError("temporary", "the container was removed while it was created");
   }
   assertOwn(container, plan.task.id);
-  for (const { network, config } of endpointsOf(
-    plan.networks,
-    plan.apiMinor,
-    plan.task.spec.networks,
-  )) {
+  const endpoints = endpointsOf(plan.networks, plan.apiMinor, plan.task.spec.networks);
+  for (const { network, config } of endpoints) {
     if (container.networks.includes(network)) continue;
     const body = { Container: container.id, EndpointConfig: config };
     await engine.call("POST", `/networks/${network}/connect`, { body });

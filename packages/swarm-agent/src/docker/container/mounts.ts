@@ -29,17 +29,15 @@ function tmpfsOptionsOf({
  * volume.
  */
 function mountOf(mount: Mount, expand: (text: string) => string): object {
-  const { type, source, target, readOnly } = mount;
+  const { type, source, target, readOnly, bind, volume, tmpfs } = mount;
   return {
     Type: type,
     Source: expand(source),
     Target: expand(target),
     ReadOnly: readOnly,
-    ...(mount.bind === undefined ? {} : { BindOptions: bindOptionsOf(mount.bind) }),
-    ...(mount.volume === undefined ? {} : { VolumeOptions: volumeOptionsOf(mount.volume, expand) }),
-    ...(mount.tmpfs === undefined
-      ? {}
-      : { TmpfsOptions: { SizeBytes: mount.tmpfs.sizeBytes, Mode: mount.tmpfs.mode } }),
+    BindOptions: bind && bindOptionsOf(bind),
+    VolumeOptions: volume && volumeOptionsOf(volume, expand),
+    TmpfsOptions: tmpfs && { SizeBytes: tmpfs.sizeBytes, Mode: tmpfs.mode },
   };
 }
 
@@ -63,8 +61,6 @@ function volumeOptionsOf(
     NoCopy: noCopy,
     Labels: expandAll(labels),
     Subpath: subpath,
-    ...(driver === undefined
-      ? {}
-      : { DriverConfig: { Name: driver.name, Options: expandAll(driver.options) } }),
+    DriverConfig: driver && { Name: driver.name, Options: expandAll(driver.options) },
   };
 }

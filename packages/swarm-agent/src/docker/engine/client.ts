@@ -12,8 +12,8 @@ import {
   SLOW_START_MS,
   STARTS_AT_ONCE_PER_CORE,
 } from "../limits.ts";
-import { createConnection, readBody } from "./connection.ts";
-import type { Connection, Method, SendOptions } from "./connection.ts";
+import { createSender, readBody, type Send } from "./connection.ts";
+import type { Method, SendOptions } from "./connection.ts";
 import { EngineError } from "./errors.ts";
 import { textAt } from "./json.ts";
 
@@ -58,7 +58,7 @@ export interface EngineContext {
 /** Calls the API of a Docker Engine, in the newest version that both sides support. */
 export class EngineClient {
   readonly starts: StartQueue;
-  readonly #connection: Connection;
+  readonly #request: Send;
   readonly #clock: AgentClock;
   /** Ends each running call. */
   readonly #calls = new Set<AbortController>();
@@ -67,7 +67,7 @@ export class EngineClient {
   #failure: EngineError | undefined;
 
   constructor(socketPath: string, clock: AgentClock) {
-    this.#connection = createConnection(socketPath);
+    this.#request = createSender(socketPath);
     this.#clock = clock;
     this.starts = new StartQueue(clock, STARTS_AT_ONCE_PER_CORE * availableParallelism());
   }
@@ -128,7 +128,7 @@ export class EngineClient {
     options: CallOptions & { readonly signal: AbortSignal; readonly inTurn: boolean },
   ): Promise<IncomingMessage> {
     const versioned = `/v1.${await this.apiMinor()}${path}${queryOf(options.query)}`;
-    const response = await this.#connection.send(method, versioned, options);
+    const response = await this.#request(method, versioned, options);
     this.#answers += 1;
     const status = response.statusCode ?? 500;
     if (status < 400) return response;
@@ -136,7 +136,7 @@ export class EngineClient {
   }
 
   async #askPing(signal: AbortSignal): Promise<IncomingMessage> {
-    const response = await this.#connection.send("GET", "/_ping", { signal, inTurn: false });
+    const response = await this.#request("GET", "/_ping", { signal, inTurn: false });
     this.#answers += 1;
     await readBody(response);
     return response;

@@ -20,49 +20,45 @@ export interface SendOptions {
 
 /**
  * HTTP over the Engine's Unix socket. Each call uses a new connection, so that no idle connection can break when the
- * Engine restarts.
+ * Engine restarts. Resolves when the response headers have arrived.
+ * @throws EngineError with status 0, ExecutorError.
  */
-export interface Connection {
-  /** Resolves when the response headers have arrived. @throws EngineError with status 0, ExecutorError. */
-  send(method: Method, path: string, options: SendOptions): Promise<IncomingMessage>;
-}
+export type Send = (method: Method, path: string, options: SendOptions) => Promise<IncomingMessage>;
 
-export function createConnection(socketPath: string): Connection {
+export function createSender(socketPath: string): Send {
   const agent = new Agent({ keepAlive: false, maxSockets: CALLS_AT_ONCE_MAX });
-  return {
-    send: (method, path, { body, archive, upgrade = false, headers, signal, inTurn }) =>
-      new Promise((resolve, reject) => {
-        const content = body === undefined ? undefined : JSON.stringify(body);
-        const outgoing = request({
-          socketPath,
-          method,
-          path,
-          signal,
-          agent: inTurn ? agent : false,
-          headers: {
-            host: "docker",
-            ...(archive === undefined
-              ? contentHeaders(content)
-              : { "content-type": "application/x-tar" }),
-            ...(upgrade ? { connection: "Upgrade", upgrade: "tcp" } : {}),
-            ...headers,
-          },
-        });
-        // In Node 20, an abort at the end of the response fails the socket when the request no longer listens to it.
-        outgoing.once("socket", (socket) => socket.off("error", ignore).on("error", ignore));
-        outgoing.once("response", resolve);
-        outgoing.once("upgrade", (response, socket, head) => {
-          socket.unshift(head);
-          resolve(response);
-        });
-        // Keep this listener: later errors are emitted here too, and also thrown to the reader of the body.
-        outgoing.on("error", (error) =>
-          reject(signal.aborted ? error : unreachable(socketPath, error)),
-        );
-        if (archive === undefined) outgoing.end(content);
-        else pipeline(archive, outgoing).catch(reject);
-      }),
-  };
+  return (method, path, { body, archive, upgrade = false, headers, signal, inTurn }) =>
+    new Promise((resolve, reject) => {
+      const content = body === undefined ? undefined : JSON.stringify(body);
+      const outgoing = request({
+        socketPath,
+        method,
+        path,
+        signal,
+        agent: inTurn ? agent : false,
+        headers: {
+          host: "docker",
+          ...(archive === undefined
+            ? contentHeaders(content)
+            : { "content-type": "application/x-tar" }),
+          ...(upgrade ? { connection: "Upgrade", upgrade: "tcp" } : {}),
+          ...headers,
+        },
+      });
+      // In Node 20, an abort at the end of the response fails the socket when the request no longer listens to it.
+      outgoing.once("socket", (socket) => socket.off("error", ignore).on("error", ignore));
+      outgoing.once("response", resolve);
+      outgoing.once("upgrade", (response, socket, head) => {
+        socket.unshift(head);
+        resolve(response);
+      });
+      // Keep this listener: later errors are emitted here too, and also thrown to the reader of the body.
+      outgoing.on("error", (error) =>
+        reject(signal.aborted ? error : unreachable(socketPath, error)),
+      );
+      if (archive === undefined) outgoing.end(content);
+      else pipeline(archive, outgoing).catch(reject);
+    });
 }
 
 const ignore = (): void => undefined;

@@ -2,7 +2,7 @@
 import { type FileHandle, mkdir, rmdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { CREATE_SUBPATH_LABEL, type Mount, type Task } from "@waggle/swarm-state";
-import { ExecutorError, textOf, unsupported } from "../../errors.ts";
+import { ExecutorError, failAs, textOf, unsupported } from "../../errors.ts";
 import { ignoreMissing, isAccessible, isRoot, runProgram } from "../../internal/system.ts";
 import { expanderOf, type TemplateNode } from "../../internal/templates.ts";
 import { isTaskId } from "../../worker/task-id.ts";
@@ -126,8 +126,7 @@ async function bind(
 }
 
 async function runMount(...args: string[]): Promise<void> {
-  await runProgram("mount", args, { timeoutMs: CALL_TIMEOUT_MS }).catch((cause: unknown) => {
-    const message = `could not mount a subpath of a volume: ${textOf(cause)}`;
-    throw new ExecutorError("start-failed", message, { cause });
-  });
+  await runProgram("mount", args, { timeoutMs: CALL_TIMEOUT_MS }).catch(
+    failAs("start-failed", "could not mount a subpath of a volume"),
+  );
 }

@@ -5,7 +5,7 @@ import type { ResourceAmounts } from "@waggle/swarm-state";
 import { sleep } from "@waggle/swarm-state/internal";
 import { type AgentClock, monotonicMs } from "../../clock.ts";
 import { ExecutorError, failAs, systemCodeOf } from "../../errors.ts";
-import { kill } from "../../internal/system.ts";
+import { kill, readText } from "../../internal/system.ts";
 import { KILLED_POLL_MS, KILL_TIMEOUT_MS } from "../limits.ts";
 import { findHierarchies } from "./hierarchies.ts";
 import type { Hierarchy, HierarchySources, LimitedResource } from "./hierarchies.ts";
@@ -102,7 +102,7 @@ export function enterGroups(groups: readonly string[]): readonly string[] {
 export async function ranOutOfMemory(groups: readonly string[]): Promise<boolean> {
   for (const group of groups) {
     for (const file of ["memory.events", "memory.oom_control"]) {
-      const text = await readFile(join(group, file), "utf8").catch(() => "");
+      const text = await readText(join(group, file));
       if (/^oom_kill [1-9]/m.test(text)) return true;
     }
   }
@@ -137,7 +137,7 @@ async function removeGroup(group: string): Promise<boolean> {
   for (const entry of await readdir(group, { withFileTypes: true })) {
     if (entry.isDirectory()) await removeGroup(join(group, entry.name));
   }
-  const pids = await readFile(join(group, "cgroup.procs"), "utf8").catch(() => "");
+  const pids = await readText(join(group, "cgroup.procs"));
   for (const pid of pids.split("\n").map(Number)) {
     // 0 is a process that this node cannot see.
     if (pid > 1) kill(pid, constants.signals.SIGKILL);

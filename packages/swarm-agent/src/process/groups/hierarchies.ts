@@ -1,7 +1,6 @@
 import { constants } from "node:fs";
-import { readFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
-import { isAccessible } from "../../internal/system.ts";
+import { isAccessible, readText } from "../../internal/system.ts";
 
 /** What control groups can limit. */
 export type LimitedResource = "memory" | "cpu" | "pids";
@@ -114,11 +113,6 @@ function unescapeOctal(text: string): string {
   return text.replaceAll(/\\([0-7]{3})/g, (_, digits: string) =>
     String.fromCharCode(Number.parseInt(digits, 8)),
   );
-}
-
-/** Returns an empty text if the file cannot be read. */
-function readText(path: string): Promise<string> {
-  return readFile(path, "utf8").catch(() => "");
 }
 
 function isWritable(path: string): Promise<boolean> {

@@ -1,11 +1,12 @@
 import { fstatSync, ftruncateSync } from "node:fs";
-import { open, readFile, rename, stat, truncate, writeFile } from "node:fs/promises";
+import { open, rename, stat, truncate, writeFile } from "node:fs/promises";
 import type { FileHandle } from "node:fs/promises";
 import { join } from "node:path";
+import { oneAtATime } from "@waggle/swarm-state/internal";
 import { integer, record } from "@waggle/swarm-state/schema";
 import type { AgentClock } from "../../clock.ts";
 import type { LogLine } from "../../executor.ts";
-import { ignoreMissing } from "../../internal/system.ts";
+import { ignoreMissing, readText } from "../../internal/system.ts";
 import { logTurns } from "../../internal/turns.ts";
 import { LOG_LINE_BYTES_MAX } from "../../limits.ts";
 import {
@@ -91,7 +92,7 @@ export class LogCollector {
   #state: CollectorState | undefined;
   #generation = 0;
   #lastLines: LastLines | undefined;
-  #work: Promise<unknown> = Promise.resolve();
+  readonly #exclusively = oneAtATime();
   #closed = false;
 
   constructor(options: CollectorOptions) {
@@ -170,12 +171,6 @@ export class LogCollector {
 
   get #previousPath(): string {
     return join(this.#options.directory, "previous.jsonl");
-  }
-
-  #exclusively<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#work.then(work);
-    this.#work = done.catch(() => undefined);
-    return done;
   }
 
   /** Copies one part of each stream. Returns the number of lines. */
@@ -291,9 +286,7 @@ export class LogCollector {
   }
 
   async #recover(): Promise<CollectorState> {
-    const text = await readFile(join(this.#options.directory, "state.json"), "utf8").catch(
-      () => "",
-    );
+    const text = await readText(join(this.#options.directory, "state.json"));
     const state = parseCollectorState(text);
     const size = (await stat(this.#currentPath).catch(() => undefined))?.size ?? 0;
     // Lines that were written but not saved in the state will be read again.

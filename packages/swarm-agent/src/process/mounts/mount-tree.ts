@@ -1,6 +1,7 @@
 import { chmod, chown, mkdir, readdir, readlink, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { ExecutorError, textOf } from "../../errors.ts";
+import { textOf } from "../../errors.ts";
+import { startFailed } from "../command.ts";
 import { MIRRORED_ENTRIES_MAX } from "../limits.ts";
 import { quote, type Shell } from "../shell.ts";
 import { isWithin, type ResolvedPath, resolveInRoot } from "./paths.ts";
@@ -80,8 +81,7 @@ export class MountTree {
       }
       if (isOwn) this.#ownFolders.set(point, source);
     } catch (cause) {
-      const message = `starting container failed: could not mount ${target}: ${textOf(cause)}`;
-      throw new ExecutorError("start-failed", message, { cause });
+      throw startFailed(`could not mount ${target}: ${textOf(cause)}`, cause);
     }
   }
 

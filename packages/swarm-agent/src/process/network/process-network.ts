@@ -115,11 +115,9 @@ class NamespaceNetwork implements ProcessNetwork {
   async enter(): Promise<readonly string[]> {
     const { task, path } = this.#options;
     const find = (program: string): Promise<string> => resolveCommand(program, "/", path);
-    const [nsenter, unshare, mount] = [
-      await find("nsenter"),
-      await find("unshare"),
-      await find("mount"),
-    ];
+    const nsenter = await find("nsenter");
+    const unshare = await find("unshare");
+    const mount = await find("mount");
     return [
       ...[nsenter, `--net=${namespaceFile(task.id)}`, "--"],
       // The task sees later mounts of the node, but the node does not see those of the task.
