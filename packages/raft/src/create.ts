@@ -36,7 +36,7 @@ export async function createRaftNode(options: RaftNodeOptions): Promise<RaftNode
       ...(resolved.trace === undefined ? {} : { trace: resolved.trace }),
     });
     const replica = new Replica({ options: resolved, store, core, snapshot });
-    const node = new RaftNodeImpl(replica, { store, transport });
+    const node = new RaftNodeImpl(replica, store, transport);
     if (options.metrics !== undefined) registerGauges(options.metrics, node);
     replica.start();
     await node.listen();

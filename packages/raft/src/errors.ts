@@ -105,3 +105,8 @@ export class RaftNodeError extends Error {
 export function isRaftNodeError(value: unknown): value is RaftNodeError {
   return typeof value === "object" && value !== null && Reflect.get(value, brand) === true;
 }
+
+/** The error for an argument or an option that is not valid. */
+export function invalidArgument(message: string): RaftNodeError {
+  return new RaftNodeError("invalid-argument", message);
+}

@@ -5,7 +5,7 @@ import type { Dial, RaftTransport } from "./transport.ts";
 import type { Metrics } from "./metrics.ts";
 import type { RaftStore } from "@waggle/raft-storage";
 import type { StateMachine } from "./state-machine.ts";
-import { RaftNodeError } from "./errors.ts";
+import { invalidArgument } from "./errors.ts";
 import {
   APPLY_QUEUE_BYTES_MAX_DEFAULT,
   APPLY_QUEUE_ENTRIES_MAX_DEFAULT,
@@ -206,16 +206,10 @@ export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
   }
   const voters = resolved.bootstrap?.voters;
   if (resolved.formerIds.includes(resolved.id)) {
-    throw new RaftNodeError(
-      "invalid-argument",
-      "formerIds contains the id of this node; use a new id for the new group",
-    );
+    throw invalidArgument("formerIds contains the id of this node; use a new id for the new group");
   }
   if (voters !== undefined && !voters.includes(resolved.id)) {
-    throw new RaftNodeError(
-      "invalid-argument",
-      "core.bootstrap.voters must contain the id of this node",
-    );
+    throw invalidArgument("core.bootstrap.voters must contain the id of this node");
   }
   // Registers metrics last, because a registry keeps the names even if the options are invalid.
   return { ...resolved, recorder: new Recorder(resolved, options.metrics) };
@@ -232,7 +226,7 @@ function asked(name: string, option: number | (() => number), minimum: number): 
 export function checkInteger(name: string, value: number, minimum: number, maximum?: number): void {
   if (Number.isSafeInteger(value) && value >= minimum && value <= (maximum ?? Infinity)) return;
   const range = maximum === undefined ? `at least ${minimum}` : `${minimum} to ${maximum}`;
-  throw new RaftNodeError("invalid-argument", `${name} must be an integer: ${range}`);
+  throw invalidArgument(`${name} must be an integer: ${range}`);
 }
 
 /** Election settings of a node. They should be the same on all members. */

@@ -10,7 +10,7 @@ import type {
   StaleRead,
 } from "./node.ts";
 import type { ConfState, NodeId } from "@waggle/raft-core";
-import { type ProposalPlace, RaftNodeError } from "./errors.ts";
+import { invalidArgument, type ProposalPlace, RaftNodeError } from "./errors.ts";
 import type { PeerConnection } from "./network/connection.ts";
 import type { RaftNodeListener } from "./events.ts";
 import type { RaftStore } from "@waggle/raft-storage";
@@ -36,12 +36,6 @@ import { wasRemoved, wasStopped } from "./replica/refusals.ts";
 import { replaceMember } from "./replica/replace-member.ts";
 import { hasSuccessor, transferLeadership } from "./replica/transfer.ts";
 
-/** Resources that the node closes when it stops. */
-interface Owned {
-  readonly store: RaftStore;
-  readonly transport: RaftTransport;
-}
-
 /** Implements {@link RaftNode} with a {@link Replica}. */
 export class RaftNodeImpl implements RaftNode {
   readonly #replica: Replica;
@@ -50,10 +44,11 @@ export class RaftNodeImpl implements RaftNode {
   readonly #leaderWatch: LeaderWatch;
   #stopping: Promise<void> | undefined;
 
-  constructor(replica: Replica, owned: Owned) {
+  /** The node closes `store` and `transport` when it stops. */
+  constructor(replica: Replica, store: RaftStore, transport: RaftTransport) {
     this.#replica = replica;
-    this.#store = owned.store;
-    this.#transport = owned.transport;
+    this.#store = store;
+    this.#transport = transport;
     this.#leaderWatch = new LeaderWatch(replica);
     replica.events.subscribe((event) => {
       if (event.type === "failed") this.#stopping ??= this.#close("failed");
@@ -292,16 +287,12 @@ export class RaftNodeImpl implements RaftNode {
 
 function checkProposal({ byteLength }: Uint8Array): void {
   if (byteLength > 0 && byteLength <= PROPOSAL_BYTES_MAX) return;
-  throw new RaftNodeError(
-    "invalid-argument",
-    `a proposal must have 1 to ${PROPOSAL_BYTES_MAX} bytes, not ${byteLength}`,
-  );
+  throw invalidArgument(`a proposal must have 1 to ${PROPOSAL_BYTES_MAX} bytes, not ${byteLength}`);
 }
 
 function checkContext({ byteLength }: Uint8Array): void {
   if (byteLength <= MEMBER_CONTEXT_BYTES_MAX) return;
-  throw new RaftNodeError(
-    "invalid-argument",
+  throw invalidArgument(
     `the context has ${byteLength} bytes; the limit is ${MEMBER_CONTEXT_BYTES_MAX}`,
   );
 }

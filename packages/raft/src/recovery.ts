@@ -4,7 +4,7 @@ import { type Clock, systemClock } from "./clock.ts";
 import type { Applied } from "./replica/proposals.ts";
 import type { AppliedEntry, StateMachine } from "./state-machine.ts";
 import { confChangeOf } from "@waggle/raft-core/codec";
-import { isRaftNodeError, RaftNodeError } from "./errors.ts";
+import { invalidArgument, isRaftNodeError, RaftNodeError } from "./errors.ts";
 import { RECOVERY_GAP_DEFAULT, RECOVERY_TURN_MS } from "./limits.ts";
 import { checkInteger } from "./options.ts";
 import { EMPTY_STATE_INDEX, restoreNewest } from "./replica/applier.ts";
@@ -201,5 +201,5 @@ async function closing<T>(store: RaftStore, use: () => Promise<T>): Promise<T> {
 }
 
 function invalid(reason: string): RaftNodeError {
-  return new RaftNodeError("invalid-argument", `nothing was written: ${reason}`);
+  return invalidArgument(`nothing was written: ${reason}`);
 }

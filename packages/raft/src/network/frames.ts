@@ -38,7 +38,7 @@ export function encodeHello({ from, to }: Hello): Uint8Array {
 /** @throws RaftNodeError `protocol`. */
 export function decodeHello(frame: Uint8Array): Hello {
   if (frame.byteLength !== HELLO_BYTES || frame[0] !== HELLO_VERSION) {
-    throw new RaftNodeError("protocol", "the first frame is not a hello frame");
+    throw protocolError("the first frame is not a hello frame");
   }
   const view = viewOf(frame);
   return { from: getU64(view, 1) as NodeId, to: getU64(view, 9) as NodeId };
@@ -136,5 +136,10 @@ export function getU64(view: DataView, offset: number): number {
 
 /** The error for an invalid frame. */
 export function malformed(reason: string): RaftNodeError {
-  return new RaftNodeError("protocol", `invalid frame: ${reason}`);
+  return protocolError(`invalid frame: ${reason}`);
+}
+
+/** The error for a peer that violates the protocol. */
+export function protocolError(message: string): RaftNodeError {
+  return new RaftNodeError("protocol", message);
 }

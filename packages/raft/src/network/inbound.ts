@@ -1,11 +1,11 @@
 import type { Message, NodeId } from "@waggle/raft-core";
 import type { PeerConnection } from "./connection.ts";
 import type { ResolvedOptions } from "../options.ts";
-import { RaftNodeError } from "../errors.ts";
 import { INBOUND_CONNECTIONS_MAX, INBOUND_CONNECTIONS_PER_PEER_MAX } from "../limits.ts";
 import { FORWARD_PROTOCOL, RAFT_PROTOCOL, SNAPSHOT_PROTOCOL } from "./connection.ts";
 import { type Offer, serveForwarding } from "./forwarding.ts";
-import { decodeHello, decodeMessages, encodeVerdict, type Hello, type Verdict } from "./frames.ts";
+import { decodeHello, decodeMessages, encodeVerdict, protocolError } from "./frames.ts";
+import type { Hello, Verdict } from "./frames.ts";
 import { firstFrame } from "./peer-link.ts";
 import { SnapshotReceiver, type SnapshotReceiverPorts } from "./snapshot-receiver.ts";
 
@@ -106,8 +106,7 @@ export class Inbound {
   #checkTarget({ to }: Hello): void {
     const { id } = this.#ports.options;
     if (to !== id)
-      throw new RaftNodeError(
-        "protocol",
+      throw protocolError(
         `a peer connected to node ${to}, but this is node ${id}; check the addresses`,
       );
   }
@@ -139,7 +138,7 @@ export class Inbound {
         });
         return;
       default:
-        throw new RaftNodeError("protocol", `unknown protocol ${connection.protocol}`);
+        throw protocolError(`unknown protocol ${connection.protocol}`);
     }
   }
 
@@ -187,8 +186,5 @@ export class Inbound {
 function checkSender({ type, from: name }: Message, from: NodeId): void {
   const mayForward = type === "transfer-leader" || type === "read-index";
   if ((name === from || mayForward) && type !== "snapshot") return;
-  throw new RaftNodeError(
-    "protocol",
-    `node ${from} sent a ${type} message in the name of another node`,
-  );
+  throw protocolError(`node ${from} sent a ${type} message in the name of another node`);
 }

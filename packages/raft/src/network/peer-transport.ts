@@ -3,7 +3,7 @@ import type { NodeId } from "@waggle/raft-core";
 import type { RaftTransport } from "../transport.ts";
 import type { AddressBook } from "./address-book.ts";
 import { type Clock, systemClock } from "../clock.ts";
-import { RaftNodeError } from "../errors.ts";
+import { invalidArgument, RaftNodeError } from "../errors.ts";
 import { ADDRESS_PROTOCOL, AddressExchange } from "./address-exchange.ts";
 
 /** Options of {@link createPeerTransport}. */
@@ -84,7 +84,7 @@ function createBookTransport(options: BookTransportOptions): PeerTransport {
     async listen(onConnection) {
       if (book.get(book.id) === undefined && ["0.0.0.0", "::"].includes(listen.host)) {
         const message = `nobody can dial ${listen.host}; add the address of member ${book.id} to its own book`;
-        throw new RaftNodeError("invalid-argument", message);
+        throw invalidArgument(message);
       }
       await inner.listen?.((connection) => {
         if (connection.protocol === ADDRESS_PROTOCOL) exchange.accept(connection);

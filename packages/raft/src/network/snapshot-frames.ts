@@ -24,13 +24,7 @@ export interface SnapshotOffer {
  * Why a snapshot is refused: another transfer is running, the member knows a later term, the snapshot is too large, the
  * disk is full, the checksum does not match, or the store failed.
  */
-export type SnapshotRefusal =
-  | "busy"
-  | "stale"
-  | "too-large"
-  | "disk-full"
-  | "checksum"
-  | "not-stored";
+export type SnapshotRefusal = (typeof REFUSALS)[number];
 
 /** The receiver's answer. */
 export type SnapshotAnswer =
@@ -43,14 +37,8 @@ const SEND_BYTES = 9;
 const REFUSED = 0;
 const SEND = 1;
 const ACCEPTED = 2;
-const REFUSALS: readonly SnapshotRefusal[] = [
-  "busy",
-  "stale",
-  "too-large",
-  "disk-full",
-  "checksum",
-  "not-stored",
-];
+/** A reason is sent as its position in this list. */
+const REFUSALS = ["busy", "stale", "too-large", "disk-full", "checksum", "not-stored"] as const;
 
 export function encodeSnapshotOffer({ byteLength, message }: SnapshotOffer): Uint8Array {
   const encoded = encodeMessage(message);

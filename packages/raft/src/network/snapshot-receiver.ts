@@ -2,10 +2,10 @@ import type { NodeId, SnapshotMessage, SnapshotMetadata } from "@waggle/raft-cor
 import type { PeerConnection } from "./connection.ts";
 import type { ResolvedOptions } from "../options.ts";
 import type { SnapshotStage } from "@waggle/raft-storage";
-import { RaftNodeError } from "../errors.ts";
 import { isCode } from "../internal/is-code.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
 import { SNAPSHOT_RESUME_MS } from "../limits.ts";
+import { protocolError } from "./frames.ts";
 import {
   decodeSnapshotDigest,
   decodeSnapshotOffer,
@@ -77,7 +77,7 @@ export class SnapshotReceiver {
     try {
       const offer = decodeSnapshotOffer(await nextFrame(frames));
       if (offer.message.from !== from)
-        throw protocol("the sender of the snapshot does not match the connection");
+        throw protocolError("the sender of the snapshot does not match the connection");
       const reason = await this.#answer(offer, { connection, frames, stall });
       if (reason === undefined) {
         await connection.send(encodeSnapshotAnswer({ type: "taken" }));
@@ -158,9 +158,10 @@ export class SnapshotReceiver {
       while (stage.byteLength < byteLength) {
         const chunk = await nextFrame(frames);
         if (chunk.byteLength === 0 || stage.byteLength + chunk.byteLength > byteLength) {
-          throw protocol("the length of the snapshot differs from the offer");
+          throw protocolError("the length of the snapshot differs from the offer");
         }
-        if (transfer.phase === "superseded") throw protocol("a newer transfer replaced this one");
+        if (transfer.phase === "superseded")
+          throw protocolError("a newer transfer replaced this one");
         await stage.write(chunk);
         stall.progressed(chunk.byteLength);
         record.moved(chunk.byteLength);
@@ -194,12 +195,8 @@ export class SnapshotReceiver {
 
 async function nextFrame(frames: Frames): Promise<Uint8Array> {
   const next = await frames.next();
-  if (next.done === true) throw protocol("the snapshot is incomplete");
+  if (next.done === true) throw protocolError("the snapshot is incomplete");
   return next.value;
-}
-
-function protocol(message: string): RaftNodeError {
-  return new RaftNodeError("protocol", message);
 }
 
 // The refusal to send for an error of the store or the sender. Undefined for other errors, which close the connection.

@@ -1,3 +1,4 @@
+import { protocolError } from "./frames.ts";
 import { dialPeer, type LinkPorts } from "./peer-link.ts";
 import type { NodeId, SnapshotMessage } from "@waggle/raft-core";
 import { type PeerConnection, SNAPSHOT_PROTOCOL } from "./connection.ts";
@@ -156,8 +157,7 @@ export class SnapshotSender {
     // Ends every transfer, whatever aborts its signal.
     watch.signal.addEventListener("abort", () => record.end("failed"), { once: true });
     const verdict = nextAnswer(answers).then((again) => {
-      if (again !== undefined)
-        throw new RaftNodeError("protocol", "the peer requested the data twice");
+      if (again !== undefined) throw protocolError("the peer requested the data twice");
     });
     const send = async (frame: Uint8Array): Promise<void> => {
       // If the peer refused and closed the connection, its answer arrives before the close.
@@ -187,8 +187,7 @@ export class SnapshotSender {
  */
 async function nextAnswer(answers: AsyncIterator<Uint8Array>): Promise<number | undefined> {
   const next = await answers.next();
-  if (next.done === true)
-    throw new RaftNodeError("protocol", "the peer closed the connection during the snapshot");
+  if (next.done === true) throw protocolError("the peer closed the connection during the snapshot");
   const answer = decodeSnapshotAnswer(next.value);
   switch (answer.type) {
     case "go-on":

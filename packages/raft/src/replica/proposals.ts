@@ -3,6 +3,7 @@ import type { RaftNodeLimits } from "../options.ts";
 import type { Recorder } from "../telemetry/recorder.ts";
 import { type ProposalPlace, RaftNodeError } from "../errors.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
+import { wasStopped } from "./refusals.ts";
 
 /** The position of an entry in the log. */
 export interface Place extends ProposalPlace {
@@ -169,7 +170,7 @@ export class Proposals {
   stop(): void {
     const waiting = this.#waiting;
     this.#waiting = [];
-    for (const { settle } of waiting) settle(new RaftNodeError("stopped", "the node is stopped"));
+    for (const { settle } of waiting) settle(wasStopped());
     for (const { settle, place } of this.#inFlight.values()) {
       const details = { outcome: "unknown", place } as const;
       settle(new RaftNodeError("stopped-in-flight", "the node stopped", details));

@@ -14,8 +14,7 @@ export function wasStopped(): RaftNodeError {
 /** Converts an error of the core to a RaftNodeError. Rethrows other errors. */
 export function refusalOf(error: unknown): RaftNodeError {
   if (!isRaftError(error)) throw error;
-  const { message } = error;
-  const { details } = error;
+  const { message, details } = error;
   switch (details.code) {
     case "no-leader":
       return new RaftNodeError("not-leader", message, { cause: error });
