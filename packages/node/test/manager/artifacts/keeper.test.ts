@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import { ArtifactKeeper, type KeeperOptions } from "../../../src/manager/artifacts/keeper.ts";
 import { VirtualTime } from "../../../src/testing/time.ts";
-import {  } from "../../support/silent-logger.ts";
 
 test("copies that keep timing out are reported, and do not stop the deletion of unused files", async () => {
   const time = new VirtualTime();
@@ -27,7 +26,7 @@ test("copies that keep timing out are reported, and do not stop the deletion of 
     others: () => [{ nodeId: "other" }],
     conditions: { set: (_source: string, conditions: unknown) => (reported = conditions) },
     clock: { awake: () => time.nowMs, setTimer: time.setTimer.bind(time) },
-    logger: ,
+    logger: { warn: () => undefined },
     signal: new AbortController().signal,
   } as unknown as KeeperOptions);
   await time.advance(200_000);
