@@ -170,6 +170,8 @@ test("what no spec or revision names is deleted after a day, and so is an abando
     run.swarm.suspend(ms);
     await run.advance(610_000);
   };
+  // The leader counts an artifact as unused only from its second check on.
+  await pass(0);
   await pass(0);
   await pass(DAY_MS / 2);
   expect(await run.settle(holds(run.host(1), abandoned.layer))).toBe(true);
