@@ -62,6 +62,8 @@ export class Journal {
     });
     for (const generation of earlier)
       await this.#files.removeFolder(join(this.#folder, String(generation)));
+    // Otherwise a power loss could bring back a removed secret.
+    if (earlier.length > 0) await this.#files.sync?.(this.#folder);
     this.#room = Math.max(size, JOURNAL_CHANGES_CHARS_MIN);
   }
 

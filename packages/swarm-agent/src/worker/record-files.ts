@@ -2,7 +2,7 @@ import { mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs/promises"
 import { join } from "node:path";
 import { AgentError } from "../errors.ts";
 import { diskProblemOf } from "../internal/disk-problem.ts";
-import { writeFileAtomically } from "../internal/system.ts";
+import { syncEntries, writeFileAtomically } from "../internal/system.ts";
 import { TASK_RECORD_BYTES_MAX } from "../limits.ts";
 
 /** The file system for the agent's records of tasks. Paths are absolute. Errors have the `code` of the system. */
@@ -16,6 +16,8 @@ export interface RecordFiles {
   replace(path: string, content: string): Promise<void>;
   /** Removes a folder with its content, if it exists. */
   removeFolder(path: string): Promise<void>;
+  /** Makes the removals in a folder survive a power loss. Default: they may be undone by one. */
+  sync?(folder: string): Promise<void>;
   /**
    * Says why the disk of a folder cannot be written and what to do, e.g. `is full: free some space`. Called every few
    * seconds; must not reject. Without it, the agent reports no condition `disk`.
@@ -32,6 +34,7 @@ export const nodeRecordFiles: RecordFiles = {
   read: readBounded,
   replace: writeFileAtomically,
   removeFolder: (path) => rm(path, { recursive: true, force: true }),
+  sync: syncEntries,
   problemOf: (folder, hadProblem) => diskProblemOf(folder, () => tryWrite(folder), hadProblem),
 };
 
