@@ -1,6 +1,7 @@
-import type { NodeRow, Proof, Server } from "@waggle/node/dashboard";
 import { PROOF_TIMEOUT_MS } from "../limits.ts";
+import type { Proof, Server } from "@waggle/node/dashboard";
 import { linkAt, token } from "../router.ts";
+import { type OtherManager, otherManagers } from "./other-managers.ts";
 import { nodes, server } from "./swarm.ts";
 
 const isHttps = location.protocol === "https:";
@@ -48,27 +49,4 @@ async function originIfUsable(manager: OtherManager, needsLeader: boolean): Prom
   const answer = await askForProof(manager.origin, manager);
   if (answer === undefined || (needsLeader && !answer.hasLeader)) throw new Error("not usable");
   return manager.origin;
-}
-
-interface OtherManager extends Server {
-  readonly origin: string;
-}
-
-/**
- * The dashboards at which the page may continue. On loopback, none has the port of the present manager: if that has stopped,
- * any user may have taken its port, and pass on the proof of another manager.
- * @param page - The page's address. Behind a tunnel, its port is not that of `present`.
- */
-export function otherManagers(
-  nodes: Iterable<Pick<NodeRow, "id" | "dashboardPort" | "dashboardAddress">>,
-  present: Server | undefined,
-  page: Pick<URL, "protocol" | "port">,
-): OtherManager[] {
-  return [...nodes].flatMap(({ id: nodeId, dashboardPort: port, dashboardAddress: address }) => {
-    if (nodeId === present?.nodeId) return [];
-    if (page.protocol === "https:")
-      return address === undefined ? [] : [{ nodeId, port: 0, origin: `https://${address}` }];
-    if (port === undefined || port === present?.port || port === Number(page.port)) return [];
-    return [{ nodeId, port, origin: `http://127.0.0.1:${port}` }];
-  });
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { otherManagers } from "../../../dashboard/src/data/failover.ts";
+import { otherManagers } from "../../../dashboard/src/data/other-managers.ts";
 
 const STOPPED = { nodeId: "a", port: 7377 };
 
