@@ -38,7 +38,11 @@ const coreGlobals = [
   "fetch",
 ].map((name) => ({ name, message: "A core has no platform: take a port or an argument instead." }));
 
-const exportAll = { selector: "ExportAllDeclaration", message: "Name what you export." };
+/** Only files whose every export is public may be exported as a whole. */
+const exportAll = {
+  selector: "ExportAllDeclaration:not([source.value=/^\\.\\x2f(deprecated\\.ts$|types\\x2f)/])",
+  message: "Name what you export.",
+};
 const exportDefault = { selector: "ExportDefaultDeclaration", message: "Named exports only." };
 
 /** The rules that forbid these imports. `no-restricted-imports` does not look at `import()`. */

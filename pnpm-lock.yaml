@@ -154,7 +154,7 @@ importers:
         specifier: 1.0.2
         version: 1.0.2
       '@waggle/client':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../client
       '@waggle/compose':
         specifier: workspace:^
@@ -172,7 +172,7 @@ importers:
         specifier: workspace:^
         version: link:../swarm-manager
       '@waggle/swarm-state':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../swarm-state
       find-my-way:
         specifier: 9.10.1
@@ -222,7 +222,7 @@ importers:
         specifier: workspace:^
         version: link:../client
       '@waggle/engine-api':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../engine-api
       '@waggle/gossip-swim':
         specifier: workspace:^
@@ -246,16 +246,16 @@ importers:
         specifier: workspace:^
         version: link:../simkit
       '@waggle/swarm-agent':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../swarm-agent
       '@waggle/swarm-identity':
         specifier: workspace:^
         version: link:../swarm-identity
       '@waggle/swarm-manager':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../swarm-manager
       '@waggle/swarm-state':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../swarm-state
       '@waggle/transport':
         specifier: workspace:^
@@ -330,7 +330,7 @@ importers:
   packages/swarm-agent:
     dependencies:
       '@waggle/swarm-state':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../swarm-state
       tar-stream:
         specifier: 3.3.0
@@ -349,7 +349,7 @@ importers:
   packages/swarm-manager:
     dependencies:
       '@waggle/swarm-state':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../swarm-state
 
   packages/swarm-state: {}

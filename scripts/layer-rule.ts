@@ -39,6 +39,11 @@ export const layerRule: Rule.RuleModule = {
       const message = `${own.name} may not import ${other.name}, which is not below it: see scripts/layers.ts.`;
       context.report({ node, message });
     };
-    return { ImportDeclaration: check, ExportNamedDeclaration: check, ImportExpression: check };
+    return {
+      ImportDeclaration: check,
+      ExportAllDeclaration: check,
+      ExportNamedDeclaration: check,
+      ImportExpression: check,
+    };
   },
 };

@@ -24,6 +24,7 @@ const node: Layers = [
   "node.ts",
   "maintenance.ts",
   "internal.ts",
+  "deprecated.ts",
   "host.ts",
   "index.ts",
   "testing",
@@ -68,7 +69,8 @@ const manager: Layers = [
   "features/index.ts",
   ["api", "recovery"],
   "manager",
-  ["internal.ts", "deprecated.ts"],
+  "internal.ts",
+  "deprecated.ts",
   "index.ts",
 ];
 

@@ -27,111 +27,19 @@ export type { Certificates } from "./certificates.ts";
 export type { Change } from "./update.ts";
 export type { Users } from "./users.ts";
 export type { WaitOptions } from "./wait.ts";
-export type { AcmeJson, AcmeRequestJson, CertificateJson } from "./types/certificate.ts";
-export type {
-  AvailabilityJson,
-  DriverJson,
-  GenericResourceJson,
-  MetaJson,
-  Optional,
-  TextMap,
-  TlsInfoJson,
-} from "./types/common.ts";
-export type {
-  CheckJson,
-  ExplanationJson,
-  FindingJson,
-  NamedJson,
-  PlanJson,
-  PlanRequestJson,
-  PlannedTaskJson,
-  RebalanceJson,
-} from "./types/diagnosis.ts";
-export type { JobJson, JobRunJson, ScheduleJson } from "./types/job.ts";
-export type {
-  GossipJson,
-  LoadJson,
-  ManagersJson,
-  NodeNameJson,
-  RaftJson,
-  SeriesJson,
-} from "./types/monitoring.ts";
-export type {
-  EventJson,
-  ExecConfigJson,
-  ExecJson,
-  FileJson,
-  FileSpecJson,
-  LocalTaskJson,
-  NetworkJson,
-  NetworkMemberJson,
-  NetworkSpecJson,
-  NodeJson,
-  NodeSpecJson,
-  ServiceJson,
-  StoredServiceSpecJson,
-  SubnetJson,
-  TaskJson,
-  TaskNetworkJson,
-  UpdateStatusJson,
-} from "./types/objects.ts";
-export type { RouteCertificateJson, RouteJson } from "./types/route.ts";
-export type {
-  ContainerSpecJson,
-  EndpointSpecJson,
-  FileTargetJson,
-  MountJson,
-  PortJson,
-  PrivilegesJson,
-  ResourcesJson,
-  ServiceModeJson,
-  ServiceSpecJson,
-  TaskSpecJson,
-  UpdateConfigJson,
-} from "./types/service-spec.ts";
-export type {
-  DeployRequestJson,
-  RevisionFailureJson,
-  RevisionJson,
-  StackChangeJson,
-  StackDataJson,
-  StackDependencyJson,
-  StackJson,
-  StackPlanJson,
-  StackServiceJson,
-  StackServiceStatusJson,
-  StackSpecJson,
-} from "./types/stack.ts";
-export type {
-  ClusterJson,
-  InfoJson,
-  InitRequestJson,
-  JoinRequestJson,
-  MembershipJson,
-  RecoveryJson,
-  RecoveryRequestJson,
-  RestoreJson,
-  SwarmInfoJson,
-  SwarmJson,
-  SwarmSpecJson,
-  VersionJson,
-} from "./types/swarm.ts";
-export type { MeasuredJson, ServiceUsageJson, TaskUsageJson, UsageJson } from "./types/usage.ts";
-export type {
-  InvitationJson,
-  InviteRequestJson,
-  UserJson,
-  UserRequestJson,
-  UserRightsJson,
-  WhoAmIJson,
-} from "./types/user.ts";
-export type {
-  PinnedVolumeJson,
-  VolumeCopyJson,
-  VolumeMoveJson,
-  VolumeNodeJson,
-  WaitingTaskJson,
-} from "./types/volume.ts";
+export type * from "./types/certificate.ts";
+export type * from "./types/common.ts";
+export type * from "./types/diagnosis.ts";
+export type * from "./types/job.ts";
+export type * from "./types/monitoring.ts";
+export type * from "./types/objects.ts";
+export type * from "./types/route.ts";
+export type * from "./types/service-spec.ts";
+export type * from "./types/stack.ts";
+export type * from "./types/swarm.ts";
+export type * from "./types/usage.ts";
+export type * from "./types/user.ts";
+export type * from "./types/volume.ts";
 export type {
   VolumeExportOptions,
   VolumeImportOptions,

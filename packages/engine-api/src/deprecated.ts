@@ -1,10 +1,9 @@
-import * as internal from "./internal.ts";
-
-/** @deprecated Only the dashboard of `@waggle/node` needs it. */
-export const hasStack: typeof internal.hasStack = internal.hasStack;
-
-/** @deprecated Only the dashboard of `@waggle/node` needs it. */
-export const publicError: typeof internal.publicError = internal.publicError;
-
-/** @deprecated Only the dashboard of `@waggle/node` needs it. */
-export const withoutCause: typeof internal.withoutCause = internal.withoutCause;
+// Earlier releases exported these names from the main entry point, so they stay there.
+export {
+  /** @deprecated Internal to Waggle's packages. */
+  hasStack,
+  /** @deprecated Internal to Waggle's packages. */
+  publicError,
+  /** @deprecated Internal to Waggle's packages. */
+  withoutCause,
+} from "./internal.ts";

@@ -3,8 +3,6 @@
  * @packageDocumentation
  */
 export { createEngineApi, type EngineApi } from "./engine-api.ts";
-// eslint-disable-next-line @typescript-eslint/no-deprecated -- released names stay
-export { hasStack, publicError, withoutCause } from "./deprecated.ts";
 export { EngineApiError, isEngineApiError } from "./errors.ts";
 export { createEventHistory, type EventHistory, type EventKinds } from "./history/event-history.ts";
 export { API_VERSION, API_VERSION_MIN } from "./http/api-version.ts";
@@ -151,3 +149,4 @@ export type {
   WaitingTaskJson,
   WhoAmIJson,
 } from "@waggle/client";
+export * from "./deprecated.ts";

@@ -23,33 +23,4 @@ export {
 } from "./system/find-engine.ts";
 export { SYSTEM_DATA_DIRECTORY, sharedSocketOf } from "./system/shared-socket.ts";
 export { isServed } from "./system/socket-path.ts";
-
-// Released names that only the app of Waggle needs. They keep working.
-export {
-  /** @deprecated Only the app of Waggle needs it. */
-  codeOf,
-  /** @deprecated Only the app of Waggle needs it. */
-  connectFailure,
-  /** @deprecated Only the app of Waggle needs it. */
-  type Finding,
-  /** @deprecated Only the app of Waggle needs it. */
-  forwardAbort,
-  /** @deprecated Only the app of Waggle needs it. */
-  type Host,
-  /** @deprecated Only the app of Waggle needs it. */
-  isFreeForTcp,
-  /** @deprecated Only the app of Waggle needs it. */
-  isLoopback,
-  /** @deprecated Only the app of Waggle needs it. */
-  isRoot,
-  /** @deprecated Only the app of Waggle needs it. */
-  LockedPorts,
-  /** @deprecated Only the app of Waggle needs it. */
-  LOOPBACK,
-  /** @deprecated Only the app of Waggle needs it. */
-  messageOf,
-  /** @deprecated Only the app of Waggle needs it. */
-  outsideAddresses,
-  /** @deprecated Only the app of Waggle needs it. */
-  systemDisk,
-} from "./internal.ts";
+export * from "./deprecated.ts";

@@ -1,17 +1,17 @@
-import { hasEnded, RESTART_RECORDED } from "@waggle/swarm-state";
-import { TaskAccessError } from "@waggle/swarm-state";
-import type {
-  DataAccess,
-  ManagerPeer,
-  NodeCondition,
-  NodeDescription,
-  Task,
-  TaskAccess,
-  TaskStatus,
-  TaskUsage,
-  VolumeAccess,
+import {
+  type DataAccess,
+  hasEnded,
+  type ManagerPeer,
+  type NodeCondition,
+  type NodeDescription,
+  type Task,
+  type TaskAccess,
+  TaskAccessError,
+  type TaskStatus,
+  type TaskUsage,
+  type VolumeAccess,
 } from "@waggle/swarm-state";
-import { orTimeout, sleep } from "@waggle/swarm-state/internal";
+import { orTimeout, RESTART_RECORDED, sleep } from "@waggle/swarm-state/internal";
 import type { Agent, AgentStopOptions } from "./agent-interface.ts";
 import { Contact } from "./alone/contact.ts";
 import { type AgentClock, createSystemClock } from "./clock.ts";

@@ -1,4 +1,4 @@
-import { NODE_CONDITIONS_MAX } from "@waggle/swarm-state";
+import { NODE_CONDITIONS_MAX } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { describeNode } from "../src/describe-node.ts";
 import type { Executor, ExecutorDescription } from "../src/index.ts";

@@ -42,7 +42,7 @@ export {
 } from "./loop/planner-loop.ts";
 export type { CallerCall } from "./api/caller.ts";
 export type { ArtifactWrites } from "./features/artifacts/api.ts";
-export { type CertificateView, describeCertificate } from "./features/https/describe.ts";
+export { type CertificateView } from "./features/https/describe.ts";
 export type {
   AcmeRequest,
   CertificateReads,
@@ -51,7 +51,7 @@ export type {
 } from "./features/https/api.ts";
 export type { AcmeAccess, AcmePort, IssuerPort } from "./ports/issuer.ts";
 export type { RouteCertificate, RouteReads, RouteView } from "./features/routes/api.ts";
-export { type OwnCertificate, ownCertificateOf } from "./rules/routes/sites.ts";
+export { type OwnCertificate } from "./rules/routes/sites.ts";
 export { createManager, type Manager } from "./manager/manager.ts";
 export type { FailingWork } from "./loop/reconcilers.ts";
 export type { EndReason, ManagerOptions } from "./manager/options.ts";
@@ -65,7 +65,7 @@ export type {
   SignedCertificate,
 } from "./ports/crypto.ts";
 export type { Applicant, NodeChain } from "./authority/issue.ts";
-export { isKeyOfNode, type ProvenKey } from "./authority/node-key.ts";
+export { type ProvenKey } from "./authority/node-key.ts";
 export type { RootRequest } from "./authority/root-rotation.ts";
 export type { Joiner, JoinService } from "./membership/join-service.ts";
 export { createLocalRaft } from "./manager/local-raft.ts";
@@ -93,9 +93,9 @@ export {
 export { CONTROL_WRITES, type ControlWrite } from "./api/control-methods.ts";
 export { initialiseCluster } from "./membership/initialise-cluster.ts";
 export type { InitialiseClusterOptions } from "./membership/initialise-cluster.ts";
-export { type NewClusterSettings, validateNewCluster } from "./control/validate/cluster.ts";
+export { type NewClusterSettings } from "./control/validate/cluster.ts";
 export { addNode, setManagerMembership, withdrawNode } from "./membership/joining.ts";
-export { otherManagers, recoverCluster } from "./recovery/recover-cluster.ts";
+export { recoverCluster } from "./recovery/recover-cluster.ts";
 export { createRoleReconciler } from "./membership/role-reconciler.ts";
 export type { RoleReconciler, RoleReconcilerOptions } from "./membership/role-reconciler.ts";
 export { PROCESS_IMAGE } from "@waggle/swarm-state";
@@ -157,7 +157,7 @@ export type {
   StackView,
   StackWrites,
 } from "./features/stacks/api.ts";
-export { revisionChanges, type RevisionChange } from "./features/stacks/revision-changes.ts";
+export { type RevisionChange } from "./features/stacks/revision-changes.ts";
 export type {
   VolumeCopyView,
   VolumeListRequest,
@@ -170,3 +170,4 @@ export type {
 } from "./features/volumes/api.ts";
 export type { NewInvitation, UserReads, UserWrites } from "./features/users/api.ts";
 export type { OpenData, OpenVolumes } from "./ports/volumes.ts";
+export * from "./deprecated.ts";

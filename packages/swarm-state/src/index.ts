@@ -9,12 +9,10 @@ export {
   type RetiredRoot,
   type Root,
   type RootRotation,
-  signingRoot,
   type SwarmAuthority,
   type SwarmKeys,
   type UpgradeStage,
 } from "./objects/authority.ts";
-export { CAUSES_SINCE } from "./objects/causes.ts";
 export type { NodeOutage, StopCause, TaskOrigin, UpdateFailure } from "./objects/causes.ts";
 export {
   type Certificate,
@@ -22,17 +20,7 @@ export {
   type CertificateProblem,
   type KeyedCertificate,
 } from "./objects/certificate.ts";
-export {
-  certificateOf,
-  clusterOf,
-  findArtifact,
-  holdersOf,
-  invitedUser,
-  issuersOf,
-  understoodVersion,
-  userWithKey,
-  volumeNamed,
-} from "./lookups.ts";
+export { certificateOf, clusterOf, findArtifact, issuersOf, volumeNamed } from "./lookups.ts";
 export { type AcmeAccount, type Issuers } from "./objects/issuers.ts";
 export { type AddressPool, type Cluster, type ClusterSpec } from "./objects/cluster.ts";
 export type {
@@ -49,7 +37,7 @@ export type {
   NodeTls,
 } from "./objects/node.ts";
 export type { GenericResource } from "./objects/generic-resource.ts";
-export { hostnameOf, offersOverlay } from "./objects/node.ts";
+export { hostnameOf } from "./objects/node.ts";
 export type {
   EndpointSpec,
   GlobalJobMode,
@@ -66,7 +54,6 @@ export type {
   UpdateStatus,
 } from "./objects/service.ts";
 export {
-  CHOSEN_SIGTERM,
   type ContainerSpec,
   type Device,
   type FileReference,
@@ -76,28 +63,17 @@ export {
   type ResourceLimit,
 } from "./objects/container-spec.ts";
 export type { AttachedContainer, Attachment } from "./objects/attachment.ts";
-export {
-  needsCertificate,
-  ROUTE_LABEL,
-  routedPortsOf,
-  routesOf,
-  ROUTES_SINCE,
-  secretsOfRoute,
-} from "./objects/route.ts";
-export type { Route, RouteSecret } from "./objects/route.ts";
-export { isRouteLabel, readRouteLabels, renameRouteSecrets } from "./objects/route-labels.ts";
+export { type Route, ROUTE_LABEL, type RouteSecret, routesOf } from "./objects/route.ts";
 export type { LabelledRoutes, RouteSpec } from "./objects/route-labels.ts";
-export { routePortsOf, ROUTES_FEATURE, SERVE_ROUTES_LABEL } from "./objects/node.ts";
+export { ROUTES_FEATURE, SERVE_ROUTES_LABEL } from "./objects/node.ts";
 export type { RoutePorts } from "./objects/node.ts";
 export type { Site, SiteRoute } from "./session/site.ts";
-export { type TargetPort, targetPortsOf } from "./objects/target-ports.ts";
-export { HOST_ACCESS_FEATURE, needsHostAccess } from "./objects/host-access.ts";
-export { CLIENT_ADDRESS_LABEL, directNetworkOf } from "./objects/client-address.ts";
-export { SCHEDULE_LABEL, SCHEDULES_SINCE } from "./objects/schedule.ts";
-export { isScaledToZero, openRunOf } from "./objects/service.ts";
+export { type TargetPort } from "./objects/target-ports.ts";
+export { HOST_ACCESS_FEATURE } from "./objects/host-access.ts";
+export { CLIENT_ADDRESS_LABEL } from "./objects/client-address.ts";
+export { SCHEDULE_LABEL } from "./objects/schedule.ts";
 export type { JobRun, Schedule, ScheduleSpec, SkippedTimes, TimeSpan } from "./objects/schedule.ts";
-export { CREATE_SUBPATH_LABEL, type Mount } from "./objects/mount.ts";
-export { toStackService } from "./objects/revision.ts";
+export { type Mount } from "./objects/mount.ts";
 export type { Revision, RevisionSpec, StackDependency, StackService } from "./objects/revision.ts";
 export type { Deployment, DeploymentFailure, ServiceProgress, Stack } from "./objects/stack.ts";
 export type { Config, FileContent, Secret } from "./objects/file-content.ts";
@@ -112,14 +88,12 @@ export type {
   TaskSpec,
 } from "./objects/task-spec.ts";
 export {
-  annotationsOf,
   type ContainerStatus,
   type DesiredState,
   hasEnded,
   type KeptVolume,
   type LocalRestarts,
   replicaNumber,
-  shownDesiredState,
   type Task,
   TASK_STATES,
   taskName,
@@ -139,28 +113,10 @@ export type {
   UserAction,
   View,
 } from "./store.ts";
-export { addressesOf, holdsAddresses } from "./objects/address-holders.ts";
+export { type Artifact, type BlobReference, STORED_IMAGES_FEATURE } from "./objects/artifact.ts";
 export {
-  artifactIdOf,
-  artifactsOf,
-  isDigest,
-  STORED_IMAGE_HOST,
-  STORED_IMAGES_FEATURE,
-  storedImageDigest,
-  storedImageName,
-} from "./objects/artifact.ts";
-export type { Artifact, BlobReference } from "./objects/artifact.ts";
-export {
-  ACCUSERS_MAX,
-  BUNDLE_BYTES_MAX,
-  BUNDLE_FILES_MAX,
   FORKS_MAX,
-  HANDLED_SPANS_MAX,
-  HOST_ROUTES_MAX,
   IN_FLIGHT_BYTES_MAX,
-  KEPT_RUNS_MAX,
-  NODE_CONDITIONS_MAX,
-  NODE_VOLUMES_MAX,
   OBJECT_BYTES_MAX,
   SESSION_ITEMS_MAX,
   SESSION_MESSAGE_BYTES_MAX,
@@ -171,35 +127,23 @@ export {
   TRANSACTIONS_IN_FLIGHT_MAX,
   WATCH_EVENTS_MAX,
 } from "./limits.ts";
-export { BUNDLE_MEDIA_TYPE, BUNDLES_FEATURE, bundlesOf } from "./objects/bundle.ts";
-export { ENGINE_PLATFORM_FEATURE, platformFor } from "./objects/engine-platform.ts";
-export { executorFor, imageRepository, PROCESS_IMAGE } from "./objects/executors.ts";
-export { processFeaturesOf, whyNoProcess } from "./objects/process-features.ts";
+export { BUNDLES_FEATURE } from "./objects/bundle.ts";
+export { ENGINE_PLATFORM_FEATURE } from "./objects/engine-platform.ts";
+export { executorFor, type ExecutorName, PROCESS_IMAGE } from "./objects/executors.ts";
 export type { ProcessFeature } from "./objects/process-features.ts";
-export type { ExecutorName } from "./objects/executors.ts";
 export { STATE_VERSION } from "./objects/state-version.ts";
 export {
   addressKey,
   type IndexName,
   jobKey,
-  mountedKey,
   portKey,
   replicaKey,
   STACK_LABEL,
 } from "./tables/index-keys.ts";
 export type { AnnotationSearch } from "./tables/annotation-index.ts";
-export {
-  findFullBlock,
-  findHostRoute,
-  findNetworkIn,
-  hasNodeAddressIn,
-  type HostRouteSearch,
-} from "./tables/subnet-lookups.ts";
-export { indexedView } from "./indexed-view.ts";
+export { type HostRouteSearch } from "./tables/subnet-lookups.ts";
 export { textKeys } from "./tables/text-index.ts";
 export type { HostRoute } from "./objects/node.ts";
-export { conditionsOf } from "./objects/node.ts";
-export { conditionConcerns, limitConditions } from "./objects/node-condition.ts";
 export type { NodeCondition, NodeConditionKind } from "./objects/node-condition.ts";
 export { dependencyKey } from "./session/dependencies.ts";
 export type { Dependency, NetworkMember, NetworkService } from "./session/dependencies.ts";
@@ -220,8 +164,7 @@ export type {
   StatusReport,
   TrustChanged,
 } from "./session/messages.ts";
-export { IDENTITY_IN_USE, CERTIFICATE_NOT_ACCEPTED, RESTART_RECORDED } from "./session/messages.ts";
-export { isSameTrust, type Trust } from "./session/trust.ts";
+export { type Trust } from "./session/trust.ts";
 export { createSwarmStore } from "./create-store.ts";
 export { createLocalProposer } from "./local-proposer.ts";
 export type { LocalProposer, LocalProposerOptions } from "./local-proposer.ts";
@@ -252,8 +195,6 @@ export {
   encodeAgentMessage,
   encodeDispatcherMessage,
 } from "./session/codec.ts";
-export { formatIpv4, macOf, parseIpv4 } from "./objects/ipv4.ts";
-export { formatIpv6, ipv6AddressOf, parseIpv6 } from "./objects/ipv6.ts";
 export {
   type ArchiveOptions,
   type Exec,
@@ -279,32 +220,18 @@ export {
   withTemplates,
 } from "./templates/spec-templates.ts";
 export {
-  EXTERNAL_VOLUME_LABEL,
-  externalSourcesOf,
-  isVolumeName,
-  localSourcesOf,
-  localVolumesOf,
   PIN_VOLUMES_LABEL,
   SHARE_VOLUMES_LABEL,
   type VolumeUser,
 } from "./objects/local-volumes.ts";
-export {
-  dataPathOf,
-  type HostPath,
-  hostPathsOf,
-  pathOfPin,
-  pathsOverlap,
-  pinNamesOf,
-  READ_PATHS_LABEL,
-} from "./objects/host-paths.ts";
-export { isReportedVolume, type NodeVolume, type NodeVolumes } from "./objects/node-volumes.ts";
+export { type HostPath } from "./objects/host-paths.ts";
+export { type NodeVolume, type NodeVolumes } from "./objects/node-volumes.ts";
 export type { DataAccess, DataFacts } from "./data-access.ts";
 export { ROLES } from "./objects/user.ts";
 export type { Caller, Role, User, UserInvitation, UserKey } from "./objects/user.ts";
-export { OWN_DATA_SINCE, volumeId, VOLUME_GROUPS_SINCE, VOLUMES_SINCE } from "./objects/volume.ts";
 export type { Volume, VolumeMove, VolumeReplica } from "./objects/volume.ts";
-export { TAR_BLOCK_BYTES, type TarEntry } from "./tar/header.ts";
-export { type TarVisitor, wholeArchive } from "./tar/scanner.ts";
+export { type TarEntry } from "./tar/header.ts";
+export { type TarVisitor } from "./tar/scanner.ts";
 export {
   VOLUME_FILES_FEATURE,
   type VolumeCopy,
@@ -312,6 +239,7 @@ export {
   type VolumeFiles,
   type VolumeStageOptions,
 } from "./volume-files.ts";
-export { uploadName, VOLUMES_FEATURE } from "./volume-access.ts";
+export { VOLUMES_FEATURE } from "./volume-access.ts";
 export type { VolumeAccess, VolumeFacts, VolumeWriteOptions } from "./volume-access.ts";
-export { type TaskUsage, USAGE_POINTS_MAX, USAGE_STEP_MS, type UsagePoint } from "./task-usage.ts";
+export { type TaskUsage, type UsagePoint } from "./task-usage.ts";
+export * from "./deprecated.ts";

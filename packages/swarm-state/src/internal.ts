@@ -8,3 +8,75 @@ export { Backoff, backoffMs, type BackoffRange } from "./work/backoff.ts";
 export { oneAtATime, orAborted, orTimeout, withResolvers } from "./work/promises.ts";
 export type { Place, Reconciler } from "./work/reconciler.ts";
 export { type Failure, WorkQueue } from "./work/work-queue.ts";
+export { indexedView } from "./indexed-view.ts";
+export {
+  ACCUSERS_MAX,
+  BUNDLE_BYTES_MAX,
+  BUNDLE_FILES_MAX,
+  HANDLED_SPANS_MAX,
+  HOST_ROUTES_MAX,
+  KEPT_RUNS_MAX,
+  NODE_CONDITIONS_MAX,
+  NODE_VOLUMES_MAX,
+} from "./limits.ts";
+export { holdersOf, invitedUser, understoodVersion, userWithKey } from "./lookups.ts";
+export { addressesOf, holdsAddresses } from "./objects/address-holders.ts";
+export {
+  artifactIdOf,
+  artifactsOf,
+  isDigest,
+  STORED_IMAGE_HOST,
+  storedImageDigest,
+  storedImageName,
+} from "./objects/artifact.ts";
+export { signingRoot } from "./objects/authority.ts";
+export { BUNDLE_MEDIA_TYPE, bundlesOf } from "./objects/bundle.ts";
+export { CAUSES_SINCE } from "./objects/causes.ts";
+export { directNetworkOf } from "./objects/client-address.ts";
+export { CHOSEN_SIGTERM } from "./objects/container-spec.ts";
+export { platformFor } from "./objects/engine-platform.ts";
+export { imageRepository } from "./objects/executors.ts";
+export { needsHostAccess } from "./objects/host-access.ts";
+export {
+  dataPathOf,
+  hostPathsOf,
+  pathOfPin,
+  pathsOverlap,
+  pinNamesOf,
+  READ_PATHS_LABEL,
+} from "./objects/host-paths.ts";
+export { formatIpv4, macOf, parseIpv4 } from "./objects/ipv4.ts";
+export { formatIpv6, ipv6AddressOf, parseIpv6 } from "./objects/ipv6.ts";
+export {
+  EXTERNAL_VOLUME_LABEL,
+  externalSourcesOf,
+  isVolumeName,
+  localSourcesOf,
+  localVolumesOf,
+} from "./objects/local-volumes.ts";
+export { CREATE_SUBPATH_LABEL } from "./objects/mount.ts";
+export { conditionConcerns, limitConditions } from "./objects/node-condition.ts";
+export { isReportedVolume } from "./objects/node-volumes.ts";
+export { conditionsOf, offersOverlay, routePortsOf } from "./objects/node.ts";
+export { processFeaturesOf, whyNoProcess } from "./objects/process-features.ts";
+export { toStackService } from "./objects/revision.ts";
+export { isRouteLabel, readRouteLabels, renameRouteSecrets } from "./objects/route-labels.ts";
+export { needsCertificate, routedPortsOf, ROUTES_SINCE, secretsOfRoute } from "./objects/route.ts";
+export { SCHEDULES_SINCE } from "./objects/schedule.ts";
+export { isScaledToZero, openRunOf } from "./objects/service.ts";
+export { targetPortsOf } from "./objects/target-ports.ts";
+export { annotationsOf, shownDesiredState } from "./objects/task.ts";
+export { OWN_DATA_SINCE, volumeId, VOLUME_GROUPS_SINCE, VOLUMES_SINCE } from "./objects/volume.ts";
+export { IDENTITY_IN_USE, CERTIFICATE_NOT_ACCEPTED, RESTART_RECORDED } from "./session/messages.ts";
+export { isSameTrust } from "./session/trust.ts";
+export { mountedKey } from "./tables/index-keys.ts";
+export {
+  findFullBlock,
+  findHostRoute,
+  findNetworkIn,
+  hasNodeAddressIn,
+} from "./tables/subnet-lookups.ts";
+export { TAR_BLOCK_BYTES } from "./tar/header.ts";
+export { wholeArchive } from "./tar/scanner.ts";
+export { USAGE_POINTS_MAX, USAGE_STEP_MS } from "./task-usage.ts";
+export { uploadName } from "./volume-access.ts";

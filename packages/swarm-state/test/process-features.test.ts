@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { defaultTaskSpec, processFeaturesOf } from "../src/index.ts";
+import { defaultTaskSpec } from "../src/index.ts";
+import { processFeaturesOf } from "../src/internal.ts";
 import { containerSpecSchema } from "../src/objects/task-spec.ts";
 
 const settings = { hosts: ["192.0.2.7 db"], dns: { search: ["test"] }, groups: ["audio"] };

@@ -1,11 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import {
-  annotationsOf,
-  createLocalProposer,
-  createSwarmStore,
-  toStackService,
-} from "../src/index.ts";
+import { createLocalProposer, createSwarmStore } from "../src/index.ts";
 import type { Revision, SwarmStore, Task } from "../src/index.ts";
+import { annotationsOf, toStackService } from "../src/internal.ts";
 import { OBJECT_BYTES_MAX } from "../src/limits.ts";
 import { stackServiceSchema } from "../src/schema/index.ts";
 import { clusterDraft, idOf, serviceDraft, taskDraft } from "./objects.ts";

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { type TarEntry, wholeArchive } from "../src/index.ts";
+import type { TarEntry } from "../src/index.ts";
+import { wholeArchive } from "../src/internal.ts";
 
 const END = "\0".repeat(1024);
 

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ControlApi, FullControlApi, ObjectSelection } from "@waggle/swarm-manager";
-import { hostnameOf, shownDesiredState, taskName } from "@waggle/swarm-state";
-import type { Labels, Service, Task } from "@waggle/swarm-state";
+import { hostnameOf, type Labels, type Service, type Task, taskName } from "@waggle/swarm-state";
+import { shownDesiredState } from "@waggle/swarm-state/internal";
 import { matchesLabels, type Named } from "../filters.ts";
 import { type MethodName, METHODS } from "./methods.ts";
 

@@ -1,4 +1,4 @@
-import { isDigest } from "@waggle/swarm-state";
+import { isDigest } from "@waggle/swarm-state/internal";
 import { isRestricted, requireAccess } from "../access/access.ts";
 import { recordRequest } from "../control/audit.ts";
 import { requireControl } from "../control/control.ts";

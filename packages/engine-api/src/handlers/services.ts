@@ -1,11 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { FullControlApi, ServiceView } from "@waggle/swarm-manager";
-import {
-  imageRepository,
-  type NetworkAddress,
-  type Service,
-  type ServiceSpec,
-} from "@waggle/swarm-state";
+import type { NetworkAddress, Service, ServiceSpec } from "@waggle/swarm-state";
+import { imageRepository } from "@waggle/swarm-state/internal";
 import { isRestricted } from "../access/access.ts";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError } from "../errors.ts";

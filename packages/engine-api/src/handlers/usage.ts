@@ -1,7 +1,7 @@
 import type { UsageJson } from "@waggle/client";
 import type { FullControlApi } from "@waggle/swarm-manager";
-import { hostnameOf, STACK_LABEL, USAGE_POINTS_MAX, USAGE_STEP_MS } from "@waggle/swarm-state";
-import type { Node, Task, TaskUsage } from "@waggle/swarm-state";
+import { hostnameOf, type Node, STACK_LABEL, type Task, type TaskUsage } from "@waggle/swarm-state";
+import { USAGE_POINTS_MAX, USAGE_STEP_MS } from "@waggle/swarm-state/internal";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError, messageOf, unimplemented } from "../errors.ts";
 import { type Exchange, json, type Reply } from "../http/exchange.ts";

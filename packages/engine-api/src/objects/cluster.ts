@@ -1,5 +1,6 @@
 import type { ClusterJson, TlsInfoJson } from "@waggle/client";
-import { type Cluster, DEFAULT_ADDRESS_POOL, type NodeTls, signingRoot } from "@waggle/swarm-state";
+import { type Cluster, DEFAULT_ADDRESS_POOL, type NodeTls } from "@waggle/swarm-state";
+import { signingRoot } from "@waggle/swarm-state/internal";
 import { toTime } from "../json/times.ts";
 import { ROOT_WARNING_MS } from "../limits.ts";
 import { writeMeta } from "./meta.ts";

@@ -1,5 +1,6 @@
 import type { NetworkJson, SubnetJson, TaskNetworkJson, TextMap } from "@waggle/client";
-import { ipv6AddressOf, type Network, type NetworkAddress } from "@waggle/swarm-state";
+import type { Network, NetworkAddress } from "@waggle/swarm-state";
+import { ipv6AddressOf } from "@waggle/swarm-state/internal";
 import { toTime } from "../json/times.ts";
 import { writeMeta } from "./meta.ts";
 

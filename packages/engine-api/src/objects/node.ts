@@ -1,7 +1,8 @@
 import type { NodeJson, NodeSpecJson } from "@waggle/client";
 import type { NodeView } from "@waggle/swarm-manager";
-import { conditionsOf, hostnameOf } from "@waggle/swarm-state";
+import { hostnameOf } from "@waggle/swarm-state";
 import type { Availability, NodeDescription, NodeSpec } from "@waggle/swarm-state";
+import { conditionsOf } from "@waggle/swarm-state/internal";
 import type { Codec } from "../json/codec.ts";
 import { field, record, shown } from "../json/record.ts";
 import { invalid, text, textMap, word } from "../json/values.ts";

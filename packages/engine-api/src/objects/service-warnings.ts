@@ -1,4 +1,5 @@
-import { localSourcesOf, PIN_VOLUMES_LABEL, type ServiceSpec } from "@waggle/swarm-state";
+import { PIN_VOLUMES_LABEL, type ServiceSpec } from "@waggle/swarm-state";
+import { localSourcesOf } from "@waggle/swarm-state/internal";
 
 /**
  * Warnings for a valid service that may not do what the user expects. Null if there are none.

@@ -1,5 +1,5 @@
-import { CHOSEN_SIGTERM, DEFAULT_STOP_SIGNAL, executorFor } from "@waggle/swarm-state";
-import type { ServiceSpec } from "@waggle/swarm-state";
+import { DEFAULT_STOP_SIGNAL, executorFor, type ServiceSpec } from "@waggle/swarm-state";
+import { CHOSEN_SIGTERM } from "@waggle/swarm-state/internal";
 import { type Codec, convert } from "../json/codec.ts";
 import { text } from "../json/values.ts";
 

@@ -1,6 +1,7 @@
 import type { LocalTaskJson, TaskJson, TaskSpecJson } from "@waggle/client";
 import type { Network, NetworkAddress, Task, TaskSpec, TaskStatus } from "@waggle/swarm-state";
-import { replicaNumber, shownDesiredState } from "@waggle/swarm-state";
+import { replicaNumber } from "@waggle/swarm-state";
+import { shownDesiredState } from "@waggle/swarm-state/internal";
 import { toTime } from "../json/times.ts";
 import { visibleText } from "../json/visible-text.ts";
 import { portConfig } from "./endpoint-spec.ts";

@@ -1,5 +1,5 @@
-import { defaultTaskSpec, toStackService } from "@waggle/swarm-state";
-import type { ServiceSpec } from "@waggle/swarm-state";
+import { defaultTaskSpec, type ServiceSpec } from "@waggle/swarm-state";
+import { toStackService } from "@waggle/swarm-state/internal";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createSwarmRouter } from "../../src/handlers/all-handlers.ts";
 import { filters } from "../support/engine.ts";

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { artifactIdOf, storedImageName } from "@waggle/swarm-state";
+import { artifactIdOf, storedImageName } from "@waggle/swarm-state/internal";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { RECORDED_REFUSALS_MAX } from "../../src/limits.ts";
 import { call } from "../support/engine.ts";

@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
-import { CHOSEN_SIGTERM, defaultServiceSpec, defaultTaskSpec } from "@waggle/swarm-state";
+import { defaultServiceSpec, defaultTaskSpec } from "@waggle/swarm-state";
+import { CHOSEN_SIGTERM } from "@waggle/swarm-state/internal";
 import { openEngine } from "../support/engine.ts";
 
 test.each([

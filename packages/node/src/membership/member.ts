@@ -1,11 +1,6 @@
 import type { Agent, AgentStopOptions, ArtifactSource } from "@waggle/swarm-agent";
-import {
-  CERTIFICATE_NOT_ACCEPTED,
-  hasEnded,
-  IDENTITY_IN_USE,
-  type ManagerPeer,
-} from "@waggle/swarm-state";
-import { orTimeout } from "@waggle/swarm-state/internal";
+import { hasEnded, type ManagerPeer } from "@waggle/swarm-state";
+import { CERTIFICATE_NOT_ACCEPTED, IDENTITY_IN_USE, orTimeout } from "@waggle/swarm-state/internal";
 import { parseAddress } from "@waggle/transport";
 import { NodeAttachments } from "../protocols/attachments/node-attachments.ts";
 import { createArtifactSource } from "../protocols/blobs/fetch.ts";

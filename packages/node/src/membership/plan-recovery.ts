@@ -1,5 +1,5 @@
 import type { SwarmRecovery } from "@waggle/engine-api";
-import { otherManagers } from "@waggle/swarm-manager";
+import { otherManagers } from "@waggle/swarm-manager/internal";
 import { hostnameOf } from "@waggle/swarm-state";
 import { NodeError } from "../base/errors.ts";
 import { QUORUM_WAIT_MS } from "./limits.ts";

@@ -1,13 +1,13 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { endianness, networkInterfaces } from "node:os";
+import type { HostRoute } from "@waggle/swarm-state";
 import {
   formatIpv4,
   formatIpv6,
   HOST_ROUTES_MAX,
-  type HostRoute,
   parseIpv4,
   parseIpv6,
-} from "@waggle/swarm-state";
+} from "@waggle/swarm-state/internal";
 import { isOwnDevice } from "../base/addresses.ts";
 import { ROUTE_TABLE_BYTES_MAX } from "../task-networks/limits.ts";
 

@@ -1,5 +1,6 @@
 import type { Random } from "@waggle/simkit";
-import { localVolumesOf, type KeptVolume, type Task } from "@waggle/swarm-state";
+import type { KeptVolume, Task } from "@waggle/swarm-state";
+import { localVolumesOf } from "@waggle/swarm-state/internal";
 
 /** How a task behaves, decided when it starts. */
 export interface Fate {

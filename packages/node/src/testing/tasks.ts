@@ -10,7 +10,6 @@ import {
 import type { TaskNetworks } from "@waggle/swarm-agent/docker";
 import type { Random } from "@waggle/simkit";
 import {
-  artifactsOf,
   BUNDLES_FEATURE,
   executorFor,
   VOLUME_FILES_FEATURE,
@@ -18,7 +17,7 @@ import {
   VOLUMES_FEATURE,
   type Task,
 } from "@waggle/swarm-state";
-import { onAbort, sleep } from "@waggle/swarm-state/internal";
+import { artifactsOf, onAbort, sleep } from "@waggle/swarm-state/internal";
 import { messageOf } from "../base/errors.ts";
 import {
   drawFate,

@@ -1,5 +1,6 @@
-import { isReportedVolume, TaskAccessError, uploadName } from "@waggle/swarm-state";
+import { TaskAccessError } from "@waggle/swarm-state";
 import type { NodeVolumes, Task, VolumeAccess, VolumeCopy, VolumeFiles } from "@waggle/swarm-state";
+import { isReportedVolume, uploadName } from "@waggle/swarm-state/internal";
 
 /** Reading or writing one byte takes this long, so that a test can interrupt a small copy. */
 const BYTE_MS = 100;

@@ -1,7 +1,7 @@
 // Images and bundles: from an upload to the managers' disks, and from there to the nodes.
 import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
-import { storedImageName } from "@waggle/swarm-state";
+import { storedImageName } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { DATA_DIRECTORY, type SimulatedHost } from "../../src/testing/host.ts";
 import { type Scenario, startScenario } from "./scenario.ts";

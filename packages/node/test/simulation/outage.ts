@@ -1,5 +1,6 @@
 import type { Random } from "@waggle/simkit";
-import { localVolumesOf, type Task } from "@waggle/swarm-state";
+import type { Task } from "@waggle/swarm-state";
+import { localVolumesOf } from "@waggle/swarm-state/internal";
 import type { SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
 
 const FAULTS = 6;

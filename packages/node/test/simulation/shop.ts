@@ -9,8 +9,8 @@ import {
   PIN_VOLUMES_LABEL,
   SCHEDULE_LABEL,
   type StackService,
-  storedImageName,
 } from "@waggle/swarm-state";
+import { storedImageName } from "@waggle/swarm-state/internal";
 import { networkSpec } from "./service-specs.ts";
 
 export const SHOP = "shop";

@@ -1,7 +1,8 @@
 import { Readable } from "node:stream";
 import type { Random } from "@waggle/simkit";
 import type { FullControlApi } from "@waggle/swarm-manager";
-import { type Node, uploadName, type Volume } from "@waggle/swarm-state";
+import type { Node, Volume } from "@waggle/swarm-state";
+import { uploadName } from "@waggle/swarm-state/internal";
 import { connectVolumes } from "../../src/protocols/volumes/client.ts";
 import type { SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
 import type { DataLedger } from "./data-ledger.ts";

@@ -1,4 +1,5 @@
-import { localVolumesOf, type Task, type TaskStatus } from "@waggle/swarm-state";
+import type { Task, TaskStatus } from "@waggle/swarm-state";
+import { localVolumesOf } from "@waggle/swarm-state/internal";
 
 /**
  * Which tasks start again after a reboot, while no manager can be reached:

@@ -1,7 +1,7 @@
 import { statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type BlobReference, BUNDLES_FEATURE, bundlesOf, isDigest } from "@waggle/swarm-state";
-import type { Mount, Task } from "@waggle/swarm-state";
+import { type BlobReference, BUNDLES_FEATURE, type Mount, type Task } from "@waggle/swarm-state";
+import { bundlesOf, isDigest } from "@waggle/swarm-state/internal";
 import type { ArtifactSource } from "../artifacts.ts";
 import type { AgentClock } from "../clock.ts";
 import { ExecutorError, isExecutorError, textOf, unsupported } from "../errors.ts";

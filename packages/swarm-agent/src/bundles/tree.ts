@@ -12,7 +12,7 @@ import {
   symlink,
 } from "node:fs/promises";
 import { join, posix } from "node:path";
-import { BUNDLE_FILES_MAX } from "@waggle/swarm-state";
+import { BUNDLE_FILES_MAX } from "@waggle/swarm-state/internal";
 import { systemCodeOf, unsupported } from "../errors.ts";
 import type { Owner } from "../files/write-owned.ts";
 import { isRoot } from "../internal/system.ts";

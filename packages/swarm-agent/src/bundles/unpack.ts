@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
-import { BUNDLE_BYTES_MAX, BUNDLE_MEDIA_TYPE, isDigest } from "@waggle/swarm-state";
 import type { BlobReference } from "@waggle/swarm-state";
+import { BUNDLE_BYTES_MAX, BUNDLE_MEDIA_TYPE, isDigest } from "@waggle/swarm-state/internal";
 import { extract } from "tar-stream";
 import { at, listAt, numberAt, textAt } from "../docker/engine/json.ts";
 import { unsupported } from "../errors.ts";

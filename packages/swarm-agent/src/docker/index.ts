@@ -1,9 +1,5 @@
 export { endAbandonedContainers } from "./abandoned.ts";
 export { createDockerExecutor, type DockerExecutor } from "./executor.ts";
-export {
-  /** @deprecated Only `@waggle/node` needs it. */
-  provideSteadySocket,
-} from "../internal.ts";
 
 export type { TaskNetwork, TaskNetworks } from "../task-networks.ts";
 export type { DockerExecutorOptions } from "./options.ts";
@@ -14,3 +10,4 @@ export type {
   PreparedEndpoint,
   WantedEndpoint,
 } from "./attachments/types.ts";
+export * from "./deprecated.ts";

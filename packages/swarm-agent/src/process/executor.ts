@@ -4,12 +4,11 @@ import { join, resolve } from "node:path";
 import {
   executorFor,
   expandPlaceholders,
-  processFeaturesOf,
   taskHostname,
   TEMPLATES_FEATURE,
-  whyNoProcess,
 } from "@waggle/swarm-state";
 import type { ProcessFeature, Task } from "@waggle/swarm-state";
+import { processFeaturesOf, whyNoProcess } from "@waggle/swarm-state/internal";
 import { BundleStore } from "../bundles/bundle-store.ts";
 import { type AgentClock, createSystemClock } from "../clock.ts";
 import { ExecutorError, unsupported } from "../errors.ts";

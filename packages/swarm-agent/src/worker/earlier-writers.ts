@@ -1,14 +1,12 @@
 import { posix } from "node:path";
+import { hasEnded, type Mount, STACK_LABEL, type Task, taskName } from "@waggle/swarm-state";
 import {
   dataPathOf,
-  hasEnded,
-  type Mount,
+  orAborted,
+  orTimeout,
   pathsOverlap,
-  STACK_LABEL,
-  type Task,
-  taskName,
-} from "@waggle/swarm-state";
-import { orAborted, orTimeout, sleep } from "@waggle/swarm-state/internal";
+  sleep,
+} from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import type { Executor, RunningContainer, StepOptions } from "../executor.ts";
 import { expanderOf, type TemplateNode } from "../internal/templates.ts";

@@ -1,4 +1,5 @@
-import { conditionConcerns, type NodeCondition, type Task } from "@waggle/swarm-state";
+import type { NodeCondition, Task } from "@waggle/swarm-state";
+import { conditionConcerns } from "@waggle/swarm-state/internal";
 import { type AgentClock, type AgentTimer, monotonicMs } from "../clock.ts";
 import { ExecutorError, textOf } from "../errors.ts";
 import {

@@ -1,6 +1,5 @@
-import { USAGE_POINTS_MAX, USAGE_STEP_MS } from "@waggle/swarm-state";
 import type { TaskUsage, UsagePoint } from "@waggle/swarm-state";
-import { orTimeout, sleep } from "@waggle/swarm-state/internal";
+import { orTimeout, sleep, USAGE_POINTS_MAX, USAGE_STEP_MS } from "@waggle/swarm-state/internal";
 import { type AgentClock, monotonicMs } from "../clock.ts";
 import type { StepOptions, UsageReading } from "../executor.ts";
 import { repeat } from "../internal/waits.ts";

@@ -1,4 +1,4 @@
-import { RESTART_RECORDED } from "@waggle/swarm-state";
+import { RESTART_RECORDED } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { setup } from "../support/agent.ts";
 import { settle } from "../support/clock.ts";

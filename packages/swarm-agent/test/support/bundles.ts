@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import { BUNDLE_MEDIA_TYPE } from "@waggle/swarm-state";
+import { BUNDLE_MEDIA_TYPE } from "@waggle/swarm-state/internal";
 import { type Header, pack } from "tar-stream";
 import type { ArtifactSource } from "../../src/artifacts.ts";
 

@@ -1,4 +1,5 @@
-import { formatIpv4, holdsAddresses, type Network, type View } from "@waggle/swarm-state";
+import type { Network, View } from "@waggle/swarm-state";
+import { formatIpv4, holdsAddresses } from "@waggle/swarm-state/internal";
 import { contains, parseSubnet, type Subnet } from "./ipv4.ts";
 
 /** Which addresses {@link chooseAddress} must not or should not choose. */

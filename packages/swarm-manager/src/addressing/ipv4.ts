@@ -1,4 +1,4 @@
-import { formatIpv4, parseIpv4 } from "@waggle/swarm-state";
+import { formatIpv4, parseIpv4 } from "@waggle/swarm-state/internal";
 
 /** An IPv4 subnet. Addresses are numbers. */
 export interface Subnet {

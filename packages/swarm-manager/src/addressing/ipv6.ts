@@ -1,4 +1,4 @@
-import { formatIpv6, parseIpv6 } from "@waggle/swarm-state";
+import { formatIpv6, parseIpv6 } from "@waggle/swarm-state/internal";
 import { IPV6_SUBNET_TRIES_MAX } from "./limits.ts";
 
 /** Spreads the tries over all of `fd00::/8`, so that one wide subnet is not in the way of all. */

@@ -1,12 +1,11 @@
+import { SCHEDULE_LABEL, STATE_VERSION } from "@waggle/swarm-state";
+import type { ObjectKind, ServiceSpec, View } from "@waggle/swarm-state";
 import {
   isRouteLabel,
   ROUTES_SINCE,
-  SCHEDULE_LABEL,
   SCHEDULES_SINCE,
-  STATE_VERSION,
   understoodVersion,
-} from "@waggle/swarm-state";
-import type { ObjectKind, ServiceSpec, View } from "@waggle/swarm-state";
+} from "@waggle/swarm-state/internal";
 import { checkParameters } from "../requests.ts";
 import type { DeployRequest } from "../features/stacks/api.ts";
 import { type ControlWrite, WRITE_METHODS } from "./control-methods.ts";

@@ -1,5 +1,6 @@
-import { clusterOf, signingRoot } from "@waggle/swarm-state";
+import { clusterOf } from "@waggle/swarm-state";
 import type { Change, Cluster, Transaction, View } from "@waggle/swarm-state";
+import { signingRoot } from "@waggle/swarm-state/internal";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import type { LeaderContext, LeaderReconciler } from "../loop/reconcilers.ts";
 import type { CryptoPort } from "../ports/crypto.ts";

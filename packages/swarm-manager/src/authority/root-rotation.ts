@@ -1,4 +1,4 @@
-import { signingRoot } from "@waggle/swarm-state";
+import { signingRoot } from "@waggle/swarm-state/internal";
 import type { CertificateAndKey, CryptoPort } from "../ports/crypto.ts";
 import { RETIRED_ROOTS_MAX } from "./limits.ts";
 import type { SecuredCluster } from "./secured-cluster.ts";

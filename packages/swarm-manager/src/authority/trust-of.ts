@@ -1,4 +1,5 @@
-import { type Node, type NodeRole, signingRoot, type Trust, type View } from "@waggle/swarm-state";
+import type { Node, NodeRole, Trust, View } from "@waggle/swarm-state";
+import { signingRoot } from "@waggle/swarm-state/internal";
 import { securedCluster } from "./secured-cluster.ts";
 
 /** The role in a node's next certificate. A demoted node stays a manager until it has left the Raft group. */

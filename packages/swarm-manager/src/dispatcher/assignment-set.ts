@@ -1,12 +1,12 @@
-import {
-  type Assignments,
-  type Dependency,
-  type Node,
-  type NodeDescription,
-  routePortsOf,
-  type Task,
-  type View,
+import type {
+  Assignments,
+  Dependency,
+  Node,
+  NodeDescription,
+  Task,
+  View,
 } from "@waggle/swarm-state";
+import { routePortsOf } from "@waggle/swarm-state/internal";
 import { canJoin } from "../planner/network-needs.ts";
 import { hasRoutes } from "../rules/routes/sites.ts";
 import { SITES } from "./networks/describe.ts";

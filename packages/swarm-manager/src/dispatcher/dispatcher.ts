@@ -1,16 +1,18 @@
 import {
-  CERTIFICATE_NOT_ACCEPTED,
   type ChangeEvent,
-  IDENTITY_IN_USE,
   type ManagerPeer,
   type Node,
   type NodeDescription,
-  RESTART_RECORDED,
   type SessionHello,
   STATE_VERSION,
   type SwarmStore,
   type Trust,
 } from "@waggle/swarm-state";
+import {
+  CERTIFICATE_NOT_ACCEPTED,
+  IDENTITY_IN_USE,
+  RESTART_RECORDED,
+} from "@waggle/swarm-state/internal";
 import type { Turns } from "@waggle/swarm-state/turns";
 import { isKeyOfNode } from "../authority/node-key.ts";
 import { securedCluster, usesOnlyCertificates } from "../authority/secured-cluster.ts";

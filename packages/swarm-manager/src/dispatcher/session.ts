@@ -1,13 +1,14 @@
-import { decodeAgentMessage, isSameTrust } from "@waggle/swarm-state";
-import type {
-  AgentMessage,
-  DispatcherMessage,
-  ManagerPeer,
-  NodeDescription,
-  SessionAccepted,
-  SessionHello,
-  Trust,
+import {
+  type AgentMessage,
+  decodeAgentMessage,
+  type DispatcherMessage,
+  type ManagerPeer,
+  type NodeDescription,
+  type SessionAccepted,
+  type SessionHello,
+  type Trust,
 } from "@waggle/swarm-state";
+import { isSameTrust } from "@waggle/swarm-state/internal";
 import type { Turns } from "@waggle/swarm-state/turns";
 import type { Clock } from "../clock.ts";
 import type { Logger } from "../logger.ts";

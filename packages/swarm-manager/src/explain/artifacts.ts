@@ -1,5 +1,5 @@
-import { artifactsOf, findArtifact, holdersOf, storedImageDigest } from "@waggle/swarm-state";
-import type { Node, Service, View } from "@waggle/swarm-state";
+import { findArtifact, type Node, type Service, type View } from "@waggle/swarm-state";
+import { artifactsOf, holdersOf, storedImageDigest } from "@waggle/swarm-state/internal";
 import { missingCopies } from "../rules/artifact-copies.ts";
 import { DEMOTION_WAIT_MS } from "../rules/limits.ts";
 import { counted, durationText } from "../rules/words.ts";

@@ -1,5 +1,5 @@
-import { conditionsOf } from "@waggle/swarm-state";
 import type { Node, NodeCondition, Service, View } from "@waggle/swarm-state";
+import { conditionsOf } from "@waggle/swarm-state/internal";
 import { NAMED_NODES_MAX } from "../rules/limits.ts";
 import { counted, namedNode, nodeNames } from "../rules/words.ts";
 import { type ExplainContext, problem } from "./context.ts";

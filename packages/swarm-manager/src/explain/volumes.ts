@@ -1,5 +1,6 @@
-import { localVolumesOf, pathOfPin, PIN_VOLUMES_LABEL, volumeNamed } from "@waggle/swarm-state";
+import { PIN_VOLUMES_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { Node, Task, View, Volume, VolumeMove } from "@waggle/swarm-state";
+import { localVolumesOf, pathOfPin } from "@waggle/swarm-state/internal";
 import { byAge } from "../planner/replicas.ts";
 import { isLive, wasAssigned } from "../planner/task-facts.ts";
 import { rivalCopies } from "../planner/volumes/copies.ts";

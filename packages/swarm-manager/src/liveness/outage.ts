@@ -1,4 +1,5 @@
-import { ACCUSERS_MAX, type NodeOutage } from "@waggle/swarm-state";
+import type { NodeOutage } from "@waggle/swarm-state";
+import { ACCUSERS_MAX } from "@waggle/swarm-state/internal";
 import type { Suspicion } from "../ports/gossip.ts";
 
 /** The nodes that took part in a suspicion, as an outage stores them. Nothing if the node refuted it or left. */

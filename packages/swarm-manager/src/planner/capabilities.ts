@@ -1,18 +1,20 @@
 import {
   BUNDLES_FEATURE,
-  bundlesOf,
   CLIENT_ADDRESS_LABEL,
   executorFor,
   HOST_ACCESS_FEATURE,
-  needsHostAccess,
-  offersOverlay,
-  processFeaturesOf,
   ROUTES_FEATURE,
   STORED_IMAGES_FEATURE,
-  storedImageDigest,
   TEMPLATES_FEATURE,
 } from "@waggle/swarm-state";
 import type { Node, ProcessFeature, Service, Task, TaskSpec, View } from "@waggle/swarm-state";
+import {
+  bundlesOf,
+  needsHostAccess,
+  offersOverlay,
+  processFeaturesOf,
+  storedImageDigest,
+} from "@waggle/swarm-state/internal";
 import { type Capability, networkNeeds } from "./network-needs.ts";
 import { networksOf } from "./task-networks.ts";
 import { overlayOrRelay } from "./task-relay.ts";

@@ -1,5 +1,5 @@
-import { CAUSES_SINCE, understoodVersion } from "@waggle/swarm-state";
 import type { StopCause, Task, TaskOrigin, UpdateFailure, View } from "@waggle/swarm-state";
+import { CAUSES_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { UPDATE_ERROR_CHARS_MAX } from "./limits.ts";
 
 /** Returns the cause if the state can store it: all managers must understand it. */

@@ -1,4 +1,5 @@
-import { type Node, parseIpv4, parseIpv6 } from "@waggle/swarm-state";
+import type { Node } from "@waggle/swarm-state";
+import { parseIpv4, parseIpv6 } from "@waggle/swarm-state/internal";
 import { hostOf } from "../addressing/host-of.ts";
 
 /** A placement constraint: a node attribute must, or must not, have a value. */

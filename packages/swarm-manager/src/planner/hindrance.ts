@@ -1,5 +1,5 @@
-import { conditionConcerns, conditionsOf } from "@waggle/swarm-state";
 import type { Node, NodeCondition, Task, TaskSpec, View } from "@waggle/swarm-state";
+import { conditionConcerns, conditionsOf } from "@waggle/swarm-state/internal";
 
 /** The condition of the node that keeps a new task with this spec and these networks from starting there. */
 export function hindranceOn(

@@ -1,5 +1,5 @@
-import { annotationsOf } from "@waggle/swarm-state";
 import type { ObjectDraft, Task, TaskOrigin, TaskState, TaskStatus } from "@waggle/swarm-state";
+import { annotationsOf } from "@waggle/swarm-state/internal";
 import { taskSpecOf } from "../rules/schedules/task-spec.ts";
 import { ifStorable } from "./causes.ts";
 import type { ServiceContext } from "./plan-builder.ts";

@@ -1,5 +1,5 @@
-import { holdsAddresses } from "@waggle/swarm-state";
 import type { Network, NetworkAddress, Node, View } from "@waggle/swarm-state";
+import { holdsAddresses } from "@waggle/swarm-state/internal";
 import { AddressBook } from "./address-book.ts";
 import { NODE_ADDRESS_RETRY_MS } from "./limits.ts";
 import { canJoin } from "./network-needs.ts";

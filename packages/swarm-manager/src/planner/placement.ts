@@ -1,4 +1,5 @@
-import { type Node, platformFor, type TaskSpec } from "@waggle/swarm-state";
+import type { Node, TaskSpec } from "@waggle/swarm-state";
+import { platformFor } from "@waggle/swarm-state/internal";
 import { getOrInsert } from "../internal/maps.ts";
 import { commonArchitecture, createConstraintMatcher } from "./constraints.ts";
 

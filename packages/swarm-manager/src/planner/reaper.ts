@@ -1,12 +1,6 @@
-import {
-  clusterOf,
-  DEFAULT_TASK_HISTORY_LIMIT,
-  hasEnded,
-  KEPT_RUNS_MAX,
-  replicaKey,
-  indexedView,
-} from "@waggle/swarm-state";
+import { clusterOf, DEFAULT_TASK_HISTORY_LIMIT, hasEnded, replicaKey } from "@waggle/swarm-state";
 import type { Service, Task, View } from "@waggle/swarm-state";
+import { KEPT_RUNS_MAX, indexedView } from "@waggle/swarm-state/internal";
 import { NODE_FORGOTTEN_AFTER_MS } from "./limits.ts";
 import { createPlanBuilder, type PlanBuilder } from "./plan-builder.ts";
 import type { ChangedIds, Planner } from "./planner.ts";

@@ -1,4 +1,4 @@
-import { hasEnded, STACK_LABEL, taskStateRank, understoodVersion } from "@waggle/swarm-state";
+import { hasEnded, STACK_LABEL, taskStateRank } from "@waggle/swarm-state";
 import type {
   Node,
   PortConfig,
@@ -8,6 +8,7 @@ import type {
   Task,
   View,
 } from "@waggle/swarm-state";
+import { understoodVersion } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "./placement.ts";
 
 const assignedRank = taskStateRank("assigned");

@@ -1,4 +1,5 @@
-import { type Node, offersOverlay, type Service, type TaskSpec } from "@waggle/swarm-state";
+import type { Node, Service, TaskSpec } from "@waggle/swarm-state";
+import { offersOverlay } from "@waggle/swarm-state/internal";
 
 /** Ids of a task's networks: those of its spec, and the ingress network if its service publishes ports there. */
 export function networksOf(spec: TaskSpec, service: Service | undefined): readonly string[] {

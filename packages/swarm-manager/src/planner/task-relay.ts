@@ -1,5 +1,6 @@
-import { executorFor, offersOverlay, routesOf, targetPortsOf } from "@waggle/swarm-state";
+import { executorFor, routesOf } from "@waggle/swarm-state";
 import type { Node, Service, Task, TaskSpec, View } from "@waggle/swarm-state";
+import { offersOverlay, targetPortsOf } from "@waggle/swarm-state/internal";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import type { Capability } from "./network-needs.ts";
 import { hasPlatform, meetsConstraints } from "./placement.ts";

@@ -1,4 +1,5 @@
-import { pathOfPin, type View, type Volume } from "@waggle/swarm-state";
+import type { View, Volume } from "@waggle/swarm-state";
+import { pathOfPin } from "@waggle/swarm-state/internal";
 import { namedNode, nodeArgument, quoted } from "./words.ts";
 
 /** What a user can do if tasks cannot run on the node of their volume. Each entry is an alternative. */

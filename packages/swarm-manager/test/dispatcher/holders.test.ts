@@ -1,4 +1,5 @@
-import { IDENTITY_IN_USE, type NodeDescription } from "@waggle/swarm-state";
+import type { NodeDescription } from "@waggle/swarm-state";
+import { IDENTITY_IN_USE } from "@waggle/swarm-state/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { createDispatcher, createLeaderService, createNodeMonitor } from "../../src/index.ts";
 import { createFakeGossip } from "../support/fake-gossip.ts";

@@ -1,4 +1,4 @@
-import { artifactIdOf } from "@waggle/swarm-state";
+import { artifactIdOf } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { createRoleReconciler } from "../../src/index.ts";
 import { DEMOTION_WAIT_MS } from "../../src/rules/limits.ts";

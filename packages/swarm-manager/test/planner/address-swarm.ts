@@ -1,4 +1,4 @@
-import { addressesOf, addressKey, holdsAddresses, taskStateRank } from "@waggle/swarm-state";
+import { addressKey, taskStateRank } from "@waggle/swarm-state";
 import type {
   NetworkSpec,
   Node,
@@ -7,8 +7,8 @@ import type {
   Task,
   TaskState,
 } from "@waggle/swarm-state";
-import type { FullControlApi } from "../../src/index.ts";
-import { createControlApi, initialiseCluster } from "../../src/index.ts";
+import { addressesOf, holdsAddresses } from "@waggle/swarm-state/internal";
+import { createControlApi, type FullControlApi, initialiseCluster } from "../../src/index.ts";
 import { writePlan } from "../../src/loop/plan-writer.ts";
 import { PlannerQueue } from "../../src/loop/planner-queue.ts";
 import { createPlanners } from "../../src/planner/create-planners.ts";

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { initialiseCluster, otherManagers, recoverCluster } from "../../src/index.ts";
+import { initialiseCluster, recoverCluster } from "../../src/index.ts";
+import { otherManagers } from "../../src/internal.ts";
 import { rejection } from "../support/control.ts";
 import { create, openStore } from "../support/open-store.ts";
 import { createIds, idOf, managerNode, node, task } from "../support/samples.ts";

@@ -1,5 +1,5 @@
-import { targetPortsOf } from "@waggle/swarm-state";
 import type { Dependency, NetworkMember, Node, Task, View } from "@waggle/swarm-state";
+import { targetPortsOf } from "@waggle/swarm-state/internal";
 
 const ENDED: readonly string[] = [
   "complete",

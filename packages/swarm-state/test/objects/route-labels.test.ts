@@ -1,10 +1,6 @@
 import { expect, test } from "vitest";
-import {
-  defaultTaskSpec,
-  readRouteLabels,
-  renameRouteSecrets,
-  targetPortsOf,
-} from "../../src/index.ts";
+import { defaultTaskSpec } from "../../src/index.ts";
+import { readRouteLabels, renameRouteSecrets, targetPortsOf } from "../../src/internal.ts";
 
 const labelsOf = (keys: Record<string, string>): Record<string, string> =>
   Object.fromEntries(Object.entries(keys).map(([key, value]) => [`waggle.route.${key}`, value]));

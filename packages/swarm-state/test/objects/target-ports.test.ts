@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { defaultTaskSpec, type PortConfig, targetPortsOf } from "../../src/index.ts";
+import { defaultTaskSpec, type PortConfig } from "../../src/index.ts";
+import { targetPortsOf } from "../../src/internal.ts";
 
 function portsOf(env: readonly string[], ...published: readonly Partial<PortConfig>[]): string[] {
   const spec = defaultTaskSpec({ image: "process" });

@@ -1,6 +1,6 @@
 import type { DeployRequest, StackSpec } from "@waggle/swarm-manager";
-import { toStackService } from "@waggle/swarm-state";
 import type { ServiceSpec, StackDependency, StackService } from "@waggle/swarm-state";
+import { toStackService } from "@waggle/swarm-state/internal";
 import { EngineApiError, withContext } from "../../errors.ts";
 import { readJson } from "../../http/body.ts";
 import type { Exchange } from "../../http/exchange.ts";

@@ -1,6 +1,7 @@
 import { posix } from "node:path";
-import { hostnameOf, TaskAccessError, wholeArchive } from "@waggle/swarm-state";
+import { hostnameOf, TaskAccessError } from "@waggle/swarm-state";
 import type { Node, TarEntry, VolumeAccess, VolumeFiles } from "@waggle/swarm-state";
+import { wholeArchive } from "@waggle/swarm-state/internal";
 import { visibleText } from "../../json/visible-text.ts";
 import { VOLUME_EXPORT_HELD_BYTES } from "../../limits.ts";
 

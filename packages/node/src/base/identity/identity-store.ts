@@ -1,4 +1,5 @@
-import { isSameTrust, type Trust } from "@waggle/swarm-state";
+import type { Trust } from "@waggle/swarm-state";
+import { isSameTrust } from "@waggle/swarm-state/internal";
 import type { Clock } from "../clock.ts";
 import { messageOf } from "../errors.ts";
 import { IDENTITY_RETRY_MS } from "../limits.ts";

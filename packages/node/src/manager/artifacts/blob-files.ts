@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { createNodeVfs, type Vfs, type VfsFile } from "@waggle/raft-storage/file";
-import { type BlobReference, isDigest } from "@waggle/swarm-state";
-import { oneAtATime } from "@waggle/swarm-state/internal";
+import type { BlobReference } from "@waggle/swarm-state";
+import { isDigest, oneAtATime } from "@waggle/swarm-state/internal";
 import { codeOf, NodeError } from "../../base/errors.ts";
 import type { Disk } from "../../base/platform.ts";
 import { BLOB_CHUNK_BYTES } from "../../protocols/blobs/limits.ts";

@@ -1,6 +1,6 @@
 import type { FullControlApi } from "@waggle/swarm-manager";
-import { type Artifact, holdersOf, type SwarmStore } from "@waggle/swarm-state";
-import { type Reconciler, WorkQueue } from "@waggle/swarm-state/internal";
+import type { Artifact, SwarmStore } from "@waggle/swarm-state";
+import { holdersOf, type Reconciler, WorkQueue } from "@waggle/swarm-state/internal";
 import { type Clock, queueClock } from "../../base/clock.ts";
 import type { Conditions } from "../../base/conditions.ts";
 import { messageOf } from "../../base/errors.ts";

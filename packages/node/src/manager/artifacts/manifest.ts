@@ -1,4 +1,5 @@
-import { type BlobReference, isDigest } from "@waggle/swarm-state";
+import type { BlobReference } from "@waggle/swarm-state";
+import { isDigest } from "@waggle/swarm-state/internal";
 import * as z from "zod";
 import { NodeError } from "../../base/errors.ts";
 import type { BlobFiles } from "./blob-files.ts";

@@ -1,6 +1,5 @@
 import type { NodeRow, RevisionRow, Rows, ServiceRow, StackRow, TaskRow } from "./protocol.ts";
 import {
-  conditionsOf,
   type Deployment,
   executorFor,
   hasEnded,
@@ -16,6 +15,7 @@ import {
   type Task,
   type View,
 } from "@waggle/swarm-state";
+import { conditionsOf } from "@waggle/swarm-state/internal";
 import { RESTART_WINDOW_MS, ROW_TEXT_LENGTH_MAX } from "./limits.ts";
 
 /** The objects that the page follows. */

@@ -1,14 +1,14 @@
 // What the page of a stack shows besides the live stream. It comes from this manager's state, so it needs no quorum.
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { revisionChanges } from "@waggle/swarm-manager";
+import { revisionChanges } from "@waggle/swarm-manager/internal";
 import {
-  localVolumesOf,
   type Service,
   STACK_LABEL,
   type SwarmStore,
   type View,
   volumeNamed,
 } from "@waggle/swarm-state";
+import { localVolumesOf } from "@waggle/swarm-state/internal";
 import { inBatches } from "./in-batches.ts";
 import type { RevisionDetails, Storage, UsedObject } from "./protocol.ts";
 import { revisionRow } from "./rows.ts";

@@ -1,4 +1,4 @@
-import { describeCertificate, ownCertificateOf } from "@waggle/swarm-manager";
+import { describeCertificate, ownCertificateOf } from "@waggle/swarm-manager/internal";
 import { routesOf, type SwarmStore, type View } from "@waggle/swarm-state";
 import { type Family, gauge, type Sample } from "../../base/registry.ts";
 

@@ -1,12 +1,12 @@
 import {
   clusterOf,
-  conditionsOf,
   hostnameOf,
   type Node,
   type ObjectKind,
   type Service,
   type SwarmStore,
 } from "@waggle/swarm-state";
+import { conditionsOf } from "@waggle/swarm-state/internal";
 import { byLabel, counter, type Family, gauge, type Sample, seconds } from "../../base/registry.ts";
 import { httpsMetrics } from "./https-metrics.ts";
 import { jobMetrics } from "./job-metrics.ts";

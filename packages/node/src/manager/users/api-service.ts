@@ -5,7 +5,7 @@ import type { TLSSocket } from "node:tls";
 import { type EngineApi, EngineApiError, isEngineApiError } from "@waggle/engine-api";
 import { keyHashOf } from "@waggle/swarm-identity";
 import type { UserWrites } from "@waggle/swarm-manager";
-import { invitedUser, userWithKey } from "@waggle/swarm-state";
+import { invitedUser, userWithKey } from "@waggle/swarm-state/internal";
 import { codeOf, messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
 import { UNAUTHENTICATED_HEADER_BYTES_MAX } from "./limits.ts";

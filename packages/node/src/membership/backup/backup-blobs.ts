@@ -1,4 +1,5 @@
-import { type BlobReference, holdersOf, type View } from "@waggle/swarm-state";
+import type { BlobReference, View } from "@waggle/swarm-state";
+import { holdersOf } from "@waggle/swarm-state/internal";
 import type { BlobFiles } from "../../manager/artifacts/blob-files.ts";
 import { damaged } from "./frames.ts";
 

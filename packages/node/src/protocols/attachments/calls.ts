@@ -1,4 +1,5 @@
-import { ControlError, type FullControlApi, isKeyOfNode } from "@waggle/swarm-manager";
+import { ControlError, type FullControlApi } from "@waggle/swarm-manager";
+import { isKeyOfNode } from "@waggle/swarm-manager/internal";
 import type { SwarmStore } from "@waggle/swarm-state";
 import { createServer, type Server } from "@waggle/swarm-state/calls";
 import { attachmentSchema, list } from "@waggle/swarm-state/schema";

@@ -1,4 +1,4 @@
-import { isDigest } from "@waggle/swarm-state";
+import { isDigest } from "@waggle/swarm-state/internal";
 import * as z from "zod";
 
 /*

@@ -1,6 +1,7 @@
-import { isKeyOfNode } from "@waggle/swarm-manager";
-import { artifactsOf, findArtifact, hasEnded } from "@waggle/swarm-state";
+import { isKeyOfNode } from "@waggle/swarm-manager/internal";
+import { findArtifact, hasEnded } from "@waggle/swarm-state";
 import type { BlobReference, SwarmStore, View } from "@waggle/swarm-state";
+import { artifactsOf } from "@waggle/swarm-state/internal";
 import type { Connection } from "@waggle/transport";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf, NodeError } from "../../base/errors.ts";

@@ -1,5 +1,6 @@
 import type { Agent } from "@waggle/swarm-agent";
-import { type DataAccess, isVolumeName, type Node, TaskAccessError } from "@waggle/swarm-state";
+import { type DataAccess, type Node, TaskAccessError } from "@waggle/swarm-state";
+import { isVolumeName } from "@waggle/swarm-state/internal";
 import { createServer } from "@waggle/swarm-state/calls";
 import * as z from "zod";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";

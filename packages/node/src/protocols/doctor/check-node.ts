@@ -1,5 +1,6 @@
 import { BlockList, isIPv4 } from "node:net";
-import { conditionsOf, type Network } from "@waggle/swarm-state";
+import type { Network } from "@waggle/swarm-state";
+import { conditionsOf } from "@waggle/swarm-state/internal";
 import type { Finding } from "../../base/finding.ts";
 import type { CheckedNode } from "./checked-node.ts";
 import { onNode, openDns, openForwarding, provide } from "./fixes.ts";

@@ -1,7 +1,7 @@
 import type { Agent } from "@waggle/swarm-agent";
-import { type Node, type TaskUsage, USAGE_POINTS_MAX } from "@waggle/swarm-state";
+import type { Node, TaskUsage } from "@waggle/swarm-state";
+import { sleep, USAGE_POINTS_MAX } from "@waggle/swarm-state/internal";
 import { createServer } from "@waggle/swarm-state/calls";
-import { sleep } from "@waggle/swarm-state/internal";
 import * as z from "zod";
 import { type Clock, timeoutSignal } from "../../base/clock.ts";
 import { codeOf, NodeError } from "../../base/errors.ts";

@@ -1,4 +1,5 @@
-import { isVolumeName, type VolumeFacts } from "@waggle/swarm-state";
+import type { VolumeFacts } from "@waggle/swarm-state";
+import { isVolumeName } from "@waggle/swarm-state/internal";
 import * as z from "zod";
 
 /*

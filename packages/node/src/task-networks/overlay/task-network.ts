@@ -1,6 +1,7 @@
 import type { NetworkBridge } from "@waggle/host-network";
 import type { TaskNetwork } from "@waggle/swarm-agent/docker";
-import { ipv6AddressOf, type Network } from "@waggle/swarm-state";
+import type { Network } from "@waggle/swarm-state";
+import { ipv6AddressOf } from "@waggle/swarm-state/internal";
 import { hasLastingStandIn } from "./stand-in.ts";
 
 /** What an executor needs to give a task this IPv4 address, and the IPv6 address that belongs to it. */

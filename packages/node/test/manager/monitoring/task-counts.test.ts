@@ -1,12 +1,12 @@
 import fc from "fast-check";
 import {
-  annotationsOf,
   defaultTaskSpec,
   type Service,
   type SwarmStore,
   type Task,
   TASK_STATES,
 } from "@waggle/swarm-state";
+import { annotationsOf } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { swarmMetrics } from "../../../src/manager/monitoring/state-metrics.ts";
 import { countTasks } from "../../../src/manager/monitoring/task-counts.ts";

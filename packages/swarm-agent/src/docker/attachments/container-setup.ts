@@ -1,4 +1,4 @@
-import { macOf } from "@waggle/swarm-state";
+import { macOf } from "@waggle/swarm-state/internal";
 import { textOf } from "../../errors.ts";
 import { ENGINE_RESOLVER } from "../../internal/resolver-file.ts";
 import { runProgram } from "../../internal/system.ts";

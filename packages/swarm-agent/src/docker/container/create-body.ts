@@ -1,5 +1,6 @@
-import { CHOSEN_SIGTERM, DEFAULT_STOP_SIGNAL, macOf } from "@waggle/swarm-state";
+import { DEFAULT_STOP_SIGNAL } from "@waggle/swarm-state";
 import type { ContainerSpec, HealthCheck, Labels, Task } from "@waggle/swarm-state";
+import { CHOSEN_SIGTERM, macOf } from "@waggle/swarm-state/internal";
 import { resourceVariables } from "../../internal/resource-variables.ts";
 import { expanderOf, taskNameOf } from "../../internal/templates.ts";
 import { GRACE_PERIOD_MS_MAX } from "../../limits.ts";

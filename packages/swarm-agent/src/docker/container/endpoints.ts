@@ -1,4 +1,5 @@
-import { macOf, type NetworkReference } from "@waggle/swarm-state";
+import type { NetworkReference } from "@waggle/swarm-state";
+import { macOf } from "@waggle/swarm-state/internal";
 import { inOrder, type TaskNetwork } from "../../task-networks.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
 

@@ -1,7 +1,11 @@
 import { createHash } from "node:crypto";
-import { isReportedVolume, NODE_VOLUMES_MAX, STACK_LABEL } from "@waggle/swarm-state";
-import type { NodeVolume, NodeVolumes } from "@waggle/swarm-state";
-import { forwardAbort, sleep } from "@waggle/swarm-state/internal";
+import { type NodeVolume, type NodeVolumes, STACK_LABEL } from "@waggle/swarm-state";
+import {
+  forwardAbort,
+  isReportedVolume,
+  NODE_VOLUMES_MAX,
+  sleep,
+} from "@waggle/swarm-state/internal";
 import { repeat } from "../../internal/waits.ts";
 import { jsonLines } from "../engine/connection.ts";
 import { labelsOf } from "../engine/container.ts";

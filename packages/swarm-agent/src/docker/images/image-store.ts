@@ -1,5 +1,4 @@
-import { storedImageDigest } from "@waggle/swarm-state";
-import { orAborted } from "@waggle/swarm-state/internal";
+import { orAborted, storedImageDigest } from "@waggle/swarm-state/internal";
 import { textOf } from "../../errors.ts";
 import type { AgentLogger } from "../../events.ts";
 import type { StepOptions } from "../../executor.ts";

@@ -1,4 +1,4 @@
-import { STORED_IMAGE_HOST, storedImageDigest } from "@waggle/swarm-state";
+import { STORED_IMAGE_HOST, storedImageDigest } from "@waggle/swarm-state/internal";
 import type { ArtifactSource } from "../../artifacts.ts";
 import { ExecutorError, textOf } from "../../errors.ts";
 import type { EngineContext } from "../engine/client.ts";

@@ -1,7 +1,8 @@
 // Engines before API 1.45 cannot mount a part of a volume, and none creates a missing one. So the agent does both.
 import { type FileHandle, mkdir, rmdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { CREATE_SUBPATH_LABEL, type Mount, type Task } from "@waggle/swarm-state";
+import type { Mount, Task } from "@waggle/swarm-state";
+import { CREATE_SUBPATH_LABEL } from "@waggle/swarm-state/internal";
 import { ExecutorError, failAs, textOf, unsupported } from "../../errors.ts";
 import { ignoreMissing, isAccessible, isRoot, runProgram } from "../../internal/system.ts";
 import { expanderOf, type TemplateNode } from "../../internal/templates.ts";

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { lstat, opendir, readlink } from "node:fs/promises";
-import { TAR_BLOCK_BYTES, type TarEntry, type TarVisitor, wholeArchive } from "@waggle/swarm-state";
+import type { TarEntry, TarVisitor } from "@waggle/swarm-state";
+import { TAR_BLOCK_BYTES, wholeArchive } from "@waggle/swarm-state/internal";
 import { VOLUME_CHECKSUM_STEP_BYTES } from "../limits.ts";
 import { packFolder } from "./tar.ts";
 

@@ -1,6 +1,6 @@
-import { TaskAccessError, uploadName, wholeArchive } from "@waggle/swarm-state";
+import { TaskAccessError } from "@waggle/swarm-state";
 import type { VolumeAccess, VolumeFacts, VolumeWriteOptions } from "@waggle/swarm-state";
-import { orAborted } from "@waggle/swarm-state/internal";
+import { orAborted, uploadName, wholeArchive } from "@waggle/swarm-state/internal";
 import type { EngineClient } from "../engine/client.ts";
 import { cutOff, readBody } from "../engine/connection.ts";
 import { labelsOf } from "../engine/container.ts";

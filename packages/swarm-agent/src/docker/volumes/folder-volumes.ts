@@ -1,7 +1,7 @@
 import { chmod, mkdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { TaskAccessError, uploadName } from "@waggle/swarm-state";
-import type { VolumeFiles, VolumeStageOptions } from "@waggle/swarm-state";
+import { TaskAccessError, type VolumeFiles, type VolumeStageOptions } from "@waggle/swarm-state";
+import { uploadName } from "@waggle/swarm-state/internal";
 import { isRoot } from "../../internal/system.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { listAt, textAt } from "../engine/json.ts";

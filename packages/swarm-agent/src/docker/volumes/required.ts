@@ -1,4 +1,5 @@
-import { externalSourcesOf, type Task, TaskAccessError } from "@waggle/swarm-state";
+import { type Task, TaskAccessError } from "@waggle/swarm-state";
+import { externalSourcesOf } from "@waggle/swarm-state/internal";
 import { ExecutorError } from "../../errors.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { ignoring } from "../engine/containers.ts";

@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { pipeline } from "node:stream/promises";
-import { type TarEntry, TaskAccessError, wholeArchive } from "@waggle/swarm-state";
+import { type TarEntry, TaskAccessError } from "@waggle/swarm-state";
+import { wholeArchive } from "@waggle/swarm-state/internal";
 import { VOLUME_TAR_OUTPUT_MAX } from "../limits.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { join, resolve } from "node:path";
-import { processFeaturesOf } from "@waggle/swarm-state";
+import { processFeaturesOf } from "@waggle/swarm-state/internal";
 import type { StepOptions } from "../../executor.ts";
 import { SECRETS_FOLDER, referencedFiles } from "../../files/referenced-files.ts";
 import { expanderOf } from "../../internal/templates.ts";

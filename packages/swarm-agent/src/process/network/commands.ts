@@ -1,4 +1,5 @@
-import { type ContainerSpec, macOf } from "@waggle/swarm-state";
+import type { ContainerSpec } from "@waggle/swarm-state";
+import { macOf } from "@waggle/swarm-state/internal";
 import { resolverSettingsOf, resolverText } from "../../internal/resolver-file.ts";
 import type { TaskNetwork } from "../../task-networks.ts";
 

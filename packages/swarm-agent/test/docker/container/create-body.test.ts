@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { CHOSEN_SIGTERM, defaultTaskSpec } from "@waggle/swarm-state";
-import type { ContainerSpec, Task } from "@waggle/swarm-state";
+import { type ContainerSpec, defaultTaskSpec, type Task } from "@waggle/swarm-state";
+import { CHOSEN_SIGTERM } from "@waggle/swarm-state/internal";
 import { createBodyOf } from "../../../src/docker/container/create-body.ts";
 import type { ContainerPlan } from "../../../src/docker/container/host-config.ts";
 import { checkEngineVersion } from "../../../src/docker/container/prepare.ts";

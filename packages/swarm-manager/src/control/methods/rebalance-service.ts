@@ -1,5 +1,5 @@
-import { localVolumesOf } from "@waggle/swarm-state";
 import type { Service, SwarmStore, Transaction, View } from "@waggle/swarm-state";
+import { localVolumesOf } from "@waggle/swarm-state/internal";
 import { flag, integer, list, record } from "@waggle/swarm-state/schema";
 import { createTurns } from "../../clock.ts";
 import { invalid, precondition } from "../../errors.ts";

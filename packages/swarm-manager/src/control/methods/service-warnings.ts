@@ -1,5 +1,5 @@
-import { executorFor, readRouteLabels, targetPortsOf } from "@waggle/swarm-state";
-import type { ProcessFeature, ServiceSpec, View } from "@waggle/swarm-state";
+import { executorFor, type ProcessFeature, type ServiceSpec, type View } from "@waggle/swarm-state";
+import { readRouteLabels, targetPortsOf } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "../../planner/placement.ts";
 import { canUseRelay, fitsOverlayNode } from "../../planner/task-relay.ts";
 import { templateWarnings } from "../validate/templates.ts";

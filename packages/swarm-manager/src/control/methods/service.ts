@@ -1,4 +1,3 @@
-import { readRouteLabels, targetPortsOf } from "@waggle/swarm-state";
 import type {
   ContainerSpec,
   Service,
@@ -7,6 +6,7 @@ import type {
   Transaction,
   UpdateStatus,
 } from "@waggle/swarm-state";
+import { readRouteLabels, targetPortsOf } from "@waggle/swarm-state/internal";
 import {
   flag,
   integer,

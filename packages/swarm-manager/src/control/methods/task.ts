@@ -1,6 +1,6 @@
-import { isStoreError, shownDesiredState, taskName } from "@waggle/swarm-state";
+import { isStoreError, taskName } from "@waggle/swarm-state";
 import type { StateFork, SwarmStore, Task, View } from "@waggle/swarm-state";
-import { oneAtATime } from "@waggle/swarm-state/internal";
+import { oneAtATime, shownDesiredState } from "@waggle/swarm-state/internal";
 import { type Clock, nextTurn } from "../../clock.ts";
 import { isInCurrentRun } from "../../planner/replicas.ts";
 import { isTaskDirty } from "../../planner/task-dirt.ts";

@@ -1,4 +1,5 @@
-import { type NetworkSpec, parseIpv4 } from "@waggle/swarm-state";
+import type { NetworkSpec } from "@waggle/swarm-state";
+import { parseIpv4 } from "@waggle/swarm-state/internal";
 import { contains, parseSubnet } from "../../addressing/ipv4.ts";
 import { reservedRangeIn } from "../../addressing/reserved-ranges.ts";
 import { invalid } from "../../errors.ts";

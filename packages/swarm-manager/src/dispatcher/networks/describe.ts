@@ -1,24 +1,26 @@
 import {
   CLIENT_ADDRESS_LABEL,
-  directNetworkOf,
-  holdsAddresses,
   type Network,
   type NetworkAddress,
   type NetworkMember,
   type NetworkService,
   type Node,
   type NodeDescription,
-  routedPortsOf,
   routesOf,
   type Service,
   type Site,
   type SwarmObject,
-  targetPortsOf,
   type Task,
   taskHostname,
   taskName,
   type View,
 } from "@waggle/swarm-state";
+import {
+  directNetworkOf,
+  holdsAddresses,
+  routedPortsOf,
+  targetPortsOf,
+} from "@waggle/swarm-state/internal";
 import { isDnsName } from "../../addressing/dns-name.ts";
 import { hostOf } from "../../addressing/host-of.ts";
 import { getOrInsert } from "../../internal/maps.ts";

@@ -1,4 +1,5 @@
-import { holdsAddresses, type Node, type Task, type View } from "@waggle/swarm-state";
+import type { Node, Task, View } from "@waggle/swarm-state";
+import { holdsAddresses } from "@waggle/swarm-state/internal";
 import { addCount } from "../../internal/maps.ts";
 import { hasOverlay } from "../../planner/task-networks.ts";
 

@@ -1,5 +1,5 @@
-import { artifactIdOf, findArtifact, holdersOf, understoodVersion } from "@waggle/swarm-state";
-import type { Transaction } from "@waggle/swarm-state";
+import { findArtifact, type Transaction } from "@waggle/swarm-state";
+import { artifactIdOf, holdersOf, understoodVersion } from "@waggle/swarm-state/internal";
 import { blobReferenceSchema, digestSchema, flag, list, record } from "@waggle/swarm-state/schema";
 import { managersTooOld } from "../../control/managers-too-old.ts";
 import type { WriteMethods } from "../../control/method.ts";

@@ -1,5 +1,5 @@
-import { needsCertificate, routesOf } from "@waggle/swarm-state";
-import type { Route, Service, View } from "@waggle/swarm-state";
+import { type Route, routesOf, type Service, type View } from "@waggle/swarm-state";
+import { needsCertificate } from "@waggle/swarm-state/internal";
 
 /** Reserved by RFC 6761, RFC 6762, RFC 8375 and ICANN; `lan` by custom. A number at the end makes an IP address. */
 const PRIVATE_END = /\.(localhost|local|internal|lan|home\.arpa|test|example|invalid|\d+)$/;

@@ -1,4 +1,5 @@
-import { readRouteLabels, routesOf, type Service, type View } from "@waggle/swarm-state";
+import { routesOf, type Service, type View } from "@waggle/swarm-state";
+import { readRouteLabels } from "@waggle/swarm-state/internal";
 import { type ExplainContext, info, problem } from "../../explain/context.ts";
 import type { Finding } from "../../explain/explanation.ts";
 import { OWN_CERTIFICATE_WARNING_MS } from "../../explain/limits.ts";

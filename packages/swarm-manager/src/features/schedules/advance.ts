@@ -1,4 +1,5 @@
-import { isScaledToZero, openRunOf, type View } from "@waggle/swarm-state";
+import type { View } from "@waggle/swarm-state";
+import { isScaledToZero, openRunOf } from "@waggle/swarm-state/internal";
 import { SHOWN_ERROR_CHARS_MAX } from "../../rules/limits.ts";
 import { endRun, skipTimes, startRun, withSchedule } from "../../rules/schedules/runs.ts";
 import type { Moment, ScheduledJob } from "../../rules/schedules/runs.ts";

@@ -1,5 +1,5 @@
-import { isScaledToZero, openRunOf, STACK_LABEL } from "@waggle/swarm-state";
-import type { JobRun, View } from "@waggle/swarm-state";
+import { type JobRun, STACK_LABEL, type View } from "@waggle/swarm-state";
+import { isScaledToZero, openRunOf } from "@waggle/swarm-state/internal";
 import { flag, jobRunSchema, record } from "@waggle/swarm-state/schema";
 import { requireOwner } from "../../rules/ownership.ts";
 import { createTurns } from "../../clock.ts";
@@ -13,11 +13,11 @@ import { LISTED_RUN_TASKS_MAX } from "./limits.ts";
 import {
   isScheduledJob,
   nextRun,
+  type ScheduledJob,
   scheduledJobs,
   SKIP_REASONS,
   startRun,
 } from "../../rules/schedules/runs.ts";
-import type { ScheduledJob } from "../../rules/schedules/runs.ts";
 import type { ReadMethods, WriteMethods } from "../../control/method.ts";
 
 export const jobReads: ReadMethods<JobReads> = {

@@ -1,5 +1,5 @@
-import { STACK_LABEL, understoodVersion } from "@waggle/swarm-state";
-import type { Deployment, Stack, Transaction } from "@waggle/swarm-state";
+import { type Deployment, type Stack, STACK_LABEL, type Transaction } from "@waggle/swarm-state";
+import { understoodVersion } from "@waggle/swarm-state/internal";
 import { cancelJobs } from "./earlier-jobs.ts";
 import { firstProgress } from "./first-progress.ts";
 import { DEPLOYMENTS_KEPT } from "./limits.ts";

@@ -1,5 +1,5 @@
-import { isRouteLabel, readRouteLabels } from "@waggle/swarm-state";
 import type { PortConfig, Route, ServiceMode, StackService, View } from "@waggle/swarm-state";
+import { isRouteLabel, readRouteLabels } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { givenName } from "./files.ts";
 import { FILE_KINDS } from "../../rules/stack-members.ts";

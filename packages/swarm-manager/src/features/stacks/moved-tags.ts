@@ -1,5 +1,5 @@
-import { storedImageDigest } from "@waggle/swarm-state";
 import type { RevisionSpec, ServiceSpec, View } from "@waggle/swarm-state";
+import { storedImageDigest } from "@waggle/swarm-state/internal";
 import { isJob } from "../../control/methods/service.ts";
 import { ownVolumesOf } from "../../planner/volumes/own-data.ts";
 

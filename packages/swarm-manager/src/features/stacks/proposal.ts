@@ -1,5 +1,5 @@
-import { imageRepository, renameRouteSecrets, toStackService } from "@waggle/swarm-state";
 import type { Deployment, RevisionSpec, Service, StackService, View } from "@waggle/swarm-state";
+import { imageRepository, renameRouteSecrets, toStackService } from "@waggle/swarm-state/internal";
 import { list, networkSpecSchema, stackServiceSchema } from "@waggle/swarm-state/schema";
 import { validateName } from "../../control/validate/values.ts";
 import { validateNetwork } from "../../control/validate/network.ts";

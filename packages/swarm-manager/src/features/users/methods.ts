@@ -1,5 +1,6 @@
-import { invitedUser, ROLES, understoodVersion, userWithKey } from "@waggle/swarm-state";
+import { ROLES } from "@waggle/swarm-state";
 import type { Caller, Transaction, User, UserInvitation, View } from "@waggle/swarm-state";
+import { invitedUser, understoodVersion, userWithKey } from "@waggle/swarm-state/internal";
 import {
   flag,
   list,

@@ -1,14 +1,13 @@
+import { hasEnded, volumeNamed } from "@waggle/swarm-state";
+import type { Transaction, View, Volume, VolumeMove } from "@waggle/swarm-state";
 import {
-  hasEnded,
   isVolumeName,
   pathOfPin,
   understoodVersion,
   uploadName,
   VOLUME_GROUPS_SINCE,
   volumeId,
-  volumeNamed,
-} from "@waggle/swarm-state";
-import type { Transaction, View, Volume, VolumeMove } from "@waggle/swarm-state";
+} from "@waggle/swarm-state/internal";
 import { invalid, precondition } from "../../errors.ts";
 import { byAge } from "../../planner/replicas.ts";
 import { isLive } from "../../planner/task-facts.ts";

@@ -1,4 +1,5 @@
-import { type Transaction, understoodVersion, VOLUME_GROUPS_SINCE } from "@waggle/swarm-state";
+import type { Transaction } from "@waggle/swarm-state";
+import { understoodVersion, VOLUME_GROUPS_SINCE } from "@waggle/swarm-state/internal";
 import { choiceOfCopies } from "../../rules/volume-advice.ts";
 import { namedNode } from "../../rules/words.ts";
 import { movingVolumes } from "./moving.ts";

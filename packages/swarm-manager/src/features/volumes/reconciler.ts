@@ -1,6 +1,5 @@
-import { TaskAccessError, uploadName, volumeNamed } from "@waggle/swarm-state";
-import type { Change, View } from "@waggle/swarm-state";
-import { forwardAbort, withDeadline } from "@waggle/swarm-state/internal";
+import { type Change, TaskAccessError, type View, volumeNamed } from "@waggle/swarm-state";
+import { forwardAbort, uploadName, withDeadline } from "@waggle/swarm-state/internal";
 import type { Logger } from "../../logger.ts";
 import type { LeaderContext, LeaderReconciler, Subject } from "../../loop/reconcilers.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";

@@ -1,6 +1,6 @@
-import { hasEnded, pathOfPin, TaskAccessError, volumeNamed } from "@waggle/swarm-state";
+import { hasEnded, TaskAccessError, volumeNamed } from "@waggle/swarm-state";
 import type { Node, Transaction, View } from "@waggle/swarm-state";
-import { withDeadline } from "@waggle/swarm-state/internal";
+import { pathOfPin, withDeadline } from "@waggle/swarm-state/internal";
 import type { ControlContext } from "../../control/method.ts";
 import { ControlError, precondition } from "../../errors.ts";
 import { wasAssigned } from "../../planner/task-facts.ts";

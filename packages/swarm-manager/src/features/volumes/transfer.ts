@@ -1,5 +1,5 @@
-import { uploadName } from "@waggle/swarm-state";
 import type { VolumeAccess, VolumeFacts, VolumeFiles, VolumeMove } from "@waggle/swarm-state";
+import { uploadName } from "@waggle/swarm-state/internal";
 import { failed, type MovingVolume } from "./moving.ts";
 
 /** What a transfer needs of its attempt. */

@@ -1,5 +1,6 @@
-import { localSourcesOf, volumeNamed } from "@waggle/swarm-state";
+import { volumeNamed } from "@waggle/swarm-state";
 import type { Service, View, Volume, VolumeUser } from "@waggle/swarm-state";
+import { localSourcesOf } from "@waggle/swarm-state/internal";
 import { isLive } from "../../planner/task-facts.ts";
 import { keptVolumesFor } from "../../planner/volumes/own-data.ts";
 import { isPlacedByPins, pinnedVolumesOf, usersOf } from "../../planner/volumes/pins.ts";

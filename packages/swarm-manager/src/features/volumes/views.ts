@@ -1,12 +1,6 @@
-import {
-  hasEnded,
-  mountedKey,
-  pathOfPin,
-  replicaKey,
-  volumeId,
-  volumeNamed,
-} from "@waggle/swarm-state";
+import { hasEnded, replicaKey, volumeNamed } from "@waggle/swarm-state";
 import type { Node, Service, Task, View, Volume } from "@waggle/swarm-state";
+import { mountedKey, pathOfPin, volumeId } from "@waggle/swarm-state/internal";
 import { byAge, type ReplicaName } from "../../planner/replicas.ts";
 import { isLive } from "../../planner/task-facts.ts";
 import { copiesOf, wouldReport } from "../../planner/volumes/copies.ts";

@@ -1,4 +1,5 @@
-import { openRunOf, type Service } from "@waggle/swarm-state";
+import type { Service } from "@waggle/swarm-state";
+import { openRunOf } from "@waggle/swarm-state/internal";
 import { isResult, type Replica } from "../replicas.ts";
 import type { Decision, Mode } from "./mode.ts";
 

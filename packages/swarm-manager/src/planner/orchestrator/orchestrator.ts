@@ -1,5 +1,5 @@
-import { hasEnded, indexedView } from "@waggle/swarm-state";
-import type { Service, StopCause, Task, View } from "@waggle/swarm-state";
+import { hasEnded, type Service, type StopCause, type Task, type View } from "@waggle/swarm-state";
+import { indexedView } from "@waggle/swarm-state/internal";
 import { groupBy } from "../../internal/maps.ts";
 import { isBetweenRuns } from "../../rules/schedules/runs.ts";
 import { modeOf } from "../modes/mode-of.ts";

@@ -1,4 +1,5 @@
-import { hasEnded, indexedView, type Task, type View } from "@waggle/swarm-state";
+import { hasEnded, type Task, type View } from "@waggle/swarm-state";
+import { indexedView } from "@waggle/swarm-state/internal";
 import { AddressBook } from "../address-book.ts";
 import { claimUnits } from "../generic-resources.ts";
 import {

@@ -1,4 +1,5 @@
-import { hasEnded, localSourcesOf, type Task, type View } from "@waggle/swarm-state";
+import { hasEnded, type Task, type View } from "@waggle/swarm-state";
+import { localSourcesOf } from "@waggle/swarm-state/internal";
 import { addTo, deleteFrom, getOrInsert } from "../../internal/maps.ts";
 import { NO_FREE_ADDRESS } from "../address-book.ts";
 import { versionKey } from "../node-usage.ts";

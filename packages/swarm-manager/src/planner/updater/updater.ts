@@ -1,5 +1,5 @@
-import { indexedView } from "@waggle/swarm-state";
 import type { Task, View } from "@waggle/swarm-state";
+import { indexedView } from "@waggle/swarm-state/internal";
 import { UPDATE_TASKS_PER_PLAN_MAX } from "../limits.ts";
 import { isCrowdedOut } from "../node-filters.ts";
 import { createPlanBuilder, type ServiceContext } from "../plan-builder.ts";

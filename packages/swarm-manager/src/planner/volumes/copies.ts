@@ -1,5 +1,5 @@
-import { conditionsOf, isReportedVolume } from "@waggle/swarm-state";
 import type { Node, NodeVolume, TaskSpec, View } from "@waggle/swarm-state";
+import { conditionsOf, isReportedVolume } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "../placement.ts";
 
 /** A volume as one node reports it. */

@@ -1,12 +1,6 @@
-import {
-  externalSourcesOf,
-  hostPathsOf,
-  pathOfPin,
-  STACK_LABEL,
-  volumeNamed,
-  VOLUMES_FEATURE,
-} from "@waggle/swarm-state";
+import { STACK_LABEL, volumeNamed, VOLUMES_FEATURE } from "@waggle/swarm-state";
 import type { Node, Service, Task, View, Volume, VolumeUser } from "@waggle/swarm-state";
+import { externalSourcesOf, hostPathsOf, pathOfPin } from "@waggle/swarm-state/internal";
 import type { NodeFilter } from "../node-usage.ts";
 import { meetsConstraints } from "../placement.ts";
 import { isStopping, mayStillRun } from "../task-facts.ts";

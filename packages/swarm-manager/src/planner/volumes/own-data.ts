@@ -1,20 +1,22 @@
 // A replica of a stack has data of its own: anonymous volumes, the `VOLUME`s of its image, and writable paths of the host.
 import {
-  hostPathsOf,
   type KeptVolume,
-  OWN_DATA_SINCE,
-  pathOfPin,
   PIN_VOLUMES_LABEL,
   type Service,
   SHARE_VOLUMES_LABEL,
   STACK_LABEL,
   type Task,
   type TaskSpec,
-  understoodVersion,
   type View,
   type Volume,
   type VolumeUser,
 } from "@waggle/swarm-state";
+import {
+  hostPathsOf,
+  OWN_DATA_SINCE,
+  pathOfPin,
+  understoodVersion,
+} from "@waggle/swarm-state/internal";
 import type { ReplicaName } from "../replicas.ts";
 
 type WithSpec = Pick<Service, "spec">;

@@ -1,12 +1,11 @@
+import { STACK_LABEL, type View, type Volume, type VolumeUser } from "@waggle/swarm-state";
 import {
   externalSourcesOf,
   hostPathsOf,
   localVolumesOf,
   OWN_DATA_SINCE,
-  STACK_LABEL,
   understoodVersion,
-} from "@waggle/swarm-state";
-import type { View, Volume, VolumeUser } from "@waggle/swarm-state";
+} from "@waggle/swarm-state/internal";
 
 /**
  * Who the task's volume or path belongs to. A stack owns a named volume only if it has put its label on the mount: otherwise

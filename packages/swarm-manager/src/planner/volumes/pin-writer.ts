@@ -1,3 +1,5 @@
+import { volumeNamed } from "@waggle/swarm-state";
+import type { KeptVolume, Node, Service, Task, View } from "@waggle/swarm-state";
 import {
   externalSourcesOf,
   hostPathsOf,
@@ -7,9 +9,7 @@ import {
   understoodVersion,
   VOLUME_GROUPS_SINCE,
   volumeId,
-  volumeNamed,
-} from "@waggle/swarm-state";
-import type { KeptVolume, Node, Service, Task, View } from "@waggle/swarm-state";
+} from "@waggle/swarm-state/internal";
 import type { PlanBuilder } from "../plan-builder.ts";
 import type { ChangedIds } from "../planner.ts";
 import { isLive, wasAssigned } from "../task-facts.ts";

@@ -1,17 +1,19 @@
 import {
   clusterOf,
   hasEnded,
-  pathOfPin,
-  pathsOverlap,
   PIN_VOLUMES_LABEL,
-  pinNamesOf,
   replicaKey,
   STACK_LABEL,
-  understoodVersion,
   volumeNamed,
-  VOLUMES_SINCE,
 } from "@waggle/swarm-state";
 import type { HostPath, Service, Task, View, Volume, VolumeUser } from "@waggle/swarm-state";
+import {
+  pathOfPin,
+  pathsOverlap,
+  pinNamesOf,
+  understoodVersion,
+  VOLUMES_SINCE,
+} from "@waggle/swarm-state/internal";
 import { getOrInsert } from "../../internal/maps.ts";
 import { isLive, wasAssigned } from "../task-facts.ts";
 import { copiesOf, type Copy } from "./copies.ts";

@@ -1,5 +1,6 @@
-import { localSourcesOf, NO_RESOURCES, STACK_LABEL } from "@waggle/swarm-state";
+import { NO_RESOURCES, STACK_LABEL } from "@waggle/swarm-state";
 import type { Revision, ServiceSpec, Stack, View, VolumeUser } from "@waggle/swarm-state";
+import { localSourcesOf } from "@waggle/swarm-state/internal";
 import { getOrInsert } from "../../internal/maps.ts";
 import { missingCapability } from "../capabilities.ts";
 import type { NodeFilter } from "../node-usage.ts";

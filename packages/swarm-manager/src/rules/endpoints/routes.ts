@@ -1,4 +1,4 @@
-import { readRouteLabels, routesOf, STACK_LABEL } from "@waggle/swarm-state";
+import { routesOf, STACK_LABEL } from "@waggle/swarm-state";
 import type {
   Route,
   RouteSecret,
@@ -7,6 +7,7 @@ import type {
   ServiceSpec,
   View,
 } from "@waggle/swarm-state";
+import { readRouteLabels } from "@waggle/swarm-state/internal";
 import { ControlError, invalid, precondition } from "../../errors.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { ROUTES_MAX, ROUTES_PER_HOST_MAX } from "../limits.ts";

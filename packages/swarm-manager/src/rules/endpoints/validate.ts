@@ -1,5 +1,6 @@
-import { parseIpv4, parseIpv6, portKey } from "@waggle/swarm-state";
+import { portKey } from "@waggle/swarm-state";
 import type { EndpointSpec, PortConfig, Service, View } from "@waggle/swarm-state";
+import { parseIpv4, parseIpv6 } from "@waggle/swarm-state/internal";
 import { ControlError, invalid } from "../../errors.ts";
 
 const PORT_MAX = 65_535;

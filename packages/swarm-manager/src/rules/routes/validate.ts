@@ -1,4 +1,5 @@
-import { routePortsOf, type ServiceSpec, type View } from "@waggle/swarm-state";
+import type { ServiceSpec, View } from "@waggle/swarm-state";
+import { routePortsOf } from "@waggle/swarm-state/internal";
 import { precondition } from "../../errors.ts";
 import {
   addedRoutes,

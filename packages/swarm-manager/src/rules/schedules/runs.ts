@@ -1,6 +1,6 @@
 // The record of a scheduled job's runs. Each function returns the changed service.
-import { KEPT_RUNS_MAX, openRunOf } from "@waggle/swarm-state";
 import type { JobRun, Schedule, Service, SkippedTimes, TimeSpan, View } from "@waggle/swarm-state";
+import { KEPT_RUNS_MAX, openRunOf } from "@waggle/swarm-state/internal";
 
 /** A service with a schedule. */
 export type ScheduledJob = Service & { readonly schedule: Schedule };

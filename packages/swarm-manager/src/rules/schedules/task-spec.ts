@@ -1,4 +1,5 @@
-import { openRunOf, type Service, type TaskSpec } from "@waggle/swarm-state";
+import type { Service, TaskSpec } from "@waggle/swarm-state";
+import { openRunOf } from "@waggle/swarm-state/internal";
 import { RUN_RESTARTS_MAX } from "./limits.ts";
 
 const TIME_VARIABLE = "WAGGLE_SCHEDULED_TIME";

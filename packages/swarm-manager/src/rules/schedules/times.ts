@@ -1,6 +1,6 @@
 // Which time of a schedule is due. A clock may be wrong or jump, so the schedule remembers the times that it has handled.
-import { HANDLED_SPANS_MAX } from "@waggle/swarm-state";
 import type { Schedule, ScheduleSpec, ServiceSpec, TimeSpan } from "@waggle/swarm-state";
+import { HANDLED_SPANS_MAX } from "@waggle/swarm-state/internal";
 import { ControlError, invalid } from "../../errors.ts";
 import { parseSchedule } from "./labels.ts";
 

@@ -1,5 +1,5 @@
-import { findHostRoute } from "@waggle/swarm-state";
 import type { HostRoute, NetworkSpec, SwarmStore } from "@waggle/swarm-state";
+import { findHostRoute } from "@waggle/swarm-state/internal";
 import fc from "fast-check";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { Table } from "../../../../swarm-state/src/tables/table.ts";
@@ -11,7 +11,8 @@ import {
   type Subnet,
 } from "../../../src/addressing/ipv4.ts";
 import { addNode } from "../../../src/membership/joining.ts";
-import { type FullControlApi, initialiseCluster, validateNewCluster } from "../../../src/index.ts";
+import { type FullControlApi, initialiseCluster } from "../../../src/index.ts";
+import { validateNewCluster } from "../../../src/internal.ts";
 import { openControl, refused } from "../../support/control.ts";
 import { create, openStore } from "../../support/open-store.ts";
 import { createIds, idOf, node } from "../../support/samples.ts";

@@ -1,7 +1,8 @@
 import { certificateOf, defaultClusterSpec, STATE_VERSION } from "@waggle/swarm-state";
 import type { Cluster, Service } from "@waggle/swarm-state";
 import { createHttpsReconciler } from "../../../src/features/https/reconciler.ts";
-import { createControlApi, describeCertificate } from "../../../src/index.ts";
+import { createControlApi } from "../../../src/index.ts";
+import { describeCertificate } from "../../../src/internal.ts";
 import { startReconcilers } from "../../../src/loop/reconcilers.ts";
 import { createSteadyClock } from "../../../src/steady-clock.ts";
 import { createManualClock } from "../../support/manual-clock.ts";

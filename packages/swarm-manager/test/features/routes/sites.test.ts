@@ -3,7 +3,7 @@ import type { Certificate, Issuers, Site } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { AssignmentSource } from "../../../src/dispatcher/assignments.ts";
 import { framesOf } from "../../../src/dispatcher/frames.ts";
-import { ownCertificateOf } from "../../../src/index.ts";
+import { ownCertificateOf } from "../../../src/internal.ts";
 import { follow, ModelAgent } from "../../support/model-agent.ts";
 import { idOf } from "../../support/samples.ts";
 import { createPair, createSecret, HTPASSWD, routed, serving, startServing } from "./support.ts";

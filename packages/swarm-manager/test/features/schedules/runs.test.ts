@@ -1,4 +1,4 @@
-import { KEPT_RUNS_MAX } from "@waggle/swarm-state";
+import { KEPT_RUNS_MAX } from "@waggle/swarm-state/internal";
 import { describe, expect, test, vi } from "vitest";
 import { StagedSwarm } from "../../explain/staged-swarm.ts";
 import { refused } from "../../support/control.ts";

@@ -1,5 +1,5 @@
-import { HANDLED_SPANS_MAX } from "@waggle/swarm-state";
 import type { Schedule } from "@waggle/swarm-state";
+import { HANDLED_SPANS_MAX } from "@waggle/swarm-state/internal";
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { parseSchedule } from "../../../src/rules/schedules/labels.ts";

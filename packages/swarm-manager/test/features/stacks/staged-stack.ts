@@ -1,4 +1,4 @@
-import { defaultServiceSpec, defaultTaskSpec, toStackService } from "@waggle/swarm-state";
+import { defaultServiceSpec, defaultTaskSpec } from "@waggle/swarm-state";
 import type {
   ContainerSpec,
   Deployment,
@@ -11,6 +11,7 @@ import type {
   TaskSpec,
   TaskStatus,
 } from "@waggle/swarm-state";
+import { toStackService } from "@waggle/swarm-state/internal";
 import { vi } from "vitest";
 import { createStackReconciler } from "../../../src/features/stacks/reconciler.ts";
 import type { DeployRequest, StackSpec } from "../../../src/index.ts";

@@ -1,4 +1,5 @@
-import { pinNamesOf, type RevisionSpec, type View, volumeNamed } from "@waggle/swarm-state";
+import { type RevisionSpec, type View, volumeNamed } from "@waggle/swarm-state";
+import { pinNamesOf } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "../../../planner/placement.ts";
 import { copiesOf, mayDiffer } from "../../../planner/volumes/copies.ts";
 import { ownVolumesOf } from "../../../planner/volumes/own-data.ts";

@@ -1,5 +1,6 @@
-import { STACK_LABEL, volumeId, volumeNamed } from "@waggle/swarm-state";
+import { STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { RevisionSpec, Transaction, Volume } from "@waggle/swarm-state";
+import { volumeId } from "@waggle/swarm-state/internal";
 import { ownershipOf } from "../../../planner/volumes/ownership.ts";
 import { type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
 import { type Place, placesOf } from "./places.ts";

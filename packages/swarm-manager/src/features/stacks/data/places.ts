@@ -1,11 +1,11 @@
+import type { HostPath, RevisionSpec, ServiceSpec, View, VolumeUser } from "@waggle/swarm-state";
 import {
   externalSourcesOf,
   hostPathsOf,
   localVolumesOf,
   OWN_DATA_SINCE,
   understoodVersion,
-} from "@waggle/swarm-state";
-import type { HostPath, RevisionSpec, ServiceSpec, View, VolumeUser } from "@waggle/swarm-state";
+} from "@waggle/swarm-state/internal";
 import type { ReplicaName } from "../../../planner/replicas.ts";
 import { isLive } from "../../../planner/task-facts.ts";
 import { keptVolumesFor } from "../../../planner/volumes/own-data.ts";

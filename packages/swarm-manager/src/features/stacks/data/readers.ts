@@ -1,6 +1,6 @@
 // Under Compose, a service that mounts a path read-only sees what another one writes there, as a backup of a database does.
-import { dataPathOf, pathsOverlap, READ_PATHS_LABEL } from "@waggle/swarm-state";
 import type { ServiceSpec, StackService } from "@waggle/swarm-state";
+import { dataPathOf, pathsOverlap, READ_PATHS_LABEL } from "@waggle/swarm-state/internal";
 import { isPlacedByPins } from "../../../planner/volumes/pins.ts";
 
 /** Labels the readers that have one replica, so that they go to the node of the writer and stay there. */

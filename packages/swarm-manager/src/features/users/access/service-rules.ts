@@ -1,5 +1,4 @@
 import {
-  artifactsOf,
   clusterOf,
   type EndpointSpec,
   findArtifact,
@@ -10,12 +9,12 @@ import {
   type ResourceAmounts,
   type Route,
   routesOf,
-  secretsOfRoute,
   type Service,
   type ServiceSpec,
   type TaskSpec,
   type View,
 } from "@waggle/swarm-state";
+import { artifactsOf, secretsOfRoute } from "@waggle/swarm-state/internal";
 import { deploymentsOf, findStack } from "../../../rules/stack-members.ts";
 import { containerRule, ownObject } from "./container-rules.ts";
 import { any, each, fields, keys, never, oneOf, type Rule } from "./field-rules.ts";

@@ -1,4 +1,5 @@
-import { mountedKey, uploadName, type Volume, volumeNamed } from "@waggle/swarm-state";
+import { type Volume, volumeNamed } from "@waggle/swarm-state";
+import { mountedKey, uploadName } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import { copiesOf } from "../../../planner/volumes/copies.ts";
 import { VolumePins } from "../../../planner/volumes/pins.ts";

@@ -1,4 +1,4 @@
-import { defaultServiceSpec, defaultTaskSpec, storedImageName } from "@waggle/swarm-state";
+import { defaultServiceSpec, defaultTaskSpec } from "@waggle/swarm-state";
 import type {
   ContainerSpec,
   Mount,
@@ -7,6 +7,7 @@ import type {
   ServiceSpec,
   TaskSpec,
 } from "@waggle/swarm-state";
+import { storedImageName } from "@waggle/swarm-state/internal";
 import { beforeEach, expect, test } from "vitest";
 import type { FullControlApi } from "../../../../src/index.ts";
 import { StagedSwarm } from "../../../explain/staged-swarm.ts";

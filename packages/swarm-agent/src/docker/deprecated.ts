@@ -1,0 +1,5 @@
+// Earlier releases exported this name from `/docker`, so it stays there.
+export {
+  /** @deprecated Internal to Waggle's packages. */
+  provideSteadySocket,
+} from "../internal.ts";

@@ -1,0 +1,10 @@
+/**
+ * What only the other packages of Waggle need. This entry point promises nothing: any release may change it.
+ * @packageDocumentation
+ */
+export { isKeyOfNode } from "./authority/node-key.ts";
+export { validateNewCluster } from "./control/validate/cluster.ts";
+export { describeCertificate } from "./features/https/describe.ts";
+export { revisionChanges } from "./features/stacks/revision-changes.ts";
+export { otherManagers } from "./recovery/recover-cluster.ts";
+export { ownCertificateOf } from "./rules/routes/sites.ts";
