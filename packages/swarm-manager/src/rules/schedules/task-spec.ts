@@ -15,6 +15,7 @@ export function taskSpecOf(service: Service): TaskSpec {
   const known = specs.get(service);
   if (known !== undefined) return known;
   const { container, restart } = task;
+  // eslint-disable-next-line no-restricted-globals -- it formats a stored time, and reads no clock
   const time = new Date(run.scheduledAtMs ?? run.startedAtMs).toISOString().replace(/\.\d+/, "");
   const env = container.env.filter((entry) => entry.split("=", 1)[0] !== TIME_VARIABLE);
   const spec = {
