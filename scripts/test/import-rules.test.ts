@@ -1,8 +1,10 @@
-import { existsSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { ESLint } from "eslint";
 import tseslint from "typescript-eslint";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { allowedImports, notSimulated } from "../import-rules.ts";
 
 const root = resolve(import.meta.dirname, "..", "..");
@@ -21,7 +23,7 @@ const CASES = [
   ["raft-core/src", value("@waggle/simkit"), IMPORTS],
   ["raft-core/src", value("node:fs", "openSync"), IMPORTS],
   ["gossip-swim/src/core", type("@waggle/transport"), IMPORTS],
-  ["engine-api/src", value("@waggle/swarm-manager"), IMPORTS],
+  ["engine-api/src/http", value("@waggle/swarm-manager"), IMPORTS],
   ["transport/src", value("@waggle/swarm-node"), IMPORTS],
   ["raft/src", value("@waggle/transport"), IMPORTS],
   ["raft/src", type("@waggle/transport"), "no rule"],
@@ -33,6 +35,12 @@ const CASES = [
   ["node/src/system", value("../launch.ts"), LAYERS],
   ["node/src/engine", value("../metrics/server.ts"), LAYERS],
   ["node/src/launch.ts", value("./testing/host.ts"), LAYERS],
+  ["swarm-manager/src/planner/volumes", type("../../control/api.ts"), LAYERS],
+  ["swarm-manager/src/planner/updater", value("../volumes/pins.ts"), "no rule"],
+  ["swarm-manager/src/features/volumes", value("../https/names.ts"), LAYERS],
+  ["swarm-manager/src/features/new-feature", using("1"), LAYERS],
+  ["engine-api/src/lookups", type("../handlers/tasks.ts"), LAYERS],
+  ["../apps/swarm-node/src/doctor", type("../cli/program.ts"), LAYERS],
   ["node/src/new-folder", using("1"), LAYERS],
   ["node/src/testing", value("../launch.ts"), "no rule"],
   ["node/src/manager/raft", value("../../base/errors.ts"), "no rule"],
@@ -88,4 +96,15 @@ test("the table contains all packages that it refers to", () => {
 test("each file that may use the machine without a port exists", () => {
   const missing = notSimulated.filter((file) => !existsSync(join(root, "packages/node/src", file)));
   expect(missing).toEqual([]);
+});
+
+test("two files may not import each other, even only for types", () => {
+  const folder = mkdtempSync(join(tmpdir(), "waggle-cycle-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, "a.ts"), 'import type { B } from "./b.ts"; export type A = B[];');
+  writeFileSync(join(folder, "b.ts"), 'import type { A } from "./a.ts"; export type B = A[];');
+  const program = join(root, "node_modules/oxlint/bin/oxlint");
+  const args = [program, "--config", join(root, ".oxlintrc.json")];
+  const { status, stdout } = spawnSync(process.execPath, args, { cwd: folder, encoding: "utf8" });
+  expect([status, stdout]).toEqual([1, expect.stringContaining("no-cycle")]);
 });

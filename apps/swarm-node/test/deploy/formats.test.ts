@@ -1,5 +1,5 @@
 // `@waggle/deploy` does not depend on the state, so it has copies of a few formats.
-import * as state from "@waggle/swarm-state";
+import * as state from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import * as names from "../../../../packages/deploy/src/artifacts/names.ts";
 import * as limits from "../../../../packages/deploy/src/limits.ts";

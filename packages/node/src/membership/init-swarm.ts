@@ -18,7 +18,7 @@ export async function initSwarm(
   const { dataDirectory, platform } = context;
   const { disk, random } = platform;
   const { availability, newCluster = {} } = options;
-  const { validateNewCluster } = await platform.load(import("@waggle/swarm-manager"));
+  const { validateNewCluster } = await platform.load(import("@waggle/swarm-manager/internal"));
   validateNewCluster(newCluster);
   const { listen, advertise } = await chooseNewAddresses(context, options);
   const { dataPathPort } = newCluster;

@@ -21,7 +21,7 @@ test("copies that keep timing out are reported, and do not stop the deletion of 
     own: {
       nodeId: "self",
       fetch: () => time.sleep(60_000).then(() => Promise.reject(new Error("no answer"))),
-      tidy: () => Promise.resolve(void tidied++),
+      tidy: () => Promise.resolve(++tidied),
     },
     others: () => [{ nodeId: "other" }],
     conditions: { set: (_source: string, conditions: unknown) => (reported = conditions) },
