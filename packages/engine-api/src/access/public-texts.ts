@@ -48,6 +48,14 @@ export function publicExplanation<T extends Pick<Explanation, "findings">>(expla
   return { ...explanation, findings };
 }
 
+/** The explanation of a manager lists the failing work of all stacks. */
+export function publicNodeExplanation(explanation: Explanation): Explanation {
+  const findings = explanation.findings.map((finding) =>
+    finding.cause === "work-failing" ? { ...finding, text: withoutCause(finding.text) } : finding,
+  );
+  return { ...explanation, findings };
+}
+
 export function publicDeployment({ failure, ...deployment }: Deployment): Deployment {
   return {
     ...deployment,

@@ -19,6 +19,7 @@ import {
 import {
   publicDeployment,
   publicExplanation,
+  publicNodeExplanation,
   publicRun,
   publicStack,
 } from "../access/public-texts.ts";
@@ -122,10 +123,10 @@ export const METHODS: { readonly [M in MethodName]: Method<M> } = {
   listTasks: { rule: tasks.list },
   getTask: { rule: tasks.one },
   explain: {
-    rule: async (result, { caller, control }) =>
-      result.kind === "node" || hasStack(caller, await stackOf(control, result))
-        ? result
-        : publicExplanation(result),
+    rule: async (result, { caller, control }) => {
+      if (result.kind === "node") return publicNodeExplanation(result);
+      return hasStack(caller, await stackOf(control, result)) ? result : publicExplanation(result);
+    },
     fallback: lacks("explanations"),
   },
   previewChange: { rule: "plan", fallback: lacks("plans") },
