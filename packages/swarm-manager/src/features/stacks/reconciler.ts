@@ -5,7 +5,7 @@ import { advance } from "./advance.ts";
 import { NEW_LEADER_GRACE_MS, RECONCILE_REST_FACTOR, RECONCILE_SPACING_MS } from "./limits.ts";
 import { tidy } from "./remove.ts";
 
-/** Carries out deployments, and deletes what stacks no longer need. A key is the name of a stack. */
+/** Carries out deployments, and deletes the unused objects of stacks. A key is the name of a stack. */
 export function createStackReconciler({
   store,
   clock,

@@ -60,7 +60,7 @@ const CHECKS: { readonly [K in ObjectKind]: Check<ObjectOf<K>> } = {
   stack: (scope, { object, after }) => {
     requireStackAccess(scope.caller, object.name);
     if (after !== undefined) return;
-    // They are removed in later transactions.
+    // Later transactions remove the services of the stack, without a check.
     for (const service of membersOf(scope.view, "service", object.name))
       requireConfined(scope, "remove", service);
   },
