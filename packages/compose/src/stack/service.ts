@@ -50,6 +50,7 @@ export async function serviceOf(context: Context): Promise<StackServiceJson> {
     Spec: {
       Name: name,
       Labels: {
+        "waggle.compose": "true",
         ...(task.ContainerSpec.Mounts?.some(isLocalVolume) === true && {
           "waggle.pin-volumes": "true",
         }),

@@ -29,7 +29,7 @@ secrets: { token: { environment: TOKEN }, old: { external: true } }`,
     Networks: [{ Name: "shop_default", Driver: "overlay", Labels: STACK }],
     Secrets: [{ Name: "shop_token", Labels: STACK, Data: btoa("hidden") }],
   });
-  expect(service("api").Labels).toEqual({ ...STACK, c: "d" });
+  expect(service("api").Labels).toEqual({ ...STACK, c: "d", "waggle.compose": "true" });
   expect(service("api").TaskTemplate.ContainerSpec).toMatchObject({
     Image: "build shop_api",
     Labels: { ...STACK, a: "b" },
@@ -46,6 +46,7 @@ secrets: { token: { environment: TOKEN }, old: { external: true } }`,
   expect(Labels).toEqual({
     ...STACK,
     "com.docker.stack.image": "postgres:17",
+    "waggle.compose": "true",
     "waggle.pin-volumes": "true",
   });
   expect(TaskTemplate.Networks).toEqual([
