@@ -97,6 +97,9 @@ importers:
       '@waggle/client':
         specifier: workspace:^
         version: link:../packages/client
+      '@waggle/compose':
+        specifier: workspace:^
+        version: link:../packages/compose
       '@waggle/engine-api':
         specifier: workspace:^
         version: link:../packages/engine-api

@@ -1,61 +1,58 @@
-// `npm run compare`: runs the same scenarios on Waggle and on Docker Swarm, and prints the differences that
-// docs/reference/DIFFERENCES.md does not explain. It uses the first `dockerd` in the PATH.
-//   npm run compare -- fields names   only these scenarios
-//   npm run compare -- --all          also prints the explained differences
-import { readFileSync } from "node:fs";
+// `npm run compare`: runs the same scenarios on Waggle and on Docker Swarm, and the same projects with `swarm-node deploy` and
+// Docker Compose. It prints the differences that docs/reference/DIFFERENCES.md and COMPOSE-DIFFERENCES.md do not explain. It
+// uses the first `dockerd` and `docker-compose` in the PATH.
+//   npm run compare -- fields names    only these scenarios of Docker Swarm
+//   npm run compare -- compose         only the Compose projects
+//   npm run compare -- compose/ports   only this project
+//   npm run compare -- --at-once 2     how many projects run at the same time; default 4
+//   npm run compare -- --all           also prints the explained differences
 import { parseArgs } from "node:util";
-import { WAGGLE } from "@waggle/local-swarm/testing";
 import { missingForHosts } from "@waggle/test-hosts";
-import { compare, type Difference } from "./compare/facts.ts";
-import { judge, parseList } from "./compare/list.ts";
+import { ownProjects } from "./compare/compose/own-projects.ts";
+import { compareWithCompose } from "./compare/compose/run.ts";
+import { missingForCompose } from "./compare/compose/sides.ts";
+import { printVerdict } from "./compare/list.ts";
+import { compareWithSwarm } from "./compare/run.ts";
 import { scenarios } from "./compare/scenarios.ts";
-import { openSide } from "./compare/sides.ts";
-import { DOCKER_SWARM } from "./support/docker-swarm.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { all: { type: "boolean", default: false } },
+  options: {
+    all: { type: "boolean", default: false },
+    "at-once": { type: "string", default: "4" },
+  },
 });
 
-const missing = missingForHosts({ engines: true });
-if (missing !== undefined || positionals.some((name) => !(name in scenarios))) {
-  console.error(missing ?? `The scenarios are: ${Object.keys(scenarios).join(", ")}`);
+const allProjects = await ownProjects();
+const known = [
+  ...Object.keys(scenarios),
+  "compose",
+  ...allProjects.map(({ name }) => `compose/${name}`),
+];
+const isChosen = (...names: string[]): boolean =>
+  positionals.length === 0 || names.some((name) => positionals.includes(name));
+const names = Object.keys(scenarios).filter((name) => isChosen(name));
+const projects = allProjects.filter(({ name }) => isChosen("compose", `compose/${name}`));
+const atOnce = Number(values["at-once"]);
+
+const mistake = positionals.some((name) => !known.includes(name))
+  ? `The scenarios are: ${known.join(", ")}`
+  : !Number.isInteger(atOnce) || atOnce < 1
+    ? "--at-once needs a whole number from 1"
+    : projects.length > 0
+      ? missingForCompose()
+      : missingForHosts({ engines: true });
+if (mistake !== undefined) {
+  console.error(mistake);
   process.exit(2);
 }
 
-await using opened = new AsyncDisposableStack();
-// One after the other, so that a failure leaves no start in progress.
-const docker = await openSide(DOCKER_SWARM, opened);
-const waggle = await openSide(WAGGLE, opened);
-const { Version } = await docker.must<{ Version: string }>("GET /version");
-console.log(`Docker Engine ${Version}`);
-
-const differences: Difference[] = [];
-let isComplete = positionals.length === 0;
-for (const [name, scenario] of Object.entries(scenarios)) {
-  if (positionals.length > 0 && !positionals.includes(name)) continue;
-  const startedAt = performance.now();
-  const results = await Promise.allSettled([scenario(docker), scenario(waggle)]);
-  for (const [at, result] of results.entries()) {
-    if (result.status === "fulfilled") continue;
-    console.error(`${name} failed on ${at === 0 ? "Docker Swarm" : "Waggle"}:`, result.reason);
-    process.exitCode = 1;
-    isComplete = false;
-  }
-  if (results.every(({ status }) => status === "fulfilled")) {
-    const found = compare(docker.facts, waggle.facts);
-    differences.push(...found.map((one) => ({ ...one, path: `${name}/${one.path}` })));
-  }
-  const seconds = Math.round((performance.now() - startedAt) / 1000);
-  console.log(`${name}: ${docker.facts.size} values in ${seconds} s`);
-  for (const { facts } of [docker, waggle]) facts.clear();
+if (names.length > 0) {
+  const isComplete = names.length === Object.keys(scenarios).length;
+  const options = { isComplete, printsAll: values.all };
+  if (!printVerdict(await compareWithSwarm(names), options)) process.exitCode = 1;
 }
-
-const page = readFileSync(new URL("../docs/reference/DIFFERENCES.md", import.meta.url), "utf8");
-const { unexplained, unused } = judge(differences, parseList(page, parseInt(Version)));
-for (const { path, docker: theirs, waggle: ours } of values.all ? differences : unexplained) {
-  console.log(`${path}\n  Docker: ${theirs}\n  Waggle: ${ours}`);
+if (projects.length > 0) {
+  const options = { isComplete: projects.length === allProjects.length, printsAll: values.all };
+  if (!printVerdict(await compareWithCompose(projects, atOnce), options)) process.exitCode = 1;
 }
-if (isComplete) for (const pattern of unused) console.log(`No longer differs: ${pattern}`);
-console.log(`${differences.length} differences, ${unexplained.length} not explained`);
-if (unexplained.length > 0) process.exitCode = 1;

@@ -42,6 +42,8 @@ export interface Difference {
   /** JSON, or `nothing`. */
   readonly docker: string;
   readonly waggle: string;
+  /** The output of `deploy`, for a Compose project. */
+  readonly printed?: string;
 }
 
 /**

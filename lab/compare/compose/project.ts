@@ -1,0 +1,47 @@
+import type { ComposeModel } from "@waggle/compose";
+
+/** What happens to a project, in this order. */
+export const PHASES = ["start", "crash", "change", "removal"] as const;
+export type Phase = (typeof PHASES)[number];
+
+/**
+ * A project to compare. Each side works in its own copy of the folder. All its images must be `${STAND_IN}`, or be built from
+ * that. It may write to its own folder, and to `${HOST_FOLDER}`, which exists on the hosts. The folder can also have:
+ *
+ * - `prepare.sh`, which runs first. Its `docker` talks to the Engine or to the manager, and `$SIDE` is `Compose` or `Waggle`.
+ * - `change.yaml`, an override file for the phase `change`. Without it, each service gets a new variable.
+ *
+ * A service can have `x-probe`, a shell command whose output is compared, and `x-crash: false`.
+ */
+export interface Project {
+  /** The name of the project on both sides, and the start of the paths of its facts. */
+  readonly name: string;
+  readonly folder: string;
+  /** Default: `compose.yaml`. */
+  readonly files?: readonly string[];
+  /** Variables of the commands. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** The phases to leave out. */
+  readonly without?: readonly ("crash" | "change")[];
+}
+
+/** The project as `docker-compose config` prints it. Waggle's own reader takes no part in what the probe asks. */
+export type Model = Pick<ComposeModel, "services" | "networks" | "volumes">;
+
+/** The TCP ports of a service, in the container and on the host. */
+export function portsOf({ ports = [] }: Model["services"][string]): [number, number][] {
+  return ports
+    .filter(({ protocol = "tcp" }) => protocol === "tcp")
+    .map(({ target = 0, published = "0" }) => [target, parseInt(published)]);
+}
+
+/** What only one project at a time can have on an Engine. */
+export function claimsOf({ services, networks = {}, volumes = {} }: Model): string[] {
+  const all = Object.values(services);
+  return [
+    ...all.flatMap(({ ports = [] }) => ports.map(({ published }) => published?.split("-")[0])),
+    ...all.flatMap((one) => [one.container_name, one.network_mode === "host" ? "host" : undefined]),
+    ...[...Object.values(networks), ...Object.values(volumes)].map(({ name }) => name),
+    ...Object.values(networks).flatMap(({ ipam }) => ipam.config?.map(({ subnet }) => subnet)),
+  ].filter((claim) => claim !== undefined);
+}
