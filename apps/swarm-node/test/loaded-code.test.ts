@@ -27,6 +27,7 @@ it("a client command loads no code of a node", () => {
   expect(packagesOf("apps/swarm-node/src/cli/run-program.ts")).toEqual([
     "@waggle/client",
     "@waggle/client/internal",
+    "@waggle/client/internal/images",
     "@waggle/node/host",
     "@waggle/node/internal",
     "commander",

@@ -1,3 +1,4 @@
+import { shortenImages } from "@waggle/client/internal/images";
 import type { RouteJson, UsageJson } from "@waggle/client";
 import type { ServiceRow } from "@waggle/node/dashboard";
 import { healthOfService } from "../data/health.ts";
@@ -36,7 +37,7 @@ export function ServiceTable(props: {
         ...usageColumns(props.usage?.Services),
         Runs: ({ runs }) => (
           <code class="clipped" title={runs}>
-            {shortImage(runs)}
+            {shortenImages(runs)}
           </code>
         ),
       }}
@@ -52,11 +53,6 @@ function State({ service }: { readonly service: ServiceRow }) {
       {update?.state.endsWith("completed") === false && <Badge word={update.state} />}
     </>
   );
-}
-
-/** Without the placeholder registry of uploaded images, and with the start of the digest. */
-function shortImage(runs: string): string {
-  return runs.replace(/^(?:waggle\.invalid\/)?(\S+@)sha256:(\w{12})\w+$/, "$1$2");
 }
 
 export function portsOf({ ports }: ServiceRow): string | undefined {
