@@ -7,6 +7,7 @@ export {
   type Place,
 } from "./errors.ts";
 export { type FileSystem, nodeFileSystem } from "./file-system.ts";
+export { findProject, type ProjectOutline } from "./load/find-project.ts";
 export { loadProject } from "./load/load-project.ts";
 export type { Build } from "./model/build.ts";
 export type {

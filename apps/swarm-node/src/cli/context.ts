@@ -10,6 +10,7 @@ import { codeOf, messageOf } from "../errors.ts";
 import { type CliIo, defaultDataDirectory, print, variable } from "../io/cli-io.ts";
 import { formatOption } from "../io/output.ts";
 import { START_GRACE_MS_MAX, START_WAIT_TIMEOUT_MS } from "../limits.ts";
+import { expandArguments } from "./short-names.ts";
 
 const POLL_MS = 50;
 /** If waiting takes longer than this, the command prints a message. */
@@ -128,10 +129,16 @@ export class CliCommand extends Command {
     );
   }
 
-  /** Like `action`, with a client of the node before the arguments and options. */
+  /** Like `action`, with a client of the node before the arguments and options. Short names arrive as full names. */
   clientAction(run: (client: Client, ...args: never[]) => Promise<void>): this {
-    return this.action((...args) =>
-      withClient(this, this.#io, (client) => run(client, ...(args as never[]))),
+    return this.action(() =>
+      withClient(this, this.#io, async (client) => {
+        await expandArguments(this, client, this.#io);
+        return run(
+          client,
+          ...([...(this.processedArgs as unknown[]), this.opts(), this] as never[]),
+        );
+      }),
     );
   }
 }

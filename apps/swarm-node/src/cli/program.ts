@@ -34,6 +34,8 @@ import { addVolumeCommands } from "./commands/volume.ts";
 import { CliCommand } from "./context.ts";
 import { guardMachine } from "./guard-machine.ts";
 import { FIRST_STEPS, GROUPS, helpConfiguration, suggestCommand } from "./help.ts";
+import { addProjectOptions } from "./project.ts";
+import { takesShortNames } from "./short-names.ts";
 
 /** Creates the whole command line. */
 export function createProgram(io: CliIo): Command {
@@ -85,7 +87,7 @@ export function createProgram(io: CliIo): Command {
   addExecCommand(program, io);
   addEventsCommand(program, io);
   addTopCommand(program, io);
-  addExplainCommands(program);
+  addExplainCommands(program, io);
   addPlanCommands(program, io);
   addDoctorCommands(program, io);
   addDashboardCommand(program, io);
@@ -102,9 +104,10 @@ export function createProgram(io: CliIo): Command {
   return program.helpCommand(true);
 }
 
-/** Adds `--json`, and the options that select a node. These can be written before or after the name of a command. */
+/** Adds `--json`, and the options that select a node or a project. These can be written before or after the name of a command. */
 function addCommonOptions(command: Command): void {
   if (command.options.some(({ long }) => long === "--format")) command.addOption(jsonOption());
+  if (command.parent === null || takesShortNames(command)) addProjectOptions(command);
   const context = new Option(
     "--context <context>",
     "a swarm on other machines: the name of a context, ssh://USER@HOST, or local (default: $WAGGLE_CONTEXT, or the current context)",

@@ -1,66 +1,160 @@
 import { resolve } from "node:path";
-import type { Command } from "commander";
-import type { FileSystem, Project } from "@waggle/compose";
+import { type Command, InvalidArgumentError, Option } from "commander";
+import type { LoadOptions, Project, ProjectOutline } from "@waggle/compose";
 import type { CliIo } from "../io/cli-io.ts";
 import { collect } from "../io/output.ts";
 import { readBytes } from "../io/read-file.ts";
 
 /** The options that select a Compose project. */
-export interface ProjectOptions {
+interface ProjectOptions {
   readonly file?: readonly string[];
-  readonly name?: string;
+  readonly projectName?: string | undefined;
   readonly envFile?: readonly string[];
   readonly profile?: readonly string[];
-  readonly projectDirectory?: string;
+  readonly projectDirectory?: string | undefined;
 }
 
-/** Adds the options of `readProject`. */
+/** Adds the options that select a project, unless the command has them. `-f` and `-p` keep a meaning that they have already. */
 export function addProjectOptions<T extends Command>(command: T): T {
-  return (
-    command
-      .option(
-        "-f, --file <file>",
-        "a Compose file, or - for standard input; later ones are merged over earlier ones (default: compose.yaml and compose.override.yaml, here or in a folder above)",
-        collect,
-      )
-      .option(
-        "--name <name>",
-        "the name of the stack (default: the key `name`, or the name of the folder)",
-      )
-      // Node.js also reads `--env-file`, even after the script, and applies the NODE_OPTIONS in the file.
-      .option(
-        "--env-from, --env-file <file>",
-        "a file with variables for the Compose files; repeatable. Write --env-from if it has NODE_OPTIONS (default: .env)",
-        collect,
-      )
-      .option(
-        "--profile <profile>",
-        "also use the services of this profile; repeatable (default: $COMPOSE_PROFILES)",
-        collect,
-      )
-      .option(
-        "--project-directory <folder>",
-        "what the paths in the Compose files are relative to (default: the folder of the first file)",
-      )
+  if (command.options.some(({ long }) => long === "--project-name")) return command;
+  const add = <V>(flags: string, help: string, read: (text: string, all: V) => V): void => {
+    const isTaken = command.options.some(({ short }) => flags.startsWith(`${short},`));
+    const option = new Option(isTaken ? flags.slice("-f, ".length) : flags, help);
+    if (command.parent !== null) option.helpGroup("Compose project:");
+    command.addOption(option.argParser(read));
+  };
+  add(
+    "-f, --file <file>",
+    "a Compose file, or - for standard input; later ones are merged over earlier ones (default: compose.yaml and compose.override.yaml, here or in a folder above)",
+    collect,
+  );
+  add(
+    "-p, --project-name <name>",
+    "the name of the stack (default: $COMPOSE_PROJECT_NAME, the key `name`, or the name of the folder)",
+    readProjectName,
+  );
+  // Node.js also reads `--env-file`, even after the script, and applies the NODE_OPTIONS in the file.
+  add(
+    "--env-from, --env-file <file>",
+    "a file with variables for the Compose files; repeatable. Write --env-from if it has NODE_OPTIONS (default: .env)",
+    collect,
+  );
+  add(
+    "--profile <profile>",
+    "also use the services of this profile; repeatable (default: $COMPOSE_PROFILES)",
+    collect,
+  );
+  add(
+    "--project-directory <folder>",
+    "what the paths in the Compose files are relative to (default: the folder of the first file)",
+    (folder) => folder,
+  );
+  return command;
+}
+
+/** Adds the options of a command that reads the whole project. */
+export function addReadingOptions<T extends Command>(command: T): T {
+  return addProjectOptions(command)
+    .addOption(
+      new Option("--name <name>", "the same as --project-name")
+        .argParser(readProjectName)
+        .helpGroup("Compose project:"),
+    )
+    .on("option:name", (name: string) => command.setOptionValue("projectName", name));
+}
+
+/** An empty name is usually an unset variable of the shell. It must not select the folder's own stack. */
+function readProjectName(name: string): string {
+  if (name === "") throw new InvalidArgumentError("The name of the stack is empty.");
+  return name;
+}
+
+/** As with Compose, the options may also stand before the name of the command. */
+function optionsOf(command: Command | null): ProjectOptions {
+  if (command === null) return {};
+  const [outer, own] = [optionsOf(command.parent), command.opts<ProjectOptions>()];
+  const joined = (key: "file" | "envFile" | "profile") => [outer[key] ?? [], own[key] ?? []].flat();
+  return {
+    file: joined("file"),
+    envFile: joined("envFile"),
+    profile: joined("profile"),
+    projectName: own.projectName ?? outer.projectName,
+    projectDirectory: own.projectDirectory ?? outer.projectDirectory,
+  };
+}
+
+/** Whether an option selects the project, and not only the working directory. */
+export function isProjectChosen(command: Command): boolean {
+  const { file = [], envFile = [], projectName, projectDirectory } = optionsOf(command);
+  return file.length + envFile.length > 0 || (projectName ?? projectDirectory) !== undefined;
+}
+
+/** The stack that `-p` names. */
+export function givenStack(command: Command): string | undefined {
+  return optionsOf(command).projectName;
+}
+
+/** Reads the whole project that a command selects. The caller prints its notices. @throws ComposeError */
+export async function readProject(command: Command, io: CliIo): Promise<Project> {
+  // Other commands start faster without the YAML library.
+  const { loadProject } = await import("@waggle/compose");
+  return loadProject(await loadOptions(command, io));
+}
+
+/** The names in the project that a command selects, if there is one. It needs no variables of services. @throws ComposeError */
+export async function findProject(
+  command: Command,
+  io: CliIo,
+): Promise<ProjectOutline | undefined> {
+  const compose = await import("@waggle/compose");
+  return compose.findProject(await loadOptions(command, io));
+}
+
+/** The name of the stack that a command selects. With `-p`, no file is read. @throws if there is no project. */
+export async function requireStack(command: Command, io: CliIo): Promise<string> {
+  const name = givenStack(command) ?? (await findProject(command, io))?.name;
+  if (name !== undefined) return name;
+  throw new Error(
+    `there is no compose.yaml or docker-compose.yml in ${process.cwd()} or a folder above it. Go to the project's folder, or name its stack with -p.`,
   );
 }
 
-/** Reads the project of the working directory. The caller prints its notices. @throws ComposeError */
-export async function readProject(options: ProjectOptions, io: CliIo): Promise<Project> {
-  // Other commands start faster without the YAML library.
-  const { loadProject, nodeFileSystem } = await import("@waggle/compose");
-  const fileSystem: FileSystem = {
-    read: (path, limit) =>
-      path === resolve("-") ? readBytes("-", io) : nodeFileSystem.read(path, limit),
-  };
-  return loadProject({
+/** Adds the optional argument that names a stack, and the options that find it otherwise. Call it after options with `-f`. */
+export function withStackArgument<T extends Command>(command: T): T {
+  return addProjectOptions(command).argument(
+    "[stack]",
+    "its name (default: the Compose project of this folder)",
+  );
+}
+
+/** The stack of a command with {@link withStackArgument}. */
+export async function stackOf(
+  command: Command,
+  given: string | undefined,
+  io: CliIo,
+): Promise<string> {
+  if (given !== undefined && !isProjectChosen(command)) return given;
+  const name = await requireStack(command, io);
+  if (given === undefined || given === name) return name;
+  throw new InvalidArgumentError(
+    `the options select the stack ${name}, but the argument is ${given}.`,
+  );
+}
+
+async function loadOptions(command: Command, io: CliIo): Promise<LoadOptions> {
+  const { nodeFileSystem } = await import("@waggle/compose");
+  const options = optionsOf(command);
+  return {
     directory: process.cwd(),
     files: options.file,
-    name: options.name,
+    name: options.projectName,
     envFiles: options.envFile,
     profiles: options.profile,
     projectDirectory: options.projectDirectory,
     env: io.env,
-    fileSystem,
-  });
+    fileSystem: {
+      read: (path, limit) =>
+        path === resolve("-") ? readBytes("-", io) : nodeFileSystem.read(path, limit),
+    },
+  };
 }

@@ -21,7 +21,11 @@ export interface Sources {
 }
 
 /** Finds the files. A `.env` in the working directory may name them, and the project's folder may have a second one. */
-export async function findSources(options: LoadOptions, reading: Reading): Promise<Sources> {
+export async function findSources(
+  options: LoadOptions,
+  reading: Reading,
+  need: "required" | "optional" = "required",
+): Promise<Sources> {
   const absolute = (path: string): string => resolve(options.directory, path);
   let env = new Map([["PWD", absolute(".")]]);
   for (const [name, value] of Object.entries(options.env ?? {}))
@@ -43,6 +47,11 @@ export async function findSources(options: LoadOptions, reading: Reading): Promi
       nonEmpty(split(env.get("COMPOSE_FILE"), separator).map(absolute)) ??
       (await findFiles(start, reading));
   }
+  if (files.length === 0 && need === "required")
+    throw new ComposeError(
+      "not-found",
+      `there is no compose.yaml or docker-compose.yml in ${start} or a folder above it.`,
+    );
   const directory = directoryOf(files);
   if (readsDotEnv && directory !== start)
     env = await withEnvFiles(env, await findDotEnv(directory, reading), reading);
@@ -85,11 +94,7 @@ async function findFiles(start: string, reading: Reading): Promise<string[]> {
   for (let directory = start; ; directory = dirname(directory)) {
     const main = await findFirst(FILE_NAMES, directory, reading);
     if (main.length > 0) return [...main, ...(await findFirst(OVERRIDE_NAMES, directory, reading))];
-    if (dirname(directory) === directory)
-      throw new ComposeError(
-        "not-found",
-        `there is no compose.yaml or docker-compose.yml in ${start} or a folder above it.`,
-      );
+    if (dirname(directory) === directory) return [];
   }
 }
 

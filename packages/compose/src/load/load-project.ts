@@ -29,7 +29,7 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
   const reading = new Reading(options.fileSystem ?? nodeFileSystem);
   const combiner = new Combiner(reading);
   const sources = await findSources(options, reading);
-  const name = givenName(options, sources) ?? (await deriveName(sources, combiner, reading));
+  const name = await projectName(options, sources, combiner, reading);
   const env = new Map([...sources.env, ["COMPOSE_PROJECT_NAME", name]]);
   const root = await combiner.combine({ ...sources, env });
   if (root?.kind !== "mapping" || [...root.entries.keys()].every((key) => key === "version"))
@@ -65,6 +65,16 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
     locate: (path) => locate(root, path),
     wasRelative: (path) => wasRelative(root, path),
   };
+}
+
+/** The name that the options, the variables, the files or the folder give the project. */
+export async function projectName(
+  options: LoadOptions,
+  sources: Sources,
+  combiner: Combiner,
+  reading: Reading,
+): Promise<string> {
+  return givenName(options, sources) ?? (await deriveName(sources, combiner, reading));
 }
 
 function givenName(options: LoadOptions, { env }: Sources): string | undefined {

@@ -1,2 +1,3 @@
+export { serviceName } from "./text.ts";
 export { translateProject } from "./translate.ts";
 export type { Deployed, FolderVolume, Source, Translation } from "./translation.ts";

@@ -1,7 +1,7 @@
 import type { DeployFlags } from "../../deploy/run.ts";
 import type { CliIo } from "../../io/cli-io.ts";
 import type { CliCommand } from "../context.ts";
-import { addProjectOptions, type ProjectOptions, readProject } from "../project.ts";
+import { addReadingOptions, readProject } from "../project.ts";
 import { duration } from "../service-options/values.ts";
 
 /** `deploy` */
@@ -11,15 +11,15 @@ export function addDeployCommand(program: CliCommand, io: CliIo): void {
     "deploy the Compose project of this folder: build its images, bring them to the swarm, show a plan, and apply it." +
       " The exit code is 0 if all services are healthy",
   );
-  addProjectOptions(deploy);
+  addReadingOptions(deploy);
   withApplyOptions(deploy)
     .option("--no-rollback", "leave a failed deployment as it is, to look into it")
     .option("--timeout <duration>", "how long each service may take to become ready", duration)
-    .clientAction(async (client, flags: DeployFlags & ProjectOptions) => {
+    .clientAction(async (client, flags: DeployFlags) => {
       // Connecting over ssh takes as long as reading the project. A failure shows in the next request.
       client.swarm.inspect().catch(() => undefined);
       const { runDeploy } = await import("../../deploy/run.ts");
-      await runDeploy(client, await readProject(flags, io), flags, io);
+      await runDeploy(client, await readProject(deploy, io), flags, io);
     });
 }
 

@@ -1,9 +1,9 @@
 import { once } from "node:events";
-import { type Command, InvalidArgumentError } from "commander";
+import { InvalidArgumentError } from "commander";
 import { type Client, ClientError, type Exec, isClientError } from "@waggle/client";
 import type { CliIo } from "../../io/cli-io.ts";
 import { readCommandLine, withValue } from "../arguments.ts";
-import { type CliCommand, withClient } from "../context.ts";
+import type { CliCommand } from "../context.ts";
 
 interface ExecFlags {
   readonly interactive: boolean;
@@ -36,11 +36,10 @@ export function addExecCommand(program: CliCommand, io: CliIo): void {
     .option("-w, --workdir <path>", "working directory (default: that of the task)")
     .option("-u, --user <user[:group]>", "user (default: that of the task)")
     .passThroughOptions()
-    .action(async (task: string, words: string[], flags: ExecFlags, command: Command) => {
+    .hook("preAction", ({ args }) => void readCommandLine(args.slice(1), "the task"))
+    .clientAction(async (client, task: string, words: string[], flags: ExecFlags) => {
       const argv = readCommandLine(words, "the task");
-      process.exitCode = await withClient(command, io, (client) =>
-        runExec({ client, signal: io.signal }, task, argv, flags),
-      );
+      process.exitCode = await runExec({ client, signal: io.signal }, task, argv, flags);
     });
 }
 

@@ -1,7 +1,9 @@
 import type { ExplanationJson } from "@waggle/client";
+import type { CliIo } from "../../io/cli-io.ts";
 import { renderFindings } from "../../io/describe.ts";
 import type { CliCommand } from "../context.ts";
 import { NODE_NAME, OBJECT_NAME, resolveSelf } from "../objects.ts";
+import { stackOf, withStackArgument } from "../project.ts";
 
 const SUBJECTS = [
   [
@@ -15,11 +17,10 @@ const SUBJECTS = [
     "say why a task is pending, was stopped, has moved, or is not restarted",
   ],
   ["node", NODE_NAME, "say why a node is down, which nodes suspected it, and why it gets no tasks"],
-  ["stack", "its name", "say what a deployment waits for, or why it failed"],
 ] as const;
 
 /** `explain service | task | node | stack` */
-export function addExplainCommands(program: CliCommand): void {
+export function addExplainCommands(program: CliCommand, io: CliIo): void {
   const explain = program
     .subcommand(
       "explain",
@@ -34,6 +35,10 @@ export function addExplainCommands(program: CliCommand): void {
         client[`${kind}s`].explain(kind === "node" ? await resolveSelf(client, name) : name),
       );
   }
+  const stack = explain.subcommand("stack", "say what a deployment waits for, or why it failed");
+  withStackArgument(stack).printAction(renderExplanation, async (client, name?: string) =>
+    client.stacks.explain(await stackOf(stack, name, io)),
+  );
 }
 
 function renderExplanation({ Kind, Name, Summary, Findings }: ExplanationJson): string {

@@ -5,7 +5,7 @@ import { renderFindings } from "../../io/describe.ts";
 import { renderTable } from "../../io/output.ts";
 import { readJson } from "../../io/read-file.ts";
 import { PLAN_ROWS_MAX } from "../../limits.ts";
-import { type CliCommand, withClient } from "../context.ts";
+import type { CliCommand } from "../context.ts";
 import { NODE_NAME, OBJECT_NAME, resolveSelf } from "../objects.ts";
 import {
   changedSpec,
@@ -15,7 +15,11 @@ import {
 } from "../service-options/options.ts";
 import { scaleTarget } from "./service.ts";
 
-type Request = (client: Client, command: Command) => PlanRequestJson | Promise<PlanRequestJson>;
+type Request = (
+  client: Client,
+  args: readonly string[],
+  command: Command,
+) => PlanRequestJson | Promise<PlanRequestJson>;
 
 /** `plan create | update | spec | scale | rollback | restart | drain` */
 export function addPlanCommands(program: CliCommand, io: CliIo): void {
@@ -26,41 +30,45 @@ export function addPlanCommands(program: CliCommand, io: CliIo): void {
     plan
       .subcommand(name, description)
       .formatOption()
-      .action(function () {
-        return withClient(this, io, async (client) => {
-          print(await client.plan(await requestOf(client, this)), renderPlan, this.opts(), io);
-        });
+      .clientAction(async (client, ...rest: unknown[]) => {
+        const command = rest.at(-1) as Command;
+        const request = await requestOf(client, command.processedArgs as string[], command);
+        print(await client.plan(request), renderPlan, command.opts(), io);
       });
   withCreateOptions(
-    add("create", "plan `service create`, with the same options", async (client, command) => ({
-      Action: "create",
-      Spec: await newSpec(command, { client, io }),
-    })),
+    add(
+      "create",
+      "plan `service create`, with the same options",
+      async (client, _args, command) => ({
+        Action: "create",
+        Spec: await newSpec(command, { client, io }),
+      }),
+    ),
   );
   withUpdateOptions(
-    add("update", "plan `service update`, with the same options", async (client, command) => {
-      const { ID, Spec } = await client.services.inspect(command.args[0] ?? "");
-      const changed = await changedSpec(Spec, command, { client, io });
-      return { Action: "update", Service: ID, Spec: changed };
-    }),
+    add(
+      "update",
+      "plan `service update`, with the same options",
+      async (client, [name = ""], command) => {
+        const { ID, Spec } = await client.services.inspect(name);
+        const changed = await changedSpec(Spec, command, { client, io });
+        return { Action: "update", Service: ID, Spec: changed };
+      },
+    ),
   );
-  add(
-    "spec",
-    "plan a new or changed service with any of Docker's settings",
-    async (_, { args }) => {
-      const [file = "", name] = args;
-      const Spec = await readSpec(file, io);
-      return name === undefined
-        ? { Action: "create", Spec }
-        : { Action: "update", Service: name, Spec };
-    },
-  )
+  add("spec", "plan a new or changed service with any of Docker's settings", async (_, args) => {
+    const [file = "", name] = args;
+    const Spec = await readSpec(file, io);
+    return name === undefined
+      ? { Action: "create", Spec }
+      : { Action: "update", Service: name, Spec };
+  })
     .argument(
       "<file>",
       "a ServiceSpec of the Engine API as JSON, or the output of `service inspect`; - for standard input",
     )
     .argument("[service]", "the service to update (default: create one)");
-  add("scale", "plan a change of the number of tasks", (_, { args: [target = ""] }) => {
+  add("scale", "plan a change of the number of tasks", (_, [target = ""]) => {
     const { name, replicas } = scaleTarget(target);
     return { Action: "scale", Service: name, Replicas: replicas };
   }).argument("<service=replicas>", "such as web=5");
@@ -68,17 +76,13 @@ export function addPlanCommands(program: CliCommand, io: CliIo): void {
     ["rollback", "plan `service rollback`"],
     ["restart", "plan `service update --force`, which replaces all tasks"],
   ] as const) {
-    const requestOf: Request = (_, { args: [Service = ""] }) => ({ Action, Service });
+    const requestOf: Request = (_, [Service = ""]) => ({ Action, Service });
     add(Action, description, requestOf).argument("<service>", OBJECT_NAME);
   }
-  add(
-    "drain",
-    "plan `node update --availability drain`",
-    async (client, { args: [name = ""] }) => ({
-      Action: "drain",
-      Node: await resolveSelf(client, name),
-    }),
-  ).argument("<node>", NODE_NAME);
+  add("drain", "plan `node update --availability drain`", async (client, [name = ""]) => ({
+    Action: "drain",
+    Node: await resolveSelf(client, name),
+  })).argument("<node>", NODE_NAME);
 }
 
 /** Also accepts a service, or a list with one, as `service inspect` prints it. The node checks the fields. */

@@ -2,7 +2,7 @@ import { type Command, InvalidArgumentError } from "commander";
 import type { Client, PortJson, ServiceJson, ServiceResult } from "@waggle/client";
 import { type CliIo, type FormatOptions, printCreated, printWarnings } from "../../io/cli-io.ts";
 import { renderTable, shortId } from "../../io/output.ts";
-import { type CliCommand, withClient } from "../context.ts";
+import type { CliCommand } from "../context.ts";
 import { CREATE_EXAMPLES } from "../help.ts";
 import { addObjectCommands, type Kind, OBJECT_NAME } from "../objects.ts";
 import {
@@ -105,19 +105,18 @@ function addUpdates(service: CliCommand, io: CliIo): void {
 function addScale(service: CliCommand, io: CliIo): void {
   changing(service, "scale", "change the number of tasks of services")
     .argument("<service=replicas...>", "such as web=5 api=2")
-    .action(async (targets: string[], _options: unknown, command: Command) => {
+    .hook("preAction", ({ args }) => args.forEach(scaleTarget))
+    .clientAction(async (client, targets: string[], _options, command: Command) => {
       const wanted = targets.map(scaleTarget);
-      await withClient(command, io, async (client) => {
-        // So a wrong name changes no service.
-        for (const { name } of wanted) requireScalable(await client.services.inspect(name));
-        const scaled: string[] = [];
-        for (const { name, replicas } of wanted) {
-          scaled.push((await client.services.scale(name, replicas)).ID);
-          io.out(`${name} scaled to ${replicas}\n`);
-        }
-        // Only now, because one service may need the room that another one frees.
-        for (const id of scaled) await follow(command, client, id, io);
-      });
+      // So a wrong name changes no service.
+      for (const { name } of wanted) requireScalable(await client.services.inspect(name));
+      const scaled: string[] = [];
+      for (const { name, replicas } of wanted) {
+        scaled.push((await client.services.scale(name, replicas)).ID);
+        io.out(`${name} scaled to ${replicas}\n`);
+      }
+      // Only now, because one service may need the room that another one frees.
+      for (const id of scaled) await follow(command, client, id, io);
     });
 }
 

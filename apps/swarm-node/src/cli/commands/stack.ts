@@ -1,4 +1,4 @@
-import { InvalidArgumentError } from "commander";
+import { type Command, InvalidArgumentError } from "commander";
 import type { Client, RevisionJson, ServiceJson } from "@waggle/client";
 import { servicesOfStack, STACK_LABEL } from "@waggle/client/internal";
 import type { ApplyFlags } from "../../deploy/run.ts";
@@ -6,7 +6,7 @@ import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
 import { ago, byName, renderLines, renderTable } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
 import { removeEach } from "../objects.ts";
-import { addProjectOptions, type ProjectOptions, readProject } from "../project.ts";
+import { addReadingOptions, readProject, stackOf, withStackArgument } from "../project.ts";
 import { withApplyOptions } from "./deploy.ts";
 import { type LogOptions, printLogs, withLogOptions } from "./service-logs.ts";
 import { printTasks } from "./task-table.ts";
@@ -15,49 +15,48 @@ import { removeStackWithVolumes } from "./volume-tasks.ts";
 /** The argument that names a stack is optional. */
 type Name = string | undefined;
 
-const STACK = ["[stack]", "its name (default: the Compose project of this folder)"] as const;
-
 /** `stack ls | ps | logs | history | rollback | rm | config` */
 export function addStackCommands(program: CliCommand, io: CliIo): void {
   const stack = program.subcommand("stack", "manage the applications that Compose files describe");
-  const nameOf = async (given: Name): Promise<string> =>
-    given ?? (await readProject({}, io)).model.name;
   stack
     .listCommand("list stacks, also those of `docker stack deploy`")
     .printAction(renderStacks, listStacks);
-  stack
-    .subcommand("ps", "list the tasks of a stack, including ended ones")
-    .argument(...STACK)
+  withStackArgument(stack.subcommand("ps", "list the tasks of a stack, including ended ones"))
     .formatOption()
-    .clientAction(async (client, given: Name, options: FormatOptions) => {
-      const services = await requireServices(client, await nameOf(given));
+    .clientAction(async (client, given: Name, options: FormatOptions, command: Command) => {
+      const services = await requireServices(client, await stackOf(command, given, io));
       await printTasks(client, { service: services.map(({ ID }) => ID) }, options, io);
     });
-  withLogOptions(stack.command("logs"))
+  withStackArgument(withLogOptions(stack.command("logs")))
     .description("print the output of all services of a stack")
-    .argument(...STACK)
-    .clientAction(async (client, given: Name, options: LogOptions) => {
-      const services = await requireServices(client, await nameOf(given));
+    .clientAction(async (client, given: Name, options: LogOptions, command: Command) => {
+      const services = await requireServices(client, await stackOf(command, given, io));
       const reads = services.map(({ ID }) => printLogs(client, ID, options, io));
       // One service without logs does not hide the others.
       await Promise.allSettled(reads);
       await Promise.all(reads);
     });
-  stack
-    .subcommand("history", "list the revisions of a stack")
-    .argument(...STACK)
-    .printAction(renderHistory, async (client, given: Name) =>
-      client.stacks.history(await nameOf(given)),
-    );
-  withApplyOptions(stack.command("rollback"))
+  withStackArgument(stack.subcommand("history", "list the revisions of a stack")).printAction(
+    renderHistory,
+    async (client, given: Name, _options, command: Command) =>
+      client.stacks.history(await stackOf(command, given, io)),
+  );
+  withStackArgument(withApplyOptions(stack.command("rollback")))
     .description("return to an earlier revision. Data in volumes stay as they are")
-    .argument(...STACK)
     .argument("[revision]", "its number (default: the last good one before this)", readRevision)
-    .clientAction(async (client, given: Name, revision: number | undefined, flags: ApplyFlags) => {
-      const { requireConsent, runRollback } = await import("../../deploy/run.ts");
-      requireConsent(flags, io);
-      await runRollback(client, await nameOf(given), { ...flags, revision }, io);
-    });
+    .clientAction(
+      async (
+        client,
+        given: Name,
+        revision: number | undefined,
+        flags: ApplyFlags,
+        command: Command,
+      ) => {
+        const { requireConsent, runRollback } = await import("../../deploy/run.ts");
+        requireConsent(flags, io);
+        await runRollback(client, await stackOf(command, given, io), { ...flags, revision }, io);
+      },
+    );
   stack
     .command("rm")
     .alias("remove")
@@ -75,19 +74,19 @@ export function addStackCommands(program: CliCommand, io: CliIo): void {
   addStackConfigCommand(stack, io);
 }
 
-interface ConfigOptions extends ProjectOptions {
+interface ConfigOptions {
   readonly format: "yaml" | "json";
 }
 
 /** `stack config` */
 function addStackConfigCommand(stack: CliCommand, io: CliIo): void {
-  addProjectOptions(stack.command("config"))
+  addReadingOptions(stack.command("config"))
     .description(
       "print the Compose project of this folder with its files merged and its variables replaced; needs no node",
     )
     .choiceOption("--format <format>", "output format", ["yaml", "json"], "yaml")
-    .action(async (options: ConfigOptions) => {
-      const { model, notices } = await readProject(options, io);
+    .action(async (options: ConfigOptions, command: Command) => {
+      const { model, notices } = await readProject(command, io);
       const { formatNotice, printModel } = await import("@waggle/compose");
       io.err(renderLines(notices.map(formatNotice)));
       io.out(printModel(model, options.format));

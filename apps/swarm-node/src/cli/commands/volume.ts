@@ -15,7 +15,7 @@ interface MoveOptions {
   readonly node?: string;
 }
 
-const NAME = "name of the volume";
+const NAME = "its name, or its key in the Compose project of this folder";
 const DETACH = "do not wait; the managers go on, and `volume ls` shows how far they are";
 
 /** `volume ls | rm | move | export | import | release` */
@@ -31,7 +31,7 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
     .command("rm")
     .alias("remove")
     .description("delete volumes that no service mounts, on all nodes")
-    .argument("<name...>", NAME)
+    .argument("<volume...>", NAME)
     .option("--node <node>", `delete only the old copy on this node: ${NODE_NAME}`)
     .clientAction(async (client, names: string[], options: { readonly node?: string }) => {
       if (options.node === "") throw new Error("the node's name is empty. Nothing changed.");
@@ -43,7 +43,7 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
       "move",
       "stop the tasks of a volume, copy it and their other volumes to another node, and start them there. The old copy stays",
     )
-    .argument("<name>", NAME)
+    .argument("<volume>", NAME)
     .argument("<node>", `${NODE_NAME}; the volume's own node cancels a move`)
     .flag("--replace", "delete a volume of this name that the node has, such as an old copy")
     .addOption(
@@ -61,7 +61,7 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
       "release",
       "remove the pin of a volume: its next task chooses a node, and starts without the data",
     )
-    .argument("<name>", NAME)
+    .argument("<volume>", NAME)
     .clientAction(async (client, name: string) => {
       await client.volumes.release(name);
       io.out(
@@ -74,7 +74,7 @@ function addArchiveCommands(volume: CliCommand, io: CliIo): void {
   const files = () => import("./volume-files.ts");
   volume
     .subcommand("export", "write the content of a volume as a tar archive")
-    .argument("<name>", NAME)
+    .argument("<volume>", NAME)
     .option("-o, --output <file>", "a new file (default: standard output)")
     .clientAction(async (client, name: string, { output }: { readonly output?: string }) => {
       const { saveArchive } = await files();
@@ -93,7 +93,7 @@ function addArchiveCommands(volume: CliCommand, io: CliIo): void {
       "import",
       "make a tar archive the content of a volume, and pin the volume; its tasks are stopped meanwhile",
     )
-    .argument("<name>", NAME)
+    .argument("<volume>", NAME)
     .argument("[file]", "an uncompressed tar archive (default: standard input)")
     .option("--node <node>", `${NODE_NAME} (default: the volume's node)`)
     .flag(

@@ -1,0 +1,148 @@
+// In a project's folder, `web` stands for `shop_web`. The placeholder of an argument, such as <service>, says what it names.
+import { type Command, InvalidArgumentError } from "commander";
+import { type Client, isClientError } from "@waggle/client";
+import { STACK_LABEL } from "@waggle/client/internal";
+import type { ProjectOutline } from "@waggle/compose";
+import { messageOf } from "../errors.ts";
+import type { CliIo } from "../io/cli-io.ts";
+import { oneLine } from "../io/output.ts";
+import { findProject, givenStack, isProjectChosen } from "./project.ts";
+
+type Section = "services" | "volumes" | "networks";
+
+const SECTIONS: Readonly<Record<string, Section>> = {
+  service: "services",
+  "service=replicas": "services",
+  task: "services",
+  volume: "volumes",
+  network: "networks",
+};
+
+/** Commands that change nothing, and the groups of such commands. */
+const READING = ["inspect", "ps", "logs", "history", "top", "explain", "plan"];
+
+/** An id as tables print it, or a whole one. */
+const ID = /^[\da-z]{12}(?:[\da-z]{13})?$/;
+
+/** The objects with a name or one that begins with it, and the stack of each. */
+type Owners = ReadonlyMap<string, string | undefined>;
+
+const OWNERS: Readonly<Record<Section, (client: Client, name: string[]) => Promise<Owners>>> = {
+  services: async ({ services }, name) =>
+    new Map(
+      (await services.list({ filters: { name } })).map(({ Spec }) => [
+        Spec.Name,
+        Spec.Labels[STACK_LABEL],
+      ]),
+    ),
+  networks: async ({ networks }, name) =>
+    new Map(
+      (await networks.list({ filters: { name } })).map(({ Name, Labels }) => [
+        Name,
+        Labels?.[STACK_LABEL],
+      ]),
+    ),
+  volumes: async ({ volumes }) =>
+    new Map((await volumes.list({ all: true })).map(({ Name, Stack }) => [Name, Stack])),
+};
+
+/** Whether an argument of the command may be a short name. */
+export function takesShortNames(command: Command): boolean {
+  return command.registeredArguments.some((argument) => argument.name() in SECTIONS);
+}
+
+/** Replaces the short names in `command.processedArgs` by full ones. Other names and ids stay. */
+export async function expandArguments(command: Command, client: Client, io: CliIo): Promise<void> {
+  for (const [index, argument] of command.registeredArguments.entries()) {
+    const given = command.processedArgs[index] as string | string[] | undefined;
+    if (!(argument.name() in SECTIONS) || given === undefined) continue;
+    const names = await expandNames(command, argument.name(), [given].flat(), { client, io });
+    command.processedArgs[index] = argument.variadic ? names : names[0];
+  }
+}
+
+/**
+ * The full names of objects that a user has named in a command. `kind` is a placeholder, such as `service` or `task`.
+ * @throws InvalidArgumentError if a name may mean two objects.
+ */
+export async function expandNames(
+  command: Command,
+  kind: string,
+  names: readonly string[],
+  { client, io }: { readonly client: Client; readonly io: CliIo },
+): Promise<string[]> {
+  const section = SECTIONS[kind] ?? "services";
+  const project = names.length === 0 ? undefined : await projectOf(command, io);
+  if (project === undefined) return [...names];
+  const fullName = await fullNamesOf(project, section);
+  const parts = names.map((name) => split(name, kind, project));
+  const isReading = [command, command.parent].some((each) => READING.includes(each?.name() ?? ""));
+  const wanted = parts.flatMap(([key]) => [key, fullName(key)]);
+  const owners = await OWNERS[section](client, wanted).catch((error: unknown): Owners => {
+    // A worker, or a manager without a quorum, still shows its own tasks.
+    if (isReading && isClientError(error) && error.status === 503) return new Map();
+    throw error;
+  });
+  // The commands of Compose, such as `restart web`, are about the project.
+  const isOfCompose = command.parent?.parent === null && command.name() !== "top";
+  return parts.map(([key, rest]) => {
+    const full = fullName(key);
+    const hasOwnName = project[section].get(key) !== undefined;
+    const owner = owners.get(full);
+    const isForeign = owner !== undefined && owner !== project.name && !hasOwnName;
+    const isOwn = project[section].has(key) || owner === project.name;
+    if (isOwn && isForeign)
+      throw new InvalidArgumentError(
+        `${full} belongs to the stack ${owner}, not to ${project.name}.`,
+      );
+    if (!isOwn) {
+      const isElsewhere = owners.get(key) !== project.name && !ID.test(key);
+      if (isElsewhere && givenStack(command) !== undefined)
+        throw new Error(`the stack ${project.name} has no ${section.slice(0, -1)} ${key}.`);
+      return key + rest;
+    }
+    const isShortMeant = isProjectChosen(command) || (isOfCompose && rest === "");
+    if (full === key || !owners.has(key) || isShortMeant) return full + rest;
+    if (!owners.has(full) && isReading) return key + rest;
+    const both = `${key} is the name of one ${section.slice(0, -1)}, and in this folder it is short for ${full}.`;
+    if (!isReading)
+      throw new InvalidArgumentError(
+        `${both} Write ${full}, or run the command in another folder. Nothing changed.`,
+      );
+    io.err(`${both} This shows ${key}.\n`);
+    return key + rest;
+  });
+}
+
+/** A damaged Compose file in the folder must not stop a command with a full name. */
+async function projectOf(command: Command, io: CliIo): Promise<ProjectOutline | undefined> {
+  try {
+    return await findProject(command, io);
+  } catch (error) {
+    const name = givenStack(command);
+    if (name === undefined && isProjectChosen(command)) throw error;
+    if (name !== undefined)
+      return { name, services: new Map(), volumes: new Map(), networks: new Map() };
+    io.err(`Short names do not work here: ${oneLine(messageOf(error))}\n`);
+    return undefined;
+  }
+}
+
+async function fullNamesOf(project: ProjectOutline, section: Section) {
+  const plain = (key: string): string => project[section].get(key) ?? `${project.name}_${key}`;
+  if (section !== "services") return plain;
+  const { serviceName } = await import("@waggle/compose/stack");
+  return (key: string): string => serviceName(project.name, key);
+}
+
+/** Splits `web.1` and `web=3` after the name. The key of a service may have dots too. */
+function split(text: string, kind: string, { services }: ProjectOutline): [string, string] {
+  let key = text;
+  if (kind === "service=replicas") key = text.replace(/=.*/s, "");
+  else if (kind === "task" && !services.has(text))
+    key =
+      [...services.keys()]
+        .filter((each) => text.startsWith(`${each}.`))
+        .sort((a, b) => b.length - a.length)[0] ?? text.replace(/\..*/s, "");
+  return [key, text.slice(key.length)];
+}

@@ -1,0 +1,72 @@
+import { mkdir, writeFile } from "node:fs/promises";
+import { beforeAll, expect, it, vi } from "vitest";
+import { TIMEOUT_MS, useLocalNode } from "./local-node.ts";
+
+const { cli, pathOf } = useLocalNode();
+
+const IDLE = "{ image: process, command: sleep 600, scale: 0 }";
+const COMPOSE = `
+services:
+  web: { image: process, command: sleep 600, scale: 0, environment: [ "KEY=\${KEY:?}" ] }
+  proxy: ${IDLE}
+  laravel.test: ${IDLE}
+  b_web: { image: process, command: sleep 600, profiles: [off] }
+`;
+
+const nameOf = async (words: string, env?: Record<string, string>): Promise<unknown> =>
+  (JSON.parse(await cli(`service inspect ${words}`, env)) as [{ Spec: { Name: string } }])[0].Spec
+    .Name;
+
+beforeAll(async () => {
+  await mkdir(pathOf("blog"));
+  await writeFile(pathOf("blog/compose.yaml"), COMPOSE);
+  await writeFile(pathOf("blog/.env.b"), "COMPOSE_PROJECT_NAME=blog_b\nKEY=b\n");
+  const cwd = vi.spyOn(process, "cwd").mockReturnValue(pathOf("blog"));
+  await cli("deploy --yes", { KEY: "a" });
+  await cli("--env-file .env.b deploy --yes");
+  await cli("service create -d --name proxy --replicas 0 process sleep 600");
+  return () => cwd.mockRestore();
+}, TIMEOUT_MS);
+
+it.each([
+  ["web", "blog_web"],
+  ["blog_web", "blog_web"],
+  ["blog_b_web", "blog_b_web"],
+  ["-p blog_b web", "blog_b_web"],
+  ["--env-file .env.b web", "blog_b_web"],
+  ["laravel.test", expect.stringMatching(/^blog_laravel-test-/)],
+  ["proxy", "proxy"],
+  ["-p blog proxy", "blog_proxy"],
+])("finds %s without the variables that only a deployment needs", async (words, name) => {
+  expect(await nameOf(words)).toEqual(name);
+});
+
+it("follows COMPOSE_PROJECT_NAME", async () => {
+  expect(await nameOf("web", { COMPOSE_PROJECT_NAME: "blog_b" })).toBe("blog_b_web");
+});
+
+it.each([
+  ["service scale -d web=0", "blog_web scaled to 0"],
+  ["plan scale web=1", "blog_web.1"],
+  ["explain service web", "service blog_web:"],
+  ["explain stack", "stack blog:"],
+  ["-p blog_b explain stack", "stack blog_b:"],
+])("%s acts on the project", async (line, text) => {
+  expect(await cli(line)).toContain(text);
+});
+
+it.each([
+  ["service rm proxy", "it is short for blog_proxy"],
+  ["service rm b_web", "blog_b_web belongs to the stack blog_b, not to blog"],
+  ["service rm -p blog_b blog_web", "the stack blog_b has no service blog_web"],
+  ["service rm -p '' web", "The name of the stack is empty"],
+  ["stack history -p blog_b blog", "the options select the stack blog_b"],
+])("%s is refused", async (line, reason) => {
+  await expect(cli(line)).rejects.toThrow(reason);
+});
+
+it("a damaged Compose file does not stop a command with a full name", async () => {
+  await writeFile(pathOf("blog/compose.yaml"), "services: [");
+  expect(await nameOf("blog_web")).toBe("blog_web");
+  expect(await nameOf("-p blog web")).toBe("blog_web");
+});
