@@ -43,7 +43,7 @@ const deploy: Layers = [
   ["errors.ts", "events.ts", "limits.ts"],
   "options.ts",
   "deployment.ts",
-  ["artifacts", "follow.ts"],
+  ["artifacts", "follow.ts", "revision-source.ts"],
   ["bundles.ts", "images"],
   ["ship.ts", "volumes"],
   "apply.ts",

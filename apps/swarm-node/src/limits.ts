@@ -76,3 +76,7 @@ export const MACHINE_RELEASES_KEPT = 3;
 /** Time for which `deploy` waits for the first certificates of routes, and between two looks at them. */
 export const CERTIFICATE_WAIT_MS = 30_000;
 export const CERTIFICATE_POLL_MS = 250;
+
+/** The width that `stack history` fits. Longer messages are cut, as are longer names of authors. */
+export const TABLE_COLUMNS = 120;
+export const AUTHOR_COLUMNS_MAX = 16;

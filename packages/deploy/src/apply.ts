@@ -4,6 +4,7 @@ import {
   type DeployRequestJson,
   isClientError,
   type RevisionJson,
+  type RevisionSourceJson,
   type StackPlanJson,
 } from "@waggle/client";
 import type { Environment } from "@waggle/client/internal";
@@ -38,14 +39,20 @@ export function rollBackStack(
 export async function applyToStack(
   deployment: Deployment,
   given: DeployRequestJson,
-  options: ApplyOptions & { readonly data?: ProjectData },
+  options: ApplyOptions & {
+    readonly data?: ProjectData;
+    readonly source?: RevisionSourceJson | undefined;
+  },
 ): Promise<DeployResult> {
   const { stack, dryRun, emit, signal, env } = deployment;
   const { force = false, detach = false, confirm, data } = options;
   // Managers of earlier releases refuse the field.
   const request = force ? { ...given, Force: true } : given;
   const plan = await planInTurn(deployment, request);
-  const { folders, carryOut } = await reportPlan(deployment, plan, data);
+  // Managers of earlier releases refuse this field too.
+  const source = plan.RecordsSource === true ? options.source : undefined;
+  emit({ type: "planned", plan, revisionSource: plan.Restores?.Source ?? source });
+  const { folders, carryOut } = await planFolders(deployment, plan, data);
   if (dryRun) return { stack, plan };
   const mustAsk = force || plan.Changes.length + folders.fills.length > 0;
   if (mustAsk && confirm !== undefined && !(await confirm(plan)))
@@ -53,9 +60,13 @@ export async function applyToStack(
   await carryOut();
   if (signal.aborted) throw aborted();
   // With the version, the request is safe to repeat.
-  const submitted = { ...request, Version: plan.Version, Author: authorOf(env) };
+  const submitted = { ...request, Version: plan.Version, Author: authorOf(env), Source: source };
   const revision = (await submitInTurn(deployment, submitted))?.Number;
   if (revision === undefined) return applyToStack(deployment, given, options);
+  if (revision === plan.Version && differs(source, plan.Present?.Source)) {
+    const message = `nothing changed, so revision ${revision} keeps its commit and its message`;
+    emit({ type: "notice", subject: stack, message });
+  }
   emit({ type: "submitted", revision });
   if (!detach) await followRevision(deployment, revision);
   return { stack, plan, revision };
@@ -75,12 +86,12 @@ async function planInTurn(
   }
 }
 
-async function reportPlan(
+/** Reports what happens to the folders of the project, and the warnings of the plan. */
+async function planFolders(
   { emit }: Deployment,
   plan: StackPlanJson,
   data: ProjectData | undefined,
 ): Promise<PreparedFolders> {
-  emit({ type: "planned", plan });
   try {
     const none = { folders: { fills: [], leftVolumes: [] }, carryOut: () => Promise.resolve() };
     const prepared = (await data?.plan(plan)) ?? none;
@@ -113,6 +124,10 @@ async function submitInTurn(
     emit({ type: "overtaken", revision: stack.Revision.Number });
     return undefined;
   }
+}
+
+function differs(own: RevisionSourceJson | undefined, stored: RevisionSourceJson = {}): boolean {
+  return own !== undefined && (own.Commit !== stored.Commit || own.Message !== stored.Message);
 }
 
 function authorOf(env: Environment): string {

@@ -7,6 +7,7 @@ import type { ShipOptions } from "./artifacts/shipment.ts";
 import { type Deployment, deploymentOf, readDeployed, repeatWhileDown } from "./deployment.ts";
 import { DeployError } from "./errors.ts";
 import type { DeployOptions } from "./options.ts";
+import { readRevisionSource } from "./revision-source.ts";
 import { shipSources } from "./ship.ts";
 import { ProjectData, type TranslatedProject } from "./volumes/project-data.ts";
 
@@ -22,9 +23,11 @@ export async function deployProject(
   project: Project,
   options: DeployOptions = {},
 ): Promise<DeployResult> {
-  const { onFailure, timeoutMs } = options;
+  const { onFailure, timeoutMs, message } = options;
   const deployment = deploymentOf(client, project.model.name, options);
   const translated = await translate(deployment, project);
+  // Before the builds: the user may edit or commit while they run.
+  const source = await readRevisionSource(deployment, { directory: project.directory, message });
   const spec = await shipProject(deployment, translated);
   await repeatWhileDown(deployment, () => requireSchedules(client, spec));
   const timeout = timeoutMs === undefined ? undefined : Math.round(timeoutMs * 1e6);
@@ -32,7 +35,7 @@ export async function deployProject(
   const data = new ProjectData(deployment, translated);
   try {
     await data.settle();
-    return await applyToStack(deployment, request, { ...options, data });
+    return await applyToStack(deployment, request, { ...options, data, source });
   } finally {
     await data.close();
   }

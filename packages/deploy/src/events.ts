@@ -2,6 +2,7 @@ import type {
   ClientError,
   FindingJson,
   PinnedVolumeJson,
+  RevisionSourceJson,
   StackPlanJson,
   StackServiceStatusJson,
   VolumeNodeJson,
@@ -42,8 +43,12 @@ export type DeployEvent =
   | { readonly type: "notice"; readonly subject: string; readonly message: string }
   /** Another deployment of the stack is in progress. The next `service` events are about that one. */
   | { readonly type: "waiting"; readonly revision: number }
-  /** The managers have computed what will change. */
-  | { readonly type: "planned"; readonly plan: StackPlanJson }
+  /** The managers have computed what will change. `revisionSource` has the commit and message that a new revision gets. */
+  | {
+      readonly type: "planned";
+      readonly plan: StackPlanJson;
+      readonly revisionSource?: RevisionSourceJson | undefined;
+    }
   /** A folder has files that its volume did not get. They are not sent. `needsRoot`: this user cannot read all of them. */
   | { readonly type: "folder-changed"; readonly folder: FolderVolume; readonly needsRoot: boolean }
   /** The folders are checked against the plan. */

@@ -7,6 +7,12 @@ export const DOCKER_ANSWER_TIMEOUT_MS = 10_000;
 /** Time until an Engine must begin to answer a build, or to send an image. It first stores the context, or packs the image. */
 export const ENGINE_WORK_TIMEOUT_MS = 3_600_000;
 
+/** How long a deployment waits for `git`. Then the revision lacks its commit, or whether the tree was clean. */
+export const GIT_TIMEOUT_MS = 5_000;
+
+/** Characters of the message of a revision. A longer one is cut. */
+export const MESSAGE_CHARACTERS_MAX = 200;
+
 /** Images and folders that a deployment builds and uploads at the same time. */
 export const SOURCES_AT_ONCE = 4;
 

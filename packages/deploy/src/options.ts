@@ -21,6 +21,8 @@ export interface ApplyOptions {
 
 /** The options of {@link deployProject}. */
 export interface DeployOptions extends ApplyOptions {
+  /** Describes the revision in its history. It is cut to one line of 200 characters. Default: the subject of the Git commit. */
+  readonly message?: string | undefined;
   /** What the managers do when a service fails. Default: `rollback`. */
   readonly onFailure?: "rollback" | "stop" | undefined;
   /** How long each service may take to become ready. Default: that of the managers. */

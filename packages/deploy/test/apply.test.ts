@@ -1,5 +1,7 @@
 import type { Client } from "@waggle/client";
 import { expect, test, vi } from "vitest";
+import { applyToStack } from "../src/apply.ts";
+import { deploymentOf } from "../src/deployment.ts";
 import { isDeployError, type RollbackOptions, rollBackStack } from "../src/index.ts";
 
 const FAILURE = { Service: "web", Message: "exit code 7" };
@@ -61,4 +63,16 @@ test("the code is lost if the stack cannot be read", async () => {
   const { stacks, apply } = setup();
   stacks.inspect.mockRejectedValue(new Error("gone"));
   expect(await apply()).toBe("lost");
+});
+
+test.each([
+  [undefined, undefined],
+  [true, { Message: "new" }],
+])("with RecordsSource %s in the plan, the request has the source %j", async (records, sent) => {
+  const { stacks } = setup({ Number: 2, State: "deployed" });
+  stacks.plan.mockResolvedValue({ Version: 1, Changes: [], Warnings: [], RecordsSource: records });
+  const deployment = deploymentOf({ stacks } as unknown as Client, "shop", {});
+  await applyToStack(deployment, {}, { source: { Message: "new" } });
+  expect(stacks.plan).toHaveBeenCalledWith("shop", {});
+  expect(stacks.deploy).toHaveBeenCalledWith("shop", expect.objectContaining({ Source: sent }));
 });

@@ -75,7 +75,13 @@ export { SCHEDULE_LABEL } from "./objects/schedule.ts";
 export type { JobRun, Schedule, ScheduleSpec, SkippedTimes, TimeSpan } from "./objects/schedule.ts";
 export { type Mount } from "./objects/mount.ts";
 export type { Revision, RevisionSpec, StackDependency, StackService } from "./objects/revision.ts";
-export type { Deployment, DeploymentFailure, ServiceProgress, Stack } from "./objects/stack.ts";
+export type {
+  Deployment,
+  DeploymentFailure,
+  DeploymentSource,
+  ServiceProgress,
+  Stack,
+} from "./objects/stack.ts";
 export type { Config, FileContent, Secret } from "./objects/file-content.ts";
 export type { Network, NetworkSpec } from "./objects/network.ts";
 export type { NetworkAddress } from "./objects/network-address.ts";

@@ -19,6 +19,7 @@ export {
   NODE_CONDITIONS_MAX,
   NODE_VOLUMES_MAX,
 } from "./limits.ts";
+export { deploymentSourceSchema, SOURCES_SINCE } from "./objects/stack.ts";
 export { holdersOf, invitedUser, understoodVersion, userWithKey } from "./lookups.ts";
 export { addressesOf, holdsAddresses } from "./objects/address-holders.ts";
 export {

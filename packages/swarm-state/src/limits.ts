@@ -61,6 +61,9 @@ export const PLAIN_VALUES_MAX = 50_000;
 /** UTF-16 code units of a name, address, path or other short string. */
 export const SHORT_TEXT_MAX = 1_024;
 
+/** UTF-16 code units of the message of a stack's revision. */
+export const REVISION_MESSAGE_MAX = 512;
+
 /** UTF-16 code units of a long string: a message, environment variable, argument or label. */
 export const LONG_TEXT_MAX = 131_072;
 

@@ -1,19 +1,39 @@
-import type { Client, StackChangeJson, StackDataJson, StackPlanJson } from "@waggle/client";
+import type {
+  Client,
+  RevisionSourceJson,
+  StackChangeJson,
+  StackDataJson,
+  StackPlanJson,
+} from "@waggle/client";
 import type { FolderPlan, VolumeFill } from "@waggle/deploy";
 import { counted, renderLines, sizeText } from "../io/output.ts";
+import { sourceText } from "../io/revisions.ts";
 
 const SIGNS = { create: "+", update: "~", remove: "-", run: ">" } as const;
 
 /** One line for each object that changes, with its differences below it. */
-export function renderPlan(name: string, { Changes: changes }: StackPlanJson): string {
+export function renderPlan(name: string, plan: StackPlanJson, source?: RevisionSourceJson): string {
+  const { Changes: changes } = plan;
   if (changes.length === 0) return `No changes: the stack ${name} is up to date.\n`;
   const restarts = changes.reduce((sum, change) => sum + change.Restarts, 0);
   const lines = [
     `Plan for the stack ${name}:`,
+    ...sourceLines(plan, source),
     ...changes.flatMap(linesOf),
     `${counted(changes.length, "change")}; ${restarts === 0 ? "nothing restarts" : counted(restarts, "task restarts", "tasks restart")}.`,
   ];
   return renderLines(lines);
+}
+
+/** The commit that is deployed, and the one that will be. */
+function sourceLines(
+  { Present: present, Restores: restored, Version: version }: StackPlanJson,
+  source: RevisionSourceJson | undefined,
+): string[] {
+  if ((source ?? present?.Source ?? restored) === undefined) return [];
+  const from = present && `  from ${sourceText(`revision ${present.Number}`, present.Source)}`;
+  const to = `  to ${sourceText(`revision ${restored?.Number ?? version + 1}`, source)}`;
+  return from === undefined ? [to] : [from, to];
 }
 
 function linesOf({ Action, Kind, Name, Details, Restarts }: StackChangeJson): string[] {

@@ -35,7 +35,7 @@ function renderEvent(stack: string, event: DeployEvent): string {
     case "waiting":
       return `Waiting until revision ${event.revision} of ${oneLine(stack)} has ended. \`swarm-node stack rollback\` ends it now, and --force replaces it.\n`;
     case "planned":
-      return renderPlan(stack, event.plan);
+      return renderPlan(stack, event.plan, event.revisionSource);
     case "data-planned":
       return renderData(event.plan, event.folders);
     case "folder-changed":

@@ -19,6 +19,7 @@ export interface ApplyFlags {
 
 /** The options of `deploy`. */
 export interface DeployFlags extends ApplyFlags {
+  readonly message?: string;
   readonly rollback: boolean;
   /** In nanoseconds. */
   readonly timeout?: number;
@@ -33,6 +34,7 @@ export async function runDeploy(
   const emit = createProgressPrinter(project.model.name, io);
   const result = await deployProject(client, project, {
     ...optionsOf(flags, io),
+    message: flags.message,
     onFailure: flags.rollback ? "rollback" : "stop",
     timeoutMs: flags.timeout && flags.timeout / 1e6,
     onEvent: (event) => {

@@ -35,8 +35,20 @@ export function renderTable(head: readonly string[], rows: readonly (readonly st
 }
 
 /** The columns that a text takes in a terminal. The library is slow at first, and ASCII does not need it. */
-function widthOf(text: string): number {
+export function widthOf(text: string): number {
   return /^[ -~]*$/.test(text) ? text.length : stringWidth(text);
+}
+
+/** Puts a text on one line of at most this width. A cut text ends with `…`. */
+export function clip(text: string, columns: number): string {
+  const line = oneLine(text);
+  if (widthOf(line) <= columns) return line;
+  let start = "";
+  for (const character of line) {
+    if (widthOf(start + character) >= columns) break;
+    start += character;
+  }
+  return `${start}…`;
 }
 
 export function renderJson(value: unknown): string {

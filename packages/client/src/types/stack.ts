@@ -43,6 +43,8 @@ export type DeployRequestJson = Optional<{
   /** `Version` of the plan. The request is refused if another revision was made since. */
   Version: number;
   Author: string;
+  /** Ignored in a rollback. Managers of earlier releases refuse it: send it only if the plan has `RecordsSource`. */
+  Source: RevisionSourceJson;
   /** Default: `rollback`. */
   OnFailure: "rollback" | "stop";
   /** How long a service may be without progress, in nanoseconds. Default: ten minutes. */
@@ -52,6 +54,16 @@ export type DeployRequestJson = Optional<{
    * first, and a request with a spec gets status 503 until that revision has ended.
    */
   Force: boolean;
+}>;
+
+/** Where the content of a revision comes from. The managers store it without a check against any repository. */
+export type RevisionSourceJson = Optional<{
+  /** The full id of a Git commit. */
+  Commit: string;
+  /** Whether the working tree had no uncommitted changes. Absent if that is not known. */
+  Clean: boolean;
+  /** At most 512 characters. */
+  Message: string;
 }>;
 
 /** What a deployment would do. It never contains the value of a secret or of a variable. */
@@ -64,6 +76,12 @@ export interface StackPlanJson {
   readonly Data?: readonly StackDataJson[] | undefined;
   /** The revision that must end before the request is accepted. */
   readonly WaitsFor?: number | undefined;
+  /** The latest revision. Absent for a new stack, and from earlier releases. */
+  readonly Present?: RevisionJson | undefined;
+  /** The revision that a rollback restores. Absent from earlier releases. */
+  readonly Restores?: RevisionJson | undefined;
+  /** Whether all managers have a release that stores the `Source` of a request. */
+  readonly RecordsSource?: boolean | undefined;
 }
 
 /** A place in which a stack keeps data. */
@@ -126,6 +144,8 @@ export interface RevisionJson {
   readonly Number: number;
   readonly CreatedAt: string;
   readonly Author: string;
+  /** A rollback has the source of the revision that it restores. */
+  readonly Source?: RevisionSourceJson | undefined;
   /** `replaced`: a newer revision came before this one was complete. */
   readonly State: "deploying" | "deployed" | "failed" | "replaced";
   /** The revision whose content this one restores. */

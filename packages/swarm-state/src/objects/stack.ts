@@ -1,6 +1,6 @@
-import { LIST_ITEMS_MAX } from "../limits.ts";
+import { LIST_ITEMS_MAX, REVISION_MESSAGE_MAX } from "../limits.ts";
 import { list, optional, record } from "../schema/composites.ts";
-import { flag, number, oneOf } from "../schema/scalars.ts";
+import { flag, matching, number, oneOf, text } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { amount, count, longText, objectId, requiredName, shortText } from "./fields.ts";
 import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
@@ -13,6 +13,18 @@ export interface DeploymentFailure {
   readonly taskId?: string | undefined;
 }
 
+/** The state version from which a deployment has a source. */
+export const SOURCES_SINCE = 11;
+
+/** Where the content of a deployment comes from, as its author reports it. */
+export interface DeploymentSource {
+  /** The full id of a Git commit. */
+  readonly commit?: string | undefined;
+  /** Whether the working tree had no uncommitted changes. Absent if that is not known. */
+  readonly isClean?: boolean | undefined;
+  readonly message?: string | undefined;
+}
+
 /** One attempt to make a stack as a revision describes it. Users know it by its number. */
 export interface Deployment {
   /** From 1. */
@@ -21,6 +33,8 @@ export interface Deployment {
   readonly revisionId: string;
   readonly createdAtMs: number;
   readonly author: string;
+  /** A rollback has the source of the deployment that it restores. */
+  readonly source?: DeploymentSource | undefined;
   /** The authenticated user. Each step, also of the rollback after a failure, has only this user's rights. */
   readonly caller?: Caller | undefined;
   /** `replaced`: the next one began before this one was complete. */
@@ -75,12 +89,20 @@ const failure = optional(
   record<DeploymentFailure>({ service: shortText, message: longText, taskId: optional(objectId) }),
 );
 
+/** Schema of {@link DeploymentSource}. */
+export const deploymentSourceSchema: Schema<DeploymentSource> = record<DeploymentSource>({
+  commit: optional(matching(/^(?:[\da-f]{40}|[\da-f]{64})$/, "the full id of a Git commit")),
+  isClean: optional(flag),
+  message: optional(text(REVISION_MESSAGE_MAX)),
+});
+
 /** Schema of {@link Deployment}. */
 export const deploymentSchema: Schema<Deployment> = record<Deployment>({
   number: count,
   revisionId: objectId,
   createdAtMs: number(),
   author: shortText,
+  source: optional(deploymentSourceSchema, { since: SOURCES_SINCE }),
   caller: optional(callerSchema, { since: 9 }),
   state: oneOf(["deploying", "deployed", "failed", "replaced"]),
   rollbackTo: optional(count),

@@ -13,6 +13,10 @@ export function addDeployCommand(program: CliCommand, io: CliIo): void {
   );
   addReadingOptions(deploy);
   withApplyOptions(deploy)
+    .option(
+      "-m, --message <text>",
+      "describes the revision in `stack history` (default: the subject of the Git commit)",
+    )
     .option("--no-rollback", "leave a failed deployment as it is, to look into it")
     .option("--timeout <duration>", "how long each service may take to become ready", duration)
     .clientAction(async (client, flags: DeployFlags) => {

@@ -4,6 +4,7 @@ import { servicesOfStack, STACK_LABEL } from "@waggle/client/internal";
 import type { ApplyFlags } from "../../deploy/run.ts";
 import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
 import { ago, byName, renderLines, renderTable } from "../../io/output.ts";
+import { renderHistory, stateOf } from "../../io/revisions.ts";
 import type { CliCommand } from "../context.ts";
 import { removeEach } from "../objects.ts";
 import { addReadingOptions, readProject, stackOf, withStackArgument } from "../project.ts";
@@ -146,21 +147,4 @@ function renderStacks(stacks: readonly StackRow[]): string {
         ],
   );
   return renderTable(["NAME", "SERVICES", "REVISION", "STATE", "CREATED"], rows);
-}
-
-function renderHistory(revisions: readonly RevisionJson[]): string {
-  const rows = revisions.map((revision) => [
-    String(revision.Number),
-    ago(revision.CreatedAt),
-    revision.Author,
-    stateOf(revision),
-    revision.Failure === undefined
-      ? ""
-      : `${revision.Failure.Service}: ${revision.Failure.Message}`,
-  ]);
-  return renderTable(["REVISION", "CREATED", "AUTHOR", "STATE", "FAILURE"], rows);
-}
-
-function stateOf({ State: state, RollbackTo: restored }: RevisionJson): string {
-  return restored === undefined ? state : `${state} (rollback to ${restored})`;
 }

@@ -49,9 +49,13 @@ describe("deploy", { timeout: TIMEOUT_MS }, () => {
 
   test("runs the folder after a yes, and a second time restarts nothing", async () => {
     const confirm = () => Promise.resolve(true);
-    expect(await deploy([], { confirm })).toMatch(/Revision 1 of notes is deployed\.\n$/);
+    expect(await deploy(["-m", "Go live"], { confirm })).toMatch(
+      /Revision 1 of notes is deployed\.\n$/,
+    );
     await expect.poll(() => cli("stack logs --raw notes")).toBe("first\n");
-    expect(await deploy(["--yes"])).toContain("No changes");
+    expect(await deploy(["--yes", "-m", "Again"])).toMatch(
+      /No changes[^]*revision 1 keeps its commit/,
+    );
     expect(JSON.parse(await cli("stack ps notes --json"))).toHaveLength(1);
     expect(await cli("stack ls")).toMatch(/^notes +1\/1 ready +1 +deployed/m);
   });
@@ -64,7 +68,9 @@ describe("deploy", { timeout: TIMEOUT_MS }, () => {
 
   test("shows the last lines of a failed task, and rolls back", async () => {
     await writeApp("echo no such table; exit 7");
-    expect(await deploy(["--yes"])).toMatch(
+    const output = await deploy(["--yes", "--message", "Drop\na table"]);
+    expect(output).toContain('  from revision 1, "Go live"\n  to revision 2, "Drop a table"\n');
+    expect(output).toMatch(
       /notes_app failed: .*7[^]*\| no such table\n[^]*error: revision 2 of notes failed. The stack is back at revision 1/,
     );
     expect(await history()).toMatchObject([
@@ -72,12 +78,13 @@ describe("deploy", { timeout: TIMEOUT_MS }, () => {
       { State: "failed" },
       { State: "deployed", RollbackTo: 1 },
     ]);
+    expect(await cli("stack history notes")).toMatch(/^3 .*\(rollback to 1\) +Go live$/m);
   });
 
   test("a rollback replaces a deployment that was not awaited", async () => {
     await writeApp("echo second; exec sleep 600");
     expect(await deploy(["--yes", "--detach"])).toContain("deploy revision 4");
-    await cli("stack rollback --yes --detach notes");
+    expect(await cli("stack rollback --yes --detach notes")).toContain('to revision 3, "Go live"');
     expect((await history()).at(-1)).toMatchObject({ Number: 5, RollbackTo: 3 });
   });
 

@@ -1,5 +1,10 @@
 import type { DeployRequest, StackSpec } from "@waggle/swarm-manager";
-import type { ServiceSpec, StackDependency, StackService } from "@waggle/swarm-state";
+import type {
+  DeploymentSource,
+  ServiceSpec,
+  StackDependency,
+  StackService,
+} from "@waggle/swarm-state";
 import { toStackService } from "@waggle/swarm-state/internal";
 import { EngineApiError, withContext } from "../../errors.ts";
 import { readJson } from "../../http/body.ts";
@@ -62,12 +67,22 @@ const stackSpec = record("StackSpec", {
   isStrict: true,
 });
 
+const revisionSource = record<DeploymentSource>("DeploySource", {
+  fields: {
+    commit: field("Commit", optional(text)),
+    isClean: field("Clean", nullable(flag)),
+    message: field("Message", optional(text)),
+  },
+  isStrict: true,
+});
+
 const deployRequest = record("DeployRequest", {
   fields: {
     spec: field("Spec", nullable(stackSpec)),
     rollbackTo: field("Revision", nullable(count)),
     version: field("Version", nullable(count)),
     author: field("Author", optional(text)),
+    source: field("Source", optional(revisionSource)),
     onFailure: field("OnFailure", optional(word(invalid("OnFailure"), ["rollback", "stop"]))),
     timeoutMs: field("Timeout", optional(duration)),
     force: field("Force", optional(flag)),

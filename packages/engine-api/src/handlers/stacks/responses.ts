@@ -20,11 +20,16 @@ export function writeStack(stack: StackView): StackJson {
   };
 }
 
-export function writeRevision({ failure, ...deployment }: Deployment): RevisionJson {
+export function writeRevision({ failure, source, ...deployment }: Deployment): RevisionJson {
   return {
     Number: deployment.number,
     CreatedAt: toTime(deployment.createdAtMs),
     Author: visibleText(deployment.author),
+    Source: source && {
+      Commit: source.commit,
+      Clean: source.isClean,
+      Message: source.message && visibleText(source.message),
+    },
     State: deployment.state,
     RollbackTo: deployment.rollbackTo,
     Failure: failure && {
@@ -41,6 +46,9 @@ export function writeStackPlan({
   changes,
   warnings,
   waitsFor,
+  present,
+  restores,
+  recordsSource,
 }: StackPlan): StackPlanJson {
   return {
     Version: version,
@@ -65,5 +73,8 @@ export function writeStackPlan({
       Bytes: place.bytes,
     })),
     WaitsFor: waitsFor,
+    Present: present && writeRevision(present),
+    Restores: restores && writeRevision(restores),
+    RecordsSource: recordsSource,
   };
 }

@@ -156,8 +156,8 @@ function end({ tx, rollout }: Writing, stack: Stack, { failure, isFinal }: End):
   const good = lastGoodOf(stack.history);
   if (isFinal === true || rollout.isRollback || onFailure === "stop" || good === undefined)
     return ended;
-  const { revisionId, number: rollbackTo } = good;
-  const order = { revisionId, rollbackTo, author, caller, onFailure, timeoutMs };
+  const { revisionId, source, number: rollbackTo } = good;
+  const order = { revisionId, source, rollbackTo, author, caller, onFailure, timeoutMs };
   return { ...stack, ...beginDeployment(tx, { stack, before: deploymentsOf(ended) }, order) };
 }
 

@@ -1,5 +1,6 @@
 import type {
   Deployment,
+  DeploymentSource,
   FileContent,
   NetworkSpec,
   ServiceProgress,
@@ -27,6 +28,8 @@ export interface DeployRequest {
   readonly version?: number | undefined;
   /** Ignored for an authenticated user, whose name is stored. */
   readonly author?: string | undefined;
+  /** Ignored in a rollback, and while a manager has an earlier release. */
+  readonly source?: DeploymentSource | undefined;
   /** Default: `rollback`. */
   readonly onFailure?: Deployment["onFailure"] | undefined;
   /** How long a service may be without progress. Default: ten minutes. */
@@ -76,6 +79,12 @@ export interface StackPlan {
   readonly data?: readonly StackData[] | undefined;
   /** The number of a deployment that must end before the request is accepted. */
   readonly waitsFor?: number | undefined;
+  /** The latest deployment. */
+  readonly present?: Deployment | undefined;
+  /** Only in a rollback. */
+  readonly restores?: Deployment | undefined;
+  /** Whether all managers can store the source of a request. */
+  readonly recordsSource?: boolean | undefined;
 }
 
 /** How far a service of a stack is. */
@@ -109,8 +118,8 @@ export interface StackReads {
 /** The writes of the control API for stacks. */
 export interface StackWrites {
   /**
-   * Begins a deployment, which the leader then carries out. If nothing would change, returns the latest one. While
-   * another one is in progress, a spec without `force` is refused as `unavailable`.
+   * Begins a deployment, which the leader then carries out. If nothing would change, returns the latest one, which
+   * keeps its source. While another one is in progress, a spec without `force` is refused as `unavailable`.
    */
   deployStack(request: DeployRequest): Promise<Deployment>;
   /** Removes all that has the stack's label. Volumes stay. */

@@ -7,7 +7,7 @@ import { contentOf, deploymentsOf, findStack } from "../../rules/stack-members.t
 import type { DeployRequest } from "./api.ts";
 import { type Located, locateData } from "./data/locate.ts";
 import { pinAhead } from "./data/pin-ahead.ts";
-import { beginDeployment } from "./deployments.ts";
+import { beginDeployment, recordsSource } from "./deployments.ts";
 import { writeFile } from "./files.ts";
 import { DEPLOYMENT_TIMEOUT_MS } from "./limits.ts";
 import { type Proposal, propose, runningContent } from "./proposal.ts";
@@ -99,6 +99,7 @@ function writeDeployment(
   }
   pinAhead(tx, content, pins);
   const revisionId = restores?.revisionId ?? create(content);
+  const { source } = restores ?? request;
   const begun = beginDeployment(
     tx,
     { stack, before },
@@ -106,6 +107,7 @@ function writeDeployment(
       ...settings,
       caller,
       revisionId,
+      source: recordsSource(tx) ? source : undefined,
       isForced: request.force === true || undefined,
       rollbackTo: restores?.number,
     },

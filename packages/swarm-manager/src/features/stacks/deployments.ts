@@ -1,5 +1,11 @@
-import { type Deployment, type Stack, STACK_LABEL, type Transaction } from "@waggle/swarm-state";
-import { understoodVersion } from "@waggle/swarm-state/internal";
+import {
+  type Deployment,
+  type Stack,
+  STACK_LABEL,
+  type Transaction,
+  type View,
+} from "@waggle/swarm-state";
+import { SOURCES_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { cancelJobs } from "./earlier-jobs.ts";
 import { firstProgress } from "./first-progress.ts";
 import { DEPLOYMENTS_KEPT } from "./limits.ts";
@@ -10,6 +16,11 @@ const FORCE_STATE_VERSION = 10;
 
 /** What the user, or a failure, decides about a deployment. */
 export type Order = Omit<Deployment, "number" | "createdAtMs" | "state" | "failure">;
+
+/** Whether all managers can store the source of a deployment. */
+export function recordsSource(view: View): boolean {
+  return understoodVersion(view) >= SOURCES_SINCE;
+}
 
 /** The fields of a stack in which the next deployment begins. Deletes the revisions that are no longer kept. */
 export function beginDeployment(

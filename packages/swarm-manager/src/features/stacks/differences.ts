@@ -1,5 +1,5 @@
 import type { PortConfig, Route, ServiceMode, StackService, View } from "@waggle/swarm-state";
-import { isRouteLabel, readRouteLabels } from "@waggle/swarm-state/internal";
+import { isRouteLabel, readRouteLabels, storedImageDigest } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { givenName } from "./files.ts";
 import { FILE_KINDS } from "../../rules/stack-members.ts";
@@ -22,9 +22,8 @@ const WORDS: Readonly<Record<string, string>> = {
 export function differences(view: View, old: StackService, next: StackService): string[] {
   const [a, b] = [shownOf(old), shownOf(next)];
   const [left, right] = [namedOf(view, old), namedOf(view, next)];
-  const tag = movedTag(old.spec, next.spec);
   return [
-    ...(tag === undefined ? [] : [`the tag ${tag} has moved to another image`]),
+    ...imageDifferences(old, next),
     ...Object.keys(b)
       .filter((key) => a[key] !== b[key])
       .map((key) => `${key} ${a[key]} → ${b[key]}`),
@@ -37,6 +36,19 @@ export function differences(view: View, old: StackService, next: StackService): 
 
 export function routeName({ host, path }: Pick<Route, "host" | "path">): string {
   return path === "/" ? host : host + path;
+}
+
+/** Names digests only where nothing else tells two images apart. The commits of the revisions tell two builds apart. */
+function imageDifferences({ spec: old }: StackService, { spec: next }: StackService): string[] {
+  const images = [old.task.container.image, next.task.container.image];
+  if (images[0] === images[1]) return [];
+  const isStored = (image: string): boolean => storedImageDigest(image) !== undefined;
+  if (images.every(isStored)) return ["another build of its image"];
+  const tag = movedTag(old, next);
+  if (tag !== undefined) return [`the tag ${tag} has moved to another image`];
+  const names = images.map((image) => (isStored(image) ? "(uploaded)" : image.replace(/@.*/, "")));
+  const digests = images.map((image) => image.replace(/(@sha256:.{12}).+/, "$1"));
+  return [`image ${(names[0] === names[1] ? digests : names).join(" → ")}`];
 }
 
 function routeDifferences(old: StackService, next: StackService): string[] {
@@ -55,7 +67,6 @@ function routeDifferences(old: StackService, next: StackService): string[] {
 function shownOf({ spec }: StackService): Readonly<Record<string, string>> {
   const { ports = [] } = spec.endpoint ?? {};
   return {
-    image: spec.task.container.image.replace(/(@sha256:.{12}).+/, "$1"),
     mode: spec.mode.type,
     replicas: replicasText(spec.mode),
     ports: ports.map(portText).join(", ") || "none",

@@ -1,3 +1,4 @@
+import { deploymentSourceSchema } from "@waggle/swarm-state/internal";
 import {
   deploymentSchema,
   fileContentSchema,
@@ -51,6 +52,8 @@ const deployRequest = record<DeployRequest>({
   rollbackTo: optional(integer(1)),
   version: optional(integer(0)),
   author: optional(shortText),
+  // Without `since`: an earlier leader ignores the field, and that is no reason to refuse a deployment.
+  source: optional(deploymentSourceSchema),
   onFailure: optional(oneOf(["rollback", "stop"])),
   timeoutMs: optional(number(1, DURATION_MS_MAX)),
   force: optional(flag),

@@ -17,6 +17,7 @@ import { describeData, leftVolumeWarnings } from "./data/describe.ts";
 import { locateData } from "./data/locate.ts";
 import { pinAhead } from "./data/pin-ahead.ts";
 import { placesOf } from "./data/places.ts";
+import { recordsSource } from "./deployments.ts";
 import { jobWarnings } from "./earlier-jobs.ts";
 import { movedTagWarnings } from "./moved-tags.ts";
 import { propose } from "./proposal.ts";
@@ -83,6 +84,9 @@ export async function planStack(
     warnings: [...warnings],
     waitsFor,
     data: section.data,
+    present: latest,
+    restores: proposal.restores,
+    recordsSource: recordsSource(view),
   };
 }
 

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { differences } from "../../../src/features/stacks/differences.ts";
 import { service, stack, StagedStack } from "./staged-stack.ts";
 
 const mounts = [{ type: "volume", source: "data", target: "/data", readOnly: false }] as const;
@@ -23,4 +24,19 @@ test("the plan says that a tag has moved, and warns for a service with data", as
     expect.stringMatching(/so db gets another image.* data in \/data\..*pull_policy: missing/),
   ]);
   expect(await moved("postgres:17")).toEqual([]);
+});
+
+test("the plan names images without their digests", async () => {
+  const run = await StagedStack.start();
+  const detailsOf = (old: string, next: string) => {
+    const [a, b] = [old, next].map((image) => service("db", "1", { container: { image } }));
+    return differences(run.swarm.store.view(), a!, b!);
+  };
+  const [a, b] = ["a", "b"].map((digit) => `@sha256:${digit.repeat(64)}`);
+  expect(detailsOf(`db:1${a}`, `db:2${b}`)).toEqual(["image db:1 → db:2"]);
+  expect(detailsOf(`db:1${a}`, `waggle.invalid/db${b}`)).toEqual(["image db:1 → (uploaded)"]);
+  expect(detailsOf(`waggle.invalid/db${a}`, `waggle.invalid/db${b}`)).toEqual([
+    "another build of its image",
+  ]);
+  expect(detailsOf("db:1", `db:1${b}`)).toEqual(["image db:1 → db:1@sha256:bbbbbbbbbbbb"]);
 });

@@ -1,0 +1,37 @@
+import type { RevisionJson } from "@waggle/client";
+import stringWidth from "string-width";
+import { expect, test } from "vitest";
+import { renderHistory } from "../../src/io/revisions.ts";
+
+const Commit = "1a2b3c4d".repeat(5);
+const revision = (parts: Partial<RevisionJson>): RevisionJson => ({
+  Number: 1,
+  CreatedAt: new Date(Date.now() - 45 * 60_000).toISOString(),
+  Author: "ana",
+  State: "deployed",
+  ...parts,
+});
+
+test("the history marks a tree that was dirty, or whose state is not known", () => {
+  const text = renderHistory(
+    [true, false, undefined].map((Clean) =>
+      revision({ Source: { Commit, Clean, Message: "Fix" } }),
+    ),
+  );
+  expect(text.match(/1a2b\S+(?= +Fix$)/gm)).toEqual(["1a2b3c4", "1a2b3c4-dirty", "1a2b3c4?"]);
+});
+
+test("the history fits 120 columns, and has the whole of each failure", () => {
+  const Message = `${"no such table ".repeat(20)}end`;
+  const text = renderHistory([
+    revision({ State: "failed", Failure: { Service: "shop_web", Message } }),
+    revision({
+      Author: "a".repeat(256),
+      RollbackTo: 1_000,
+      Source: { Commit, Clean: false, Message: "蜂".repeat(200) },
+    }),
+  ]);
+  expect(Math.max(...text.split("\n").map((line) => stringWidth(line)))).toBeLessThanOrEqual(120);
+  expect(text).toContain("蜂…\n");
+  expect(text.replaceAll("\n ", "")).toContain(`Revision 1 failed at shop_web: ${Message}`);
+});

@@ -1,0 +1,82 @@
+import { execFile } from "node:child_process";
+import type { RevisionSourceJson } from "@waggle/client";
+import type { Deployment } from "./deployment.ts";
+import { GIT_TIMEOUT_MS, MESSAGE_CHARACTERS_MAX } from "./limits.ts";
+
+type Context = Pick<Deployment, "env" | "signal" | "emit">;
+
+interface SourceOptions {
+  readonly directory: string;
+  /** Default: the subject of the commit. */
+  readonly message: string | undefined;
+  readonly timeoutMs?: number;
+}
+
+/** What a run of `git` has printed. `problem` is the reason if it did not succeed. */
+interface GitAnswer {
+  readonly output: string;
+  readonly problem?: string;
+}
+
+/** The ways in which a project has no commit. They are normal, so they get no notice. */
+const NO_COMMIT = /ENOENT|not a git repository|does not have any commits/i;
+
+/**
+ * Reads the commit of the repository that contains the folder, and whether its whole working tree is clean. What Git
+ * does not report in time is left out. Never rejects.
+ */
+export async function readRevisionSource(
+  context: Context,
+  { directory, message, timeoutMs = GIT_TIMEOUT_MS }: SourceOptions,
+): Promise<RevisionSourceJson | undefined> {
+  const ask = (command: string) => askGit(context, command, { cwd: directory, timeout: timeoutMs });
+  const [log, status] = await Promise.all([
+    ask("log -1 --no-show-signature --encoding=UTF-8 --format=%H%n%s"),
+    ask("status --porcelain --untracked-files=normal"),
+  ]);
+  const [, commit, subject = ""] = /^([\da-f]{40}|[\da-f]{64})\n(.*)/s.exec(log.output) ?? [];
+  const Message = shortLine(message ?? "") || shortLine(subject) || undefined;
+  const leaveOut = (what: string, { problem = "" }: GitAnswer): void => {
+    if (problem === "" || NO_COMMIT.test(problem) || context.signal.aborted) return;
+    const text = `the revision does not record ${what}: ${shortLine(problem)}`;
+    context.emit({ type: "notice", subject: "git", message: text });
+  };
+  if (commit === undefined) {
+    leaveOut("its commit", log);
+    return Message === undefined ? undefined : { Message };
+  }
+  // One changed file is enough, also if the rest of the list is late or too long.
+  const isKnown = status.problem === undefined || status.output !== "";
+  if (!isKnown) leaveOut("whether the working tree is clean", status);
+  return { Commit: commit, Clean: isKnown ? status.output === "" : undefined, Message };
+}
+
+function askGit(
+  { env, signal }: Context,
+  command: string,
+  { cwd, timeout }: { readonly cwd: string; readonly timeout: number },
+): Promise<GitAnswer> {
+  const options = {
+    cwd,
+    // Errors in English, and no lock that would disturb the user's own commands.
+    env: { ...env, LC_ALL: "C", GIT_OPTIONAL_LOCKS: "0" },
+    signal,
+    timeout,
+    killSignal: "SIGKILL",
+  } as const;
+  return new Promise((resolve) => {
+    execFile("git", command.split(" "), options, (error, output, errors) => {
+      if (error === null) return resolve({ output });
+      const late = `git did not answer within ${timeout / 1_000} s`;
+      const [reason = ""] = (errors || error.message).split("\n");
+      resolve({ output, problem: error.killed === true ? late : reason });
+    });
+  });
+}
+
+/** Puts a text on one line, without control characters, and cuts it. */
+function shortLine(text: string): string {
+  const characters = Array.from(text.replaceAll(/[\p{Cc}\s]+/gu, " ").trim());
+  if (characters.length <= MESSAGE_CHARACTERS_MAX) return characters.join("");
+  return `${characters.slice(0, MESSAGE_CHARACTERS_MAX - 1).join("")}…`;
+}

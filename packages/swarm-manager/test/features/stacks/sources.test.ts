@@ -1,0 +1,42 @@
+import { expect, test } from "vitest";
+import { refused } from "../../support/control.ts";
+import { service, stack, StagedStack } from "./staged-stack.ts";
+
+const web = (version: string) => stack([service("web", version)]);
+const from = (digit: string) => ({
+  source: { commit: digit.repeat(40), isClean: true, message: `commit ${digit}` },
+});
+const messagesOf = async ({ swarm }: StagedStack) =>
+  (await swarm.api.listDeployments("shop")).map(({ source }) => source?.message);
+
+test("a rollback has the source of the revision that it restores", async () => {
+  const run = await StagedStack.start();
+  await run.deploy(web("1"), from("a"));
+  await run.deploy(web("crash"), from("b"));
+  await run.deploy(web("2"), from("c"));
+  await run.deploy(undefined, { rollbackTo: 1, ...from("d") });
+  expect(await messagesOf(run)).toEqual(["a", "b", "a", "c", "a"].map((it) => `commit ${it}`));
+});
+
+test("another commit without a change makes no revision", async () => {
+  const run = await StagedStack.start();
+  await run.deploy(web("1"), from("a"));
+  await run.deploy(web("1"), from("b"));
+  expect(await messagesOf(run)).toEqual(["commit a"]);
+});
+
+test("with a manager of an earlier release, the deployment works and has no source", async () => {
+  const run = await StagedStack.start({ stateVersion: 10 });
+  expect(await run.deploy(web("1"), from("a"))).toEqual(["1 deployed"]);
+  expect(await messagesOf(run)).toEqual([undefined]);
+});
+
+test("a malformed commit and a long message are refused", async () => {
+  const run = await StagedStack.start();
+  expect(await refused(run.submit(web("1"), { source: { commit: "main" } }))).toContain(
+    "the full id of a Git commit",
+  );
+  expect(await refused(run.submit(web("1"), { source: { message: "a".repeat(513) } }))).toContain(
+    "at most 512 characters",
+  );
+});
