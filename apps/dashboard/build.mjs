@@ -8,6 +8,7 @@ export const pageOptions = {
   entryPoints: ["src/main.tsx", "src/index.html", "src/icon.svg"],
   loader: { ".html": "copy", ".svg": "copy" },
   bundle: true,
+  conditions: ["@waggle/source"],
   // The plots and the terminal are loaded on demand.
   splitting: true,
   format: "esm",

@@ -55,6 +55,7 @@ const { metafile } = await build({
 const page = await build({
   ...pageOptions,
   outdir: join(outdir, "dashboard"),
+  plugins: [{ name: "packages", setup: resolvePackages }],
   nodePaths: [libraries],
   metafile: true,
 });
