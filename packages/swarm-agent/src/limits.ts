@@ -104,6 +104,12 @@ export const STEP_SILENCE_MS_MAX = 360_000;
 /** Time after its start and its first passed health check in which a task must become ready. Otherwise it fails. */
 export const READY_WAIT_MS_MAX = 300_000;
 
+/** That time for a task of a Compose service, and the time for which it may be unhealthy before its first passed check. */
+export const SLOW_START_MS_MAX = 1_800_000;
+
+/** Interval at which a task reports that it still waits for its health check. */
+export const HEALTH_PROGRESS_INTERVAL_MS = 8_000;
+
 /** Interval at which `whyNotReady` is asked in that time. */
 export const READY_CHECK_MS = 100;
 

@@ -34,7 +34,14 @@ export { signingRoot } from "./objects/authority.ts";
 export { BUNDLE_MEDIA_TYPE, bundlesOf } from "./objects/bundle.ts";
 export { CAUSES_SINCE } from "./objects/causes.ts";
 export { directNetworkOf } from "./objects/client-address.ts";
-export { COMPOSE_LABEL, followsCompose } from "./objects/compose-rules.ts";
+export {
+  COMPOSE_LABEL,
+  followsCompose,
+  mayComplete,
+  restartConditionOf,
+  startsUnhealthy,
+  UNHEALTHY_START,
+} from "./objects/compose-rules.ts";
 export { CHOSEN_SIGTERM } from "./objects/container-spec.ts";
 export { platformFor } from "./objects/engine-platform.ts";
 export { imageRepository } from "./objects/executors.ts";

@@ -1,5 +1,5 @@
 import type { Task, TaskStatus } from "@waggle/swarm-state";
-import { localVolumesOf } from "@waggle/swarm-state/internal";
+import { localVolumesOf, restartConditionOf } from "@waggle/swarm-state/internal";
 
 /**
  * Which tasks start again after a reboot, while no manager can be reached:
@@ -49,13 +49,15 @@ function riskOf(task: Task): string | undefined {
  * @param earlierEndsMs When the task ended before its earlier restarts by this node, oldest first.
  */
 export function allowsRestart(
-  { spec: { restart }, restarts = 0 }: Task,
+  task: Task,
   { state, timestampMs, localRestarts }: TaskStatus,
   earlierEndsMs: readonly number[],
 ): boolean {
+  const { restart } = task.spec;
+  const { restarts = 0 } = task;
   if (state !== "failed" && state !== "rejected" && state !== "complete") return false;
   if (restart.condition === "none") return false;
-  if (restart.condition === "on-failure" && state === "complete") return false;
+  if (restartConditionOf(task) === "on-failure" && state === "complete") return false;
   if (restart.maxAttempts === 0) return true;
   if (restart.windowMs === 0) return restarts + (localRestarts?.count ?? 0) < restart.maxAttempts;
   const oldestMs = earlierEndsMs.at(-restart.maxAttempts) ?? -Infinity;

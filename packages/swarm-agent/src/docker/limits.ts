@@ -59,9 +59,6 @@ export const JOB_EXIT_WAIT_MS = 60_000;
 /** Interval at which a container's process is checked after the agent itself has sent it a signal. */
 export const STOPPED_POLL_MS = 100;
 
-/** Interval at which a task reports that it still waits for its health check. */
-export const HEALTH_PROGRESS_INTERVAL_MS = 8_000;
-
 /** Time after the start of a container at which its task must not have ended. The end of `docker restart` is known by then. */
 export const STARTED_CHECK_MS = 1_000;
 

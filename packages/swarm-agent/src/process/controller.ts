@@ -11,10 +11,12 @@ import type {
   TaskExit,
   UsageReading,
 } from "../executor.ts";
+import { checkOf, outlastUnhealthyStart } from "../internal/health-rules.ts";
 import { GRACE_PERIOD_MS_MAX } from "../limits.ts";
 import { killExecs } from "./access/exec-records.ts";
 import type { ProcessBundles } from "./bundle.ts";
 import { startFailed } from "./command.ts";
+import { exitOf } from "./exit.ts";
 import { type FolderWatch, watchFolder } from "./folder-watch.ts";
 import { hasHealthCheck, HealthMonitor } from "./health/health-monitor.ts";
 import { probeOf } from "./health/run-probe.ts";
@@ -135,7 +137,7 @@ class ProcessController implements Controller {
     onServing?.(false);
     if (!isOver(state)) throw await this.#stopUnhealthy({ signal });
     await this.#cleanUp();
-    if (state.kind === "ended") return this.#exitOf(state.exitCode);
+    if (state.kind === "ended") return exitOf(this.#options, state.exitCode);
     throw new ExecutorError(
       "exit-unknown",
       state.kind === "lost"
@@ -225,15 +227,10 @@ class ProcessController implements Controller {
     return { ...planned, enter: [...(await limits.enter()), ...(await network.enter()), ...enter] };
   }
 
-  async #exitOf(exitCode: number): Promise<TaskExit> {
-    const reason = await this.#files.exitReason();
-    return { exitCode, ...(reason === undefined ? {} : { reason }) };
-  }
-
   /** Starts the health checks, if the task has any and they have not begun. */
   #checkHealth(): HealthMonitor | undefined {
     const { task, clock } = this.#options;
-    const check = task.spec.container.healthCheck;
+    const check = checkOf(task);
     if (!hasHealthCheck(check)) return undefined;
     const probe = probeOf(check, () => this.#planInside(task));
     this.#health ??= new HealthMonitor({
@@ -249,16 +246,25 @@ class ProcessController implements Controller {
   async #untilHealthy(options: StepOptions): Promise<void> {
     const health = this.#checkHealth();
     if (health === undefined || health.status === "healthy") return;
-    const hasResult = (state: ProcessState): boolean =>
-      isOver(state) || health.status !== "starting";
-    const state = await this.#untilState(hasResult, options);
+    const leaves = (status: typeof health.status, signal: AbortSignal): Promise<ProcessState> =>
+      this.#untilState((state) => isOver(state) || health.status !== status, { signal });
+    let state = await leaves("starting", options.signal);
+    if (!isOver(state) && health.status === "unhealthy") {
+      const untilChanged = (signal: AbortSignal): Promise<ProcessState> =>
+        leaves("unhealthy", signal);
+      const start = { ...this.#options, output: health.output, untilChanged };
+      state = (await outlastUnhealthyStart(start, options)) ?? state;
+    }
     if (!isOver(state)) {
       if (health.status === "unhealthy") throw await this.#stopUnhealthy(options);
       return;
     }
     await this.#cleanUp();
     if (state.kind !== "ended" || state.exitCode === 0) return;
-    throw new ExecutorError("start-failed", textOfExit(await this.#exitOf(state.exitCode)));
+    throw new ExecutorError(
+      "start-failed",
+      textOfExit(await exitOf(this.#options, state.exitCode)),
+    );
   }
 
   async #stopUnhealthy(options: StepOptions): Promise<ExecutorError> {

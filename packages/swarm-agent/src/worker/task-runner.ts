@@ -259,8 +259,9 @@ export class TaskRunner {
   async #start(controller: Controller, options: StepOptions): Promise<TaskStatus> {
     await controller.start(options);
     const { clock, whyNotReady: why } = this.#options;
+    const started = { controller, clock, task: this.#task };
     const exit =
-      why && (await untilReady({ controller, clock, whyNotReady: () => why(this.#task) }, options));
+      why && (await untilReady({ ...started, whyNotReady: () => why(this.#task) }, options));
     return exit === undefined ? this.#reached("running", "") : this.#exited(exit);
   }
 

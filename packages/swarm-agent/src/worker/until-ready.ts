@@ -1,12 +1,14 @@
-import { orAborted, sleep } from "@waggle/swarm-state/internal";
+import type { Task } from "@waggle/swarm-state";
+import { followsCompose, orAborted, sleep } from "@waggle/swarm-state/internal";
 import { type AgentClock, monotonicMs } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
 import type { Controller, StepOptions, TaskExit } from "../executor.ts";
 import { withScope } from "../internal/waits.ts";
-import { READY_CHECK_MS, READY_WAIT_MS_MAX } from "../limits.ts";
+import { READY_CHECK_MS, READY_WAIT_MS_MAX, SLOW_START_MS_MAX } from "../limits.ts";
 
 interface Started {
   readonly controller: Controller;
+  readonly task: Task;
   readonly clock: AgentClock;
   readonly whyNotReady: () => Promise<string | undefined>;
 }
@@ -30,20 +32,18 @@ export async function untilReady(
 }
 
 async function poll(
-  { clock, whyNotReady }: Started,
+  { task, clock, whyNotReady }: Started,
   { signal, onProgress }: StepOptions,
 ): Promise<undefined> {
   const startMs = monotonicMs(clock);
+  const limitMs = followsCompose(task.service) ? SLOW_START_MS_MAX : READY_WAIT_MS_MAX;
   for (;;) {
     await sleep(clock, READY_CHECK_MS, signal);
     signal.throwIfAborted();
     const why = await orAborted(whyNotReady(), signal);
     if (why === undefined) return undefined;
-    if (monotonicMs(clock) - startMs >= READY_WAIT_MS_MAX)
-      throw new ExecutorError(
-        "start-failed",
-        `not ready within ${READY_WAIT_MS_MAX / 1000} s: ${why}`,
-      );
+    if (monotonicMs(clock) - startMs >= limitMs)
+      throw new ExecutorError("start-failed", `not ready within ${limitMs / 1000} s: ${why}`);
     onProgress?.(why);
   }
 }

@@ -188,6 +188,24 @@ test("a task with a health check runs when it is healthy, and is stopped when it
   expect(isAlive(pid)).toBe(false);
 });
 
+test("a process of a Compose service may be unhealthy until its start is over", async () => {
+  const folder = await testFolder();
+  const executor = await testExecutor({ defaultWorkingDirectory: folder });
+  const times = { intervalMs: 20, timeoutMs: 5_000, startPeriodMs: 0, startIntervalMs: 0 };
+  const healthCheck = { ...times, test: ["CMD-SHELL", "test -e well"], retries: 1 };
+  const service = { name: "web", labels: { "waggle.compose": "true" } };
+  const task = testTask({ service }, { command: ["sleep", "1000"], healthCheck });
+  const controller = await executor.controller(task);
+  onTestFinished(() => controller.terminate().then(() => controller.release()));
+  const messages: string[] = [];
+  await controller.prepare({ signal: never });
+  const starting = controller.start({ signal: never, onProgress: (text) => messages.push(text) });
+  await expect.poll(() => messages).toEqual(["unhealthy so far"]);
+  await writeFile(join(folder, "well"), "");
+  await starting;
+  expect(isAlive(controller.status()!.pid)).toBe(true);
+});
+
 test("an invalid stop signal is refused", async () => {
   const executor = await testExecutor();
   const task = testTask({}, { command: ["true"], stopSignal: "SIGNOSUCH" });

@@ -34,6 +34,8 @@ export interface FakeContainer {
 export interface FakeContainers {
   readonly all: FakeContainer[];
   readonly networks: Map<string, unknown>;
+  /** What the Engine remembers. It forgets them in a restart. */
+  readonly events: { readonly Action: string; readonly Actor: { readonly ID: string } }[];
   answer(call: ReceivedCall, response: ServerResponse): void;
   /** What `stop` does: by default the container ends with 143. */
   onStop: (container: FakeContainer) => void;
@@ -50,6 +52,7 @@ export function createFakeContainers(): FakeContainers {
 class Containers implements FakeContainers {
   readonly all: FakeContainer[] = [];
   readonly networks = new Map<string, unknown>();
+  readonly events: FakeContainers["events"] = [];
   readonly #listeners = new Set<ServerResponse>();
   #created = 0;
 
@@ -61,7 +64,7 @@ class Containers implements FakeContainers {
   answer(call: ReceivedCall, response: ServerResponse): void {
     const [method, path = ""] = call.name.split(" ");
     const [, kind, name = "", action = ""] = path.split("/");
-    if (path === "/events") this.#stream(response);
+    if (path === "/events") this.#stream(call, response);
     else if (path === "/networks") reply(response, 200, this.#listNetworks(call));
     else if (kind === "networks") this.#answerNetwork(call, name, response);
     else if (kind === "images") refuse(response, 404, `No such image: ${path}`);
@@ -94,11 +97,20 @@ class Containers implements FakeContainers {
   tell(container: FakeContainer, action: string, attributes: Labels = {}): void {
     const Attributes = { ...container.body.Labels, ...attributes };
     const event = { Type: "container", Action: action, Actor: { ID: container.id, Attributes } };
+    this.events.push(event);
     for (const listener of this.#listeners) listener.write(`${JSON.stringify(event)}\n`);
   }
 
-  #stream(response: ServerResponse): void {
+  #stream({ query }: ReceivedCall, response: ServerResponse): void {
     response.writeHead(200);
+    if (query.has("until")) {
+      const wanted = JSON.parse(query.get("filters")!) as Record<"container" | "event", string[]>;
+      const past = this.events.filter(
+        ({ Action, Actor }) => wanted.event.includes(Action) && wanted.container.includes(Actor.ID),
+      );
+      response.end(past.map((event) => `${JSON.stringify(event)}\n`).join(""));
+      return;
+    }
     response.flushHeaders();
     this.#listeners.add(response);
     response.on("close", () => this.#listeners.delete(response));

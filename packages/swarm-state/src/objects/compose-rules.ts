@@ -1,4 +1,6 @@
 import type { Labels } from "./fields.ts";
+import type { RestartPolicy } from "./task-spec.ts";
+import type { Task } from "./task.ts";
 
 /**
  * The label of a service that comes from a Compose project. Its value is `true`. Where Docker Compose and Docker Swarm
@@ -9,4 +11,31 @@ export const COMPOSE_LABEL = "waggle.compose";
 /** Whether a service follows the rules of Compose. Takes the spec of the service, or `Task.service`. */
 export function followsCompose({ labels }: { readonly labels: Labels }): boolean {
   return labels[COMPOSE_LABEL] === "true";
+}
+
+/**
+ * The label of a service whose Compose file has no `restart`. Its value is `true`. A task that ends by itself with exit
+ * code 0 is then not replaced. Agents report a task that was stopped from outside as failed, so a server returns.
+ */
+const MAY_COMPLETE_LABEL = "waggle.may-complete";
+
+/** Whether a service may end by itself. Takes the spec of the service, or `Task.service`. */
+export function mayComplete({ labels }: { readonly labels: Labels }): boolean {
+  return labels[MAY_COMPLETE_LABEL] === "true";
+}
+
+/** The restart condition that applies to the task. */
+export function restartConditionOf({
+  service,
+  spec: { restart },
+}: Pick<Task, "service" | "spec">): RestartPolicy["condition"] {
+  return restart.condition === "any" && mayComplete(service) ? "on-failure" : restart.condition;
+}
+
+/** How the message of a task begins that is unhealthy before its first passed check, and gets more time. */
+export const UNHEALTHY_START = "unhealthy so far";
+
+/** Whether the task is in such a start. The last change of its status is then the time at which it became unhealthy. */
+export function startsUnhealthy({ status }: Pick<Task, "status">): boolean {
+  return status.state === "starting" && status.message.startsWith(UNHEALTHY_START);
 }

@@ -1,4 +1,5 @@
 import { forwardAbort, sleep } from "@waggle/swarm-state/internal";
+import type { StepOptions } from "../../executor.ts";
 import { untilAborted } from "../../internal/waits.ts";
 import type { Container } from "../engine/container.ts";
 import { inspectContainer } from "../engine/containers.ts";
@@ -6,6 +7,8 @@ import { EngineError, isEngineAway } from "../engine/errors.ts";
 import type { ContainerChange } from "../engine/watch.ts";
 import { LOOK_AGAIN_MS } from "../limits.ts";
 import type { ExecutorParts } from "../parts.ts";
+import { stoppedFromOutside } from "./exit.ts";
+import { hasEndedByItself } from "./own-end.ts";
 
 export interface ContainerWatchOptions extends Pick<
   ExecutorParts,
@@ -76,6 +79,13 @@ export class ContainerWatch {
     const wasInterrupted =
       this.#lastRunning !== undefined && watch.interruptions() > this.#interruptions;
     return wasInterrupted ? "the Docker Engine" : undefined;
+  }
+
+  /** A server exits with 0 after `docker stop`. @throws ExecutorError `interrupted` for such an end, or `temporary`. */
+  async requireOwnEnd(container: Container, { signal }: StepOptions): Promise<void> {
+    if (container.exitCode !== 0) return;
+    if (this.#wasSignalled || !(await hasEndedByItself(this.#options, container, signal)))
+      throw stoppedFromOutside();
   }
 
   close(): void {

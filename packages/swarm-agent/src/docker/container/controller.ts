@@ -1,5 +1,5 @@
 import type { ContainerStatus, PortConfig, TaskAccess } from "@waggle/swarm-state";
-import { orAborted } from "@waggle/swarm-state/internal";
+import { mayComplete, orAborted } from "@waggle/swarm-state/internal";
 import { ExecutorError, failAs, textOf, textOfExit, unhealthy } from "../../errors.ts";
 import type {
   Controller,
@@ -9,8 +9,8 @@ import type {
   TaskExit,
   UsageReading,
 } from "../../executor.ts";
+import { outlastUnhealthyStart, whileReporting } from "../../internal/health-rules.ts";
 import { taskNameOf } from "../../internal/templates.ts";
-import { repeat } from "../../internal/waits.ts";
 import { unnamedVolumesOf } from "../data/kept-volumes.ts";
 import { pruneIfWanted } from "../engine/conditions.ts";
 import type { Container } from "../engine/container.ts";
@@ -24,7 +24,6 @@ import {
 } from "../engine/containers.ts";
 import { EngineError, isDiskFull, isEngineAway, isPruned, toStepError } from "../engine/errors.ts";
 import { TASK_LABEL } from "../labels.ts";
-import { HEALTH_PROGRESS_INTERVAL_MS } from "../limits.ts";
 import { readContainerLog } from "../logs/read-log.ts";
 import { provideSubpaths, releaseSubpaths } from "../subpaths/subpaths.ts";
 import {
@@ -260,6 +259,7 @@ export class ContainerController implements Controller {
       const container = await this.#until(isOver, options.signal, whileAway).finally(unwatch);
       if (!container.isRunning) {
         await this.#removeFiles();
+        if (mayComplete(task.service)) await this.#openWatch().requireOwnEnd(container, options);
         return exitOf(container);
       }
       if (container.health === "unhealthy") throw await this.#stopUnhealthy(container, options);
@@ -280,19 +280,22 @@ export class ContainerController implements Controller {
   }
 
   /** Waits for the result of the health check. The image may define it, so only the Engine knows how long that may take. */
-  async #untilChecked({ signal, onProgress }: StepOptions): Promise<Container> {
-    const { clock, watch } = this.#preparation.parts;
-    const checked = new AbortController();
-    void repeat({ clock, intervalMs: HEALTH_PROGRESS_INTERVAL_MS, signal: checked.signal }, () =>
-      onProgress?.("waiting for the health check"),
-    );
-    const hasResult = ({ isRunning, health }: Container): boolean =>
-      !isRunning || health !== "starting";
+  async #untilChecked(options: StepOptions): Promise<Container> {
+    const { task, parts } = this.#preparation;
+    const { clock, watch } = parts;
     const whileAway = (): Promise<void> =>
       Promise.reject(
         new ExecutorError("temporary", watch.problem() ?? "the Docker Engine does not answer"),
       );
-    return this.#until(hasResult, signal, whileAway).finally(() => checked.abort());
+    const leave = (states: readonly string[], signal: AbortSignal): Promise<Container> =>
+      this.#until((now) => !now.isRunning || !states.includes(now.health), signal, whileAway);
+    const report = (): void => options.onProgress?.("waiting for the health check");
+    const container = await whileReporting(clock, report, leave(["starting"], options.signal));
+    if (!container.isRunning || container.health !== "unhealthy") return container;
+    const untilChanged = (signal: AbortSignal): Promise<Container> =>
+      leave(["starting", "unhealthy"], signal);
+    const start = { task, clock, output: container.healthOutput, untilChanged };
+    return (await outlastUnhealthyStart(start, options)) ?? container;
   }
 
   /** Stops the container without the Engine. Resolves with whether that has worked. */

@@ -1,6 +1,7 @@
 import { DEFAULT_STOP_SIGNAL } from "@waggle/swarm-state";
 import type { ContainerSpec, HealthCheck, Labels, Task } from "@waggle/swarm-state";
 import { CHOSEN_SIGTERM, macOf } from "@waggle/swarm-state/internal";
+import { checkOf } from "../../internal/health-rules.ts";
 import { resourceVariables } from "../../internal/resource-variables.ts";
 import { expanderOf, taskNameOf } from "../../internal/templates.ts";
 import { GRACE_PERIOD_MS_MAX } from "../../limits.ts";
@@ -20,6 +21,7 @@ export function createBodyOf(plan: ContainerPlan): object {
   const { task, node, apiMinor } = plan;
   const { container } = task.spec;
   const expand = expanderOf(task, node);
+  const check = checkOf(task);
   const exposed = [...(task.hostPorts ?? []), ...(plan.localPorts ?? [])];
   return {
     Image: engineImageName(container.image),
@@ -37,9 +39,7 @@ export function createBodyOf(plan: ContainerPlan): object {
     ...stopSignalOf(container.stopSignal),
     // Used when the Engine shuts down and stops its containers.
     StopTimeout: graceSecondsOf(container),
-    ...(container.healthCheck === undefined
-      ? {}
-      : { Healthcheck: healthCheckOf(container.healthCheck, apiMinor) }),
+    ...(check === undefined ? {} : { Healthcheck: healthCheckOf(check, apiMinor) }),
     HostConfig: hostConfigOf(plan, expand),
     ...networkingOf(plan),
   };

@@ -20,6 +20,10 @@ export function interrupted(by: string): ExecutorError {
   return new ExecutorError("interrupted", `${by} was stopped, and the task with it`);
 }
 
+export function stoppedFromOutside(): ExecutorError {
+  return new ExecutorError("interrupted", "the container was stopped from outside the swarm");
+}
+
 export function gone(): ExecutorError {
   return new ExecutorError("exit-unknown", "the container was removed from outside the swarm");
 }

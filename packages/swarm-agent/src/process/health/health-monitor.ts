@@ -42,6 +42,7 @@ export class HealthMonitor {
   readonly #options: HealthMonitorOptions;
   readonly #closed = new AbortController();
   #failures = 0;
+  #wasHealthy = false;
 
   constructor(options: HealthMonitorOptions) {
     this.#options = options;
@@ -57,7 +58,8 @@ export class HealthMonitor {
     });
     const isInStartPeriod = (): boolean => this.status === "starting" && !hasStartEnded;
     const isClosed = (): boolean => signal.aborted;
-    while (!isClosed() && this.status !== "unhealthy") {
+    // A task that has never been healthy may still get there.
+    while (!isClosed() && !(this.status === "unhealthy" && this.#wasHealthy)) {
       const intervalMs = isInStartPeriod()
         ? check.startIntervalMs || DEFAULTS.startIntervalMs
         : check.intervalMs || DEFAULTS.intervalMs;
@@ -90,6 +92,7 @@ export class HealthMonitor {
     const before = this.status;
     if (isHealthy) {
       this.#failures = 0;
+      this.#wasHealthy = true;
       this.status = "healthy";
     } else if (!isForgiven) {
       this.#failures += 1;

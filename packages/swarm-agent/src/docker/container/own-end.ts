@@ -1,0 +1,35 @@
+import { withDeadline } from "@waggle/swarm-state/internal";
+import { ExecutorError, textOf } from "../../errors.ts";
+import type { EngineContext } from "../engine/client.ts";
+import { jsonLines } from "../engine/connection.ts";
+import type { Container } from "../engine/container.ts";
+import { EngineError } from "../engine/errors.ts";
+import { textAt } from "../engine/json.ts";
+import { CALL_TIMEOUT_MS } from "../limits.ts";
+
+/**
+ * Whether the Engine remembers that the container ended, and that it got no signal. An Engine keeps its last events, but
+ * not across its own restart, which also stops containers.
+ * @throws ExecutorError `temporary`.
+ */
+export async function hasEndedByItself(
+  { engine, clock }: EngineContext,
+  { id, finishedAtMs }: Container,
+  step: AbortSignal,
+): Promise<boolean> {
+  const filters = { type: ["container"], container: [id], event: ["kill", "die"] };
+  const query = { filters, since: 1, until: Math.ceil(finishedAtMs / 1_000) + 1 };
+  const read = async (signal: AbortSignal): Promise<boolean> => {
+    for await (const event of jsonLines(await engine.stream("GET", "/events", { query, signal })))
+      return textAt(event, "Action") === "die";
+    return false;
+  };
+  try {
+    return await withDeadline(clock, CALL_TIMEOUT_MS, read, step);
+  } catch (cause) {
+    step.throwIfAborted();
+    if (cause instanceof EngineError && cause.status >= 400) return false;
+    const message = `could not ask the Docker Engine how the container ended: ${textOf(cause)}`;
+    throw new ExecutorError("temporary", message, { cause });
+  }
+}

@@ -1,0 +1,72 @@
+// How the health checks of Compose services differ from those of Docker Swarm, for containers and processes alike.
+import type { HealthCheck, Task } from "@waggle/swarm-state";
+import { followsCompose, UNHEALTHY_START, withDeadline } from "@waggle/swarm-state/internal";
+import type { AgentClock } from "../clock.ts";
+import type { StepOptions } from "../executor.ts";
+import {
+  HEALTH_OUTPUT_CHARS_MAX,
+  HEALTH_PROGRESS_INTERVAL_MS,
+  SLOW_START_MS_MAX,
+} from "../limits.ts";
+import { repeat } from "./waits.ts";
+
+const NO_CHECK: HealthCheck = {
+  test: ["NONE"],
+  intervalMs: 0,
+  timeoutMs: 0,
+  startPeriodMs: 0,
+  startIntervalMs: 0,
+  retries: 0,
+};
+
+/** A job of a Compose project has no check: it often shares the image of a server, whose check it could never pass. */
+export function checkOf({ service, spec, jobIteration }: Task): HealthCheck | undefined {
+  const isComposeJob = jobIteration !== undefined && followsCompose(service);
+  return isComposeJob ? NO_CHECK : spec.container.healthCheck;
+}
+
+/** A task that is unhealthy, and has never been healthy. */
+interface UnhealthyStart<T> {
+  readonly task: Task;
+  readonly clock: AgentClock;
+  /** Of its last check. */
+  readonly output: string;
+  /** Resolves when it is healthy, or has ended. */
+  readonly untilChanged: (signal: AbortSignal) => Promise<T>;
+}
+
+/**
+ * Lets a task of a Compose service continue its start, which may be a long migration. Resolves to `undefined` if the task
+ * is to be stopped: at the deadline, and at once for other services.
+ */
+export function outlastUnhealthyStart<T>(
+  { task, clock, output, untilChanged }: UnhealthyStart<T>,
+  { signal: step, onProgress }: StepOptions,
+): Promise<T | undefined> {
+  if (!followsCompose(task.service)) return Promise.resolve(undefined);
+  // The message stays the same, so the managers know since when the task is unhealthy.
+  const message = [UNHEALTHY_START, output.trim().slice(0, HEALTH_OUTPUT_CHARS_MAX)]
+    .filter((part) => part !== "")
+    .join(": ");
+  const wait = async (signal: AbortSignal): Promise<T | undefined> => {
+    try {
+      return await whileReporting(clock, () => onProgress?.(message), untilChanged(signal));
+    } catch (error) {
+      if (signal.aborted && !step.aborted) return undefined;
+      throw error;
+    }
+  };
+  onProgress?.(message);
+  return withDeadline(clock, SLOW_START_MS_MAX, wait, step);
+}
+
+/** Calls `report` again and again until `wait` has settled, so that the step does not count as hanging. */
+export function whileReporting<T>(
+  clock: AgentClock,
+  report: () => void,
+  wait: Promise<T>,
+): Promise<T> {
+  const settled = new AbortController();
+  void repeat({ clock, intervalMs: HEALTH_PROGRESS_INTERVAL_MS, signal: settled.signal }, report);
+  return wait.finally(() => settled.abort());
+}
