@@ -36,9 +36,9 @@ export const applications = computed<readonly Application[]>(() => {
 export function healthOfService(service: ServiceRow): Health {
   const crashes = tasksByService.list(service.id).some(isCrashing);
   const { running, wanted } = replicasOf(service);
+  if (service.outcome !== undefined)
+    return { tone: service.outcome === "failed" ? "bad" : "", text: service.outcome };
   if (isJob(service)) {
-    if (service.outcome !== undefined)
-      return { tone: service.outcome === "failed" ? "bad" : "", text: service.outcome };
     if (crashes) return { tone: "bad", text: "restarting" };
     return wanted === 0
       ? { tone: "", text: "idle" }

@@ -16,6 +16,8 @@ export interface StackContext {
   readonly folders: Folders;
   /** The keys of the services that others wait for until they have completed. */
   readonly jobs: ReadonlySet<string>;
+  /** The keys of the services that others wait for until they are healthy. */
+  readonly servers: ReadonlySet<string>;
   /** By the key of a service, the further names that `links` give it. */
   readonly links: ReadonlyMap<string, readonly string[]>;
   /** By a port such as `80/tcp`, the services that publish it so far. */

@@ -1,6 +1,6 @@
 // How many tasks a service has, where they run, and how they are replaced.
 import type { ServiceModeJson, TaskSpecJson, UpdateConfigJson } from "@waggle/client";
-import type { Duration } from "../model/common.ts";
+import type { Duration, Named } from "../model/common.ts";
 import type { Service } from "../model/service.ts";
 import { parseDuration } from "../units.ts";
 import { choice } from "./choice.ts";
@@ -69,6 +69,15 @@ export function restartOf(
     MaxAttempts: policy?.max_attempts ?? Number(attempts),
     Window: nanoseconds(policy?.window),
   };
+}
+
+/** Whether the service ends for good when it exits with 0. One that has the signs of a server is restarted. */
+export function maySetUp({ service, servers, key }: Context, routeLabels: Named<string>): boolean {
+  const { restart, deploy, ports = [], expose = [] } = service;
+  const labels = Object.keys({ ...routeLabels, ...deploy?.labels });
+  const isRouted = labels.some((label) => label.startsWith("waggle.route"));
+  const isServer = isRouted || servers.has(key) || ports.length + expose.length > 0;
+  return !isServer && (restart ?? deploy?.restart_policy) === undefined;
 }
 
 /** Translates the limits and reservations, of `deploy` and of the service itself. */

@@ -15,7 +15,7 @@ import { endpointOf } from "./ports.ts";
 import { folderLabelsOf } from "./project-paths.ts";
 import { routeLabelsOf } from "./routes.ts";
 import { scheduleLabelsOf } from "./schedule.ts";
-import { modeOf, placementOf, resourcesOf, restartOf, rolloutOf } from "./scheduling.ts";
+import { maySetUp, modeOf, placementOf, resourcesOf, restartOf, rolloutOf } from "./scheduling.ts";
 import { serviceName, sortedEntries, STACK_LABEL } from "./text.ts";
 
 const CONDITIONS = {
@@ -41,6 +41,7 @@ export async function serviceOf(context: Context): Promise<StackServiceJson> {
     },
   };
   const EndpointSpec = endpointOf(context);
+  const routeLabels = await routeLabelsOf(context);
   const order = canRunTwice(task, EndpointSpec) ? "start-first" : "stop-first";
   for (const key of ["update_config", "rollback_config"] as const) {
     if (isJob && service.deploy?.[key] !== undefined)
@@ -59,7 +60,8 @@ export async function serviceOf(context: Context): Promise<StackServiceJson> {
           service.deploy?.update_config?.order === "start-first" && {
             "waggle.share-volumes": "true",
           }),
-        ...(await routeLabelsOf(context)),
+        ...(!isJob && maySetUp(context, routeLabels) && { "waggle.may-complete": "true" }),
+        ...routeLabels,
         ...(await folderLabelsOf(context)),
         ...service.deploy?.labels,
         ...scheduleLabelsOf(context),

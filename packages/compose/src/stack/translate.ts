@@ -42,7 +42,8 @@ export async function translateProject(
     files,
     builders: buildersOf(model),
     folders,
-    jobs: jobsOf(model),
+    jobs: awaitedIn(model, "service_completed_successfully"),
+    servers: awaitedIn(model, "service_healthy"),
     links: linksOf(model),
     publishers: new Map(),
   };
@@ -83,13 +84,12 @@ export async function translateProject(
   };
 }
 
-function jobsOf({ services }: ComposeModel): Set<string> {
+/** The keys of the services that others wait for with this condition. */
+function awaitedIn({ services }: ComposeModel, wanted: string): Set<string> {
   const dependencies = Object.values(services).flatMap((service) =>
     Object.entries(service.depends_on ?? {}),
   );
   return new Set(
-    dependencies
-      .filter(([, { condition }]) => condition === "service_completed_successfully")
-      .map(([key]) => key),
+    dependencies.filter(([, { condition }]) => condition === wanted).map(([key]) => key),
   );
 }

@@ -29,7 +29,12 @@ secrets: { token: { environment: TOKEN }, old: { external: true } }`,
     Networks: [{ Name: "shop_default", Driver: "overlay", Labels: STACK }],
     Secrets: [{ Name: "shop_token", Labels: STACK, Data: btoa("hidden") }],
   });
-  expect(service("api").Labels).toEqual({ ...STACK, c: "d", "waggle.compose": "true" });
+  expect(service("api").Labels).toEqual({
+    ...STACK,
+    c: "d",
+    "waggle.compose": "true",
+    "waggle.may-complete": "true",
+  });
   expect(service("api").TaskTemplate.ContainerSpec).toMatchObject({
     Image: "build shop_api",
     Labels: { ...STACK, a: "b" },
@@ -47,6 +52,7 @@ secrets: { token: { environment: TOKEN }, old: { external: true } }`,
     ...STACK,
     "com.docker.stack.image": "postgres:17",
     "waggle.compose": "true",
+    "waggle.may-complete": "true",
     "waggle.pin-volumes": "true",
   });
   expect(TaskTemplate.Networks).toEqual([
@@ -325,4 +331,17 @@ secrets:
       "14: secrets.token: DIR/missing does not exist. Create it, or correct the path.",
     ].join("\n"),
   });
+});
+
+test.each([
+  ["command: seed", "true"],
+  ["restart: always", undefined],
+  ["deploy: { restart_policy: { delay: 1s } }", undefined],
+  ["ports: [80]", undefined],
+  ["expose: [80]", undefined],
+  ["x-routes: [{ host: shop.test, port: 80 }]", undefined],
+  ["}, b: { image: b, depends_on: { a: { condition: service_healthy } }", undefined],
+])("whether a service with %s may complete", async (keys, label) => {
+  const { service } = await translate(`services: { a: { image: a, ${keys} } }`);
+  expect(service("a").Labels?.["waggle.may-complete"]).toBe(label);
 });

@@ -1,5 +1,6 @@
 import { hasEnded, STACK_LABEL } from "@waggle/swarm-state";
 import type { LocalRestarts, Task, View } from "@waggle/swarm-state";
+import { startsUnhealthy } from "@waggle/swarm-state/internal";
 import { impairmentOf } from "../planner/hindrance.ts";
 import { byAge, isResult } from "../planner/replicas.ts";
 import { endedByItself, isFinished } from "../planner/restart-policy.ts";
@@ -115,6 +116,15 @@ function notStarted(
     const isLong = nowMs - atMs > USUAL_WRITER_WAIT_MS;
     return (isLong ? problem : info)("waits-for-old-task", text, { ...parts, details });
   }
+  if (startsUnhealthy(task)) {
+    const text = `It has started on ${node.name}, and has failed all health checks so far. It gets more time.`;
+    const details = [message.slice(0, SHOWN_ERROR_CHARS_MAX)];
+    const advice = [
+      `Read its output: \`docker service logs ${task.id}\`.`,
+      "If it only starts slowly, raise `healthcheck.start_period`. If the check of its image does not fit it, write `healthcheck: { disable: true }`.",
+    ];
+    return problem("starting", text, { ...parts, details, advice });
+  }
   const { test = ["NONE"] } = task.spec.container.healthCheck ?? {};
   const text =
     state === "starting" && test[0] !== "NONE" && ["", state].includes(message)
@@ -201,6 +211,11 @@ function notRestarted(task: Task): Finding {
     `\`docker service update ${option} ${task.service.name}\``;
   const advice = [`Run it again: ${update("--force")}.`];
   const isSuccess = task.status.state === "complete";
+  if (isSuccess && condition === "any") {
+    const text = "It is not restarted, because its Compose file has no `restart`.";
+    advice.push("To keep it running, add `restart: always`, and deploy again.");
+    return info("not-restarted", text, { advice });
+  }
   if (condition === "none" || (condition === "on-failure" && isSuccess)) {
     const text = `It is not restarted, because its restart condition is ${condition}.`;
     const other = isSuccess ? "any" : "on-failure";

@@ -5,7 +5,7 @@ import { STOP_WAIT_MS_MAX } from "./limits.ts";
 import { createTask } from "./new-task.ts";
 import type { PlanBuilder, ServiceContext } from "./plan-builder.ts";
 import { describeReplica, type Replica } from "./replicas.ts";
-import { isFinished, restartsAfter } from "./restart-policy.ts";
+import { hasDoneSetUp, isFinished, restartsAfter } from "./restart-policy.ts";
 import { mayStay } from "./returned-tasks.ts";
 import {
   causeToLeave,
@@ -51,6 +51,9 @@ export function continueReplica(
   if (unfit.length === 0) return;
   for (const task of unfit) shutDown(context, task, causeToLeave(view, task));
   const newest = unfit.at(-1);
+  // With the order start-first, the old task waits for the new one to run. That may have ended too quickly.
+  if (newest !== undefined && newest === replica.live.at(-1) && hasDoneSetUp(newest))
+    for (const task of replica.live) if (!unfit.includes(task)) shutDown(context, task, "update");
   if (mayReplace && newest !== undefined && unfit.length === replica.live.length)
     createReplacement(context, replica, newest);
 }

@@ -1,4 +1,5 @@
 import { type Task, type TaskState, taskStateRank } from "@waggle/swarm-state";
+import { followsCompose, restartConditionOf } from "@waggle/swarm-state/internal";
 import { failsOnLoss, isScheduled } from "../rules/schedules/labels.ts";
 import { wasAssigned } from "./task-facts.ts";
 
@@ -8,6 +9,16 @@ const ownEnds: ReadonlySet<TaskState> = new Set<TaskState>(["complete", "failed"
 /** Whether the task exited, or failed to start, on its own. */
 export function endedByItself(task: Task): boolean {
   return ownEnds.has(task.status.state);
+}
+
+/** Whether the task exited with 0, and its restart condition accepts that. */
+export function hasSucceeded(task: Task): boolean {
+  return task.status.state === "complete" && restartConditionOf(task) !== "any";
+}
+
+/** Whether the task of a Compose service has done its work. As under Compose, that is a successful update. */
+export function hasDoneSetUp(task: Task): boolean {
+  return hasSucceeded(task) && followsCompose(task.service) && task.jobIteration === undefined;
 }
 
 /**
@@ -27,7 +38,7 @@ export function isFinished(task: Task, siblings: readonly Task[]): boolean {
       policy.condition === "none" && taskStateRank(task.status.state) >= taskStateRank("starting")
     );
   if (policy.condition === "none") return true;
-  if (policy.condition === "on-failure" && task.status.state === "complete") return true;
+  if (hasSucceeded(task)) return true;
   if (policy.maxAttempts === 0) return false;
   return countRestarts(task, siblings) >= policy.maxAttempts;
 }

@@ -1,5 +1,6 @@
 import { EventEmitter, once } from "node:events";
 import type { ServerResponse } from "node:http";
+import { mayComplete } from "@waggle/swarm-state/internal";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import type { DashboardSource } from "./options.ts";
 import type { LiveMessage, Rows, Server } from "./protocol.ts";
@@ -78,8 +79,11 @@ export class LiveStream {
       const { kind, id } = object;
       if (kind === "node" || kind === "service" || kind === "stack" || kind === "task")
         this.#changed.set(id, kind);
-      // The row of a job has the outcome of its run.
-      if (kind === "task" && object.jobIteration !== undefined && hasEnded(object))
+      // The row of a job or set-up service has the outcome of its run.
+      if (
+        kind === "task" &&
+        (mayComplete(object.service) || (object.jobIteration !== undefined && hasEnded(object)))
+      )
         this.#changed.set(object.serviceId, "service");
       if (kind === "cluster") this.#checkToken();
     }

@@ -37,7 +37,7 @@ export interface ServiceRow {
   readonly replicas?: number | undefined;
   /** Only for a job with a schedule. */
   readonly isScheduled?: boolean | undefined;
-  /** Only for a job whose run is over. */
+  /** Only for a job whose run is over, and for a set-up service that has completed. */
   readonly outcome?: "completed" | "failed" | undefined;
   /** Absent if it has none. */
   readonly ports?: readonly PortRow[] | undefined;

@@ -1,4 +1,5 @@
 import type { NodeRow, RevisionRow, Rows, ServiceRow, StackRow, TaskRow } from "./protocol.ts";
+import { conditionsOf, mayComplete } from "@waggle/swarm-state/internal";
 import {
   type Deployment,
   executorFor,
@@ -15,7 +16,6 @@ import {
   type Task,
   type View,
 } from "@waggle/swarm-state";
-import { conditionsOf } from "@waggle/swarm-state/internal";
 import { RESTART_WINDOW_MS, ROW_TEXT_LENGTH_MAX } from "./limits.ts";
 
 /** The objects that the page follows. */
@@ -81,8 +81,9 @@ function serviceRow(service: Service, view: View): ServiceRow {
 }
 
 /** The page has no ended tasks, so it cannot tell how a job has ended. */
-function outcomeOf({ id, jobStatus }: Service, view: View): ServiceRow["outcome"] {
-  if (jobStatus === undefined) return undefined;
+function outcomeOf({ id, spec, jobStatus }: Service, view: View): ServiceRow["outcome"] {
+  if (jobStatus === undefined)
+    return mayComplete(spec) && hasCompleted(view, id) ? "completed" : undefined;
   if (view.countBy("task", "job", jobKey(id, jobStatus.iteration)) > 0) return undefined;
   const [started, completed] = [new Set<string>(), new Set<string>()];
   for (const task of view.tasksOfService(id)) {
@@ -92,6 +93,15 @@ function outcomeOf({ id, jobStatus }: Service, view: View): ServiceRow["outcome"
   }
   if (started.size === 0) return undefined;
   return completed.size === started.size ? "completed" : "failed";
+}
+
+function hasCompleted(view: View, serviceId: string): boolean {
+  let isComplete = false;
+  for (const { desiredState, status } of view.tasksOfService(serviceId)) {
+    if (desiredState === "ready" || desiredState === "running") return false;
+    isComplete ||= desiredState === "shutdown" && status.state === "complete";
+  }
+  return isComplete;
 }
 
 function stackRow({ id, name, version, deployment }: Stack): StackRow {

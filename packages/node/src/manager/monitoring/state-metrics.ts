@@ -6,7 +6,7 @@ import {
   type Service,
   type SwarmStore,
 } from "@waggle/swarm-state";
-import { conditionsOf } from "@waggle/swarm-state/internal";
+import { conditionsOf, mayComplete } from "@waggle/swarm-state/internal";
 import { byLabel, counter, type Family, gauge, type Sample, seconds } from "../../base/registry.ts";
 import { httpsMetrics } from "./https-metrics.ts";
 import { jobMetrics } from "./job-metrics.ts";
@@ -100,10 +100,12 @@ function serviceMetrics(store: Store): Family[] {
 }
 
 function desiredReplicas(
-  { spec: { mode } }: Service,
+  { spec }: Service,
   { wanted }: Readonly<ServiceCounts>,
 ): number | undefined {
-  if (mode.type === "replicated") return mode.replicas;
+  const { mode } = spec;
+  // A replica that has completed wants no task.
+  if (mode.type === "replicated") return mayComplete(spec) ? wanted : mode.replicas;
   return mode.type === "global" ? wanted : undefined;
 }
 

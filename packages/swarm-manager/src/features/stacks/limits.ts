@@ -17,7 +17,10 @@ export const DEPLOYMENT_TIMEOUT_MS = 600_000;
 export const FAILING_MS_MAX = 10_000;
 
 /** The same for a service that depends on one with new tasks, such as a database that may not answer yet. */
-export const FAILING_DEPENDENT_MS_MAX = 30_000;
+export const FAILING_DEPENDENT_MS_MAX = 60_000;
+
+/** An update has failed if a new task is unhealthy for this long before its first passed check. */
+export const UNHEALTHY_UPDATE_MS_MAX = 30_000;
 
 /** A service has failed if a new task fits on no node for this long, and no node that could run it is away. */
 export const UNPLACED_MS_MAX = 20_000;

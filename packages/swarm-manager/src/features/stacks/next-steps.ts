@@ -9,7 +9,7 @@ import type {
 import { runsAtOnce } from "../../control/methods/service.ts";
 import { durationText } from "../../rules/words.ts";
 import { Handover, surplusServices } from "./handover.ts";
-import { FAILING_DEPENDENT_MS_MAX, FAILING_MS_MAX } from "./limits.ts";
+import { patienceOf } from "./patience.ts";
 import type { Rollout } from "./rollout.ts";
 import { judge, type Times } from "./verdict.ts";
 
@@ -81,7 +81,7 @@ function stepsOfService(
 ): NextSteps {
   const wanted = rollout.services.get(progress.name);
   if (wanted === undefined) return WAIT;
-  if (progress.state === "updating") return watch(rollout, times, progress, wanted);
+  if (progress.state === "updating") return watch(rollout, times, progress);
   const { name, obstacle, retryAtMs = 0, sinceMs } = progress;
   if (rollout.isRollback && runsAtOnce(wanted.spec)) return record(name, { state: "ready" });
   if (rollout.awaitedBy(wanted) !== undefined) return WAIT;
@@ -97,27 +97,16 @@ function stepsOfService(
   return record(name, { state: "failed", failure: { service: name, message } });
 }
 
-function watch(
-  rollout: Rollout,
-  times: Times,
-  progress: ServiceProgress,
-  { dependsOn }: StackService,
-): NextSteps {
+function watch(rollout: Rollout, times: Times, progress: ServiceProgress): NextSteps {
   const { view } = rollout;
   const { name } = progress;
   const service = view.byName("service", name);
   const survey = rollout.survey(name);
   if (service === undefined || survey === undefined) return WAIT;
-  const starting = dependsOn.filter(
-    (other) => other.condition === "started" && rollout.hasNewTasks(other.service),
-  );
-  // While they start, their own deadlines apply.
-  const patienceMs = starting.some((other) => !rollout.isMet(other.service, "healthy"))
-    ? Infinity
-    : starting.length > 0
-      ? FAILING_DEPENDENT_MS_MAX
-      : FAILING_MS_MAX;
-  const verdict = judge({ ...times, view, service, survey, progress, patienceMs });
+  const { ms: patienceMs } = patienceOf(rollout, name, times.timeoutMs);
+  // After a first start or a rollback, there is nothing to return to.
+  const isUpdate = !rollout.isRollback && !rollout.isFirstStart(name);
+  const verdict = judge({ ...times, view, service, survey, progress, patienceMs, isUpdate });
   if (verdict.type === "ready") return record(name, { state: "ready" });
   if (verdict.type === "resume") return now([{ type: "resume", service }]);
   if (verdict.type === "replace") return now([{ ...verdict, name }]);

@@ -6,7 +6,7 @@ import type {
   StackService,
   View,
 } from "@waggle/swarm-state";
-import { contentOf } from "../../rules/stack-members.ts";
+import { contentOf, lastGoodOf } from "../../rules/stack-members.ts";
 import { hasReached, type Survey, surveyService } from "./survey.ts";
 
 /** A revision on its way into the state. */
@@ -22,11 +22,15 @@ export class Rollout {
   /** By the name of the service. */
   readonly progress: Map<string, ServiceProgress>;
   readonly services: ReadonlyMap<string, StackService>;
+  /** What a rollback would restore. */
+  readonly #good: RevisionSpec | undefined;
   readonly #surveys = new Map<string, Survey | undefined>();
 
   constructor(
     view: View,
-    setup: Pick<Rollout, "name" | "content" | "isRollback" | "isForced">,
+    setup: Pick<Rollout, "name" | "content" | "isRollback" | "isForced"> & {
+      readonly good?: RevisionSpec | undefined;
+    },
     progress: readonly ServiceProgress[],
   ) {
     this.view = view;
@@ -34,15 +38,18 @@ export class Rollout {
     this.content = setup.content;
     this.isRollback = setup.isRollback;
     this.isForced = setup.isForced;
+    this.#good = setup.good;
     this.progress = new Map(progress.map((entry) => [entry.name, entry]));
     this.services = new Map(setup.content.services.map((entry) => [entry.spec.name, entry]));
   }
 
   /** The latest deployment of the stack. */
-  static of(view: View, { name, deployment, progress }: Stack): Rollout {
+  static of(view: View, { name, deployment, history, progress }: Stack): Rollout {
     const isRollback = deployment.rollbackTo !== undefined;
     const setup = { name, isRollback, isForced: deployment.isForced === true };
-    return new Rollout(view, { ...setup, content: contentOf(view, deployment) }, progress);
+    const lastGood = lastGoodOf(history);
+    const good = lastGood && view.get("revision", lastGood.revisionId)?.spec;
+    return new Rollout(view, { ...setup, good, content: contentOf(view, deployment) }, progress);
   }
 
   /** As the tasks were at the first call for this service. Undefined if it does not exist. */
@@ -82,6 +89,11 @@ export class Rollout {
       ({ service, restarts }) =>
         restarts && (service === restartsAfter || this.hasNewTasks(service)),
     )?.service;
+  }
+
+  /** Whether no completed deployment has had the service. */
+  isFirstStart(name: string): boolean {
+    return this.#good?.services.some(({ spec }) => spec.name === name) !== true;
   }
 
   hasNewTasks(name: string): boolean {

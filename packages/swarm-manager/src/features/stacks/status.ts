@@ -8,9 +8,10 @@ import type {
 } from "@waggle/swarm-state";
 import { isJob, runsAtOnce } from "../../control/methods/service.ts";
 import { deploymentsOf, lastGoodOf } from "../../rules/stack-members.ts";
-import { durationText } from "../../rules/words.ts";
+import { durationText, errorText } from "../../rules/words.ts";
 import type { StackServiceStatus, StackView } from "./api.ts";
 import { awaitedJobs } from "./earlier-jobs.ts";
+import { patienceOf } from "./patience.ts";
 import { Rollout } from "./rollout.ts";
 import { hasReached, progressText } from "./survey.ts";
 
@@ -37,6 +38,20 @@ export function stackView(view: View, stack: Stack): StackView {
 function awaitedStatus({ id, spec }: Service, { timeoutMs }: Deployment): StackServiceStatus {
   const message = `is still running, and gets ${durationText(timeoutMs)} to end. --force stops it half way`;
   return { name: spec.name, serviceId: id, state: "updating", message };
+}
+
+/** Says why a deployment goes on, although the tasks of a service keep failing. */
+function whyPatient(
+  rollout: Rollout,
+  { timeoutMs }: Deployment,
+  { name, state }: ServiceProgress,
+): string {
+  const survey = rollout.survey(name);
+  const failure = survey?.failures.at(-1);
+  if (state !== "updating" || failure === undefined || survey?.running.length !== 0) return "";
+  const { awaits } = patienceOf(rollout, name, timeoutMs);
+  if (awaits === undefined) return "";
+  return `: ${errorText(failure)}. It may be waiting for ${awaits}, so it is restarted for up to ${durationText(timeoutMs)}`;
 }
 
 /** During a deployment, how far that is with the service. After it, how the service is now. */
@@ -72,7 +87,7 @@ function statusOf(
   const survey = rollout.survey(name);
   if (service === undefined || survey === undefined) return status("failed", "was removed");
   const text = progressText(service, survey);
-  if (isDeploying) return status(state, text);
+  if (isDeploying) return status(state, text + whyPatient(rollout, deployment, progress));
   if ((survey.lastAttempt ?? survey.lost[0]) !== undefined) return status("failed", text);
   return status(
     hasReached(survey, isJob(service.spec) ? "completed" : "healthy") ? "ready" : "updating",

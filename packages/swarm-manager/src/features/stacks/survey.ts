@@ -1,7 +1,7 @@
 import { hasEnded, type Service, type Task, type View } from "@waggle/swarm-state";
 import { modeOf } from "../../planner/modes/mode-of.ts";
 import { groupReplicas, type Replica } from "../../planner/replicas.ts";
-import { endedByItself } from "../../planner/restart-policy.ts";
+import { endedByItself, hasSucceeded } from "../../planner/restart-policy.ts";
 import { isTaskDirty } from "../../planner/task-dirt.ts";
 import { isStopping, mayStillRun } from "../../planner/task-facts.ts";
 
@@ -85,8 +85,8 @@ function addReplica(tally: Tally, view: View, service: Service, replica: Replica
 
 function isFailure({ specVersion }: Service, task: Task): boolean {
   const wasStopped = task.stopCause !== undefined;
-  if (task.specVersion !== specVersion || wasStopped || !endedByItself(task)) return false;
-  return task.status.state !== "complete" || task.spec.restart.condition === "any";
+  if (task.specVersion !== specVersion || wasStopped) return false;
+  return endedByItself(task) && !hasSucceeded(task);
 }
 
 function countWanted(view: View, service: Service, replicas: readonly Replica[]): number {

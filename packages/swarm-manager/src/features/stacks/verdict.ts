@@ -1,5 +1,6 @@
 import { DEFAULT_UPDATE_CONFIG, hasEnded } from "@waggle/swarm-state";
 import type { Service, ServiceProgress, Task, TaskSpec, View } from "@waggle/swarm-state";
+import { startsUnhealthy } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "../../planner/placement.ts";
 import { phaseOf } from "../../planner/updater/update-progress.ts";
 import { formerUsersOf } from "../../planner/volumes/filters.ts";
@@ -7,6 +8,7 @@ import { pinnedVolumesOf, usersOf } from "../../planner/volumes/pins.ts";
 import { LOST_TASK_WAIT_MS } from "../../rules/limits.ts";
 import { durationText, errorText, namedNode, namedTask } from "../../rules/words.ts";
 import { SCHEDULER_TURN_MS, UNPLACED_MS_MAX } from "./limits.ts";
+import { unhealthyUntilMs } from "./patience.ts";
 import { hasReached, progressText, type Survey } from "./survey.ts";
 
 /** By the leader's clock. */
@@ -27,6 +29,8 @@ export interface Watched extends Omit<Times, "beganAtMs"> {
   readonly progress: ServiceProgress;
   /** How long its tasks may keep failing. */
   readonly patienceMs: number;
+  /** Whether a rollback would restore an earlier version of it. */
+  readonly isUpdate: boolean;
 }
 
 export type Verdict =
@@ -61,7 +65,7 @@ export function judge(watched: Watched): Verdict {
   if (isUp && isPaused)
     return { type: "open", failingSinceMs: failing?.sinceMs, untilMs: resumeAtMs };
   if (isUp && stableAtMs <= nowMs) return { type: "ready" };
-  const deadline = isUp ? undefined : deadlineOf(watched);
+  const deadline = isUp ? undefined : firstDeadline(watched);
   if (deadline !== undefined && deadline.atMs <= nowMs) return deadline.verdict();
   const untilMs = Math.min(resumeAtMs, replaceAtMs, deadline?.atMs ?? stableAtMs);
   return { type: "open", failingSinceMs: failing?.sinceMs, untilMs };
@@ -111,8 +115,31 @@ function resumeTime({ service, survey }: Watched, stableAtMs: number): number {
   return Math.max(stableAtMs, failedAtMs + service.spec.task.restart.delayMs);
 }
 
+interface Deadline {
+  readonly atMs: number;
+  verdict(): Verdict;
+}
+
+function firstDeadline(watched: Watched): Deadline {
+  const unhealthy = watched.isUpdate ? watched.survey.starting.filter(startsUnhealthy) : [];
+  return unhealthy
+    .map((task) => healthDeadline(watched, task))
+    .reduce((first, next) => (next.atMs < first.atMs ? next : first), progressDeadline(watched));
+}
+
+function healthDeadline({ view, service, graceUntilMs }: Watched, task: Task): Deadline {
+  return {
+    atMs: Math.max(graceUntilMs, unhealthyUntilMs(view, service, task)),
+    verdict: () => {
+      const where = `${namedTask(view, task).name} on ${namedNode(view, task.nodeId).name}`;
+      const message = `task ${where} is ${task.status.message}. If it only starts slowly, raise \`healthcheck.start_period\``;
+      return { type: "failed", message, taskId: task.id };
+    },
+  };
+}
+
 /** Each new task, and each one that begins to run, is progress. So the time does not depend on the number of replicas. */
-function deadlineOf(watched: Watched): { readonly atMs: number; verdict(): Verdict } {
+function progressDeadline(watched: Watched): Deadline {
   const { view, service, survey, progress, timeoutMs, graceUntilMs } = watched;
   const { running, starting, waiting, unplaced, failures } = survey;
   const tasks = [...starting, ...waiting, ...running];

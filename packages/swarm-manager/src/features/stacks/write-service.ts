@@ -1,6 +1,8 @@
 import { portKey, STACK_LABEL } from "@waggle/swarm-state";
 import type { Service, ServiceSpec, StackService, Transaction, View } from "@waggle/swarm-state";
+import { mayComplete } from "@waggle/swarm-state/internal";
 import {
+  isJob,
   needsSameTasks,
   validSpec,
   writeNewService,
@@ -104,6 +106,9 @@ export function restartReason(rollout: Rollout, wanted: StackService): string | 
   if (isScheduled(spec)) return undefined;
   const survey = rollout.survey(spec.name);
   if ((survey?.lastAttempt ?? survey?.lost[0]) !== undefined) return "its last run failed";
+  const keepsRunning = spec.task.restart.condition === "any" && !mayComplete(spec) && !isJob(spec);
+  if (keepsRunning && (survey?.completed ?? 0) > 0)
+    return "it has ended, and is now to keep running";
   const cause = rollout.restartCauseOf(wanted);
   if (cause !== undefined) return `${cause} gets new tasks`;
   if (rollout.progress.get(spec.name)?.hasRunAhead === true) return undefined;

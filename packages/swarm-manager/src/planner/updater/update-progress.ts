@@ -2,7 +2,7 @@ import { DEFAULT_UPDATE_CONFIG, taskStateRank } from "@waggle/swarm-state";
 import type { Service, Task, UpdateConfig, UpdateStatus, View } from "@waggle/swarm-state";
 import { modeOf } from "../modes/mode-of.ts";
 import type { Replica } from "../replicas.ts";
-import { endedByItself } from "../restart-policy.ts";
+import { endedByItself, hasDoneSetUp } from "../restart-policy.ts";
 import { isTaskDirty } from "../task-dirt.ts";
 import { hostPortsOf, isLive } from "../task-facts.ts";
 
@@ -117,7 +117,7 @@ export function firstEnded(tasks: Iterable<Task>): Task | undefined {
 
 /** Whether the task ended on its own before the monitoring time was over. */
 export function hasFailed(task: Task, { monitorMs }: UpdateConfig): boolean {
-  if (!endedByItself(task)) return false;
+  if (!endedByItself(task) || hasDoneSetUp(task)) return false;
   const { runningSinceMs, status } = task;
   return runningSinceMs === undefined || status.appliedAtMs - runningSinceMs < monitorMs;
 }

@@ -1,0 +1,78 @@
+// How long a deployment accepts failures of new tasks. Many applications exit until their database answers, and a first
+// start can be long. But a broken update must be rolled back soon.
+import type { Service, Task, View } from "@waggle/swarm-state";
+import { isJob } from "../../control/methods/service.ts";
+import { FAILING_DEPENDENT_MS_MAX, FAILING_MS_MAX, UNHEALTHY_UPDATE_MS_MAX } from "./limits.ts";
+import type { Rollout } from "./rollout.ts";
+
+/** Exit codes of a command that does not exist, or cannot be run. */
+const NOT_STARTED: readonly (number | undefined)[] = [126, 127];
+
+/** How long the tasks of a service may keep failing. */
+export interface Patience {
+  /** `Infinity` while a dependency is not up. The deadline of that one applies. */
+  readonly ms: number;
+  /** A service that it may be waiting for until the deployment's timeout. */
+  readonly awaits?: string;
+}
+
+export function patienceOf(rollout: Rollout, name: string, timeoutMs: number): Patience {
+  const failure = rollout.survey(name)?.failures.at(-1);
+  if (failure === undefined || !mayWait(failure)) return { ms: FAILING_MS_MAX };
+  const needed = dependenciesOf(rollout, name);
+  const isStarting = (other: string): boolean =>
+    rollout.hasNewTasks(other) && !isJobIn(rollout, other);
+  const starting = [...needed].filter(isStarting);
+  if (starting.some((other) => !rollout.isMet(other, "healthy"))) return { ms: Infinity };
+  // Many files leave out `depends_on`.
+  const others =
+    needed.size === 0 && rollout.isFirstStart(name)
+      ? [...rollout.services.keys()].filter((other) => other !== name && isStarting(other))
+      : starting;
+  // Only a health check tells when a service answers.
+  const unchecked = others.filter((other) => !hasCheck(rollout, other));
+  const awaits = unchecked.find(
+    (other) => rollout.isFirstStart(other) && !dependenciesOf(rollout, other).has(name),
+  );
+  if (awaits !== undefined) return { ms: timeoutMs, awaits };
+  const isDoubtful = (other: string): boolean =>
+    unchecked.includes(other) || rollout.isFirstStart(other);
+  return { ms: starting.some(isDoubtful) ? FAILING_DEPENDENT_MS_MAX : FAILING_MS_MAX };
+}
+
+/** Whether the task's program has run, and so may have missed another service. */
+function mayWait({ status }: Task): boolean {
+  return status.state !== "rejected" && !NOT_STARTED.includes(status.container?.exitCode);
+}
+
+/** Direct and indirect ones. */
+function dependenciesOf({ services }: Rollout, name: string): Set<string> {
+  const found = new Set([name]);
+  for (const each of found)
+    for (const { service } of services.get(each)?.dependsOn ?? []) found.add(service);
+  found.delete(name);
+  return found;
+}
+
+function isJobIn({ services }: Rollout, name: string): boolean {
+  const spec = services.get(name)?.spec;
+  return spec !== undefined && isJob(spec);
+}
+
+function hasCheck({ services }: Rollout, name: string): boolean {
+  const [kind = "NONE"] = services.get(name)?.spec.task.container.healthCheck?.test ?? [];
+  return kind !== "NONE";
+}
+
+/**
+ * When an update has failed whose new task has been unhealthy from its start. The task first gets the time that earlier
+ * tasks of its replica needed for their start.
+ */
+export function unhealthyUntilMs(view: View, { specVersion }: Service, task: Task): number {
+  let usualMs = 0;
+  for (const { status, runningSinceMs, createdAtMs, ...earlier } of view.tasksOfReplica(task)) {
+    const upAtMs = runningSinceMs ?? (status.state === "complete" ? status.appliedAtMs : 0);
+    if (earlier.specVersion !== specVersion) usualMs = Math.max(usualMs, upAtMs - createdAtMs);
+  }
+  return Math.max(task.status.appliedAtMs, task.createdAtMs + usualMs) + UNHEALTHY_UPDATE_MS_MAX;
+}
