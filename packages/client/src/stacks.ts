@@ -4,6 +4,9 @@ import type { CallOptions } from "./options.ts";
 import type { ExplanationJson } from "./types/diagnosis.ts";
 import type { DeployRequestJson, RevisionJson, StackJson, StackPlanJson } from "./types/stack.ts";
 
+/** Longer than the managers wait for the services of a stack to stop. */
+const REMOVAL_TIMEOUT_MS = 660_000;
+
 /** Applications that the managers deploy as a whole. `name` is the complete name of a stack. */
 export interface Stacks {
   /** Stacks that only `docker stack deploy` has deployed have no revisions, and are not listed. */
@@ -18,7 +21,10 @@ export interface Stacks {
    * change it returns the present revision. So a request with a spec or a revision can be repeated.
    */
   deploy(name: string, request: DeployRequestJson, options?: CallOptions): Promise<RevisionJson>;
-  /** Removes the services, networks, secrets and configs, also those of `docker stack deploy`. Volumes stay. */
+  /**
+   * Removes the services, networks, secrets and configs, also those of `docker stack deploy`. Volumes stay. A service is
+   * removed when those that depend on it have stopped, so the default timeout is 11 minutes.
+   */
   remove(name: string, options?: CallOptions): Promise<void>;
   /** Says what a deployment waits for, or why it failed. */
   explain(name: string, options?: CallOptions): Promise<ExplanationJson>;
@@ -30,7 +36,8 @@ export function createStacks(http: Connection): Stacks {
   return {
     list,
     inspect,
-    remove,
+    remove: (name, options) =>
+      remove(name, { ...options, timeoutMs: options?.timeoutMs ?? REMOVAL_TIMEOUT_MS }),
     explain,
     history: (name, options) => http.json("GET", path(name, "history"), options),
     plan: (name, body, options) => http.json("POST", path(name, "plan"), { ...options, body }),

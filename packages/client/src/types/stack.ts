@@ -126,6 +126,8 @@ export interface StackJson {
   /** The number of the last revision that was deployed completely. */
   readonly GoodRevision?: number | undefined;
   readonly Services: readonly StackServiceStatusJson[];
+  /** Its services are being removed, each after those that depend on it. */
+  readonly Removing?: boolean | undefined;
 }
 
 /** How far a service of a stack is. */
@@ -136,6 +138,8 @@ export interface StackServiceStatusJson {
   readonly State: "waiting" | "updating" | "ready" | "failed";
   /** Such as `waits until shop_db is healthy`, or `2 of 3 tasks are running`. */
   readonly Message: string;
+  /** Such as `run 3 failed`, if the last run of a scheduled job did not succeed. `State` ignores the runs. */
+  readonly FailedRun?: string | undefined;
 }
 
 /** One deployment of a stack. A rollback is a new revision with the content of an earlier one. */

@@ -83,6 +83,8 @@ export interface Stack extends ObjectWithoutSpec {
   readonly history: readonly Deployment[];
   /** One entry for each service of the latest deployment. */
   readonly progress: readonly ServiceProgress[];
+  /** The leader removes its services, each after those that depend on it, and then the stack. */
+  readonly isRemoving?: boolean | undefined;
 }
 
 const failure = optional(
@@ -134,4 +136,5 @@ export const stackSchema: Schema<Stack> = record<Stack>({
   deployment: deploymentSchema,
   history: list(deploymentSchema, LIST_ITEMS_MAX),
   progress: list(progressSchema, LIST_ITEMS_MAX),
+  isRemoving: optional(flag, { since: 11 }),
 });

@@ -11,6 +11,7 @@ import { addReadingOptions, readProject, stackOf, withStackArgument } from "../p
 import { withApplyOptions } from "./deploy.ts";
 import { type LogOptions, printLogs, withLogOptions } from "./service-logs.ts";
 import { printTasks } from "./task-table.ts";
+import { removeStack } from "./stack-removal.ts";
 import { removeStackWithVolumes } from "./volume-tasks.ts";
 
 /** The argument that names a stack is optional. */
@@ -69,7 +70,7 @@ export function addStackCommands(program: CliCommand, io: CliIo): void {
     )
     .clientAction((client, names: string[], { volumes }: { readonly volumes?: boolean }) =>
       removeEach(names, io, (name) =>
-        volumes === true ? removeStackWithVolumes(client, name, io) : client.stacks.remove(name),
+        volumes === true ? removeStackWithVolumes(client, name, io) : removeStack(client, name, io),
       ),
     );
   addStackConfigCommand(stack, io);
@@ -114,6 +115,9 @@ interface StackRow {
   /** Absent for a stack of `docker stack deploy`, as is `Ready`. */
   readonly Revision?: RevisionJson;
   readonly Ready?: number;
+  /** The scheduled jobs whose last run did not succeed. They are not ready. */
+  readonly FailedJobs?: readonly string[];
+  readonly Removing?: boolean | undefined;
 }
 
 /** All stacks, also those that are only a label of services. */
@@ -127,24 +131,31 @@ async function listStacks(client: Client): Promise<StackRow[]> {
     const name = spec.Labels[STACK_LABEL] ?? "";
     rows.set(name, { Name: name, Services: (rows.get(name)?.Services ?? 0) + 1 });
   }
-  for (const { Name, Revision, Services: all } of stacks) {
-    const ready = all.filter(({ State }) => State === "ready");
-    rows.set(Name, { Name, Services: all.length, Ready: ready.length, Revision });
+  for (const { Name, Revision, Services: all, Removing } of stacks) {
+    const Ready = all.filter(({ State, FailedRun }) => State === "ready" && !FailedRun).length;
+    const FailedJobs = all.filter(({ FailedRun }) => FailedRun).map((job) => job.Name);
+    rows.set(Name, { Name, Services: all.length, Ready, Revision, FailedJobs, Removing });
   }
   return [...rows.values()].sort(byName);
 }
 
 function renderStacks(stacks: readonly StackRow[]): string {
-  const rows = stacks.map(({ Name, Services, Ready, Revision: revision }) =>
-    revision === undefined
-      ? [Name, String(Services), "", "from docker stack deploy", ""]
-      : [
-          Name,
-          `${Ready}/${Services} ready`,
-          String(revision.Number),
-          stateOf(revision),
-          ago(revision.CreatedAt),
-        ],
+  const rows = stacks.map(
+    ({ Name, Services, Ready, Revision: revision, FailedJobs = [], Removing }) =>
+      revision === undefined
+        ? [Name, String(Services), "", "from docker stack deploy", ""]
+        : [
+            Name,
+            `${Ready}/${Services} ready`,
+            String(revision.Number),
+            Removing === true ? "being removed" : stateOf(revision) + failedJobsText(FailedJobs),
+            ago(revision.CreatedAt),
+          ],
   );
   return renderTable(["NAME", "SERVICES", "REVISION", "STATE", "CREATED"], rows);
+}
+
+function failedJobsText(names: readonly string[]): string {
+  if (names.length === 0) return "";
+  return names.length === 1 ? `; job ${names[0]} failed` : `; ${names.length} jobs failed`;
 }

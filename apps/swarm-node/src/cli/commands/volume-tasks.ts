@@ -5,6 +5,7 @@ import { isNotFound, servicesOfStack, STACK_LABEL } from "@waggle/client/interna
 import type { CliIo } from "../../io/cli-io.ts";
 import { oneLine } from "../../io/output.ts";
 import { removeEach } from "../objects.ts";
+import { removeStack } from "./stack-removal.ts";
 
 const RETRY_MS = 500;
 /** Longer than the usual grace periods of databases. */
@@ -43,7 +44,7 @@ export async function removeStackWithVolumes(
       Stack === undefined ? services.some((each) => creates(each, Name)) : Stack === stack,
     )
     .map(({ Name }) => Name);
-  await client.stacks.remove(stack).catch((error: unknown) => {
+  await removeStack(client, stack, io).catch((error: unknown) => {
     if (names.length === 0 || !isNotFound(error)) throw error;
   });
   const out = (line: string): void =>

@@ -11,12 +11,14 @@ export function writeStack(stack: StackView): StackJson {
     UpdatedAt: toTime(stack.updatedAtMs),
     Revision: writeRevision(stack.deployment),
     GoodRevision: stack.lastGood,
-    Services: stack.services.map(({ name, serviceId, state, message }) => ({
+    Services: stack.services.map(({ name, serviceId, state, message, failedRun }) => ({
       Name: name,
       ID: serviceId,
       State: state,
       Message: visibleText(message),
+      FailedRun: failedRun,
     })),
+    Removing: stack.isRemoving,
   };
 }
 

@@ -90,6 +90,8 @@ export interface StackPlan {
 /** How far a service of a stack is. */
 export interface StackServiceStatus extends Pick<ServiceProgress, "name" | "serviceId" | "state"> {
   readonly message: string;
+  /** Such as `run 3 failed`, if the last run of a scheduled job did not succeed. A deployment does not wait for runs, so `state` ignores this. */
+  readonly failedRun?: string | undefined;
 }
 
 /** A stack with the state of its services. */
@@ -101,6 +103,8 @@ export interface StackView {
   /** The number of the last deployment that was completed. */
   readonly lastGood: number | undefined;
   readonly services: readonly StackServiceStatus[];
+  /** Its services are being removed, each after those that depend on it. */
+  readonly isRemoving?: boolean | undefined;
 }
 
 /** The reads of the control API for stacks. They take complete names. */
@@ -122,6 +126,6 @@ export interface StackWrites {
    * keeps its source. While another one is in progress, a spec without `force` is refused as `unavailable`.
    */
   deployStack(request: DeployRequest): Promise<Deployment>;
-  /** Removes all that has the stack's label. Volumes stay. */
+  /** Removes all that has the stack's label, each service when those that depend on it have stopped. Volumes stay. */
   removeStack(request: { readonly name: string }): Promise<void>;
 }

@@ -28,7 +28,8 @@ export async function deployStack(
   await store.update(() => undefined);
   const checked = await withFork(context, async (work) => {
     const view = work.fork.view();
-    const latest = findStack(view, name)?.deployment;
+    const stack = findStack(view, name);
+    const latest = stack?.deployment;
     const proposal = await propose(work, request);
     const isSame = latest !== undefined && deepEqual(contentOf(view, latest), proposal.content);
     const addsForce = request.force === true && latest?.isForced !== true;
@@ -39,7 +40,10 @@ export async function deployStack(
       throw notItsTurn(name, awaited);
     }
     const changes = await rehearse(work, name, proposal);
-    return isSame && latest.state === "deployed" && changes.length === 0
+    return isSame &&
+      latest.state === "deployed" &&
+      changes.length === 0 &&
+      stack?.isRemoving !== true
       ? { latest }
       : { latest, proposal };
   });
@@ -113,6 +117,6 @@ function writeDeployment(
     },
   );
   if (stack === undefined) tx.create<Stack>({ kind: "stack", id: newId(), name, ...begun });
-  else tx.update({ ...stack, ...begun });
+  else tx.update({ ...stack, ...begun, isRemoving: undefined });
   return begun.deployment;
 }

@@ -16,7 +16,7 @@ export async function explainStack(
   stack: Stack,
 ): Promise<Omit<Explanation, "kind">> {
   const { view } = context;
-  const { id, name, deployment, services } = stackView(view, stack);
+  const { id, name, deployment, services, isRemoving } = stackView(view, stack);
   const findings = explainFailures(view, stack);
   const open = services.filter(({ state }) => state !== "ready");
   for (const status of open.slice(0, FINDINGS_MAX)) {
@@ -38,11 +38,13 @@ export async function explainStack(
   for (const job of membersOf(view, "service", name).filter(isScheduledJob))
     for (const finding of explainSchedule(view, job))
       findings.push({ ...finding, text: `${job.spec.name}: ${finding.text}` });
-  const ready = `${services.length - open.length} of ${counted(services.length, "service")}`;
+  const good = services.filter(({ state, failedRun }) => state === "ready" && !failedRun);
+  const ready = `${good.length} of ${counted(services.length, "service")}`;
   return {
     id,
     name,
-    summary: `${stateText(deployment)} Ready: ${ready}.`,
+    summary:
+      isRemoving === true ? "It is being removed." : `${stateText(deployment)} Ready: ${ready}.`,
     findings: ranked(findings),
   };
 }

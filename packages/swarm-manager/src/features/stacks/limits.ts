@@ -60,3 +60,6 @@ export const RECONCILE_REST_FACTOR = 4;
 
 /** Time for the leader to accept a deployment. It may first ask nodes where the data is. */
 export const DEPLOY_ANSWER_MS = 20_000;
+
+/** How long a request waits for the removal of a stack whose services stop one after the other. The removal goes on. */
+export const REMOVAL_WAIT_MS = 600_000;

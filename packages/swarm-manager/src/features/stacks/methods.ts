@@ -25,6 +25,7 @@ import type { DeployRequest, StackReads, StackSpec, StackView, StackWrites } fro
 import { deployStack } from "./deploy.ts";
 import {
   DEPLOY_ANSWER_MS,
+  REMOVAL_WAIT_MS,
   STACK_OBJECTS_MAX,
   STACK_SERVICES_MAX,
   STACK_TEXT_MAX,
@@ -100,9 +101,10 @@ export const stackWrites: WriteMethods<StackWrites> = {
   },
   removeStack: {
     request: record<{ readonly name: string }>({ name: shortText }),
-    run: ({ store, caller }, { name }) => {
-      requireStackAccess(caller, name);
-      return removeStack(store, name);
+    timeoutMs: REMOVAL_WAIT_MS + DEPLOY_ANSWER_MS,
+    run: (context, { name }) => {
+      requireStackAccess(context.caller, name);
+      return removeStack(context, name);
     },
   },
 };

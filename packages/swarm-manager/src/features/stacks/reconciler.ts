@@ -3,9 +3,9 @@ import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts"
 import { FILE_KINDS, FILE_LABEL, findStack } from "../../rules/stack-members.ts";
 import { advance } from "./advance.ts";
 import { NEW_LEADER_GRACE_MS, RECONCILE_REST_FACTOR, RECONCILE_SPACING_MS } from "./limits.ts";
-import { tidy } from "./remove.ts";
+import { continueRemoval, tidy } from "./remove.ts";
 
-/** Carries out deployments, and deletes the unused objects of stacks. A key is the name of a stack. */
+/** Carries out deployments and removals, and deletes the unused objects of stacks. A key is the name of a stack. */
 export function createStackReconciler({
   store,
   clock,
@@ -13,15 +13,15 @@ export function createStackReconciler({
 }: Pick<LeaderContext, "store" | "clock" | "newId">): LeaderReconciler {
   const leadsSinceMs = clock.now();
   /** The stacks whose tasks and nodes matter. */
-  const deploying = new Set<string>();
+  const changing = new Set<string>();
   let restMs = 0;
 
   const stacksOf = (object: SwarmObject, view: View): Iterable<string> => {
     if (object.kind === "stack") return [object.name];
-    if (object.kind === "node") return deploying;
+    if (object.kind === "node") return changing;
     if (object.kind === "task") {
       const name = object.service.labels[STACK_LABEL];
-      return name !== undefined && deploying.has(name) ? [name] : [];
+      return name !== undefined && changing.has(name) ? [name] : [];
     }
     if (!("spec" in object && "labels" in object.spec)) return [];
     const { [STACK_LABEL]: name, [FILE_LABEL]: file } = object.spec.labels;
@@ -30,11 +30,15 @@ export function createStackReconciler({
 
   const write = (tx: Transaction, name: string): number => {
     const stack = findStack(tx, name);
+    if (stack?.isRemoving === true) {
+      changing.add(name);
+      return continueRemoval(tx, stack);
+    }
     if (stack?.deployment.state !== "deploying") {
-      deploying.delete(name);
+      changing.delete(name);
       return tidy(tx, name);
     }
-    deploying.add(name);
+    changing.add(name);
     // Only a deployment that an earlier leader began has lost time.
     const isInherited = stack.deployment.createdAtMs < leadsSinceMs;
     const graceUntilMs = isInherited ? leadsSinceMs + NEW_LEADER_GRACE_MS : 0;

@@ -1,10 +1,25 @@
-import type { Config, Network, Secret, SwarmStore, Transaction, View } from "@waggle/swarm-state";
+import type {
+  Config,
+  Network,
+  Secret,
+  Service,
+  Stack,
+  Transaction,
+  View,
+} from "@waggle/swarm-state";
+import { orTimeout, understoodVersion, withResolvers } from "@waggle/swarm-state/internal";
+import type { ControlContext } from "../../control/method.ts";
 import { refuseRemoval } from "../../control/methods/network.ts";
-import { isControlError, precondition } from "../../errors.ts";
+import { ControlError, isControlError, precondition } from "../../errors.ts";
 import { CHANGES_PER_TRANSACTION_MAX } from "../../loop/limits.ts";
 import { deleteStack } from "./deployments.ts";
 import { isManaged, managed } from "./files.ts";
-import { FAILED_TASK_KEPT_MS, STEPS_PER_TRANSACTION_MAX, UNUSED_FILE_AGE_MS } from "./limits.ts";
+import {
+  FAILED_TASK_KEPT_MS,
+  REMOVAL_WAIT_MS,
+  STEPS_PER_TRANSACTION_MAX,
+  UNUSED_FILE_AGE_MS,
+} from "./limits.ts";
 import {
   contentOf,
   deploymentsOf,
@@ -12,44 +27,103 @@ import {
   findStack,
   hasMembers,
   MEMBER_KINDS,
-  type MemberKind,
   membersOf,
   requireStack,
 } from "../../rules/stack-members.ts";
 import type { Rollout } from "./rollout.ts";
+import { dependentsIn } from "./stop-order.ts";
+
+const ORDERED_REMOVAL_SINCE = 11;
+
+type Context = Pick<ControlContext, "store" | "clock">;
 
 /**
- * Removes the stack, and then all that has its label. If that is interrupted, the label still finds the rest.
+ * Removes the stack, and all that has its label. If its services depend on each other, the reconciler does that, and the
+ * call only waits.
  * @throws ControlError `not-found`; `failed-precondition` if others use a part of it, which then stays, or if it is
- * deployed again meanwhile.
+ * deployed again meanwhile; `unavailable` if its tasks take too long to stop.
  */
-export async function removeStack(store: SwarmStore, name: string): Promise<void> {
-  await store.update((tx) => {
-    const stack = hasMembers(tx, name) ? findStack(tx, name) : requireStack(tx, name);
-    if (stack !== undefined) deleteStack(tx, stack);
-  });
-  const left: string[] = [];
-  for (const kind of MEMBER_KINDS) {
-    while (await store.update((tx) => deleteSome(tx, kind, name)));
-    left.push(...membersOf(store.view(), kind, name).map(({ spec }) => `${kind} ${spec.name}`));
+export async function removeStack({ store, clock }: Context, name: string): Promise<void> {
+  const isOrdered = await store.update((tx) => beginRemoval(tx, name));
+  if (isOrdered) await untilRemoved({ store, clock }, name);
+  else {
+    // If this is interrupted, the label still finds the rest.
+    const deleteMore = (tx: Transaction): boolean => {
+      if (findStack(tx, name) !== undefined) throw deployedAgain(name);
+      return deleteSome(tx, name);
+    };
+    while (await store.update(deleteMore));
   }
+  const left = MEMBER_KINDS.flatMap((kind) =>
+    membersOf(store.view(), kind, name).map(({ spec }) => `${kind} ${spec.name}`),
+  );
   if (left.length === 0) return;
   throw precondition(
     `stack ${name} was removed, except for what other services or containers use: ${left.join(", ")}. Remove those users, and then the stack again.`,
   );
 }
 
-/** Returns whether more are left. */
-function deleteSome(tx: Transaction, kind: MemberKind, stack: string): boolean {
-  if (findStack(tx, stack) !== undefined)
-    throw precondition(
-      `stack ${stack} was deployed again during its removal. That deployment goes on with what was left. To end it, remove the stack again.`,
-    );
-  const unused = membersOf(tx, kind, stack).filter(
-    (object) => object.kind === "service" || !isInUse(tx, object),
+/** Returns whether the reconciler goes on. Otherwise the stack is deleted, and its members are still there. */
+function beginRemoval(tx: Transaction, name: string): boolean {
+  const stack = hasMembers(tx, name) ? findStack(tx, name) : requireStack(tx, name);
+  if (stack === undefined) return false;
+  if (understoodVersion(tx) < ORDERED_REMOVAL_SINCE || dependentsIn(tx, stack).size === 0) {
+    deleteStack(tx, stack);
+    return false;
+  }
+  const failure = { service: name, message: "the stack was removed during the deployment" };
+  const { deployment } = stack;
+  const ended = deployment.state === "deploying" && ({ state: "failed", failure } as const);
+  tx.update({ ...stack, isRemoving: true, deployment: { ...deployment, ...ended } });
+  return true;
+}
+
+async function untilRemoved({ store, clock }: Context, name: string): Promise<void> {
+  const isOver = (): boolean => findStack(store.view(), name)?.isRemoving !== true;
+  const over = withResolvers<undefined>();
+  const unsubscribe = store.subscribe(() => void (isOver() && over.resolve(undefined)));
+  if (!isOver()) await (clock ? orTimeout(clock, REMOVAL_WAIT_MS, over.promise) : over.promise);
+  unsubscribe();
+  const stack = findStack(store.view(), name);
+  if (stack === undefined) return;
+  if (stack.isRemoving !== true) throw deployedAgain(name);
+  throw new ControlError(
+    "unavailable",
+    `stack ${name} is still being removed, because its tasks take long to stop. The managers go on: see \`swarm-node explain stack ${name}\`.`,
   );
-  for (const { id } of unused.slice(0, CHANGES_PER_TRANSACTION_MAX)) tx.delete(kind, id);
-  return unused.length > CHANGES_PER_TRANSACTION_MAX;
+}
+
+function deployedAgain(stack: string): ControlError {
+  return precondition(
+    `stack ${stack} was deployed again during its removal. That deployment goes on with what was left. To end it, remove the stack again.`,
+  );
+}
+
+/** Takes the next step in the removal of a stack. Returns when to call it again, unless the stack's tasks change before. */
+export function continueRemoval(tx: Transaction, stack: Stack): number {
+  const services = membersOf(tx, "service", stack.name);
+  if (services.length === 0) {
+    if (deleteSome(tx, stack.name)) return tx.nowMs;
+    deleteStack(tx, stack);
+    return Infinity;
+  }
+  const dependents = dependentsIn(tx, stack);
+  const dueAtMs = ({ spec }: Service): number => dependents.get(spec.name)?.untilMs ?? 0;
+  const due = services.filter((service) => dueAtMs(service) <= tx.nowMs);
+  for (const { id } of due.slice(0, CHANGES_PER_TRANSACTION_MAX)) tx.delete("service", id);
+  return Math.min(...services.map(dueAtMs));
+}
+
+/** Deletes members of one kind, in the order in which they can go. Returns whether there were any. */
+function deleteSome(tx: Transaction, stack: string): boolean {
+  for (const kind of MEMBER_KINDS) {
+    const unused = membersOf(tx, kind, stack).filter(
+      (object) => object.kind === "service" || !isInUse(tx, object),
+    );
+    for (const { id } of unused.slice(0, CHANGES_PER_TRANSACTION_MAX)) tx.delete(kind, id);
+    if (unused.length > 0) return true;
+  }
+  return false;
 }
 
 function isInUse(view: View, object: Network | Secret | Config): boolean {

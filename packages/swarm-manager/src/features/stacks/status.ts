@@ -7,12 +7,13 @@ import type {
   View,
 } from "@waggle/swarm-state";
 import { isJob, runsAtOnce } from "../../control/methods/service.ts";
-import { deploymentsOf, lastGoodOf } from "../../rules/stack-members.ts";
+import { deploymentsOf, lastGoodOf, membersOf } from "../../rules/stack-members.ts";
 import { durationText, errorText } from "../../rules/words.ts";
 import type { StackServiceStatus, StackView } from "./api.ts";
 import { awaitedJobs } from "./earlier-jobs.ts";
 import { patienceOf } from "./patience.ts";
 import { Rollout } from "./rollout.ts";
+import { dependentsIn } from "./stop-order.ts";
 import { hasReached, progressText } from "./survey.ts";
 
 const CONDITIONS: Readonly<Record<StackDependency["condition"], string>> = {
@@ -23,6 +24,10 @@ const CONDITIONS: Readonly<Record<StackDependency["condition"], string>> = {
 
 export function stackView(view: View, stack: Stack): StackView {
   const { id, name, updatedAtMs, deployment, progress } = stack;
+  const lastGood = lastGoodOf(deploymentsOf(stack))?.number;
+  const common = { id, name, updatedAtMs, deployment, lastGood };
+  if (stack.isRemoving === true)
+    return { ...common, services: removalStatuses(view, stack), isRemoving: true };
   const rollout = Rollout.of(view, stack);
   const jobs = deployment.state === "deploying" ? awaitedJobs(rollout) : [];
   const services = [
@@ -31,8 +36,17 @@ export function stackView(view: View, stack: Stack): StackView {
       .filter(({ spec }) => !rollout.progress.has(spec.name))
       .map((job) => awaitedStatus(job, deployment)),
   ];
-  const lastGood = lastGoodOf(deploymentsOf(stack))?.number;
-  return { id, name, updatedAtMs, deployment, lastGood, services };
+  return { ...common, services };
+}
+
+function removalStatuses(view: View, stack: Stack): StackServiceStatus[] {
+  const dependents = dependentsIn(view, stack);
+  return membersOf(view, "service", stack.name).map(({ id, spec: { name } }) => {
+    const awaited = dependents.get(name)?.name;
+    const message =
+      awaited === undefined ? "is removed next" : `is removed when ${awaited} has stopped`;
+    return { name, serviceId: id, state: "waiting", message };
+  });
 }
 
 function awaitedStatus({ id, spec }: Service, { timeoutMs }: Deployment): StackServiceStatus {
@@ -63,11 +77,14 @@ function statusOf(
 ): StackServiceStatus {
   const { name, state, obstacle, failure } = progress;
   const service = rollout.view.byName("service", name);
+  const run = service?.schedule?.runs.findLast((each) => each.state !== "running");
+  const hasFailed = run !== undefined && run.state !== "succeeded";
   const status = (now: typeof state, message: string): StackServiceStatus => ({
     name,
     serviceId: service?.id,
     state: now,
     message,
+    ...(hasFailed && { failedRun: `run ${run.iteration} ${run.state.replace("-", " ")}` }),
   });
   const wanted = rollout.services.get(name);
   const isDeploying = deployment.state === "deploying";

@@ -28,6 +28,29 @@ test("a deployment neither waits for a run nor stops it, and its rollback restor
   expect(run.swarm.tasks("backup").map(({ desiredState }) => desiredState)).toEqual(["running"]);
 });
 
+test.each([
+  [["failed"], "run 1 failed"],
+  [["timed-out", "running"], "run 1 timed out"],
+  [["failed", "succeeded"], undefined],
+] as const)("the status of a job with the runs %s", async (states, failedRun) => {
+  const run = await StagedStack.start();
+  await run.deploy(stack([backup("1")]));
+  const runs = states.map((state, at) => ({
+    iteration: at + 1,
+    state,
+    startedAtMs: 0,
+    message: "",
+  }));
+  const stored = run.service("backup")!;
+  await run.swarm.store.update(
+    (tx) => void tx.update({ ...stored, schedule: { ...stored.schedule!, runs } }),
+  );
+  const [status] = (await run.swarm.api.getStack("shop")).services;
+  expect([status?.state, status?.failedRun]).toEqual(["ready", failedRun]);
+  const { summary } = await run.swarm.api.explainStack("shop");
+  expect(summary).toContain(`Ready: ${failedRun ? 0 : 1} of 1`);
+});
+
 test("a job that loses its schedule runs with the deployment", async () => {
   const run = await StagedStack.start();
   await run.deploy(stack([backup("1")]));

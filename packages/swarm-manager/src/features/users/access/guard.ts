@@ -59,7 +59,7 @@ const CHECKS: { readonly [K in ObjectKind]: Check<ObjectOf<K>> } = {
   task: ({ caller }, { object }) => requireOwner(caller, "change a task of", object.service),
   stack: (scope, { object, after }) => {
     requireStackAccess(scope.caller, object.name);
-    if (after !== undefined) return;
+    if (after !== undefined && after.isRemoving !== true) return;
     // Later transactions remove the services of the stack, without a check.
     for (const service of membersOf(scope.view, "service", object.name))
       requireConfined(scope, "remove", service);
