@@ -24,6 +24,11 @@ export async function checkStack(swarm: Swarm, stack: Stack): Promise<void> {
     await stack.database.writeRow();
     await checkRoute(swarm, stack.deployments.possible());
   });
+  await run.until("the set-up service to have ended for good", async () => {
+    const filters = { service: `${STACK}_seed`, "desired-state": ["ready", "running"] };
+    const live = await swarm.ask(({ tasks }) => tasks.list({ filters }));
+    refuse(live.map(({ ID, Status }) => `task ${ID} is ${Status.State}`));
+  });
   // The job fails unless it sees the files of the database.
   await run.until("the user to run the scheduled job", () =>
     laptop.run(["job", "run", `${STACK}_report`]),

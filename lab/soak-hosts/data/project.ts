@@ -1,4 +1,4 @@
-// The Compose project of the campaign: a database, its migration, a web server with a route, and a scheduled job.
+// The Compose project of the campaign: a database, its migration, a set-up service, a web server with a route, and a scheduled job.
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { MARK } from "../services.ts";
@@ -93,5 +93,6 @@ function projectOf({ number, flaw, stopsSlowly, avoids }: Version): object {
     "x-schedule": { cron: "* * * * *", timeout: "1m" },
     deploy: placed(),
   };
-  return { name: STACK, services: { db, migrate, web, report }, volumes: { data: {} } };
+  const seed = { image: "waggle-test:1", command: ["echo", String(number)], deploy: placed() };
+  return { name: STACK, services: { db, migrate, seed, web, report }, volumes: { data: {} } };
 }

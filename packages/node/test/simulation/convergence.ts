@@ -1,4 +1,5 @@
 import type { JobStatus, Service, View } from "@waggle/swarm-state";
+import { mayComplete } from "@waggle/swarm-state/internal";
 import { findEndpointDifference } from "./endpoints.ts";
 import { hasEnded, hasSpecOf, isAllowedOn, isWanted, replicaOf, replicasOf } from "./facts.ts";
 import type { SimulatedSwarm } from "../../src/testing/index.ts";
@@ -46,6 +47,12 @@ function findJobDifference(
   return completed >= wanted ? undefined : `${completed} of ${wanted} replicas have completed`;
 }
 
+function findSetUpDifference(view: View, service: Service): string | undefined {
+  const tasks = [...view.tasksOfService(service.id)];
+  const isDone = tasks.some((task) => task.status.state === "complete" && hasSpecOf(task, service));
+  return isDone && !tasks.some(isWanted) ? undefined : "it has not completed";
+}
+
 /** Tasks that should not run must have ended, and removed ones must be deleted. */
 function findLeftover(view: View): string | undefined {
   for (const task of view.list("task")) {
@@ -64,6 +71,7 @@ function findServiceDifference(view: View, service: Service): string | undefined
   const { state = "completed" } = service.updateStatus ?? {};
   if (!state.endsWith("completed")) return `its update is ${state}`;
   const tasks = [...view.tasksOfService(service.id)].filter(isWanted);
+  if (mayComplete(service.spec)) return findSetUpDifference(view, service);
   const wanted = replicasOf(view, service);
   if (tasks.length !== wanted) return `${tasks.length} tasks, not ${wanted}`;
   if (new Set(tasks.map(replicaOf)).size < wanted) return "two tasks for one replica";

@@ -4,7 +4,7 @@ import type { DeployRequest, FullControlApi } from "@waggle/swarm-manager";
 import { type Caller, type Deployment, STACK_LABEL, type View } from "@waggle/swarm-state";
 import type { RunningManager } from "../../src/manager/manager.ts";
 import type { SimulatedSwarm } from "../../src/testing/index.ts";
-import { BACKUP, CACHE, IMAGE, MIGRATION, SHOP as name, specOf, type Wish } from "./shop.ts";
+import { BACKUP, CACHE, IMAGE, MIGRATION, SEED, SHOP as name, specOf, type Wish } from "./shop.ts";
 
 const TIMEOUT_MS = 30_000;
 const ADA: Caller = { name: "ada", role: "deploy", stacks: [name] };
@@ -83,7 +83,7 @@ export class Deployer {
       `${database} ${password}`,
       ...(hasCache ? [CACHE] : []),
       ...(hasBackup ? [BACKUP] : []),
-      ...(hasWorker ? [`shop_worker VERSION=${version}`] : []),
+      ...(hasWorker ? [`shop_worker VERSION=${version}`, `${SEED} VERSION=${version}`] : []),
     ];
     const [is, should] = [found.sort().join(), wanted.sort().join()];
     return is === should ? undefined : `the stack has ${is}, not ${should}`;

@@ -10,12 +10,13 @@ import {
   SCHEDULE_LABEL,
   type StackService,
 } from "@waggle/swarm-state";
-import { storedImageName } from "@waggle/swarm-state/internal";
+import { COMPOSE_LABEL, storedImageName } from "@waggle/swarm-state/internal";
 import { networkSpec } from "./service-specs.ts";
 
 export const SHOP = "shop";
 export const BACKUP = "shop_backup";
 export const CACHE = "shop_cache";
+export const SEED = "shop_seed";
 export const MIGRATION = "shop_api-pre-start-1";
 /** The replicas of the API use it at once. Each other volume has one writer. */
 export const SHARED_VOLUME = "shop_uploads";
@@ -30,6 +31,7 @@ export interface Wish {
   /** The time that the database needs to shut down. */
   readonly stopMs: number;
   readonly migrationMs: number;
+  /** Also whether it has a set-up service without `restart`. */
   readonly hasWorker: boolean;
   /** Its image has a `VOLUME`, so each replica has data of its own. */
   readonly hasCache: boolean;
@@ -96,6 +98,11 @@ export function specOf(wish: Wish): StackSpec {
     { image: "redis", env: [`PASSWORD=${password}`] },
     { mode: { type: "replicated", replicas: 2 }, update: { ...UPDATE, order: wish.order } },
   );
+  const seed = serviceOf(
+    SEED,
+    { env: [...env, "SIMULATED_RUN_MS=200", "SIMULATED_EXIT_CODE=0"] },
+    { update: { ...UPDATE, order: wish.order }, labels: { "waggle.may-complete": "true" } },
+  );
   const dependsOn = [
     { service: database, condition: "healthy", isRequired: true, restarts: false } as const,
   ];
@@ -106,6 +113,7 @@ export function specOf(wish: Wish): StackSpec {
       ...(wish.hasCache ? [{ ...cache, preStart: [] }] : []),
       ...(wish.hasBackup ? [{ ...backup, preStart: [] }] : []),
       ...(wish.hasWorker ? [{ ...serviceOf("shop_worker", { env }), preStart: [] }] : []),
+      ...(wish.hasWorker ? [{ ...seed, dependsOn, preStart: [] }] : []),
     ],
     networks: [networkSpec("shop_default")],
     secrets: [{ name: "shop_password", labels: {}, data: btoa(password) }],
@@ -135,7 +143,7 @@ function serviceOf(
   return {
     spec: defaultServiceSpec({
       name,
-      labels: { [PIN_VOLUMES_LABEL]: "true", ...labels },
+      labels: { [COMPOSE_LABEL]: "true", [PIN_VOLUMES_LABEL]: "true", ...labels },
       task: { ...task, restart: { ...task.restart, condition, delayMs: 1_000 } },
       update: UPDATE,
       ...rest,

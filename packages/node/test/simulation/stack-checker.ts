@@ -1,7 +1,13 @@
-import { type ChangeEvent, STACK_LABEL, type Service, type View } from "@waggle/swarm-state";
-import { MIGRATION, SHOP } from "./shop.ts";
+import {
+  type ChangeEvent,
+  STACK_LABEL,
+  type Service,
+  type Task,
+  type View,
+} from "@waggle/swarm-state";
+import { MIGRATION, SEED, SHOP } from "./shop.ts";
 
-/** Checks in every committed entry what a deployment does with the job and the service `shop_api` after it. */
+/** Checks in every committed entry the order in which a stack's services run and go, and that its set-up runs once. */
 export class StackChecker {
   readonly #fail: (text: string) => void;
   /** `specVersion` by service. */
@@ -21,11 +27,39 @@ export class StackChecker {
     this.#index = index;
     if (restored) this.#restart(view);
     for (const { type, object } of restored ? [] : changes) {
+      if (object.kind === "task" && type === "create" && object.service.name === SEED)
+        this.#checkSeed(view, object);
+      if (object.kind === "service" && type === "delete") this.#checkStopOrder(view, object);
       if (object.kind !== "service" || !(STACK_LABEL in object.spec.labels)) continue;
       if (type === "delete" || this.#versions.get(object.id) === object.specVersion) continue;
       this.#versions.set(object.id, object.specVersion);
       this.#checkNewTasks(view, object);
     }
+  }
+
+  /** A set-up service that has completed gets another task only for another spec. */
+  #checkSeed(view: View, { id, serviceId, specVersion }: Task): void {
+    const done = [...view.tasksOfService(serviceId)].find(
+      (task) =>
+        task.specVersion === specVersion &&
+        task.status.state === "complete" &&
+        task.stopCause === undefined &&
+        task.version < this.#index,
+    );
+    if (done !== undefined) this.#fail(`task ${id} repeats the completed set-up ${done.id}`);
+  }
+
+  /** A removal of the stack leaves the database until the services that depend on it are gone. */
+  #checkStopOrder(view: View, { spec }: Service): void {
+    const stack = view.byName("stack", SHOP);
+    if (stack?.isRemoving !== true) return;
+    const { services = [] } = view.get("revision", stack.deployment.revisionId)?.spec ?? {};
+    for (const { spec: user, dependsOn } of services)
+      if (
+        dependsOn.some(({ service }) => service === spec.name) &&
+        view.byName("service", user.name)
+      )
+        this.#fail(`${spec.name} was removed before ${user.name}`);
   }
 
   /** A recovery and a restore can bring back an earlier state. */
