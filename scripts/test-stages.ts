@@ -71,10 +71,9 @@ const unitReports = [...packages, "lab"].map((folder) => join(folder, ".cache/te
 
 /** These use all cores, and turbo caches their results. */
 const CACHED: readonly Stage[] = [
-  {
-    name: "static",
-    command: turbo("format limits cycles knip api:check types types:root lint lint:root"),
-  },
+  { name: "static", command: turbo("format limits cycles knip api:check types types:root") },
+  // With types, it takes as long as all unit tests.
+  { name: "lint", command: turbo("lint lint:root"), isLong: true },
   { name: "repository", command: turbo("test:root"), reports: [".cache/tests.json"] },
   // Last, because it keeps all cores busy when the other list has ended.
   { name: "unit", command: turbo("test"), reports: unitReports },
