@@ -53,6 +53,8 @@ export interface StepOptions {
    * its program has ended, or is unhealthy. `true` takes that back.
    */
   readonly onServing?: ((isServing: boolean) => void) | undefined;
+  /** Only `wait` gets it. Call it when the task was paused from outside, as by `docker pause`, and when it continues. */
+  readonly onPaused?: ((isPaused: boolean) => void) | undefined;
   /** Call it with the volumes of the task that its spec does not name, as soon as they are known. */
   readonly onVolumes?: ((volumes: readonly KeptVolume[]) => void) | undefined;
 }

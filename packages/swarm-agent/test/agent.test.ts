@@ -119,7 +119,10 @@ test("unacknowledged reports are sent again to the next manager", async () => {
   expect(reports(third.received)).toEqual([]);
 });
 
-test("a status that the managers have lost is reported again", async () => {
+test.for([
+  ["a status that the managers have lost", {}],
+  ["the end of a pause", { state: "running", message: "paused" }],
+] as const)("%s is reported again", async ([, known]) => {
   const { agent, clock, session } = await setup();
   const first = await session(0);
   first.accept([testTask()]);
@@ -129,7 +132,7 @@ test("a status that the managers have lost is reported again", async () => {
   await settle();
   first.cut();
   const second = await session(1);
-  second.accept([testTask()]);
+  second.accept([{ ...testTask(), status: { ...testTask().status, ...known } }]);
   await clock.advance(50);
   expect(reports(second.received)).toEqual(["1: task1 running"]);
 });

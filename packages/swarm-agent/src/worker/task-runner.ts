@@ -3,8 +3,10 @@ import type { DesiredState, NodeCondition, Task, TaskState, TaskStatus } from "@
 import {
   assert,
   Backoff,
+  isPaused,
   orAborted,
   orTimeout,
+  PAUSED_MESSAGE,
   sleep,
   withResolvers,
 } from "@waggle/swarm-state/internal";
@@ -245,8 +247,10 @@ export class TaskRunner {
         return this.#reached("starting", "");
       case "start":
         return this.#start(await this.controller(), options);
-      case "wait":
-        return this.#exited(await (await this.controller()).wait({ signal, onServing, onVolumes }));
+      case "wait": {
+        const listeners = { onServing, onVolumes, onPaused: this.#notePaused };
+        return this.#exited(await (await this.controller()).wait({ signal, ...listeners }));
+      }
       case "shutdown":
         onServing?.(false);
         await (await this.controller()).shutdown({ signal });
@@ -305,6 +309,11 @@ export class TaskRunner {
   /** The volumes of a container never change. */
   readonly #noteVolumes: StepOptions["onVolumes"] = (volumes) => {
     if (volumes.length > 0 && this.#status.volumes === undefined) this.#note({ volumes });
+  };
+
+  readonly #notePaused = (isNowPaused: boolean): void => {
+    if (this.#status.state === "running" && isNowPaused !== isPaused(this.#status))
+      this.#note({ message: isNowPaused ? PAUSED_MESSAGE : (messages.running ?? "") });
   };
 
   /** Reports news within the present state. */

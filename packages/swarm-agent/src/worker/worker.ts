@@ -1,5 +1,6 @@
 import { hasEnded, TaskAccessError, taskStateRank } from "@waggle/swarm-state";
 import type { Assignments, NodeCondition, Task, TaskAccess, TaskStatus } from "@waggle/swarm-state";
+import { isPaused } from "@waggle/swarm-state/internal";
 import { Restarter, type RestarterOptions } from "../alone/restarter.ts";
 import type { AgentClock } from "../clock.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
@@ -239,6 +240,7 @@ export class Worker {
     const isAhead =
       taskStateRank(own.state) > taskStateRank(task.status.state) ||
       own.localRestarts?.count !== task.status.localRestarts?.count ||
+      isPaused(own) !== isPaused(task.status) ||
       (own.volumes !== undefined && task.status.volumes === undefined);
     if (isAhead) this.#options.report(task.id, own);
   }

@@ -134,6 +134,24 @@ test("a container that turns unhealthy stops serving before it is stopped", asyn
   expect(seen).toEqual([[false, "running"]]);
 });
 
+test("a pause is reported, and only failed checks make the container unhealthy", async () => {
+  const { container, controller, engine } = await setupDocker();
+  const task = await controller();
+  await task.prepare(step);
+  await task.start(step);
+  let isPaused: boolean | undefined;
+  const waiting = task.wait({ ...step, onPaused: (value) => (isPaused = value) });
+  const failure = expect(waiting).rejects.toMatchObject({ code: "unhealthy" });
+  container().health = { Status: "unhealthy", FailingStreak: 0, Log: [{ ExitCode: 0 }] };
+  for (const status of ["paused", "running"] as const) {
+    container().status = status;
+    engine.containers.tell(container(), status === "paused" ? "pause" : "unpause");
+    await expect.poll(() => isPaused, { interval: 1 }).toBe(status === "paused");
+  }
+  engine.containers.setHealth(container(), "unhealthy");
+  await failure;
+});
+
 test("a container whose stop was given up serves again", async () => {
   const { container, controller, engine } = await setupDocker();
   const task = await controller();

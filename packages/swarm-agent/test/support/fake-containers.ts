@@ -21,12 +21,12 @@ export interface FakeContainer {
   name: string;
   readonly body: CreateBody;
   networks: string[];
-  status: "created" | "running" | "exited";
+  status: "created" | "running" | "paused" | "exited";
   pid: number;
   exitCode: number;
   error: string;
   oomKilled: boolean;
-  health: { Status: string; Log: object[] } | undefined;
+  health: { Status: string; FailingStreak?: number; Log: object[] } | undefined;
   finishedAt: string;
 }
 
@@ -90,7 +90,8 @@ class Containers implements FakeContainers {
   }
 
   setHealth(container: FakeContainer, status: string, output = ""): void {
-    container.health = { Status: status, Log: [{ Output: output }] };
+    const FailingStreak = status === "unhealthy" ? 3 : 0;
+    container.health = { Status: status, FailingStreak, Log: [{ Output: output }] };
     this.tell(container, `health_status: ${status}`);
   }
 
@@ -212,7 +213,7 @@ function hasLabel(labels: Labels, wanted: string): boolean {
 
 function describe(container: FakeContainer): object {
   const { body, status, health } = container;
-  const isRunning = status === "running";
+  const isRunning = status === "running" || status === "paused";
   const ports = Object.entries(body.HostConfig.PortBindings).map(
     ([port, bindings]): [string, object[]] => [
       port,

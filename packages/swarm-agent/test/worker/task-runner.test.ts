@@ -44,6 +44,19 @@ function setup(
   return { runner, clock, seen, persisted };
 }
 
+test("the message of a running task shows a pause", async () => {
+  const scripted = createScriptedController();
+  const wait: Controller["wait"] = (options) => {
+    for (const isPaused of [false, true, true, false]) options.onPaused?.(isPaused);
+    return scripted.wait(options);
+  };
+  const { seen } = setup({ ...scripted, wait });
+  await settle();
+  expect(seen.slice(4)).toEqual(
+    ["started", "paused", "started"].map((it) => `running | ${it} | 42`),
+  );
+});
+
 test("from assigned to complete", async () => {
   const controller = createScriptedController();
   const { seen, persisted } = setup(controller);

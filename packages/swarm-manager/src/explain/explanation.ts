@@ -10,6 +10,7 @@ export type FindingCause =
   | "restart-delay"
   | "restarted-by-node"
   | "starting"
+  | "task-paused"
   | "failed"
   | "rejected"
   | "completed"

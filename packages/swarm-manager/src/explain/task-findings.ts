@@ -1,6 +1,6 @@
 import { hasEnded, STACK_LABEL } from "@waggle/swarm-state";
 import type { LocalRestarts, Task, View } from "@waggle/swarm-state";
-import { startsUnhealthy } from "@waggle/swarm-state/internal";
+import { isPaused, startsUnhealthy } from "@waggle/swarm-state/internal";
 import { impairmentOf } from "../planner/hindrance.ts";
 import { byAge, isResult } from "../planner/replicas.ts";
 import { endedByItself, isFinished } from "../planner/restart-policy.ts";
@@ -40,7 +40,8 @@ export function topicsOf(context: ExplainContext, task: Task, history: readonly 
   else if (state !== "running") {
     const finding = notStarted(context, task, history);
     add(`${finding.cause}/${finding.severity}`, () => finding);
-  } else {
+  } else if (isPaused(task.status)) add(`paused/${task.id}`, () => paused(view, task));
+  else {
     const condition = impairmentOf(view, task);
     if (condition !== undefined)
       add(`impaired/${task.nodeId}`, () => impairedFinding(view, task.nodeId, condition));
@@ -134,6 +135,20 @@ function notStarted(
     .filter((line) => line !== "" && line !== state)
     .map((line) => line.slice(0, SHOWN_ERROR_CHARS_MAX));
   return (error === "" ? info : problem)("starting", text, { ...parts, details });
+}
+
+function paused(view: View, { nodeId, service, status }: Task): Finding {
+  const node = namedNode(view, nodeId);
+  const container = status.container?.containerId.slice(0, 12) ?? "CONTAINER";
+  return problem("task-paused", `Its container on ${node.name} is paused, and answers nothing.`, {
+    details: ["it still gets connections, which wait until it continues"],
+    advice: [
+      `Let it continue: run \`docker unpause ${container}\` on ${node.name}.`,
+      `Replace it: \`docker service update --force ${service.name}\`.`,
+    ],
+    atMs: status.appliedAtMs,
+    related: [node],
+  });
 }
 
 function ended(view: View, task: Task, history: readonly Task[]): Finding {

@@ -466,3 +466,13 @@ describe("a node", () => {
       );
   });
 });
+
+it("a paused task is a problem, and the advice names its container", async () => {
+  const swarm = await StagedSwarm.start(["a"]);
+  const container = { containerId: "0123456789abcdef", pid: 1, exitCode: undefined };
+  swarm.behaviour = () => ({ state: "running", message: "paused", container });
+  await swarm.deploy(spec(1));
+  const text = await swarm.explain("service");
+  expect(text).toContain("problem task-paused: web.1: Its container on a is paused");
+  expect(text).toContain("docker unpause 0123456789ab");
+});

@@ -87,6 +87,14 @@ export interface TaskStatus {
   readonly volumes?: readonly KeptVolume[] | undefined;
 }
 
+/** The message of a running task whose container was paused in its Docker Engine. */
+export const PAUSED_MESSAGE = "paused";
+
+/** Whether the container of a running task is paused. */
+export function isPaused({ state, message }: TaskStatus): boolean {
+  return state === "running" && message === PAUSED_MESSAGE;
+}
+
 /** The state that a task should reach. */
 export type DesiredState = "ready" | "running" | "shutdown" | "remove";
 

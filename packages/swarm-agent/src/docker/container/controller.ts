@@ -249,6 +249,7 @@ export class ContainerController implements Controller {
     const isOver = (container: Container): boolean => {
       this.#reportVolumes(container, options);
       if (needsAction(container)) return true;
+      options.onPaused?.(container.status === "paused");
       if (this.#wasStopping) options.onServing?.(true);
       this.#wasStopping = false;
       return false;

@@ -50,7 +50,7 @@ export function readContainer(answer: unknown): Container {
     exitCode: numberAt(state, "ExitCode"),
     error: textAt(state, "Error"),
     ranOutOfMemory: at(state, "OOMKilled") === true,
-    health: healthOf(textAt(state, "Health", "Status")),
+    health: healthOf(answer),
     healthOutput: textAt(checks.at(-1), "Output").trim(),
     finishedAtMs: Date.parse(textAt(state, "FinishedAt")),
     stopSignal: textAt(answer, "Config", "StopSignal"),
@@ -70,8 +70,19 @@ export function readContainer(answer: unknown): Container {
   };
 }
 
-function healthOf(status: string): Container["health"] {
-  return status === "starting" || status === "healthy" || status === "unhealthy" ? status : "none";
+/** Docker's default for the failed checks in a row that make a container unhealthy. */
+const DEFAULT_RETRIES = 3;
+
+/** The Engine calls a paused container unhealthy, until a check passes after the pause. Here only failed checks count. */
+function healthOf(answer: unknown): Container["health"] {
+  const health = at(answer, "State", "Health");
+  const status = textAt(health, "Status");
+  if (status === "starting" || status === "healthy") return status;
+  if (status !== "unhealthy") return "none";
+  const retries = numberAt(answer, "Config", "Healthcheck", "Retries") || DEFAULT_RETRIES;
+  if (numberAt(health, "FailingStreak") >= retries) return "unhealthy";
+  const hasPassed = listAt(health, "Log").some((check) => at(check, "ExitCode") === 0);
+  return hasPassed ? "healthy" : "starting";
 }
 
 export function labelsOf(value: unknown, ...path: readonly string[]): ReadonlyMap<string, string> {

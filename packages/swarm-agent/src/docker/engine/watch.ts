@@ -77,7 +77,17 @@ interface EngineListeners {
   readonly onRunning: (taskId: string) => void;
 }
 
-const EVENTS = ["start", "kill", "die", "oom", "health_status", "destroy", "remove"];
+const EVENTS = [
+  "start",
+  "kill",
+  "die",
+  "oom",
+  "health_status",
+  "pause",
+  "unpause",
+  "destroy",
+  "remove",
+];
 
 /** One stream of events for all containers of a node. Open while the executor is open or a container is followed. */
 export class EngineWatch {
