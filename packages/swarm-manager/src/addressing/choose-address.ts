@@ -34,6 +34,17 @@ export function chooseAddress(network: Network, choice: AddressChoice): string |
   return recent;
 }
 
+/** How many addresses {@link chooseAddress} can give in an empty network. */
+export function capacityOf(network: Network): number {
+  const subnet = parseSubnet(network.subnet);
+  const engine = parseSubnet(network.engineRange);
+  if (subnet === undefined || engine === undefined) return 0;
+  const pool = parseSubnet(network.spec.addressing?.range ?? network.subnet) ?? subnet;
+  // The Engines' range is the end of the subnet.
+  const end = Math.min(pool.first + pool.size, engine.first);
+  return Math.max(0, end - Math.max(pool.first, subnet.first + 2));
+}
+
 /** Reserved: the network and broadcast addresses, the gateway, and the range of the nodes' Engines. */
 export function isReserved(address: number, subnet: Subnet, engine: Subnet): boolean {
   return (

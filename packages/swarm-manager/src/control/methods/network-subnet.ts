@@ -15,11 +15,12 @@ type Overlap = NonNullable<ReturnType<typeof findHostRoute>>;
 
 /**
  * The subnet of a new network: the user's, or a free one of the pool.
+ * @param addresses The subnet is larger than the pool's usual one if it needs that for so many addresses, and the pool has room.
  * @throws ControlError `invalid-argument`, `failed-precondition`
  */
-export function subnetFor(view: View, spec: NetworkSpec): Subnet {
+export function subnetFor(view: View, spec: NetworkSpec, addresses = 0): Subnet {
   const wanted = spec.addressing && parseSubnet(spec.addressing.subnet);
-  if (wanted === undefined) return fromPool(view);
+  if (wanted === undefined) return fromPool(view, addresses);
   refuseOverlap(view, formatSubnet(wanted));
   return wanted;
 }
@@ -57,11 +58,17 @@ export function subnetWarnings(view: View, network: Network): readonly string[] 
 }
 
 /** A wide route, such as 10.0.0.0/8 to a VPN, may cover the whole pool. It is avoided only while that is possible. */
-function fromPool(view: View): Subnet {
+function fromPool(view: View, addresses: number): Subnet {
   const pool = requireCluster(view).addressPool ?? DEFAULT_ADDRESS_POOL;
   let last: Overlap | undefined;
-  for (const avoidsWider of [true, false]) {
-    const chosen = chooseSubnet(pool, (candidate) => {
+  const sizes = [pool.networkBits];
+  for (let bits = pool.networkBits; 2 ** (32 - bits) < addresses && bits > 0; bits--)
+    sizes.unshift(bits - 1);
+  const attempts = [true, false].flatMap((avoidsWider) =>
+    sizes.map((networkBits) => ({ avoidsWider, networkBits })),
+  );
+  for (const { avoidsWider, networkBits } of attempts) {
+    const chosen = chooseSubnet({ ...pool, networkBits }, (candidate) => {
       const taken = findTaken(view, candidate);
       if (taken !== undefined) return taken;
       const subnet = formatSubnet(candidate);

@@ -83,14 +83,19 @@ export const networkWrites: WriteMethods<Pick<CoreWrites, "createNetwork" | "rem
   },
 };
 
-/** `spec` must be valid. */
-export function writeNewNetwork(tx: Transaction, id: string, spec: NetworkSpec): void {
+/** `spec` must be valid. For `addresses`, see {@link subnetFor}. */
+export function writeNewNetwork(
+  tx: Transaction,
+  id: string,
+  spec: NetworkSpec,
+  addresses = 0,
+): void {
   const ingress = spec.ingress ? findIngress(tx) : undefined;
   if (ingress !== undefined)
     throw new ControlError("already-exists", `ingress network (${ingress.id}) is already present`);
   if (tx.byName("network", spec.name) !== undefined)
     throw new ControlError("already-exists", `network with name ${spec.name} already exists`);
-  createNetwork(tx, id, spec);
+  createNetwork(tx, id, spec, addresses);
 }
 
 /** The ingress network, which carries traffic to published ports. Created when the first service needs it. */
@@ -107,8 +112,8 @@ export function findIngress(view: View): Network | undefined {
   return network;
 }
 
-function createNetwork(tx: Transaction, id: string, spec: NetworkSpec): void {
-  const subnet = subnetFor(tx, spec);
+function createNetwork(tx: Transaction, id: string, spec: NetworkSpec, addresses = 0): void {
+  const subnet = subnetFor(tx, spec, addresses);
   const { first, size } = subnet;
   const engineSize = 2 ** (32 - ENGINE_RANGE_BITS);
   const engineRange = { first: first + size - engineSize, prefixLength: ENGINE_RANGE_BITS };

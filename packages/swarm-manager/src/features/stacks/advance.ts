@@ -5,7 +5,7 @@ import type {
   StackService,
   Transaction,
 } from "@waggle/swarm-state";
-import { writeNewNetwork } from "../../control/methods/network.ts";
+import { DEFAULT_INGRESS, findIngress } from "../../control/methods/network.ts";
 import { controlErrorOf, isControlError } from "../../errors.ts";
 import { requireObject } from "../../require.ts";
 import { deploymentsOf, lastGoodOf } from "../../rules/stack-members.ts";
@@ -20,6 +20,8 @@ import {
   STEPS_PER_TRANSACTION_MAX,
 } from "./limits.ts";
 import { nextSteps, type NextSteps, type Step } from "./next-steps.ts";
+import { writeNetworkFor } from "./network-room.ts";
+import { usesIngress } from "../../rules/endpoints/allocate.ts";
 import { about } from "./proposal.ts";
 import { removableNetworks } from "./remove.ts";
 import { Rollout } from "./rollout.ts";
@@ -100,7 +102,7 @@ export function take(writing: Writing, step: Exclude<Step, End>): void {
   const name = subjectOf(step);
   switch (step.type) {
     case "create-network":
-      writeNewNetwork(tx, newId(), step.spec);
+      writeNetworkFor(tx, newId(), step.spec, writing.rollout.content);
       break;
     case "write":
       createNetworks(writing, step.wanted);
@@ -125,12 +127,15 @@ export function take(writing: Writing, step: Exclude<Step, End>): void {
   }
 }
 
-/** Creates the service's networks that the revision has, and that do not exist. */
-function createNetworks({ tx, rollout, newId }: Writing, { networks }: StackService): void {
-  for (const { name } of networks) {
+/** Creates the service's networks that do not exist: those of the revision, and the ingress network. */
+function createNetworks({ tx, rollout, newId }: Writing, wanted: StackService): void {
+  if (usesIngress(wanted.spec) && findIngress(tx) === undefined)
+    writeNetworkFor(tx, newId(), DEFAULT_INGRESS, rollout.content);
+  for (const { name } of wanted.networks) {
     if (tx.byName("network", name) !== undefined) continue;
     const spec = rollout.content.networks.find((network) => network.name === name);
-    if (spec !== undefined) about(`network ${name}`, () => writeNewNetwork(tx, newId(), spec));
+    if (spec !== undefined)
+      about(`network ${name}`, () => writeNetworkFor(tx, newId(), spec, rollout.content));
   }
 }
 

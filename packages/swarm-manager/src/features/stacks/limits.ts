@@ -63,3 +63,6 @@ export const DEPLOY_ANSWER_MS = 20_000;
 
 /** How long a request waits for the removal of a stack whose services stop one after the other. The removal goes on. */
 export const REMOVAL_WAIT_MS = 600_000;
+
+/** A new network has this many times the addresses that its stack needs: an update can double the tasks, and stacks grow. */
+export const NETWORK_ROOM_FACTOR = 3;

@@ -16,6 +16,7 @@ import { differences, routeName } from "./differences.ts";
 import { givenName, writeFile } from "./files.ts";
 import { firstProgress } from "./first-progress.ts";
 import { Handover, surplusServices } from "./handover.ts";
+import { networksUsedBy, requireRoom } from "./network-room.ts";
 import { about, asStackService, type Proposal } from "./proposal.ts";
 import { removableNetworks } from "./remove.ts";
 import { Rollout } from "./rollout.ts";
@@ -45,6 +46,11 @@ export async function rehearse(
     if (hasNetwork(view, name, spec)) continue;
     about(`network ${spec.name}`, () => write({ type: "create-network", spec }));
     changes.push(change("network", spec.name, "create"));
+  }
+  // A rollback must not be refused.
+  for (const network of rollout.isRollback ? [] : networksUsedBy(view, content)) {
+    await pause();
+    requireRoom(view, network, content);
   }
   for (const file of files) {
     await pause();
