@@ -63,6 +63,16 @@ export interface Member {
   readonly groupId?: string;
   /** Whether it gets new connections of its service. Existing connections continue when this becomes false. */
   readonly ready: boolean;
+  /**
+   * Whether it stands in while its service has no ready member: for the service's names and virtual IPs, but never for published
+   * ports. Default: no.
+   */
+  readonly standby?: boolean;
+  /**
+   * Which replica of its service it is. A member and its replacement have the same value. With it, the member's own names and
+   * those of its service resolve for itself to its own address, followed by those of the other replicas.
+   */
+  readonly replica?: string;
   /** Whether the member is another host, whose DNS server can be used as a fallback. */
   readonly isHost?: boolean;
 }

@@ -10,6 +10,8 @@ export interface Asker {
   readonly networkIds: readonly string[];
   /** Whether it can reach other networks, and so may resolve external names too. */
   readonly hasWayOut: boolean;
+  /** The member that has sent the query, if any. */
+  readonly member?: Member | undefined;
   /** See `Member.resolvers`. */
   readonly resolvers?: readonly string[] | undefined;
 }
@@ -23,7 +25,7 @@ export function askerOf(model: NetworkModel, address: string): Asker {
   const member = owner?.kind === "member" ? model.members.get(owner.id) : undefined;
   const networkIds = member === undefined ? [network.id] : networksOf(model, member);
   const hasWayOut = networkIds.some((id) => model.networks.get(id)?.internal === false);
-  return { networkIds, hasWayOut, resolvers: member?.resolvers };
+  return { networkIds, hasWayOut, member, resolvers: member?.resolvers };
 }
 
 /** Whether this host may ask a server for a member. It reaches more than the member does, such as its own loopback addresses. */

@@ -1,8 +1,9 @@
+import type { Member } from "../types.ts";
 import { addressClaim, portClaim } from "./claims.ts";
+import { type Directory, servingMembers } from "./directory.ts";
 import { contains, parseIpv4, parseSubnet } from "./ipv4.ts";
 import { mappingOf, parseIpv6 } from "./ipv6.ts";
 import type { NetworkModel } from "./model.ts";
-import type { Directory } from "./resolve-name.ts";
 import type { Steps } from "./steps.ts";
 
 /** An entry of the kernel's connection tracking. */
@@ -72,6 +73,8 @@ export function* findStaleFlows(flows: readonly Flow[], context: FlowContext): S
     const owner = model.claims.get(addressClaim(networkId, ipv4));
     return owner?.kind === kind ? owner.id : undefined;
   };
+  const standsIn = (member: Member, serviceId: string): boolean =>
+    member.standby === true && servingMembers(context, serviceId).includes(member);
   const streams: Flow[] = [];
   const others: Flow[] = [];
   const gone = new Set<string>();
@@ -87,7 +90,7 @@ export function* findStaleFlows(flows: readonly Flow[], context: FlowContext): S
     const member = model.members.get(ownerOf(target, "member") ?? "");
     if (!flow.isTranslated) untranslated.set(`${destination} ${port}`, flow);
     else if (member === undefined) gone.add(target);
-    else if (member.serviceId !== serviceId || !isReady(member))
+    else if (member.serviceId !== serviceId || !(isReady(member) || standsIn(member, serviceId)))
       (flow.isStream ? streams : others).push(flow);
   }
   return { leaving: [...streams, ...others], gone, untranslated: [...untranslated.values()] };

@@ -1,6 +1,7 @@
 import type { Member } from "../types.ts";
 import type { HostConfig } from "./config.ts";
 import { memberResources, networkResources, serviceResources } from "./derive.ts";
+import { addressesIn, servingMembers } from "./directory.ts";
 import type { Affected, NetworkModel } from "./model.ts";
 import { ResourceSet } from "./resource-set.ts";
 import type { Resource, ServiceContext } from "./resource.ts";
@@ -77,6 +78,12 @@ export class HostResources {
       return;
     }
     const previous = arrangementsOf(this.resources.of(`service ${id}`));
+    const directory = { model: this.#model, isReady: (member: Member) => this.isReady(member) };
+    const serving = servingMembers(directory, id);
+    const ready = serving.filter(directory.isReady);
+    // Members that stand by get nothing from outside: no published port, and no virtual IP of a network that only routes.
+    const isInner = (networkId: string, balancer: string): boolean =>
+      balancer.startsWith("vip-") && this.#model.networks.get(networkId)?.routingOnly !== true;
     const wanted = serviceResources(service, {
       config: this.#config,
       networks: this.#model.networks,
@@ -84,21 +91,10 @@ export class HostResources {
       targets: (networkId, balancer) =>
         arrange(
           previous.get(balancer) ?? this.#adopted.get(balancer) ?? [],
-          this.#readyAddresses(id, networkId),
+          new Set(addressesIn(networkId, isInner(networkId, balancer) ? serving : ready)),
         ),
     });
     this.resources.replace(`service ${id}`, wanted);
-  }
-
-  #readyAddresses(serviceId: string, networkId: string): ReadonlySet<string> {
-    const ready = new Set<string>();
-    for (const id of this.#model.membersByService.get(serviceId)) {
-      const member = this.#model.members.get(id);
-      if (member === undefined || !this.isReady(member)) continue;
-      const own = member.addresses.find((address) => address.networkId === networkId);
-      if (own !== undefined) ready.add(own.address);
-    }
-    return ready;
   }
 
   #isLost({ host }: Member): boolean {

@@ -1,12 +1,18 @@
 import type { Member, OverlayNetwork } from "../types.ts";
 import { type Asker, networkAt } from "./asker.ts";
 import { addressClaim } from "./claims.ts";
+import { addressesIn, type Directory, membersOf, servingMembers } from "./directory.ts";
 import { mappingOf } from "./ipv6.ts";
 import { nameKey, type NetworkModel } from "./model.ts";
 
 /** The result of a lookup. */
 export type Answer =
-  | { readonly kind: "addresses"; readonly addresses: readonly string[] }
+  /** With `isOrdered`, the first address must stay the first. */
+  | {
+      readonly kind: "addresses";
+      readonly addresses: readonly string[];
+      readonly isOrdered?: boolean;
+    }
   | { readonly kind: "name"; readonly name: string }
   /** The name exists but has no record of the requested type. */
   | { readonly kind: "nothing" }
@@ -15,39 +21,39 @@ export type Answer =
   /** Another DNS server must answer. */
   | { readonly kind: "not-ours" };
 
-/** Where names are looked up. */
-export interface Directory {
-  readonly model: NetworkModel;
-  readonly isReady: (member: Member) => boolean;
-}
-
 /** Resolves a name for the sender of a query. `type` is the DNS record type. */
 export function resolveName(
   directory: Directory,
   { name, type }: { readonly name: string; readonly type: string },
-  { networkIds }: Asker,
+  { networkIds, member }: Asker,
 ): Answer {
   const reverse = /^(\d+)\.(\d+)\.(\d+)\.(\d+)\.in-addr\.arpa$/i.exec(name);
   if (reverse !== null) {
     return resolveAddress(directory.model, reverse.slice(1).reverse().join("."), networkIds);
   }
   if (IPV6_REVERSE.test(name)) return resolveIpv6Address(directory.model, name, networkIds);
-  for (const [networkId, plainName] of readingsOf(directory.model, name, networkIds)) {
-    const found = addressesOf(directory, networkId, plainName);
+  for (const reading of readingsOf(directory.model, name, networkIds)) {
+    const [networkId, plainName] = reading;
+    const own =
+      member?.replica === undefined ? undefined : addressesForReplica(directory, member, reading);
+    const found = own ?? addressesOf(directory, networkId, plainName);
     if (found === undefined) continue;
     const addresses =
       type === "A" ? found : otherRecords(directory.model, networkId, { type, found });
-    return addresses.length > 0 ? { kind: "addresses", addresses } : { kind: "nothing" };
+    if (addresses.length === 0) return { kind: "nothing" };
+    return { kind: "addresses", addresses, ...(own && { isOrdered: true }) };
   }
   return { kind: "not-ours" };
 }
+
+type Reading = readonly [networkId: string, name: string];
 
 /** What a name can mean, best first: itself in each network, then `NAME.DOMAIN` in the network with that domain. */
 function* readingsOf(
   { networks }: NetworkModel,
   name: string,
   networkIds: readonly string[],
-): Iterable<readonly [networkId: string, name: string]> {
+): Iterable<Reading> {
   const searched = networkIds
     .flatMap((id) => networks.get(id) ?? [])
     .filter(({ routingOnly }) => routingOnly !== true)
@@ -96,43 +102,55 @@ function resolveIpv6Address(
 }
 
 /** `undefined` if the network does not have this name. */
-function addressesOf(
-  { model, isReady }: Directory,
-  networkId: string,
-  name: string,
-): string[] | undefined {
+function addressesOf(directory: Directory, networkId: string, name: string): string[] | undefined {
+  const { model, isReady } = directory;
   const services = model.servicesByName.get(nameKey(networkId, name));
-  if (services.size > 0) {
-    return [...services].flatMap((id) => {
-      const own = model.services.get(id)?.addresses.find((each) => each.networkId === networkId);
-      return own?.virtualIp === undefined ? readyAddresses(id) : [own.virtualIp];
-    });
-  }
+  if (services.size > 0)
+    return [...services].flatMap((id) => addressesOfService(directory, networkId, id));
   const ofTasks = /^tasks\.(.+)$/i.exec(name)?.[1];
   const tasksOf =
-    ofTasks === undefined ? undefined : model.servicesByName.get(nameKey(networkId, ofTasks));
-  if (tasksOf !== undefined && tasksOf.size > 0) return [...tasksOf].flatMap(readyAddresses);
-  const members = model.membersByName.get(nameKey(networkId, name));
-  if (members.size === 0) return undefined;
+    ofTasks === undefined ? [] : [...model.servicesByName.get(nameKey(networkId, ofTasks))];
+  if (tasksOf.length > 0)
+    return tasksOf.flatMap((id) => addressesIn(networkId, servingMembers(directory, id)));
+  const members = membersOf(directory, model.membersByName.get(nameKey(networkId, name)));
+  if (members.length === 0) return undefined;
   // A member can be found before it is ready, but does not compete with the one that it will replace.
-  const ready = addressesOfReady(members);
-  return ready.length > 0 ? ready : [...members].flatMap(addressesOfMember);
+  const ready = members.filter(isReady);
+  return addressesIn(networkId, ready.length > 0 ? ready : members);
+}
 
-  function readyAddresses(serviceId: string): string[] {
-    return addressesOfReady(model.membersByService.get(serviceId));
-  }
+function addressesOfService(directory: Directory, networkId: string, id: string): string[] {
+  const { addresses = [] } = directory.model.services.get(id) ?? {};
+  const { virtualIp } = addresses.find((each) => each.networkId === networkId) ?? {};
+  if (virtualIp !== undefined) return [virtualIp];
+  return addressesIn(networkId, servingMembers(directory, id));
+}
 
-  function addressesOfReady(ids: ReadonlySet<string>): string[] {
-    return [...ids].flatMap((id) => {
-      const member = model.members.get(id);
-      return member !== undefined && isReady(member) ? addressesOfMember(id) : [];
-    });
-  }
-
-  function addressesOfMember(id: string): string[] {
-    const all = model.members.get(id)?.addresses ?? [];
-    return all.filter((each) => each.networkId === networkId).map(({ address }) => address);
-  }
+/**
+ * What a name means for a replica that has it. Its own address comes first, so that it can listen on the name, and check its own
+ * health. The others that have the name follow, since clusters find their members so. `undefined` if it does not have the name.
+ */
+function addressesForReplica(
+  directory: Directory,
+  self: Member,
+  [networkId, name]: Reading,
+): string[] | undefined {
+  const { serviceId = "", replica } = self;
+  const key = nameKey(networkId, name);
+  const services = directory.model.servicesByName.get(key);
+  const members = directory.model.membersByName.get(key);
+  const own = addressesIn(networkId, [self]);
+  if (own.length === 0 || !(services.has(serviceId) || members.has(self.id))) return undefined;
+  const replicas = servingMembers(directory, serviceId).filter(
+    (other) =>
+      other.replica !== undefined &&
+      other.replica !== replica &&
+      (services.has(serviceId) || members.has(other.id)),
+  );
+  const others = [...services]
+    .filter((id) => id !== serviceId)
+    .flatMap((id) => addressesOfService(directory, networkId, id));
+  return [...own, ...addressesIn(networkId, replicas), ...others];
 }
 
 function resolveAddress(

@@ -1,5 +1,5 @@
 import { readFile, rename, writeFile } from "node:fs/promises";
-import type { Directory } from "../core/resolve-name.ts";
+import { type Directory, isStandby } from "../core/directory.ts";
 import type { Steps } from "../core/steps.ts";
 import { runInSlices } from "../driver/run-in-slices.ts";
 import type { NetworkState } from "../types.ts";
@@ -30,11 +30,16 @@ export async function readNames(file: string): Promise<NameSettings & NetworkSta
   return content as NameSettings & NetworkState;
 }
 
-function* encode({ model, isReady }: Directory, settings: NameSettings): Steps<string> {
+function* encode(directory: Directory, settings: NameSettings): Steps<string> {
+  const { model, isReady } = directory;
   const networks = [...model.networks.values()];
   const [members, services] = [[...model.members.values()], [...model.services.values()]];
   const head = JSON.stringify({ version: VERSION, ...settings, networks }).slice(0, -1);
-  const ofMembers = yield* encodeList(members, (each) => ({ ...each, ready: isReady(each) }));
+  const ofMembers = yield* encodeList(members, (each) => ({
+    ...each,
+    ready: isReady(each),
+    ...(each.standby === true && { standby: isStandby(directory, each) }),
+  }));
   const ofServices = yield* encodeList(services, (each) => each);
   return `${head},"members":${ofMembers},"services":${ofServices}}`;
 }

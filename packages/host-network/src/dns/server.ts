@@ -2,7 +2,8 @@ import { createSocket, type Socket as DatagramSocket, type SocketOptions } from 
 import { once } from "node:events";
 import { createServer, type Server, type Socket } from "node:net";
 import { askerOf, mayAsk } from "../core/asker.ts";
-import { type Directory, resolveName } from "../core/resolve-name.ts";
+import type { Directory } from "../core/directory.ts";
+import { resolveName } from "../core/resolve-name.ts";
 import {
   DNS_CONNECTIONS_MAX,
   DNS_CONNECTION_IDLE_MS,
@@ -121,7 +122,7 @@ export class NameServer {
     const answer = resolveName(this.#directory, query.question, asker);
     if (answer.kind !== "not-ours") {
       const turned =
-        answer.kind === "addresses"
+        answer.kind === "addresses" && answer.isOrdered !== true
           ? { kind: answer.kind, addresses: this.#takeTurns(answer.addresses) }
           : answer;
       const response = encodeAnswer(query, turned, bytesMax(query, client.transport));

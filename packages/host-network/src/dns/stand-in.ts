@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { readFile, readdir, readlink, rm } from "node:fs/promises";
 import type { HostNetworkClock } from "../clock.ts";
-import type { Directory } from "../core/resolve-name.ts";
+import type { Directory } from "../core/directory.ts";
 import { NAMES_SAVED_PER_SECOND, NAMES_SAVE_INTERVAL_MS } from "../limits.ts";
 import type { HostNetworkLogger, NameStandInOptions } from "../options.ts";
 import { writeNames } from "./names-file.ts";

@@ -1,6 +1,6 @@
 import { networkInterfaces } from "node:os";
 import { findStaleFlows, type Flow, flowsOf, readFlows } from "../core/flows.ts";
-import type { Directory } from "../core/resolve-name.ts";
+import type { Directory } from "../core/directory.ts";
 import { type Family, UDP_FLOW_MARK } from "../core/table.ts";
 import { CONNTRACK_AT_ONCE_MAX } from "../limits.ts";
 import { moveFlows } from "./flow-zones.ts";

@@ -1,4 +1,4 @@
-import type { Dependency, SwarmStore, Task } from "@waggle/swarm-state";
+import type { Dependency, NetworkMember, SwarmStore, Task } from "@waggle/swarm-state";
 import { beforeEach, describe, expect, test } from "vitest";
 import { AssignmentSource } from "../../src/dispatcher/assignments.ts";
 import { follow, ModelAgent } from "../support/model-agent.ts";
@@ -329,4 +329,41 @@ test("a task comes with its DNS servers and short id, and with its host name unt
   await setDesired("a", "shutdown");
   agent.read();
   expect(member()).toMatchObject({ aliases: ["0123456789ab"] });
+});
+
+describe("a service of a Compose project", () => {
+  const labels = { "waggle.compose": "true", "com.docker.stack.namespace": "shop" };
+
+  test.for([
+    ["preparing", labels, { replica: "1", aliases: ["shop-web-1"] }],
+    ["starting", labels, { replica: "1", aliases: ["shop-web-1"], isStandby: true }],
+    ["starting", {}, {}],
+  ] as const)("has a %s task with the labels %j", async ([state, ofService, expected]) => {
+    await create(store, network("front"), networkNode("n1", 1, "front"), {
+      ...networkTask("a", "n1", { last: 10, networks: ["front"], state }),
+      service: { name: "shop_web", labels: ofService },
+    });
+    const member = connect("n1").dependencies.get(`member/${idOf("a")}`) as NetworkMember;
+    const { replica, aliases, isStandby } = member;
+    expect({ replica, aliases, isStandby }).toEqual(expected);
+  });
+
+  test.for([
+    [1, "box", ["shop_web", "web", "box", "shop-web-1"]],
+    [1, "web", ["shop_web", "web", "shop-web-1"]],
+    [1, "box-{{.Task.Slot}}", ["shop_web", "web", "shop-web-1"]],
+    [2, "box", ["shop_web", "web"]],
+  ] as const)(
+    "with %i replicas and the host name %s has the names %j",
+    async ([replicas, hostname, names]) => {
+      const { spec, ...draft } = service("web", { last: 5, networks: { front: ["web"] } });
+      const task = { ...spec.task, container: { ...spec.task.container, hostname } };
+      await create(store, network("front"), networkNode("n1", 1, "front"), {
+        ...draft,
+        spec: { ...spec, name: "shop_web", labels, task, mode: { type: "replicated", replicas } },
+      });
+      const found = connect("n1").dependencies.get(`endpoint/${draft.id}`);
+      expect(found).toMatchObject({ networks: [{ names }] });
+    },
+  );
 });

@@ -40,6 +40,10 @@ export interface NetworkMember {
   readonly ready: boolean;
   /** Only for a task that is not ready: it will be as soon as it runs. Its node may report that by gossip. */
   readonly isStarting?: boolean | undefined;
+  /** Only for a task that follows Compose: its slot, or its node in a global service. It finds itself under its service's names. */
+  readonly replica?: string | undefined;
+  /** Only for such a task, from its start until it is healthy: other tasks reach it while its service has no ready task. */
+  readonly isStandby?: boolean | undefined;
   /** Only for a node: `NodeDescription.overlayMtu`. */
   readonly overlayMtu?: number | undefined;
   /** Only for a task: the network in which it gets connections with the client's address; see `directNetworkOf`. */
@@ -95,6 +99,8 @@ const memberSchema = record<NetworkMember>({
   resolvers: optional(longTexts),
   ready: flag,
   isStarting: optional(flag),
+  replica: optional(shortText),
+  isStandby: optional(flag),
   overlayMtu: optional(count),
   directNetworkId: optional(objectId),
   containerId: optional(shortText),

@@ -212,6 +212,8 @@ function toMember(member: NetworkMember, ownNodeId: string): Member {
     names: [...names, ...aliases],
     ...(resolvers !== undefined && { resolvers }),
     ready,
+    ...(member.replica !== undefined && { replica: member.replica }),
+    ...(member.isStandby === true && { standby: true }),
     ...roleOf(member),
   };
 }

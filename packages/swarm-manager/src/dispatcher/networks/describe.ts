@@ -17,6 +17,7 @@ import {
 } from "@waggle/swarm-state";
 import {
   directNetworkOf,
+  followsCompose,
   holdsAddresses,
   routedPortsOf,
   targetPortsOf,
@@ -24,6 +25,7 @@ import {
 import { isDnsName } from "../../addressing/dns-name.ts";
 import { hostOf } from "../../addressing/host-of.ts";
 import { getOrInsert } from "../../internal/maps.ts";
+import { composeNameOf, namesOfOnlyReplica } from "./compose-names.ts";
 import { relayNetworksOfNode } from "./relay-networks.ts";
 
 /**
@@ -75,6 +77,10 @@ export function describeTask(view: View, task: Task): NetworkMember | undefined 
     ...(addresses.length > 0 && dnsOf(task, node)),
     ready: isWanted && isRunning,
     ...(isWanted && !isRunning && { isStarting: true }),
+    ...(followsCompose(task.service) && {
+      replica: task.slot === 0 ? node.id : String(task.slot),
+      ...(isWanted && task.status.state === "starting" && { isStandby: true }),
+    }),
     ...(relayNetworkIds && { relayNetworkIds, ...(targetPorts && { targetPorts }) }),
     ...relayPortOf(node.description),
     directNetworkId:
@@ -156,8 +162,13 @@ function hostKeyOf(
  */
 function describeService({ id, spec, endpoint }: Service): NetworkService | undefined {
   const namesIn = new Map<string, readonly string[]>();
-  for (const { networkId, aliases } of spec.task.networks ?? [])
-    namesIn.set(networkId, [...(namesIn.get(networkId) ?? [spec.name]), ...aliases]);
+  for (const { networkId, aliases } of spec.task.networks ?? []) {
+    const names = [...(namesIn.get(networkId) ?? [spec.name]), ...aliases];
+    namesIn.set(networkId, [
+      ...names,
+      ...namesOfOnlyReplica(spec).filter((name) => !names.includes(name)),
+    ]);
+  }
   const virtualAddresses = endpoint?.virtualAddresses ?? [];
   for (const { networkId } of virtualAddresses)
     if (!namesIn.has(networkId)) namesIn.set(networkId, []);
@@ -225,7 +236,8 @@ export function dnsOf(task: Task, node: Node): Pick<NetworkMember, "aliases" | "
   // The next task of the replica has the same host name.
   const isCurrent = task.desiredState === "running" && node.status.state !== "down";
   const shortId = task.status.container?.containerId.slice(0, 12) ?? "";
-  const aliases = [isCurrent ? hostnameOfTask(task, node) : "", shortId].filter(isDnsName);
+  const ofReplica = [hostnameOfTask(task, node), composeNameOf(task.service, task.slot)];
+  const aliases = [...(isCurrent ? ofReplica : []), shortId].filter(isDnsName);
   const { servers = [] } = task.spec.container.dns ?? {};
   return {
     ...(aliases.length > 0 && { aliases: Object.freeze(aliases) }),
