@@ -77,6 +77,6 @@ export const MACHINE_RELEASES_KEPT = 3;
 export const CERTIFICATE_WAIT_MS = 30_000;
 export const CERTIFICATE_POLL_MS = 250;
 
-/** The width that `stack history` fits. Longer messages are cut, as are longer names of authors. */
+/** The width that tables fit, unless the terminal is wider; and the width of an author in `stack history`. */
 export const TABLE_COLUMNS = 120;
 export const AUTHOR_COLUMNS_MAX = 16;

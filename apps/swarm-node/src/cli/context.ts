@@ -9,6 +9,7 @@ import { isDataDirectoryLocked, sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "@w
 import { codeOf, messageOf } from "../errors.ts";
 import { type CliIo, defaultDataDirectory, print, variable } from "../io/cli-io.ts";
 import { formatOption } from "../io/output.ts";
+import type { TableOptions } from "../io/table.ts";
 import { START_GRACE_MS_MAX, START_WAIT_TIMEOUT_MS } from "../limits.ts";
 import { expandArguments } from "./short-names.ts";
 
@@ -89,9 +90,17 @@ export class CliCommand extends Command {
     return this.command(name).description(description);
   }
 
-  /** Adds the subcommand `ls`. */
+  /** Adds the subcommand `ls`, which prints a table. */
   listCommand(description: string): CliCommand {
-    return this.subcommand("ls", description).alias("list");
+    return this.subcommand("ls", description).alias("list").tableOption();
+  }
+
+  /** Adds `--no-trunc` to a command that prints a table. */
+  tableOption(): this {
+    return this.option(
+      "--no-trunc",
+      "print whole values, also if the table gets wider than the terminal",
+    );
   }
 
   /** Adds an option without a value. */
@@ -121,7 +130,7 @@ export class CliCommand extends Command {
 
   /** The action of a command that reads data from the node, and prints them as text or as JSON. */
   printAction<T>(
-    render: (data: T) => string,
+    render: (data: T, options: TableOptions) => string,
     read: (client: Client, ...args: never[]) => Promise<T>,
   ): this {
     return this.formatOption().clientAction(async (client, ...args) =>

@@ -32,7 +32,7 @@ export interface Kind<T, Options = unknown> {
   readonly printList: (
     objects: readonly T[],
     client: Client,
-    options: Options,
+    options: Options & FormatOptions,
   ) => void | Promise<void>;
   /** The text of `inspect`. Default: JSON. */
   readonly renderDetails?: (objects: readonly T[], options: Options) => string;

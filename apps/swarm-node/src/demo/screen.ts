@@ -1,4 +1,5 @@
-import { renderTable, shortId } from "../io/output.ts";
+import { shortId } from "../io/output.ts";
+import { renderTable } from "../io/table.ts";
 import type { SwarmSnapshot } from "./snapshot.ts";
 
 export interface DemoIo {

@@ -4,6 +4,7 @@ import { isRoot } from "@waggle/node/internal";
 import { InvalidArgumentError } from "commander";
 import { SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
 import { renderJson, useCliTerms } from "./output.ts";
+import type { TableOptions } from "./table.ts";
 
 /** Streams and environment of the command line. Tests pass their own. */
 export interface CliIo {
@@ -23,18 +24,18 @@ export function variable(env: CliIo["env"], name: string): string | undefined {
 
 export type Format = "table" | "json";
 
-export interface FormatOptions {
+export interface FormatOptions extends TableOptions {
   readonly format: Format;
 }
 
 /** Prints data as text or as JSON. */
 export function print<T>(
   data: T,
-  render: (data: T) => string,
-  { format }: FormatOptions,
+  render: (data: T, options: TableOptions) => string,
+  options: FormatOptions,
   io: Pick<CliIo, "out">,
 ): void {
-  io.out(format === "json" ? renderJson(data) : render(data));
+  io.out(options.format === "json" ? renderJson(data) : render(data, options));
 }
 
 /** Prints the id of a new object. */

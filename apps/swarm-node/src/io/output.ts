@@ -11,27 +11,17 @@ export function jsonOption(): Option {
   return new Option("--json", "short for --format json").implies({ format: "json" });
 }
 
-/** Replaces control characters with spaces. Texts from other nodes must not add lines or control the terminal. */
+/**
+ * Prepares a text from other nodes for the terminal. Control characters become spaces, so that it cannot add lines or
+ * control the terminal. The names of images are shortened.
+ */
 export function oneLine(text: string): string {
-  return text.replaceAll(/\p{Cc}+/gu, " ");
+  return shortenImages(text).replaceAll(/\p{Cc}+/gu, " ");
 }
 
 /** Renders each text as one line. */
 export function renderLines(lines: Iterable<string>): string {
   return Array.from(lines, (line) => `${oneLine(line)}\n`).join("");
-}
-
-const COLUMN_GAP = 2;
-
-/** Renders a table without borders. Each row is one line: line breaks and other control characters become spaces. */
-export function renderTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const lines = [head, ...rows].map((row) => row.map(oneLine));
-  const widths = head.map((_, column) =>
-    lines.reduce((widest, line) => Math.max(widest, widthOf(line[column] ?? "")), 0),
-  );
-  const pad = (text: string, column: number): string =>
-    text + " ".repeat((widths[column] ?? 0) - widthOf(text) + COLUMN_GAP);
-  return lines.map((line) => `${line.map(pad).join("").trimEnd()}\n`).join("");
 }
 
 /** The columns that a text takes in a terminal. The library is slow at first, and ASCII does not need it. */

@@ -1,6 +1,7 @@
 import type { RevisionJson, RevisionSourceJson } from "@waggle/client";
 import { AUTHOR_COLUMNS_MAX, TABLE_COLUMNS } from "../limits.ts";
-import { ago, clip, renderLines, renderTable, useCliTerms, widthOf } from "./output.ts";
+import { ago, clip, renderLines, useCliTerms } from "./output.ts";
+import { renderTable, type TableOptions, wrap } from "./table.ts";
 
 /** As `git describe --dirty` writes it. A question mark: it is not known whether the tree was clean. */
 function commitText({ Commit: commit, Clean: isClean }: RevisionSourceJson = {}): string {
@@ -20,35 +21,31 @@ export function stateOf({ State: state, RollbackTo: restored }: RevisionJson): s
 }
 
 /** A table of the revisions, and below it a line for each failure. The messages get the width that is left. */
-export function renderHistory(revisions: readonly RevisionJson[]): string {
+export function renderHistory(
+  revisions: readonly RevisionJson[],
+  options: TableOptions = {},
+): string {
+  const isWhole = options.trunc === false;
   const head = ["REVISION", "CREATED", "AUTHOR", "STATE", "COMMIT", "MESSAGE"];
   const cellsOf = (revision: RevisionJson): string[] => [
     String(revision.Number),
     ago(revision.CreatedAt),
-    clip(revision.Author, AUTHOR_COLUMNS_MAX),
+    clip(revision.Author, isWhole ? Infinity : AUTHOR_COLUMNS_MAX),
     stateOf(revision),
     commitText(revision.Source),
   ];
   const [heading = ""] = renderTable(head, revisions.map(cellsOf)).split("\n");
-  const room = TABLE_COLUMNS - heading.indexOf("MESSAGE");
+  const room = isWhole ? Infinity : TABLE_COLUMNS - heading.indexOf("MESSAGE");
   const rows = revisions.map((each) => [...cellsOf(each), clip(each.Source?.Message ?? "", room)]);
   const failures = revisions.flatMap(({ Number: number, Failure: failure }) =>
     failure === undefined
       ? []
-      : wrap(`Revision ${number} failed at ${failure.Service}: ${useCliTerms(failure.Message)}`),
+      : wrap(
+          `Revision ${number} failed at ${failure.Service}: ${useCliTerms(failure.Message)}`,
+          TABLE_COLUMNS - 2,
+        ).map((line, at) => (at === 0 ? line : `  ${line}`)),
   );
-  return renderTable(head, rows) + (failures.length === 0 ? "" : `\n${renderLines(failures)}`);
-}
-
-/** Breaks a text at spaces, and indents the further lines. */
-function wrap(text: string): string[] {
-  const [first = "", ...words] = text.split(" ");
-  const lines: string[] = [];
-  let line = first;
-  for (const word of words) {
-    const fits = widthOf(`${line} ${word}`) <= TABLE_COLUMNS;
-    if (!fits) lines.push(line);
-    line = `${fits ? line : " "} ${word}`;
-  }
-  return [...lines, line];
+  return (
+    renderTable(head, rows, options) + (failures.length === 0 ? "" : `\n${renderLines(failures)}`)
+  );
 }

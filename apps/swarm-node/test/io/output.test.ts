@@ -1,12 +1,6 @@
 import { describe, expect, it } from "vitest";
-import {
-  collect,
-  formatAge,
-  formatOption,
-  renderJson,
-  renderTable,
-  shortId,
-} from "../../src/io/output.ts";
+import { collect, formatAge, formatOption, renderJson, shortId } from "../../src/io/output.ts";
+import { renderTable } from "../../src/io/table.ts";
 
 describe("output", () => {
   it("prints tables without borders and trailing spaces", () => {
@@ -24,6 +18,41 @@ describe("output", () => {
 
   it("keeps a row on one line, and passes no control character to the terminal", () => {
     expect(renderTable(["ERROR"], [["a\r\nb\u001b[2J"]])).toBe("ERROR\na b [2J\n");
+  });
+
+  const HEAD = ["ID", "NAME", "IMAGE", "NODE", "DESIRED", "CURRENT", "ERROR"];
+  const DIGEST = `sha256:${"0123456789abcdef".repeat(4)}`;
+  const ERROR = `cannot pull waggle.invalid/shop@${DIGEST}: ${"the disk is full, ".repeat(8)}twice`;
+  const TASKS = [
+    `waggle.invalid/customer-portal-staging_worker@${DIGEST}`,
+    `registry.example.com/platform/customer-portal:2.14.1@${DIGEST}`,
+  ].map((image) => [
+    "k3x91c0a7b2d",
+    "customer-portal-staging_worker.1",
+    image,
+    "ip-172-31-20-101.eu-central-1.compute.internal",
+    "shutdown",
+    "failed 10 minutes ago",
+    ERROR,
+  ]);
+
+  it("fits a table into 120 columns, and keeps ids, names and messages whole", () => {
+    const table = renderTable(HEAD, TASKS);
+    expect(table.split("\n").filter((line) => line.length > 120)).toEqual([]);
+    expect(table).toMatch(
+      /^k3x91c0a7b2d {2}customer-portal-staging_worker\.1 {2}…\w*@0123456789ab /m,
+    );
+    expect(table).toContain("portal:2.14.1 ");
+    expect(table.replaceAll("\n    ", " ")).toContain(
+      `cannot pull shop@0123456789ab: ${"the disk is full, ".repeat(8)}twice`,
+    );
+  });
+
+  it("prints whole values on request, but never the placeholder registry", () => {
+    const table = renderTable(HEAD, TASKS, { trunc: false });
+    expect(table.trimEnd().split("\n")).toHaveLength(3);
+    expect(table).toContain(`  customer-portal-staging_worker@${DIGEST} `);
+    expect(table).not.toContain("waggle.invalid");
   });
 
   it("uses no colours, which would disturb scripts", () => {

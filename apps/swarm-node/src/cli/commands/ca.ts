@@ -3,7 +3,7 @@ import { InvalidArgumentError } from "commander";
 import type { Client, NodeJson, SwarmJson } from "@waggle/client";
 import { unavailable } from "../../errors.ts";
 import { type CliIo, explainInterrupt } from "../../io/cli-io.ts";
-import { renderTable } from "../../io/output.ts";
+import { renderTable, type TableOptions } from "../../io/table.ts";
 import { readText } from "../../io/read-file.ts";
 import type { CliCommand } from "../context.ts";
 
@@ -39,7 +39,9 @@ export function addCaCommands(program: CliCommand, io: CliIo): void {
   ca.subcommand(
     "status",
     "show which nodes have a current certificate, and what an upgrade waits for",
-  ).printAction(renderStatus, readStatus);
+  )
+    .tableOption()
+    .printAction(renderStatus, readStatus);
   ca.subcommand(
     "rotate",
     "replace the root certificate, the certificates of all nodes, and the join tokens",
@@ -92,10 +94,13 @@ function certificateOf(node: NodeJson, swarm: SwarmJson): "none" | "current" | "
   return issuer === swarm.TLSInfo.CertIssuerPublicKey ? "current" : "old root";
 }
 
-function renderStatus(status: Awaited<ReturnType<typeof readStatus>>): string {
+function renderStatus(
+  status: Awaited<ReturnType<typeof readStatus>>,
+  options?: TableOptions,
+): string {
   const rotation = status.isRotating ? " The root is being replaced." : "";
   const rows = status.nodes.map((node) => [node.id, node.hostname, node.status, node.certificate]);
-  const table = renderTable(["ID", "HOSTNAME", "STATUS", "CERTIFICATE"], rows);
+  const table = renderTable(["ID", "HOSTNAME", "STATUS", "CERTIFICATE"], rows, options);
   return `${STAGES[status.stage] ?? status.stage}${rotation}\n\n${table}`;
 }
 

@@ -1,6 +1,7 @@
 import type { AcmeJson, CertificateJson } from "@waggle/client";
 import { type CliIo, explainInterrupt } from "../../io/cli-io.ts";
-import { oneLine, renderTable } from "../../io/output.ts";
+import { oneLine } from "../../io/output.ts";
+import { renderTable, type TableOptions } from "../../io/table.ts";
 import { readText } from "../../io/read-file.ts";
 import type { CliCommand } from "../context.ts";
 
@@ -80,7 +81,10 @@ function addAuthorityCommands(certificate: CliCommand, io: CliIo): void {
     });
 }
 
-function renderCertificates(certificates: readonly CertificateJson[]): string {
+function renderCertificates(
+  certificates: readonly CertificateJson[],
+  options?: TableOptions,
+): string {
   const rows = certificates.map((each) => [
     each.Host,
     each.State + (each.InUse ? "" : ", no route"),
@@ -91,7 +95,10 @@ function renderCertificates(certificates: readonly CertificateJson[]): string {
   const problems = certificates
     .filter(({ Problem }) => Problem)
     .map(({ Summary }) => `\n${oneLine(Summary)}\n`);
-  return renderTable(["HOST", "STATE", "ISSUER", "EXPIRES", "RENEWAL"], rows) + problems.join("");
+  return (
+    renderTable(["HOST", "STATE", "ISSUER", "EXPIRES", "RENEWAL"], rows, options) +
+    problems.join("")
+  );
 }
 
 function renderAuthority(account: AcmeJson): string {

@@ -4,7 +4,8 @@ import * as contexts from "@waggle/client/internal";
 import { messageOf } from "../../errors.ts";
 import { type CliIo, type FormatOptions, print, variable } from "../../io/cli-io.ts";
 import { describeUse, describeUser } from "../../io/describe.ts";
-import { jsonOption, renderTable } from "../../io/output.ts";
+import { jsonOption } from "../../io/output.ts";
+import { renderTable } from "../../io/table.ts";
 import { readKey } from "../../io/read-file.ts";
 import type { CliCommand } from "../context.ts";
 
@@ -41,7 +42,7 @@ export function addContextCommands(program: CliCommand, io: CliIo): void {
         row.current ? `${row.name} *` : row.name,
         row.machines.join(" ") || "this machine",
       ]);
-      print(rows, () => renderTable(["NAME", "MACHINES"], cells), options, io);
+      print(rows, () => renderTable(["NAME", "MACHINES"], cells, options), options, io);
     });
   group
     .subcommand("use", "choose where commands go from now on")

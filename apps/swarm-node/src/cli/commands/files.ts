@@ -1,7 +1,8 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { FileJson } from "@waggle/client";
 import { type CliIo, type FormatOptions, printCreated } from "../../io/cli-io.ts";
-import { ago, byName, renderJson, renderTable } from "../../io/output.ts";
+import { ago, byName, renderJson } from "../../io/output.ts";
+import { renderTable } from "../../io/table.ts";
 import { readBytes } from "../../io/read-file.ts";
 import { type CliCommand, withClient } from "../context.ts";
 import { addObjectCommands, type Kind, OBJECT_NAME } from "../objects.ts";
@@ -52,8 +53,8 @@ export function addFileCommands(program: CliCommand, noun: "secret" | "config", 
     inspect: (client, name) => client[files].inspect(name),
     remove: (client, name) => client[files].remove(name),
     idOf: ({ ID }) => ID,
-    printList: (found) =>
-      io.out(renderTable(["ID", "NAME", "CREATED", "UPDATED"], found.map(rowOf))),
+    printList: (found, _client, options) =>
+      io.out(renderTable(["ID", "NAME", "CREATED", "UPDATED"], found.map(rowOf), options)),
     renderDetails: (found, { pretty }) =>
       pretty === true ? found.map(describe).join("\n") : renderJson(found),
   };
@@ -72,5 +73,5 @@ function describe({ ID, Spec, CreatedAt, UpdatedAt }: FileJson): string {
   const labels = Object.entries(Labels).map(([key, value]) => ["Label:", `${key}=${value}`]);
   const rows = [["Name:", Name], ...labels, ["Created:", CreatedAt], ["Updated:", UpdatedAt]];
   const content = Data === undefined ? "" : `Data:\n${Buffer.from(Data, "base64").toString()}`;
-  return renderTable(["ID:", ID], rows) + content.replace(/[^\n]$/, "$&\n");
+  return renderTable(["ID:", ID], rows, { trunc: false }) + content.replace(/[^\n]$/, "$&\n");
 }

@@ -3,7 +3,8 @@ import { InvalidArgumentError } from "commander";
 import type { Client, JobJson, JobRunJson } from "@waggle/client";
 import { messageOf } from "../../errors.ts";
 import { type CliIo, explainInterrupt, type FormatOptions, print } from "../../io/cli-io.ts";
-import { ago, byName, formatAge, oneLine, renderTable } from "../../io/output.ts";
+import { ago, byName, formatAge, oneLine } from "../../io/output.ts";
+import { renderTable, type TableOptions } from "../../io/table.ts";
 import type { CliCommand } from "../context.ts";
 import { OBJECT_NAME } from "../objects.ts";
 import { printLogs } from "./service-logs.ts";
@@ -35,6 +36,7 @@ export function addJobCommands(program: CliCommand, io: CliIo): void {
     .subcommand("history", "list the last runs of a job, or print the output of one")
     .argument("<service>", OBJECT_NAME)
     .argument("[run]", "the number of a run, or `last`: print its output", readRun)
+    .tableOption()
     .formatOption()
     .clientAction(async (client, name: string, run: Run | undefined, options: FormatOptions) => {
       if (run === undefined) print(await client.jobs.runs(name), renderRuns, options, io);
@@ -58,7 +60,7 @@ async function findRun(client: Client, name: string, wanted: Run): Promise<JobRu
   );
 }
 
-function renderJobs(jobs: readonly JobJson[]): string {
+function renderJobs(jobs: readonly JobJson[], options?: TableOptions): string {
   const rows = jobs.map(({ Name, Schedule, NextRunAt: next, LastRun: last }) => [
     Name,
     Schedule.Cron,
@@ -68,10 +70,14 @@ function renderJobs(jobs: readonly JobJson[]): string {
     last?.State ?? "",
     durationText(last),
   ]);
-  return renderTable(["NAME", "SCHEDULE", "ZONE", "NEXT", "LAST", "RESULT", "DURATION"], rows);
+  return renderTable(
+    ["NAME", "SCHEDULE", "ZONE", "NEXT", "LAST", "RESULT", "DURATION"],
+    rows,
+    options,
+  );
 }
 
-function renderRuns(runs: readonly JobRunJson[]): string {
+function renderRuns(runs: readonly JobRunJson[], options?: TableOptions): string {
   const rows = runs.map((run) => [
     String(run.Number ?? ""),
     run.ScheduledAt === undefined ? "by hand" : timeText(run.ScheduledAt),
@@ -82,7 +88,11 @@ function renderRuns(runs: readonly JobRunJson[]): string {
       ? run.Message
       : `all until ${timeText(run.SkippedUntil)}: ${run.Message}`,
   ]);
-  return renderTable(["RUN", "SCHEDULED", "STARTED", "RESULT", "DURATION", "MESSAGE"], rows);
+  return renderTable(
+    ["RUN", "SCHEDULED", "STARTED", "RESULT", "DURATION", "MESSAGE"],
+    rows,
+    options,
+  );
 }
 
 /** `2027-03-28 01:00 UTC` */

@@ -3,7 +3,8 @@ import type { Command } from "commander";
 import type { NetworkJson, NetworkSpecJson } from "@waggle/client";
 import { isNotFound } from "@waggle/client/internal";
 import { type CliIo, type FormatOptions, printCreated } from "../../io/cli-io.ts";
-import { byName, renderTable, shortId } from "../../io/output.ts";
+import { byName, shortId } from "../../io/output.ts";
+import { renderTable } from "../../io/table.ts";
 import { type CliCommand, withClient } from "../context.ts";
 import { addObjectCommands, type Kind, OBJECT_NAME } from "../objects.ts";
 import { pairs, refuse } from "../service-options/values.ts";
@@ -67,11 +68,10 @@ export function addNetworkCommands(program: CliCommand, io: CliIo): void {
         const subnets = (found.IPAM.Config ?? []).map(({ Subnet }) => Subnet).join(", ");
         return [kind.idOf(found, options), found.Name, found.Driver, found.Scope, subnets];
       });
-      io.out(renderTable(["ID", "NAME", "DRIVER", "SCOPE", "SUBNETS"], rows));
+      io.out(renderTable(["ID", "NAME", "DRIVER", "SCOPE", "SUBNETS"], rows, options));
     },
   };
-  const { ls, inspect, rm } = addObjectCommands(group, kind, io);
-  ls.option("--no-trunc", "print whole ids");
+  const { inspect, rm } = addObjectCommands(group, kind, io);
   inspect.flag("-v, --verbose", "also show the services and their tasks");
   rm.flag("-f, --force", "a network that does not exist is no error");
 }

@@ -1,6 +1,6 @@
 import type { Client, NodeJson, NodeSpecJson } from "@waggle/client";
 import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
-import { renderTable } from "../../io/output.ts";
+import { renderTable, type TableOptions } from "../../io/table.ts";
 import type { CliCommand } from "../context.ts";
 import { addObjectCommands, findNode, type Kind, NODE_NAME, resolveSelf } from "../objects.ts";
 import { pairs } from "../service-options/values.ts";
@@ -32,13 +32,14 @@ export function addNodeCommands(program: CliCommand, io: CliIo): void {
     remove: async (client, name, { force }) =>
       removeNode(client, await resolveSelf(client, name), force, io),
     idOf: ({ ID }) => ID,
-    printList: (nodes, client) => printNodes(nodes, client, io),
+    printList: (nodes, client, options) => printNodes(nodes, client, io, options),
   };
   const { rm } = addObjectCommands(node, kind, io);
   rm.flag("-f, --force", "also remove nodes that are not down, or have pinned volumes");
   node
     .subcommand("ps", "list the tasks of a node; without a name, also on workers")
     .argument("[node]", NODE_NAME, "self")
+    .tableOption()
     .formatOption()
     .clientAction(async (client, name: string, options: FormatOptions) => {
       try {
@@ -95,7 +96,12 @@ function changedSpec(spec: NodeSpecJson, options: NodeUpdateOptions): NodeSpecJs
   };
 }
 
-async function printNodes(nodes: readonly NodeJson[], client: Client, io: CliIo): Promise<void> {
+async function printNodes(
+  nodes: readonly NodeJson[],
+  client: Client,
+  io: CliIo,
+  options?: TableOptions,
+): Promise<void> {
   const { Swarm: swarm } = await client.info();
   const rows = nodes.map((node) => [
     node.ID + (node.ID === swarm.NodeID ? " *" : ""),
@@ -105,7 +111,9 @@ async function printNodes(nodes: readonly NodeJson[], client: Client, io: CliIo)
     managerColumn(node),
     node.Status.Addr ?? "",
   ]);
-  io.out(renderTable(["ID", "HOSTNAME", "STATUS", "AVAILABILITY", "MANAGER", "ADDRESS"], rows));
+  io.out(
+    renderTable(["ID", "HOSTNAME", "STATUS", "AVAILABILITY", "MANAGER", "ADDRESS"], rows, options),
+  );
   const troubled = nodes.find(({ Status }) => Status.Conditions !== undefined);
   if (troubled !== undefined)
     io.err(`For the problems of a node, run \`swarm-node explain node ${troubled.ID}\`.\n`);

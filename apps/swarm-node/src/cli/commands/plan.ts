@@ -2,7 +2,7 @@ import { type Command, InvalidArgumentError } from "commander";
 import type { Client, PlanJson, PlanRequestJson, ServiceSpecJson } from "@waggle/client";
 import { type CliIo, print } from "../../io/cli-io.ts";
 import { renderFindings } from "../../io/describe.ts";
-import { renderTable } from "../../io/output.ts";
+import { renderTable, type TableOptions } from "../../io/table.ts";
 import { readJson } from "../../io/read-file.ts";
 import { PLAN_ROWS_MAX } from "../../limits.ts";
 import type { CliCommand } from "../context.ts";
@@ -29,6 +29,7 @@ export function addPlanCommands(program: CliCommand, io: CliIo): void {
   const add = (name: string, description: string, requestOf: Request): Command =>
     plan
       .subcommand(name, description)
+      .tableOption()
       .formatOption()
       .clientAction(async (client, ...rest: unknown[]) => {
         const command = rest.at(-1) as Command;
@@ -93,7 +94,7 @@ async function readSpec(file: string, io: CliIo): Promise<ServiceSpecJson> {
   return ("Spec" in json ? json.Spec : json) as ServiceSpecJson;
 }
 
-function renderPlan(plan: PlanJson): string {
+function renderPlan(plan: PlanJson, options?: TableOptions): string {
   const rows: string[][] = [];
   for (const list of ["Stop", "Start", "Pending"] as const) {
     const effect = list.toLowerCase();
@@ -103,7 +104,9 @@ function renderPlan(plan: PlanJson): string {
     if (more > 0) rows.push([effect, `and ${more} more`, "", ""]);
   }
   const table =
-    rows.length === 0 ? "" : `\n${renderTable(["EFFECT", "TASK", "NODE", "REASON"], rows)}`;
+    rows.length === 0
+      ? ""
+      : `\n${renderTable(["EFFECT", "TASK", "NODE", "REASON"], rows, options)}`;
   const notes = [...plan.Notes, "Nothing was changed."].join("\n");
   return `${plan.Summary}\n${table}${renderFindings(plan.Problems)}\n${notes}\n`;
 }

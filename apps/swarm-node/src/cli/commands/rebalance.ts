@@ -1,6 +1,7 @@
 import type { Client, RebalanceJson } from "@waggle/client";
 import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
-import { counted, renderJson, renderTable, useCliTerms } from "../../io/output.ts";
+import { counted, renderJson, useCliTerms } from "../../io/output.ts";
+import { renderTable, type TableOptions } from "../../io/table.ts";
 import type { CliCommand } from "../context.ts";
 import { awaitConvergence } from "./service-progress.ts";
 
@@ -18,6 +19,7 @@ export function addRebalanceCommand(service: CliCommand, io: CliIo): void {
     )
     .argument("[service...]", "name, id, or unique start of an id (default: all services)")
     .flag("--dry-run", "only show which tasks would move, and why")
+    .tableOption()
     .formatOption()
     .clientAction((client, services: string[], options: RebalanceOptions) =>
       rebalance(client, services, { ...options, io }),
@@ -31,7 +33,9 @@ async function rebalance(
 ): Promise<void> {
   const { dryRun, format, io } = options;
   const preview = await client.services.rebalance(services, { dryRun: true });
-  io.out(format === "json" ? renderJson(preview) : describeMoves(preview, services.length > 0));
+  io.out(
+    format === "json" ? renderJson(preview) : describeMoves(preview, services.length > 0, options),
+  );
   if (dryRun) return;
   const moved = await moveTasks(client, preview, io);
   // A preview is limited.
@@ -61,6 +65,7 @@ async function moveTasks(client: Client, preview: RebalanceJson, io: CliIo): Pro
 export function describeMoves(
   { Moves: moves, Skipped: skipped, Complete: isComplete }: RebalanceJson,
   isNamed: boolean,
+  options?: TableOptions,
 ): string {
   const stays = skipped.map(({ Service, Reason }) => `${Service.Name} stays: ${Reason}\n`);
   const notes = isNamed ? useCliTerms(stays.join("")) : "";
@@ -72,5 +77,5 @@ export function describeMoves(
     move.Reason,
   ]);
   const more = isComplete ? "" : "There are more moves than this list can show.\n";
-  return notes + renderTable(["TASK", "FROM", "TO", "REASON"], rows) + more;
+  return notes + renderTable(["TASK", "FROM", "TO", "REASON"], rows, options) + more;
 }

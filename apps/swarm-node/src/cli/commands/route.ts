@@ -1,6 +1,6 @@
 import type { RouteJson } from "@waggle/client";
 import { renderRouteProblems } from "../../io/describe.ts";
-import { renderTable } from "../../io/output.ts";
+import { renderTable, type TableOptions } from "../../io/table.ts";
 import type { CliCommand } from "../context.ts";
 
 const SOURCES = { own: "own", acme: "ACME", swarm: "swarm's authority", none: "none yet" } as const;
@@ -13,7 +13,7 @@ export function addRouteCommands(program: CliCommand): void {
     .printAction(renderRoutes, (client) => client.routes.list());
 }
 
-function renderRoutes(routes: readonly RouteJson[]): string {
+function renderRoutes(routes: readonly RouteJson[], options?: TableOptions): string {
   const table = renderTable(
     ["NAME", "PATH", "SERVICE", "TO", "READY", "CERTIFICATE", "UNTIL"],
     routes.map(({ Host, Path, ServiceName, Port, Redirect, ReadyTasks, Certificate }) => [
@@ -25,6 +25,7 @@ function renderRoutes(routes: readonly RouteJson[]): string {
       Certificate === undefined ? "no TLS" : SOURCES[Certificate.Source],
       Certificate?.NotAfter?.slice(0, 10) ?? "",
     ]),
+    options,
   );
   const problems = renderRouteProblems(routes);
   return problems === "" ? table : `${table}\n${problems}`;

@@ -1,7 +1,8 @@
 import { type Command, InvalidArgumentError } from "commander";
 import type { Client, PortJson, ServiceJson, ServiceResult } from "@waggle/client";
 import { type CliIo, type FormatOptions, printCreated, printWarnings } from "../../io/cli-io.ts";
-import { renderTable, shortId } from "../../io/output.ts";
+import { shortId } from "../../io/output.ts";
+import { renderTable, type TableOptions } from "../../io/table.ts";
 import type { CliCommand } from "../context.ts";
 import { CREATE_EXAMPLES } from "../help.ts";
 import { addObjectCommands, type Kind, OBJECT_NAME } from "../objects.ts";
@@ -34,12 +35,13 @@ export function addServiceCommands(program: CliCommand, io: CliIo): void {
     inspect: (client, name) => client.services.inspect(name),
     remove: (client, name) => client.services.remove(name),
     idOf: ({ ID }) => shortId(ID),
-    printList: (services) => io.out(renderServices(services)),
+    printList: (services, _client, options) => io.out(renderServices(services, options)),
   };
   addObjectCommands(service, kind, io);
   service
     .subcommand("ps", "list the tasks of services, including ended ones")
     .argument("<service...>", OBJECT_NAME)
+    .tableOption()
     .formatOption()
     .clientAction((client, names: string[], options: FormatOptions) =>
       printTasks(client, { service: names }, options, io).catch(async (error: unknown) =>
@@ -137,7 +139,7 @@ export function scaleTarget(target: string): { readonly name: string; readonly r
 }
 
 /** The table of `service ls`. */
-function renderServices(services: readonly ServiceJson[]): string {
+function renderServices(services: readonly ServiceJson[], options?: TableOptions): string {
   const rows = services.map((found) => [
     shortId(found.ID),
     found.Spec.Name,
@@ -147,7 +149,7 @@ function renderServices(services: readonly ServiceJson[]): string {
     isScheduled(found) ? "" : (found.UpdateStatus?.State ?? ""),
     portsText(found.Endpoint.Ports ?? []),
   ]);
-  return renderTable(["ID", "NAME", "MODE", "REPLICAS", "IMAGE", "UPDATE", "PORTS"], rows);
+  return renderTable(["ID", "NAME", "MODE", "REPLICAS", "IMAGE", "UPDATE", "PORTS"], rows, options);
 }
 
 function isScheduled({ Spec, JobStatus }: ServiceJson): boolean {

@@ -3,7 +3,8 @@ import type { Client, RevisionJson, ServiceJson } from "@waggle/client";
 import { servicesOfStack, STACK_LABEL } from "@waggle/client/internal";
 import type { ApplyFlags } from "../../deploy/run.ts";
 import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
-import { ago, byName, renderLines, renderTable } from "../../io/output.ts";
+import { ago, byName, renderLines } from "../../io/output.ts";
+import { renderTable, type TableOptions } from "../../io/table.ts";
 import { renderHistory, stateOf } from "../../io/revisions.ts";
 import type { CliCommand } from "../context.ts";
 import { removeEach } from "../objects.ts";
@@ -24,6 +25,7 @@ export function addStackCommands(program: CliCommand, io: CliIo): void {
     .listCommand("list stacks, also those of `docker stack deploy`")
     .printAction(renderStacks, listStacks);
   withStackArgument(stack.subcommand("ps", "list the tasks of a stack, including ended ones"))
+    .tableOption()
     .formatOption()
     .clientAction(async (client, given: Name, options: FormatOptions, command: Command) => {
       const services = await requireServices(client, await stackOf(command, given, io));
@@ -38,11 +40,11 @@ export function addStackCommands(program: CliCommand, io: CliIo): void {
       await Promise.allSettled(reads);
       await Promise.all(reads);
     });
-  withStackArgument(stack.subcommand("history", "list the revisions of a stack")).printAction(
-    renderHistory,
-    async (client, given: Name, _options, command: Command) =>
+  withStackArgument(stack.subcommand("history", "list the revisions of a stack"))
+    .tableOption()
+    .printAction(renderHistory, async (client, given: Name, _options, command: Command) =>
       client.stacks.history(await stackOf(command, given, io)),
-  );
+    );
   withStackArgument(withApplyOptions(stack.command("rollback")))
     .description("return to an earlier revision. Data in volumes stay as they are")
     .argument("[revision]", "its number (default: the last good one before this)", readRevision)
@@ -139,7 +141,7 @@ async function listStacks(client: Client): Promise<StackRow[]> {
   return [...rows.values()].sort(byName);
 }
 
-function renderStacks(stacks: readonly StackRow[]): string {
+function renderStacks(stacks: readonly StackRow[], options?: TableOptions): string {
   const rows = stacks.map(
     ({ Name, Services, Ready, Revision: revision, FailedJobs = [], Removing }) =>
       revision === undefined
@@ -152,7 +154,7 @@ function renderStacks(stacks: readonly StackRow[]): string {
             ago(revision.CreatedAt),
           ],
   );
-  return renderTable(["NAME", "SERVICES", "REVISION", "STATE", "CREATED"], rows);
+  return renderTable(["NAME", "SERVICES", "REVISION", "STATE", "CREATED"], rows, options);
 }
 
 function failedJobsText(names: readonly string[]): string {

@@ -8,23 +8,30 @@ import {
 } from "@waggle/client";
 import { isNotFound } from "@waggle/client/internal";
 import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
-import { ago, oneLine, renderJson, renderTable, shortId } from "../../io/output.ts";
+import { ago, oneLine, renderJson, shortId } from "../../io/output.ts";
+import { renderTable, type TableOptions } from "../../io/table.ts";
 import { isGlobal } from "./service-mode.ts";
 
 /** Prints tasks by service and slot. In each slot, the newest comes first. */
 export async function printTasks(
   client: Client,
   filters: Filters,
-  { format }: FormatOptions,
+  options: FormatOptions,
   io: CliIo,
 ): Promise<void> {
   const tasks = await client.tasks.list({ filters });
   // The API omits both if they are zero. This JSON has always had them.
   const complete = () => tasks.map((task) => ({ Slot: 0, NodeID: "", ...task }));
-  io.out(format === "json" ? renderJson(complete()) : await renderTasks(client, tasks));
+  io.out(
+    options.format === "json" ? renderJson(complete()) : await renderTasks(client, tasks, options),
+  );
 }
 
-async function renderTasks(client: Client, tasks: readonly TaskJson[]): Promise<string> {
+async function renderTasks(
+  client: Client,
+  tasks: readonly TaskJson[],
+  options?: TableOptions,
+): Promise<string> {
   const nodes = await client.nodes.list();
   const services = await client.services.list();
   const hosts = new Map(nodes.map((node) => [node.ID, node.Description.Hostname]));
@@ -46,7 +53,7 @@ async function renderTasks(client: Client, tasks: readonly TaskJson[]): Promise<
     `${task.Status.State} ${ago(task.Status.Timestamp)}`,
     task.Status.Err ?? "",
   ]);
-  return renderTable(["ID", "NAME", "IMAGE", "NODE", "DESIRED", "CURRENT", "ERROR"], rows);
+  return renderTable(["ID", "NAME", "IMAGE", "NODE", "DESIRED", "CURRENT", "ERROR"], rows, options);
 }
 
 export interface LocalTasks {
@@ -84,11 +91,8 @@ export async function localTasksInstead(
   return { tasks: [...found.values()], hostname: oneLine(hostname) };
 }
 
-export function renderLocalTasks(
-  { tasks, hostname }: LocalTasks,
-  { format }: FormatOptions,
-): string {
-  if (format === "json") return renderJson(tasks);
+export function renderLocalTasks({ tasks, hostname }: LocalTasks, options: FormatOptions): string {
+  if (options.format === "json") return renderJson(tasks);
   const sorted = tasks.toSorted(
     (a, b) => a.ServiceName.localeCompare(b.ServiceName) || bySlot(a, b),
   );
@@ -103,7 +107,7 @@ export function renderLocalTasks(
       ? ""
       : [...new Set([status.Err, status.Message])].filter(Boolean).join("; "),
   ]);
-  return renderTable(["ID", "NAME", "IMAGE", "DESIRED", "CURRENT", "MESSAGE"], rows);
+  return renderTable(["ID", "NAME", "IMAGE", "DESIRED", "CURRENT", "MESSAGE"], rows, options);
 }
 
 /** Orders the tasks of one service. In each slot, the newest comes first. */

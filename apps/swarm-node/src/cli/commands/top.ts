@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client, MeasuredJson, UsageJson } from "@waggle/client";
 import { type CliIo, type FormatOptions, print } from "../../io/cli-io.ts";
-import { byName, renderLines, renderTable } from "../../io/output.ts";
+import { byName, renderLines } from "../../io/output.ts";
+import { renderTable, type TableOptions } from "../../io/table.ts";
 import type { CliCommand } from "../context.ts";
 
 interface TopOptions extends FormatOptions {
@@ -28,6 +29,7 @@ export function addTopCommand(program: CliCommand, io: CliIo): void {
     .option("--node <node>", "only the tasks on this node")
     .flag("--tasks", "show each task below its service")
     .flag("-w, --watch", "refresh until Ctrl-C")
+    .tableOption()
     .formatOption()
     .clientAction((client, service: string | undefined, options: TopOptions) =>
       top(client, service, options, io),
@@ -43,7 +45,7 @@ async function top(
   const { stack, node, watch } = options;
   const withTasks = options.tasks || service !== undefined;
   const render = (usage: UsageJson): string =>
-    (watch ? CLEAR_SCREEN : "") + renderUsage(usage, withTasks);
+    (watch ? CLEAR_SCREEN : "") + renderUsage(usage, withTasks, options);
   while (!io.signal.aborted) {
     const usage = await client.tasks.usage({ service, stack, node, history: true });
     print(usage, render, options, io);
@@ -53,7 +55,11 @@ async function top(
 }
 
 /** A table of the services, with the busiest first. */
-export function renderUsage({ Services, Tasks, Warnings }: UsageJson, withTasks: boolean): string {
+export function renderUsage(
+  { Services, Tasks, Warnings }: UsageJson,
+  withTasks: boolean,
+  options?: TableOptions,
+): string {
   const busiest = Services.toSorted((a, b) => (b.CPU ?? 0) - (a.CPU ?? 0) || byName(a, b));
   const rows = busiest.flatMap((service) => {
     const { ID, Name, RunningTasks: running, MeasuredTasks: measured } = service;
@@ -65,7 +71,7 @@ export function renderUsage({ Services, Tasks, Warnings }: UsageJson, withTasks:
     ];
   });
   const head = ["NAME", withTasks ? "TASKS, NODE" : "TASKS", "CPU", "10 MIN", "MEMORY", "10 MIN"];
-  const table = rows.length === 0 ? "No such task is running.\n" : renderTable(head, rows);
+  const table = rows.length === 0 ? "No such task is running.\n" : renderTable(head, rows, options);
   return table + renderLines(Warnings);
 }
 

@@ -2,7 +2,8 @@ import { InvalidArgumentError, Option } from "commander";
 import type { InvitationJson, UserJson, UserRightsJson, WhoAmIJson } from "@waggle/client";
 import { type CliIo, type FormatOptions, print } from "../../io/cli-io.ts";
 import { describeUser } from "../../io/describe.ts";
-import { ago, byName, formatAge, renderTable } from "../../io/output.ts";
+import { ago, byName, formatAge } from "../../io/output.ts";
+import { renderTable, type TableOptions } from "../../io/table.ts";
 import { readDurationMs } from "../arguments.ts";
 import type { CliCommand } from "../context.ts";
 
@@ -111,7 +112,7 @@ function printInvitation(created: InvitationJson, options: FormatOptions, io: Cl
   }
 }
 
-function renderUsers(users: readonly UserJson[]): string {
+function renderUsers(users: readonly UserJson[], options?: TableOptions): string {
   const rows = users.map(({ Name, Role, Stacks, Keys, InvitationExpiresAt, CreatedAt }) => [
     Name,
     Role,
@@ -120,7 +121,7 @@ function renderUsers(users: readonly UserJson[]): string {
     InvitationExpiresAt === undefined ? "" : describeExpiry(InvitationExpiresAt),
     ago(CreatedAt),
   ]);
-  return renderTable(["NAME", "ROLE", "STACKS", "KEYS", "INVITATION", "CREATED"], rows);
+  return renderTable(["NAME", "ROLE", "STACKS", "KEYS", "INVITATION", "CREATED"], rows, options);
 }
 
 function describeExpiry(time: string): string {

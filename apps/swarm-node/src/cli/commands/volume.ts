@@ -1,7 +1,8 @@
 import { Option } from "commander";
 import type { Client, PinnedVolumeJson, VolumeCopyJson, VolumeNodeJson } from "@waggle/client";
 import { type CliIo, explainInterrupt } from "../../io/cli-io.ts";
-import { byName, oneLine, renderTable, sizeText } from "../../io/output.ts";
+import { byName, oneLine, sizeText } from "../../io/output.ts";
+import { renderTable, type TableOptions } from "../../io/table.ts";
 import type { CliCommand } from "../context.ts";
 import { NODE_NAME, removeEach, resolveSelf } from "../objects.ts";
 import { removeVolume, untilUsersRun } from "./volume-tasks.ts";
@@ -143,7 +144,7 @@ async function follow(
   if (begun.Move !== undefined) await untilUsersRun(client, [name, ...others], io);
 }
 
-function renderVolumes(volumes: readonly PinnedVolumeJson[]): string {
+function renderVolumes(volumes: readonly PinnedVolumeJson[], options?: TableOptions): string {
   const rows = volumes.map((volume) => {
     // Managers of earlier releases know only where a volume has been.
     const former = volume.FormerNodes.filter(({ State }) => State !== "removed");
@@ -164,7 +165,7 @@ function renderVolumes(volumes: readonly PinnedVolumeJson[]): string {
       volume.Unpinned === true ? "not pinned" : statusOf(volume),
     ];
   });
-  return renderTable(["NAME", "NODE", "SIZE", "SERVICES", "OTHER COPIES", "STATUS"], rows);
+  return renderTable(["NAME", "NODE", "SIZE", "SERVICES", "OTHER COPIES", "STATUS"], rows, options);
 }
 
 function nodeText(node: VolumeNodeJson | undefined): string {
