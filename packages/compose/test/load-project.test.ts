@@ -99,7 +99,6 @@ test("notices name what is ignored or changed, and no value", async () => {
   expect(
     notices.map((notice) => formatNotice(notice).replace(`${FOLDER}/compose.yaml:`, "")).sort(),
   ).toEqual([
-    "10: `version` is obsolete and ignored. Remove it.",
     "4: the variable A is not set, so it is empty.",
     '5: "yes" is no boolean in YAML 1.2. Write true.',
     "6: services.a.command gets no shell, so all from \"&\" on is dropped. To keep it, write sh -c '…'.",

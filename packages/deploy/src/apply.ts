@@ -52,7 +52,7 @@ export async function applyToStack(
   // Managers of earlier releases refuse this field too.
   const source = plan.RecordsSource === true ? options.source : undefined;
   emit({ type: "planned", plan, revisionSource: plan.Restores?.Source ?? source });
-  const { folders, carryOut } = await planFolders(deployment, plan, data);
+  const { folders, newPaths = [], carryOut } = await planFolders(deployment, plan, data);
   if (dryRun) return { stack, plan };
   const mustAsk = force || plan.Changes.length + folders.fills.length > 0;
   if (mustAsk && confirm !== undefined && !(await confirm(plan)))
@@ -60,7 +60,13 @@ export async function applyToStack(
   await carryOut();
   if (signal.aborted) throw aborted();
   // With the version, the request is safe to repeat.
-  const submitted = { ...request, Version: plan.Version, Author: authorOf(env), Source: source };
+  const submitted = {
+    ...request,
+    ...(newPaths.length > 0 && { NewPaths: newPaths }),
+    Version: plan.Version,
+    Author: authorOf(env),
+    Source: source,
+  };
   const revision = (await submitInTurn(deployment, submitted))?.Number;
   if (revision === undefined) return applyToStack(deployment, given, options);
   if (revision === plan.Version && differs(source, plan.Present?.Source)) {

@@ -1,7 +1,7 @@
-import type { Client, StackSpecJson } from "@waggle/client";
+import { type Client, ClientError, isClientError, type StackSpecJson } from "@waggle/client";
 import { isNotFound, servicesOfStack } from "@waggle/client/internal";
-import type { Project } from "@waggle/compose";
-import { translateProject } from "@waggle/compose/stack";
+import { formatNotice, type Project } from "@waggle/compose";
+import { translateProject, type Translation } from "@waggle/compose/stack";
 import { applyToStack, type DeployResult } from "./apply.ts";
 import type { ShipOptions } from "./artifacts/shipment.ts";
 import { type Deployment, deploymentOf, readDeployed, repeatWhileDown } from "./deployment.ts";
@@ -36,9 +36,19 @@ export async function deployProject(
   try {
     await data.settle();
     return await applyToStack(deployment, request, { ...options, data, source });
+  } catch (error) {
+    throw withPlace(error, translated.translation);
   } finally {
     await data.close();
   }
+}
+
+/** Adds the file and line to a refusal of the managers. */
+function withPlace(error: unknown, { locateRefusal }: Translation): unknown {
+  if (!isClientError(error) || ![400, 409, 413].includes(error.status)) return error;
+  const located = locateRefusal(error.message);
+  if (located === undefined) return error;
+  return new ClientError(error.code, formatNotice(located), { status: error.status, cause: error });
 }
 
 /** @throws ComposeError with all that cannot be carried out. */

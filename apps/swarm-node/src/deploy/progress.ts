@@ -1,3 +1,4 @@
+import { dirname } from "node:path";
 import type { PinnedVolumeJson, StackServiceStatusJson } from "@waggle/client";
 import { formatNotice } from "@waggle/compose";
 import type { FolderVolume } from "@waggle/compose/stack";
@@ -86,11 +87,16 @@ function renderService({ Name, State, Message }: StackServiceStatusJson): string
   return renderLine(`  ${Name}`, State === "ready" ? State : useCliTerms(Message));
 }
 
-function renderChangedFolder({ name, shown, path }: FolderVolume, needsRoot: boolean): string {
-  const quoted = /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
+function renderChangedFolder(
+  { name, shown, path, file }: FolderVolume,
+  needsRoot: boolean,
+): string {
+  const [folder, content] = (file === undefined ? [path, "."] : [dirname(path), `./${file}`]).map(
+    (text) => (/^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`),
+  );
   return (
     `${shown} has changed, or did not fill the volume ${name} from this machine. Its files are not sent. To replace all data of the volume with them, run:\n` +
-    `  ${needsRoot ? "sudo " : ""}tar --numeric-owner -C ${quoted} -cf - . | swarm-node volume import ${name} --replace\n`
+    `  ${needsRoot ? "sudo " : ""}tar --numeric-owner -C ${folder} ${file === undefined ? "-cf" : "-chf"} - ${content} | swarm-node volume import ${name} --replace\n`
   );
 }
 

@@ -54,6 +54,8 @@ export type DeployRequestJson = Optional<{
    * first, and a request with a spec gets status 503 until that revision has ended.
    */
   Force: boolean;
+  /** Those `NewPaths` of the plan that the nodes create as empty folders. */
+  NewPaths: readonly string[];
 }>;
 
 /** Where the content of a revision comes from. The managers store it without a check against any repository. */
@@ -74,6 +76,8 @@ export interface StackPlanJson {
   readonly Warnings: readonly string[];
   /** Each place in which the stack keeps data. Absent from earlier releases. */
   readonly Data?: readonly StackDataJson[] | undefined;
+  /** Paths of the host that services of a Compose project mount, and at which no node has files. */
+  readonly NewPaths?: readonly string[] | undefined;
   /** The revision that must end before the request is accepted. */
   readonly WaitsFor?: number | undefined;
   /** The latest revision. Absent for a new stack, and from earlier releases. */

@@ -37,9 +37,7 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
       "invalid",
       `${sources.files.join(" and ")} is empty. A Compose file has \`services\`.`,
     );
-  const { version, ...written }: Written = projectShape.read(root, { path: "", reading });
-  if (version !== undefined)
-    reading.notice("`version` is obsolete and ignored. Remove it.", locate(root, ["version"]));
+  const { version: _, ...written }: Written = projectShape.read(root, { path: "", reading });
 
   // By default the empty profile is active, so `profiles: ["${OFF:-}"]` is a switch.
   const profiles =

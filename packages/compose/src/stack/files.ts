@@ -3,6 +3,7 @@ import { nodeFileSystem } from "../file-system.ts";
 import type { FileReference } from "../model/common.ts";
 import type { FileObject, Project } from "../model/project.ts";
 import { FILE_BYTES_END, FILE_NAME_LENGTH_MAX } from "./limits.ts";
+import type { Part } from "./refusals.ts";
 import type { Report } from "./report.ts";
 import { STACK_LABEL, validName } from "./text.ts";
 
@@ -24,6 +25,9 @@ export class Files {
     secret: new Map<string, FileSpecJson>(),
     config: new Map<string, FileSpecJson>(),
   };
+
+  /** All secrets and configs, each with the place of its first use. */
+  readonly parts: Part[] = [];
 
   constructor(project: Project, root: Report) {
     this.#project = project;
@@ -62,12 +66,14 @@ export class Files {
       );
     // Managers refuse empty content, but not a template whose result is empty.
     const isEmpty = content.length === 0;
-    this.#specs[kind].set(Name, {
+    const spec: FileSpecJson = {
       Name,
       Labels: { ...labels, [STACK_LABEL]: this.#project.model.name },
       Data: isEmpty ? btoa('{{""}}') : content.toString("base64"),
       Templating: isEmpty || driver !== undefined ? { Name: "golang" } : undefined,
-    });
+    };
+    this.#specs[kind].set(Name, spec);
+    this.parts.push({ kind, name: Name, spec, report });
     return Name;
   }
 

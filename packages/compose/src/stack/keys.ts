@@ -35,7 +35,7 @@ const LIMIT = done("a limit or reservation; `deploy.resources` wins");
 const ALIAS = done("a further name of the service");
 const READ = done("applied when the project is read");
 const TUNING = notice("tasks have only limits of processors, memory and processes");
-const LOCAL = notice("only Compose on your machine uses it");
+const LOCAL = done("ignored: only Compose on your machine uses it");
 const ENGINE = notice("the node's Engine decides");
 const ROUTE = notice("the swarm chooses a task's interfaces and routes");
 const WINDOWS = refused("remove it: only Windows has it", "default");
@@ -135,8 +135,10 @@ const PORT: Rows<Port> = {
 const BIND: Rows<BindOptions> = {
   propagation: SAME,
   recursive: SAME,
-  create_host_path: done("for relative paths; an absolute one must exist on the node"),
-  selinux: notice("label the path on the nodes, with chcon"),
+  create_host_path: done(
+    "as in Compose, [if no node has files there](../VOLUMES.md#missing-paths)",
+  ),
+  selinux: done("not needed for a relative path; label an absolute one on the nodes"),
 };
 
 const MOUNT: Rows<Mount> = {
@@ -252,7 +254,7 @@ const SERVICE: Rows<Service> = {
   userns_mode: ENGINE,
   uts: refused('write `hostname: "{{.Node.Hostname}}"`'),
   volumes: { ...done("see [Mounts](#mounts)"), keys: MOUNT },
-  volumes_from: refused("mount the same named volumes in both services"),
+  volumes_from: done("the `volumes` of that service; anonymous ones are refused"),
   working_dir: SAME,
 };
 

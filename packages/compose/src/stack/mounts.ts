@@ -11,13 +11,10 @@ import { builtFolder } from "./images.ts";
 import { projectMount } from "./project-paths.ts";
 import type { Report } from "./report.ts";
 import { literal, literals, STACK_LABEL } from "./text.ts";
+import { checkVolumesFrom } from "./volumes-from.ts";
 
 /** The files that a task sees. */
 export type Storage = Pick<ContainerSpecJson, "Mounts" | "Secrets" | "Configs" | "Bundle" | "Dir">;
-
-/** Paths that every node has. */
-const SYSTEM_PATH =
-  /^\/(?:$|(?:dev|proc|sys|run|var\/run|lib\/modules|etc\/(?:localtime|timezone))(?:\/|$))/;
 
 const DEPENDENCIES = /\/(?:node_modules|vendor|\.?venv|\.next|\.nuxt)\/?$/;
 
@@ -27,9 +24,10 @@ const RECURSION: Readonly<Record<string, MountJson["BindOptions"]>> = {
   readonly: { ReadOnlyForceRecursive: true },
 };
 
-/** Translates `volumes`, `tmpfs`, `shm_size`, `secrets`, `configs` and `working_dir`. */
+/** Translates `volumes`, `volumes_from`, `tmpfs`, `shm_size`, `secrets`, `configs` and `working_dir`. */
 export async function storageOf(context: Context): Promise<Storage> {
   const { service, report, files } = context;
+  checkVolumesFrom(context);
   const items: (MountJson | FileUse | undefined)[] = [];
   for (const [index, mount] of (service.volumes ?? []).entries())
     items.push(await mountOf(context, mount, report.at("volumes", index)));
@@ -149,8 +147,6 @@ function volumeOf(
     };
   }
   const { name, external: isExternal, driver, driver_opts: options } = volume;
-  const { device, o: flags = "" } = options ?? {};
-  if (device !== undefined && /\br?bind\b/.test(flags)) noticeNodePath(device, report);
   const own = {
     Labels: literals({ ...volume.labels, ...labels, [STACK_LABEL]: project.model.name }),
     DriverConfig:
@@ -169,13 +165,15 @@ function volumeOf(
   };
 }
 
-/** Unlike Compose, a node does not create a missing path: a task that moved would find its data gone. */
 function bindOf({ source = "", bind = {} }: Mount, report: Report): MountJson {
   if (!source.startsWith("/"))
     report.refuse(
       `${source} is not a path of a Linux node. Write a relative path, or one that starts with /`,
     );
-  else noticeNodePath(source, report);
+  if (bind.selinux !== undefined && !source.endsWith(".sock"))
+    report.notice(
+      `\`${bind.selinux}\` has no effect. On nodes with SELinux, label ${source} with chcon`,
+    );
   const options = {
     ...RECURSION[bind.recursive ?? ""],
     ...(bind.propagation !== undefined && { Propagation: bind.propagation }),
@@ -185,13 +183,6 @@ function bindOf({ source = "", bind = {} }: Mount, report: Report): MountJson {
     Source: literal(source),
     BindOptions: Object.keys(options).length === 0 ? undefined : options,
   };
-}
-
-function noticeNodePath(path: string, report: Report): void {
-  if (!SYSTEM_PATH.test(path))
-    report.notice(
-      `${path} is a path of the nodes, and must exist there. A task that can write to it stays on its node`,
-    );
 }
 
 /** Reads an item of `tmpfs`, such as `/run:size=10m,exec`. */

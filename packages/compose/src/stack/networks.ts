@@ -3,6 +3,7 @@ import type { ComposeModel, Network } from "../model/project.ts";
 import { NOT_FOR_PROCESSES } from "./check-keys.ts";
 import type { Context } from "./context.ts";
 import { NAME_LENGTH_MAX } from "./limits.ts";
+import type { Part } from "./refusals.ts";
 import type { Report } from "./report.ts";
 import { sortedEntries, STACK_LABEL, validName } from "./text.ts";
 
@@ -12,11 +13,18 @@ const OPTIONS = new Set(["encrypted", "com.docker.network.driver.mtu"]);
 const BUILT_IN = new Set(["host", "bridge", "none"]);
 
 /** The networks that the stack creates. Of several keys with one `name`, the last counts. */
-export function networksOf({ name, networks }: ComposeModel, root: Report): NetworkSpecJson[] {
-  const specs = sortedEntries(networks)
+export function networksOf(
+  { name, networks }: ComposeModel,
+  root: Report,
+): (Part & { readonly spec: NetworkSpecJson })[] {
+  const parts = sortedEntries(networks)
     .filter(([, network]) => network.external !== true)
-    .map(([key, network]) => networkOf(name, network, root.at("networks", key)));
-  return [...new Map(specs.map((spec) => [spec.Name, spec])).values()];
+    .map(([key, network]) => {
+      const report = root.at("networks", key);
+      const spec = networkOf(name, network, report);
+      return { kind: "network", name: spec.Name, spec, report } as const;
+    });
+  return [...new Map(parts.map((part) => [part.name, part])).values()];
 }
 
 function networkOf(stack: string, network: Network, report: Report): NetworkSpecJson {

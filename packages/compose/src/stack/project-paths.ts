@@ -34,8 +34,8 @@ export async function projectMount(
   }
   if (place.kind === "volume") return folderVolumeMount(context, mount, place, report);
   if (stats?.isDirectory() === true) return folderMount(context, mount, shown, report);
-  if ((folders.choiceOf(source) ?? "files") !== "files")
-    report.refuse(`${shown} is no folder, so it cannot be a volume. Mount the folder that has it`);
+  if (folders.choiceOf(source) === "empty")
+    report.refuse(`${shown} is no folder, so it cannot start empty. Write \`volume\``);
   if (stats?.isFile() === true)
     return fileMount(context, mount, { name: nameOfPath(project, source), shown, stats }, report);
   report.refuse(
@@ -80,17 +80,20 @@ async function folderMount(
     return undefined;
   }
   const volumes = folders.volumes
-    .filter(({ path }) => isInside(source, path))
+    .filter(({ path, file }) => file === undefined && isInside(source, path))
     .map(({ path }) => relative(source, path));
-  for (const { target: other = "" } of inner) {
-    const way = pathWithin(target, other) ?? "";
-    if (!volumes.includes(way) && (await statOf(join(source, way))) === undefined)
+  for (const other of inner) {
+    const way = pathWithin(target, other.target ?? "") ?? "";
+    if (volumes.includes(way) || (await statOf(join(source, way))) !== undefined) continue;
+    // The Engine cannot create a mount point in a read-only bundle.
+    if (await isFolderMount(context, other)) volumes.push(way);
+    else
       report.refuse(
-        `${shown} becomes read-only, so ${other} cannot be mounted inside of it. Create ${join(source, way)}`,
+        `${shown} becomes read-only, so ${other.target} cannot be mounted inside of it. Create ${join(source, way)}`,
       );
   }
   const isWorkingFolder = isProcess && pathWithin(target, service.working_dir ?? "") !== undefined;
-  if (!isWorkingFolder && folders.choiceOf(source) === undefined)
+  if (!isWorkingFolder && mount.read_only !== true && folders.explainsGuess(mount))
     report.notice(
       `${shown} is sent to the nodes, and is read-only there. If the service writes to it, write ${choiceText(shown, "volume")}`,
     );
@@ -99,20 +102,33 @@ async function folderMount(
   return { Type: "bundle", Source, Target: literal(target), ReadOnly: true };
 }
 
+/** A path of the nodes, or a subpath of a volume, may be a file. */
+async function isFolderMount({ folders }: Context, mount: Mount): Promise<boolean> {
+  if (mount.type !== "bind") return mount.volume?.subpath === undefined;
+  const use = folders.uses.find((each) => each.mount === mount);
+  if (use === undefined || folders.history.fileVolumeOf(use.path) !== undefined) return false;
+  return (await statOf(use.path))?.isDirectory() ?? true;
+}
+
 async function fileMount(
-  { files, service }: Context,
-  { source = "", target, read_only: isReadOnly }: Mount,
+  { files, folders, service }: Context,
+  mount: Mount,
   { name, shown, stats }: { name: string; shown: string; stats: Stats },
   report: Report,
 ): Promise<FileUse> {
+  const { source = "", target, read_only: isReadOnly } = mount;
   // Everybody who may list configs sees their content.
   const isPrivate = (stats.mode & 0o004) === 0;
   const kind = isPrivate || /^\.env\b|\.(?:env|key)$/.test(basename(source)) ? "secret" : "config";
   const [, UID = "0", GID = "0"] = /^(\d+)(?::(\d+))?$/.exec(service.user ?? "") ?? [];
-  if (isPrivate || isReadOnly !== true)
-    report.notice(
-      `${shown} becomes a ${kind}, which is read-only${isPrivate ? ` and belongs to user ${UID}` : ""}`,
-    );
+  if ((isPrivate || isReadOnly !== true) && folders.explainsGuess(mount)) {
+    const owner = isPrivate ? ` and belongs to user ${UID}` : "";
+    const advice =
+      isReadOnly === true
+        ? ""
+        : `. If the service writes to it, write ${choiceText(shown, "volume")}`;
+    report.notice(`${shown} becomes a ${kind}, which is read-only${owner}${advice}`);
+  }
   // Without the bits for writing, which depend on the umask of each machine.
   const file = { Name: target, UID, GID, Mode: stats.mode & 0o555 };
   return { kind, name: await files.add(kind, { name, file: source }, report), file };

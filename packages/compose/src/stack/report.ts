@@ -44,10 +44,15 @@ export class Report {
     throw new ComposeError("unsupported", lines.join("\n"), first.place);
   }
 
+  /** The text with the keys and the line of this part. */
+  describe(text: string): Notice {
+    const keys = this.path.filter((step) => typeof step === "string").join(".");
+    return { message: `${keys}: ${text}.`, place: this.#project.locate(this.path) };
+  }
+
   /** The ports of a range, and the steps before a service, would repeat a message. */
   #add(found: Map<string, Notice>, text: string): void {
-    const keys = this.path.filter((step) => typeof step === "string").join(".");
-    const notice = { message: `${keys}: ${text}.`, place: this.#project.locate(this.path) };
+    const notice = this.describe(text);
     found.set(formatNotice(notice), notice);
   }
 }

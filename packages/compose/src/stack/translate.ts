@@ -8,11 +8,13 @@ import { buildersOf } from "./images.ts";
 import { KEYS } from "./keys.ts";
 import { NAME_LENGTH_MAX } from "./limits.ts";
 import { linksOf, networksOf } from "./networks.ts";
+import { locateRefusal, type Part } from "./refusals.ts";
 import { Report } from "./report.ts";
 import { serviceOf } from "./service.ts";
 import { Sources } from "./sources.ts";
 import { serviceName, sortedEntries, validName } from "./text.ts";
 import type { Deployed, Translation } from "./translation.ts";
+import { withInheritedMounts } from "./volumes-from.ts";
 
 /**
  * Translates a project to a stack, with the names and labels of `docker stack deploy`. It reads the files of secrets, configs and
@@ -20,10 +22,8 @@ import type { Deployed, Translation } from "./translation.ts";
  * @param deployed - What the swarm has of the stack. Without it, a folder that is a volume there may become files.
  * @throws ComposeError `unsupported`, with a line for each key that a stack cannot carry out.
  */
-export async function translateProject(
-  project: Project,
-  deployed?: Deployed,
-): Promise<Translation> {
+export async function translateProject(given: Project, deployed?: Deployed): Promise<Translation> {
+  const project = withInheritedMounts(given);
   const { model } = project;
   const root = new Report(project);
   checkKeys(model, KEYS, root);
@@ -47,37 +47,31 @@ export async function translateProject(
     links: linksOf(model),
     publishers: new Map(),
   };
-  const services: StackServiceJson[] = [];
+  const services: (Part & { readonly spec: StackServiceJson })[] = [];
   for (const [key, service] of sortedEntries(model.services)) {
     const name = serviceName(model.name, key);
     const report = root.at("services", key);
-    if (name !== `${model.name}_${key}`)
+    if (name !== `${model.name}_${key}` && !folders.history.hasService(name))
       report.notice(`the service is called ${name}. Others still reach it as ${key}`);
-    services.push(
-      await serviceOf({
-        ...stack,
-        key,
-        name,
-        service,
-        isProcess: service.image === "process",
-        report,
-      }),
-    );
+    const isProcess = service.image === "process";
+    const spec = await serviceOf({ ...stack, key, name, service, isProcess, report });
+    services.push({ kind: "service", name, spec, report });
   }
-  const Networks = networksOf(model, root);
+  const networks = networksOf(model, root);
   return {
     notices: root.close(),
     sources: sources.all,
     volumes: folders.volumes,
     leftVolumes: folders.leftVolumes,
+    locateRefusal: (message) => locateRefusal([...services, ...networks, ...files.parts], message),
     toSpec: (references) => ({
       Name: model.name,
-      Services: services.map(({ Spec, DependsOn, PreStart }) => ({
+      Services: services.map(({ spec: { Spec, DependsOn, PreStart } }) => ({
         Spec: { ...Spec, TaskTemplate: sources.complete(Spec.TaskTemplate, references) },
         DependsOn,
         PreStart: PreStart?.map((task) => sources.complete(task, references)),
       })),
-      Networks,
+      Networks: networks.map(({ spec }) => spec),
       Secrets: files.all("secret"),
       Configs: files.all("config"),
     }),

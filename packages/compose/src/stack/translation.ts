@@ -26,7 +26,7 @@ export type Source =
       /** Absent for the `build` of a process. A mounted folder is sent whole, whatever its `.dockerignore` says. */
       readonly mounted?:
         | {
-            /** Relative paths of folders in it that are volumes. They are sent as empty folders. */
+            /** Relative paths of folders in it that are volumes or missing mount points. They are sent as empty folders. */
             readonly volumes: readonly string[];
             /** Whether files that others may not read keep their owner and mode. */
             readonly keepsOwners: boolean;
@@ -48,6 +48,8 @@ export interface FolderVolume {
   readonly name: string;
   /** Absolute. The folder may not exist. */
   readonly path: string;
+  /** Present if the path is a single file: its name, which is the only one in the volume. */
+  readonly file?: string | undefined;
   /** Such as `./data`. */
   readonly shown: string;
   /** Whether the swarm does not know the volume yet. */
@@ -66,6 +68,8 @@ export interface Translation {
   readonly volumes: readonly FolderVolume[];
   /** The paths that services have in a volume now, and get as files. The volume keeps its data. */
   readonly leftVolumes: readonly Pick<FolderVolume, "shown" | "name">[];
+  /** Finds the line that a refusal of the managers is about, such as one for size. `undefined` if it names no part of the project. */
+  readonly locateRefusal: (message: string) => Notice | undefined;
   /**
    * Completes the stack.
    * @param references - For each source: the name of its image, or the digest of a folder's bundle.

@@ -39,7 +39,9 @@ test("a volume stays one when its folder gets files, also without its service or
   for (const deployed of [after(first), { services, volumes: [] }, { services: [], volumes }]) {
     const next = await translate(CONFIG, SETTINGS, deployed);
     expect(next.volumes).toMatchObject([{ name: first.volumes[0]!.name, isNew: false }]);
-    expect(next.notices).toEqual([expect.stringContaining("./config stays the volume")]);
+    expect(next.notices).toEqual(
+      deployed.services.length > 0 ? [] : [expect.stringContaining("./config stays the volume")],
+    );
   }
   expect((await translate(CONFIG, SETTINGS, after(first))).stack).toEqual(first.stack);
   const reader = await translate(project({ backup: ["./config:/a:ro"] }), SETTINGS, after(first));
@@ -81,7 +83,7 @@ test("x-folders overrules the guess and the past, and a volume that is left is n
 test.each([
   [{ "./a": "bundle" }, "must be files, volume or empty"],
   [["./a"], "must be a mapping"],
-  [{ "./file": "volume" }, "./file is no folder"],
+  [{ "./file": "empty" }, "./file is no folder"],
   [{ "./a": "files" }, "./a does not exist"],
   [{ "./a/b": "empty" }, "it is a part of the volume of ./a"],
 ])("x-folders: %j is refused", async (choices, message) => {
@@ -148,4 +150,71 @@ test("two volumes that an earlier release made of nested folders are both kept, 
   expect(next.container("site").Mounts).toEqual(inner.container("site").Mounts);
   expect(next.container("backup").Mounts).toEqual(outer.container("backup").Mounts);
   expect(next.notices).toContainEqual(expect.stringContaining("and both are kept"));
+});
+
+test("only the deployment that makes a guess has its notice, once for each path", async () => {
+  const text = project({
+    web: ["./site:/a", "./a.conf:/b", "./data:/c", "./data/in:/d"],
+    worker: ["./site:/a", "./a.conf:/b", "./data:/c"],
+  });
+  const files = { "site/a": "", "a.conf": "a" };
+  const first = await translate(text, files);
+  expect(first.notices).toHaveLength(4);
+  expect((await translate(text, files, after(first))).notices).toEqual([]);
+});
+
+const DATABASE = project({ web: ["./a.db:/a.db"], backup: [".:/source:ro"] });
+
+test("a file with data gets a volume, which stays where the file is missing", async () => {
+  const first = await translate(DATABASE, { "a.db": "rows" });
+  expect(first.volumes).toMatchObject([{ shown: "./a.db", file: "a.db", isFilled: true }]);
+  expect(mountsOf(first, "web")).toEqual(["/a.db ./a.db + a.db"]);
+  expect(mountsOf(first, "backup")).toEqual(["/source files", "/source/a.db ./a.db + a.db ro"]);
+  const next = await translate(DATABASE, {}, after(first));
+  expect(next.container("web")).toEqual(first.container("web"));
+  expect(next.volumes).toMatchObject([{ isNew: false }]);
+});
+
+test("a file does not get the volume that its path had as a missing folder", async () => {
+  const first = await translate(DATABASE);
+  const next = await translate(DATABASE, { "a.db": "rows" }, after(first));
+  expect(next.volumes).toMatchObject([{ file: "a.db", isNew: true }]);
+});
+
+test("x-folders changes a file from a config to a volume, and back", async () => {
+  const choosing = (choice?: string) =>
+    project({ web: ["./a.json:/a"] }, { "x-folders": { "./a.json": choice } });
+  const files = { "a.json": "{}" };
+  const config = await translate(choosing(), files);
+  const volume = await translate(choosing("volume"), files, after(config));
+  expect(mountsOf(volume, "web")).toEqual(["/a ./a.json + a.json"]);
+  const back = await translate(choosing("files"), files, after(volume));
+  expect(back.container("web")).toEqual(config.container("web"));
+  expect(back.leftVolumes).toEqual([{ shown: "./a.json", name: volume.volumes[0]!.name }]);
+});
+
+test("volumes_from gives the mounts of other services, unless the service has its own there", async () => {
+  const text = project({
+    app: ["./data:/data", "./site:/site:ro", "./logs:/logs"],
+    cron: { volumes_from: ["app"], volumes: ["./cache:/logs"] },
+    backup: { volumes_from: ["app", "cron:ro"] },
+  });
+  const result = await translate(text, { "site/a": "" });
+  expect(mountsOf(result, "cron")).toEqual(["/logs ./cache", "/data ./data", "/site files"]);
+  expect(mountsOf(result, "backup")).toEqual([
+    "/logs ./cache ro",
+    "/data ./data ro",
+    "/site files",
+  ]);
+  expect(result.notices).toContainEqual(
+    expect.stringContaining("shares only the `volumes` of app"),
+  );
+});
+
+test.each([
+  ["app", "cannot share the anonymous volume /data of app. Give it a name"],
+  ["container:a", "cannot name a container"],
+])("volumes_from: %s is refused", async (source, message) => {
+  const text = project({ app: ["/data"], container: { volumes_from: [source] } });
+  await expect(translate(text)).rejects.toThrow(message);
 });

@@ -28,7 +28,7 @@ test("a file becomes a config with its mode, and a private one a secret", async 
     ],
   });
   expect(notices).toEqual([
-    "2: services.web.volumes: ./empty becomes a config, which is read-only.",
+    "2: services.web.volumes: ./empty becomes a config, which is read-only. If the service writes to it, write `x-folders: { ./empty: volume }`.",
     "2: services.web.volumes: ./key becomes a secret, which is read-only and belongs to user 5.",
   ]);
 });
@@ -36,7 +36,6 @@ test("a file becomes a config with its mode, and a private one a secret", async 
 test.each([
   ["./site:/html", { "site/index.html": "" }, "bundle"],
   ["../other:/html", { "../other/index.html": "" }, "bundle"],
-  ["./data:/data:ro", { "data/a": "" }, "bundle"],
   ["./db:/docker-entrypoint-initdb.d", { "db/a.sql": "" }, "bundle"],
   [".:/data", {}, "bundle"],
   ["./dashboards:/var/lib/grafana/dashboards", { "dashboards/a": "" }, "bundle"],
@@ -47,8 +46,8 @@ test.each([
   ["./empty:/a", { "empty/.gitkeep": "" }, "volume"],
   ["./pgdata:/a", { "pgdata/a": "" }, "volume"],
   ["./mysql:/var/lib/mysql", { "mysql/a": "" }, "volume"],
-  ["${HERE}/site:/html", { "site/index.html": "" }, "bind"],
-  ["~/site:/html", {}, "bind"],
+  ["./app.sqlite3:/a", { "app.sqlite3": "" }, "volume"],
+  ["./acme.json:/a", { "acme.json": "" }, "volume"],
 ])("%s with %j becomes a %s, with a notice", async (mount, folder, Type) => {
   const { container, service, notices } = await translate(mounting(mount), folder);
   expect(container("web").Mounts).toMatchObject([{ Type }]);
@@ -56,6 +55,17 @@ test.each([
     Type === "volume" ? "true" : undefined,
   );
   expect(notices).toHaveLength(1);
+});
+
+test.each([
+  ["./data:/data:ro,z", { "data/a": "" }, "bundle"],
+  ["${HERE}/site:/html", { "site/index.html": "" }, "bind"],
+  ["~/site:/html", {}, "bind"],
+])("%s with %j becomes a %s, without a notice", async (mount, folder, Type) => {
+  const { container, service, notices } = await translate(mounting(mount), folder);
+  expect(container("web").Mounts).toMatchObject([{ Type }]);
+  expect(service("web").Labels).not.toHaveProperty(["waggle.pin-volumes"]);
+  expect(notices).toEqual([]);
 });
 
 test("a folder of data is one volume for all services, on every machine, and with any content", async () => {
@@ -79,6 +89,16 @@ test("paths are relative also in files that are included or extended", async () 
     ]);
 });
 
+test("a folder of files gets the mount points that it lacks", async () => {
+  const { sources } = await translate(
+    mounting("./site:/html", "./data:/html/data", "/html/var/cache", "/html/has"),
+    { "site/has/a": "" },
+  );
+  expect(sources).toContainEqual(
+    expect.objectContaining({ mounted: { volumes: ["data", "var/cache"], keepsOwners: true } }),
+  );
+});
+
 test("a mount for a development server is left out, with the volume that would keep old dependencies", async () => {
   const { container, notices } = await translate(
     web('build: ., volumes: [".:/app", /app/node_modules, /app/uploads]'),
@@ -95,7 +115,7 @@ test.each([
   ],
   [
     mounting("./site:/html", "./data:/html/data"),
-    { "site/a": "" },
+    { "site/a": "", data: "" },
     "cannot be mounted inside of it. Create DIR/site/data",
   ],
   [

@@ -14,7 +14,7 @@ import {
 /** Files by their path: content, or content and mode. A path that ends with `/` is a folder. */
 type Folder = Readonly<Record<string, string | readonly [string, number]>>;
 
-export interface Translated extends Pick<Translation, "volumes" | "leftVolumes"> {
+export interface Translated extends Pick<Translation, "volumes" | "leftVolumes" | "locateRefusal"> {
   readonly stack: StackSpecJson;
   /** Such as `3: services.web.pid: …`. */
   readonly notices: readonly string[];
@@ -43,7 +43,7 @@ export async function translate(
   const short = (message: string): string =>
     message.replaceAll(`${directory}/compose.yaml:`, "").replaceAll(directory, "DIR");
   const project = await loadProject({ directory, env: { HOME: "/home/me", HERE: directory } });
-  const { notices, sources, toSpec, volumes, leftVolumes } = await translateProject(
+  const { notices, sources, toSpec, volumes, leftVolumes, locateRefusal } = await translateProject(
     project,
     deployed,
   ).catch((error: unknown) => {
@@ -59,6 +59,7 @@ export async function translate(
     sources,
     volumes,
     leftVolumes,
+    locateRefusal,
     service,
     container: (key) => service(key).TaskTemplate.ContainerSpec,
   };

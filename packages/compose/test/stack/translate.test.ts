@@ -264,11 +264,10 @@ test.each([
   ["build: { secrets: [{ source: s, mode: 0400 }] }", "build.secrets.mode: has no effect"],
   ['network_mode: "${UNSET}"', "network_mode: is empty, so the service is in no network"],
   ['environment: ["${UNSET}"]', "environment: an item without a name is left out"],
-  ['volumes: ["bound:/a"]', "volumes: DIR/data is a path of the nodes, and must exist there"],
+  ['volumes: ["/srv/a:/a:Z"]', "volumes: `Z` has no effect. On nodes with SELinux, label /srv/a"],
   ["image: process, command: a, expose: [80, 53/udp]", "expose: 53/udp has no effect"],
 ])("%s gets a notice", async (keys, text) => {
-  const rest = `secrets: { s: { file: s } }
-volumes: { bound: { driver: local, driver_opts: { type: none, o: bind, device: ./data } } }`;
+  const rest = "secrets: { s: { file: s } }";
   const { notices } = await translate(web(keys, rest));
   expect(notices).toEqual([expect.stringContaining(`2: services.web.${text}`)]);
 });
@@ -324,7 +323,7 @@ secrets:
     place: { line: 4 },
     message: [
       "4: services.web.ports: db publishes 80/tcp already. Choose another port.",
-      "5: services.web.volumes_from: not supported. Instead, mount the same named volumes in both services.",
+      "5: services.web.volumes_from: cannot share the volumes of an image. Mount named volumes in db.",
       "10: services.db.ports.host_ip: not supported for `image: process`. Remove it, or use a container image.",
       "11: services.db.tty: not supported for `image: process`. Remove it, or use a container image.",
       "12: services.db.networks.default.ipv4_address: not supported. Instead, remove it, and use the service's name: each task gets a new address.",

@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { realpath } from "node:fs/promises";
+import { dirname } from "node:path";
 import { Readable } from "node:stream";
 import { type Client, isClientError } from "@waggle/client";
 import type { FolderVolume } from "@waggle/compose/stack";
@@ -71,16 +72,14 @@ export class FolderReader {
     engine.close();
   }
 
-  async #pack(
-    { path, shown }: FolderVolume,
-    { closed }: Survey,
-  ): Promise<AsyncIterable<Uint8Array>> {
-    if (closed === undefined) return packWithTar(path, this.#deployment);
+  async #pack(folder: FolderVolume, { closed }: Survey): Promise<AsyncIterable<Uint8Array>> {
+    const { shown } = folder;
+    if (closed === undefined) return packWithTar(folder, this.#deployment);
     const engine = await this.#localEngine();
     if (engine !== undefined) {
       const message = "reading through the Docker Engine of this machine";
       this.#deployment.emit({ type: "notice", subject: shown, message });
-      const id = await createHolder(engine, path);
+      const id = await createHolder(engine, folder);
       this.#holders.push(id);
       return packHolder(
         engine,
@@ -116,7 +115,7 @@ export class FolderReader {
 
 /** Packs a folder with this machine's tar. Throws after the last part if the archive is not complete, or a file changed meanwhile. */
 async function* packWithTar(
-  folder: string,
+  { path, file }: FolderVolume,
   { env, signal }: Deployment,
 ): AsyncGenerator<Uint8Array> {
   // A user's TAR_OPTIONS could leave out files.
@@ -124,7 +123,9 @@ async function* packWithTar(
   const version = (await askProgram(["tar", "--version"], own)) ?? "";
   const isBsd = version.includes("bsdtar");
   const options = version.includes("GNU") ? GNU_OPTIONS : isBsd ? BSD_OPTIONS : [];
-  const child = spawn("tar", ["-c", "-f", "-", "--numeric-owner", ...options, "-C", folder, "."], {
+  // The mounted file may be a link.
+  const content = file === undefined ? ["-C", path, "."] : ["-h", "-C", dirname(path), `./${file}`];
+  const child = spawn("tar", ["-c", "-f", "-", "--numeric-owner", ...options, ...content], {
     env: own,
     signal,
     stdio: ["ignore", "pipe", "pipe"],
@@ -171,8 +172,8 @@ async function writersOf(engine: Client, folder: string, project: string): Promi
 }
 
 /** Creates a container that only mounts the folder, and is never started. Resolves to its id. */
-async function createHolder(engine: Client, folder: string): Promise<string> {
-  const Mounts = [{ Type: "bind", Source: folder, Target: "/folder", ReadOnly: true }];
+async function createHolder(engine: Client, { path, file = "" }: FolderVolume): Promise<string> {
+  const Mounts = [{ Type: "bind", Source: path, Target: `/folder/${file}`, ReadOnly: true }];
   const body = { Image: EMPTY_IMAGE, Cmd: ["none"], HostConfig: { NetworkMode: "none", Mounts } };
   const create = () => engine.request("POST", "/containers/create", { body });
   const { Id } = (await create().catch(async (error: unknown) => {

@@ -7,6 +7,7 @@ import { aborted, DeployError } from "../errors.ts";
 import type { FolderPlan, VolumeFill } from "../events.ts";
 import { awaitImport, fillVolume } from "./fill.ts";
 import { FolderReader } from "./folder-reader.ts";
+import { chooseNewPaths } from "./new-paths.ts";
 import { LocalChanges, type Survey, surveyFolder } from "./survey.ts";
 
 /** A Compose project that the swarm can run. */
@@ -17,6 +18,8 @@ export interface TranslatedProject extends Project {
 /** The folders' part of a plan. */
 export interface PreparedFolders {
   readonly folders: FolderPlan;
+  /** The paths of the host that the nodes create. */
+  readonly newPaths?: readonly string[] | undefined;
   /** Fills the volumes. Call it when the user has agreed, and before the submission. */
   readonly carryOut: () => Promise<void>;
 }
@@ -50,7 +53,8 @@ export class ProjectData {
   }
 
   /** Changes nothing. @throws DeployError if a folder's files would be left behind. */
-  async plan({ Data: data }: StackPlanJson): Promise<PreparedFolders> {
+  async plan(plan: StackPlanJson): Promise<PreparedFolders> {
+    const { Data: data } = plan;
     await this.#requireSameVolumes();
     const { volumes, leftVolumes } = this.#project.translation;
     const changes = new LocalChanges(this.#deployment);
@@ -65,6 +69,7 @@ export class ProjectData {
     await changes.report(kept);
     return {
       folders: { fills: planned.map(({ fill }) => fill), leftVolumes },
+      newPaths: await chooseNewPaths(this.#deployment, this.#project, plan),
       carryOut: async () => {
         for (const { fill, survey } of planned)
           await fillVolume(this.#deployment, fill, this.#reader.read(fill.folder, survey));

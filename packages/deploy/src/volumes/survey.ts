@@ -19,14 +19,14 @@ export interface Survey {
   readonly fingerprint: string;
 }
 
-/** Looks at the entries of a folder, the upper levels first. `undefined` if it does not exist. */
+/** Looks at the entries of a folder, the upper levels first, or at a single file. `undefined` if it does not exist. */
 export async function surveyFolder(
   folder: string,
   signal: AbortSignal,
   entriesMax: number,
 ): Promise<Survey | undefined> {
   const hash = createHash("sha256");
-  let [bytes, count, hasFiles] = [0, 0, false];
+  let [bytes, count] = [0, 0];
   let closed: string | undefined;
   // Names are bytes, which need not be valid text.
   const folders: Buffer[] = [];
@@ -43,8 +43,10 @@ export async function surveyFolder(
     await attempt(path, access(path, constants.R_OK));
   };
   const root = Buffer.from(folder);
-  await add(root, await attempt(root, stat(root)));
-  if (folders.length === 0 && closed === undefined) return undefined;
+  const top = await attempt(root, stat(root));
+  await add(root, top);
+  if (top === undefined && closed === undefined) return undefined;
+  let hasFiles = top?.isDirectory() === false;
   for (const parent of folders) {
     const names = (await attempt(parent, readdir(parent, { encoding: "buffer" }))) ?? [];
     for (const name of names) {

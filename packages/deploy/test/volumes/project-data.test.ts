@@ -86,6 +86,18 @@ test("a new volume gets the folder with its root and links, only when the plan i
   expect(imports[0]!.options).not.toHaveProperty("replace");
 });
 
+test("the volume of a file gets only that file, also through a link", async () => {
+  const { data, imports, plan } = await setup({
+    "compose.yaml": COMPOSE.replace("./data", "./data/a.db"),
+    "data/rows": "old",
+  });
+  await symlink("rows", join(data, "a.db"));
+  const { folders, carryOut } = await plan();
+  expect(folders.fills).toMatchObject([{ folder: { shown: "./data/a.db" }, bytes: 3 }]);
+  await carryOut();
+  expect(imports).toMatchObject([{ entries: ["file"] }]);
+});
+
 test.each([
   ["has data", { StartsEmpty: false }, undefined],
   ["has a copy on another node", { OtherNodes: ["host2"] }, undefined],

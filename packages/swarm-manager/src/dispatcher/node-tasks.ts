@@ -1,6 +1,7 @@
 import type { Service, Task, View } from "@waggle/swarm-state";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { isLive, wasAssigned } from "../planner/task-facts.ts";
+import { newPathsOf } from "../rules/new-paths.ts";
 import { ASSIGNMENTS_PER_MESSAGE_MAX } from "./limits.ts";
 
 /**
@@ -96,7 +97,9 @@ export function hasManyReplicas({ spec: { mode } }: Service): boolean {
 
 function asAssigned(view: View, stored: Task): Task {
   const service = view.get("service", stored.serviceId);
-  const task = service && hasManyReplicas(service) ? { ...stored, isOneOfMany: true } : stored;
+  const newPaths = newPathsOf(view, stored);
+  let task = service && hasManyReplicas(service) ? { ...stored, isOneOfMany: true } : stored;
+  if (newPaths !== undefined) task = { ...task, newPaths };
   // The agent of a node that returns must not stop a task before the leader has decided whether it stays.
   return task.mayStay === true ? { ...task, desiredState: "running" } : task;
 }

@@ -46,6 +46,8 @@ export interface Deployment {
   readonly timeoutMs: number;
   /** It waits for no job of an earlier deployment. */
   readonly isForced?: boolean | undefined;
+  /** Paths of the host at which no node had files. The nodes of the first tasks create them. */
+  readonly newPaths?: readonly string[] | undefined;
   readonly failure?: DeploymentFailure | undefined;
 }
 
@@ -111,6 +113,7 @@ export const deploymentSchema: Schema<Deployment> = record<Deployment>({
   onFailure: oneOf(["rollback", "stop"]),
   timeoutMs: amount,
   isForced: optional(flag, { since: 10 }),
+  newPaths: optional(list(longText, LIST_ITEMS_MAX), { since: 11 }),
   failure,
 });
 

@@ -160,6 +160,8 @@ export interface Task extends ObjectMeta {
   readonly keptVolumes?: readonly KeptVolume[] | undefined;
   /** Only in assignments, never in the state: the service has more than one replica. */
   readonly isOneOfMany?: boolean | undefined;
+  /** Only in assignments: the sources of bind mounts that the node creates as folders if they are missing. */
+  readonly newPaths?: readonly string[] | undefined;
 }
 
 /**
@@ -251,6 +253,7 @@ export const taskSchema: Schema<Task> = record<Task>({
   requiredVolumes: optional(list(shortText, LIST_ITEMS_MAX), { since: 8 }),
   keptVolumes: optional(keptVolumes, { since: 10 }),
   isOneOfMany: optional(flag),
+  newPaths: optional(list(longText, LIST_ITEMS_MAX)),
 });
 
 const annotationsBySpec = new WeakMap<Annotations, Annotations>();

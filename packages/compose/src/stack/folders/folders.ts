@@ -8,7 +8,16 @@ import type { Report } from "../report.ts";
 import type { Deployed, FolderVolume } from "../translation.ts";
 import { choicesOf, type FolderChoice } from "./choices.ts";
 import { History } from "./history.ts";
-import { isInside, nameOfPath, pathWithin, shownPath, statOf, type Use, usesOf } from "./paths.ts";
+import {
+  isInside,
+  nameOfFileVolume,
+  nameOfPath,
+  pathWithin,
+  shownPath,
+  statOf,
+  type Use,
+  usesOf,
+} from "./paths.ts";
 
 // Guesses whether a folder holds data, if neither `x-folders` nor an earlier deployment decides it. A wrong guess drops no file, and has a notice.
 
@@ -18,6 +27,9 @@ const DATA_NAME =
 /** People edit the files of such a folder. Its owner and the target of its mount do not matter. */
 const CODE_NAME =
   /\b(?:src|site|static|public|dist|templates|scripts|migrations|dashboards|provisioning|conf\.d)$/i;
+
+/** Databases, logs, and the certificates of Traefik. */
+const DATA_FILE_NAME = /(?:\.(?:db|sqlite3?|log)|^acme\.json)$/i;
 
 /** Whether the application evidently writes to this mount. `owner` owns the project. */
 async function isData(
@@ -74,15 +86,22 @@ export class Folders {
     return folders;
   }
 
-  /** The folders that have a volume of their own, outer ones first. */
+  /** The folders and files that have a volume of their own, outer ones first. */
   get volumes(): FolderVolume[] {
-    return [...this.#places.values()].flatMap((place) =>
-      place.kind === "volume" && place.subpath === "" ? place.volume : [],
+    return [...this.#places].flatMap(([path, place]) =>
+      place.kind === "volume" && place.volume.path === path ? place.volume : [],
     );
   }
 
   placeOf(path: string): Place {
     return this.#places.get(path) ?? { kind: "files", reason: "guessed" };
+  }
+
+  /** Whether the notice about a guess stands at this mount: the first one of its path that can write, or else the first. */
+  explainsGuess(mount: Mount): boolean {
+    const all = this.uses.filter(({ path }) => path === mount.source).map((use) => use.mount);
+    const first = all.find(({ read_only: isReadOnly }) => isReadOnly !== true) ?? all[0];
+    return mount === first && this.placeOf(mount.source ?? "").reason === "guessed";
   }
 
   choiceOf(path: string): FolderChoice | undefined {
@@ -99,6 +118,8 @@ export class Folders {
 
   /** The volume in which a service has the path mounted. */
   #mountedVolumeOf(path: string, folder = path): string | undefined {
+    const own = folder === path ? this.history.fileVolumeOf(path) : undefined;
+    if (own !== undefined && this.history.mountsOf(own).length > 0) return own;
     const name = this.history.volumeOf(folder);
     const mounts = name === undefined ? [] : this.history.mountsOf(name);
     if (mounts.some(({ VolumeOptions: at }) => (at?.Subpath ?? "") === relative(folder, path)))
@@ -116,12 +137,19 @@ export class Folders {
     const reason = choice === undefined ? "guessed" : "chosen";
     const stats = await statOf(path);
     const isFolder = stats?.isDirectory() ?? true;
+    if (stats?.isDirectory() !== true && this.history.fileVolumeOf(path) !== undefined)
+      return { ...this.#fileVolume(path), reason: choice ? "chosen" : "earlier" };
     const earlier = isFolder ? this.history.volumeOf(path) : undefined;
     if (earlier !== undefined)
       return { ...this.#ownVolume(path, earlier), reason: choice ? "chosen" : "earlier" };
     const outer = this.#places.get(dirname(path));
     if (outer?.kind === "volume") return { ...outer, subpath: relative(outer.volume.path, path) };
     if (uses.length === 0) return undefined;
+    if (stats?.isFile() === true) {
+      const isVolume =
+        choice === undefined ? uses.some((use) => this.#writesData(use)) : choice === "volume";
+      return isVolume ? { ...this.#fileVolume(path), reason } : { kind: "files", reason };
+    }
     const owner = (await statOf(this.#project.directory))?.uid;
     // Whatever its name, the project itself is code.
     const isProject = pathWithin(path, this.#project.directory) !== undefined;
@@ -132,6 +160,24 @@ export class Folders {
     if (!isFolder || (choice === undefined && !holdsData)) return { kind: "files", reason };
     const isAround = all.some((each) => isInside(path, each) && this.history.volumeOf(each));
     return { ...this.#ownVolume(path, nameOfPath(this.#project, path, isAround)), reason };
+  }
+
+  /** Processes have no volumes, and those of global services cannot be filled. */
+  #writesData({ key, path, mount }: Use): boolean {
+    const { image, deploy } = this.#project.model.services[key] ?? {};
+    if (image === "process" || deploy?.mode?.startsWith("global") === true) return false;
+    return mount.read_only !== true && DATA_FILE_NAME.test(basename(path));
+  }
+
+  #fileVolume(path: string) {
+    const file = basename(path);
+    const { volume } = this.#ownVolume(path, nameOfFileVolume(this.#project, path));
+    const isNew = this.history.fileVolumeOf(path) === undefined;
+    return {
+      kind: "volume",
+      volume: { ...volume, file, isNew, isFilled: true },
+      subpath: file,
+    } as const;
   }
 
   #ownVolume(path: string, name: string) {

@@ -4,7 +4,7 @@ import type { MountJson, ServiceSpecJson } from "@waggle/client";
 import type { Project } from "../../model/project.ts";
 import { literal } from "../text.ts";
 import type { Deployed } from "../translation.ts";
-import { nameOfPath, pathWithin, shownPath, type Use } from "./paths.ts";
+import { nameOfFileVolume, nameOfPath, pathWithin, shownPath, type Use } from "./paths.ts";
 
 /** On a service: the folders that it gets as files, as a JSON list. The digest of a bundle does not name its folder. */
 export const FOLDERS_LABEL = "waggle.folders";
@@ -26,6 +26,17 @@ export class History {
       names.find((name) => this.mountsOf(name).length > 0) ??
       names.find((name) => this.#deployed.volumes.some(({ Name }) => Name === name))
     );
+  }
+
+  /** The volume that has only this file, if the swarm has it. */
+  fileVolumeOf(path: string): string | undefined {
+    const name = nameOfFileVolume(this.#project, path);
+    const isKnown = this.#deployed.volumes.some(({ Name }) => Name === name);
+    return isKnown || this.mountsOf(name).length > 0 ? name : undefined;
+  }
+
+  hasService(name: string): boolean {
+    return this.#specOf(name) !== undefined;
   }
 
   /** The id of the node that a volume is pinned to. */

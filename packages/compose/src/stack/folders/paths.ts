@@ -50,6 +50,12 @@ export function nameOfPath(project: Project, path: string, isAround = false): st
   return distinctName(`${project.model.name}_${way}${isAround ? "/" : ""}`, FILE_NAME_LENGTH_MAX);
 }
 
+/** The name of the volume that has only this file. It differs from the volume of a folder that once had the same path. */
+export function nameOfFileVolume(project: Project, path: string): string {
+  const way = relative(project.directory, path).replaceAll(sep, "/");
+  return distinctName(`${project.model.name}_${way}//file`, FILE_NAME_LENGTH_MAX);
+}
+
 /** The path from a folder to something in it, which is empty for the folder itself. */
 export function pathWithin(folder: string, path: string): string | undefined {
   if (!path.startsWith("/")) return undefined;

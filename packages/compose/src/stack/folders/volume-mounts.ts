@@ -17,11 +17,12 @@ const CREATE_SUBPATH_LABEL = "waggle.create-subpath";
 /** Translates the mount of a path whose place is a volume. */
 export async function folderVolumeMount(
   context: Context,
-  { source = "", target = "", read_only: ReadOnly }: Mount,
+  mount: Mount,
   { volume, subpath, reason }: Place & { kind: "volume" },
   report: Report,
 ): Promise<MountJson> {
   const { project, folders, isProcess } = context;
+  const { source = "", target = "", read_only: ReadOnly } = mount;
   const shown = shownPath(project, source);
   const stats = await statOf(source);
   const instead = `To send its files with each deployment instead, write ${choiceText(shown, "files")}`;
@@ -29,20 +30,23 @@ export async function folderVolumeMount(
     report.refuse(
       `${shown} holds data, and a process cannot have a volume. Mount an absolute path of the node, or use a container image. ${instead}`,
     );
-  if (subpath !== "") {
+  const mounted = folders.history.mountsOf(volume.name, context.name);
+  const isWhole = volume.path === source;
+  if (!isWhole) {
     if (folders.choiceOf(source) === "empty")
       report.refuse(`${shown} cannot start empty: it is a part of the volume of ${volume.shown}`);
-    report.notice(
-      `${shown} lies in ${volume.shown}, so it is a part of the volume ${volume.name}. ${instead}`,
-    );
-  } else if (reason === "earlier")
+    if (!mounted.some(({ VolumeOptions: at }) => at?.Subpath === subpath))
+      report.notice(
+        `${shown} lies in ${volume.shown}, so it is a part of the volume ${volume.name}. ${instead}`,
+      );
+  } else if (reason === "earlier" && mounted.length === 0)
     report.notice(`${shown} stays the volume ${volume.name}. ${instead}`);
-  else if (reason === "guessed")
+  else if (folders.explainsGuess(mount))
     report.notice(
       `${shown} ${stats === undefined ? "does not exist" : "seems to be written to"}, so it becomes the volume ${volume.name}. ${instead}`,
     );
   const common = { Target: literal(target), ReadOnly };
-  if (subpath === "") return { ...common, ...(await wholeVolume(context, volume)) };
+  if (isWhole) return { ...common, ...(await wholeVolume(context, volume)) };
   // A file that the volume lacks must not become a folder.
   const creates = stats?.isDirectory() ?? true;
   const Labels = {
@@ -56,14 +60,16 @@ export async function folderVolumeMount(
 /** Without `NoCopy`, the Engine gives an empty volume the files and the owner of the image's folder. A bind mount never gets those. */
 async function wholeVolume(
   { project, folders }: Context,
-  { name, path, isFilled }: FolderVolume,
+  { name, path, file, isFilled }: FolderVolume,
 ): Promise<MountJson> {
+  const Labels = { [STACK_LABEL]: project.model.name };
+  if (file !== undefined)
+    return { Type: "volume", Source: name, VolumeOptions: { NoCopy: true, Subpath: file, Labels } };
   const earlier = folders.history.mountsOf(name).find(({ VolumeOptions: at }) => !at?.Subpath);
   const isOwn =
     earlier === undefined
       ? isFilled && (await statOf(path)) !== undefined
       : earlier.VolumeOptions?.NoCopy === true;
-  const Labels = { [STACK_LABEL]: project.model.name };
   return { Type: "volume", Source: name, VolumeOptions: { NoCopy: isOwn || undefined, Labels } };
 }
 
@@ -88,6 +94,8 @@ export async function innerMounts(
       const why = whyApart(context, path, volume, [...mounts, ...inner]);
       if (why === undefined)
         inner.push({ Target: literal(place), ReadOnly, ...(await wholeVolume(context, volume)) });
+      if (why === undefined && folders.history.mountsOf(volume.name, context.name).length > 0)
+        continue;
       const subject = `${volume.shown} lies within ${shownPath(project, path)}`;
       report.notice(
         why === undefined

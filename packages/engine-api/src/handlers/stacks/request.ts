@@ -86,6 +86,7 @@ const deployRequest = record("DeployRequest", {
     onFailure: field("OnFailure", optional(word(invalid("OnFailure"), ["rollback", "stop"]))),
     timeoutMs: field("Timeout", optional(duration)),
     force: field("Force", optional(flag)),
+    newPaths: field("NewPaths", nullable(list(text))),
   },
   // A request whose spec is misspelt would be a rollback.
   isStrict: true,

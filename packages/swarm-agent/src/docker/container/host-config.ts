@@ -1,10 +1,10 @@
-import type { PortConfig, Privileges, Task } from "@waggle/swarm-state";
+import type { Mount, PortConfig, Privileges, Task } from "@waggle/swarm-state";
 import type { TemplateNode } from "../../internal/templates.ts";
 import { inOrder, type LocalPort, type TaskNetwork } from "../../task-networks.ts";
 import type { Container } from "../engine/container.ts";
 import type { MountedFile } from "../files/task-files.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
-import { mountsOf } from "./mounts.ts";
+import { creatingBindOf, mountsOf } from "./mounts.ts";
 
 /** Everything that is needed to create a container. */
 export interface ContainerPlan {
@@ -22,14 +22,23 @@ export interface ContainerPlan {
 export function hostConfigOf(plan: ContainerPlan, expand: (text: string) => string): object {
   const { task, files } = plan;
   const { container, limits, logDriver } = task.spec;
+  const { mounts = [] } = container;
+  const bindOf = (mount: Mount): string | undefined =>
+    task.newPaths?.includes(mount.source) === true ? creatingBindOf(mount) : undefined;
   return {
     // The managers restart tasks.
     RestartPolicy: { Name: "no" },
     NetworkMode: networkModeOf(plan),
     PortBindings: bindingsOf(plan),
-    ...mountsOf(container.mounts ?? [], expand),
+    ...mountsOf(
+      mounts.filter((mount) => bindOf(mount) === undefined),
+      expand,
+    ),
     // Only binds, not mounts, support the option `z`, which labels files for SELinux.
-    Binds: files.map(({ source, target }) => `${source}:${target}:ro,z`),
+    Binds: [
+      ...files.map(({ source, target }) => `${source}:${target}:ro,z`),
+      ...mounts.flatMap((mount) => bindOf(mount) ?? []),
+    ],
     ReadonlyRootfs: container.readOnly,
     ...(container.init === undefined ? {} : { Init: container.init }),
     // 0 means unlimited. Only the scheduler uses reservations.

@@ -1,5 +1,12 @@
 import type { Labels, Mount } from "@waggle/swarm-state";
 
+/** An item of `Binds`, for which every Engine creates a missing source. `undefined` if that format cannot express the mount. */
+export function creatingBindOf({ source, target, readOnly, bind = {} }: Mount): string | undefined {
+  const { propagation = "", ...flags } = bind;
+  if (/:|\{\{/.test(source + target) || Object.values(flags).includes(true)) return undefined;
+  return `${source}:${target}:${readOnly ? "ro" : "rw"}${propagation && `,${propagation}`}`;
+}
+
 /** The fields `Mounts` and `Tmpfs` of a container. Only the second takes all options of a tmpfs, on every Engine. */
 export function mountsOf(mounts: readonly Mount[], expand: (text: string) => string): object {
   const hasOptions = ({ type, tmpfs }: Mount): boolean =>

@@ -253,3 +253,19 @@ test("settings that the Engine would ignore are refused", () => {
   checkEngineVersion(task, 48);
   checkEngineVersion(planOf({ mounts: [mount] }).task, 41);
 });
+
+test("only a new path is bound in the format for which the Engine creates it", () => {
+  const mounts = ["/new", "/old"].map(
+    (source) =>
+      ({
+        type: "bind",
+        source,
+        target: source,
+        readOnly: true,
+        bind: { propagation: "rslave" },
+      }) as const,
+  );
+  expect(createBodyOf(planOf({ mounts }, {}, { newPaths: ["/new"] }))).toMatchObject({
+    HostConfig: { Binds: ["/new:/new:ro,rslave"], Mounts: [{ Source: "/old" }] },
+  });
+});

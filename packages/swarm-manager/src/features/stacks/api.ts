@@ -36,6 +36,8 @@ export interface DeployRequest {
   readonly timeoutMs?: number | undefined;
   /** Replaces a deployment in progress, and stops running jobs of earlier revisions. Default: both end first. */
   readonly force?: boolean | undefined;
+  /** Those `newPaths` of the plan that the nodes create as empty folders. Default: none. */
+  readonly newPaths?: readonly string[] | undefined;
 }
 
 /** The change of one object. */
@@ -77,6 +79,8 @@ export interface StackPlan {
   readonly changes: readonly StackChange[];
   readonly warnings: readonly string[];
   readonly data?: readonly StackData[] | undefined;
+  /** Paths of the host that services of a Compose project mount, and at which no node has files. */
+  readonly newPaths?: readonly string[] | undefined;
   /** The number of a deployment that must end before the request is accepted. */
   readonly waitsFor?: number | undefined;
   /** The latest deployment. */

@@ -40,12 +40,9 @@ export async function deployStack(
       throw notItsTurn(name, awaited);
     }
     const changes = await rehearse(work, name, proposal);
-    return isSame &&
-      latest.state === "deployed" &&
-      changes.length === 0 &&
-      stack?.isRemoving !== true
-      ? { latest }
-      : { latest, proposal };
+    const addsPath = request.newPaths?.some((path) => latest?.newPaths?.includes(path) !== true);
+    const hasWork = changes.length > 0 || addsPath === true || stack?.isRemoving === true;
+    return isSame && latest.state === "deployed" && !hasWork ? { latest } : { latest, proposal };
   });
   const { latest, proposal } = checked;
   if (proposal === undefined) return checked.latest;
@@ -113,6 +110,7 @@ function writeDeployment(
       revisionId,
       source: recordsSource(tx) ? source : undefined,
       isForced: request.force === true || undefined,
+      newPaths: request.newPaths,
       rollbackTo: restores?.number,
     },
   );

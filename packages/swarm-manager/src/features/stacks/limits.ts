@@ -1,7 +1,7 @@
 /** Services of one stack, including the jobs before them. More are refused: their revision is written in one turn. */
 export const STACK_SERVICES_MAX = 600;
 
-/** Networks, secrets and configs of one stack, each. More are refused. */
+/** Networks, secrets, configs and new paths of one stack, each. More are refused. */
 export const STACK_OBJECTS_MAX = 600;
 
 /** Characters of the name and of the author in a request. More are refused. */

@@ -18,7 +18,7 @@ import { DURATION_MS_MAX } from "../../control/limits.ts";
 import type { ReadMethods, WriteMethods } from "../../control/method.ts";
 import { withFailingWork } from "../../explain/failing-work.ts";
 import { withFork } from "../../explain/fork.ts";
-import { checkParameters } from "../../requests.ts";
+import { anyText, checkParameters } from "../../requests.ts";
 import { requireStackAccess } from "../../rules/ownership.ts";
 import { deploymentsOf, requireStack } from "../../rules/stack-members.ts";
 import type { DeployRequest, StackReads, StackSpec, StackView, StackWrites } from "./api.ts";
@@ -58,6 +58,7 @@ const deployRequest = record<DeployRequest>({
   onFailure: optional(oneOf(["rollback", "stop"])),
   timeoutMs: optional(number(1, DURATION_MS_MAX)),
   force: optional(flag),
+  newPaths: optional(list(anyText, STACK_OBJECTS_MAX)),
 });
 
 /** Plans and explanations are loaded on demand, as for other objects. */

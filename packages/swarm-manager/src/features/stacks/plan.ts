@@ -15,10 +15,12 @@ import { findStack } from "../../rules/stack-members.ts";
 import type { DeployRequest, StackPlan } from "./api.ts";
 import { describeData, leftVolumeWarnings } from "./data/describe.ts";
 import { locateData } from "./data/locate.ts";
+import { findNewPaths } from "./data/new-paths.ts";
 import { pinAhead } from "./data/pin-ahead.ts";
 import { placesOf } from "./data/places.ts";
 import { recordsSource } from "./deployments.ts";
 import { jobWarnings } from "./earlier-jobs.ts";
+import { socketWarnings } from "./engine-socket.ts";
 import { movedTagWarnings } from "./moved-tags.ts";
 import { propose } from "./proposal.ts";
 import { plannedRollout, rehearse } from "./rehearse.ts";
@@ -45,7 +47,10 @@ export async function planStack(
   await simulation.prepare();
   const changes = await rehearse(work, request.name, proposal);
   // After the rehearsal, which refuses paths that the user may not mount.
-  const located = await locateData(work, work.stored(), proposal.content);
+  const [located, newPaths] = await Promise.all([
+    locateData(work, work.stored(), proposal.content),
+    request.spec === undefined ? [] : findNewPaths(work, work.stored(), proposal.content),
+  ]);
   fork.update((tx) => {
     pinAhead(tx, proposal.content, located.pins);
     if (latest === undefined) assumeStack(tx, request.name, work.newId());
@@ -61,13 +66,15 @@ export async function planStack(
     for (const task of formerUsersOf(view, name)) simulation.include(task);
   await simulation.run();
   const views = { before: work.stored(), after: view };
-  const section = await describeData(work, views, proposal.content, located.pins);
+  const section = await describeData(work, views, proposal.content, { ...located, newPaths });
   const removed = changes.filter(({ kind, action }) => kind === "service" && action === "remove");
   const left = leftVolumeWarnings(
     view,
     removed.map(({ name }) => name),
   );
   for (const text of [...located.warnings, ...section.warnings, ...left]) warnings.add(text);
+  if (changes.length > 0)
+    for (const text of socketWarnings(view, proposal.content)) warnings.add(text);
   if (latest?.state === "deploying" && changes.length > 0)
     warnings.add(
       `Revision ${latest.number} is still being deployed, and would ${waitsFor === undefined ? "be replaced" : "end first"}.`,
@@ -84,6 +91,7 @@ export async function planStack(
     warnings: [...warnings],
     waitsFor,
     data: section.data,
+    newPaths: newPaths.length === 0 ? undefined : newPaths,
     present: latest,
     restores: proposal.restores,
     recordsSource: recordsSource(view),

@@ -20,17 +20,17 @@ export interface DataSection {
 /**
  * Says where each place of the revision is, and what it contains.
  * @param views The state before the deployment, and after the planners have placed its tasks.
- * @param located The pins that the deployment writes before it starts a task.
+ * @param found The pins that the deployment writes before it starts a task, and the paths that nodes can create.
  */
 export async function describeData(
   asker: Asker,
   { before, after }: { readonly before: View; readonly after: View },
   content: RevisionSpec,
-  located: readonly Pin[],
+  found: { readonly pins: readonly Pin[]; readonly newPaths: readonly string[] },
 ): Promise<DataSection> {
   const [homesBefore, homes] = [new VolumePins(before), new VolumePins(after)];
   const isBound = (name: string): boolean =>
-    homesBefore.homeOf(name).nodeIds.length > 0 || located.some((pin) => pin.name === name);
+    homesBefore.homeOf(name).nodeIds.length > 0 || found.pins.some((pin) => pin.name === name);
   const places = placesOf(after, content).map((place) => {
     const { nodeIds } = homes.homeOf(place.name);
     const nodeId = place.getsPin && nodeIds.length === 1 ? nodeIds[0] : undefined;
@@ -55,7 +55,7 @@ export async function describeData(
     const startsEmpty = path === undefined ? isNew : !wasCreated && isEmpty(answer);
     const others =
       mayDiffer(copies) || !isHere ? copies.filter(({ node }) => node.id !== nodeId) : [];
-    if (nodeId !== undefined)
+    if (nodeId !== undefined && !found.newPaths.includes(path?.path ?? ""))
       warnings.push(...problemsOf(before, { ...place, nodeId }, { answer, wasCreated }));
     if (startsEmpty) warnings.push(...replacedVolumes(before, place));
     return {
@@ -99,7 +99,9 @@ function problemsOf(
   const node = namedNode(view, nodeId).name;
   if (answer !== "missing") return [];
   if (path !== undefined)
-    return [`Node ${node} does not have ${path.path}, and does not create it.`];
+    return [
+      `Node ${node} does not have ${path.path}, and does not create it. Create it there, or copy its files there.`,
+    ];
   const hasVanished = wasCreated && volumeNamed(view, name)?.move === undefined;
   return hasVanished
     ? [`Volume ${name} has vanished from node ${node}, so no task starts with it.`]

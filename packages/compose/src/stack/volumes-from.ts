@@ -1,0 +1,69 @@
+import type { Project } from "../model/project.ts";
+import type { Mount } from "../model/service.ts";
+import type { Path } from "../tree.ts";
+import type { Context } from "./context.ts";
+
+/** A mount of a service, with the place of the model that it was written in. */
+interface Written {
+  readonly mount: Mount;
+  readonly path: Path;
+}
+
+/** The project in which the `volumes` of each service end with those that it gets by `volumes_from`. */
+export function withInheritedMounts(project: Project): Project {
+  const found = new Map<string, Written[]>();
+  // The loader has refused services that depend on each other.
+  const mountsOf = (key: string): Written[] => {
+    if (found.has(key)) return found.get(key) ?? [];
+    const { volumes = [], volumes_from: sources = [] } = project.model.services[key] ?? {};
+    const all: Written[] = volumes.map((mount, at) => ({
+      mount,
+      path: ["services", key, "volumes", at],
+    }));
+    // For one target, the Engine takes the service's own mount, or else that of the last source.
+    for (const [source = "", mode] of sources.map((text) => text.split(":")).reverse()) {
+      for (const { mount, path } of source === "container" ? [] : mountsOf(source)) {
+        if (all.some((other) => other.mount.target === mount.target)) continue;
+        all.push({ mount: { ...mount, ...(mode === "ro" && { read_only: true }) }, path });
+      }
+    }
+    found.set(key, all);
+    return all;
+  };
+  const services = Object.entries(project.model.services).map(([key, service]) => {
+    if (service.volumes_from === undefined) return [key, service] as const;
+    return [key, { ...service, volumes: mountsOf(key).map(({ mount }) => mount) }] as const;
+  });
+  const original = (path: Path): Path => {
+    const [section, key, field, at, ...rest] = path;
+    const isMount = section === "services" && field === "volumes";
+    const written = isMount ? found.get(String(key))?.[Number(at)] : undefined;
+    return written === undefined ? path : [...written.path, ...rest];
+  };
+  return {
+    ...project,
+    model: { ...project.model, services: Object.fromEntries(services) },
+    locate: (path) => project.locate(original(path)),
+    wasRelative: (path) => project.wasRelative(original(path)),
+  };
+}
+
+/** Reports what `volumes_from` cannot share. An anonymous volume, or a `VOLUME` of an image, belongs to one replica. */
+export function checkVolumesFrom({ project, service, name, folders, report }: Context): void {
+  for (const [index, text] of (service.volumes_from ?? []).entries()) {
+    const at = report.at("volumes_from", index);
+    const [key = ""] = text.split(":");
+    const { volumes = [] } = project.model.services[key] ?? {};
+    const anonymous = volumes.find(({ type, source }) => type === "volume" && source === undefined);
+    if (text.startsWith("container:"))
+      at.refuse("cannot name a container. Mount its volumes by their names, as external volumes");
+    else if (anonymous !== undefined)
+      at.refuse(`cannot share the anonymous volume ${anonymous.target} of ${key}. Give it a name`);
+    else if (volumes.length === 0)
+      at.refuse(`cannot share the volumes of an image. Mount named volumes in ${key}`);
+    else if (!folders.history.hasService(name))
+      at.notice(
+        `shares only the \`volumes\` of ${key}. To share a \`VOLUME\` of its image, mount a named volume there`,
+      );
+  }
+}
