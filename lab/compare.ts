@@ -6,9 +6,15 @@
 //   npm run compare -- compose/ports   only this project
 //   npm run compare -- --at-once 2     how many projects run at the same time; default 4
 //   npm run compare -- --all           also prints the explained differences
+//   npm run compare -- --public DIR    only the projects below DIR, rewritten for a stand-in image; with `compose`, also ours
+//   npm run compare -- --public DIR --every 10 --from 3    only its 3rd, 13th, 23rd … project
+import { mkdtempDisposable } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { missingForHosts } from "@waggle/test-hosts";
 import { ownProjects } from "./compare/compose/own-projects.ts";
+import { publicProjects } from "./compare/compose/public-projects.ts";
 import { compareWithCompose } from "./compare/compose/run.ts";
 import { missingForCompose } from "./compare/compose/sides.ts";
 import { printVerdict } from "./compare/list.ts";
@@ -20,6 +26,9 @@ const { values, positionals } = parseArgs({
   options: {
     all: { type: "boolean", default: false },
     "at-once": { type: "string", default: "4" },
+    public: { type: "string" },
+    every: { type: "string", default: "1" },
+    from: { type: "string", default: "1" },
   },
 });
 
@@ -30,16 +39,21 @@ const known = [
   ...allProjects.map(({ name }) => `compose/${name}`),
 ];
 const isChosen = (...names: string[]): boolean =>
-  positionals.length === 0 || names.some((name) => positionals.includes(name));
+  (positionals.length === 0 && values.public === undefined) ||
+  names.some((name) => positionals.includes(name));
 const names = Object.keys(scenarios).filter((name) => isChosen(name));
 const projects = allProjects.filter(({ name }) => isChosen("compose", `compose/${name}`));
-const atOnce = Number(values["at-once"]);
+const [atOnce, every, from] = [
+  Number(values["at-once"]),
+  Number(values.every),
+  Number(values.from),
+];
 
 const mistake = positionals.some((name) => !known.includes(name))
   ? `The scenarios are: ${known.join(", ")}`
-  : !Number.isInteger(atOnce) || atOnce < 1
-    ? "--at-once needs a whole number from 1"
-    : projects.length > 0
+  : [atOnce, every, from].some((number) => !Number.isInteger(number) || number < 1)
+    ? "--at-once, --every and --from need a whole number from 1"
+    : projects.length > 0 || values.public !== undefined
       ? missingForCompose()
       : missingForHosts({ engines: true });
 if (mistake !== undefined) {
@@ -52,7 +66,14 @@ if (names.length > 0) {
   const options = { isComplete, printsAll: values.all };
   if (!printVerdict(await compareWithSwarm(names), options)) process.exitCode = 1;
 }
+const hasAllProjects = projects.length === allProjects.length;
+await using scratch = await mkdtempDisposable(join(tmpdir(), "waggle-public-"));
+if (values.public !== undefined) {
+  // npm runs scripts in the root of the repository.
+  const parent = resolve(process.env["INIT_CWD"] ?? "", values.public);
+  projects.push(...(await publicProjects(parent, scratch.path, { every, from })));
+}
 if (projects.length > 0) {
-  const options = { isComplete: projects.length === allProjects.length, printsAll: values.all };
+  const options = { isComplete: hasAllProjects, printsAll: values.all };
   if (!printVerdict(await compareWithCompose(projects, atOnce), options)) process.exitCode = 1;
 }

@@ -4,7 +4,7 @@
 #   writable         those of them in which the probe may leave a mark
 #   names            KEY=HOST:PORT for each connection to try
 #   own              the service's `x-probe`
-fact() { key=$1; shift; "$@" 2>/dev/null | while IFS= read -r line || [ -n "$line" ]; do printf '%s\t%s\n' "$key" "$line"; done; }
+fact() { name=$1; shift; "$@" 2>/dev/null | while IFS= read -r line || [ -n "$line" ]; do printf '%s\t%s\n' "$name" "$line"; done; }
 run() { fact "$1" sh -c "$2"; }
 
 for entry in $names; do
