@@ -9,6 +9,8 @@ export interface Fate {
   readonly exitCode: number;
   /** Whether it also fails while the swarm has no trouble. */
   readonly isBroken: boolean;
+  /** The time from its start until its health check passes. */
+  readonly startMs: number;
   /** The time from the stop signal to its end. It is killed after its grace period. */
   readonly stopMs: number;
 }
@@ -26,7 +28,7 @@ export interface ProgramEvent {
   readonly volumes: readonly MountedVolume[];
 }
 
-/** Chance decides what the task's variables `SIMULATED_RUN_MS`, `SIMULATED_EXIT_CODE` and `SIMULATED_STOP_MS` do not. */
+/** Chance decides what the task's variables `SIMULATED_RUN_MS`, `SIMULATED_EXIT_CODE` and `SIMULATED_STOP_MS` do not. `SIMULATED_START_MS` delays its health. */
 export function drawFate(task: Task, random: Random, isTroubled: boolean): Fate {
   const given = (name: string): number | undefined => {
     const entry = task.spec.container.env.find((each) => each.startsWith(`SIMULATED_${name}=`));
@@ -39,6 +41,7 @@ export function drawFate(task: Task, random: Random, isTroubled: boolean): Fate 
     endsAfterMs: given("RUN_MS") ?? (isJob ? random.range(10, 3_000) : crashesAfterMs),
     exitCode: given("EXIT_CODE") ?? Number(random.chance(isJob ? 0.3 : 0.7)),
     isBroken: given("EXIT_CODE") !== undefined,
+    startMs: given("START_MS") ?? 0,
     stopMs: ignoresStop ? Infinity : (given("STOP_MS") ?? random.range(1, 500)),
   };
 }

@@ -195,6 +195,8 @@ export class SimulatedTasks {
         await work(this.#options.random.range(1, 100), signal);
         this.#maybeFail("start-failed", 0.05);
         await call(() => this.#start(task));
+        const { startMs = 0 } = this.#processes.get(id)?.fate ?? {};
+        if (startMs > 0) await this.#sleep(startMs, signal);
       },
       wait: async ({ signal, onVolumes }) => {
         onVolumes?.(keptVolumesOf(task));

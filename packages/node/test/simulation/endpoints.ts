@@ -63,5 +63,11 @@ function endpointsOnHost({ ip, tables }: SimulatedHost): string[] {
       ),
   );
   const ofRoutes = Array.from(tables.routes.values(), ({ host }) => `the route ${host}`);
-  return [...ofTasks, ...ofServices, ...ofRoutes];
+  const standby = [...tables.members.values()].filter((member) => member.standby === true);
+  return [
+    ...ofTasks,
+    ...ofServices,
+    ...ofRoutes,
+    ...standby.map(({ id }) => `starting task ${id}`),
+  ];
 }

@@ -112,7 +112,14 @@ export function specOf(wish: Wish): StackSpec {
       { ...api, dependsOn, preStart: [migration] },
       ...(wish.hasCache ? [{ ...cache, preStart: [] }] : []),
       ...(wish.hasBackup ? [{ ...backup, preStart: [] }] : []),
-      ...(wish.hasWorker ? [{ ...serviceOf("shop_worker", { env }), preStart: [] }] : []),
+      ...(wish.hasWorker
+        ? [
+            {
+              ...serviceOf("shop_worker", { env: [...env, "SIMULATED_START_MS=1000"] }),
+              preStart: [],
+            },
+          ]
+        : []),
       ...(wish.hasWorker ? [{ ...seed, dependsOn, preStart: [] }] : []),
     ],
     networks: [networkSpec("shop_default")],

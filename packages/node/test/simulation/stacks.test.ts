@@ -90,3 +90,27 @@ test("a deployment completes although the leader dies after each of its steps", 
   }
   await run.converge();
 });
+
+test("all hosts know the tasks of a Compose project before these are healthy", async () => {
+  const run = await startScenario(1, 1);
+  const Spec = {
+    Name: "shop_db",
+    Labels: { "waggle.compose": "true" },
+    Mode: { Global: {} },
+    TaskTemplate: {
+      ContainerSpec: { Image: "nginx", Env: ["SIMULATED_START_MS=20000"] },
+      Networks: [{ Target: "shop_default" }],
+    },
+  };
+  const stack = { Name: "shop", Networks: [{ Name: "shop_default" }], Services: [{ Spec }] };
+  await run.call(1, ({ stacks }) => stacks.deploy("shop", { Spec: stack }));
+  const known = () =>
+    run.swarm.hosts
+      .flatMap(({ tables }) => [...tables.members.values()])
+      .filter(({ replica }) => replica !== undefined)
+      .map(({ ready, standby = false }) => ({ ready, standby }));
+  await run.swarm.advance(5_000);
+  expect(known()).toEqual(Array(4).fill({ ready: false, standby: true }));
+  await untilDone(run);
+  expect(known()).toEqual(Array(4).fill({ ready: true, standby: false }));
+});

@@ -7,6 +7,7 @@ import { MigrationChecker } from "./migration-checker.ts";
 import { VolumeKeeper } from "./volume-keeper.ts";
 import { Deployer } from "./deployer.ts";
 import { StackChecker } from "./stack-checker.ts";
+import { NameChecker } from "./name-checker.ts";
 import { Operator } from "./operator.ts";
 import { runWithoutManagers } from "./outage.ts";
 import { StateChecker } from "./state-checker.ts";
@@ -253,6 +254,7 @@ export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
   };
   const wiretap = new Wiretap(fail);
   const stacks = new StackChecker(fail);
+  const names = new NameChecker(fail);
   const swarm = await createSimulatedSwarm({
     seed,
     managers: random.pick([1, 1, 3, 3, 3, 3, 3, 5]),
@@ -263,11 +265,12 @@ export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
       if (volumes.length > 0) record(`${host.name}: ${type} of ${task.service.name} ${task.id}`);
       ledger.onProgram(host, program);
       migrations.onProgram(program);
+      if (type === "start") names.onStart(host, task);
     },
     onApplied: (event, view) => {
       checker.onApplied(event, view);
       wiretap.onApplied(event);
-      for (const each of [stacks, ledger, migrations]) each.onApplied(event, view);
+      for (const each of [stacks, ledger, migrations, names]) each.onApplied(event, view);
       for (const { object } of event.changes) {
         if (object.kind === "cluster" && object.keys?.unlock !== undefined)
           state.unlockKeys.add(object.keys.unlock);
