@@ -39,7 +39,7 @@ import { assertOwn } from "./create-container.ts";
 import { previousNameOf } from "./ended-containers.ts";
 import { disconnected, exitOf, gone, interrupted, socketLost } from "./exit.ts";
 import { publishedPorts } from "./host-config.ts";
-import { provideWithHostsFile } from "./hosts-file.ts";
+import { provideWithNameFiles } from "./name-files.ts";
 import { planContainer, type Preparation, writeFiles } from "./prepare.ts";
 
 /** Runs one task as a container. Everything that a later agent needs is stored in the Engine. */
@@ -216,7 +216,7 @@ export class ContainerController implements Controller {
     const plan = await planContainer(this.#preparation, options);
     await this.#alter(options.signal, async () => {
       await parts.engineNetworks.hold(plan.task.id, plan.networks);
-      await provideWithHostsFile(parts, plan);
+      await provideWithNameFiles(parts, plan);
     });
   }
 

@@ -1,11 +1,18 @@
 import { writeFile } from "node:fs/promises";
 import { isIP } from "node:net";
-import { join, resolve } from "node:path";
-import type { Task } from "@waggle/swarm-state";
+import { basename, join, resolve } from "node:path";
+import type { ContainerSpec } from "@waggle/swarm-state";
+import { followsCompose } from "@waggle/swarm-state/internal";
 import { referencedFiles } from "../../files/referenced-files.ts";
 import { writeOwned } from "../../files/write-owned.ts";
+import {
+  readResolverOfNode,
+  RESOLVER_FILE,
+  resolverSettingsOf,
+  resolverText,
+} from "../../internal/resolver-file.ts";
 import { expanderOf, taskNameOf } from "../../internal/templates.ts";
-import type { TaskNetwork } from "../../task-networks.ts";
+import { inOrder, type TaskNetwork } from "../../task-networks.ts";
 import { inspectContainer } from "../engine/containers.ts";
 import { EngineError } from "../engine/errors.ts";
 import type { ExecutorParts } from "../parts.ts";
@@ -23,52 +30,99 @@ const LOCAL_LINES = [
   "ff02::2\tip6-allrouters",
 ];
 
+/** A file that replaces one of the Engine. */
+interface NameFile {
+  readonly target: string;
+  readonly text: (containerId: string) => string;
+}
+
 /**
- * Creates the task's container. The Engine would give its host name the ingress address too, often as the first one. Programs
- * announce that address (`hostname -i`), and other tasks cannot reach it. So such a container gets `/etc/hosts` from here.
+ * Creates the task's container, with an own `/etc/hosts` and `resolv.conf` where those of the Engine would mislead it.
  * @throws like {@link provideContainer}
  */
-export async function provideWithHostsFile(
+export async function provideWithNameFiles(
   { engine, files, watch }: ExecutorParts,
-  plan: ContainerPlan,
+  given: ContainerPlan,
 ): Promise<void> {
-  const { task, node, networks } = plan;
+  const plan = withOwnAddressFirst(given);
+  const { task } = plan;
   const { container } = task.spec;
-  const named = networks.filter((one) =>
-    task.spec.networks?.some(({ networkId }) => networkId === one.networkId),
+  const taken = [...(container.mounts ?? []), ...referencedFiles(container), ...plan.files];
+  const needed = [...hostsFileOf(given), ...(await resolverFileOf(given))].filter(({ target }) =>
+    taken.every((other) => resolve("/", other.target) !== target),
   );
   const info = watch.info();
-  const isNeeded = named.length > 0 && named.length < networks.length && canReplace(task);
-  // With SELinux, the container could not read the file.
-  const isWanted = isNeeded && info?.hasSeLinux !== true;
+  // With SELinux, the container could not read the files.
+  const isWanted = needed.length > 0 && info?.hasSeLinux !== true;
   const folder = isWanted ? await files.folder(task.id).catch(() => undefined) : undefined;
   if (folder === undefined) return provideContainer(engine, plan);
 
-  const source = join(folder, "hosts");
+  const sourceOf = (target: string): string => join(folder, basename(target));
   const owner = { uid: info?.rootUid ?? 0, gid: info?.rootGid ?? 0, mode: 0o644 };
-  await writeOwned(source, new Uint8Array(), owner);
-  const mount = { type: "bind", source, target: HOSTS_FILE, readOnly: container.readOnly } as const;
-  const mounted = { ...container, mounts: [...(container.mounts ?? []), mount] };
+  const mounts = [...(container.mounts ?? [])];
+  for (const { target } of needed) {
+    await writeOwned(sourceOf(target), new Uint8Array(), owner);
+    mounts.push({ type: "bind", source: sourceOf(target), target, readOnly: container.readOnly });
+  }
   try {
-    const spec = { ...task.spec, container: mounted };
-    await provideContainer(engine, { ...plan, task: { ...task, spec } });
+    await provideContainer(engine, withContainer(plan, { mounts }));
   } catch (error) {
     // A node in a container may not share this folder with the Engine.
-    if (!(error instanceof EngineError && error.message.includes(source))) throw error;
+    if (!(error instanceof EngineError && error.message.includes(folder))) throw error;
     return provideContainer(engine, plan);
   }
   const { id = "" } = (await inspectContainer(engine, taskNameOf(task))) ?? {};
-  const hostname = expanderOf(task, node)(container.hostname) || id.slice(0, 12);
-  await writeFile(source, hostsText(container.hosts ?? [], named, hostname));
+  for (const { target, text } of needed) await writeFile(sourceOf(target), text(id));
 }
 
-/** Not if the spec has its own file, or a line that only the Engine understands, such as `host-gateway`. */
-function canReplace({ spec: { container } }: Task): boolean {
-  const targets = [...(container.mounts ?? []), ...referencedFiles(container)];
-  return (
-    targets.every(({ target }) => resolve("/", target) !== HOSTS_FILE) &&
-    (container.hosts ?? []).every((line) => isIP(wordsOf(line)[0] ?? "") !== 0)
+/**
+ * The Engine would give the host name the ingress address too, often as the first one. Programs announce that address
+ * (`hostname -i`), and other tasks cannot reach it. Only the Engine understands a line such as `host-gateway`.
+ */
+function hostsFileOf(plan: ContainerPlan): NameFile[] {
+  const { hosts = [] } = plan.task.spec.container;
+  const named = networksBesideIngress(plan);
+  if (named.length === 0 || hosts.some((line) => isIP(wordsOf(line)[0] ?? "") === 0)) return [];
+  const text = (id: string): string => hostsText(hosts, named, hostnameOf(plan) || id.slice(0, 12));
+  return [{ target: HOSTS_FILE, text }];
+}
+
+/** If `/etc/hosts` is left to the Engine, an extra line puts the right address before the ingress address. */
+function withOwnAddressFirst(plan: ContainerPlan): ContainerPlan {
+  const [first] = followsCompose(plan.task.service) ? networksBesideIngress(plan) : [];
+  const hostname = hostnameOf(plan);
+  if (first === undefined || hostname === "") return plan;
+  const { hosts = [] } = plan.task.spec.container;
+  return withContainer(plan, { hosts: [...hosts, `${first.address} ${hostname}`] });
+}
+
+/**
+ * The Engine's DNS server answers the host names of its own containers, also of those that are about to be replaced. In Compose
+ * files, the host name is often the name of the service. So these tasks ask the node directly, which answers alike on all hosts.
+ */
+async function resolverFileOf({ task, networks }: ContainerPlan): Promise<NameFile[]> {
+  const [first] = inOrder(networks);
+  if (first === undefined || !followsCompose(task.service)) return [];
+  const settings = resolverSettingsOf(task.spec.container.dns ?? {}, await readResolverOfNode());
+  return [{ target: RESOLVER_FILE, text: () => resolverText(first.dnsServers, settings) }];
+}
+
+/** The networks of the task's spec. None if the task is not in the ingress network too. */
+function networksBesideIngress({ task, networks }: ContainerPlan): readonly TaskNetwork[] {
+  const named = networks.filter((one) =>
+    task.spec.networks?.some(({ networkId }) => networkId === one.networkId),
   );
+  return named.length < networks.length ? inOrder(named) : [];
+}
+
+function hostnameOf({ task, node }: ContainerPlan): string {
+  return expanderOf(task, node)(task.spec.container.hostname);
+}
+
+function withContainer(plan: ContainerPlan, change: Partial<ContainerSpec>): ContainerPlan {
+  const { spec } = plan.task;
+  const container = { ...spec.container, ...change };
+  return { ...plan, task: { ...plan.task, spec: { ...spec, container } } };
 }
 
 function hostsText(

@@ -9,13 +9,14 @@ const test = anywhere.skipIf(process.platform !== "linux");
 const ingress = { ...front, networkId: id("ingress"), bridge: "wgl-4096", address: "10.0.0.5" };
 
 /** A task in `front` that publishes a port. */
-async function setup(container: Partial<ContainerSpec> = {}) {
+async function setup(container: Partial<ContainerSpec> = {}, labels = {}) {
   const folder = await mkdtemp("/dev/shm/waggle-test-");
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
   const docker = await setupDocker({ networks: networksOf(front, ingress), memoryFolder: folder });
   const { spec } = testTask({}, { image: LOCAL_IMAGE, ...container });
   const task = await docker.controller(container, {
     addresses: [front, ingress],
+    service: { name: "web", labels },
     spec: { ...spec, networks: [{ networkId: front.networkId, aliases: [] }] },
   });
   const source = `${folder}/${id("task1")}/hosts`;
@@ -55,4 +56,33 @@ test("the file is left to an Engine that does not see the node's folder", async 
   const message = `invalid mount config for type "bind": bind source path does not exist: ${source}`;
   engine.fail("POST /containers/create", { status: 400, message });
   expect(await create()).toBe(false);
+});
+
+const COMPOSE = { "waggle.compose": "true" };
+
+test.for([
+  [COMPOSE, true],
+  [{}, false],
+] as const)(
+  "with the labels %j, the task asks the node's DNS server directly: %s",
+  async ([labels, isDirect]) => {
+    const { container, create, source } = await setup({}, labels);
+    await create();
+    const file = source.replace(/hosts$/, "resolv.conf");
+    expect(JSON.stringify(container()).includes(file)).toBe(isDirect);
+    const text = await readFile(file, "utf8").catch(() => "");
+    expect(text.startsWith(`nameserver ${front.dnsServers[0]}\n`)).toBe(isDirect);
+  },
+);
+
+test("with host-gateway, the host name of a Compose task has its own address first", async () => {
+  const { container, create } = await setup(
+    { hostname: "db", hosts: ["host-gateway host"] },
+    COMPOSE,
+  );
+  await create();
+  expect(container().body.HostConfig["ExtraHosts"]).toEqual([
+    "host:host-gateway",
+    `db:${front.address}`,
+  ]);
 });
