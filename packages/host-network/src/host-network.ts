@@ -62,6 +62,12 @@ export interface HostNetwork {
    */
   keepClientAddresses(member: MemberNamespace): Promise<void>;
   /**
+   * Leads TCP connections from this address of a member to `target`, another of its IPv4 addresses. Published ports then reach a
+   * server that listens only there. Adds an nftables rule to the member's namespace. Idempotent.
+   * @throws HostNetworkError `unsupported`, `invalid-argument`, `closed`.
+   */
+  redirectInside?(member: MemberNamespace, target: string): Promise<void>;
+  /**
    * Marks a host as lost. Its members get no new connections, and existing ones are reset.
    * This applies until {@link hostReturned}, also to members that are added later.
    */

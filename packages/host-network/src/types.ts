@@ -70,7 +70,8 @@ export interface Member {
   readonly standby?: boolean;
   /**
    * Which replica of its service it is. A member and its replacement have the same value. With it, the member's own names and
-   * those of its service resolve for itself to its own address, followed by those of the other replicas.
+   * those of its service resolve for itself to its own address, followed by those of the other replicas. If the host
+   * has br_netfilter, members with this field see each other's IPv4 addresses through virtual IPs too.
    */
   readonly replica?: string;
   /** Whether the member is another host, whose DNS server can be used as a fallback. */

@@ -106,7 +106,7 @@ function checkId(what: string, id: string): void {
   }
 }
 
-function checkAddress(name: string, address: string): void {
+export function checkAddress(name: string, address: string): void {
   if (parseIpv4(address) === undefined) {
     throw invalid(`${name} must be an IPv4 address, not ${address}`);
   }

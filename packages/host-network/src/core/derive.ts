@@ -32,18 +32,22 @@ export function networkResources(network: OverlayNetwork, config: HostConfig): R
 
 /** The resources that this host needs for a member. Most are for members on other hosts. */
 export function memberResources(
-  { host, hostKey, addresses, directNetworkId }: Member,
+  { host, hostKey, addresses, directNetworkId, replica }: Member,
   networks: ReadonlyMap<string, OverlayNetwork>,
   { config, isLost }: { readonly config: HostConfig; readonly isLost: boolean },
 ): Resource[] {
   return addresses.flatMap(({ networkId, address, mac = macOf(address) }): Resource[] => {
     const network = networks.get(networkId);
     if (network === undefined) return [];
-    const direct = networkId === directNetworkId ? [element("direct", address)] : [];
-    if (host === undefined) return direct;
+    const isReplica = replica !== undefined && network.routingOnly !== true;
+    const sources = [
+      ...(networkId === directNetworkId ? [element("direct", address)] : []),
+      ...(isReplica ? [element("replicas", `${address} . ${address}`)] : []),
+    ];
+    if (host === undefined) return sources;
     const { vxlanId } = network;
     return [
-      ...direct,
+      ...sources,
       { kind: "neighbour", device: bridgeName(config, vxlanId), address, mac },
       ...pathResources({ host, hostKey, mac }, network, config),
       ...ipv6MemberResources({ address, mac }, network, { config, isLost }),

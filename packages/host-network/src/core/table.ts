@@ -53,6 +53,8 @@ export const SETS = [
   "set peers { type ipv4_addr . classid; }",
   // Members that send their answers back through the host that received the connection.
   "set direct { type ipv4_addr; }",
+  // Members that are replicas, as pairs with themselves.
+  "set replicas { type ipv4_addr . ipv4_addr; }",
   // Members on lost hosts.
   "set lost { type ipv4_addr; }",
   // Interfaces between which packets must not be forwarded, because this host did not do so before.
@@ -65,6 +67,13 @@ export type Ipv4Set = (typeof SETS)[number] extends `${string} ${infer Name} {${
 
 /** No other program listens at the destination. */
 const NOT_TAKEN = "ip daddr . meta l4proto . th dport != @taken";
+
+/**
+ * A replica sees another one's own address, also through a virtual IP: clusters such as Redis call that address back. The answers
+ * are then bridged, and only br_netfilter translates them. With that module the first packet is bridged too, so it has no input device.
+ */
+const KEEP_SOURCE_OF_REPLICAS =
+  "iif 0 ct original ip daddr @vip_addresses ip saddr . ip saddr @replicas ip daddr . ip daddr @replicas ip saddr . ip daddr != @replicas accept";
 
 /** The first packet of a connection has the number of its member as its priority. */
 export function resetPriority(): string {
@@ -119,6 +128,7 @@ function translatingChains({ dnsPort }: TableOptions): TableDefinition["chains"]
       "type nat hook postrouting priority 90; policy accept;",
       resetPriority(),
       `meta l4proto udp ct mark & ${CONNECTION_MARK} == ${CONNECTION_MARK} ct mark set ct mark | ${UDP_FLOW_MARK}`,
+      KEEP_SOURCE_OF_REPLICAS,
       // Clients on this host or in its networks need a new source address all the same.
       "ip daddr @direct ip saddr != @outbound fib saddr type != local accept",
       `ct mark & ${CONNECTION_MARK} == ${CONNECTION_MARK} snat to oifname map @gateways`,

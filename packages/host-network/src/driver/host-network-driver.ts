@@ -1,6 +1,6 @@
 import { type HostCapabilities, mustBeSupported } from "../capabilities.ts";
 import { Admission } from "../core/admission.ts";
-import { invalid } from "../core/check-values.ts";
+import { checkAddress, invalid } from "../core/check-values.ts";
 import { bridgeName } from "../core/config.ts";
 import { obstaclesOf } from "../core/failures.ts";
 import { HostResources } from "../core/host-resources.ts";
@@ -37,6 +37,7 @@ import { MemberMtus } from "./member-mtu.ts";
 import type { HostNetworkParts } from "./parts.ts";
 import { PublishedPorts } from "./published-ports.ts";
 import { Reconciler, incomplete } from "./reconciler.ts";
+import { redirectInside } from "./redirect.ts";
 import { setReturnPath } from "./return-path.ts";
 import { Rounds } from "./rounds.ts";
 import { runInSlices } from "./run-in-slices.ts";
@@ -157,6 +158,12 @@ export class HostNetworkDriver implements HostNetwork {
     const bridge = this.bridgeOf(member.networkId);
     if (bridge === undefined) throw invalid(`this host has no network ${member.networkId}`);
     await setReturnPath(this.#parts.system, member, bridge);
+  }
+
+  async redirectInside(member: MemberNamespace, target: string): Promise<void> {
+    this.#mustBeOpen();
+    for (const address of [member.address, target]) checkAddress("address", address);
+    await redirectInside(this.#parts.system, member, target);
   }
 
   async hostLost(host: string): Promise<void> {

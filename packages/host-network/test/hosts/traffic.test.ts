@@ -1,9 +1,10 @@
+import { existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { NetworkService } from "../../src/index.ts";
 import type { Lab } from "../support/lab.ts";
 import { createLab } from "../support/lab.ts";
 import type { RemoteProcess } from "../support/remote-calls.ts";
-import { startWeb } from "../support/web.ts";
+import { startWeb, webState } from "../support/web.ts";
 
 // Processes on hosts of their own take their time on a busy machine.
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
@@ -98,6 +99,39 @@ describe("a service with a task on each of three hosts", { tags: ["hosts"] }, ()
       "ECONNREFUSED",
     );
   });
+
+  test("a connection is redirected to another address of its member", async () => {
+    await lab.runInside(3, tasks[3]!, ["ip", "address", "add", "10.20.9.13/32", "dev", "lo"]);
+    await tasks[3]!.call("serve", 9001, "10.20.9.13");
+    const ask = (): Promise<unknown> => tasks[1]!.call("whoAnswers", "tcp", "10.20.1.13", 9001);
+    expect(await ask()).toBe("refused");
+    const namespace = `/proc/${tasks[3]!.pid}/ns/net`;
+    const member = { networkId: "1", address: "10.20.1.13", namespace };
+    await lab.agents[3]!.call("redirectInside", member, "10.20.9.13");
+    expect(await ask()).toBe("another program");
+    await lab.runInside(3, tasks[3]!, ["nft", "flush", "ruleset"]);
+  });
+
+  test.for([0, 1])(
+    "replicas see each other through the virtual IP if bridge-nf-call-iptables is 1, not 0: %i",
+    async (isOn, { skip }) => {
+      const setting = "/proc/sys/net/bridge/bridge-nf-call-iptables";
+      if (existsSync(setting)) await lab.hosts[0]!.run(["sh", "-c", `echo ${isOn} >${setting}`]);
+      else if (isOn === 1) skip("needs the module br_netfilter");
+      const put = webState(lab, 1).members.map((member) => ({ ...member, replica: member.id }));
+      await lab.agents[1]!.call("apply", { members: { put } });
+      // A replica that gets itself, and the host, still need another source address.
+      const [own = "", ...others] = all(1);
+      const expected = [
+        own,
+        ...others.map((line) => (isOn === 1 ? line.replace(".251", ".11") : line)),
+      ];
+      for (const protocol of ["tcp", "udp"]) {
+        expect(await tasks[1]!.call("askAll", 3, protocol, "10.20.1.5", 80)).toEqual(expected);
+        expect(await clients[1]!.call("askAll", 3, protocol, "10.20.1.5", 80)).toEqual(all(1));
+      }
+    },
+  );
 
   test("nothing differs from what should be", async () => {
     for (const number of numbers) {

@@ -1,7 +1,7 @@
 // A process that manages the networks of the host on which it runs, as its parent says.
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { createHostNetwork } from "../../src/index.ts";
-import type { HostNetwork, NetworkChange, NetworkState } from "../../src/index.ts";
+import type { HostNetwork, MemberNamespace, NetworkChange, NetworkState } from "../../src/index.ts";
 import { COMPARISON_INTERVAL_MS } from "../../src/limits.ts";
 import { createHostSystem } from "../../src/system.ts";
 import { answerCalls, programArgv } from "./remote-calls.ts";
@@ -51,6 +51,8 @@ answerCalls({
   replaceAll: (state: NetworkState) => network.replaceAll(state),
   bridgeOf: (networkId: string) => network.bridgeOf(networkId),
   containerStarted: (networkId: string) => network.containerStarted(networkId),
+  redirectInside: (member: MemberNamespace, target: string) =>
+    network.redirectInside?.(member, target),
   hostLost: (host: string) => network.hostLost(host),
   hostReturned: (host: string) => network.hostReturned(host),
   problems: () => network.problems.map(({ message }) => message),

@@ -19,7 +19,7 @@ import { createNetworkTranslator } from "./network-state.ts";
 import { hasMarker, setMarker } from "./overlay-marker.ts";
 import { standInOf } from "./stand-in.ts";
 import { storedKeyOptions } from "./stored-key.ts";
-import { toTaskNetwork } from "./task-network.ts";
+import { ingressRedirectOf, toTaskNetwork } from "./task-network.ts";
 
 export interface NodeNetworksOptions extends Pick<
   NodeContext,
@@ -297,6 +297,14 @@ class HostNodeNetworks implements NodeNetworks {
   async configure(task: Task, namespace: string): Promise<void> {
     const networkId = directNetworkOf(task);
     const own = task.addresses?.find((address) => address.networkId === networkId);
+    const redirect = ingressRedirectOf(task, (id) => this.#translator.network(id));
+    if (redirect !== undefined) {
+      const { from, to } = redirect;
+      await this.#host.redirectInside?.({ ...from, namespace }, to).catch((error: unknown) => {
+        const message = "published ports reach this task only if it listens on all addresses";
+        this.#options.logger.warn(message, { taskId: task.id, error: messageOf(error) });
+      });
+    }
     if (own === undefined) return;
     // After a restart of the agent, the host may not have the network yet.
     await this.#untilApplied();

@@ -1,7 +1,7 @@
 import type { NetworkBridge } from "@waggle/host-network";
 import type { TaskNetwork } from "@waggle/swarm-agent/docker";
-import type { Network } from "@waggle/swarm-state";
-import { ipv6AddressOf } from "@waggle/swarm-state/internal";
+import type { Network, NetworkAddress, Task } from "@waggle/swarm-state";
+import { followsCompose, ipv6AddressOf } from "@waggle/swarm-state/internal";
 import { hasLastingStandIn } from "./stand-in.ts";
 
 /** What an executor needs to give a task this IPv4 address, and the IPv6 address that belongs to it. */
@@ -19,4 +19,23 @@ export function toTaskNetwork(
   const [first = "", prefixLength] = engineRange.split("/");
   const range = `${toIpv6(first)}/${96 + Number(prefixLength)}`;
   return { ...ipv4, ipv6: { ...ipv6, address: toIpv6(address), engineRange: range } };
+}
+
+/**
+ * Under Compose, a published port reaches a server that listens only on its own name. So connections to the task's ingress address
+ * go on to the address of that name: the one in its first network by name, with internal networks last.
+ */
+export function ingressRedirectOf(
+  { addresses = [], service, spec }: Pick<Task, "addresses" | "service" | "spec">,
+  networkOf: (id: string) => Network | undefined,
+): { readonly from: NetworkAddress; readonly to: string } | undefined {
+  const isNamed = (at: NetworkAddress): boolean =>
+    spec.networks?.some(({ networkId }) => networkId === at.networkId) === true;
+  const rankOf = ({ networkId }: NetworkAddress): string => {
+    const { internal = false, name = "" } = networkOf(networkId)?.spec ?? {};
+    return `${Number(internal)} ${name}`;
+  };
+  const from = addresses.find((at) => !isNamed(at));
+  const [first] = addresses.filter(isNamed).sort((a, b) => (rankOf(a) < rankOf(b) ? -1 : 1));
+  return followsCompose(service) && from && first ? { from, to: first.address } : undefined;
 }
