@@ -80,3 +80,12 @@ export const CERTIFICATE_POLL_MS = 250;
 /** The width that tables fit, unless the terminal is wider; and the width of an author in `stack history`. */
 export const TABLE_COLUMNS = 120;
 export const AUTHOR_COLUMNS_MAX = 16;
+
+/** How long `restart` waits for the new tasks of one service. */
+export const RESTART_WAIT_MS = 600_000;
+
+/** How often `logs --follow` looks for new services, and opens broken streams again. */
+export const LOGS_LOOK_INTERVAL_MS = 2_000;
+
+/** How long `cp` may take to copy to one task: a day. */
+export const COPY_TIMEOUT_MS = 86_400_000;

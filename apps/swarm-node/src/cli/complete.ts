@@ -6,12 +6,15 @@ import type { CliIo } from "../io/cli-io.ts";
 import { COMPLETION_SSH_TIMEOUT_MS, COMPLETION_TIMEOUT_MS } from "../limits.ts";
 import { splitWords } from "./arguments.ts";
 import { clientSocketPath, selectContext } from "./context.ts";
+import { SECTIONS } from "./short-names.ts";
 
 type Candidate = readonly [word: string, description?: string];
 
 /** The names in the swarm, for the arguments and values with these placeholders. */
 const NAMES: Readonly<Record<string, (client: Client) => Promise<(string | undefined)[]>>> = {
   service: async ({ services }) => (await services.list()).map(({ Spec }) => Spec.Name),
+  volume: async ({ volumes }) => (await volumes.list()).map(({ Name }) => Name),
+  stack: async ({ stacks }) => (await stacks.list()).map(({ Name }) => Name),
   secret: async ({ secrets }) => (await secrets.list()).map(({ Spec }) => Spec.Name),
   config: async ({ configs }) => (await configs.list()).map(({ Spec }) => Spec.Name),
   network: async ({ networks }) => (await networks.list()).map(({ Name }) => Name),
@@ -77,9 +80,28 @@ async function candidatesAt(at: Position, last: string, io: CliIo): Promise<Cand
 }
 
 /** Names come from other nodes, and a shell inserts them unquoted. So those with special characters are left out. */
-async function namesOf(kind: string, { values }: Position, io: CliIo): Promise<string[]> {
+async function namesOf(kind: string, { command, values }: Position, io: CliIo): Promise<string[]> {
   if (kind === "context") return [LOCAL, ...readContexts(io.env).all.map(({ name }) => name)];
-  const list = NAMES[kind];
+  const short = await shortNames(kind, values, io);
+  // In a project's folder, the commands of Compose offer only its own services.
+  const isEnough = short.length > 0 && command.parent?.parent === null;
+  const all = isEnough ? short : [...short, ...(await namesInSwarm(kind, values, io))];
+  return [...new Set(all)].flatMap((name = "") => (/^[\w.-]+$/.test(name) ? [name] : []));
+}
+
+async function shortNames(kind: string, values: Position["values"], io: CliIo): Promise<string[]> {
+  const section = SECTIONS[kind];
+  if (section === undefined) return [];
+  const { findProject } = await import("@waggle/compose");
+  const files = values["file"] === undefined ? [] : [values["file"]];
+  const project = await findProject({ directory: process.cwd(), files, env: io.env }).catch(
+    () => undefined,
+  );
+  return [...(project?.[section].keys() ?? [])];
+}
+
+async function namesInSwarm(kind: string, values: Position["values"], io: CliIo) {
+  const list = NAMES[SECTIONS[kind] === "services" ? "service" : kind];
   if (list === undefined) return [];
   const context = selectContext(values, io);
   const client =
@@ -88,5 +110,5 @@ async function namesOf(kind: string, { values }: Position, io: CliIo): Promise<s
       : createRemoteClient(machinesOf(context, io.env, "never"), COMPLETION_SSH_TIMEOUT_MS);
   const names = await list(client).catch(() => []);
   client.close();
-  return names.flatMap((name = "") => (/^[\w.-]+$/.test(name) ? [name] : []));
+  return names;
 }

@@ -55,7 +55,7 @@ Examples:
 Write options before the image. Everything after the image is the command.`;
 
 /** Commands of docker that `swarm-node` does not have. */
-const DOCKER_ONLY = ["cp", "network connect", "network disconnect", "network prune"];
+const DOCKER_ONLY = ["network connect", "network disconnect", "network prune"];
 
 /** Commands of docker that `swarm-node` has in another form. */
 const OTHER_FORMS: ReadonlyMap<string, string> = new Map([
@@ -63,12 +63,56 @@ const OTHER_FORMS: ReadonlyMap<string, string> = new Map([
   ["promote", "node update --role manager"],
   ["demote", "node update --role worker"],
   ["drain", "node update --availability drain"],
+  ["deploy", "deploy, without `stack`"],
   ["version", "--version"],
 ]);
 
-/** In the error about an unknown command, replaces commander's guess with a better one: `service logs` for `logs`. */
+const BY_DEPLOY = "`swarm-node deploy` builds and pulls the images, and starts the services";
+const BY_SCALE =
+  "`swarm-node service scale web=0` stops a service, and `swarm-node deploy` starts it again";
+
+/** What to use in place of the commands of Compose that `swarm-node` does not have. */
+const COMPOSE_WORDS: ReadonlyMap<string, string> = new Map([
+  [
+    "compose",
+    "Leave out `compose`, as in `swarm-node ps`. In place of `up`, use `swarm-node deploy`",
+  ],
+  ...["up", "create", "build", "pull", "push", "watch"].map((word) => [word, BY_DEPLOY] as const),
+  ...["stop", "start", "pause", "unpause"].map((word) => [word, BY_SCALE] as const),
+  [
+    "down",
+    "`swarm-node stack rm STACK` removes a project. With --volumes, it also deletes its data",
+  ],
+  [
+    "kill",
+    "`swarm-node restart web` replaces the tasks of a service, and `swarm-node service scale web=0` stops them",
+  ],
+  [
+    "rm",
+    "`swarm-node service rm web` removes a service, and `swarm-node stack rm STACK` a project",
+  ],
+  ["ls", "`swarm-node stack ls` lists the projects, and `swarm-node service ls` their services"],
+  ["scale", "Use `swarm-node service scale web=3`. It lasts until the next deployment"],
+  ["images", "`swarm-node ps` shows the image of each task"],
+  ["port", "`swarm-node ps` shows the ports of each task, and `swarm-node route ls` the routes"],
+  ["stats", "`swarm-node top` shows the CPU and memory of services"],
+  ["attach", "Use `swarm-node logs -f web`, or `swarm-node exec web sh`"],
+  ["volumes", "Use `swarm-node volume ls`"],
+]);
+
+/** Shown after a mistake in `run`, which is also a command of Compose. */
+export const RUN_ADVICE =
+  "(`run` starts a node; --help lists its options. To run one command as `docker compose run` does, use: swarm-node once SERVICE COMMAND)";
+
+/** Shown with the help of `config`, which is also a command of Compose. */
+export const CONFIG_ADVICE =
+  "(To print the Compose project as `docker compose config` does, use: swarm-node stack config)";
+
+/** In the error about an unknown command, replaces commander's guess with a better one: `stack history` for `history`. */
 export function suggestCommand(program: Command, message: string): string {
   const [error = "", name = ""] = /^error: unknown command '(.+)'\n/.exec(message) ?? [];
+  const ofCompose = program.args[0] === name ? COMPOSE_WORDS.get(name) : undefined;
+  if (ofCompose !== undefined) return `${error}(${ofCompose}.)\n`;
   const ofDocker = DOCKER_ONLY.find((words) => words.split(" ").at(-1) === name);
   if (ofDocker !== undefined)
     return `${error}(Use the docker command line with the node's socket: docker -H unix://SOCKET ${ofDocker})\n`;

@@ -9,6 +9,7 @@ import { addCaCommands } from "./commands/ca.ts";
 import { addCertificateCommands } from "./commands/certificate.ts";
 import { addCompletionCommands } from "./commands/completion.ts";
 import { addContextCommands } from "./commands/context.ts";
+import { addCopyCommand } from "./commands/cp.ts";
 import { addDashboardCommand } from "./commands/dashboard.ts";
 import { addDemoCommand } from "./commands/demo.ts";
 import { addDeployCommand } from "./commands/deploy.ts";
@@ -18,10 +19,13 @@ import { addExecCommand } from "./commands/exec.ts";
 import { addExplainCommands } from "./commands/explain.ts";
 import { addFileCommands } from "./commands/files.ts";
 import { addJobCommands } from "./commands/job.ts";
+import { addProjectLogsCommand } from "./commands/logs.ts";
 import { addDialStdioCommand, addMachineCommands } from "./commands/machine.ts";
 import { addNetworkCommands } from "./commands/network.ts";
 import { addNodeCommands } from "./commands/node.ts";
 import { addPlanCommands } from "./commands/plan.ts";
+import { addPsCommand } from "./commands/ps.ts";
+import { addRestartCommand } from "./commands/restart.ts";
 import { addRouteCommands } from "./commands/route.ts";
 import { addRunCommand } from "./commands/run.ts";
 import { addServiceCommands } from "./commands/service.ts";
@@ -34,7 +38,7 @@ import { addVolumeCommands } from "./commands/volume.ts";
 import { CliCommand } from "./context.ts";
 import { guardMachine } from "./guard-machine.ts";
 import { FIRST_STEPS, GROUPS, helpConfiguration, suggestCommand } from "./help.ts";
-import { addProjectOptions } from "./project.ts";
+import { addProjectOptions, refuseIgnoredProject } from "./project.ts";
 import { takesShortNames } from "./short-names.ts";
 
 /** Creates the whole command line. */
@@ -55,6 +59,7 @@ export function createProgram(io: CliIo): Command {
       outputError: (message, write) => write(suggestCommand(program, message)),
     })
     .hook("preAction", (_program, command) => refuseEmptyArguments(command))
+    .hook("preAction", (_program, command) => refuseIgnoredProject(command))
     .hook("preAction", (_program, command) => guardMachine(command, io))
     // Commands that are added later inherit this. Errors are thrown, and `main.ts` sets the exit code.
     .exitOverride();
@@ -71,6 +76,11 @@ export function createProgram(io: CliIo): Command {
   addNodeCommands(program, io);
   program.commandsGroup(GROUPS.applications);
   addDeployCommand(program, io);
+  addPsCommand(program, io);
+  addProjectLogsCommand(program, io);
+  addExecCommand(program, io);
+  addRestartCommand(program, io);
+  addCopyCommand(program, io);
   addStackCommands(program, io);
   addServiceCommands(program, io);
   addJobCommands(program, io);
@@ -84,7 +94,6 @@ export function createProgram(io: CliIo): Command {
   program.commandsGroup(GROUPS.security);
   addUserCommands(program, io);
   program.commandsGroup(GROUPS.diagnosis);
-  addExecCommand(program, io);
   addEventsCommand(program, io);
   addTopCommand(program, io);
   addExplainCommands(program, io);

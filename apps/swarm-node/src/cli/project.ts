@@ -16,7 +16,7 @@ interface ProjectOptions {
 
 /** Adds the options that select a project, unless the command has them. `-f` and `-p` keep a meaning that they have already. */
 export function addProjectOptions<T extends Command>(command: T): T {
-  if (command.options.some(({ long }) => long === "--project-name")) return command;
+  if (hasProjectOptions(command)) return command;
   const add = <V>(flags: string, help: string, read: (text: string, all: V) => V): void => {
     const isTaken = command.options.some(({ short }) => flags.startsWith(`${short},`));
     const option = new Option(isTaken ? flags.slice("-f, ".length) : flags, help);
@@ -117,6 +117,33 @@ export async function requireStack(command: Command, io: CliIo): Promise<string>
   throw new Error(
     `there is no compose.yaml or docker-compose.yml in ${process.cwd()} or a folder above it. Go to the project's folder, or name its stack with -p.`,
   );
+}
+
+/** Whether `--env-file` is the reason that the command selects this stack. */
+export async function isNamedByEnvFile(
+  command: Command,
+  name: string,
+  io: CliIo,
+): Promise<boolean> {
+  const compose = await import("@waggle/compose");
+  const options = await loadOptions(command, io);
+  if (options.envFiles?.length === 0) return false;
+  return (await compose.findProject({ ...options, envFiles: [] }))?.name !== name;
+}
+
+/** Refuses options of a project that stand before a command that would ignore them. */
+export function refuseIgnoredProject(command: Command): void {
+  if (hasProjectOptions(command) || command.parent === null) return;
+  let root = command.parent;
+  while (root.parent !== null) root = root.parent;
+  if (isProjectChosen(root))
+    throw new InvalidArgumentError(
+      `\`${command.name()}\` is not about one project: leave out -p, -f and --env-file.`,
+    );
+}
+
+function hasProjectOptions({ options }: Command): boolean {
+  return options.some(({ long }) => long === "--project-name");
 }
 
 /** Adds the optional argument that names a stack, and the options that find it otherwise. Call it after options with `-f`. */

@@ -10,7 +10,8 @@ import { findProject, givenStack, isProjectChosen } from "./project.ts";
 
 type Section = "services" | "volumes" | "networks";
 
-const SECTIONS: Readonly<Record<string, Section>> = {
+/** By placeholder, the section of a Compose file that has the short names. */
+export const SECTIONS: Readonly<Record<string, Section>> = {
   service: "services",
   "service=replicas": "services",
   task: "services",
@@ -19,7 +20,7 @@ const SECTIONS: Readonly<Record<string, Section>> = {
 };
 
 /** Commands that change nothing, and the groups of such commands. */
-const READING = ["inspect", "ps", "logs", "history", "top", "explain", "plan"];
+const READING = ["inspect", "ps", "logs", "history", "top", "explain", "plan", "events"];
 
 /** An id as tables print it, or a whole one. */
 const ID = /^[\da-z]{12}(?:[\da-z]{13})?$/;
@@ -80,11 +81,13 @@ export async function expandNames(
   const wanted = parts.flatMap(([key]) => [key, fullName(key)]);
   const owners = await OWNERS[section](client, wanted).catch((error: unknown): Owners => {
     // A worker, or a manager without a quorum, still shows its own tasks.
-    if (isReading && isClientError(error) && error.status === 503) return new Map();
+    const isHarmless = isReading || parts.every(([key]) => !project[section].has(key));
+    if (isHarmless && isClientError(error) && error.status === 503) return new Map();
     throw error;
   });
   // The commands of Compose, such as `restart web`, are about the project.
-  const isOfCompose = command.parent?.parent === null && command.name() !== "top";
+  const isOfCompose =
+    command.parent?.parent === null && !["top", "events"].includes(command.name());
   return parts.map(([key, rest]) => {
     const full = fullName(key);
     const hasOwnName = project[section].get(key) !== undefined;

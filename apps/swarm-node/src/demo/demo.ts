@@ -53,6 +53,8 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   // Only containers need overlay networks, and these change the firewall of the machine.
   const flags = overlay && existsSync(USUAL_ENGINE_SOCKET) ? [] : ["--no-overlay"];
   flags.push("--http-port=0", `--https-port=${httpsPort}`);
+  // One node opens each port, and the others take it over if that node fails.
+  flags.push("--label=waggle.shares-ports=true");
   const run = await openRun(directory);
   const common = { directory: run.directory, flags, program: swarmNodeProgram() };
   const create = (role: string, count: number): LocalNode[] =>

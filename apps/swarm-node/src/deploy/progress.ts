@@ -84,7 +84,16 @@ function renderImport({ Name, Move }: PinnedVolumeJson): string {
 }
 
 function renderService({ Name, State, Message }: StackServiceStatusJson): string {
-  return renderLine(`  ${Name}`, State === "ready" ? State : useCliTerms(Message));
+  // The manager acts on such a service within moments.
+  if (Message === "is next") return "";
+  return renderLine(`  ${Name}`, State === "ready" ? State : calmText(useCliTerms(Message)));
+}
+
+/** Without a reason after it, `0 of 2 tasks are running` is only the first step, and no fault. */
+function calmText(text: string): string {
+  return text
+    .replace(/^0 of \d+ (?:new )?tasks are running$/, "starting")
+    .replace(/^0 of \d+ (?:new )?tasks have completed$/, "running");
 }
 
 function renderChangedFolder(

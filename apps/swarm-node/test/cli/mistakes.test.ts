@@ -45,8 +45,9 @@ it("`plan spec` reads the output of `service inspect`", async () => {
   expect(await cli(`plan spec ${file} web`)).toContain("No task would start or stop.");
 });
 
-it("`exec` with the name of a service says how tasks are named", async () => {
-  await expect(cli("exec web true")).rejects.toThrow("Name a running task, such as web.1");
+it("`exec` says that a service has no task, or that the name is unknown", async () => {
+  await expect(cli("exec web true")).rejects.toThrow("web has no running task");
+  await expect(cli("exec web-typo true")).rejects.toThrow("Name a service or a running task");
 });
 
 it(

@@ -83,12 +83,15 @@ it.each([
 });
 
 it.each([
-  [["ps"], "(Did you mean swarm-node node ps or swarm-node stack ps or swarm-node service ps?)"],
-  [["logs", "web"], "(Did you mean swarm-node stack logs or swarm-node service logs?)"],
+  [["history"], "(Did you mean swarm-node stack history or swarm-node job history?)"],
+  [["up", "-d"], expect.stringContaining("`swarm-node deploy`")],
+  [["-p", "staging", "down"], expect.stringContaining("`swarm-node stack rm STACK`")],
+  [["stop", "web"], expect.stringContaining("`swarm-node service scale web=0`")],
+  [["compose", "ps"], expect.stringContaining("Leave out `compose`")],
   [["node", "promote", "b"], "(Did you mean swarm-node node update --role manager?)"],
   [
-    ["cp", "a", "b"],
-    "(Use the docker command line with the node's socket: docker -H unix://SOCKET cp)",
+    ["network", "prune"],
+    "(Use the docker command line with the node's socket: docker -H unix://SOCKET network prune)",
   ],
   [["services"], "(Did you mean service?)"],
 ])("names the command that %j probably means", async (args, suggestion) => {

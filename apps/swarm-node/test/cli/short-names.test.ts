@@ -65,6 +65,15 @@ it.each([
   await expect(cli(line)).rejects.toThrow(reason);
 });
 
+it.each([
+  ["logs w", "web\n"],
+  ["exec w", "web\n"],
+  ["service scale w", "web\n"],
+  ["service ps blog_w", "blog_web\n"],
+])("completes %j", async (line, words) => {
+  expect(await cli(`complete -- 'swarm-node ${line}'`)).toBe(words);
+});
+
 it("a damaged Compose file does not stop a command with a full name", async () => {
   await writeFile(pathOf("blog/compose.yaml"), "services: [");
   expect(await nameOf("blog_web")).toBe("blog_web");

@@ -26,6 +26,15 @@ test.each<[DeployEvent, string]>([
   [{ type: "fill-progress", fill, sentBytes: 1e6 }, "./rows: 1.0 MB of 3.0 MB\n"],
   [{ type: "service", service }, "  web: a b\n"],
   [{ type: "service", service: { ...service, State: "ready" } }, "  web: ready\n"],
+  [{ type: "service", service: { ...service, Message: "is next" } }, ""],
+  [
+    { type: "service", service: { ...service, Message: "0 of 2 tasks are running" } },
+    "  web: starting\n",
+  ],
+  [
+    { type: "service", service: { ...service, Message: "0 of 2 tasks are running, 1 failed" } },
+    "  web: 0 of 2 tasks are running, 1 failed\n",
+  ],
   [{ type: "task-output", lines: [], problem: undefined }, ""],
   [
     { type: "task-output", lines: ["a"], problem: "gone" },

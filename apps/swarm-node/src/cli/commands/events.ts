@@ -3,6 +3,8 @@ import type { CliIo } from "../../io/cli-io.ts";
 import { oneLine } from "../../io/output.ts";
 import { collectFilters, readTime } from "../arguments.ts";
 import type { CliCommand } from "../context.ts";
+import { addProjectOptions } from "../project.ts";
+import { expandNames } from "../short-names.ts";
 
 interface EventsOptions {
   readonly since?: string;
@@ -13,7 +15,7 @@ interface EventsOptions {
 
 /** `events`: prints the events of the swarm and of the node's Docker Engine. */
 export function addEventsCommand(program: CliCommand, io: CliIo): void {
-  program
+  const events = program
     .subcommand("events", "show what changes in the swarm, until Ctrl-C or --until")
     .option(
       "--since <time>",
@@ -26,11 +28,17 @@ export function addEventsCommand(program: CliCommand, io: CliIo): void {
       "type, event, scope, label, or the name or id of a service, task, node, network, secret or config (repeatable)",
       collectFilters,
     )
-    .choiceOption("--format <format>", "json: one object per line", ["text", "json"], "text")
-    .clientAction(async (client, { since, until, filter: filters, format }: EventsOptions) => {
+    .choiceOption("--format <format>", "json: one object per line", ["text", "json"], "text");
+  addProjectOptions(events).clientAction(
+    async (client, { since, until, filter, format }: EventsOptions) => {
+      const filters = { ...filter };
+      for (const kind of ["service", "task", "network", "volume"])
+        if (filters[kind] !== undefined)
+          filters[kind] = await expandNames(events, kind, [filters[kind]].flat(), { client, io });
       for await (const event of client.events({ since, until, filters, signal: io.signal }))
         io.out(`${format === "json" ? event.json : describe(event)}\n`);
-    });
+    },
+  );
 }
 
 /** The line of `docker events`, with the time in UTC. */

@@ -1,9 +1,11 @@
 import { once } from "node:events";
+import { isatty } from "node:tty";
 import { InvalidArgumentError } from "commander";
 import { type Client, ClientError, type Exec, isClientError } from "@waggle/client";
 import type { CliIo } from "../../io/cli-io.ts";
 import { readCommandLine, withValue } from "../arguments.ts";
 import type { CliCommand } from "../context.ts";
+import { readIndex, tasksOfName } from "../project-services.ts";
 
 interface ExecFlags {
   readonly interactive: boolean;
@@ -14,6 +16,11 @@ interface ExecFlags {
   readonly user?: string;
 }
 
+interface ExecOptions extends Omit<ExecFlags, "tty"> {
+  readonly tty?: boolean;
+  readonly index?: number;
+}
+
 const INTERRUPTED_EXIT_CODE = 130;
 
 /** `swarm-node exec` */
@@ -22,11 +29,13 @@ export function addExecCommand(program: CliCommand, io: CliIo): void {
     .subcommand("exec", "run a command in a task on any node, and exit with its exit code")
     .argument(
       "<task>",
-      "SERVICE.SLOT, SERVICE.HOSTNAME in a global service, the task's id, or at least 6 characters of its start",
+      "a service, for its first running task; or SERVICE.SLOT, SERVICE.HOSTNAME in a global service, the task's id, or at least 6 characters of its start",
     )
     .argument("<command...>", "the program and its arguments")
-    .flag("-i, --interactive", "pass standard input on")
-    .flag("-t, --tty", "give the command a terminal")
+    .flag("-i, --interactive", "pass standard input on (default for a service)")
+    .option("-t, --tty", "give the command a terminal (default for a service, in a terminal)")
+    .option("-T, --no-tty", "give the command no terminal")
+    .option("--index <number>", "the replica of the service", readIndex)
     .flag("-d, --detach", "do not wait for the command")
     .listOption(
       "-e, --env <NAME=value>",
@@ -37,10 +46,24 @@ export function addExecCommand(program: CliCommand, io: CliIo): void {
     .option("-u, --user <user[:group]>", "user (default: that of the task)")
     .passThroughOptions()
     .hook("preAction", ({ args }) => void readCommandLine(args.slice(1), "the task"))
-    .clientAction(async (client, task: string, words: string[], flags: ExecFlags) => {
+    .clientAction(async (client, name: string, words: string[], options: ExecOptions) => {
       const argv = readCommandLine(words, "the task");
-      process.exitCode = await runExec({ client, signal: io.signal }, task, argv, flags);
+      const [task] = (await tasksOfName(client, name, options.index)) ?? [];
+      const flags =
+        task === undefined ? { ...options, tty: options.tty === true } : asCompose(options);
+      process.exitCode = await runExec(
+        { client, signal: io.signal },
+        task?.ID ?? name,
+        argv,
+        flags,
+      );
     });
+}
+
+/** With the name of a service, the command gets the input, and a terminal if there is one. */
+function asCompose(options: ExecOptions): ExecFlags {
+  const { detach, interactive, tty = !detach && isatty(0) && isatty(1) } = options;
+  return { ...options, tty, interactive: interactive || !tty || isatty(0) };
 }
 
 /** Runs a command in a task with the streams of this process. Resolves to its exit code. */
@@ -77,7 +100,7 @@ async function withAdvice(error: unknown, client: Client, task: string): Promise
   const isManager = (await client.info()).Swarm.ControlAvailable;
   if (isManager && error.message !== `No such container: ${task}`) return error;
   const advice = isManager
-    ? "Name a running task, such as web.1. `swarm-node service ps SERVICE` lists them."
+    ? "Name a service or a running task. `swarm-node service ls` lists the services."
     : "Tasks can be reached only through a manager.";
   const { status } = error;
   return new ClientError("refused", `${error.message}\n${advice}`, { status, cause: error });

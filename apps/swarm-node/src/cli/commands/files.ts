@@ -5,6 +5,7 @@ import { ago, byName, renderJson } from "../../io/output.ts";
 import { renderTable } from "../../io/table.ts";
 import { readBytes } from "../../io/read-file.ts";
 import { type CliCommand, withClient } from "../context.ts";
+import { CONFIG_ADVICE } from "../help.ts";
 import { addObjectCommands, type Kind, OBJECT_NAME } from "../objects.ts";
 import { pairs } from "../service-options/values.ts";
 
@@ -62,6 +63,8 @@ export function addFileCommands(program: CliCommand, noun: "secret" | "config", 
   addObjectCommands(group, kind, io).inspect.addOption(
     new Option("--pretty", help).conflicts("json"),
   );
+  if (noun === "config")
+    group.addHelpText("after", `\n${CONFIG_ADVICE}`).showHelpAfterError(CONFIG_ADVICE);
 }
 
 function rowOf({ ID, Spec, CreatedAt, UpdatedAt }: FileJson): string[] {

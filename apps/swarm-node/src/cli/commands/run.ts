@@ -22,6 +22,7 @@ import {
   namedSocket,
   socketPath,
 } from "../context.ts";
+import { RUN_ADVICE } from "../help.ts";
 import {
   engineOfNode,
   readGenericResources,
@@ -61,6 +62,7 @@ interface RunOptions extends UserPortOptions, GlobalOptions {
 export function addRunCommand(program: CliCommand, io: CliIo): void {
   const run = withSocketOptions(withUserOptions(withAddressOptions(program.command("run"))))
     .description("run the node in the foreground, until SIGINT or SIGTERM")
+    .showHelpAfterError(RUN_ADVICE)
     .option("--hostname <name>", "name of the node in lists", readHostname, hostname())
     .option(
       "--engine <socket>",

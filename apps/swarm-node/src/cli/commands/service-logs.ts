@@ -20,10 +20,14 @@ export interface LogOptions extends FormatOptions {
   readonly since?: string;
   readonly timestamps: boolean;
   readonly raw?: boolean;
+  /** What stands before each line. Default: replica, task and node. */
+  readonly prefixOf?: (writer: Writer) => string;
+  /** Whether to print a line. Default: all. */
+  readonly includes?: (line: LogLine, writer: Writer) => boolean;
 }
 
 /** Who wrote a line. */
-interface Writer {
+export interface Writer {
   readonly service: string;
   /** Tasks of global services have none. */
   readonly replica: number | undefined;
@@ -82,13 +86,16 @@ export async function printLogs(
   for await (const line of source.logs(wanted)) {
     const writer = writers.get(line.taskId) ?? (await source.writerOf(line));
     writers.set(line.taskId, writer);
+    if (options.includes?.(line, writer) === false) continue;
     if (format === "json") {
       io.out(`${JSON.stringify({ ...writer, ...line })}\n`);
       continue;
     }
     const replica = writer.replica === undefined ? "" : `.${writer.replica}`;
-    const task = `${writer.service}${replica}.${shortId(line.taskId)}@${writer.node} | `;
-    const text = `${timestamps ? `${line.time} ` : ""}${raw === true ? "" : task}${line.text}\n`;
+    const task =
+      options.prefixOf?.(writer) ??
+      `${writer.service}${replica}.${shortId(line.taskId)}@${writer.node}`;
+    const text = `${timestamps ? `${line.time} ` : ""}${raw === true ? "" : `${task} | `}${line.text}\n`;
     (line.stream === "stderr" ? io.err : io.out)(text);
   }
 }

@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError } from "commander";
 import type { Client, PortJson, ServiceJson, ServiceResult } from "@waggle/client";
 import { type CliIo, type FormatOptions, printCreated, printWarnings } from "../../io/cli-io.ts";
-import { shortId } from "../../io/output.ts";
+import { byName, shortId } from "../../io/output.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
 import type { CliCommand } from "../context.ts";
 import { CREATE_EXAMPLES } from "../help.ts";
@@ -140,15 +140,17 @@ export function scaleTarget(target: string): { readonly name: string; readonly r
 
 /** The table of `service ls`. */
 function renderServices(services: readonly ServiceJson[], options?: TableOptions): string {
-  const rows = services.map((found) => [
-    shortId(found.ID),
-    found.Spec.Name,
-    modeName(found.Spec.Mode),
-    replicasText(found),
-    found.Spec.TaskTemplate.ContainerSpec.Image,
-    isScheduled(found) ? "" : (found.UpdateStatus?.State ?? ""),
-    portsText(found.Endpoint.Ports ?? []),
-  ]);
+  const rows = services
+    .toSorted((a, b) => byName(a.Spec, b.Spec))
+    .map((found) => [
+      shortId(found.ID),
+      found.Spec.Name,
+      modeName(found.Spec.Mode),
+      replicasText(found),
+      found.Spec.TaskTemplate.ContainerSpec.Image,
+      isScheduled(found) ? "" : (found.UpdateStatus?.State ?? ""),
+      portsText(found.Endpoint.Ports ?? []),
+    ]);
   return renderTable(["ID", "NAME", "MODE", "REPLICAS", "IMAGE", "UPDATE", "PORTS"], rows, options);
 }
 
@@ -170,7 +172,7 @@ export function replicasText(service: ServiceJson): string {
 }
 
 /** As docker prints them: `*:8080-8081->80-81/tcp`. Ports that are open only on the nodes of tasks begin with `host`. */
-function portsText(ports: readonly PortJson[]): string {
+export function portsText(ports: readonly PortJson[]): string {
   const ranges: { prefix: string; outer: number; inner: number; suffix: string; more: number }[] =
     [];
   const sorted = ports.toSorted(

@@ -1,5 +1,5 @@
 import { type Command, InvalidArgumentError } from "commander";
-import type { Client, RevisionJson, ServiceJson } from "@waggle/client";
+import type { Client, RevisionJson } from "@waggle/client";
 import { servicesOfStack, STACK_LABEL } from "@waggle/client/internal";
 import type { ApplyFlags } from "../../deploy/run.ts";
 import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
@@ -8,9 +8,21 @@ import { renderTable, type TableOptions } from "../../io/table.ts";
 import { renderHistory, stateOf } from "../../io/revisions.ts";
 import type { CliCommand } from "../context.ts";
 import { removeEach } from "../objects.ts";
-import { addReadingOptions, readProject, stackOf, withStackArgument } from "../project.ts";
+import {
+  addProjectOptions,
+  addReadingOptions,
+  givenStack,
+  isNamedByEnvFile,
+  isProjectChosen,
+  readProject,
+  requireStack,
+  stackOf,
+  withStackArgument,
+} from "../project.ts";
+import { requireServices } from "../project-services.ts";
 import { withApplyOptions } from "./deploy.ts";
-import { type LogOptions, printLogs, withLogOptions } from "./service-logs.ts";
+import { printAllLogs } from "./logs.ts";
+import { type LogOptions, withLogOptions } from "./service-logs.ts";
 import { printTasks } from "./task-table.ts";
 import { removeStack } from "./stack-removal.ts";
 import { removeStackWithVolumes } from "./volume-tasks.ts";
@@ -21,9 +33,12 @@ type Name = string | undefined;
 /** `stack ls | ps | logs | history | rollback | rm | config` */
 export function addStackCommands(program: CliCommand, io: CliIo): void {
   const stack = program.subcommand("stack", "manage the applications that Compose files describe");
-  stack
-    .listCommand("list stacks, also those of `docker stack deploy`")
-    .printAction(renderStacks, listStacks);
+  addProjectOptions(
+    stack.listCommand("list stacks, also those of `docker stack deploy`"),
+  ).printAction(renderStacks, async (client, _options, command: Command) => {
+    const only = isProjectChosen(command) ? await requireStack(command, io) : undefined;
+    return (await listStacks(client)).filter(({ Name }) => (only ?? Name) === Name);
+  });
   withStackArgument(stack.subcommand("ps", "list the tasks of a stack, including ended ones"))
     .tableOption()
     .formatOption()
@@ -34,48 +49,73 @@ export function addStackCommands(program: CliCommand, io: CliIo): void {
   withStackArgument(withLogOptions(stack.command("logs")))
     .description("print the output of all services of a stack")
     .clientAction(async (client, given: Name, options: LogOptions, command: Command) => {
-      const services = await requireServices(client, await stackOf(command, given, io));
-      const reads = services.map(({ ID }) => printLogs(client, ID, options, io));
-      // One service without logs does not hide the others.
-      await Promise.allSettled(reads);
-      await Promise.all(reads);
+      const name = await stackOf(command, given, io);
+      const services = await requireServices(client, name);
+      await printAllLogs(
+        client,
+        { sources: services, list: () => servicesOfStack(client, name) },
+        options,
+        io,
+      );
     });
   withStackArgument(stack.subcommand("history", "list the revisions of a stack"))
     .tableOption()
     .printAction(renderHistory, async (client, given: Name, _options, command: Command) =>
       client.stacks.history(await stackOf(command, given, io)),
     );
-  withStackArgument(withApplyOptions(stack.command("rollback")))
-    .description("return to an earlier revision. Data in volumes stay as they are")
-    .argument("[revision]", "its number (default: the last good one before this)", readRevision)
-    .clientAction(
-      async (
-        client,
-        given: Name,
-        revision: number | undefined,
-        flags: ApplyFlags,
-        command: Command,
-      ) => {
-        const { requireConsent, runRollback } = await import("../../deploy/run.ts");
-        requireConsent(flags, io);
-        await runRollback(client, await stackOf(command, given, io), { ...flags, revision }, io);
-      },
-    );
-  stack
-    .command("rm")
-    .alias("remove")
-    .description("remove the services, networks, secrets and configs of stacks")
-    .argument("<stack...>", "its name")
-    .option(
-      "--volumes",
-      "also delete the volumes that it has created, on all nodes (default: they stay)",
-    )
-    .clientAction((client, names: string[], { volumes }: { readonly volumes?: boolean }) =>
-      removeEach(names, io, (name) =>
-        volumes === true ? removeStackWithVolumes(client, name, io) : removeStack(client, name, io),
-      ),
-    );
+  addRollbackCommand(stack, io);
+  addRemoveCommand(stack, io);
   addStackConfigCommand(stack, io);
+}
+
+function addRollbackCommand(stack: CliCommand, io: CliIo): void {
+  const rollback = withStackArgument(withApplyOptions(stack.command("rollback")))
+    .description("return to an earlier revision. Data in volumes stay as they are")
+    .argument("[revision]", "its number (default: the last good one before this)", readRevision);
+  rollback.clientAction(
+    async (client, given: Name, number: number | undefined, flags: ApplyFlags) => {
+      const { requireConsent, runRollback } = await import("../../deploy/run.ts");
+      requireConsent(flags, io);
+      // A single number is a revision, unless a stack has this name.
+      const isRevision =
+        number === undefined &&
+        /^\d+$/.test(given ?? "") &&
+        !(await client.stacks.list()).some(({ Name }) => Name === given);
+      const revision = isRevision ? readRevision(given ?? "") : number;
+      const name = await stackOf(rollback, isRevision ? undefined : given, io);
+      await runRollback(client, name, { ...flags, revision }, io);
+    },
+  );
+}
+
+function addRemoveCommand(stack: CliCommand, io: CliIo): void {
+  const rm = stack
+    .subcommand("rm", "remove the services, networks, secrets and configs of stacks")
+    .alias("remove")
+    .argument("[stack...]", "its name (default: that of -p)")
+    .flag(
+      "-v, --volumes",
+      "also delete the volumes that it has created, on all nodes (default: they stay)",
+    );
+  addProjectOptions(rm).clientAction(
+    async (client, given: string[], { volumes }: { readonly volumes: boolean }) => {
+      const names = await Promise.all(given.map((name) => stackOf(rm, name, io)));
+      if (names.length === 0) names.push(await stackToRemove(rm, io));
+      await removeEach(names, io, (name) =>
+        volumes ? removeStackWithVolumes(client, name, io) : removeStack(client, name, io),
+      );
+    },
+  );
+}
+
+/** A file of variables without a name would select the folder's own stack, which is often production. */
+async function stackToRemove(command: Command, io: CliIo): Promise<string> {
+  const name = await requireStack(command, io);
+  if (givenStack(command) !== undefined || (await isNamedByEnvFile(command, name, io))) return name;
+  if (await io.confirm?.(`Remove the stack ${name}?`)) return name;
+  throw new InvalidArgumentError(
+    `nothing was removed. To remove the stack ${name}, name it: swarm-node stack rm ${name}`,
+  );
 }
 
 interface ConfigOptions {
@@ -95,14 +135,6 @@ function addStackConfigCommand(stack: CliCommand, io: CliIo): void {
       io.err(renderLines(notices.map(formatNotice)));
       io.out(printModel(model, options.format));
     });
-}
-
-async function requireServices(client: Client, name: string): Promise<ServiceJson[]> {
-  const services = await servicesOfStack(client, name);
-  if (services.length > 0) return services;
-  throw new Error(
-    `no service belongs to a stack ${name}. \`swarm-node stack ls\` lists the stacks.`,
-  );
 }
 
 function readRevision(text: string): number {

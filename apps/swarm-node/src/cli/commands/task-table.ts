@@ -4,6 +4,7 @@ import {
   type Filters,
   isClientError,
   type LocalTaskJson,
+  type ServiceJson,
   type TaskJson,
 } from "@waggle/client";
 import { isNotFound } from "@waggle/client/internal";
@@ -37,11 +38,9 @@ async function renderTasks(
   const hosts = new Map(nodes.map((node) => [node.ID, node.Description.Hostname]));
   const specs = new Map(services.map((service) => [service.ID, service.Spec]));
   const hostOf = ({ NodeID: id = "" }: TaskJson): string => hosts.get(id) ?? id;
-  /** The name that `exec` and `explain task` accept. */
   const nameOf = (task: TaskJson): string => {
     const spec = specs.get(task.ServiceID);
-    const replica = spec !== undefined && isGlobal(spec.Mode) ? hostOf(task) : (task.Slot ?? 0);
-    return `${spec?.Name ?? task.ServiceID}.${replica}`;
+    return spec ? taskName(spec, task, hostOf(task)) : `${task.ServiceID}.${task.Slot ?? 0}`;
   };
   const sorted = tasks.toSorted((a, b) => a.ServiceID.localeCompare(b.ServiceID) || bySlot(a, b));
   const rows = sorted.map((task) => [
@@ -54,6 +53,11 @@ async function renderTasks(
     task.Status.Err ?? "",
   ]);
   return renderTable(["ID", "NAME", "IMAGE", "NODE", "DESIRED", "CURRENT", "ERROR"], rows, options);
+}
+
+/** The name that `exec` and `explain task` accept. */
+export function taskName(spec: ServiceJson["Spec"], task: TaskJson, hostname: string): string {
+  return `${spec.Name}.${isGlobal(spec.Mode) ? hostname : (task.Slot ?? 0)}`;
 }
 
 export interface LocalTasks {
@@ -111,7 +115,10 @@ export function renderLocalTasks({ tasks, hostname }: LocalTasks, options: Forma
 }
 
 /** Orders the tasks of one service. In each slot, the newest comes first. */
-function bySlot(a: TaskJson | LocalTaskJson, b: TaskJson | LocalTaskJson): number {
-  const newer = Date.parse(b.Status.Timestamp) - Date.parse(a.Status.Timestamp);
+export function bySlot(a: TaskJson | LocalTaskJson, b: TaskJson | LocalTaskJson): number {
+  // During an update, the old task ends after the new one has started.
+  const timeOf = (task: typeof a): number =>
+    Date.parse("CreatedAt" in task ? task.CreatedAt : task.Status.Timestamp);
+  const newer = timeOf(b) - timeOf(a);
   return (a.Slot ?? 0) - (b.Slot ?? 0) || newer;
 }

@@ -1,9 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Command } from "commander";
 import type { Client, MeasuredJson, UsageJson } from "@waggle/client";
 import { type CliIo, type FormatOptions, print } from "../../io/cli-io.ts";
 import { byName, renderLines } from "../../io/output.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
 import type { CliCommand } from "../context.ts";
+import { isProjectChosen, requireStack } from "../project.ts";
 
 interface TopOptions extends FormatOptions {
   readonly stack?: string;
@@ -31,8 +33,11 @@ export function addTopCommand(program: CliCommand, io: CliIo): void {
     .flag("-w, --watch", "refresh until Ctrl-C")
     .tableOption()
     .formatOption()
-    .clientAction((client, service: string | undefined, options: TopOptions) =>
-      top(client, service, options, io),
+    .clientAction(
+      async (client, service: string | undefined, options: TopOptions, command: Command) => {
+        const chosen = isProjectChosen(command) ? { stack: await requireStack(command, io) } : {};
+        await top(client, service, { ...chosen, ...options }, io);
+      },
     );
 }
 

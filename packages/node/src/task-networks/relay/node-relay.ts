@@ -29,6 +29,8 @@ export interface NodeRelayOptions extends Pick<
   readonly relay: Pick<Relay, "apply" | "replaceAll" | "problems" | "portOf" | "subscribe">;
   readonly conditions: Pick<Conditions, "set">;
   readonly ports: LocalPorts;
+  /** Whether other nodes run on this machine, so that only one of them can open each port. */
+  readonly sharesPorts?: boolean;
   readonly probeTask?: HostNetworkPort["probeTask"];
   readonly clock: Clock;
   readonly logger: Logger;
@@ -47,7 +49,7 @@ export class NodeRelay implements TaskRelay {
 
   constructor(options: NodeRelayOptions) {
     this.#options = options;
-    this.#conditions = new PortConditions(options.relay);
+    this.#conditions = new PortConditions(options.relay, options.sharesPorts);
     options.relay.subscribe(() => this.#report());
   }
 

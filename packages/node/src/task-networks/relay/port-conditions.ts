@@ -4,11 +4,14 @@ import type { NodeCondition } from "@waggle/swarm-state";
 /** Finds the ports that the relay should have opened, but has not. */
 export class PortConditions {
   readonly #relay: Pick<Relay, "problems" | "portOf">;
+  readonly #sharesPorts: boolean;
   /** Why the relay did not get a listener, by its id. */
   readonly #failures = new Map<string, string>();
 
-  constructor(relay: Pick<Relay, "problems" | "portOf">) {
+  /** @param sharesPorts - Whether other nodes run on this machine. A port that is in use is then no problem. */
+  constructor(relay: Pick<Relay, "problems" | "portOf">, sharesPorts = false) {
     this.#relay = relay;
+    this.#sharesPorts = sharesPorts;
   }
 
   /** Call it with the result of each change. */
@@ -30,6 +33,8 @@ export class PortConditions {
     // The relay has got these by now.
     for (const id of this.#failures.keys())
       if (problems.has(id) || this.#relay.portOf(id) !== undefined) this.#failures.delete(id);
+    for (const { listenerId, code } of this.#relay.problems)
+      if (this.#sharesPorts && code === "EADDRINUSE") problems.delete(listenerId);
     return [...problems, ...this.#failures].map(([id, message]) => {
       // Ids of listeners end with `PROTOCOL/PORT`.
       const subject = id.split("/").slice(-2).reverse().join("/");

@@ -52,6 +52,7 @@ export async function startNodeRelay(
     routePorts: { http: routePorts?.http ?? 80, https: routePorts?.https ?? 443 },
     relay,
     ports,
+    sharesPorts: context.labels?.["waggle.shares-ports"] === "true",
     probeTask: platform.hostNetwork.probeTask,
     conditions,
     clock: platform.clock,

@@ -6,6 +6,7 @@ import type { Logger } from "../../../src/base/logger.ts";
 import { systemClock } from "../../../src/system/clock.ts";
 import type { LocalPorts } from "../../../src/task-networks/relay/local-ports.ts";
 import { NodeRelay } from "../../../src/task-networks/relay/node-relay.ts";
+import { PortConditions } from "../../../src/task-networks/relay/port-conditions.ts";
 import { relayed, service } from "./samples.ts";
 
 /** A node without overlay networks that has the task `t1` of a service with the port 8080. */
@@ -74,6 +75,15 @@ test("a port that the relay cannot open is a condition until it can", () => {
   relay.problems = [];
   relay.notify();
   expect(conditions()).toEqual([]);
+});
+
+test("on a machine with several nodes, a port that is in use is no condition", () => {
+  const problems = [
+    { listenerId: "ipv6/tcp/8080", code: "EADDRINUSE", message: "taken" },
+    { listenerId: "ipv6/tcp/80", code: "EACCES", message: "needs root" },
+  ];
+  const conditions = new PortConditions({ problems, portOf: () => undefined }, true);
+  expect(conditions.list()).toEqual([{ kind: "port", subject: "80/tcp", message: "needs root" }]);
 });
 
 test("the ports of a relay that does not start are conditions until it runs", async () => {

@@ -1,0 +1,101 @@
+import { type Command, InvalidArgumentError, Option } from "commander";
+import type { Client, ServiceJson, StackJson } from "@waggle/client";
+import { isNotFound, STACK_LABEL } from "@waggle/client/internal";
+import { messageOf } from "../../errors.ts";
+import { type CliIo, printWarnings } from "../../io/cli-io.ts";
+import { renderLines, useCliTerms } from "../../io/output.ts";
+import { RESTART_WAIT_MS } from "../../limits.ts";
+import type { CliCommand } from "../context.ts";
+import { selectServices, SERVICE_NAME } from "../project-services.ts";
+
+interface RestartOptions {
+  readonly detach: boolean;
+}
+
+/** `restart` */
+export function addRestartCommand(program: CliCommand, io: CliIo): void {
+  program
+    .subcommand(
+      "restart",
+      "replace the tasks of services by new ones with the same settings, in the order of depends_on. The exit code is 0 if they run",
+    )
+    .argument(
+      "[service...]",
+      `${SERVICE_NAME} (default: all of this folder's project, except jobs)`,
+    )
+    .flag("-d, --detach", "restart all of them at once, and do not wait")
+    .addOption(new Option("--no-deps", "has no effect: only the named services restart").hideHelp())
+    .clientAction(async (client, names: string[], { detach }: RestartOptions, command: Command) => {
+      const selected = await selectServices(client, names, command, io);
+      if (names.length > 0) selected.forEach(requireRestartable);
+      const services = await inOrder(client, selected.filter(hasTasksToReplace));
+      if (services.length === 0) throw new Error("the stack has no service with tasks to replace.");
+      for (const [at, service] of services.entries())
+        await restart(client, service, detach, io).catch((cause: unknown) => {
+          const left = services.slice(at + 1).map(({ Spec }) => Spec.Name);
+          if (left.length > 0) io.err(`Not restarted: ${left.join(", ")}.\n`);
+          throw cause;
+        });
+    });
+}
+
+function hasTasksToReplace({ JobStatus, Spec }: ServiceJson): boolean {
+  return JobStatus === undefined && Spec.Mode.Replicated?.Replicas !== 0;
+}
+
+function requireRestartable(service: ServiceJson): void {
+  if (hasTasksToReplace(service)) return;
+  const { Name: name, Labels: labels } = service.Spec;
+  const run = "waggle.schedule" in labels ? `job run ${name}` : `service update --force ${name}`;
+  throw new InvalidArgumentError(
+    service.JobStatus === undefined
+      ? `${name} has 0 replicas. Start it with \`swarm-node service scale ${name}=1\`. Nothing changed.`
+      : `${name} is a job. Run it again with \`swarm-node ${run}\`. Nothing changed.`,
+  );
+}
+
+/** A stack lists each service after those that it depends on. @throws Error during a deployment, whose verdict a restart would disturb. */
+async function inOrder(client: Client, services: readonly ServiceJson[]): Promise<ServiceJson[]> {
+  const order: string[] = [];
+  for (const name of new Set(services.flatMap(({ Spec }) => Spec.Labels[STACK_LABEL] ?? []))) {
+    // A stack of `docker stack deploy` is only a label.
+    const stack = await client.stacks
+      .inspect(name)
+      .catch((error: unknown): StackJson | undefined => {
+        if (!isNotFound(error)) throw error;
+        return undefined;
+      });
+    if (stack?.Revision.State === "deploying")
+      throw new Error(
+        `revision ${stack.Revision.Number} of ${name} is being deployed. Nothing changed. Restart after it, or end it with \`swarm-node stack rollback ${name}\`.`,
+      );
+    order.push(...(stack?.Services ?? []).map(({ Name }) => Name));
+  }
+  return services.toSorted((a, b) => order.indexOf(a.Spec.Name) - order.indexOf(b.Spec.Name));
+}
+
+/** A deployment does not compare `ForceUpdate`, so the next one finds no change. */
+async function restart(
+  client: Client,
+  { ID: id, Spec: { Name: name } }: ServiceJson,
+  detach: boolean,
+  io: CliIo,
+): Promise<void> {
+  const { Warnings: warnings } = await client.services.update(id, (spec) => ({
+    ...spec,
+    TaskTemplate: { ...spec.TaskTemplate, ForceUpdate: (spec.TaskTemplate.ForceUpdate ?? 0) + 1 },
+  }));
+  printWarnings(warnings, io);
+  (detach ? io.out : io.err)(`${name}: restarting\n`);
+  if (detach) return;
+  const onProgress = (line: string): void => io.err(renderLines([`${name}: ${useCliTerms(line)}`]));
+  try {
+    await client.services.wait(id, { signal: io.signal, timeoutMs: RESTART_WAIT_MS, onProgress });
+  } catch (cause) {
+    const message = io.signal.aborted
+      ? `interrupted. The restart of ${name} goes on.`
+      : `the restart of ${name} has not succeeded: ${messageOf(cause).replace(/\.$/, "")}. See \`swarm-node logs ${name}\`.`;
+    throw new Error(message, { cause });
+  }
+  io.out(`${name}: restarted\n`);
+}
