@@ -8,7 +8,7 @@
 //   npm run compare -- --all           also prints the explained differences
 //   npm run compare -- --public DIR    only the projects below DIR, rewritten for a stand-in image; with `compose`, also ours
 //   npm run compare -- --public DIR --every 10 --from 3    only its 3rd, 13th, 23rd … project
-import { mkdtempDisposable } from "node:fs/promises";
+import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
@@ -67,11 +67,13 @@ if (names.length > 0) {
   if (!printVerdict(await compareWithSwarm(names), options)) process.exitCode = 1;
 }
 const hasAllProjects = projects.length === allProjects.length;
-await using scratch = await mkdtempDisposable(join(tmpdir(), "waggle-public-"));
+await using opened = new AsyncDisposableStack();
 if (values.public !== undefined) {
+  const scratch = await mkdtemp(join(tmpdir(), "waggle-public-"));
+  opened.defer(() => rm(scratch, { recursive: true }));
   // npm runs scripts in the root of the repository.
   const parent = resolve(process.env["INIT_CWD"] ?? "", values.public);
-  projects.push(...(await publicProjects(parent, scratch.path, { every, from })));
+  projects.push(...(await publicProjects(parent, scratch, { every, from })));
 }
 if (projects.length > 0) {
   const options = { isComplete: hasAllProjects, printsAll: values.all };

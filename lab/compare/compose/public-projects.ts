@@ -74,7 +74,7 @@ async function missingVariables(directory: string): Promise<Record<string, strin
   );
   const valueOf = (name: string, index: number): string => {
     if (/PORT(?:_|S?$)/.test(name)) return String(20_000 + index);
-    const isPath = new RegExp(`- ["']?\\$\\{?${name}\\b\\S*:/`).test(text);
+    const isPath = new RegExp(`(?:- |[[,] ?)["']?\\$\\{?${name}\\b\\S*:/`).test(text);
     return isPath ? `/${name.toLowerCase()}` : "1";
   };
   return Object.fromEntries(names.map((name, index) => [name, valueOf(name, index)]));
