@@ -19,6 +19,7 @@ const PUBLIC_CAUSES: ReadonlySet<Finding["cause"]> = new Set([
   "schedule-blocked",
   "node-without-task",
   "node-down",
+  "node-votes",
   "replacement-held",
   "node-condition",
   "port-not-open",

@@ -25,9 +25,15 @@ export function problem(cause: FindingCause, text: string, parts: Parts = {}): F
   return { ...info(cause, text, parts), severity: "problem" };
 }
 
-/** Puts problems first, and limits the number. */
+/** What follows from another finding, if there is one. */
+const EFFECTS: ReadonlySet<FindingCause> = new Set(["deploying", "route"] as const);
+
+/** Puts problems first, causes before their effects, and the votes of gossip last. Limits the number. */
 export function ranked(findings: readonly Finding[]): readonly Finding[] {
-  const rank = ({ severity }: Finding): number => (severity === "problem" ? 0 : 1);
+  const rank = ({ severity, cause }: Finding): number => {
+    if (severity === "problem") return EFFECTS.has(cause) ? 1 : 0;
+    return cause === "node-votes" ? 4 : cause === "route" ? 3 : 2;
+  };
   return findings.toSorted((a, b) => rank(a) - rank(b)).slice(0, FINDINGS_MAX);
 }
 

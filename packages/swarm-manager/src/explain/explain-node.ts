@@ -1,5 +1,5 @@
 import { NO_RESOURCES } from "@waggle/swarm-state";
-import type { Node, NodeOutage, Task, View } from "@waggle/swarm-state";
+import type { Node, Task, View } from "@waggle/swarm-state";
 import type { ManagerView } from "../control/api.ts";
 import { LIVENESS_DEFAULTS, withSwarmSettings } from "../liveness/options.ts";
 import { accusersOf } from "../liveness/outage.ts";
@@ -22,7 +22,7 @@ import { conditionFindings } from "./conditions.ts";
 import { type ExplainContext, info, problem, ranked } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";
 import { FINDINGS_MAX } from "./limits.ts";
-import { downText, heldFinding, outageDetails } from "./outage.ts";
+import { downText, heldFinding, votesOn } from "./outage.ts";
 import { createTrial } from "./placement.ts";
 import { volumesOfNode } from "./volumes.ts";
 
@@ -86,11 +86,14 @@ function* liveness(view: View, node: Node, suspicion: Suspicion | undefined): Ge
     );
   } else if (status.state === "down") {
     const first =
-      status.message === DOWN_MESSAGES.shutDown ? "Start it: `swarm-node run`." : doctor;
+      status.message === DOWN_MESSAGES.shutDown
+        ? "Start it: `swarm-node run`."
+        : "Check that the machine is on and has its network. Then run `swarm-node doctor` on it.";
     const demote = node.manager === undefined ? "" : "demote it, then ";
     const remove = `If it is gone for good, ${demote}remove it: \`docker node rm ${nodeArgument(view, node.id)}\`.`;
     const text = `It was marked as down because ${downText(status.message)}.`;
-    yield problem("node-down", text, { ...partsOf(view, outage), advice: [first, remove] });
+    yield problem("node-down", text, { atMs: outage?.atMs, advice: [first, remove] });
+    yield* votesOn(view, node.id, outage);
     if (isHeld(node) && node.spec.availability !== "drain") yield heldFinding(view, node);
     return;
   }
@@ -98,15 +101,14 @@ function* liveness(view: View, node: Node, suspicion: Suspicion | undefined): Ge
   if (status.state === "disconnected") return;
   if (suspicion?.outcome === "open" || suspicion?.outcome === "failed") {
     const { startedAtMs: atMs } = suspicion;
-    const parts = { ...partsOf(view, { atMs, ...accusersOf(suspicion) }), advice: [doctor] };
-    yield problem("node-suspected", "It does not answer in gossip.", parts);
+    const text = "It does not answer the other nodes in gossip.";
+    yield problem("node-suspected", text, { atMs, advice: [doctor] });
+    yield* votesOn(view, node.id, { atMs, ...accusersOf(suspicion) });
+  } else yield* votesOn(view, node.id, outage);
+  if (outage !== undefined) {
+    const text = `It was last down because ${downText(outage.message)}.`;
+    yield info("node-was-down", text, { atMs: outage.atMs });
   }
-  if (outage !== undefined)
-    yield info(
-      "node-was-down",
-      `It was last down because ${downText(outage.message)}.`,
-      partsOf(view, outage),
-    );
 }
 
 function* restart(view: View, { id, spec, status }: Node): Generator<Finding> {
@@ -121,16 +123,6 @@ function* restart(view: View, { id, spec, status }: Node): Generator<Finding> {
       advice: [`After the restart: \`${remove}\`.`],
     });
   }
-}
-
-function partsOf(
-  view: View,
-  outage: Omit<NodeOutage, "message"> | undefined,
-): Partial<Pick<Finding, "details" | "atMs" | "related">> {
-  if (outage === undefined) return {};
-  const { atMs, suspectedBy = "", confirmedBy = [], declaredBy = "" } = outage;
-  const related = [suspectedBy, ...confirmedBy, declaredBy].map((id) => namedNode(view, id));
-  return { details: outageDetails(view, outage), atMs, related };
 }
 
 /** Why the node does not take pending tasks: one finding for each service. */

@@ -100,13 +100,14 @@ async function surveyTasks(context: ExplainContext, service: Service): Promise<S
     }
   }
   // A few pending tasks matter more than many that have moved.
-  const isPast = ({ topic }: Group): number => Number(topic.key.startsWith("moved/"));
+  const isPast = ({ topic }: Group): number => Number(/^(?:moved|votes)\//.test(topic.key));
   const largest = [...groups.values()].sort((a, b) => isPast(a) - isPast(b) || b.count - a.count);
   return { groups: largest.slice(0, FINDINGS_MAX), nodeIds, outdated, updated, paused };
 }
 
 async function explainGroup(view: View, { topic, first, count }: Group): Promise<Finding> {
   const finding = await topic.explain();
+  if (finding.cause === "node-votes") return finding;
   const tasks = first.map((task) => namedTask(view, task));
   const subject = `${tasks[0]?.name}${count > 1 ? ` and ${counted(count - 1, "other task")}` : ""}`;
   return {

@@ -32,6 +32,7 @@ export type FindingCause =
   | "deployment-failed"
   | "node-down"
   | "node-was-down"
+  | "node-votes"
   | "node-restarting"
   | "replacement-held"
   | "node-suspected"
@@ -57,7 +58,7 @@ export interface Finding {
   readonly cause: FindingCause;
   /** `problem`: it needs attention. `info`: it is intended, or over. */
   readonly severity: "problem" | "info";
-  /** One sentence. */
+  /** One or two sentences. */
   readonly text: string;
   readonly details: readonly string[];
   /** What the user can do. Each entry is an alternative. */
@@ -71,7 +72,7 @@ export interface Finding {
 export interface Explanation extends NamedObject {
   /** The state in one sentence. */
   readonly summary: string;
-  /** Problems first. Empty if there is nothing to explain. */
+  /** Problems first, and causes before their effects. The votes of gossip come last. Empty if there is nothing to explain. */
   readonly findings: readonly Finding[];
 }
 

@@ -24,3 +24,6 @@ export const OWN_CERTIFICATE_WARNING_MS = 1_209_600_000;
 
 /** A task that waits longer for an earlier writer of its data has a problem. */
 export const USUAL_WRITER_WAIT_MS = 60_000;
+
+/** Problems of one service in the explanation of its stack. */
+export const PROBLEMS_PER_SERVICE_MAX = 3;

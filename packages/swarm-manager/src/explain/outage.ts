@@ -2,15 +2,15 @@ import type { Node, NodeOutage, View } from "@waggle/swarm-state";
 import { HOLD_MS } from "../liveness/limits.ts";
 import { DOWN_MESSAGES } from "../planner/causes.ts";
 import { durationText, namedNode, nodeArgument, nodeNames } from "../rules/words.ts";
-import { problem } from "./context.ts";
+import { info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 
 const CAUSES: Readonly<Record<keyof typeof DOWN_MESSAGES, string>> = {
   shutDown: "its agent was shut down",
-  declaredDead: "gossip declared it dead",
+  declaredDead: "it stopped answering the other nodes",
   unknownToLeader: "it opened no session after a change of leader, and did not answer in gossip",
   onlyGossip: "it lost its session and opened no new one, although it answered in gossip",
-  unreachable: "it lost its session, and did not answer in gossip",
+  unreachable: "it stopped answering the managers and the other nodes",
   notRestarted: "it did not return from a restart in time",
 };
 
@@ -36,8 +36,13 @@ export function downText(message: string): string {
   return message;
 }
 
-/** What the leader knew, and who suspected the node. */
-export function outageDetails(view: View, outage: Omit<NodeOutage, "message">): string[] {
+/** What the leader knew, and which nodes suspected the node. Empty if nothing of that is known. */
+export function votesOn(
+  view: View,
+  nodeId: string,
+  outage: Omit<NodeOutage, "message"> | undefined,
+): Finding[] {
+  if (outage === undefined) return [];
   const { atMs, sessionLostAtMs, suspectedBy, confirmedBy = [], declaredBy } = outage;
   const details: string[] = [];
   if (sessionLostAtMs !== undefined && atMs > sessionLostAtMs)
@@ -45,13 +50,20 @@ export function outageDetails(view: View, outage: Omit<NodeOutage, "message">): 
   if (suspectedBy !== undefined) details.push(`suspected by ${nodeNames(view, [suspectedBy])}`);
   if (confirmedBy.length > 0) details.push(`confirmed by ${nodeNames(view, confirmedBy)}`);
   if (declaredBy !== undefined) details.push(`declared dead by ${nodeNames(view, [declaredBy])}`);
-  return details;
+  if (details.length === 0) return [];
+  const voters = [suspectedBy ?? "", ...confirmedBy, declaredBy ?? ""];
+  const related = voters.map((id) => namedNode(view, id));
+  const text = `This is how the swarm noticed the failure of node ${namedNode(view, nodeId).name}.`;
+  return [info("node-votes", text, { details, related })];
 }
 
-/** Describes the outage that moved or stopped a task at `atMs`. Empty if the node has had a later one. */
-export function outageAt(view: View, nodeId: string, atMs: number): string[] {
+/** The outage that moved or stopped a task at `atMs`. `undefined` if the node has had a later one. */
+export function outageAt(view: View, nodeId: string, atMs: number): NodeOutage | undefined {
   const { outage } = view.get("node", nodeId) ?? {};
-  if (outage === undefined || outage.atMs > atMs) return [];
-  const cause = `the node was marked as down because ${downText(outage.message)}`;
-  return [cause, ...outageDetails(view, outage)];
+  return outage !== undefined && outage.atMs <= atMs ? outage : undefined;
+}
+
+/** The cause of an outage, as a detail of a finding about a task. */
+export function outageDetails(outage: NodeOutage | undefined): string[] {
+  return outage ? [`the node was marked as down because ${downText(outage.message)}`] : [];
 }

@@ -1,5 +1,5 @@
 import { hasEnded, STACK_LABEL } from "@waggle/swarm-state";
-import type { LocalRestarts, Task, View } from "@waggle/swarm-state";
+import type { LocalRestarts, NodeOutage, Task, View } from "@waggle/swarm-state";
 import { isPaused, startsUnhealthy } from "@waggle/swarm-state/internal";
 import { impairmentOf } from "../planner/hindrance.ts";
 import { byAge, isResult } from "../planner/replicas.ts";
@@ -20,7 +20,7 @@ import { impairedFinding } from "./conditions.ts";
 import { type ExplainContext, info, problem, ranked, type Topic } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";
 import { RECENT_RESTART_MS, USUAL_WRITER_WAIT_MS } from "./limits.ts";
-import { heldFinding, outageAt } from "./outage.ts";
+import { heldFinding, outageAt, outageDetails, votesOn } from "./outage.ts";
 import { explainPending } from "./placement.ts";
 import { volumeTopics } from "./volumes.ts";
 
@@ -54,12 +54,18 @@ export function topicsOf(context: ExplainContext, task: Task, history: readonly 
   const { localRestarts } = task.status;
   if (localRestarts !== undefined)
     add(`restarted-by-node/${task.id}`, () => restartedByNode(view, task, localRestarts));
+  const addVotes = (nodeId: string, outage: NodeOutage | undefined): void => {
+    for (const votes of votesOn(view, nodeId, outage)) add(`votes/${nodeId}`, () => votes);
+  };
+  if (!isLive(task)) addVotes(task.nodeId, stoppingOutage(view, task, history));
   const { movedFrom } = task;
   if (movedFrom !== undefined) {
     const { cause, nodeId } = movedFrom;
+    const outage = cause === "node-down" ? outageAt(view, nodeId, task.createdAtMs) : undefined;
+    addVotes(nodeId, outage);
     add(`moved/${cause}/${nodeId}`, () =>
       info("moved", `It moved because ${stopText(view, cause, nodeId)}.`, {
-        details: cause === "node-down" ? outageAt(view, nodeId, task.createdAtMs) : [],
+        details: outageDetails(outage),
         atMs: task.createdAtMs,
         related: [namedNode(view, nodeId)],
       }),
@@ -164,6 +170,16 @@ function ended(view: View, task: Task, history: readonly Task[]): Finding {
   return problem("failed", `It failed on ${node.name}: ${errorText(task)}`, { ...parts, advice });
 }
 
+/** No node reports on a task while its node is down, so the task last changed when it was stopped. */
+function stopTimeOf(task: Task, history: readonly Task[]): number {
+  return history[history.indexOf(task) + 1]?.createdAtMs ?? task.updatedAtMs;
+}
+
+function stoppingOutage(view: View, task: Task, history: readonly Task[]): NodeOutage | undefined {
+  if (task.stopCause !== "node-down") return undefined;
+  return outageAt(view, task.nodeId, stopTimeOf(task, history));
+}
+
 function stopped(view: View, task: Task, history: readonly Task[]): Finding {
   const { stopCause, nodeId } = task;
   const verb = hasEnded(task) || stopCause === "node-down" ? "was stopped" : "is being stopped";
@@ -176,9 +192,7 @@ function stopped(view: View, task: Task, history: readonly Task[]): Finding {
     );
   }
   const { details, related } = replacementOf(view, task, history);
-  // Nobody reports on the task while its node is down, so it last changed when it was stopped.
-  const stoppedAtMs = history[history.indexOf(task) + 1]?.createdAtMs ?? task.updatedAtMs;
-  const outage = stopCause === "node-down" ? outageAt(view, nodeId, stoppedAtMs) : [];
+  const stoppedAtMs = stopTimeOf(task, history);
   const { runs } = view.get("service", task.serviceId)?.schedule ?? {};
   const run = runs?.find(({ iteration }) => iteration === task.jobIteration);
   // All users see this finding, and the message of a failed run can quote the error of a task.
@@ -190,7 +204,7 @@ function stopped(view: View, task: Task, history: readonly Task[]): Finding {
       ? `It ${verb}. The cause is not stored: not all managers had a release that stores it.`
       : `It ${verb} because ${stopText(view, stopCause, nodeId)}.`;
   return info("stopped", text, {
-    details: [...outage, ...details],
+    details: [...outageDetails(stoppingOutage(view, task, history)), ...details],
     atMs: stoppedAtMs,
     related: [namedNode(view, nodeId), ...related],
   });
@@ -257,7 +271,8 @@ function restarted(
   const isRecent = (task: Task): boolean => nowMs - task.status.appliedAtMs < RECENT_RESTART_MS;
   const recent = history.filter((task) => endedByItself(task) && isRecent(task)).length;
   const often = `at least ${recent} tasks of this replica ended in the last ${durationText(RECENT_RESTART_MS)}`;
-  return (isRecent(before) ? problem : info)("restarted", `It replaces a task that ${outcome}`, {
+  const text = `${recent > 1 ? "It restarts again and again. " : ""}The task before it ${outcome}`;
+  return (isRecent(before) ? problem : info)("restarted", text, {
     details: recent > 1 ? [often] : [],
     advice: state === "rejected" ? [] : [`Read the output: \`docker service logs ${before.id}\`.`],
     atMs,

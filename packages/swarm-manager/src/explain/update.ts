@@ -1,6 +1,7 @@
-import type { Service, UpdateFailure, View } from "@waggle/swarm-state";
+import { type Service, STACK_LABEL, type UpdateFailure, type View } from "@waggle/swarm-state";
 import { prepareRollback } from "../planner/updater/rollback.ts";
 import { updateConfigOf } from "../planner/updater/update-progress.ts";
+import { findStack, lastGoodOf } from "../rules/stack-members.ts";
 import { counted, durationText, namedNode, namedTask } from "../rules/words.ts";
 import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
@@ -37,7 +38,8 @@ export function explainUpdate(
       details.push(`it cannot be rolled back: ${previous.obstacle}`);
     else if (!isRollback) advice.push(`Go back: \`docker service rollback ${spec.name}\`.`);
     const text = `The ${what} is paused, because a new task failed.`;
-    return [problem("update-paused", text, { ...parts, details, advice })];
+    const ways = waysOfStack(view, service) ?? advice;
+    return [problem("update-paused", text, { ...parts, details, advice: ways })];
   }
   if (isRollback && failure !== undefined) {
     const text = "The last update was rolled back, because a new task failed.";
@@ -53,6 +55,15 @@ export function explainUpdate(
     findings.push(info("updating", `The ${what} is in progress.`, parts));
   }
   return findings;
+}
+
+/** A change of a single service would last only until the next deployment of its stack. */
+function waysOfStack(view: View, { spec }: Service): string[] | undefined {
+  const stack = findStack(view, spec.labels[STACK_LABEL] ?? "");
+  if (stack?.deployment.state !== "failed") return undefined;
+  const back = `Go back: \`swarm-node stack rollback ${stack.name}\`.`;
+  const mend = "Correct the project, and run `swarm-node deploy` again.";
+  return lastGoodOf(stack.history) === undefined ? [mend] : [mend, back];
 }
 
 function progressOf({ updated, outdated, paused }: UpdateCounts): string[] {

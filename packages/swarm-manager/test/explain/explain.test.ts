@@ -228,7 +228,7 @@ describe("a task that does not run yet", () => {
     await swarm.pass(6_000);
     expect(await swarm.explain("service")).toMatchInlineSnapshot(`
       "Running: 0 of 1 task.
-      problem restarted: web.1: It replaces a task that failed on a: task: non-zero exit (3)
+      problem restarted: web.1: It restarts again and again. The task before it failed on a: task: non-zero exit (3)
       - at least 2 tasks of this replica ended in the last 5 min
       > Read the output: \`docker service logs T2\`.
       info restart-delay: web.1: It starts in 3.5 s, after its restart delay."
@@ -294,20 +294,22 @@ describe("a task that moved", () => {
     await swarm.pass();
     expect(await swarm.explain("node", "b")).toMatchInlineSnapshot(`
       "State down, availability active, 0 tasks.
-      problem node-down: It was marked as down because it lost its session, and did not answer in gossip.
+      problem node-down: It was marked as down because it stopped answering the managers and the other nodes.
+      > Check that the machine is on and has its network. Then run \`swarm-node doctor\` on it.
+      > If it is gone for good, remove it: \`docker node rm b\`.
+      info node-votes: This is how the swarm noticed the failure of node b.
       - its session had ended 2.5 s before
       - suspected by c
       - confirmed by a
-      - declared dead by a
-      > Run \`swarm-node doctor\` on that machine.
-      > If it is gone for good, remove it: \`docker node rm b\`."
+      - declared dead by a"
     `);
     await swarm.connect("b");
     await swarm.pass();
     expect(await swarm.explain("service")).toMatchInlineSnapshot(`
       "Running: 1 of 1 task.
       info moved: web.1: It moved because node b went down.
-      - the node was marked as down because it lost its session, and did not answer in gossip
+      - the node was marked as down because it stopped answering the managers and the other nodes
+      info node-votes: This is how the swarm noticed the failure of node b.
       - its session had ended 2.5 s before
       - suspected by c
       - confirmed by a
@@ -429,16 +431,16 @@ describe("a node", () => {
     const swarm = await StagedSwarm.start();
     await swarm.disconnect("b");
     await swarm.pass(16_000, 2);
-    expect(await swarm.explain("node", "b")).toContain(
-      "it lost its session and opened no new one, although it answered in gossip.\n- its session had ended 15 s before\n>",
+    expect(await swarm.explain("node", "b")).toMatch(
+      /opened no new one, although it answered in gossip\.\n> .*\n- its session had ended 15 s before$/s,
     );
   });
 
   it("is suspected, but still has its session", async () => {
     const swarm = await StagedSwarm.start();
     swarm.suspect("b", ["a", "c"]);
-    expect(await swarm.explain("node", "b")).toContain(
-      "problem node-suspected: It does not answer in gossip.\n- suspected by a\n- confirmed by c",
+    expect(await swarm.explain("node", "b")).toMatch(
+      /problem node-suspected: It does not answer .*\n> .*\n- suspected by a\n- confirmed by c$/s,
     );
   });
 

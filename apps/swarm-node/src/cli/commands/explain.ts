@@ -16,7 +16,7 @@ const SUBJECTS = [
     "SERVICE.SLOT, id, or unique start of an id",
     "say why a task is pending, was stopped, has moved, or is not restarted",
   ],
-  ["node", NODE_NAME, "say why a node is down, which nodes suspected it, and why it gets no tasks"],
+  ["node", NODE_NAME, "say why a node is down or gets no tasks"],
 ] as const;
 
 /** `explain service | task | node | stack` */

@@ -86,13 +86,13 @@ test("a new leader still knows why a task moved and why an update paused", async
     UpdateConfig: { Parallelism: 1, Monitor: 600e9 },
   }));
   await explained("services", "broken", "update-paused", /exit \(3\)/);
-  const outage = await explained("nodes", "worker-1", "node-down", /^declared dead by manager-\d/);
+  const outage = await explained("nodes", "worker-1", "node-votes", /^declared dead by manager-\d/);
   expect(outage.Details).toContainEqual(expect.stringMatching(/^suspected by manager-\d/));
   await swarm.running(web, 4);
 
   const leader = await swarm.leader();
   await swarm.kill(leader);
-  expect(await explained("nodes", "worker-1", "node-down")).toEqual(outage);
+  expect(await explained("nodes", "worker-1", "node-votes")).toEqual(outage);
   await explained("services", "broken", "update-paused", /exit \(3\)/);
   const workerId = await swarm.nodeIdOf(worker);
   const moved = (await swarm.tasks(web)).find(({ NodeID: id }) => id === workerId)!;

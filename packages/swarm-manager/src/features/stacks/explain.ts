@@ -3,12 +3,13 @@ import type { Deployment, Service, Stack, View } from "@waggle/swarm-state";
 import { type ExplainContext, info, problem, ranked } from "../../explain/context.ts";
 import { explainService } from "../../explain/explain-service.ts";
 import type { Explanation, Finding } from "../../explain/explanation.ts";
-import { FINDINGS_MAX } from "../../explain/limits.ts";
+import { FINDINGS_MAX, PROBLEMS_PER_SERVICE_MAX } from "../../explain/limits.ts";
 import { explainSchedule } from "../../explain/schedule.ts";
 import { isScheduledJob } from "../../rules/schedules/runs.ts";
-import { findStack, membersOf } from "../../rules/stack-members.ts";
+import { findStack, lastGoodOf, membersOf } from "../../rules/stack-members.ts";
 import { counted, namedTask } from "../../rules/words.ts";
 import { explainRoutes } from "../routes/views.ts";
+import type { StackServiceStatus } from "./api.ts";
 import { stackView } from "./status.ts";
 
 export async function explainStack(
@@ -19,21 +20,8 @@ export async function explainStack(
   const { id, name, deployment, services, isRemoving } = stackView(view, stack);
   const findings = explainFailures(view, stack);
   const open = services.filter(({ state }) => state !== "ready");
-  for (const status of open.slice(0, FINDINGS_MAX)) {
-    const service = view.get("service", status.serviceId ?? "");
-    const own =
-      service && status.state !== "waiting" ? await explainService(context, service) : undefined;
-    const causes = own?.findings ?? [];
-    const isProblem =
-      status.state === "failed" || causes.some(({ severity }) => severity === "problem");
-    findings.push(
-      (isProblem ? problem : info)("deploying", `${status.name}: ${status.message}.`, {
-        details: causes.flatMap(({ text, details }) => [text, ...details]),
-        advice: causes.flatMap(({ advice }) => advice),
-        related: service ? [{ kind: "service", id: service.id, name: status.name }] : [],
-      }),
-    );
-  }
+  for (const status of open.slice(0, FINDINGS_MAX))
+    findings.push(...(await explainOpenService(context, deployment, status)));
   findings.push(...(await explainRoutes(context, membersOf(view, "service", name))));
   for (const job of membersOf(view, "service", name).filter(isScheduledJob))
     for (const finding of explainSchedule(view, job))
@@ -45,8 +33,35 @@ export async function explainStack(
     name,
     summary:
       isRemoving === true ? "It is being removed." : `${stateText(deployment)} Ready: ${ready}.`,
-    findings: ranked(findings),
+    // A scheduled job that is not ready has the findings of its schedule twice.
+    findings: ranked([...new Map(findings.map((each) => [each.text, each])).values()]),
   };
+}
+
+/** The problems of a service that is not ready. Without any, how far it is. */
+async function explainOpenService(
+  context: ExplainContext,
+  { failure }: Deployment,
+  { name, serviceId = "", state, message }: StackServiceStatus,
+): Promise<Finding[]> {
+  const service = context.view.get("service", serviceId);
+  const own = service && state !== "waiting" ? await explainService(context, service) : undefined;
+  const related = service ? [{ kind: "service", id: service.id, name } as const] : [];
+  // The failure of the deployment has its own finding, with the same cause.
+  const hasFailed = failure?.service === name;
+  const causes = (own?.findings ?? []).filter(
+    ({ cause }) => cause !== "node-votes" && !(hasFailed && cause === "update-paused"),
+  );
+  const problems = causes.filter(({ severity }) => severity === "problem");
+  if (problems.length > 0 || hasFailed)
+    return problems.slice(0, PROBLEMS_PER_SERVICE_MAX).map((finding) => ({
+      ...finding,
+      text: finding.text.startsWith(`${name}.`) ? finding.text : `${name}: ${finding.text}`,
+      related: [...related, ...finding.related],
+    }));
+  const details = causes.flatMap(({ text, details }) => [text, ...details]);
+  const parts = { details, advice: causes.flatMap(({ advice }) => advice), related };
+  return [(state === "failed" ? problem : info)("deploying", `${name}: ${message}.`, parts)];
 }
 
 function stateText({ number, state, rollbackTo }: Deployment): string {
@@ -73,6 +88,8 @@ function explainFailures(view: View, { name, deployment, history }: Stack): Find
       `${isRollback ? "The rollback has stopped. " : ""}The services stay as they are now.`,
     ];
     advice.push(`Mend the cause and deploy again, or see \`swarm-node stack history ${name}\`.`);
+    if (!isRollback && lastGoodOf(history) !== undefined)
+      advice.push(`Go back: \`swarm-node stack rollback ${name}\`.`);
     return problem("deployment-failed", text, { details, advice, related });
   });
 }
