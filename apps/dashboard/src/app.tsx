@@ -3,11 +3,10 @@ import { announcement } from "./data/activity.ts";
 import { refusal } from "./data/connection.ts";
 import { connection } from "./data/request.ts";
 import { isLoaded, leaderId } from "./data/swarm.ts";
-import { GossipPage } from "./pages/gossip.tsx";
-import { NodesPage, ServicesPage } from "./pages/lists.tsx";
-import { ManagersPage } from "./pages/managers.tsx";
 import { NodePage } from "./pages/node.tsx";
+import { isNodesTab, NodesPage } from "./pages/nodes.tsx";
 import { ServicePage } from "./pages/service.tsx";
+import { ServicesPage } from "./pages/services.tsx";
 import { StackPage } from "./pages/stack.tsx";
 import { StacksPage } from "./pages/stacks.tsx";
 import { TaskPage } from "./pages/task.tsx";
@@ -38,17 +37,17 @@ function Page() {
   const [page = "stacks", id, tab = ""] = route.value;
   switch (page) {
     case "stacks":
-      return id === undefined ? <StacksPage /> : <StackPage key={id} id={id} />;
+      return id === undefined ? <StacksPage /> : <StackPage key={id} id={id} tab={tab} />;
     case "services":
       return id === undefined ? <ServicesPage /> : <ServicePage key={id} id={id} tab={tab} />;
     case "nodes":
-      return id === undefined ? <NodesPage /> : <NodePage key={id} id={id} />;
+      return id === undefined || isNodesTab(id) ? (
+        <NodesPage tab={id ?? ""} />
+      ) : (
+        <NodePage key={id} id={id} />
+      );
     case "tasks":
       return id === undefined ? <TasksPage /> : <TaskPage key={id} id={id} tab={tab} />;
-    case "managers":
-      return <ManagersPage />;
-    case "gossip":
-      return <GossipPage />;
     default:
       return <Gone kind="page" />;
   }

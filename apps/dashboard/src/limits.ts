@@ -46,3 +46,9 @@ export const LOG_LINE_LENGTH_MAX = 4_000;
 export const RELOAD_DELAY_MS = 1_000;
 /** How often the page reads what changes without an event, such as the use of memory. */
 export const REFRESH_MS = 5_000;
+/** How often the page asks for the sizes of volumes. The nodes count all their files for that. */
+export const VOLUME_SIZES_MS = 60_000;
+/** Share of a disk below which its free space is marked as low. */
+export const LOW_DISK_SHARE = 0.1;
+/** Nodes that a notice names. The rest is a number. */
+export const NOTICE_NODES_MAX = 3;

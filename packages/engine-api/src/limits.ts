@@ -109,10 +109,13 @@ export const VOLUME_EXPORT_HELD_BYTES: number = 4 * 1024 * 1024;
 /** How long the answer to a move waits to learn how its nodes copy. */
 export const VOLUME_WAY_WAIT_MS = 5_000;
 
+/** Tasks with which the log of a stack begins. With more, ended tasks are left out. If that is not enough, it is refused. */
+export const STACK_LOG_TASKS_MAX = 500;
+
 /** Tasks that one request for CPU and memory measures. */
 export const USAGE_TASKS_MAX = 2_000;
 
-/** Nodes that it asks, each over a new connection. */
+/** Nodes that such a request, or one for the traffic of routes, asks. Each gets a new connection. */
 export const USAGE_NODES_MAX = 250;
 
 /** Refusals of one user that a manager records within {@link RECORDED_REFUSALS_MS}. Later ones are only answered. */

@@ -1,4 +1,4 @@
-import type { GossipJson, LoadJson, ManagersJson } from "@waggle/client";
+import type { GossipJson, LoadJson, ManagersJson, RouteCountsJson } from "@waggle/client";
 import type { ControlApi, NewClusterSettings } from "@waggle/swarm-manager";
 import type {
   Availability,
@@ -336,6 +336,11 @@ export interface EnginePorts {
     node: Node,
     request: { readonly taskIds: readonly string[]; readonly withHistory: boolean },
   ): Promise<readonly TaskUsage[]>;
+  /** Asks a node how many requests it has answered for these routes. Rejects with the reason. Default: its request gets status 501. */
+  routeTraffic?(
+    node: Node,
+    routes: readonly Pick<RouteCountsJson, "Host" | "Path">[],
+  ): Promise<readonly RouteCountsJson[]>;
   readonly system: SystemPort;
   /**
    * Returns the node's Docker Engine while it is available. Requests that do not concern the swarm are forwarded to it.

@@ -1,3 +1,4 @@
+import { shortenImages } from "@waggle/client/internal/images";
 import { Table } from "../parts/table.tsx";
 
 export interface Difference {
@@ -32,8 +33,10 @@ export function Differences({ changes }: { readonly changes: readonly Difference
       keyOf={({ field }) => field}
       columns={{
         Field: ({ field }) => <code class="long">{field.replace(/^TaskTemplate\./, "")}</code>,
-        Now: ({ before }) => (before === "" ? "–" : <del class="long">{before}</del>),
-        Afterwards: ({ after }) => (after === "" ? "–" : <ins class="long">{after}</ins>),
+        Now: ({ before }) =>
+          before === "" ? "–" : <del class="long">{shortenImages(before)}</del>,
+        Afterwards: ({ after }) =>
+          after === "" ? "–" : <ins class="long">{shortenImages(after)}</ins>,
       }}
     />
   );

@@ -1,6 +1,7 @@
 import type { PlanJson, StackPlanJson } from "@waggle/client";
 import { count } from "../format.ts";
 import { Findings } from "../parts/explanation.tsx";
+import { Source } from "../parts/source.tsx";
 import { Table } from "../parts/table.tsx";
 
 const STEPS = [
@@ -43,8 +44,13 @@ export function Plan({ plan }: { readonly plan: PlanJson }) {
 const ACTION_TONES = { create: "good", update: "busy", run: "busy", remove: "bad" };
 
 export function StackPlan({ plan }: { readonly plan: StackPlanJson }) {
+  const { Number: number, Source: source } = plan.Restores ?? {};
   return (
     <>
+      {number !== undefined && <p>It restores revision {number}.</p>}
+      <Source
+        source={source && { commit: source.Commit, isClean: source.Clean, message: source.Message }}
+      />
       <Table
         label="Planned changes"
         rows={plan.Changes}

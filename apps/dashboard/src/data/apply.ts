@@ -1,4 +1,5 @@
 // Applies the messages of the manager to the state in `swarm.ts`.
+import { shortenImages } from "@waggle/client/internal/images";
 import { FADE_MS } from "../limits.ts";
 import { animateMove } from "../parts/animate-move.ts";
 import type { NodeRow, Rows, TaskRow } from "@waggle/node/dashboard";
@@ -114,7 +115,7 @@ function end(task: TaskRow): void {
   }, FADE_MS);
   if (phaseOf(task) !== "failed") return;
   report(
-    `${taskName(task)} failed: ${task.error?.replace(/^task: /, "") ?? task.state}`,
+    `${taskName(task)} failed: ${shortenImages(task.error?.replace(/^task: /, "") ?? task.state)}`,
     "task",
     task.id,
     true,

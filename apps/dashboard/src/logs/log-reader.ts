@@ -3,9 +3,10 @@ import { LOG_LINE_LENGTH_MAX } from "../limits.ts";
 export interface LogLine {
   readonly id: number;
   readonly stream: "stdout" | "stderr" | "notice";
-  /** Absent in notices of the manager, like the two ids. */
+  /** Absent in notices of the manager, like the ids. */
   readonly atMs?: number | undefined;
   readonly nodeId?: string | undefined;
+  readonly serviceId?: string | undefined;
   readonly taskId?: string | undefined;
   readonly text: string;
 }
@@ -13,7 +14,7 @@ export interface LogLine {
 const HEADER_BYTES = 8;
 const STREAMS = ["stdout", "stdout", "stderr", "notice"] as const;
 const PREFIX =
-  /^(\S+) (?:\S+,)?com\.docker\.swarm\.node\.id=(\w+),\S+,com\.docker\.swarm\.task\.id=(\w+)\S* /;
+  /^(\S+) (?:\S+,)?com\.docker\.swarm\.node\.id=(\w+),\S*?service\.id=(\w+)\S*,com\.docker\.swarm\.task\.id=(\w+)\S* /;
 const TERMINAL_CODES = /\u001b\[[0-9;?]*[A-Za-z]|\r?\n$/g;
 
 /** Splits a log stream of the Engine API into lines. It must have timestamps and details. */
@@ -53,13 +54,14 @@ export class LogReader {
   }
 
   #parse(stream: LogLine["stream"], line: string): LogLine {
-    const [prefix = "", time, nodeId, taskId] = PREFIX.exec(line) ?? [];
+    const [prefix = "", time, nodeId, serviceId, taskId] = PREFIX.exec(line) ?? [];
     const text = line.slice(prefix.length).replaceAll(TERMINAL_CODES, "");
     return {
       id: ++this.#lastId,
       stream,
       atMs: time === undefined ? undefined : Date.parse(time),
       nodeId,
+      serviceId,
       taskId,
       text: text.length > LOG_LINE_LENGTH_MAX ? `${text.slice(0, LOG_LINE_LENGTH_MAX)}…` : text,
     };

@@ -1,7 +1,16 @@
+import type { TaskRow } from "@waggle/node/dashboard";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { endedByService, nodeName, taskName, tasksByService } from "../data/swarm.ts";
+import {
+  endedByService,
+  nodeName,
+  nodes,
+  serviceName,
+  shortName,
+  taskName,
+  tasksByService,
+} from "../data/swarm.ts";
 import { count, formatNumber, formatTime } from "../format.ts";
-import { LOG_LINES_SHOWN } from "../limits.ts";
+import { LOG_LINES_SHOWN, NOTICE_NODES_MAX } from "../limits.ts";
 import { CopyButton, Filter } from "../parts/basics.tsx";
 import type { LogLine } from "./log-reader.ts";
 import { useLog } from "./use-log.ts";
@@ -9,12 +18,15 @@ import { useLog } from "./use-log.ts";
 /** The view follows new lines while it is this close to the end. */
 const AT_END_PIXELS = 24;
 
+/** `serviceIds` are the services whose tasks write the lines. The name of `stack` is left out of their names. */
 export function LogView({
   path,
-  serviceId,
+  serviceIds,
+  stack = "",
 }: {
   readonly path: string;
-  readonly serviceId: string;
+  readonly serviceIds: readonly string[];
+  readonly stack?: string;
 }) {
   const log = useLog(path, { tail: LOG_LINES_SHOWN, follow: true });
   const [search, setSearch] = useState("");
@@ -24,10 +36,16 @@ export function LogView({
   useLayoutEffect(() => {
     if (isAtEnd.current) box.current?.scrollTo(0, box.current.scrollHeight);
   });
-  const tasks = [...tasksByService.list(serviceId), ...endedByService.list(serviceId)];
+  const tasks = serviceIds.flatMap((id) => [
+    ...tasksByService.list(id),
+    ...endedByService.list(id),
+  ]);
   const names = new Map(tasks.map((task) => [task.id, taskName(task)]));
-  const sourceOf = ({ taskId, nodeId = "" }: LogLine): string =>
-    taskId === undefined ? "" : `${names.get(taskId) ?? taskId.slice(0, 8)}@${nodeName(nodeId)}`;
+  const sourceOf = ({ taskId, serviceId = "", nodeId = "" }: LogLine): string => {
+    if (taskId === undefined) return "";
+    const name = names.get(taskId) ?? `${serviceName(serviceId)}.${taskId.slice(0, 8)}`;
+    return `${shortName(name, stack)}@${nodeName(nodeId)}`;
+  };
   const wanted = search.toLowerCase();
   const lines = (paused ?? log.lines).filter(
     (line) => wanted === "" || `${sourceOf(line)} ${line.text}`.toLowerCase().includes(wanted),
@@ -67,10 +85,21 @@ export function LogView({
         ))}
       </div>
       <p class="muted" role="status">
-        {log.end === "" ? "The log has ended." : log.end}
+        {log.end === "" ? "The log has ended." : (log.end ?? missingText(tasks))}
       </p>
     </div>
   );
+}
+
+/** The stream names the tasks that it cannot read only at its end. */
+function missingText(tasks: readonly TaskRow[]): string {
+  const down = [...new Set(tasks.map(({ nodeId }) => nodeId))].filter(
+    (id) => nodes.value.get(id)?.state === "down",
+  );
+  if (down.length === 0) return "";
+  const names =
+    down.length > NOTICE_NODES_MAX ? count(down.length, "node") : down.map(nodeName).join(", ");
+  return `The output of tasks on ${names} cannot be read: ${down.length === 1 ? "the node is" : "the nodes are"} down.`;
 }
 
 function Marked({ text, wanted }: { readonly text: string; readonly wanted: string }) {

@@ -1,34 +1,33 @@
 import type { GossipJson, NodeNameJson } from "@waggle/client";
 import { gossip } from "../data/measurements.ts";
 import { formatNumber, formatTime } from "../format.ts";
-import { Badge, PageHead, Panel, Stat } from "../parts/basics.tsx";
+import { Badge, Panel, Stat } from "../parts/basics.tsx";
 import { Table } from "../parts/table.tsx";
 
-export function GossipPage() {
+export function Gossip() {
   const data = gossip.value;
+  if (data === undefined) return null;
   return (
     <>
-      <PageHead title="Gossip">
-        {data !== undefined && (
-          <dl class="stats">
-            <Stat label="Alive">{formatNumber(data.Members.Alive)}</Stat>
-            <Stat label="Suspected" isProblem={data.Members.Suspect > 0}>
-              {formatNumber(data.Members.Suspect)}
-            </Stat>
-            <Stat label="Dead" isProblem={data.Members.Dead > 0}>
-              {formatNumber(data.Members.Dead)}
-            </Stat>
-            <Stat label="Left">{formatNumber(data.Members.Left)}</Stat>
-          </dl>
-        )}
-      </PageHead>
-      {data !== undefined && data.Health > 0 && (
+      <Panel title="Members">
+        <dl class="stats">
+          <Stat label="Alive">{formatNumber(data.Members.Alive)}</Stat>
+          <Stat label="Suspected" isProblem={data.Members.Suspect > 0}>
+            {formatNumber(data.Members.Suspect)}
+          </Stat>
+          <Stat label="Dead" isProblem={data.Members.Dead > 0}>
+            {formatNumber(data.Members.Dead)}
+          </Stat>
+          <Stat label="Left">{formatNumber(data.Members.Left)}</Stat>
+        </dl>
+      </Panel>
+      {data.Health > 0 && (
         <p class="notice warn">
           This manager misses answers itself (health score {data.Health}). So it waits longer before
           it suspects others.
         </p>
       )}
-      {data !== undefined && <Suspicions suspicions={data.Suspicions} />}
+      <Suspicions suspicions={data.Suspicions} />
     </>
   );
 }

@@ -1,32 +1,28 @@
 import type { RaftJson } from "@waggle/client";
 import { managerReports, type ManagerJson } from "../data/measurements.ts";
 import { compareNames, formatBytes, formatNumber, formatTime } from "../format.ts";
-import { Badge, NodeLink, PageHead, Panel } from "../parts/basics.tsx";
+import { Badge, NodeLink, Panel } from "../parts/basics.tsx";
 import { OnDemand } from "../parts/on-demand.tsx";
 import { Table } from "../parts/table.tsx";
 
 const PLOTS = { Commit: "Commit latency", Apply: "Apply latency", Sync: "Disk sync" } as const;
 
-export function ManagersPage() {
+export function Managers() {
   const managers = managerReports.value?.toSorted((a, b) => compareNames(a.Hostname, b.Hostname));
+  if (managers === undefined) return null;
   return (
     <>
-      <PageHead title="Managers" />
-      {managers !== undefined && (
-        <>
-          <Members managers={managers} />
-          <div class="thirds">
-            {(["Commit", "Apply", "Sync"] as const).map((kind) => (
-              <Panel key={kind} title={`${PLOTS[kind]}, last hour`}>
-                <OnDemand load={() => import("../parts/latency-plot.tsx")}>
-                  {({ LatencyPlot }) => <LatencyPlot managers={managers} kind={kind} />}
-                </OnDemand>
-              </Panel>
-            ))}
-          </div>
-          <Terms managers={managers} />
-        </>
-      )}
+      <Members managers={managers} />
+      <div class="thirds">
+        {(["Commit", "Apply", "Sync"] as const).map((kind) => (
+          <Panel key={kind} title={`${PLOTS[kind]}, last hour`}>
+            <OnDemand load={() => import("../parts/latency-plot.tsx")}>
+              {({ LatencyPlot }) => <LatencyPlot managers={managers} kind={kind} />}
+            </OnDemand>
+          </Panel>
+        ))}
+      </div>
+      <Terms managers={managers} />
     </>
   );
 }

@@ -1,8 +1,9 @@
 import { useMemo } from "preact/hooks";
 import { loads, type NodeLoad } from "../data/measurements.ts";
 import { conditionOf, isRunning, roleOf, tasksByNode } from "../data/swarm.ts";
-import { count } from "../format.ts";
-import { Badge, Bar, Meter } from "../parts/basics.tsx";
+import { count, formatBytes } from "../format.ts";
+import { LOW_DISK_SHARE } from "../limits.ts";
+import { Badge, Bar, Meter, Unknown } from "../parts/basics.tsx";
 import { NamedTiles, Squares } from "../parts/tiles.tsx";
 import type { NodeRow } from "@waggle/node/dashboard";
 
@@ -17,6 +18,17 @@ export function LoadMeters({ load }: { readonly load: NodeLoad | undefined }) {
       <Meter label="CPU" share={load?.CPU} />
       <Meter label="Memory" share={load && load.MemoryUsedBytes / load.MemoryTotalBytes} />
     </div>
+  );
+}
+
+export function FreeDisk({ load }: { readonly load: NodeLoad | undefined }) {
+  if (load?.Disk === undefined) return <Unknown />;
+  const { FreeBytes: free, TotalBytes: total } = load.Disk;
+  return (
+    <span>
+      {formatBytes(free)} <span class="muted">of {formatBytes(total)}</span>{" "}
+      {free < total * LOW_DISK_SHARE && <span class="badge warn">low</span>}
+    </span>
   );
 }
 

@@ -11,7 +11,7 @@ import { Explanation } from "../parts/explanation.tsx";
 import { TaskTable } from "../parts/task-table.tsx";
 import { useUsage } from "../parts/usage.tsx";
 import type { NodeRow } from "@waggle/node/dashboard";
-import { LoadMeters } from "./node-column.tsx";
+import { FreeDisk, LoadMeters } from "./node-column.tsx";
 
 export function NodePage({ id }: { readonly id: string }) {
   const node = nodes.value.get(id);
@@ -36,8 +36,8 @@ export function NodePage({ id }: { readonly id: string }) {
         )}
       </PageHead>
       <div class="halves">
-        <Details node={node} />
         <Explanation path={`nodes/${id}`} revision={revision} showsOutput={isAdmin()} />
+        <Details node={node} />
       </div>
       <Panel title="Tasks">
         <TaskTable label="Tasks" tasks={tasks.sort(compareTasks)} usage={usage.data} />
@@ -59,6 +59,7 @@ function Details({ node }: { readonly node: NodeRow }) {
       <Facts
         rows={{
           Load: <LoadMeters load={load} />,
+          "Free disk": <FreeDisk load={load} />,
           "CPUs reserved": `${reserved("nanoCpus") / 1e9} of ${node.nanoCpus / 1e9}`,
           "Memory reserved": `${formatBytes(reserved("memoryBytes"))} of ${formatBytes(node.memoryBytes)}`,
           Status: node.message,

@@ -1,4 +1,5 @@
 import type { ServiceJson } from "@waggle/client";
+import { shortenImages } from "@waggle/client/internal/images";
 import { restart, rollBack, runNow, scale } from "../actions/actions.ts";
 import { ActionButton } from "../actions/dialog.tsx";
 import { mayDeploy } from "../data/access.ts";
@@ -78,7 +79,7 @@ export function ServicePage(props: { readonly id: string; readonly tab: string }
       <UpdateProgress service={service} />
       <Tabs base={`#/services/${id}`} current={tab} tabs={tabs} />
       {tab === "" && <Tasks service={service} />}
-      {tab === "logs" && <LogView path={`services/${id}`} serviceId={id} />}
+      {tab === "logs" && <LogView path={`services/${id}`} serviceIds={[id]} />}
       {tab === "spec" && <Spec service={service} />}
       {tab === "versions" && <Versions service={service} />}
     </>
@@ -101,7 +102,7 @@ function UpdateProgress({ service }: ServiceProps) {
           {formatNumber(done.length)} of {formatNumber(wanted)} tasks are up to date
         </strong>
         <span class="muted">
-          {update.message}; started at {formatTime(update.startedAtMs)}
+          {shortenImages(update.message)}; started at {formatTime(update.startedAtMs)}
         </span>
       </p>
       <Bar share={done.length / Math.max(1, wanted)} tone={isPaused ? "bad" : "good"} />
@@ -119,14 +120,14 @@ function Tasks({ service }: ServiceProps) {
   return (
     <>
       <div class="halves">
-        <Details service={service} />
         <Explanation
           path={`services/${id}`}
           revision={`${version} ${tasksByService.revision(id)}`}
           showsOutput={mayDeploy(service.stack)}
         />
+        <Details service={service} />
       </div>
-      <Routes routes={routes} />
+      {routes.length > 0 && <Routes routes={routes} of={{ service: id }} />}
       {service.isScheduled === true && <Runs service={service} />}
       <UsagePanel usage={usage} measured={usage.data?.Services[0]} />
       <Panel title="Tasks">
@@ -157,10 +158,10 @@ function Details({ service }: ServiceProps) {
       <Facts
         rows={{
           Stack: service.stack && <StackLink name={service.stack} />,
-          Runs: <code>{service.runs}</code>,
+          Runs: <code>{shortenImages(service.runs)}</code>,
           Mode: service.mode,
           Version: service.specVersion,
-          "Last update": update?.message,
+          "Last update": update && shortenImages(update.message),
           Ports: portsOf(service),
           Constraints: placement?.Constraints?.join(", "),
           Networks: networks && (

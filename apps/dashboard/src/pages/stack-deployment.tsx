@@ -1,9 +1,11 @@
 import type { StackJson } from "@waggle/client";
+import { shortenImages } from "@waggle/client/internal/images";
 import type { StackRow } from "@waggle/node/dashboard";
 import { shortName } from "../data/swarm.ts";
 import { useJson } from "../data/use-json.ts";
 import { count } from "../format.ts";
 import { Bar, ErrorText } from "../parts/basics.tsx";
+import { Source } from "../parts/source.tsx";
 import { Origin } from "./stack-revisions.tsx";
 
 /** The deployment under way: a step for each service, in the order in which they depend on each other. */
@@ -25,6 +27,7 @@ export function Deployment(props: { readonly stack: StackRow; readonly revision:
           </span>
         )}
       </div>
+      <Source source={revision.source} />
       <Bar share={done / Math.max(1, steps.length)} tone="busy" />
       <ErrorText error={error} />
       <ol class="steps" tabIndex={0}>
@@ -38,7 +41,7 @@ export function Deployment(props: { readonly stack: StackRow; readonly revision:
                 <a href={`#/services/${id}`}>{shortName(service, name)}</a>
               )}
             </strong>
-            <span>{message}</span>
+            <span>{shortenImages(message)}</span>
           </li>
         ))}
       </ol>

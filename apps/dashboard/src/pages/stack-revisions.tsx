@@ -1,3 +1,4 @@
+import { shortenImages } from "@waggle/client/internal/images";
 import type { RevisionDetails, RevisionRow, StackRow } from "@waggle/node/dashboard";
 import { rollBackStack } from "../actions/actions.ts";
 import { ActionButton } from "../actions/dialog.tsx";
@@ -7,6 +8,7 @@ import { useJson } from "../data/use-json.ts";
 import { count } from "../format.ts";
 import { REVISION_CHANGES } from "../limits.ts";
 import { Age, Badge, ErrorText } from "../parts/basics.tsx";
+import { Source } from "../parts/source.tsx";
 
 const DONE = { create: "added", update: "changed", remove: "removed", run: "run" };
 
@@ -53,6 +55,7 @@ function Revision(props: { readonly stack: StackRow; readonly revision: Revision
           </span>
         )}
       </p>
+      <Source source={revision.source} />
       <p class="muted">
         <Origin revision={revision} />
         {rollbackTo !== undefined && `, restores revision ${rollbackTo}`}
@@ -60,7 +63,7 @@ function Revision(props: { readonly stack: StackRow; readonly revision: Revision
       {changes !== undefined && <Changes stack={stack.name} changes={changes} />}
       {failure !== undefined && (
         <p class="notice bad">
-          {shortName(failure.service, stack.name)}: {failure.message}{" "}
+          {shortName(failure.service, stack.name)}: {shortenImages(failure.message)}{" "}
           {failure.taskId !== undefined && <a href={`#/tasks/${failure.taskId}`}>See the task</a>}
         </p>
       )}
@@ -74,7 +77,8 @@ function Changes(props: {
 }) {
   const items = props.changes.map(({ name, action, details }) => (
     <li key={name} class={action}>
-      <strong>{shortName(name, props.stack)}</strong> {details.join(", ") || DONE[action]}
+      <strong>{shortName(name, props.stack)}</strong>{" "}
+      {shortenImages(details.join(", ")) || DONE[action]}
     </li>
   ));
   const rest = items.splice(REVISION_CHANGES);

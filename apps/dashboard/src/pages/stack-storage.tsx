@@ -1,15 +1,23 @@
+import type { PinnedVolumeJson } from "@waggle/client";
 import type { Storage, UsedObject } from "@waggle/node/dashboard";
 import { nowMs } from "../data/clock.ts";
 import { conditionOf, nodeName, nodes } from "../data/swarm.ts";
 import { useJson } from "../data/use-json.ts";
 import { compareNames, formatBytes } from "../format.ts";
-import { Badge, ErrorText, NodeLink, Panel, ServiceLink } from "../parts/basics.tsx";
+import { VOLUME_SIZES_MS } from "../limits.ts";
+import { Badge, ErrorText, NodeLink, Panel, ServiceLink, Unknown } from "../parts/basics.tsx";
 import { Table } from "../parts/table.tsx";
 
 type Pin = Storage["volumes"][number]["pin"];
 
 /** The volumes, secrets and configs that the stack of this service uses. */
-export function StoragePanel({ serviceId }: { readonly serviceId: string }) {
+export function StoragePanel({
+  stack,
+  serviceId,
+}: {
+  readonly stack: string;
+  readonly serviceId: string;
+}) {
   const { data, error } = useJson<Storage>(`/storage/${serviceId}`, nowMs.value);
   if (data === undefined) return <ErrorText error={error} />;
   const files = [
@@ -19,17 +27,7 @@ export function StoragePanel({ serviceId }: { readonly serviceId: string }) {
   if (data.volumes.length + files.length === 0) return null;
   return (
     <div class="halves">
-      {data.volumes.length > 0 && (
-        <Panel title="Volumes">
-          <Table
-            label="Volumes"
-            rows={byName(data.volumes)}
-            keyOf={({ name }) => name}
-            columns={{ Volume: nameOf, Node: ({ pin }) => <Place pin={pin} />, "Used by": usersOf }}
-            noteOf={({ pin }) => pin?.move?.problem?.message ?? pin?.failure}
-          />
-        </Panel>
-      )}
+      {data.volumes.length > 0 && <Volumes stack={stack} volumes={data.volumes} />}
       {files.length > 0 && (
         <Panel title="Secrets and configs">
           <Table
@@ -46,6 +44,42 @@ export function StoragePanel({ serviceId }: { readonly serviceId: string }) {
       )}
     </div>
   );
+}
+
+function Volumes({ stack, volumes }: { readonly stack: string } & Pick<Storage, "volumes">) {
+  const places = volumes.map(({ name, pin }) => `${name}@${pin?.nodeId}`).join();
+  const sizes = useJson<PinnedVolumeJson[]>(
+    `/api/swarm/volumes?all=true&size=true&stack=${encodeURIComponent(stack)}`,
+    `${Math.floor(nowMs.value / VOLUME_SIZES_MS)} ${places}`,
+  );
+  const isAsking = sizes.data === undefined && sizes.error === undefined;
+  return (
+    <Panel title="Volumes">
+      <Table
+        label="Volumes"
+        rows={byName(volumes)}
+        keyOf={({ name }) => name}
+        columns={{
+          Volume: nameOf,
+          Node: ({ pin }) => <Place pin={pin} />,
+          Size: ({ name }) =>
+            isAsking ? "…" : <Size volume={sizes.data?.find(({ Name }) => Name === name)} />,
+          "Used by": usersOf,
+        }}
+        noteOf={({ pin }) => pin?.move?.problem?.message ?? pin?.failure}
+      />
+    </Panel>
+  );
+}
+
+/** Of a pinned volume, the copy that tasks use. Of another one, the copies on all nodes. */
+function Size({ volume }: { readonly volume: PinnedVolumeJson | undefined }) {
+  const { Node: pinned, Copies: copies = [] } = volume ?? {};
+  const used = copies.filter(({ Node }) => pinned === undefined || Node.ID === pinned.ID);
+  const known = used.flatMap(({ Bytes }) => Bytes ?? []);
+  if (known.length === 0) return <Unknown />;
+  const sum = formatBytes(known.reduce((total, bytes) => total + bytes, 0));
+  return <>{known.length < used.length ? `at least ${sum}` : sum}</>;
 }
 
 function byName<T extends UsedObject>(objects: readonly T[]): T[] {

@@ -9,7 +9,8 @@ import {
   worstFirst,
 } from "../data/health.ts";
 import { tasksByService } from "../data/swarm.ts";
-import { Gone, HealthBadge, PageHead, Panel } from "../parts/basics.tsx";
+import { LogView } from "../logs/log-view.tsx";
+import { Gone, HealthBadge, PageHead, Panel, Tabs } from "../parts/basics.tsx";
 import { Explanation } from "../parts/explanation.tsx";
 import { Routes, useRoutes } from "../parts/routes.tsx";
 import { Schedules } from "../parts/schedules.tsx";
@@ -20,13 +21,36 @@ import { Deployment } from "./stack-deployment.tsx";
 import { Revisions } from "./stack-revisions.tsx";
 import { StoragePanel } from "./stack-storage.tsx";
 
+const TABS = { "": "Overview", logs: "Logs" };
+
 /** `id` is the name as the address has it. */
-export function StackPage({ id }: { readonly id: string }) {
+export function StackPage({ id, tab }: { readonly id: string; readonly tab: string }) {
   const application = applications.value.find(({ name }) => pageOfStack(name) === `#/stacks/${id}`);
-  return application === undefined ? <Gone kind="stack" /> : <Stack application={application} />;
+  if (application === undefined) return <Gone kind="stack" />;
+  const { name, services, stack } = application;
+  const mayChange = mayDeploy(name);
+  const showsLogs = mayChange && tab === "logs";
+  return (
+    <>
+      <PageHead kind="Stack" title={name}>
+        <HealthBadge health={healthOfApplication(application)} />
+        {stack !== undefined && stack.revision.number > 1 && mayChange && (
+          <div class="buttons">
+            <ActionButton action={rollBackStack(stack)}>Roll back</ActionButton>
+          </div>
+        )}
+      </PageHead>
+      {mayChange && <Tabs base={`#/stacks/${id}`} current={showsLogs ? tab : ""} tabs={TABS} />}
+      {showsLogs ? (
+        <LogView path={`stacks/${id}`} serviceIds={services.map((each) => each.id)} stack={name} />
+      ) : (
+        <Overview application={application} />
+      )}
+    </>
+  );
 }
 
-function Stack({ application }: { readonly application: Application }) {
+function Overview({ application }: { readonly application: Application }) {
   const { name, services, stack } = application;
   const health = healthOfApplication(application);
   const routes = useRoutes().filter((route) => route.Stack === name);
@@ -36,51 +60,39 @@ function Stack({ application }: { readonly application: Application }) {
   const changes = services.reduce((sum, { id }) => sum + tasksByService.revision(id), 0);
   const revision = `${stack?.version} ${changes}`;
   return (
-    <>
-      <PageHead kind="Stack" title={name}>
-        <HealthBadge health={health} />
-        {stack !== undefined && stack.revision.number > 1 && mayDeploy(name) && (
-          <div class="buttons">
-            <ActionButton action={rollBackStack(stack)}>Roll back</ActionButton>
-          </div>
+    <div class="with-side">
+      <div>
+        {stack?.revision.state === "deploying" && <Deployment stack={stack} revision={revision} />}
+        {["bad", "warn"].includes(health.tone) && (
+          <Explanation
+            path={stack === undefined ? `services/${worst?.id}` : `stacks/${name}`}
+            revision={revision}
+            showsOutput={mayDeploy(name)}
+          />
         )}
-      </PageHead>
-      <div class="with-side">
-        <div>
-          {stack?.revision.state === "deploying" && (
-            <Deployment stack={stack} revision={revision} />
-          )}
-          {["bad", "warn"].includes(health.tone) && (
-            <Explanation
-              path={stack === undefined ? `services/${worst?.id}` : `stacks/${name}`}
-              revision={revision}
-              showsOutput={mayDeploy(name)}
-            />
-          )}
-          <Routes routes={routes} />
-          <Panel title="Services">
-            <ServiceTable
-              services={services}
-              usage={usage.data}
-              isOfOneStack
-              empty="None exists yet."
-            />
-          </Panel>
-          {scheduled.length > 0 && <Schedules services={scheduled} />}
-          {services[0] !== undefined && <StoragePanel serviceId={services[0].id} />}
-        </div>
-        <Panel title="Revisions">
-          {stack === undefined ? (
-            <p class="muted">
-              None. This stack is only a label of its services, as after{" "}
-              <code>docker stack deploy</code>. With <code>swarm-node deploy</code> it gets
-              revisions and rollbacks.
-            </p>
-          ) : (
-            <Revisions stack={stack} />
-          )}
+        {routes.length > 0 && <Routes routes={routes} of={{ stack: name }} />}
+        <Panel title="Services">
+          <ServiceTable
+            services={services}
+            usage={usage.data}
+            isOfOneStack
+            empty="None exists yet."
+          />
         </Panel>
+        {scheduled.length > 0 && <Schedules services={scheduled} />}
+        {services[0] !== undefined && <StoragePanel stack={name} serviceId={services[0].id} />}
       </div>
-    </>
+      <Panel title="Revisions">
+        {stack === undefined ? (
+          <p class="muted">
+            None. This stack is only a label of its services, as after{" "}
+            <code>docker stack deploy</code>. With <code>swarm-node deploy</code> it gets revisions
+            and rollbacks.
+          </p>
+        ) : (
+          <Revisions stack={stack} />
+        )}
+      </Panel>
+    </div>
   );
 }

@@ -80,6 +80,7 @@ function Card(props: { readonly application: Application; readonly routes: reado
   const { application, routes } = props;
   const { name, services, stack } = application;
   const health = healthOfApplication(application);
+  const commit = stack?.revision.source?.commit?.slice(0, 7);
   const title = name || "Without a stack";
   return (
     <article class={`panel card ${health.tone}`} aria-label={title}>
@@ -115,7 +116,13 @@ function Card(props: { readonly application: Application; readonly routes: reado
             "No revisions"
           ) : (
             <>
-              Revision {stack.revision.number}, <Origin revision={stack.revision} />
+              Revision {stack.revision.number},{" "}
+              {commit && (
+                <>
+                  <code>{commit}</code>,{" "}
+                </>
+              )}
+              <Origin revision={stack.revision} />
             </>
           )}
         </p>

@@ -1,4 +1,5 @@
 import type { TaskJson } from "@waggle/client";
+import { shortenImages } from "@waggle/client/internal/images";
 import { useRef } from "preact/hooks";
 import { mayDeploy } from "../data/access.ts";
 import { services, stateOf, taskName, tasksByService } from "../data/swarm.ts";
@@ -51,12 +52,12 @@ export function TaskPage(props: { readonly id: string; readonly tab: string }) {
           {mayRead && <Tabs base={`#/tasks/${id}`} current={tab} tabs={TABS} />}
           {tab === "" && (
             <div class="halves">
-              <Details task={task} />
               <Explanation path={`tasks/${id}`} revision={revision} showsOutput={mayRead} />
+              <Details task={task} />
             </div>
           )}
           {tab === "" && task.Status.State === "running" && <Usage task={task} />}
-          {tab === "logs" && <LogView path={`tasks/${id}`} serviceId={task.ServiceID} />}
+          {tab === "logs" && <LogView path={`tasks/${id}`} serviceIds={[task.ServiceID]} />}
           {tab === "terminal" && (
             <OnDemand load={() => import("../terminal/terminal-view.tsx")}>
               {({ TerminalView }) => <TerminalView taskId={id} />}
@@ -86,7 +87,7 @@ function Details({ task }: { readonly task: TaskJson }) {
           Node: <NodeLink id={task.NodeID ?? ""} />,
           State: `${state} since ${formatTime(Date.parse(since))}`,
           "Desired state": task.DesiredState,
-          Error: error,
+          Error: error && shortenImages(error),
           "Exit code": hasExited ? container?.ExitCode : undefined,
           PID: state === "running" ? container?.PID : undefined,
           Addresses: task.NetworksAttachments?.flatMap(({ Addresses }) => Addresses).join(", "),

@@ -1,3 +1,4 @@
+import { shortenImages } from "@waggle/client/internal/images";
 import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { nowMs } from "../data/clock.ts";
@@ -164,12 +165,17 @@ export function NodeLink({ id }: { readonly id: string }) {
   return id === "" ? <>–</> : <a href={`#/nodes/${id}`}>{nodeName(id)}</a>;
 }
 
+/** Stands for a value that no node has reported. */
+export function Unknown() {
+  return <span class="muted">unknown</span>;
+}
+
 export function ErrorText({ error }: { readonly error: string | undefined }) {
   if (error === undefined) return null;
   if (error === NEEDS_LEADER) return <p class="muted">{error}</p>;
   return (
     <p class="notice bad" role="alert">
-      {error}
+      {shortenImages(error)}
     </p>
   );
 }

@@ -1,4 +1,5 @@
 import type { ExplanationJson, FindingJson } from "@waggle/client";
+import { shortenImages } from "@waggle/client/internal/images";
 import { useJson } from "../data/use-json.ts";
 import { formatTime } from "../format.ts";
 import { LastOutput } from "../logs/last-output.tsx";
@@ -55,10 +56,11 @@ function Finding(props: { readonly finding: FindingJson; readonly outputOf: stri
   return (
     <div class={Severity === "problem" ? "finding bad" : "finding"}>
       <p>
-        <strong>{Text}</strong> {Time !== null && <time>{formatTime(Date.parse(Time))}</time>}
+        <strong>{shortenImages(Text)}</strong>{" "}
+        {Time !== null && <time>{formatTime(Date.parse(Time))}</time>}
       </p>
       {Details.map((line, at) => (
-        <p key={at}>{line}</p>
+        <p key={at}>{shortenImages(line)}</p>
       ))}
       {props.outputOf !== undefined && <LastOutput taskId={props.outputOf} />}
       {Advice.filter((line) => !READ_OUTPUT.test(line)).map((line, at) => (

@@ -12,8 +12,6 @@ const PAGES = {
   services: "Services",
   tasks: "Tasks",
   nodes: "Nodes",
-  managers: "Managers",
-  gossip: "Gossip",
 };
 
 /** `light` or `dark`. Empty: that of the system. */

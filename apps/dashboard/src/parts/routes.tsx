@@ -5,6 +5,7 @@ import { useJson } from "../data/use-json.ts";
 import { formatDate } from "../format.ts";
 import { Panel, ServiceLink } from "./basics.tsx";
 import { Table } from "./table.tsx";
+import { useTraffic } from "./traffic.tsx";
 
 const SOURCES = { own: "own", acme: "ACME", swarm: "swarm's authority" };
 
@@ -24,21 +25,27 @@ export function RouteLink({ route }: { readonly route: RouteJson }) {
   );
 }
 
-export function Routes({ routes }: { readonly routes: readonly RouteJson[] }) {
-  if (routes.length === 0) return null;
+/** The routes of one stack or service. Only while it is shown, the nodes are asked for their counters. */
+export function Routes(props: {
+  readonly routes: readonly RouteJson[];
+  readonly of: { readonly stack: string } | { readonly service: string };
+}) {
+  const { columns, note } = useTraffic(props.of);
   return (
     <Panel title="Routes">
       <Table
         label="Routes"
-        rows={routes}
+        rows={props.routes}
         keyOf={({ Host, Path }) => Host + Path}
         columns={{
           Address: (route) => <RouteLink route={route} />,
           Certificate: (route) => <Certificate certificate={route.Certificate} />,
           Target: (route) => <Target route={route} />,
+          ...columns,
         }}
         noteOf={problemsOf}
       />
+      {note !== "" && <p class="muted">{note}</p>}
     </Panel>
   );
 }

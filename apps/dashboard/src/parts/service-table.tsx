@@ -36,7 +36,7 @@ export function ServiceTable(props: {
         },
         ...usageColumns(props.usage?.Services),
         Runs: ({ runs }) => (
-          <code class="clipped" title={runs}>
+          <code class="clipped" title={shortenImages(runs)}>
             {shortenImages(runs)}
           </code>
         ),

@@ -1,3 +1,4 @@
+import { shortenImages } from "@waggle/client/internal/images";
 import { type ComponentChildren, Fragment } from "preact";
 import { useState } from "preact/hooks";
 import { formatNumber } from "../format.ts";
@@ -39,7 +40,7 @@ export function Table<T>({ label, rows, keyOf, columns, noteOf, empty = "" }: Ta
         </thead>
         <tbody>
           {shown.map((row, at) => {
-            const note = noteOf?.(row) ?? "";
+            const note = shortenImages(noteOf?.(row) ?? "");
             return (
               <Fragment key={keyOf(row)}>
                 <tr>

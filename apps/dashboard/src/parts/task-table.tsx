@@ -1,4 +1,5 @@
 import type { UsageJson } from "@waggle/client";
+import { shortenImages } from "@waggle/client/internal/images";
 import type { TaskRow } from "@waggle/node/dashboard";
 import { colourOf } from "../data/colours.ts";
 import { stateOf, taskName } from "../data/swarm.ts";
@@ -30,7 +31,7 @@ export function TaskTable(props: {
         Since: ({ atMs }) => formatTime(atMs),
         ...usageColumns(props.usage?.Tasks),
         "Exit code": ({ hasEnded, exitCode }) => (hasEnded ? exitCode : undefined),
-        Error: ({ error }) => error && <span class="long">{error}</span>,
+        Error: ({ error }) => error && <span class="long">{shortenImages(error)}</span>,
       }}
     />
   );

@@ -1,3 +1,4 @@
+import { shortenImages } from "@waggle/client/internal/images";
 import { colourOf } from "../data/colours.ts";
 import { compareTasks, phaseOf, serviceName, stateOf, taskName } from "../data/swarm.ts";
 import { formatNumber } from "../format.ts";
@@ -23,7 +24,7 @@ export function NamedTiles({ tasks, search = "" }: TilesProps) {
         const phase = phaseOf(task);
         return (
           <li key={task.id} id={task.id} class={`tile ${classOf(task, search)}`}>
-            <a href={`#/tasks/${task.id}`} title={task.error}>
+            <a href={`#/tasks/${task.id}`} title={task.error && shortenImages(task.error)}>
               <span>{taskName(task)}</span>{" "}
               <small class={phase === "running" ? "for-readers" : ""}>{stateOf(task)}</small>
             </a>

@@ -3,7 +3,12 @@ import { LogReader } from "../../../dashboard/src/logs/log-reader.ts";
 
 const PREFIX =
   "2026-01-02T03:04:05.678000000Z com.docker.swarm.node.id=n,com.docker.swarm.service.id=s,com.docker.swarm.task.id=t ";
-const SOURCE = { atMs: Date.UTC(2026, 0, 2, 3, 4, 5, 678), nodeId: "n", taskId: "t" };
+const SOURCE = {
+  atMs: Date.UTC(2026, 0, 2, 3, 4, 5, 678),
+  nodeId: "n",
+  serviceId: "s",
+  taskId: "t",
+};
 
 function frame(stream: number, text: string): Buffer {
   const header = Buffer.from([stream, 0, 0, 0, 0, 0, 0, 0]);

@@ -97,5 +97,10 @@ export interface LoadJson {
     readonly Load1: number;
     readonly MemoryUsedBytes: number;
     readonly MemoryTotalBytes: number;
+    /**
+     * Of the file system with the node's data directory, or of that with the Docker Engine's if it has less free space.
+     * Absent from earlier releases, and while the disk does not answer.
+     */
+    readonly Disk?: { readonly FreeBytes: number; readonly TotalBytes: number } | undefined;
   }[];
 }

@@ -34,3 +34,25 @@ export interface RouteJson {
   /** Whether no node serves routes, or one of them cannot open the port of `URL`. */
   readonly IsClosed?: boolean | undefined;
 }
+
+/** The requests of a route. Each node counts from the start of its relay, or from the creation of the route. */
+export interface RouteCountsJson {
+  readonly Host: string;
+  readonly Path: string;
+  /** All answered requests. */
+  readonly Requests: number;
+  /** Those with a status from 400 to 499. */
+  readonly ClientErrors: number;
+  /** Those with a status from 500, also if the relay itself gave it. */
+  readonly ServerErrors: number;
+}
+
+/** The response of `GET /routes/traffic`. */
+export interface RouteTrafficJson {
+  /** Unix milliseconds. */
+  readonly At: number;
+  /** The sums of the nodes that have answered. Empty if none has. */
+  readonly Routes: readonly RouteCountsJson[];
+  /** The nodes whose requests are not in the sums, and why. */
+  readonly Missing: readonly { readonly Hostname: string; readonly Reason: string }[];
+}

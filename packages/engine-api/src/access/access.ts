@@ -57,6 +57,15 @@ export function requireOwnService(
   );
 }
 
+/** @param what - Completes "may not", before the name of the stack. @throws EngineApiError 403 */
+export function requireOwnStack(caller: Caller | undefined, what: string, stack: string): void {
+  if (hasStack(caller, stack)) return;
+  throw new EngineApiError(
+    403,
+    `user ${caller?.name} may not ${what} stack ${stack}. Nothing changed. An administrator can do this`,
+  );
+}
+
 /** Spares a node an upload that the leader would refuse. The leader's check is the exact one. @throws EngineApiError 403 */
 export function requireOwnVolume(caller: Caller | undefined, name: string): void {
   if (!isRestricted(caller) || caller.stacks.some((stack) => name.startsWith(`${stack}_`))) return;

@@ -1,16 +1,17 @@
-import type { Task } from "@waggle/swarm-state";
-import { requireOwnService } from "../access/access.ts";
+import { hasEnded, STACK_LABEL, type Task } from "@waggle/swarm-state";
+import { requireOwnService, requireOwnStack } from "../access/access.ts";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError } from "../errors.ts";
 import type { Exchange, Reply } from "../http/exchange.ts";
 import { booleanParameter, timeParameter } from "../http/query.ts";
+import { STACK_LOG_TASKS_MAX } from "../limits.ts";
 import { streamType } from "../logs/encode-lines.ts";
 import { type LogSource, type LogStreamOptions, streamLogs } from "../logs/stream-logs.ts";
 import { findById, findService, findTask } from "../lookups/objects.ts";
 import type { LogsPort } from "../ports.ts";
 import type { Router } from "../server/router.ts";
 
-/** Logs of services and tasks. */
+/** Logs of services, tasks and stacks. Docker's API has none of stacks. */
 export function addLogHandlers(router: Router): void {
   router.on("GET", "/services/:id/logs", "deploy", async (exchange) => {
     const options = logParameters(exchange.query);
@@ -33,6 +34,34 @@ export function addLogHandlers(router: Router): void {
     const { tty } = task.spec.container;
     return stream(exchange, { ...options, tty }, { tasks: [task], later: undefined });
   });
+  router.on("GET", "/stacks/:id/logs", "deploy", streamStack);
+}
+
+/** One stream for all tasks with the stack's label. It has frames, also for tasks with a terminal. */
+async function streamStack(exchange: Exchange): Promise<Reply> {
+  const options = logParameters(exchange.query);
+  const { id: name = "" } = exchange.params;
+  requireOwnStack(exchange.caller, "read the logs of", name);
+  const control = requireControl(exchange.ports);
+  const selection = { labels: [`${STACK_LABEL}=${name}`] };
+  const present = async (): Promise<readonly Task[] | undefined> => {
+    const tasks = await control.listTasks(selection);
+    const isThere = tasks.length > 0 || (await control.listServices(selection)).length > 0;
+    return isThere ? tasks : undefined;
+  };
+  const first = await present();
+  if (first === undefined) throw new EngineApiError(404, `stack ${name} has no services`);
+  const leftOut = new Set(
+    first.length > STACK_LOG_TASKS_MAX ? first.filter(hasEnded).map(({ id }) => id) : [],
+  );
+  if (first.length - leftOut.size > STACK_LOG_TASKS_MAX)
+    throw new EngineApiError(
+      400,
+      `stack ${name} has more than ${STACK_LOG_TASKS_MAX} tasks: read the logs of one service`,
+    );
+  const isRead = ({ id }: Task): boolean => !leftOut.has(id);
+  const later = async () => (await present())?.filter(isRead);
+  return stream(exchange, { ...options, tty: false }, { tasks: first.filter(isRead), later });
 }
 
 export function logParameters(query: URLSearchParams): Omit<LogStreamOptions, "tty"> {

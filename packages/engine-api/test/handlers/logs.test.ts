@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { Task } from "@waggle/swarm-state";
+import { STACK_LABEL, type Task } from "@waggle/swarm-state";
 import type { LogLine, LogOptions } from "../../src/index.ts";
 import { type Engine, line, linesOf, openEngine } from "../support/engine.ts";
 import { addTasks, serviceSpec, taskDraft } from "../support/samples.ts";
@@ -98,6 +98,19 @@ test("one frame is one whole line, with its length in bytes", async () => {
     { stream: 2, text: "zzub\n" },
     { stream: 1, text: "\n" },
   ]);
+});
+
+test("the log of a stack has the tasks of all its services, and of no others", async () => {
+  const inShop = { service: { name: "shop_web", labels: { [STACK_LABEL]: "shop" } } };
+  const { id: db } = await engine.swarm.control.createService({ spec: serviceSpec("db") });
+  const drafts = [taskDraft("a", web, inShop), taskDraft("b", db, inShop)];
+  const { id: other } = await engine.swarm.control.createService({ spec: serviceSpec("other") });
+  await addTasks(engine.swarm.store, ...drafts, taskDraft("c", other));
+  engine.readLogs = ({ id }) => linesOf([line(id)]);
+  const stream = await open("/stacks/shop/logs?stdout=1");
+  await stream.ended;
+  expect(stream.frames().map(({ text }) => text)).toEqual(drafts.map(({ id }) => `${id}\n`));
+  expect((await engine.call("GET", "/stacks/blog/logs?stdout=1")).status).toBe(404);
 });
 
 test("timestamps and details come before the text", async () => {

@@ -21,3 +21,6 @@ export const ENGINE_SEARCH_INTERVAL_MS = 2_000;
 
 /** Time for a socket to answer whether it belongs to a Docker Engine. */
 export const ENGINE_PROBE_MS = 2_000;
+
+/** Time for the disks to report their free space. Then the node reports its load without it. */
+export const LOAD_DISK_WAIT_MS = 200;

@@ -123,7 +123,8 @@ export interface PortClaims {
 
 export interface Machine {
   facts(): MachineFacts;
-  load(): Promise<MachineLoad>;
+  /** Of the disks with these folders, it reports the one with the least free space. */
+  load(folders?: readonly string[]): Promise<MachineLoad>;
   /** Whether the machine shuts down, so that no task will survive. Never rejects. */
   isStopping(): Promise<boolean>;
   /** An id that changes with each boot. Default: that of the system. */
@@ -145,4 +146,5 @@ export interface MachineLoad {
   readonly Load1: number;
   readonly MemoryUsedBytes: number;
   readonly MemoryTotalBytes: number;
+  readonly Disk?: { readonly FreeBytes: number; readonly TotalBytes: number } | undefined;
 }

@@ -1,4 +1,5 @@
 import type { EnginePorts, LogLine, LogOptions } from "@waggle/engine-api";
+import type { RouteStats } from "@waggle/relay";
 import { hasEnded, type Task, taskStateRank } from "@waggle/swarm-state";
 import type { Clock } from "../base/clock.ts";
 import { NodeError } from "../base/errors.ts";
@@ -11,6 +12,7 @@ import type { NodeNetwork } from "../peer/network/node-network.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
 import type { NodeState } from "../membership/node-state.ts";
 import type { NodeContext } from "../base/context.ts";
+import { routeOfId } from "../task-networks/relay/sites.ts";
 import { createSwarmPort } from "./swarm-port.ts";
 
 /** Connects the Engine API to this node. */
@@ -19,7 +21,7 @@ export function createEnginePorts(context: NodeContext, state: NodeState): Engin
   const { clock, machine } = context.platform;
   // Read once: each response has some of it in its headers, and the system calls are slow.
   const facts = machine.facts();
-  const askUsage = createUsageClient(clock);
+  const usage = createUsageClient(clock);
   return {
     control: () => manager()?.control,
     events: () => manager()?.monitor.events,
@@ -45,7 +47,11 @@ export function createEnginePorts(context: NodeContext, state: NodeState): Engin
       const { connectVolumes } = await import("../protocols/volumes/client.ts");
       return connectVolumes(networkOf(state), node, signal);
     },
-    usage: (node, request) => askUsage(networkOf(state), node, request),
+    usage: (node, request) => usage.measure(networkOf(state), node, request),
+    routeTraffic: async (node, routes) => {
+      const ids = routes.map(({ Host, Path }) => Host + Path);
+      return (await usage.countRequests(networkOf(state), node, ids)).map(routeCountsOf);
+    },
     system: {
       info: () => ({
         ...facts,
@@ -74,6 +80,13 @@ export function createEnginePorts(context: NodeContext, state: NodeState): Engin
     logRequest: (entry) => context.logger.info("request of a user", entry),
     now: clock.now,
   };
+}
+
+function routeCountsOf({ id, statusCounts }: Pick<RouteStats, "id" | "statusCounts">) {
+  const { host: Host, path: Path } = routeOfId(id);
+  const [, , , ClientErrors = 0, ServerErrors = 0] = statusCounts;
+  const Requests = statusCounts.reduce((sum, count) => sum + count, 0);
+  return { Host, Path, Requests, ClientErrors, ServerErrors };
 }
 
 function networkOf({ member }: NodeState): NodeNetwork {

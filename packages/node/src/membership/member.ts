@@ -1,4 +1,5 @@
 import type { Agent, AgentStopOptions, ArtifactSource } from "@waggle/swarm-agent";
+import type { DockerExecutor } from "@waggle/swarm-agent/docker";
 import { hasEnded, type ManagerPeer } from "@waggle/swarm-state";
 import { CERTIFICATE_NOT_ACCEPTED, IDENTITY_IN_USE, orTimeout } from "@waggle/swarm-state/internal";
 import { parseAddress } from "@waggle/transport";
@@ -68,6 +69,7 @@ export class Member {
   #keeping: Promise<void> | undefined;
   #role: ManagerRole | undefined;
   #agent: Agent | undefined;
+  #docker: DockerExecutor | undefined;
   #gossip: GossipNetwork | undefined;
   #knownPeers: KnownPeers | undefined;
   #traffic: TaskTraffic | undefined;
@@ -156,6 +158,7 @@ export class Member {
       advertise: parseAddress(advertiseAddress),
       network,
       seeds: () => this.#peers.seeds(knownPeers.addresses()),
+      folders: () => [context.dataDirectory, this.#docker?.rootFolder?.() ?? ""].filter(Boolean),
       meta: isResumed ? STARTING_NOTICE : undefined,
       platform,
       logger,
@@ -200,6 +203,10 @@ export class Member {
       relay,
       traffic,
       artifacts: this.#artifactSource(gossip),
+      onDocker: (executor) => {
+        this.#docker = executor;
+        this.attachments?.useExecutor(executor);
+      },
     });
     this.#agentMetrics = agentMetrics(this.#agent);
     this.#followGossip(gossip, this.#agent);

@@ -1,10 +1,9 @@
-import { statfs } from "node:fs/promises";
-import { setTimeout as sleep } from "node:timers/promises";
 import { contentOf } from "../protocols/certificates/own-certificate.ts";
 import { METRICS_ANSWER_MS } from "../task-networks/limits.ts";
 import type { NodeState } from "../membership/node-state.ts";
 import type { NodeContext } from "../base/context.ts";
 import { counter, type Family, gauge, seconds } from "../base/registry.ts";
+import { createSpaceMeter } from "../system/disk-space.ts";
 
 type Context = Pick<NodeContext, "hostname" | "program" | "dataDirectory">;
 
@@ -62,24 +61,18 @@ function processMetrics(): Family[] {
   ];
 }
 
-/** A disk that hangs has no values. It gets only one request, because each takes a thread that the Raft log needs. */
+/** A disk that hangs has no values. */
 function diskMetrics(directory: string): () => Promise<Family[]> {
-  const read = () => statfs(directory).catch(() => undefined);
-  let reading: ReturnType<typeof read> | undefined;
+  const measure = createSpaceMeter(METRICS_ANSWER_MS);
   return async () => {
-    reading ??= read().finally(() => (reading = undefined));
-    const disk = await Promise.race([reading, sleep(METRICS_ANSWER_MS, undefined, { ref: false })]);
+    const disk = await measure([directory]);
     return [
       gauge(
         "disk_size_bytes",
         "Size of the file system with the data directory",
-        () => disk && disk.blocks * disk.bsize,
+        () => disk?.TotalBytes,
       ),
-      gauge(
-        "disk_free_bytes",
-        "Free space on that file system",
-        () => disk && disk.bavail * disk.bsize,
-      ),
+      gauge("disk_free_bytes", "Free space on that file system", () => disk?.FreeBytes),
     ];
   };
 }

@@ -13,9 +13,10 @@ import {
   type,
 } from "node:os";
 import { systemEntropy } from "@waggle/swarm-identity";
-import { LOAD_SAMPLE_MS } from "../base/limits.ts";
-import type { MachineLoad, Platform } from "../base/platform.ts";
+import { LOAD_DISK_WAIT_MS, LOAD_SAMPLE_MS } from "../base/limits.ts";
+import type { Machine, MachineLoad, Platform } from "../base/platform.ts";
 import { systemClock } from "./clock.ts";
+import { createSpaceMeter } from "./disk-space.ts";
 import { systemDisk } from "./disk.ts";
 import { systemExecutors } from "./executors.ts";
 import { systemHostNetwork } from "./host-network.ts";
@@ -37,10 +38,11 @@ export function isMachineStopping(env: NodeJS.ProcessEnv): Promise<boolean> {
 }
 
 /** Returns a function that measures the load since its last call. Nothing runs between calls. */
-function createLoadMeter(): () => Promise<MachineLoad> {
+function createLoadMeter(): Machine["load"] {
+  const measureSpace = createSpaceMeter(LOAD_DISK_WAIT_MS);
   let times = { idle: 0, total: 0 };
   let last: { readonly atMs: number; readonly load: Promise<MachineLoad> } | undefined;
-  const measure = async (): Promise<MachineLoad> => {
+  const measure = async (folders: readonly string[]): Promise<MachineLoad> => {
     const before = times;
     times = await processorTimes();
     const busy = 1 - (times.idle - before.idle) / (times.total - before.total);
@@ -49,11 +51,13 @@ function createLoadMeter(): () => Promise<MachineLoad> {
       Load1: loadavg()[0] ?? 0,
       MemoryUsedBytes: totalmem() - freemem(),
       MemoryTotalBytes: totalmem(),
+      Disk: await measureSpace(folders),
     };
   };
-  return () => {
+  return (folders = []) => {
     const atMs = performance.now();
-    if (last === undefined || atMs - last.atMs >= LOAD_SAMPLE_MS) last = { atMs, load: measure() };
+    if (last === undefined || atMs - last.atMs >= LOAD_SAMPLE_MS)
+      last = { atMs, load: measure(folders) };
     return last.load;
   };
 }

@@ -1,3 +1,4 @@
+import type { Relay } from "@waggle/relay";
 import type { Agent } from "@waggle/swarm-agent";
 import type { Logger } from "../base/logger.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
@@ -8,7 +9,11 @@ import type { AccessServer } from "../protocols/task-access/server.ts";
 import { serveUsage } from "../protocols/usage/calls.ts";
 
 /** Serves the protocols with which managers reach this node. The rare ones are loaded at their first request. */
-export function serveAgent(agent: Agent, node: ProbedNode & { readonly logger: Logger }): void {
+export function serveAgent(
+  agent: Agent,
+  relay: Pick<Relay, "stats">,
+  node: ProbedNode & { readonly logger: Logger },
+): void {
   const { network, platform, logger } = node;
   const { clock } = network;
   const logs = createLogServer(clock, (request, options) =>
@@ -16,7 +21,7 @@ export function serveAgent(agent: Agent, node: ProbedNode & { readonly logger: L
   );
   network.serve(PROTOCOLS.logs.name, (connection) => void logs(connection));
   serveData(network, agent, logger);
-  serveUsage(network, agent);
+  serveUsage(network, agent, relay);
 
   const taskAccess = (taskId: string, signal: AbortSignal) => agent.taskAccess(taskId, { signal });
   let access: Promise<AccessServer> | undefined;

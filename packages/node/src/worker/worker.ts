@@ -24,6 +24,7 @@ import type { NodeNetwork } from "../peer/network/node-network.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
 import { endRelay, type RunningRelay } from "../task-networks/relay/start-node-relay.ts";
 import type { NodeContext } from "../base/context.ts";
+import type { ExecutorOptions } from "../base/platform.ts";
 import { serveAgent } from "./serve-agent.ts";
 
 type NodeName = Pick<Identity, "nodeId" | "advertiseAddress">;
@@ -42,6 +43,7 @@ export interface StartAgentOptions extends NodeContext {
   readonly attachments: NodeAttachments;
   readonly traffic: TaskTraffic;
   readonly artifacts: ArtifactSource;
+  readonly onDocker: ExecutorOptions["onDocker"];
 }
 
 /** Starts the agent with its executors, and serves the output of its tasks. All nodes do this, managers too. */
@@ -92,7 +94,10 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
   });
   identity.onStored(() => agent.refreshDescription());
   agent.subscribe((event) => options.logger.debug("agent", { event }));
-  serveAgent(agent, { ...options, host: parseAddress(identity.current.advertiseAddress).host });
+  serveAgent(agent, options.relay.relay, {
+    ...options,
+    host: parseAddress(identity.current.advertiseAddress).host,
+  });
   agent.subscribe((event) => options.traffic.agentChanged(event));
   agent.subscribe((event) => {
     if (event.type === "session:refused" && event.fatal) void deleteStoredKey(options);
@@ -147,7 +152,7 @@ function localOptions(
   context: NodeContext,
   { nodeId, advertiseAddress: address }: NodeName,
   networks: NodeNetworks,
-  { attachments, relay, artifacts, usesCertificates }: Partial<StartAgentOptions> = {},
+  { onDocker, relay, artifacts, usesCertificates }: Partial<StartAgentOptions> = {},
 ): Omit<AgentOptions, "dial" | "initialManagers"> {
   const { clock, random, disk, executors } = context.platform;
   return {
@@ -158,7 +163,7 @@ function localOptions(
       networks,
       relay: relay?.routing,
       artifacts,
-      onDocker: (executor) => attachments?.useExecutor(executor),
+      onDocker: (executor) => onDocker?.(executor),
     }),
     describe: () =>
       describeNode(context, {

@@ -35,6 +35,8 @@ import type { EngineVolumes } from "./volumes/engine-volumes.ts";
 export interface DockerExecutor extends Executor {
   /** Opens the networks of the swarm for the Engine's other containers. Call it at most once, and close the result. */
   openAttachments(options: AttachmentOptions): Promise<ContainerAttachments>;
+  /** The folder in which the Engine keeps images, containers and volumes. `undefined` while that is not known. */
+  rootFolder?(): string | undefined;
 }
 
 /**
@@ -99,6 +101,7 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
         inventory.open(onChange, signal),
       ]);
     },
+    rootFolder: () => watch.info()?.rootFolder,
     conditions: () => conditions.current(),
     describe: () => describeEngine(watch.info(), bundles.features, inventory.current()),
     close: () => {

@@ -27,7 +27,16 @@ export const failureCases: Cases = (stage) => {
     await expect
       .poll(() => page.evaluate("moved.filter((text) => text.startsWith('spread')).length"))
       .toBeGreaterThanOrEqual(2);
-    await open("gossip", "Gossip");
+    await open("nodes", "Nodes");
+    await page.getByRole("row", { name: /^worker-1 down .* unknown/ }).waitFor();
+    await page.getByRole("row", { name: /^manager-1 ready .*iB of .*iB/ }).waitFor();
+    await page.getByRole("link", { name: "worker-1" }).click();
+    await page.locator(".finding:first-of-type", { hasText: "marked as down" }).waitFor();
+    await page.locator(".finding:last-of-type", { hasText: "suspected by" }).waitFor();
+    await open("stacks/shop", "shop");
+    await see("The requests through worker-1 (it is down) are unknown.");
+    // The address of earlier releases.
+    await open("gossip", "Nodes");
     await page
       .getByRole("row", { name: /worker-1 manager-\d/ })
       .first()
@@ -64,7 +73,7 @@ export const failureCases: Cases = (stage) => {
 
   test("when its manager is killed, the page continues at another one, and can change the swarm", async () => {
     const { swarm, page, web, managers, open, button, see, confirm } = stage();
-    await open("managers", "Managers");
+    await open("managers", "Nodes");
     await swarm.kill(managers[0]!);
     await see(/live from manager-[23]/);
     await page.getByRole("row", { name: /manager-1 unreachable/ }).waitFor();

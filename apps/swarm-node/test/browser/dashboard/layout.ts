@@ -42,14 +42,15 @@ export const layoutCases: Cases = (stage) => {
     const pages = [
       ["", "Stacks", ".card"],
       ["stacks/shop", "shop", ".revisions li"],
+      ["stacks/shop/logs", "shop", ".source"],
       ["tasks", "Tasks", ".tile"],
       ["services", "Services", "td"],
       ["nodes", "Nodes", "td"],
       [`services/${web}`, "web", "td"],
       [`services/${web}/logs`, "web", ".source"],
       [`tasks/${task!.ID}`, "web.1", ".facts"],
-      ["managers", "Managers", "canvas"],
-      ["gossip", "Gossip", ".stats"],
+      ["nodes/managers", "Nodes", "canvas"],
+      ["nodes/gossip", "Nodes", ".stats"],
     ] as const;
     const check =
       "axe.run({ preload: false }).then(({ violations }) => violations.map(({ id, nodes }) => id + ': ' + nodes[0].html))";
@@ -63,7 +64,7 @@ export const layoutCases: Cases = (stage) => {
       for (const [path, heading, content] of pages) {
         await open(path, heading);
         await page.locator(content).first().waitFor();
-        if (path.endsWith("logs")) await page.getByLabel("Search the log").fill("> 10");
+        if (path === `services/${web}/logs`) await page.getByLabel("Search the log").fill("> 10");
         expect(await page.evaluate(check), path).toEqual([]);
         expect(await page.evaluate("document.documentElement.scrollWidth"), path).toBe(width);
         expect(await page.evaluate(MISFITS), path).toEqual([]);

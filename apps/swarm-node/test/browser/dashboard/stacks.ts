@@ -1,10 +1,14 @@
 import { writeFile } from "node:fs/promises";
+import { get } from "node:https";
 import { join } from "node:path";
 import type { StackSpecJson } from "@waggle/client";
+import { LISTEN_ADDRESS } from "@waggle/local-swarm/testing";
 import { expect, test } from "vitest";
 import { type Cases, MARKUP, shellSpec } from "./stage.ts";
 
 const SLEEP = "exec sleep 1000";
+const SERVER =
+  "http.createServer((q, a) => { console.log('GET', q.url); a.writeHead(+q.url.slice(1)).end() }).listen(process.env.PORT)";
 const FILE = { Name: "key", UID: "0", GID: "0", Mode: 0o400 };
 
 /** `api` waits until the job `migrate` has completed, and that waits until the file `gate` exists. */
@@ -17,7 +21,7 @@ function shop(gate: string, replicas: number): StackSpecJson {
   const api = shellSpec("shop_api", replicas, "", {
     ContainerSpec: {
       Image: "process",
-      Command: [process.execPath, "-e", "net.createServer().listen(process.env.PORT)"],
+      Command: [process.execPath, "-e", SERVER],
       Secrets: [{ SecretID: "", SecretName: "shop_key", File: FILE }],
     },
   });
@@ -48,7 +52,13 @@ export const stackCases: Cases = (stage) => {
   test("a deployment is shown step by step, and then the stack is healthy", async () => {
     const { swarm, page, open, column } = stage();
     await open("", "Stacks");
-    await (await swarm.api()).stacks.deploy("shop", { Spec: shop(gate(), 1), Author: MARKUP });
+    await (
+      await swarm.api()
+    ).stacks.deploy("shop", {
+      Spec: shop(gate(), 1),
+      Author: MARKUP,
+      Source: { Commit: "1a2b3c4d".repeat(5), Clean: false, Message: `Open ${MARKUP}` },
+    });
     await column("shop").getByText("deploying").waitFor();
     await column("shop").getByRole("link", { name: "shop", exact: true }).click();
     const deployment = page.getByRole("region", { name: "Deployment" });
@@ -58,6 +68,7 @@ export const stackCases: Cases = (stage) => {
     expect(await deployment.count()).toBe(0);
     await page.getByRole("row", { name: /^migrate completed/ }).waitFor();
     await page.getByRole("listitem", { name: "Revision 1" }).getByText(`by ${MARKUP}`).waitFor();
+    await page.getByText(`1a2b3c4 Open ${MARKUP} uncommitted changes`).waitFor();
     expect(await page.locator("main img").count()).toBe(0);
   });
 
@@ -86,6 +97,32 @@ export const stackCases: Cases = (stage) => {
     await see("saved 42");
   });
 
+  test("a route has its requests and errors, and the stack has one log for all services", async () => {
+    const { swarm, page, open, see } = stage();
+    const [route] = await (await swarm.api()).routes.list();
+    const statusOf = (path: string) =>
+      new Promise((resolve, reject) => {
+        const { port, host, hostname: servername } = new URL(route!.URL);
+        const target = {
+          host: LISTEN_ADDRESS.split(":")[0],
+          port,
+          path,
+          servername,
+          headers: { host },
+        };
+        get({ ...target, agent: false, rejectUnauthorized: false }, (answer) =>
+          resolve(answer.resume().statusCode),
+        ).on("error", reject);
+      });
+    for (const status of [200, 404, 500]) expect(await statusOf(`/${status}`)).toBe(status);
+    await open("stacks/shop", "shop");
+    await page.getByRole("row", { name: /^shop.localhost .* port 3000 3 1$/ }).waitFor();
+    await page.getByRole("navigation").getByRole("link", { name: "Logs" }).click();
+    await see(/api\.1@\S+ GET \/500/);
+    await see(/backup\.\w+@\S+ saved 42/);
+    await open("stacks/shop", "shop");
+  });
+
   test("a revision lists its differences, and a rollback has a plan", async () => {
     const { swarm, page, open, button, confirm } = stage();
     await open("stacks/shop", "shop");
@@ -94,7 +131,9 @@ export const stackCases: Cases = (stage) => {
     await revision(2).getByText("api replicas 1 → 2").waitFor();
     await revision(2).getByText("deployed").waitFor();
     await button("Roll back").click();
+    await page.getByRole("dialog").getByText("1a2b3c4").waitFor();
     await confirm("Roll back", "replicas 2 → 1");
+    await revision(3).getByText("1a2b3c4").waitFor();
     await revision(3).getByText("restores revision 1").waitFor();
     await page.getByRole("row", { name: /^api 1 of 1/ }).waitFor();
     await button("Close").click();
@@ -121,6 +160,9 @@ export const stackCases: Cases = (stage) => {
     await page.getByRole("link", { name }).click();
     await see("This stack is only a label");
     await page.getByRole("row", { name: /^labelled 0 of 0/ }).waitFor();
+    const log = page.waitForResponse((answer) => answer.url().includes("/logs?"));
+    await page.getByRole("navigation").getByRole("link", { name: "Logs" }).click();
+    expect((await log).status()).toBe(200);
     await api.services.remove("labelled");
     await see("No such stack");
   });

@@ -46,7 +46,7 @@ export const userCases: Cases = (stage) => {
     await open(`services/${web}`, "web");
     expect(await offers(page)).toEqual(["Tasks", "Spec"]);
     await open("stacks/shop", "shop");
-    expect(await offers(page)).toContain("Roll back");
+    expect(await offers(page)).toEqual(expect.arrayContaining(["Roll back", "Logs"]));
     await page.getByRole("link", { name: "cache" }).click();
     await button("Scale").click();
     await page.getByLabel("Replicas").fill("1");
@@ -67,6 +67,8 @@ export const userCases: Cases = (stage) => {
     await page.getByRole("row", { name: /^backup succeeded/ }).waitFor();
     await see("replicas 1 → 2");
     expect(await offers(page)).toEqual([]);
+    await open("stacks/shop/logs", "shop");
+    await page.getByRole("row", { name: /^shop.localhost .* port 3000 \d/ }).waitFor();
     await open(`services/${web}/logs`, "web");
     await page.getByRole("link", { name: "web.1" }).first().waitFor();
     expect(await offers(page)).toEqual(["Tasks", "Spec"]);

@@ -24,7 +24,8 @@ export function addVolumeHandlers(router: Router): void {
     const control = requireControl(ports);
     const all = strictBooleanParameter(query, "all");
     const withSizes = strictBooleanParameter(query, "size");
-    return json(await writeVolumes(control, await control.listVolumes({ all, withSizes })));
+    const stack = query.get("stack") ?? undefined;
+    return json(await writeVolumes(control, await control.listVolumes({ all, withSizes, stack })));
   });
   router.onStrict("/swarm/volumes/:name/remove", "admin", ["node"], async (exchange) => {
     const control = requireControl(exchange.ports);

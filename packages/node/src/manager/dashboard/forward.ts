@@ -13,8 +13,10 @@ const ROUTES = [
   /^POST \/(?:services|nodes)\/\w+\/update$/,
   /^POST \/swarm\/plan$/,
   /^GET \/stacks\/\w[\w.-]*(?:\/explain)?$/,
+  // A stack that is only a label can have any name.
+  /^GET \/stacks\/[\w%-]+\/logs$/,
   /^POST \/stacks\/\w[\w.-]*\/(?:plan|deploy)$/,
-  /^GET \/(?:routes|usage|jobs|jobs\/\w+\/runs)$/,
+  /^GET \/(?:routes|routes\/traffic|swarm\/volumes|usage|jobs|jobs\/\w+\/runs)$/,
   /^POST \/jobs\/\w+\/run$/,
   /^POST \/containers\/\w+\/exec$/,
   /^POST \/exec\/\w+\/resize$/,

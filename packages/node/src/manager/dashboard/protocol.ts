@@ -65,7 +65,7 @@ export interface StackRow {
 
 export type RevisionRow = Pick<
   Deployment,
-  "number" | "createdAtMs" | "author" | "state" | "rollbackTo" | "failure"
+  "number" | "createdAtMs" | "author" | "source" | "state" | "rollbackTo" | "failure"
 >;
 
 export interface TaskRow {

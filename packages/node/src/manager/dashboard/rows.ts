@@ -109,11 +109,12 @@ function stackRow({ id, name, version, deployment }: Stack): StackRow {
 }
 
 export function revisionRow(deployment: Deployment): RevisionRow {
-  const { number, createdAtMs, author, state, rollbackTo, failure } = deployment;
+  const { number, createdAtMs, author, source, state, rollbackTo, failure } = deployment;
   return {
     number,
     createdAtMs,
     author,
+    source,
     state,
     rollbackTo,
     failure: failure && { ...failure, message: shortened(failure.message) },

@@ -80,6 +80,8 @@ export interface GossipNetworkOptions {
   readonly seeds: () => readonly Address[];
   /** What this node announces at first. Default: nothing. */
   readonly meta?: Uint8Array | undefined;
+  /** The folders whose free space counts in the load of this node. Default: none. */
+  readonly folders?: () => readonly string[];
   readonly platform: Platform;
   readonly logger: Logger;
 }
@@ -146,7 +148,11 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
     logger.debug("gossip", { event: event.type, node: event.member.name }),
   );
   const suspicions = recordSuspicions(driver, clock.now);
-  const exchange = new LoadExchange(driver, () => platform.machine.load(), clock);
+  const exchange = new LoadExchange(
+    driver,
+    () => platform.machine.load(options.folders?.()),
+    clock,
+  );
   driver.start();
   const stopped = new AbortController();
   void keepJoined(driver, options, stopped.signal);

@@ -29,6 +29,7 @@ const messageSchema = z.discriminatedUnion("type", [
       Load1: amount,
       MemoryUsedBytes: amount,
       MemoryTotalBytes: amount,
+      Disk: z.object({ FreeBytes: amount, TotalBytes: amount }).optional(),
     }),
   }),
 ]);

@@ -60,7 +60,7 @@ export const PROTOCOLS = {
   volumeFiles: { name: "volume-files/1", ...FROM_MANAGERS },
   /** Sizes of volumes and paths, and the removal of volumes. */
   data: { name: "data/1", ...FROM_MANAGERS },
-  /** CPU and memory of tasks. */
+  /** CPU and memory of tasks, and requests of routes. */
   usage: { name: "usage/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
   /** The probes of `doctor network`. */
   doctor: { name: "doctor/1", ...FROM_MANAGERS },

@@ -1,3 +1,4 @@
+import type { Relay } from "@waggle/relay";
 import type { Agent } from "@waggle/swarm-agent";
 import type { Node, TaskUsage } from "@waggle/swarm-state";
 import { sleep, USAGE_POINTS_MAX } from "@waggle/swarm-state/internal";
@@ -14,6 +15,9 @@ import { USAGE_ANSWER_MS, USAGE_DIAL_GAP_MS } from "../limits.ts";
 
 const amount = z.number().nonnegative();
 const point = z.object({ cpu: amount, memoryBytes: amount }).nullable();
+/** `statusCounts` has the answered requests of the classes 1xx to 5xx. */
+const routeCounts = z.object({ id: z.string(), statusCounts: z.array(amount).length(5) });
+type RouteCounts = z.output<typeof routeCounts>;
 
 /** The calls of `usage/1`. */
 const USAGE_CALLS = {
@@ -27,6 +31,10 @@ const USAGE_CALLS = {
       }),
     ),
   },
+  countRequests: {
+    request: z.object({ routeIds: z.array(z.string()) }),
+    answer: z.array(routeCounts),
+  },
 };
 
 type Dialer = Pick<NodeNetwork, "dial">;
@@ -36,28 +44,39 @@ interface UsageRequest {
   readonly withHistory: boolean;
 }
 
-/** Answers managers with the CPU and memory of this node's tasks. */
+/** Answers managers with the CPU and memory of this node's tasks, and with the requests of its routes. */
 export function serveUsage(
   network: Pick<NodeNetwork, "serve" | "clock">,
   agent: Pick<Agent, "taskUsage">,
+  relay: Pick<Relay, "stats">,
 ): void {
   const measure = async ({ taskIds, withHistory }: UsageRequest) =>
     (await agent.taskUsage(taskIds)).map((usage) => ({
       ...usage,
       history: withHistory ? [...usage.history] : [],
     }));
-  const server = createServer(USAGE_CALLS, { measure }, NodeError);
+  const countRequests = async ({ routeIds }: { readonly routeIds: readonly string[] }) => {
+    const wanted = new Set(routeIds);
+    return ((await relay.stats()).routes ?? [])
+      .filter(({ id }) => wanted.has(id))
+      .map(({ id, statusCounts }) => ({ id, statusCounts: [...statusCounts] }));
+  };
+  const server = createServer(USAGE_CALLS, { measure, countRequests }, NodeError);
   network.serve(PROTOCOLS.usage.name, (connection) =>
     serveRpcFor(connection, network.clock, USAGE_ANSWER_MS, server),
   );
 }
 
-/** Creates the function with which a manager asks nodes for the CPU and memory of tasks. It rejects with a NodeError. */
-export function createUsageClient(
-  clock: Clock,
-): (network: Dialer, node: Node, request: UsageRequest) => Promise<readonly TaskUsage[]> {
+/** How a manager asks a node. The methods reject with a NodeError. */
+export interface UsageClient {
+  measure(network: Dialer, node: Node, request: UsageRequest): Promise<readonly TaskUsage[]>;
+  /** Routes that have had no request on that node are missing. */
+  countRequests(network: Dialer, node: Node, routeIds: readonly string[]): Promise<RouteCounts[]>;
+}
+
+export function createUsageClient(clock: Clock): UsageClient {
   let nextDialMs = 0;
-  return async (network, node, { taskIds, withHistory }) => {
+  const connect = async (network: Dialer, node: Node) => {
     const waitMs = Math.max(0, nextDialMs - clock.awake());
     if (waitMs > USAGE_ANSWER_MS)
       throw new NodeError("unavailable", "this manager has too many measurements to make");
@@ -65,11 +84,19 @@ export function createUsageClient(
     await sleep(clock, waitMs);
     const signal = timeoutSignal(clock, USAGE_ANSWER_MS);
     const dial = () => dialNode(network, node, PROTOCOLS.usage.name, { signal });
-    const client = clientOf(USAGE_CALLS, overNewConnection(dial, clock, { signal }));
-    return client.measure({ taskIds: [...taskIds], withHistory }).catch((cause: unknown) => {
-      const isOld = codeOf(cause) === "refused";
-      const reason = isOld ? "it runs an earlier release" : "it does not answer";
-      throw new NodeError("unavailable", reason, { cause });
-    });
+    return clientOf(USAGE_CALLS, overNewConnection(dial, clock, { signal }));
   };
+  return {
+    measure: async (network, node, { taskIds, withHistory }) =>
+      (await connect(network, node)).measure({ taskIds: [...taskIds], withHistory }).catch(rethrow),
+    countRequests: async (network, node, routeIds) =>
+      (await connect(network, node)).countRequests({ routeIds: [...routeIds] }).catch(rethrow),
+  };
+}
+
+/** An earlier release refuses the protocol, or lacks the call. */
+function rethrow(cause: unknown): never {
+  const isOld = ["refused", "unimplemented"].includes(codeOf(cause));
+  const reason = isOld ? "it runs an earlier release" : "it does not answer";
+  throw new NodeError("unavailable", reason, { cause });
 }

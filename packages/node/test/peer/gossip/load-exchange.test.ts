@@ -4,11 +4,13 @@ import { LoadExchange } from "../../../src/peer/gossip/load-exchange.ts";
 import { systemClock } from "../../../src/system/clock.ts";
 
 const load = { CPU: 0.5, Load1: 1, MemoryUsedBytes: 1, MemoryTotalBytes: 2 };
+const Disk = { FreeBytes: 1, TotalBytes: 2 };
 
 test("callers share one round of questions; only valid answers of the asked nodes count", async () => {
   const asked: string[] = [];
   const answers: Record<string, string> = {
     b: JSON.stringify({ type: "load", from: "b", load }),
+    c: JSON.stringify({ type: "load", from: "c", load: { ...load, Disk } }),
     invalid: JSON.stringify({ type: "load", from: "invalid", load: { ...load, CPU: 7 } }),
     stranger: JSON.stringify({ type: "load", from: "unknown", load }),
     damaged: "{",
@@ -39,6 +41,7 @@ test("callers share one round of questions; only valid answers of the asked node
   expect(loads).toMatchObject([
     { NodeID: "a", ...load },
     { NodeID: "b", ...load },
+    { NodeID: "c", Disk },
   ]);
   expect(asked).toEqual(Object.keys(answers));
 });

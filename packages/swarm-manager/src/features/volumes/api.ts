@@ -19,6 +19,8 @@ export interface VolumeCopyView {
 export interface VolumeListRequest {
   /** Also the volumes that nodes have, but no pin names. Default: no. */
   readonly all?: boolean | undefined;
+  /** Only the volumes that a service of this stack mounts. Default: those of all stacks, and others. */
+  readonly stack?: string | undefined;
   /** Asks the nodes, which can take some seconds. Default: no. */
   readonly withSizes?: boolean | undefined;
 }

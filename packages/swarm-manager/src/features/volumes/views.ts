@@ -1,4 +1,4 @@
-import { hasEnded, replicaKey, volumeNamed } from "@waggle/swarm-state";
+import { hasEnded, replicaKey, STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { Node, Service, Task, View, Volume } from "@waggle/swarm-state";
 import { mountedKey, pathOfPin, volumeId } from "@waggle/swarm-state/internal";
 import { byAge, type ReplicaName } from "../../planner/replicas.ts";
@@ -13,12 +13,14 @@ import { type Asker, bytesOf, measure } from "./measure.ts";
 export async function listVolumes(
   asker: Asker,
   view: View,
-  { all = false, withSizes = false }: VolumeListRequest = {},
+  { all = false, withSizes = false, stack }: VolumeListRequest = {},
 ): Promise<VolumeView[]> {
+  const isOfStack = (name: string): boolean =>
+    view.byName("service", name)?.spec.labels[STACK_LABEL] === stack;
   const views = [
     ...Array.from(view.list("volume"), (volume) => volumeView(view, volume)).filter(isWorthListing),
     ...(all ? unpinnedVolumes(view) : []),
-  ];
+  ].filter(({ services }) => stack === undefined || services.some(isOfStack));
   if (!withSizes) return views;
   const questions = views.flatMap(({ volume: { name }, copies = [] }) =>
     copies.flatMap(({ nodeId }) => {

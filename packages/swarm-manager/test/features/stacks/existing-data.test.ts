@@ -194,6 +194,10 @@ describe("removal", () => {
   test("of an old copy leaves the present data", async () => {
     const [listed] = await staged.swarm.api.listVolumes({ withSizes: true });
     expect(listed?.copies?.map(({ bytes = 0 }) => bytes / 2 ** 20)).toEqual([5, 7]);
+    expect(await staged.swarm.api.listVolumes({ withSizes: true, stack: "shop" })).toEqual([
+      listed,
+    ]);
+    expect(await staged.swarm.api.listVolumes({ withSizes: true, stack: "blog" })).toEqual([]);
     await expect(remove("b")).rejects.toThrow("has the present data");
     await remove("c");
     expect(holders()).toEqual(["b"]);

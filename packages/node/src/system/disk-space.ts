@@ -1,0 +1,29 @@
+import { statfs } from "node:fs/promises";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { MachineLoad } from "../base/platform.ts";
+
+type Space = MachineLoad["Disk"];
+
+/**
+ * Returns a function that measures the file systems of folders, and resolves to the one with the least free space. A disk
+ * that takes longer than `waitMs` gives no result. It gets only one request, because each takes a thread that the Raft log needs.
+ */
+export function createSpaceMeter(waitMs: number): (folders: readonly string[]) => Promise<Space> {
+  let reading: Promise<Space> | undefined;
+  return (folders) => {
+    reading ??= leastSpace(folders).finally(() => (reading = undefined));
+    return Promise.race([reading, sleep(waitMs, undefined, { ref: false })]);
+  };
+}
+
+async function leastSpace(folders: readonly string[]): Promise<Space> {
+  let least: Space;
+  for (const folder of folders) {
+    const disk = await statfs(folder).catch(() => undefined);
+    // A size of 0 means that the file system has no limit.
+    if (disk === undefined || disk.blocks === 0) continue;
+    const space = { FreeBytes: disk.bavail * disk.bsize, TotalBytes: disk.blocks * disk.bsize };
+    if (least === undefined || space.FreeBytes < least.FreeBytes) least = space;
+  }
+  return least;
+}
