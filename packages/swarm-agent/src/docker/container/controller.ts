@@ -39,7 +39,7 @@ import { assertOwn } from "./create-container.ts";
 import { previousNameOf } from "./ended-containers.ts";
 import { disconnected, exitOf, gone, interrupted, socketLost } from "./exit.ts";
 import { publishedPorts } from "./host-config.ts";
-import { provideWithNameFiles } from "./name-files.ts";
+import { lacksNameFile, provideWithNameFiles } from "./name-files.ts";
 import { planContainer, type Preparation, writeFiles } from "./prepare.ts";
 
 /** Runs one task as a container. Everything that a later agent needs is stored in the Engine. */
@@ -222,6 +222,7 @@ export class ContainerController implements Controller {
 
   /** A task may have waited for long, in which `docker system prune` removes its container. @throws EngineError, ExecutorError. */
   async #start(options: StepOptions): Promise<void> {
+    const { task, parts } = this.#preparation;
     const container = await this.#look(options.signal);
     if (container === undefined) {
       if (this.#process.pid > 0) throw gone();
@@ -229,7 +230,7 @@ export class ContainerController implements Controller {
     } else if (container.status !== "created") return;
     // An earlier attempt to start the container failed.
     else if (container.exitCode !== 0) throw new EngineError(400, container.error);
-    const { task, parts } = this.#preparation;
+    else if (lacksNameFile(container, task.id)) await this.#create({ ...options, hasImage: true });
     await writeFiles(this.#preparation, options);
     await provideSubpaths(parts, task);
     await parts.sockets.provide(task);

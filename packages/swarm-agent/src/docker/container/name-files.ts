@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { isIP } from "node:net";
 import { basename, join, resolve } from "node:path";
@@ -13,6 +14,7 @@ import {
 } from "../../internal/resolver-file.ts";
 import { expanderOf, taskNameOf } from "../../internal/templates.ts";
 import { inOrder, type TaskNetwork } from "../../task-networks.ts";
+import type { Container } from "../engine/container.ts";
 import { inspectContainer } from "../engine/containers.ts";
 import { EngineError } from "../engine/errors.ts";
 import type { ExecutorParts } from "../parts.ts";
@@ -73,6 +75,14 @@ export async function provideWithNameFiles(
   }
   const { id = "" } = (await inspectContainer(engine, taskNameOf(task))) ?? {};
   for (const { target, text } of needed) await writeFile(sourceOf(target), text(id));
+}
+
+/** Whether a reboot has deleted such a file of a container that waits for its start. */
+export function lacksNameFile({ mountSources }: Container, taskId: string): boolean {
+  const endings = [HOSTS_FILE, RESOLVER_FILE].map((file) => `/${taskId}/${basename(file)}`);
+  return mountSources.some(
+    (path) => endings.some((end) => path.endsWith(end)) && !existsSync(path),
+  );
 }
 
 /**

@@ -24,7 +24,7 @@ async function setup(container: Partial<ContainerSpec> = {}, labels = {}) {
     await task.prepare({ signal: new AbortController().signal });
     return JSON.stringify(docker.container()).includes(source);
   };
-  return { ...docker, source, create };
+  return { ...docker, source, create, task };
 }
 
 test("the host name of a task with a published port has no ingress address", async () => {
@@ -85,4 +85,13 @@ test("with host-gateway, the host name of a Compose task has its own address fir
     "host:host-gateway",
     `db:${front.address}`,
   ]);
+});
+
+test("files that a reboot has deleted are written again before the start", async () => {
+  const { create, source, task } = await setup();
+  await create();
+  const text = await readFile(source, "utf8");
+  await rm(source);
+  await task.start({ signal: new AbortController().signal });
+  expect(await readFile(source, "utf8")).toBe(text);
 });
