@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import { RelayError } from "./errors.ts";
 import type { HostCertificate, Route } from "./http-types.ts";
-import { ID_LENGTH_MAX } from "./limits.ts";
+import { HOLD_MS_MAX, ID_LENGTH_MAX } from "./limits.ts";
 import type { Address, Listener, Peer, Target } from "./types.ts";
 
 export function checkListener(listener: Listener): void {
@@ -49,6 +49,7 @@ export function checkRoute(route: Route): void {
   if (redirect !== undefined) checkHostName(`route ${id}: redirect`, redirect);
   if (typeof htpasswd !== "string") throw invalid(`route ${id}: htpasswd must be a text`);
   checkInteger(`route ${id}: bodyBytesMax`, bodyBytesMax, [0, Number.MAX_SAFE_INTEGER]);
+  checkInteger(`route ${id}: holdMs`, route.holdMs ?? 0, [0, HOLD_MS_MAX]);
   checkOneOf(`route ${id}: protocol`, route.protocol ?? "http", ["http", "h2c"]);
 }
 

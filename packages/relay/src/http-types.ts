@@ -21,6 +21,12 @@ export interface Route {
   readonly htpasswd?: string | undefined;
   /** A request with a larger body gets status 413. Default: no limit. */
   readonly bodyBytesMax?: number | undefined;
+  /**
+   * Says that a target is expected. While the pool has no ready target, requests wait for up to this time. It counts from
+   * when the pool lost its last target, or from when the route began to expect one. 0 holds no request, and answers the held
+   * ones. Default: 15 s, and only after the pool has lost a target.
+   */
+  readonly holdMs?: number | undefined;
   /** What the targets speak: HTTP/1.1, or HTTP/2 without TLS, which gRPC needs. Default: `http`. */
   readonly protocol?: "http" | "h2c" | undefined;
 }
@@ -54,4 +60,20 @@ export interface RouteStats {
   readonly latencySumMs: number;
   /** Requests in progress, including streams and WebSockets. */
   readonly open: number;
+  /** Requests that wait for a target now. */
+  readonly held?: number | undefined;
+  /** Requests that had to wait, by what became of them. */
+  readonly holdCounts?: HoldCounts | undefined;
+}
+
+/** The ends of waits for a target. */
+export interface HoldCounts {
+  /** A target became ready. */
+  readonly released: number;
+  /** No target became ready in time. */
+  readonly expired: number;
+  /** The client left. */
+  readonly abandoned: number;
+  /** The relay had no room to hold the request. */
+  readonly refused: number;
 }

@@ -110,8 +110,27 @@ export const LINGER_MS = 5_000;
 /** Time for a target to take more of a body, and then to start its answer. Then the client gets status 504. Not for gRPC. */
 export const TARGET_TIMEOUT_MS = 300_000;
 
-/** After a route has lost its last target, requests wait this long for another. Later ones get status 503 at once. */
+/** After a route has lost its last target, requests wait this long for another, unless it has `holdMs`. Later ones get status 503 at once. */
 export const REPLACEMENT_WAIT_MS = 15_000;
+
+/** Highest `holdMs` of a route. A higher one is refused. */
+export const HOLD_MS_MAX = 600_000;
+
+/** On a route with `holdMs`, a request whose targets accept no connection waits this long for a change of the pool. Then it gets status 502. */
+export const UNREACHABLE_WAIT_MS = 2_000;
+
+/** Memory for the held requests of one process. One route, or one client address, gets half of what others leave. Further requests get status 503. */
+export const HELD_BYTES_MAX: number = 128 * 1024 * 1024;
+
+/** A held request counts as this much, plus its head and the buffered part of its body. So a process holds at most 8,192. */
+export const HELD_REQUEST_BYTES: number = 16 * 1024;
+
+/** Held requests of a route that one process lets a new target work on at first, and the factor by which that number grows each second. */
+export const RELEASED_AT_FIRST = 2;
+export const RELEASED_GROWTH = 1.5;
+
+/** A released request that needs this long to connect shows that the target's listen queue is full. That number is then halved. */
+export const SLOW_CONNECT_MS = 500;
 
 /** Requests at a time on one connection. HTTP/2 refuses further ones; with HTTP/1.1 they close the connection. */
 export const STREAMS_MAX = 100;

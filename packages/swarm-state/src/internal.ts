@@ -69,6 +69,7 @@ export { isReportedVolume } from "./objects/node-volumes.ts";
 export { conditionsOf, offersOverlay, routePortsOf } from "./objects/node.ts";
 export { processFeaturesOf, whyNoProcess } from "./objects/process-features.ts";
 export { toStackService } from "./objects/revision.ts";
+export { ROUTE_HOLD_MS_MAX } from "./limits.ts";
 export { isRouteLabel, readRouteLabels, renameRouteSecrets } from "./objects/route-labels.ts";
 export { needsCertificate, routedPortsOf, ROUTES_SINCE, secretsOfRoute } from "./objects/route.ts";
 export { SCHEDULES_SINCE } from "./objects/schedule.ts";

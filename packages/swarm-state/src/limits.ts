@@ -119,3 +119,6 @@ export const BUNDLE_BYTES_MAX: number = 4 * 1024 ** 3;
 
 /** The extended headers of one entry of a tar archive. They hold long names and extended attributes. */
 export const TAR_HEADER_BYTES_MAX: number = 2 * 1024 * 1024;
+
+/** Longest time for which a route holds requests while its service has no ready task. A longer one is refused. */
+export const ROUTE_HOLD_MS_MAX = 600_000;

@@ -2,7 +2,7 @@ import { domainToASCII } from "node:url";
 import { secretsInLabels } from "../model/route-secrets.ts";
 import type { Service } from "../model/service.ts";
 import { suggest } from "../shapes/suggest.ts";
-import { parseBytes } from "../units.ts";
+import { parseBytes, parseDuration } from "../units.ts";
 import type { Context } from "./context.ts";
 import type { Report } from "./report.ts";
 
@@ -41,6 +41,13 @@ const KEYS: Readonly<Record<string, Key>> = {
   max_body: {
     read: (text) => ((parseBytes(text) ?? 0) > 0 ? String(parseBytes(text)) : undefined),
     expected: "a size such as 10m",
+  },
+  hold: {
+    read: (text) => {
+      const seconds = Math.ceil((parseDuration(text) ?? -1e9) / 1e9);
+      return seconds >= 0 && seconds <= 600 ? `${seconds}s` : undefined;
+    },
+    expected: "a duration such as 45s, up to 10m",
   },
   password: SECRET,
   certificate: SECRET,
@@ -109,7 +116,7 @@ async function readRoute(
   if (has("certificate") !== has("key")) at.refuse("name both `certificate` and `key`");
   if (has("certificate") && values.get("tls") === "false")
     at.at("certificate").refuse("remove it, or `tls: false`");
-  for (const name of ["port", "protocol", "max_body", "password"])
+  for (const name of ["port", "protocol", "max_body", "hold", "password"])
     if (has("redirect") && has(name)) at.at(name).refuse("remove it: a redirect reaches no task");
   if (!has("redirect") && !has("port")) values.set("port", onlyPort(context.service, at));
   return values;

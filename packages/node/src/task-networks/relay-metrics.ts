@@ -53,6 +53,17 @@ function routeMetrics(routes: readonly RouteStats[]): Family[] {
     gauge("route_open_requests", "Requests in progress, including streams and WebSockets", () =>
       routes.map(({ id, open }) => ({ labels: routeOfId(id), value: open })),
     ),
+    gauge("route_held_requests", "Requests that wait for a ready task", () =>
+      routes.map(({ id, held = 0 }) => ({ labels: routeOfId(id), value: held })),
+    ),
+    counter("route_holds_total", "Requests that had to wait for a task, by result", () =>
+      routes.flatMap(({ id, holdCounts }) =>
+        Object.entries<number>({ ...holdCounts }).map(([result, value]) => ({
+          labels: { ...routeOfId(id), result },
+          value,
+        })),
+      ),
+    ),
     {
       name: "route_response_seconds",
       help: "Time from a request to the head of its answer",

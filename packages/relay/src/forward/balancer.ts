@@ -25,7 +25,13 @@ export class Balancer {
 
   /** Applies the change to the model, too. */
   apply(change: RelayChange): void {
-    const { peers, targets } = this.#model;
+    const { peers, routes, targets } = this.#model;
+    for (const { id, pool, holdMs = 0 } of change.routes?.put ?? []) {
+      const before = routes.get(id);
+      const wasExpected = before?.pool === pool && before?.holdMs !== 0;
+      if (pool !== undefined && holdMs > 0 && !wasExpected)
+        this.pools.expectTarget({ protocol: "tcp", pool });
+    }
     this.#model.apply(change);
     for (const id of changedIds(change.targets)) this.pools.update(id, targets.get(id));
     for (const id of changedIds(change.peers))

@@ -1,4 +1,4 @@
-import { FAILED_TARGET_PAUSE_MS, REPLACEMENT_WAIT_MS } from "../limits.ts";
+import { FAILED_TARGET_PAUSE_MS, HOLD_MS_MAX } from "../limits.ts";
 import type { Listener, Peer, Target } from "../types.ts";
 
 interface Entry {
@@ -21,7 +21,7 @@ export class Pools {
   readonly #peers: ReadonlyMap<string, Peer>;
   readonly #pools = new Map<string, Pool>();
   readonly #entries = new Map<string, Entry>();
-  /** When pools lost their last target, the earliest first. */
+  /** When pools lost their last target or began to expect one, the earliest first. */
   readonly #emptiedAtMs = new Map<string, number>();
 
   constructor(peers: ReadonlyMap<string, Peer>) {
@@ -43,16 +43,27 @@ export class Pools {
     return this.#pools.get(keyOf(name))?.entries.length ?? 0;
   }
 
-  /** Whether the pool has just lost its last target, as when the only task of a service is replaced. */
-  awaitsReplacement(name: PoolName): boolean {
-    const emptiedAtMs = this.#emptiedAtMs.get(keyOf(name)) ?? -Infinity;
-    return performance.now() - emptiedAtMs < REPLACEMENT_WAIT_MS;
+  /** Time since the pool lost its last target. `Infinity` if it has targets, or never had one. */
+  emptyForMs(name: PoolName): number {
+    return performance.now() - (this.#emptiedAtMs.get(keyOf(name)) ?? -Infinity);
+  }
+
+  /** An empty pool then counts as one that has just lost its last target. */
+  expectTarget(name: PoolName): void {
+    if (this.sizeOf(name) === 0) this.#noteEmpty(keyOf(name));
   }
 
   /** Whether the target gets new connections of this pool. */
   has(name: PoolName, targetId: string): boolean {
     const target = this.#entries.get(targetId)?.target;
     return target?.pool === name.pool && this.#isReachable(target);
+  }
+
+  /** Whether the pool has a reachable target that is not one of these objects. */
+  hasTarget(name: PoolName, tried: readonly Target[]): boolean {
+    return (this.#pools.get(keyOf(name))?.entries ?? []).some(
+      ({ target }) => !tried.includes(target) && this.#isReachable(target),
+    );
   }
 
   /** The next target that is not in `tried`. One that has just failed is chosen only if there is no other. */
@@ -107,9 +118,10 @@ export class Pools {
   #noteEmpty(key: string): void {
     const nowMs = performance.now();
     this.#pools.delete(key);
+    this.#emptiedAtMs.delete(key);
     this.#emptiedAtMs.set(key, nowMs);
     for (const [earlier, atMs] of this.#emptiedAtMs) {
-      if (nowMs - atMs < REPLACEMENT_WAIT_MS) break;
+      if (nowMs - atMs < HOLD_MS_MAX) break;
       this.#emptiedAtMs.delete(earlier);
     }
   }

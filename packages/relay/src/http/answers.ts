@@ -29,9 +29,18 @@ export const REFUSALS = {
   manyFields: { status: 431, text: "The request has too many header fields.\n" },
   unreachable: { status: 502, text: "No server of this route could be reached.\n" },
   badAnswer: { status: 502, text: "The server closed the connection, or its answer is invalid.\n" },
-  noTarget: { status: 503, text: "This route has no server that is ready.\n" },
+  noTarget: {
+    status: 503,
+    text: "This route has no server that is ready.\n",
+    field: ["retry-after", "5"],
+  },
+  manyHeld: {
+    status: 503,
+    text: "Too many requests wait for a server of this route.\n",
+    field: ["retry-after", "5"],
+  },
   noCertificate: { status: 503, text: "This host name has no certificate for HTTPS yet.\n" },
   noCheck: { status: 503, text: "The password could not be checked.\n" },
-  busy: { status: 503, text: "Too many requests are in progress.\n" },
+  busy: { status: 503, text: "Too many requests are in progress.\n", field: ["retry-after", "5"] },
   slowTarget: { status: 504, text: "The server did not answer in time.\n" },
 } as const;

@@ -139,7 +139,7 @@ export class HttpProxy {
         else exchange.abort();
       }
     }
-    this.#router.connections.tick();
+    this.#router.tick();
   }
 }
 

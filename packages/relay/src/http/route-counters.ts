@@ -1,4 +1,4 @@
-import { LATENCY_BOUNDS_MS, type RouteStats } from "../http-types.ts";
+import { type HoldCounts, LATENCY_BOUNDS_MS, type RouteStats } from "../http-types.ts";
 
 /** The numbers of one route in one process. */
 export class RouteCounters implements RouteStats {
@@ -7,6 +7,13 @@ export class RouteCounters implements RouteStats {
   readonly latencyCounts: number[] = [0, ...LATENCY_BOUNDS_MS.map(() => 0)];
   latencySumMs = 0;
   open = 0;
+  held = 0;
+  readonly holdCounts: Record<keyof HoldCounts, number> = {
+    released: 0,
+    expired: 0,
+    abandoned: 0,
+    refused: 0,
+  };
 
   constructor(id: string) {
     this.id = id;

@@ -14,15 +14,15 @@ export class Shares {
     return (this.#counts.get(key) ?? 0) * this.#weight < this.#free;
   }
 
-  take(key: string): void {
-    this.#free--;
-    this.#counts.set(key, (this.#counts.get(key) ?? 0) + 1);
+  take(key: string, places = 1): void {
+    this.#free -= places;
+    this.#counts.set(key, (this.#counts.get(key) ?? 0) + places);
   }
 
-  release(key: string): void {
+  release(key: string, places = 1): void {
     const count = this.#counts.get(key) ?? 0;
-    this.#free++;
-    if (count > 1) this.#counts.set(key, count - 1);
+    this.#free += places;
+    if (count > places) this.#counts.set(key, count - places);
     else this.#counts.delete(key);
   }
 }
@@ -38,15 +38,15 @@ export class Quota {
   }
 
   /** Returns whether there was a place. */
-  take(routeId: string, client: string): boolean {
+  take(routeId: string, client: string, places = 1): boolean {
     if (!this.#routes.hasRoom(routeId) || !this.#clients.hasRoom(client)) return false;
-    this.#routes.take(routeId);
-    this.#clients.take(client);
+    this.#routes.take(routeId, places);
+    this.#clients.take(client, places);
     return true;
   }
 
-  release(routeId: string, client: string): void {
-    this.#routes.release(routeId);
-    this.#clients.release(client);
+  release(routeId: string, client: string, places = 1): void {
+    this.#routes.release(routeId, places);
+    this.#clients.release(client, places);
   }
 }

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Server } from "node:net";
-import type { RouteStats } from "../http-types.ts";
+import type { HoldCounts, RouteStats } from "../http-types.ts";
 import { ANSWER_TIMEOUT_MS } from "../limits.ts";
 import type { RelayStats } from "../types.ts";
 import { watchProcess } from "../watchdog.ts";
@@ -114,11 +114,20 @@ function sumStats(all: readonly RelayStats[]): RelayStats {
 }
 
 function addRoute(a: RouteStats, b: RouteStats): RouteStats {
+  const holds = (end: keyof HoldCounts): number =>
+    (a.holdCounts?.[end] ?? 0) + (b.holdCounts?.[end] ?? 0);
   return {
     id: a.id,
     statusCounts: a.statusCounts.map((count, at) => count + (b.statusCounts[at] ?? 0)),
     latencyCounts: a.latencyCounts.map((count, at) => count + (b.latencyCounts[at] ?? 0)),
     latencySumMs: a.latencySumMs + b.latencySumMs,
     open: a.open + b.open,
+    held: (a.held ?? 0) + (b.held ?? 0),
+    holdCounts: {
+      released: holds("released"),
+      expired: holds("expired"),
+      abandoned: holds("abandoned"),
+      refused: holds("refused"),
+    },
   };
 }

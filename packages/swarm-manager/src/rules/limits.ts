@@ -27,3 +27,6 @@ export const SHOWN_ERROR_CHARS_MAX = 500;
 
 /** Volumes or waiting tasks that an answer names. */
 export const NAMED_VOLUMES_MAX = 10;
+
+/** By default, a route holds requests for the stop grace period of its service and this time, in which the next task can start. */
+export const ROUTE_HOLD_START_MS = 20_000;

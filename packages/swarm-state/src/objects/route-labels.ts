@@ -1,3 +1,4 @@
+import { ROUTE_HOLD_MS_MAX } from "../limits.ts";
 import type { Labels } from "./fields.ts";
 import { type Route, ROUTE_LABEL, ROUTE_SECRETS } from "./route.ts";
 
@@ -15,7 +16,17 @@ export interface LabelledRoutes {
   readonly problem?: string | undefined;
 }
 
-const KEYS = ["host", "port", "path", "protocol", "redirect", "tls", "max-body", ...ROUTE_SECRETS];
+const KEYS = [
+  "host",
+  "port",
+  "path",
+  "protocol",
+  "redirect",
+  "tls",
+  "max-body",
+  "hold",
+  ...ROUTE_SECRETS,
+];
 const PREFIX = `${ROUTE_LABEL}.`;
 const HOST = /^(?=.{1,253}$)(?:(?!-)[a-z\d-]{1,63}(?<!-)(?:\.(?!$)|$))+$/;
 const PATH = /^(?=.{0,255}$)(?:\/(?!\.\.?(?:\/|$))[\w.~@:+,=-]+)*$/;
@@ -92,7 +103,7 @@ function readRoute(labels: Labels, start: string): RouteSpec {
   if (redirect === undefined && !has("port"))
     fail("port", "is missing: name the port of the tasks");
   if (redirect === host) fail("redirect", "names the route's own host");
-  for (const key of ["port", "protocol", "max-body", "password"])
+  for (const key of ["port", "protocol", "max-body", "hold", "password"])
     if (redirect !== undefined && has(key)) fail(key, "has no effect in a redirect: remove it");
   if (has("certificate") !== has("key"))
     fail(
@@ -113,6 +124,11 @@ function readRoute(labels: Labels, start: string): RouteSpec {
     redirect,
     tls,
     bodyBytesMax: value("max-body", sizeOf, "a size such as 500k or 10m"),
+    holdMs: value(
+      "hold",
+      holdOf,
+      `seconds or minutes, such as 45s or 2m, up to ${ROUTE_HOLD_MS_MAX / 60_000}m`,
+    ),
     password: value("password", nameOf, aSecret),
     certificate: value("certificate", nameOf, aSecret),
     key: value("key", nameOf, aSecret),
@@ -141,6 +157,12 @@ function sizeOf(text: string): number | undefined {
   const [, amount, unit = " "] = SIZE.exec(text) ?? [];
   const bytes = Math.floor(Number(amount) * 1024 ** " kmg".indexOf(unit.toLowerCase()));
   return Number.isSafeInteger(bytes) && bytes > 0 ? bytes : undefined;
+}
+
+function holdOf(text: string): number | undefined {
+  const [, amount, unit] = /^(\d+)([sm])$/.exec(text === "0" ? "0s" : text) ?? [];
+  const holdMs = Number(amount) * (unit === "m" ? 60_000 : 1_000);
+  return holdMs <= ROUTE_HOLD_MS_MAX ? holdMs : undefined;
 }
 
 function nameOf(text: string): string | undefined {

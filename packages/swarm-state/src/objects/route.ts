@@ -1,3 +1,4 @@
+import { ROUTE_HOLD_MS_MAX } from "../limits.ts";
 import { optional, record } from "../schema/composites.ts";
 import { flag, integer, oneOf } from "../schema/scalars.ts";
 import type { Fields, Schema } from "../schema/schema.ts";
@@ -25,6 +26,8 @@ export interface Route {
   readonly tls: boolean;
   /** The size limit of a request's body. Absent: none. */
   readonly bodyBytesMax?: number | undefined;
+  /** How long requests wait while the service has no ready task. Absent: its stop grace period and 20 s. */
+  readonly holdMs?: number | undefined;
   /** Has a line `NAME:HASH` for each user, as `htpasswd -B` writes them. */
   readonly password?: RouteSecret | undefined;
   /** The user's own certificate chain, as PEM. */
@@ -76,6 +79,7 @@ export const routeFields: Fields<Omit<Route, "host" | (typeof ROUTE_SECRETS)[num
   redirect: optional(shortText),
   tls: flag,
   bodyBytesMax: optional(integer(1)),
+  holdMs: optional(integer(0, ROUTE_HOLD_MS_MAX), { since: 11 }),
 };
 
 export const routeSchema: Schema<Route> = record<Route>({

@@ -8,6 +8,8 @@ import { type Route, routeFields } from "../objects/route.ts";
 /** A route as nodes get it. */
 export interface SiteRoute extends Omit<Route, "host" | "password" | "certificate" | "key"> {
   readonly serviceId: string;
+  /** The time in effect: 0 while the service is to have no task. Earlier managers send none. */
+  readonly holdMs?: number | undefined;
   /** The content of the route's secret `password`. */
   readonly htpasswd?: string | undefined;
 }

@@ -82,6 +82,8 @@ class Http1Exchange extends Exchange {
     this.body = response.req;
     this.isUpgrade = isUpgrade;
     this.#response = response;
+    // Node does not close the socket of a client that asked for an upgrade and left.
+    if (isUpgrade) client.socket.on("end", () => this.state === "waiting" && this.abort());
     response.on("drain", () => this.drained());
     response.on("finish", () => {
       if (this.isComplete) this.close();

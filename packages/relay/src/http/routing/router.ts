@@ -10,6 +10,7 @@ import { RouteCounters } from "../route-counters.ts";
 import { Quota } from "../shares.ts";
 import { Call } from "../targets/call.ts";
 import { Connections } from "../targets/connections.ts";
+import { HeldRequests } from "../targets/held-requests.ts";
 import { PasswordProcess } from "./password-process.ts";
 import { Passwords } from "./passwords.ts";
 import { RouteTable } from "./route-table.ts";
@@ -32,6 +33,7 @@ const CHALLENGE = /^\/\.well-known\/acme-challenge\/([\w-]{1,256})$/;
 /** Answers each request, or passes it to a target. */
 export class Router {
   readonly connections: Connections;
+  readonly #held: HeldRequests;
   readonly #options: RouterOptions;
   readonly #table = new RouteTable();
   readonly #counters = new Map<string, RouteCounters>();
@@ -41,6 +43,7 @@ export class Router {
   constructor(options: RouterOptions) {
     this.#options = options;
     this.connections = new Connections(options.balancer, options.model.targets);
+    this.#held = new HeldRequests(options.model.routes, options.balancer.pools);
     this.#passwords = new Passwords(new PasswordProcess(options.command));
     this.#requests = new Quota(options.requestsMax, 2);
   }
@@ -58,15 +61,22 @@ export class Router {
       if (route === undefined) this.#counters.delete(id);
       if (route?.htpasswd === undefined) this.#passwords.forget(id);
     }
+    this.#held.update();
+  }
+
+  tick(): void {
+    this.#held.tick();
+    this.connections.tick();
   }
 
   handle(exchange: Exchange, raw: RawRequest): void {
     if (exchange.state !== "waiting") return;
     const request = readRequest(raw);
     const route = "status" in request ? request : this.#find(exchange.client, request);
-    exchange.countIn(this.#countersOf("id" in route ? route.id : ""));
+    const counters = this.#countersOf("id" in route ? route.id : "");
+    exchange.countIn(counters);
     if ("status" in route) exchange.answer(route);
-    else this.#serve(exchange, request as Request, route);
+    else this.#serve(exchange, request as Request, route, counters);
   }
 
   #find({ serverName }: Client, { host, target }: Request): Route | Answer {
@@ -81,7 +91,7 @@ export class Router {
     return route === "unclear" ? REFUSALS.unclearPath : (route ?? REFUSALS.noRoute);
   }
 
-  #serve(exchange: Exchange, request: Request, route: Route): void {
+  #serve(exchange: Exchange, request: Request, route: Route, counters: RouteCounters): void {
     const { client } = exchange;
     const verdict =
       this.#redirectOf(client, request, route) ??
@@ -96,7 +106,16 @@ export class Router {
       else if (!this.#requests.take(route.id, client.network)) exchange.answer(REFUSALS.busy);
       else {
         const onClose = (): void => this.#requests.release(route.id, client.network);
-        new Call({ exchange, request, route, connections: this.connections, onClose }).start();
+        const { connections } = this;
+        new Call({
+          exchange,
+          request,
+          route,
+          connections,
+          held: this.#held,
+          counters,
+          onClose,
+        }).start();
       }
     };
     if (verdict instanceof Promise) void verdict.then(proceed);

@@ -15,15 +15,19 @@ import { type Answer, REFUSALS } from "../answers.ts";
 import type { Exchange, ExchangeObserver, Head } from "../clients/exchange.ts";
 import type { Request } from "../clients/request.ts";
 import type { Fields } from "../fields.ts";
+import type { RouteCounters } from "../route-counters.ts";
 import { TICK_MS } from "../ticks.ts";
 import type { Connection, Receiver, Sender } from "./connection.ts";
 import type { Connections, Dialect } from "./connections.ts";
+import type { HeldRequests, Waiter } from "./held-requests.ts";
 
 export interface CallOptions {
   readonly exchange: Exchange;
   readonly request: Request;
   readonly route: Route;
   readonly connections: Connections;
+  readonly held: HeldRequests;
+  readonly counters: RouteCounters;
   /** Called once, when the exchange has ended. */
   readonly onClose: () => void;
 }
@@ -34,11 +38,11 @@ const IDEMPOTENT = new Set(["GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE"])
 export class Call implements Receiver, ExchangeObserver {
   readonly #options: CallOptions;
   readonly #exchange: Exchange;
-  readonly #pool: { readonly protocol: "tcp"; readonly pool: string };
+  #pool: { readonly protocol: "tcp"; readonly pool: string };
   readonly #dialect: Dialect;
   readonly #isRepeatable: boolean;
-  /** Ids of the targets that could not be reached. */
-  readonly #tried: string[] = [];
+  /** The targets that could not be reached. */
+  #tried: Target[] = [];
   /** The target, if the request went over a new connection. */
   #dialed: Target | undefined;
   #targetId = "";
@@ -47,8 +51,9 @@ export class Call implements Receiver, ExchangeObserver {
   #sender: Sender | undefined;
   /** Increases when a sender is given up. */
   #turn = 0;
-  /** Whether the request waits for a target. Each tick looks for one. */
-  #isHeld = false;
+  /** Present if the request has had to wait for a target. */
+  #waiter: Waiter | undefined;
+  #dialStartMs: number | undefined;
   #repeats = 0;
   #bodyBytes = 0;
   /** Time since the body last made progress, and its bytes at that time. */
@@ -71,15 +76,20 @@ export class Call implements Receiver, ExchangeObserver {
     );
   }
 
-  /** Sends the request to the next target. */
   start(): void {
+    const { held, route } = this.#options;
+    if (held.hasLine(route.id)) this.#hold();
+    else this.#tryNext();
+  }
+
+  /** Sends the request to the next target. */
+  #tryNext(): void {
     const { connections } = this.#options;
-    const tried = this.#tried;
+    const tried = this.#tried.map(({ id }) => id);
     const target = connections.balancer.pools.choose(this.#pool, tried, performance.now());
-    this.#isHeld = target === undefined && connections.balancer.pools.awaitsReplacement(this.#pool);
-    if (this.#isHeld) return;
     if (target === undefined || tried.length >= ATTEMPTS_MAX) {
-      this.#refuse(tried.length + this.#repeats > 0 ? REFUSALS.unreachable : REFUSALS.noTarget);
+      if (target === undefined) this.#hold();
+      else this.#refuse(REFUSALS.unreachable);
       return;
     }
     this.#targetId = target.id;
@@ -91,6 +101,7 @@ export class Call implements Receiver, ExchangeObserver {
   }
 
   onHead(head: Head): void {
+    this.#leaveLine();
     try {
       this.#exchange.start(head);
     } catch {
@@ -112,6 +123,7 @@ export class Call implements Receiver, ExchangeObserver {
   }
 
   onUpgrade(fields: Fields, target: Duplex): void {
+    this.#leaveLine();
     this.#release();
     const client = this.#exchange.upgrade(fields);
     client.pipe(target).pipe(client);
@@ -129,7 +141,7 @@ export class Call implements Receiver, ExchangeObserver {
     this.#release();
     if (isSilent && this.#dialed !== undefined)
       this.#options.connections.balancer.markFailed(this.#dialed);
-    if (isSilent && this.#isRepeatable && this.#repeats++ < REPEATS_MAX) this.start();
+    if (isSilent && this.#isRepeatable && this.#repeats++ < REPEATS_MAX) this.#tryNext();
     else this.#refuse(REFUSALS.badAnswer);
   }
 
@@ -144,11 +156,11 @@ export class Call implements Receiver, ExchangeObserver {
 
   onClientClose(): void {
     this.#release()?.cancel();
+    this.#leaveLine();
     this.#options.onClose();
   }
 
   tick(): void {
-    if (this.#isHeld && this.#exchange.state === "waiting") this.start();
     const { state, body, isComplete } = this.#exchange;
     const isStreamed = this.#options.request.isGrpc && this.#dialect === "h2c";
     if (state !== "waiting" || this.#sender === undefined || isStreamed) return;
@@ -163,6 +175,33 @@ export class Call implements Receiver, ExchangeObserver {
     } else if (this.#waitedMs > BODY_TIMEOUT_MS) this.#refuse(REFUSALS.slowBody);
   }
 
+  #leaveLine(): void {
+    if (this.#waiter !== undefined) this.#options.held.remove(this.#waiter);
+  }
+
+  #hold(): void {
+    this.#leaveLine();
+    const { held, route, request, counters } = this.#options;
+    this.#waiter = {
+      route,
+      request,
+      client: this.#exchange.client.network,
+      counters,
+      sinceMs: this.#waiter?.sinceMs ?? performance.now(),
+      tried: this.#tried,
+      failure: this.#tried.length + this.#repeats > 0 ? REFUSALS.unreachable : REFUSALS.noTarget,
+      connectingMs: () =>
+        this.#dialStartMs === undefined ? 0 : performance.now() - this.#dialStartMs,
+      resume: (pool) => {
+        this.#pool = { protocol: "tcp", pool };
+        this.#tried = [];
+        if (this.#exchange.state === "waiting") this.#tryNext();
+      },
+      refuse: (answer) => this.#refuse(answer),
+    };
+    held.add(this.#waiter);
+  }
+
   /** A kept connection with a dead host gives no error for many minutes. */
   #watchTarget(): void {
     const { pools } = this.#options.connections.balancer;
@@ -170,16 +209,18 @@ export class Call implements Receiver, ExchangeObserver {
     if (this.#leftMs <= LEFT_TARGET_TIMEOUT_MS || pools.sizeOf(this.#pool) === 0) return;
     this.#release()?.cancel();
     this.#repeats++;
-    this.start();
+    this.#tryNext();
   }
 
   async #dial(target: Target): Promise<void> {
     const { connections } = this.#options;
+    this.#dialStartMs = performance.now();
     const upstream = await connections.balancer.attempt(target, this.#tried.length + 1);
+    this.#dialStartMs = undefined;
     if (this.#exchange.state !== "waiting") upstream?.abort();
     else if (upstream === undefined) {
-      this.#tried.push(target.id);
-      this.start();
+      this.#tried.push(target);
+      this.#tryNext();
     } else {
       this.#dialed = target;
       this.#send(connections.add(target, this.#dialect, upstream));

@@ -169,9 +169,8 @@ export class NetworkDirectory {
 
   #refreshSites(changes: readonly Change[]): void {
     const view = this.#view();
-    for (const change of changes)
-      for (const id of hostsOfChange(view, change))
-        this.#replace(dependencyKey({ kind: "site", id }), describeSite(view, id));
+    for (const id of new Set(changes.flatMap((change) => [...hostsOfChange(view, change)])))
+      this.#replace(dependencyKey({ kind: "site", id }), describeSite(view, id));
   }
 
   /** Returns the present attachments of a node, and remembers their keys. */

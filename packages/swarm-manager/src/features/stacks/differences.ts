@@ -59,7 +59,9 @@ function routeDifferences(old: StackService, next: StackService): string[] {
     const [a, b] = [before.get(name), after.get(name)];
     if (a === undefined || b === undefined) return `route ${name} ${a ? "removed" : "added"}`;
     const keys = (Object.keys(b) as (keyof typeof b)[]).filter((key) => a[key] !== b[key]);
-    const words = keys.map((key) => (key === "bodyBytesMax" ? "size limit" : key));
+    const words = keys.map((key) =>
+      key === "bodyBytesMax" ? "size limit" : key.replace(/Ms$/, ""),
+    );
     return keys.length === 0 ? [] : `route ${name} (${words.join(", ")})`;
   });
 }

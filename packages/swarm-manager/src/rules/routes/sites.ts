@@ -1,6 +1,7 @@
 import { certificateOf, issuersOf, routesOf } from "@waggle/swarm-state";
 import type { Change, Route, Service, Site, SiteRoute, View } from "@waggle/swarm-state";
 import { deepEqual } from "../../internal/deep-equal.ts";
+import { expectsTask, holdMsOf, isWanted } from "./hold.ts";
 import { ownCertificate, textOf } from "./secrets.ts";
 
 /** A route with its service. */
@@ -79,7 +80,10 @@ export function describeSite(view: View, host: string): Site | undefined {
   const routes = held.map(({ route, service }): SiteRoute => {
     const { host: _host, certificate: _certificate, key: _key, password, ...rest } = route;
     const htpasswd = password && textOf(view, password);
-    return Object.freeze({ ...rest, serviceId: service.id, htpasswd });
+    const hold = route.port !== undefined && {
+      holdMs: expectsTask(view, service) ? holdMsOf(route, service) : 0,
+    };
+    return Object.freeze({ ...rest, ...hold, serviceId: service.id, htpasswd });
   });
   const own = certifiedRoute(view, held);
   const pair =
@@ -109,11 +113,20 @@ export function hostsOfChange(view: View, change: Change): Iterable<string> {
       before?.kind === "issuers" && before.acme?.thumbprint === object.acme?.thumbprint;
     return isSame ? [] : routedHosts(view);
   }
+  if (object.kind === "task") {
+    if ((before?.kind === "task" && isWanted(before)) === isWanted(object)) return [];
+    return byHost(routesOf(view.get("service", object.serviceId) ?? {})).keys();
+  }
   if (object.kind !== "service") return [];
   const [old, now] = [routesOf(before?.kind === "service" ? before : {}), routesOf(object)];
-  if (old === now) return [];
+  const isSameGrace = before?.kind === "service" && graceOf(before) === graceOf(object);
+  if (old === now && isSameGrace) return [];
   const [a, b] = [byHost(old), byHost(now)];
   return [...new Set([...a.keys(), ...b.keys()])].filter(
-    (host) => !deepEqual(a.get(host), b.get(host)),
+    (host) => !isSameGrace || !deepEqual(a.get(host), b.get(host)),
   );
+}
+
+function graceOf({ spec }: Service): number {
+  return spec.task.container.stopGracePeriodMs;
 }

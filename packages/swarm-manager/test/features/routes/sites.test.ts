@@ -50,7 +50,7 @@ test("only serving nodes get a site, with its password, key and thumbprint", asy
   const site = {
     kind: "site",
     id: HOST,
-    routes: [{ serviceId, path: "/", port: 3000, tls: true, htpasswd: HTPASSWD }],
+    routes: [{ serviceId, path: "/", port: 3000, tls: true, htpasswd: HTPASSWD, holdMs: 30_000 }],
     certificate: { chain: "chain", key: "key" },
     isIssued: true,
     thumbprint: "print",
@@ -66,6 +66,21 @@ test("only serving nodes get a site, with its password, key and thumbprint", asy
 
   await swarm.api.removeService({ id: serviceId });
   expect(sitesOf(a)).toEqual([]);
+});
+
+test("a route holds requests for its own time or a default, and only while a task is wanted", async () => {
+  const { swarm, a } = await start();
+  const holds = () => sitesOf(a).flatMap(({ routes }) => routes.map(({ holdMs }) => holdMs));
+  const spec = routed("web", {}, { path: "/api", hold: "2m" });
+  await swarm.deploy(spec);
+  expect(holds()).toEqual([30_000, 120_000]);
+  await swarm.deploy({ ...spec, mode: { type: "replicated", replicas: 0 } });
+  expect(holds()).toEqual([0, 0]);
+  await swarm.deploy(spec);
+  expect(holds()).toEqual([30_000, 120_000]);
+  const container = { ...spec.task.container, stopGracePeriodMs: 60_000 };
+  await swarm.deploy({ ...spec, task: { ...spec.task, container } });
+  expect(holds()).toEqual([80_000, 120_000]);
 });
 
 test("of 1,000 names, a change sends only its own, as one object for all nodes", async () => {

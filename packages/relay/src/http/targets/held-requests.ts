@@ -1,0 +1,187 @@
+import type { Pools } from "../../forward/pools.ts";
+import type { HoldCounts, Route } from "../../http-types.ts";
+import {
+  BUFFER_BYTES_MAX,
+  HELD_BYTES_MAX,
+  HELD_REQUEST_BYTES,
+  RELEASED_AT_FIRST,
+  RELEASED_GROWTH,
+  REPLACEMENT_WAIT_MS,
+  SLOW_CONNECT_MS,
+  UNREACHABLE_WAIT_MS,
+} from "../../limits.ts";
+import type { Target } from "../../types.ts";
+import { type Answer, REFUSALS } from "../answers.ts";
+import type { Request } from "../clients/request.ts";
+import type { RouteCounters } from "../route-counters.ts";
+import { Quota } from "../shares.ts";
+
+/** A request that has found no target, or others that wait before it. Its body stays unread, so the client cannot send more than a buffer takes. */
+export interface Waiter {
+  /** Its route, as it was when the request arrived. */
+  readonly route: Route;
+  readonly request: Request;
+  /** The network of its client. */
+  readonly client: string;
+  readonly counters: RouteCounters;
+  /** When it first found no target, as of `performance.now()`. */
+  readonly sinceMs: number;
+  /** The targets that it could not reach. A target that has been changed since then is another object, and is tried again. */
+  readonly tried: readonly Target[];
+  /** Its answer if no target comes. */
+  readonly failure: Answer;
+  /** For how long it has been connecting to a target. 0 if it is not. */
+  connectingMs(): number;
+  resume(pool: string): void;
+  refuse(answer: Answer): void;
+}
+
+/** The held requests of one route. */
+interface Line {
+  /** The oldest first. */
+  readonly waiting: Set<Waiter>;
+  /** Those that were sent to a target, and have no answer yet. */
+  readonly released: Set<Waiter>;
+  /** Grows, so that requests that take long cannot block the others. */
+  releasedMax: number;
+}
+
+/**
+ * Holds the requests of one process while their route expects a target. Sends them on only as fast as the new target
+ * accepts connections, because the kernel resets some of a burst that overflows a listen queue.
+ */
+export class HeldRequests {
+  readonly #routes: ReadonlyMap<string, Route>;
+  readonly #pools: Pools;
+  readonly #lines = new Map<string, Line>();
+  readonly #bytes = new Quota(HELD_BYTES_MAX, 1);
+
+  constructor(routes: ReadonlyMap<string, Route>, pools: Pools) {
+    this.#routes = routes;
+    this.#pools = pools;
+  }
+
+  /** Whether new requests of the route must wait for their turn, also if it has a target. */
+  hasLine(routeId: string): boolean {
+    return (this.#lines.get(routeId)?.waiting.size ?? 0) > 0;
+  }
+
+  /** Holds the request. Without room for that, sends it on or refuses it at once. */
+  add(waiter: Waiter): void {
+    const { counters } = waiter;
+    const routeId = waiter.route.id;
+    const pool = this.#poolFor(waiter);
+    if (pool === undefined && !this.#mayWait(waiter)) waiter.refuse(waiter.failure);
+    else if (this.#bytes.take(routeId, waiter.client, bytesOf(waiter.request))) {
+      const line = this.#lines.get(routeId) ?? {
+        waiting: new Set(),
+        released: new Set(),
+        releasedMax: RELEASED_AT_FIRST,
+      };
+      this.#lines.set(routeId, line);
+      line.waiting.add(waiter);
+      counters.held++;
+      if (pool !== undefined) this.#release(routeId, line);
+    } else if (pool !== undefined) waiter.resume(pool);
+    else {
+      counters.holdCounts.refused++;
+      waiter.refuse(REFUSALS.manyHeld);
+    }
+  }
+
+  /** Call it when the request has an answer, has ended, or is to be held again. */
+  remove(waiter: Waiter): void {
+    const line = this.#lines.get(waiter.route.id);
+    if (line === undefined) return;
+    this.#end(line, waiter, "abandoned");
+    if (line.released.delete(waiter)) this.#release(waiter.route.id, line);
+  }
+
+  /** Call it after a change of targets or routes. */
+  update(): void {
+    for (const [routeId, line] of this.#lines) this.#release(routeId, line);
+  }
+
+  tick(): void {
+    for (const [routeId, line] of this.#lines) {
+      const { waiting, released } = line;
+      if ([...released].some((waiter) => waiter.connectingMs() > SLOW_CONNECT_MS))
+        line.releasedMax = Math.max(1, line.releasedMax / 2);
+      else if (released.size >= line.releasedMax) line.releasedMax *= RELEASED_GROWTH;
+      this.#release(routeId, line);
+      for (const waiter of waiting) this.#endIfLate(line, waiter);
+      if (waiting.size === 0) this.#lines.delete(routeId);
+    }
+  }
+
+  #endIfLate(line: Line, waiter: Waiter): void {
+    const pool = this.#poolFor(waiter);
+    if (pool !== undefined) {
+      if (performance.now() - waiter.sinceMs >= holdMsOf(waiter.route))
+        this.#send(line, waiter, pool);
+    } else if (!this.#mayWait(waiter)) {
+      this.#end(line, waiter, "expired");
+      waiter.refuse(waiter.failure);
+    }
+  }
+
+  #release(routeId: string, line: Line): void {
+    if (this.#pools.sizeOf(poolOf(this.#routes.get(routeId))) === 0) return;
+    for (const waiter of line.waiting) {
+      if (line.released.size >= line.releasedMax) return;
+      const pool = this.#poolFor(waiter);
+      if (pool !== undefined) this.#send(line, waiter, pool);
+    }
+  }
+
+  #send(line: Line, waiter: Waiter, pool: string): void {
+    this.#end(line, waiter, "released");
+    line.released.add(waiter);
+    // A request that fails at once would return to the line during the caller's loop.
+    queueMicrotask(() => waiter.resume(pool));
+  }
+
+  /** The present pool of the route, if it has a target for the request. */
+  #poolFor(waiter: Waiter): string | undefined {
+    const name = poolOf(this.#routeOf(waiter));
+    return this.#pools.hasTarget(name, waiter.tried) ? name.pool : undefined;
+  }
+
+  #mayWait(waiter: Waiter): boolean {
+    const route = this.#routeOf(waiter);
+    if (route?.pool === undefined) return false;
+    const holdMs = holdMsOf(route);
+    const waitedMs = performance.now() - waiter.sinceMs;
+    if (waitedMs >= holdMs) return false;
+    if (this.#pools.sizeOf(poolOf(route)) === 0)
+      return this.#pools.emptyForMs(poolOf(route)) < holdMs;
+    // A target that has crashed stays in its pool for a moment.
+    return route.holdMs !== undefined && waitedMs < UNREACHABLE_WAIT_MS;
+  }
+
+  /** The present route. `undefined` if it is gone, or if the request was admitted under another password or protocol. */
+  #routeOf({ route }: Waiter): Route | undefined {
+    const now = this.#routes.get(route.id);
+    return now?.htpasswd === route.htpasswd && now?.protocol === route.protocol ? now : undefined;
+  }
+
+  #end({ waiting }: Line, waiter: Waiter, end: keyof HoldCounts): void {
+    if (!waiting.delete(waiter)) return;
+    this.#bytes.release(waiter.route.id, waiter.client, bytesOf(waiter.request));
+    waiter.counters.held--;
+    waiter.counters.holdCounts[end]++;
+  }
+}
+
+function holdMsOf({ holdMs = REPLACEMENT_WAIT_MS }: Route): number {
+  return holdMs;
+}
+
+function poolOf(route: Route | undefined): { readonly protocol: "tcp"; readonly pool: string } {
+  return { protocol: "tcp", pool: route?.pool ?? "" };
+}
+
+function bytesOf({ target, fields, bodyBytes = Infinity }: Request): number {
+  const head = fields.reduce((sum, [name, value]) => sum + name.length + value.length, 0);
+  return HELD_REQUEST_BYTES + target.length + head + Math.min(bodyBytes, BUFFER_BYTES_MAX);
+}

@@ -1,0 +1,20 @@
+import type { Route, Service, Task, View } from "@waggle/swarm-state";
+import { ROUTE_HOLD_MS_MAX } from "@waggle/swarm-state/internal";
+import { ROUTE_HOLD_START_MS } from "../limits.ts";
+
+/** How long the route holds requests while the service has no ready task. */
+export function holdMsOf({ holdMs }: Route, { spec }: Service): number {
+  const graceMs = Math.ceil(spec.task.container.stopGracePeriodMs);
+  return holdMs ?? Math.min(graceMs + ROUTE_HOLD_START_MS, ROUTE_HOLD_MS_MAX);
+}
+
+/** Whether the task should run now or soon. A failed task is wanted until the write that creates its replacement. */
+export function isWanted({ desiredState }: Task): boolean {
+  return desiredState === "running" || desiredState === "ready";
+}
+
+/** False if the service is scaled to 0, or if its restart policy has given up. */
+export function expectsTask(view: View, { id }: Service): boolean {
+  for (const task of view.tasksOfService(id)) if (isWanted(task)) return true;
+  return false;
+}
