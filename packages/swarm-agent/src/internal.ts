@@ -3,3 +3,4 @@
  * @packageDocumentation
  */
 export { provideSteadySocket } from "./docker/socket/steady-socket.ts";
+export { readTcpSockets, type TcpSocket } from "./internal/tcp-sockets.ts";

@@ -116,6 +116,10 @@ export const READY_CHECK_MS = 100;
 /** Replaces both of these times while the node has a condition that concerns the task. */
 export const STEP_WITH_CONDITION_MS_MAX = 15_000;
 
+/** Shortest and longest pause between the additional health checks of a starting task of a Compose service. It is a tenth of the time since the start. */
+export const EARLY_CHECK_PAUSE_MS_MIN = 250;
+export const EARLY_CHECK_PAUSE_MS_MAX = 30_000;
+
 /** Interval at which a task that waits for an earlier writer of its data looks again. It notices the end of a known task at once. */
 export const WRITERS_CHECK_MS = 1_000;
 

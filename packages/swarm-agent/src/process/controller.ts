@@ -1,6 +1,6 @@
 import { constants } from "node:os";
 import type { ContainerStatus, PortConfig, Task, TaskAccess } from "@waggle/swarm-state";
-import { orAborted, withResolvers } from "@waggle/swarm-state/internal";
+import { followsCompose, orAborted, withResolvers } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import { ExecutorError, failAs, textOf, textOfExit, unhealthy, unsupported } from "../errors.ts";
 import type {
@@ -237,6 +237,7 @@ class ProcessController implements Controller {
       check,
       probe,
       clock,
+      checksEarly: followsCompose(task.service),
       onChange: () => this.#watch?.poke(),
     });
     return this.#health;

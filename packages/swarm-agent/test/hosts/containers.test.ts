@@ -191,6 +191,27 @@ describe("a real Engine", { tags: ["registry"] }, () => {
     expect(task.status()).toMatchObject({ exitCode: 0 });
   });
 
+  test("a task of a Compose service runs before the Engine's first check, once it listens", async () => {
+    const executor = await openExecutor(host);
+    const script = "trap 'exit 0' TERM; sleep 1; touch /tmp/open; httpd -p 80; sleep 100 & wait";
+    const healthCheck = {
+      ...{ timeoutMs: 0, startPeriodMs: 0, startIntervalMs: 0, intervalMs: 3_600_000, retries: 1 },
+      // Fails the first time. Before the port is open, it would pass, as the check of a database that prepares its volume.
+      test: [
+        "CMD-SHELL",
+        "test ! -e /tmp/open || test -e /tmp/seen || { touch /tmp/seen; exit 1; }",
+      ],
+    };
+    const service = { name: "web", labels: { "waggle.compose": "true" } };
+    const port = { name: "", protocol: "tcp", targetPort: 80, publishMode: "host" } as const;
+    const task = await startTask(executor, {
+      container: { ...shell(script), healthCheck },
+      task: { service, hostPorts: [{ ...port, publishedPort: 0 }] },
+    });
+    const { containerId } = task.status()!;
+    expect(await host.docker(["exec", containerId, "ls", "/tmp"])).toBe("open\nseen\n");
+  });
+
   test("a task that exceeds its memory limit reports that", async () => {
     const executor = await openExecutor(host);
     // The Engine can miss a lack of memory right after a container's start, or right before its end.

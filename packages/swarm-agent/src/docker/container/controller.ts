@@ -36,6 +36,7 @@ import { ContainerProcess } from "./container-process.ts";
 import { ContainerWatch } from "./container-watch.ts";
 import { graceSecondsOf } from "./create-body.ts";
 import { assertOwn } from "./create-container.ts";
+import { untilFirstResult } from "./early-health.ts";
 import { previousNameOf } from "./ended-containers.ts";
 import { disconnected, exitOf, gone, interrupted, socketLost } from "./exit.ts";
 import { publishedPorts } from "./host-config.ts";
@@ -292,7 +293,9 @@ export class ContainerController implements Controller {
     const leave = (states: readonly string[], signal: AbortSignal): Promise<Container> =>
       this.#until((now) => !now.isRunning || !states.includes(now.health), signal, whileAway);
     const report = (): void => options.onProgress?.("waiting for the health check");
-    const container = await whileReporting(clock, report, leave(["starting"], options.signal));
+    const checks = { latest: () => this.#container, untilResult: leave.bind(this, ["starting"]) };
+    const checked = untilFirstResult(this.#preparation, checks, options.signal);
+    const container = await whileReporting(clock, report, checked);
     if (!container.isRunning || container.health !== "unhealthy") return container;
     const untilChanged = (signal: AbortSignal): Promise<Container> =>
       leave(["starting", "unhealthy"], signal);

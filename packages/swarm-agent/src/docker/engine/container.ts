@@ -2,6 +2,9 @@ import type { KeptVolume } from "@waggle/swarm-state";
 import { EngineError } from "./errors.ts";
 import { at, entriesAt, listAt, numberAt, textAt } from "./json.ts";
 
+/** The Engine's default. */
+const ENGINE_HEALTH_TIMEOUT_MS = 30_000;
+
 /** The state of a container, as tasks need it. */
 export interface Container {
   readonly id: string;
@@ -17,6 +20,12 @@ export interface Container {
   readonly health: "none" | "starting" | "healthy" | "unhealthy";
   /** Output of the last health check. */
   readonly healthOutput: string;
+  /** From the spec or the image. */
+  readonly healthCheck:
+    | { readonly argv: readonly string[]; readonly timeoutMs: number }
+    | undefined;
+  /** Whether its spec or image names a TCP port. */
+  readonly exposesTcp: boolean;
   readonly finishedAtMs: number;
   /** From the spec or the image. Empty: SIGTERM. */
   readonly stopSignal: string;
@@ -52,6 +61,8 @@ export function readContainer(answer: unknown): Container {
     ranOutOfMemory: at(state, "OOMKilled") === true,
     health: healthOf(answer),
     healthOutput: textAt(checks.at(-1), "Output").trim(),
+    healthCheck: healthCheckOf(at(answer, "Config")),
+    exposesTcp: entriesAt(answer, "Config", "ExposedPorts").some(([port]) => port.endsWith("/tcp")),
     finishedAtMs: Date.parse(textAt(state, "FinishedAt")),
     stopSignal: textAt(answer, "Config", "StopSignal"),
     hasTerminal: at(answer, "Config", "Tty") === true,
@@ -83,6 +94,17 @@ function healthOf(answer: unknown): Container["health"] {
   if (numberAt(health, "FailingStreak") >= retries) return "unhealthy";
   const hasPassed = listAt(health, "Log").some((check) => at(check, "ExitCode") === 0);
   return hasPassed ? "healthy" : "starting";
+}
+
+function healthCheckOf(config: unknown): Container["healthCheck"] {
+  const [kind, ...words] = listAt(config, "Healthcheck", "Test").map(String);
+  if (kind !== "CMD" && kind !== "CMD-SHELL") return undefined;
+  const ownShell = listAt(config, "Shell").map(String);
+  const shell = ownShell.length > 0 ? ownShell : ["/bin/sh", "-c"];
+  return {
+    argv: kind === "CMD" ? words : [...shell, ...words],
+    timeoutMs: numberAt(config, "Healthcheck", "Timeout") / 1e6 || ENGINE_HEALTH_TIMEOUT_MS,
+  };
 }
 
 export function labelsOf(value: unknown, ...path: readonly string[]): ReadonlyMap<string, string> {

@@ -1,6 +1,7 @@
 import type { HealthCheck } from "@waggle/swarm-state";
 import { sleep, withDeadline } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../../clock.ts";
+import { checkEarly } from "../../internal/early-checks.ts";
 
 /** What a run of the check returned. */
 export interface ProbeResult {
@@ -23,6 +24,8 @@ export interface HealthMonitorOptions {
   readonly check: HealthCheck;
   readonly probe: Probe;
   readonly clock: AgentClock;
+  /** Whether the check also runs often until its first success. Only a success of these runs counts. Default: false. */
+  readonly checksEarly?: boolean | undefined;
   /** Called when the status changes. */
   readonly onChange: () => void;
 }
@@ -47,6 +50,14 @@ export class HealthMonitor {
   constructor(options: HealthMonitorOptions) {
     this.#options = options;
     void this.#run();
+    if (options.checksEarly === true && options.check.startIntervalMs === 0) void this.#runEarly();
+  }
+
+  async #runEarly(): Promise<void> {
+    const passes = async (): Promise<boolean> =>
+      this.status !== "starting" || (await this.#probe()).isHealthy;
+    const hasPassed = await checkEarly(passes, this.#options.clock, this.#closed.signal);
+    if (hasPassed && this.status === "starting") this.#count({ isHealthy: true, output: "" }, true);
   }
 
   async #run(): Promise<void> {

@@ -14,7 +14,10 @@ const check: HealthCheck = {
 };
 
 /** A check whose result the test sets: `hangs` never ends by itself. */
-function setup(changes: Partial<HealthCheck> = {}): {
+function setup(
+  changes: Partial<HealthCheck> = {},
+  checksEarly = false,
+): {
   clock: ManualClock;
   monitor: HealthMonitor;
   changes: string[];
@@ -28,6 +31,7 @@ function setup(changes: Partial<HealthCheck> = {}): {
   const monitor = new HealthMonitor({
     check: { ...check, ...changes },
     clock,
+    checksEarly,
     probe: async (signal) => {
       runs += 1;
       if (result === "hangs")
@@ -41,6 +45,26 @@ function setup(changes: Partial<HealthCheck> = {}): {
 }
 
 describe("health of a process", () => {
+  test("early checks notice a success soon, and end with it", async () => {
+    const { clock, monitor, set, runs } = setup({}, true);
+    await clock.advance(5_000);
+    expect(monitor.status).toBe("starting");
+    set("well");
+    await clock.advance(600);
+    expect(monitor.status).toBe("healthy");
+    const before = runs();
+    await clock.advance(20_000);
+    expect(runs()).toBe(before);
+  });
+
+  test("failed early checks do not count", async () => {
+    const { clock, monitor } = setup({}, true);
+    await clock.advance(89_999);
+    expect(monitor.status).toBe("starting");
+    await clock.advance(1);
+    expect(monitor.status).toBe("unhealthy");
+  });
+
   test("with Docker's defaults: every 30 s, and unhealthy after three failures in a row", async () => {
     const { clock, monitor, changes, set } = setup();
     await clock.advance(60_000);

@@ -1,0 +1,23 @@
+import { sleep } from "@waggle/swarm-state/internal";
+import { type AgentClock, monotonicMs } from "../clock.ts";
+import { EARLY_CHECK_PAUSE_MS_MAX, EARLY_CHECK_PAUSE_MS_MIN } from "../limits.ts";
+
+/**
+ * Runs a health check often, beside its regular runs, so that a starting task does not wait a whole interval. Failures
+ * and errors count for nothing. Resolves with true when `passes` has, and with false when `signal` is aborted.
+ */
+export async function checkEarly(
+  passes: () => Promise<boolean>,
+  clock: AgentClock,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const startMs = monotonicMs(clock);
+  const isOver = (): boolean => signal.aborted;
+  while (!isOver()) {
+    // A slow start gets fewer checks. The pause adds at most a tenth to its time.
+    const pauseMs = Math.max(EARLY_CHECK_PAUSE_MS_MIN, (monotonicMs(clock) - startMs) / 10);
+    await sleep(clock, Math.min(pauseMs, EARLY_CHECK_PAUSE_MS_MAX), signal);
+    if (!isOver() && (await passes().catch(() => false))) return !isOver();
+  }
+  return false;
+}
