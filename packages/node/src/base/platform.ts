@@ -4,6 +4,7 @@ import type { FileStoreOptions, Vfs } from "@waggle/raft-storage/file";
 import type { Relay, RelayOptions } from "@waggle/relay";
 import type { Executor, RecordFiles } from "@waggle/swarm-agent";
 import type { DockerExecutor, DockerExecutorOptions } from "@waggle/swarm-agent/docker";
+import type { TcpSocket } from "@waggle/swarm-agent/internal";
 import type { Entropy } from "@waggle/swarm-identity";
 import type { AcmeAnswer, AcmeRequest } from "@waggle/swarm-identity/acme";
 import type { NodeDescription } from "@waggle/swarm-state";
@@ -108,6 +109,8 @@ export interface HostNetworkPort {
   claimPorts(): PortClaims;
   /** Opens a TCP connection to a task of this node, and closes it. Default: all tasks listen. */
   readonly probeTask?: NetworkPort["probe"];
+  /** The TCP sockets in the network namespace of a process. Default: none. */
+  readonly tcpSockets?: (pid: number | "self") => Promise<readonly TcpSocket[]>;
 }
 
 /** Local ports on which other processes will listen later. */

@@ -1,5 +1,6 @@
 import { createHostNetwork, startNameStandIn } from "@waggle/host-network";
 import { createRelay } from "@waggle/relay";
+import { readTcpSockets } from "@waggle/swarm-agent/internal";
 import { type Logger, silentLogger } from "../base/logger.ts";
 import type { HostNetworkPort } from "../base/platform.ts";
 import { removeOverlayNetworks } from "../task-networks/overlay/node-networks.ts";
@@ -14,6 +15,7 @@ export const systemHostNetwork: HostNetworkPort = {
   openRelay: createRelay,
   claimPorts: () => new LockedPorts(),
   probeTask: (address) => systemNetwork.probe(address),
+  tcpSockets: readTcpSockets,
 };
 
 /** Removes the devices and rules that an ended node left on this machine. Resolves to false, and logs why, if it failed. */

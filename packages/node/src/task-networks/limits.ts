@@ -6,6 +6,12 @@ export const LOOPBACK_NETWORK_MTU = 1_450;
  */
 export const TRAFFIC_DRAIN_MS = 2_000;
 
+/** Further time for which the stop signal waits for requests of routes that are in progress. At most the task's stop grace period. */
+export const REQUESTS_DRAIN_MS_MAX = 10_000;
+
+/** Interval at which the connections of the task are counted in that time. */
+export const REQUESTS_DRAIN_CHECK_MS = 100;
+
 /** Time for which a task waits for the changes of this node's networks. Then its status has the reason, and it tries again. */
 export const NETWORK_CHANGES_WAIT_MS = 20_000;
 

@@ -55,6 +55,7 @@ export class TaskTraffic {
       address: parseAddress(advertiseAddress).host,
       dataPathPort: trust?.dataPathPort,
       storesSecrets,
+      finishRequests: async (task, options) => this.relay?.routing.finishRequests(task, options),
     }));
     const hasOverlay = networks.drivers.length > 0;
     const relay = (this.relay = await startNodeRelay(context, this.#identity, hasOverlay));

@@ -36,6 +36,8 @@ export interface NodeNetworksOptions extends Pick<
   readonly address: string;
   /** UDP port of the swarm's networks. Default 4789. */
   readonly dataPathPort?: number | undefined;
+  /** Called when a task has left load balancing. Its stop signal waits for the result. */
+  readonly finishRequests?: TaskNetworks["leave"];
 }
 
 interface HostContext {
@@ -322,6 +324,7 @@ class HostNodeNetworks implements NodeNetworks {
     if (task.addresses === undefined) return;
     await sleep(this.#options.platform.clock, TRAFFIC_DRAIN_MS, signal);
     signal.throwIfAborted();
+    await this.#options.finishRequests?.(task, { signal });
   }
 
   async close(options: { readonly keep: boolean }): Promise<void> {

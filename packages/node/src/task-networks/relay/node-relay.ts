@@ -16,6 +16,7 @@ import { messageOf } from "../../base/errors.ts";
 import { STACK_QUIET_MS, STACK_WAIT_MS_MAX, TRAFFIC_DRAIN_MS } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import type { HostNetworkPort } from "../../base/platform.ts";
+import { untilRequestsEnd } from "./drain.ts";
 import { type Destination, keyOf, type LocalPorts, type Reservation } from "./local-ports.ts";
 import { PortConditions } from "./port-conditions.ts";
 import { type LocalTask, RelayState, type RelayStateOptions } from "./relay-state.ts";
@@ -32,6 +33,7 @@ export interface NodeRelayOptions extends Pick<
   /** Whether other nodes run on this machine, so that only one of them can open each port. */
   readonly sharesPorts?: boolean;
   readonly probeTask?: HostNetworkPort["probeTask"];
+  readonly tcpSockets?: HostNetworkPort["tcpSockets"];
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -40,7 +42,7 @@ export interface NodeRelayOptions extends Pick<
 export class NodeRelay implements TaskRelay {
   readonly #options: NodeRelayOptions;
   readonly #conditions: PortConditions;
-  readonly #localTasks = new Map<string, LocalTask>();
+  readonly #localTasks = new Map<string, LocalTask & { readonly firstPid: number }>();
   readonly #lost = new Set<string>();
   /** `undefined` before the first update. Until then, the relay keeps the state of the previous process. */
   #state: RelayState | undefined;
@@ -138,7 +140,11 @@ export class NodeRelay implements TaskRelay {
   #taskChanged(taskId: string, status: TaskStatus): void {
     const { container } = status;
     const pid = container?.containerId === taskId && container.pid > 0 ? container.pid : undefined;
-    this.#localTasks.set(taskId, { hasEnded: hasEnded({ status }), pid });
+    this.#localTasks.set(taskId, {
+      hasEnded: hasEnded({ status }),
+      pid,
+      firstPid: container?.pid ?? 0,
+    });
     if (this.#state === undefined) return;
     this.#state.taskChanged(taskId);
     const { targets } = this.#state.take();
@@ -200,6 +206,21 @@ export class NodeRelay implements TaskRelay {
     if (task.targetPorts === undefined) return;
     await sleep(this.#options.clock, TRAFFIC_DRAIN_MS, signal);
     signal.throwIfAborted();
+    await this.finishRequests(task, { signal });
+  }
+
+  /** Resolves when the task has answered the requests that routes have sent it, or has had its time for that. */
+  async finishRequests(task: Task, { signal }: StepOptions): Promise<void> {
+    const { tcpSockets, clock } = this.#options;
+    const pid = task.relayNetworkIds ? "self" : this.#localTasks.get(task.id)?.firstPid;
+    if (tcpSockets === undefined || pid === undefined) return;
+    await untilRequestsEnd({
+      addresses: this.#state?.routedAddressesOf(task.id).map(({ address }) => address) ?? [],
+      sockets: () => tcpSockets(pid),
+      graceMs: task.spec.container.stopGracePeriodMs,
+      clock,
+      signal,
+    });
   }
 
   #newState(): RelayState {

@@ -7,7 +7,7 @@ import { LOOPBACK } from "../../base/addresses.ts";
 import { Declared } from "./declared.ts";
 import type { Link } from "./local-ports.ts";
 import { NetworkIndex } from "./network-index.ts";
-import { idOf, planService, type ServicePlan } from "./service-plan.ts";
+import { idOf, ingressIdOf, planService, type ServicePlan } from "./service-plan.ts";
 import { type SiteChanges, Sites } from "./sites.ts";
 
 export interface LocalTask {
@@ -108,12 +108,13 @@ export class RelayState {
     for (const { id } of this.index.membersOfNode.get(nodeId)) this.#staleMembers.add(id);
   }
 
-  /** Where this node reaches one of its tasks, for each port that routes lead to. */
+  /** Where routes reach a task of this node, for each of their ports. */
   routedAddressesOf(taskId: string): { readonly port: number; readonly address: Address }[] {
     const member = this.index.members.get(taskId);
-    if (member === undefined) return [];
-    return (this.index.services.get(member.serviceId)?.routedPorts ?? []).flatMap((port) => {
-      const address = this.#addressOf(member, { protocol: "tcp", port });
+    const service = member && this.index.services.get(member.serviceId);
+    if (member === undefined || service === undefined) return [];
+    return (service.routedPorts ?? []).flatMap((port) => {
+      const address = this.#addressOf(member, { protocol: "tcp", port }, ingressIdOf(service));
       return address === undefined ? [] : [{ port, address }];
     });
   }

@@ -31,11 +31,16 @@ export function idOf(ownerId: string, { protocol, port }: TargetPort): string {
   return `${ownerId}/${protocol}/${port}`;
 }
 
+/** The ingress network is the one in which the service has no name. Empty if it is not in it. */
+export function ingressIdOf({ networks }: NetworkService): string {
+  return networks.find(({ names }) => names.length === 0)?.networkId ?? "";
+}
+
 /** With overlay networks, the kernel serves a port unless it cannot reach all tasks, or must send the PROXY protocol. */
 export function planService(service: NetworkService, options: PlanOptions): ServicePlan {
   const { index, hasOverlay, host, isLinked, servesRoutes, needsIpv6 } = options;
   const { id, networks, targetPorts = [], routedPorts = [] } = service;
-  const ingressId = networks.find(({ names }) => names.length === 0)?.networkId ?? "";
+  const ingressId = ingressIdOf(service);
   const servesAll = !hasOverlay || index.hasRelayedTask(ingressId, id);
   const listeners: Listener[] = [];
   const used = [...(isLinked ? targetPorts : [])];

@@ -54,6 +54,7 @@ export async function startNodeRelay(
     ports,
     sharesPorts: context.labels?.["waggle.shares-ports"] === "true",
     probeTask: platform.hostNetwork.probeTask,
+    tcpSockets: platform.hostNetwork.tcpSockets,
     conditions,
     clock: platform.clock,
     logger,

@@ -118,3 +118,17 @@ function applyTo(state: Map<string, unknown>, changes: RelayStateChanges): Map<s
   }
   return state;
 }
+
+test("routes reach a task at its address in the ingress network", () => {
+  const inBoth = (id: string) =>
+    member(id, "n1", {
+      addresses: ["back", "ingress"].map((networkId) => ({
+        networkId,
+        address: `${networkId}-${id}`,
+      })),
+    });
+  const state = open(true, [service("web", { routedPorts: [80] }), inBoth("n1"), inBoth("t1")]);
+  expect(state.routedAddressesOf("t1")).toEqual([
+    { port: 80, address: { host: "ingress-t1", port: 80 } },
+  ]);
+});

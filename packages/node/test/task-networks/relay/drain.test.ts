@@ -1,0 +1,42 @@
+import type { TcpSocket } from "@waggle/swarm-agent/internal";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { systemClock } from "../../../src/system/clock.ts";
+import { REQUESTS_DRAIN_MS_MAX } from "../../../src/task-networks/limits.ts";
+import { untilRequestsEnd } from "../../../src/task-networks/relay/drain.ts";
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+const routed = { host: "10.0.0.5", port: 80 };
+const remote = { host: "10.0.0.2", port: 40_000 };
+const request: TcpSocket = { local: routed, remote, state: "open" };
+
+/** The time that the task gets, if it has these sockets for `openMs`. */
+async function drainMs(sockets: TcpSocket[], openMs: number, graceMs = 60_000): Promise<number> {
+  const startMs = Date.now();
+  const drained = untilRequestsEnd({
+    addresses: [routed],
+    sockets: () => Promise.resolve(Date.now() - startMs < openMs ? sockets : []),
+    graceMs,
+    clock: { ...systemClock, awake: () => Date.now() },
+    signal: new AbortController().signal,
+  });
+  await vi.runAllTimersAsync();
+  await drained;
+  return Date.now() - startMs;
+}
+
+test("a stop waits for the requests of routes, up to the grace period and a limit", async () => {
+  expect(await drainMs([request], 3_000)).toBe(3_000);
+  expect(await drainMs([request], Infinity, 1_000)).toBe(1_000);
+  expect(await drainMs([request], Infinity)).toBe(REQUESTS_DRAIN_MS_MAX);
+});
+
+test("a stop waits neither for closed connections nor for those of other networks", async () => {
+  const others: TcpSocket[] = [
+    { ...request, state: "listening" },
+    { ...request, state: "closing" },
+    { ...request, local: { host: "10.0.1.5", port: 80 } },
+  ];
+  expect(await drainMs(others, Infinity)).toBe(0);
+});
