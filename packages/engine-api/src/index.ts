@@ -121,6 +121,7 @@ export type {
   StackDataJson,
   StackDependencyJson,
   StackJson,
+  StackOutageJson,
   StackPlanJson,
   StackServiceJson,
   StackServiceStatusJson,

@@ -149,6 +149,7 @@ export { restoreCluster, type RestoreClusterOptions } from "./recovery/restore-c
 export type {
   DeployRequest,
   StackChange,
+  StackOutage,
   StackData,
   StackPlan,
   StackReads,

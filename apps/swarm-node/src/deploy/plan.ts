@@ -8,6 +8,7 @@ import type {
 import type { FolderPlan, VolumeFill } from "@waggle/deploy";
 import { counted, renderLines, sizeText } from "../io/output.ts";
 import { sourceText } from "../io/revisions.ts";
+import { outageLines } from "./outage.ts";
 
 const SIGNS = { create: "+", update: "~", remove: "-", run: ">" } as const;
 
@@ -36,11 +37,11 @@ function sourceLines(
   return from === undefined ? [to] : [from, to];
 }
 
-function linesOf({ Action, Kind, Name, Details, Restarts }: StackChangeJson): string[] {
+function linesOf({ Action, Kind, Name, Details, Restarts, Outage }: StackChangeJson): string[] {
   const restarts = Restarts === 0 ? "" : ` (restarts ${counted(Restarts, "task")})`;
   return [
     `  ${SIGNS[Action]} ${Action} ${Kind} ${Name}${restarts}`,
-    ...Details.map((detail) => `      ${detail}`),
+    ...[...Details, ...(Outage ? outageLines(Outage) : [])].map((detail) => `      ${detail}`),
   ];
 }
 

@@ -119,6 +119,18 @@ export interface StackChangeJson {
   readonly Details: readonly string[];
   /** How many running tasks are replaced. */
   readonly Restarts: number;
+  /** Present if the service has no running task for a while. Earlier managers do not report it. */
+  readonly Outage?: StackOutageJson | undefined;
+}
+
+/** Why all old tasks of a service stop before a new one runs. */
+export interface StackOutageJson {
+  /** `order`: only its update order asks for that. `recreated`: the service is removed and created again. */
+  readonly Cause: "volume" | "path" | "port" | "device" | "order" | "recreated";
+  /** The name of the volume, the path, or the port. Absent if it has none, as with the host's network. */
+  readonly Subject?: string | undefined;
+  /** How long its routes hold requests meanwhile. Absent if no route leads to its tasks. */
+  readonly HoldMs?: number | undefined;
 }
 
 /** A stack, and the progress of its latest revision. */

@@ -55,12 +55,17 @@ export function writeStackPlan({
 }: StackPlan): StackPlanJson {
   return {
     Version: version,
-    Changes: changes.map(({ kind, name, action, details, restarts }) => ({
+    Changes: changes.map(({ kind, name, action, details, restarts, outage }) => ({
       Kind: kind,
       Name: name,
       Action: action,
       Details: details.map(visibleText),
       Restarts: restarts,
+      Outage: outage && {
+        Cause: outage.cause,
+        Subject: outage.subject && visibleText(outage.subject),
+        HoldMs: outage.holdMs,
+      },
     })),
     Warnings: warnings.map(visibleText),
     Data: data?.map((place) => ({

@@ -49,6 +49,18 @@ export interface StackChange {
   readonly details: readonly string[];
   /** How many running tasks are replaced. */
   readonly restarts: number;
+  /** Present if the service has no running task for a while. */
+  readonly outage?: StackOutage | undefined;
+}
+
+/** Why all old tasks of a service stop before a new one runs. */
+export interface StackOutage {
+  /** `order`: only its update order asks for that. `recreated`: the service is removed and created again. */
+  readonly cause: "volume" | "path" | "port" | "device" | "order" | "recreated";
+  /** The name of the volume, the path, or the port. Absent if it has none, as with the host's network. */
+  readonly subject?: string | undefined;
+  /** How long its routes hold requests meanwhile. Absent if no route leads to its tasks. */
+  readonly holdMs?: number | undefined;
 }
 
 /** A place in which a stack keeps data. */

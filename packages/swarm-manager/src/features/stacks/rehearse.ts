@@ -17,6 +17,7 @@ import { givenName, writeFile } from "./files.ts";
 import { firstProgress } from "./first-progress.ts";
 import { Handover, surplusServices } from "./handover.ts";
 import { networksUsedBy, requireRoom } from "./network-room.ts";
+import { outageOf } from "./outage.ts";
 import { about, asStackService, type Proposal } from "./proposal.ts";
 import { removableNetworks } from "./remove.ts";
 import { Rollout } from "./rollout.ts";
@@ -140,10 +141,12 @@ function rehearseService(
   // Tasks that a lower scale removes are not replaced.
   const { mode } = next.spec;
   const restarts = Math.min(replaced.length, mode.type === "replicated" ? mode.replicas : Infinity);
+  const outage = outageOf(view, { old, next }, replaced);
   return {
     ...made,
     details: details.length > 0 ? details : [reason ?? "order of settings"],
     restarts,
+    ...(outage && { outage }),
   };
 }
 

@@ -1,0 +1,48 @@
+import { routesOf, type Service, type Task, type View } from "@waggle/swarm-state";
+import { hostPortsOf } from "../../planner/task-facts.ts";
+import { updateConfigOf } from "../../planner/updater/update-progress.ts";
+import { mustStopFirst } from "../../planner/volumes/own-data.ts";
+import { holdMsOf, isWanted } from "../../rules/routes/hold.ts";
+import type { StackOutage } from "./api.ts";
+
+type Cause = Pick<StackOutage, "cause" | "subject">;
+
+/** Whether the change from `old` to `next`, which replaces these running tasks, leaves the service without one for a while. */
+export function outageOf(
+  view: View,
+  { old, next }: { readonly old: Service; readonly next: Service },
+  replaced: readonly Task[],
+): StackOutage | undefined {
+  const { mode } = next.spec;
+  const running = [...view.listBy("task", "running", old.id)].filter(isWanted).length;
+  const replicas = mode.type === "replicated" ? mode.replicas : running;
+  if (mode.type.endsWith("job") || replicas === 0 || replaced.length === 0) return undefined;
+  const { order, parallelism } = updateConfigOf(next);
+  const stopsAll =
+    replaced.length >= running &&
+    (parallelism === 0 || parallelism >= Math.min(running, replicas)) &&
+    (order === "stop-first" || replaced.every((task) => mustStopFirst(view, next, task)));
+  if (old.id === next.id && !stopsAll) return undefined;
+  const holds = routesOf(next).flatMap((route) =>
+    route.port === undefined ? [] : holdMsOf(route, next),
+  );
+  return {
+    ...(old.id === next.id ? causeOf(next, replaced) : { cause: "recreated" }),
+    ...(holds.length > 0 && { holdMs: Math.min(...holds) }),
+  };
+}
+
+/** The first thing that two tasks cannot share. A port comes first, because no update order helps then. */
+function causeOf({ spec }: Service, replaced: readonly Task[]): Cause {
+  const { mounts = [], devices = [], engineNetwork } = spec.task.container;
+  const [port] = hostPortsOf(spec).filter(({ publishedPort }) => publishedPort > 0);
+  if (port !== undefined) return { cause: "port", subject: String(port.publishedPort) };
+  if (engineNetwork === "host") return { cause: "port" };
+  const volume = mounts.find(({ type, source }) => type === "volume" && source !== "");
+  if (volume !== undefined) return { cause: "volume", subject: volume.source };
+  const path = mounts.find(({ type, readOnly }) => type === "bind" && !readOnly);
+  if (path !== undefined) return { cause: "path", subject: path.source };
+  const [unnamed] = replaced.flatMap(({ status }) => status.volumes ?? []);
+  if (unnamed !== undefined) return { cause: "volume", subject: unnamed.target };
+  return { cause: devices.length > 0 ? "device" : "order" };
+}
