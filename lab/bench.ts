@@ -1,5 +1,5 @@
 // `npm run bench`: measures how fast swarms react, and how fast their containers communicate. See docs/BENCHMARKS.md.
-//   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,deaths,endpoints,networks,relay,routes,dashboard,deploy,idle,workers,memory] [--rounds 5] [--agents COUNT] [--quick] [--json]
+//   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,deaths,endpoints,networks,relay,routes,dashboard,deploy,idle,workers,memory] [--rounds 5] [--agents COUNT] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
@@ -18,6 +18,7 @@ import {
 import { measureNodeLosses } from "./bench/node-losses.ts";
 import { measureOrchestration } from "./bench/orchestration.ts";
 import { measureRelay, missingForRelay } from "./bench/relay.ts";
+import { measureReplace } from "./bench/replace.ts";
 import { measureRoutes, missingForRoutes } from "./bench/routes.ts";
 import { measureStart } from "./bench/start.ts";
 import { measureTaskDeaths, missingForTaskDeaths } from "./bench/task-deaths.ts";
@@ -40,6 +41,7 @@ const parts = new Map<string, Part>([
   ["fleet", { measure: measureFleet, missing: missingForFleet }],
   ["dials", { measure: measureDials }],
   ["traffic", { measure: measureTraffic, missing: missingForTraffic }],
+  ["replace", { measure: measureReplace, missing: missingForDeploy }],
   ["deaths", { measure: measureTaskDeaths, missing: missingForTaskDeaths }],
   ["endpoints", { measure: measureEndpoints, missing: missingForEndpoints }],
   ["networks", { measure: measureNetworks, missing: missingForNetworks }],
