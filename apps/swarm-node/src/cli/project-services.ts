@@ -3,6 +3,7 @@ import { type Command, InvalidArgumentError } from "commander";
 import type { Client, ServiceJson, TaskJson } from "@waggle/client";
 import { servicesOfStack, STACK_LABEL } from "@waggle/client/internal";
 import type { CliIo } from "../io/cli-io.ts";
+import { shortId } from "../io/output.ts";
 import { requireStack } from "./project.ts";
 
 /** How the commands of Compose name a service. */
@@ -25,7 +26,14 @@ export async function selectServices(
   io: CliIo,
 ): Promise<ServiceJson[]> {
   if (names.length === 0) return requireServices(client, await requireStack(command, io));
-  return Promise.all([...new Set(names)].map((name) => client.services.inspect(name)));
+  return Promise.all(
+    [...new Set(names)].map(async (name) => {
+      const service = await client.services.inspect(name);
+      // `db` may be the start of the id of any service.
+      if (service.Spec.Name === name || name.length >= shortId(service.ID).length) return service;
+      throw new Error(`service ${name} not found`);
+    }),
+  );
 }
 
 /** Reads `--index`. */

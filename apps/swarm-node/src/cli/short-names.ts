@@ -90,16 +90,17 @@ export async function expandNames(
     command.parent?.parent === null && !["top", "events"].includes(command.name());
   return parts.map(([key, rest]) => {
     const full = fullName(key);
-    const hasOwnName = project[section].get(key) !== undefined;
+    // A file may give an object of another stack a key, as with `external`.
+    const isShared = full === key || (isReading && project[section].get(key) !== undefined);
     const owner = owners.get(full);
-    const isForeign = owner !== undefined && owner !== project.name && !hasOwnName;
+    const isForeign = owner !== undefined && owner !== project.name && !isShared;
     const isOwn = project[section].has(key) || owner === project.name;
     if (isOwn && isForeign)
       throw new InvalidArgumentError(
         `${full} belongs to the stack ${owner}, not to ${project.name}.`,
       );
     if (!isOwn) {
-      const isElsewhere = owners.get(key) !== project.name && !ID.test(key);
+      const isElsewhere = owners.has(key) ? owners.get(key) !== project.name : !ID.test(key);
       if (isElsewhere && givenStack(command) !== undefined)
         throw new Error(`the stack ${project.name} has no ${section.slice(0, -1)} ${key}.`);
       return key + rest;

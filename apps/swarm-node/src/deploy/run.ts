@@ -6,7 +6,7 @@ import { type ApplyOptions, deployProject, type DeployResult, rollBackStack } fr
 import { repeatWhileDown } from "@waggle/deploy/internal";
 import type { CliIo } from "../io/cli-io.ts";
 import { describeAddresses, printRoutes, type StackIo } from "./addresses.ts";
-import { describeNewVolumes } from "./plan.ts";
+import { describeNewVolumes, describeSharedVolumes } from "./plan.ts";
 import { createProgressPrinter } from "./progress.ts";
 
 /** The options that both commands have. */
@@ -32,6 +32,7 @@ export async function runDeploy(
   io: CliIo,
 ): Promise<void> {
   const emit = createProgressPrinter(project.model.name, io);
+  io.err(await describeSharedVolumes(client, project));
   const result = await deployProject(client, project, {
     ...optionsOf(flags, io),
     message: flags.message,

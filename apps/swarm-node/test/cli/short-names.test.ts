@@ -74,6 +74,11 @@ it.each([
   expect(await cli(`complete -- 'swarm-node ${line}'`)).toBe(words);
 });
 
+it("the commands of Compose do not take a short name for the start of an id", async () => {
+  const start = (await cli("service ls -q -f name=proxy")).slice(0, 4);
+  await expect(cli(`logs ${start}`)).rejects.toThrow(`service ${start} not found`);
+});
+
 it("a damaged Compose file does not stop a command with a full name", async () => {
   await writeFile(pathOf("blog/compose.yaml"), "services: [");
   expect(await nameOf("blog_web")).toBe("blog_web");

@@ -1,6 +1,7 @@
 import type { StackDataJson, StackPlanJson } from "@waggle/client";
+import type { Project } from "@waggle/compose";
 import { expect, test } from "vitest";
-import { renderData } from "../../src/deploy/plan.ts";
+import { describeSharedVolumes, renderData } from "../../src/deploy/plan.ts";
 
 const rows: StackDataJson = {
   Kind: "volume",
@@ -28,4 +29,21 @@ test.each<[Partial<StackDataJson>, number | undefined, string]>([
   const folders = { fills, leftVolumes: [] };
   const plan = { Data: [{ ...rows, ...place }] } as unknown as StackPlanJson;
   expect(renderData(plan, folders)).toBe(`Data:\n  volume rows (db): ${facts}\n`);
+});
+
+test("a volume with a fixed name that another stack has created gets a warning", async () => {
+  const pins = ["files", "shared", "own"].map((Name) => ({
+    Name,
+    Stack: Name === "own" ? "staging" : "shop",
+  }));
+  const volumes = {
+    a: { name: "files" },
+    b: { name: "shared", external: true },
+    c: { name: "own" },
+  };
+  const text = await describeSharedVolumes(
+    { volumes: { list: () => Promise.resolve(pins as never) } },
+    { model: { name: "staging", services: {}, volumes } } as Pick<Project, "model">,
+  );
+  expect(text).toMatch(/^Warning: the volume files belongs to the stack shop, and staging .*\n$/);
 });

@@ -81,16 +81,24 @@ async function restart(
   detach: boolean,
   io: CliIo,
 ): Promise<void> {
-  const { Warnings: warnings } = await client.services.update(id, (spec) => ({
-    ...spec,
-    TaskTemplate: { ...spec.TaskTemplate, ForceUpdate: (spec.TaskTemplate.ForceUpdate ?? 0) + 1 },
-  }));
+  let count = 0;
+  const { Warnings: warnings } = await client.services.update(id, (spec) => {
+    count = (spec.TaskTemplate.ForceUpdate ?? 0) + 1;
+    return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ForceUpdate: count } };
+  });
   printWarnings(warnings, io);
   (detach ? io.out : io.err)(`${name}: restarting\n`);
   if (detach) return;
   const onProgress = (line: string): void => io.err(renderLines([`${name}: ${useCliTerms(line)}`]));
   try {
-    await client.services.wait(id, { signal: io.signal, timeoutMs: RESTART_WAIT_MS, onProgress });
+    const endMs = performance.now() + RESTART_WAIT_MS;
+    // Busy managers begin the update late. Until then, the old tasks look like success.
+    for (let isOld = true; isOld;) {
+      const timeoutMs = Math.round(endMs - performance.now());
+      if (timeoutMs <= 0) throw new Error("the managers have not replaced its tasks in time");
+      const tasks = await client.services.wait(id, { signal: io.signal, timeoutMs, onProgress });
+      isOld = tasks.some(({ Spec }) => (Spec.ForceUpdate ?? 0) < count);
+    }
   } catch (cause) {
     const message = io.signal.aborted
       ? `interrupted. The restart of ${name} goes on.`
