@@ -48,6 +48,7 @@ const deploy: Layers = [
   ["ship.ts", "volumes"],
   "apply.ts",
   "deploy-project.ts",
+  "ship-service.ts",
   ["index.ts", "internal.ts"],
 ];
 
@@ -66,6 +67,7 @@ const manager: Layers = [
   ["features/users", "features/schedules", "features/https", "features/volumes"],
   ["features/artifacts", "features/routes"],
   "features/stacks",
+  "features/one-offs",
   "features/index.ts",
   ["api", "recovery"],
   "manager",

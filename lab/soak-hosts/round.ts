@@ -70,6 +70,7 @@ export async function playFaults(
     playAll(),
     users.work(random.fork("users"), () => isHealed),
     stack.work(random.fork("stack")),
+    stack.oneOffs.run(random.fork("one-offs")),
   ]);
 }
 

@@ -29,6 +29,7 @@ export async function checkStack(swarm: Swarm, stack: Stack): Promise<void> {
     const live = await swarm.ask(({ tasks }) => tasks.list({ filters }));
     refuse(live.map(({ ID, Status }) => `task ${ID} is ${Status.State}`));
   });
+  await stack.oneOffs.check();
   // The job fails unless it sees the files of the database.
   await run.until("the user to run the scheduled job", () =>
     laptop.run(["job", "run", `${STACK}_report`]),

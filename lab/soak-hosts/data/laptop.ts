@@ -25,7 +25,11 @@ export class Laptop {
   }
 
   /** Runs a command of `swarm-node` with the present context, and writes its output to the campaign's log. */
-  async try(args: readonly string[], cwd = this.host.directory): Promise<CommandResult> {
+  async try(
+    args: readonly string[],
+    cwd = this.host.directory,
+    killAfterMs?: number,
+  ): Promise<CommandResult> {
     const run = this.#run;
     run.signal.throwIfAborted();
     const [file, ...line] = this.host.command([...this.#program, ...args]);
@@ -40,12 +44,16 @@ export class Laptop {
     const command = startCommand(file, line, { cwd, env, timeoutMs: COMMAND_TIMEOUT_MS });
     const end = (): void => void command.process.kill("SIGKILL");
     run.signal.addEventListener("abort", end);
+    const killer = killAfterMs === undefined ? undefined : setTimeout(end, killAfterMs);
     const result = await command.result
       .catch((error: unknown) => {
         run.fail(String(error));
         throw error;
       })
-      .finally(() => run.signal.removeEventListener("abort", end));
+      .finally(() => {
+        clearTimeout(killer);
+        run.signal.removeEventListener("abort", end);
+      });
     run.note(`${name} ended with ${result.code}:\n${result.stdout}${result.stderr}`);
     run.signal.throwIfAborted();
     return result;

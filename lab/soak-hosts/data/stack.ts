@@ -5,6 +5,7 @@ import type { Swarm } from "../swarm.ts";
 import { Database } from "./database.ts";
 import { Deployments, type Outcome } from "./deployments.ts";
 import { on } from "./laptop.ts";
+import { OneOffs } from "./one-offs.ts";
 import {
   DATABASE,
   FLAWS,
@@ -22,12 +23,14 @@ const NO_PROGRESS = "--timeout=2m";
 export class Stack {
   readonly database: Database;
   readonly deployments = new Deployments();
+  readonly oneOffs: OneOffs;
   readonly #swarm: Swarm;
   #stopsSlowly = true;
 
   constructor(swarm: Swarm) {
     this.#swarm = swarm;
     this.database = new Database(swarm);
+    this.oneOffs = new OneOffs(swarm);
   }
 
   /** The machines that may run its tasks. Tasks in overlay networks do not reach a task behind a relay. */

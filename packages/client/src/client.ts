@@ -13,6 +13,7 @@ import {
   type Nodes,
   type Tasks,
 } from "./objects.ts";
+import { type OneOff, type OneOffOptions, startOneOff } from "./one-off/one-off.ts";
 import type { CallOptions, ClientOptions, Method, RequestOptions } from "./options.ts";
 import { createRoutes, type Routes } from "./routes.ts";
 import { createServices, type Services } from "./services.ts";
@@ -21,6 +22,7 @@ import { type EventMessage, type EventOptions, readEvents } from "./streams.ts";
 import { createSwarm, type Swarm } from "./swarm.ts";
 import type { PlanJson, PlanRequestJson } from "./types/diagnosis.ts";
 import type { ExecConfigJson } from "./types/objects.ts";
+import type { OneOffConfigJson } from "./types/one-off.ts";
 import type { InfoJson, VersionJson } from "./types/swarm.ts";
 import { createUsers, type Users } from "./users.ts";
 import { createVolumes, type Volumes } from "./volumes.ts";
@@ -49,6 +51,11 @@ export interface Client {
   exec(task: string, config: ExecConfigJson, options?: CallOptions): Promise<Exec>;
   /** Starts a command in a task, without its streams. */
   execDetached(task: string, config: ExecConfigJson, options?: CallOptions): Promise<void>;
+  /**
+   * Runs a command in a new task with the settings of a service, as `docker compose run --rm` does. It runs at most once.
+   * Resolves when the streams are connected.
+   */
+  once(config: OneOffConfigJson, options?: OneOffOptions): Promise<OneOff>;
   /** Says what a change would do, without making it. */
   plan(change: PlanRequestJson, options?: CallOptions): Promise<PlanJson>;
   /** Calls any route. Resolves to the JSON of the response, or to `undefined` if it has no body. */
@@ -82,6 +89,7 @@ export function createClient(clientOptions: ClientOptions): Client {
     events: (options) => readEvents(http, options),
     exec: (task, config, options) => exec(http, task, config, options),
     execDetached: (task, config, options) => execDetached(http, task, config, options),
+    once: (config, options) => startOneOff(http, config, options),
     plan: (body, options) => http.json("POST", "/swarm/plan", { ...options, body }),
     request: (method, path, options) => http.request(method, path, options),
     stream: (method, path, options) => http.stream(method, path, options),

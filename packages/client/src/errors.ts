@@ -9,7 +9,7 @@
  * | `interrupted` | the connection ended before the answer was complete | maybe |
  * | `timeout` | the deadline passed | maybe |
  * | `invalid-answer` | the answer is not in the format of the API | maybe |
- * | `stuck` | `services.wait`: tasks cannot run without a change | no |
+ * | `stuck` | `services.wait`, `once`: tasks cannot run without a change | no |
  * | `paused` | `services.wait`: the update is paused, or the job has failed | no |
  * | `rolled-back` | `services.wait`: the update failed and was rolled back | no |
  */

@@ -14,6 +14,11 @@ export function servicesOfStack(client: Client, name: string): Promise<ServiceJs
   return client.services.list({ filters: { label: `${STACK_LABEL}=${name}` } });
 }
 
+/** Whether the service is the job of a one-off command. */
+export function isOneOff({ Spec }: ServiceJson): boolean {
+  return Spec.Labels["waggle.one-off"] !== undefined;
+}
+
 /** Whether a call failed because the node gave no answer, or only a part of one. */
 export function isUnanswered({ code }: ClientError): boolean {
   return code === "unreachable" || code === "interrupted" || code === "timeout";

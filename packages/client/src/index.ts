@@ -10,6 +10,7 @@ export type { Exec } from "./exec.ts";
 export type { Output } from "./frames.ts";
 export type { JobRunOptions, Jobs, JobWaitOptions } from "./jobs.ts";
 export type { Collection, Files, Networks, Nodes, Tasks, UsageOptions } from "./objects.ts";
+export type { OneOff, OneOffOptions } from "./one-off/one-off.ts";
 export type {
   CallOptions,
   ClientOptions,
@@ -33,6 +34,7 @@ export type * from "./types/diagnosis.ts";
 export type * from "./types/job.ts";
 export type * from "./types/monitoring.ts";
 export type * from "./types/objects.ts";
+export type * from "./types/one-off.ts";
 export type * from "./types/route.ts";
 export type * from "./types/service-spec.ts";
 export type * from "./types/stack.ts";

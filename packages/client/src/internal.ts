@@ -43,6 +43,7 @@ export {
   codeOf,
   type Environment,
   isNotFound,
+  isOneOff,
   isUnanswered,
   onAbort,
   quote,

@@ -16,6 +16,8 @@ export interface LoadOptions {
   readonly envFiles?: readonly string[] | undefined;
   /** `*` stands for all. Default: `COMPOSE_PROFILES`. */
   readonly profiles?: readonly string[] | undefined;
+  /** The key of a service whose profiles are active too, as for `docker compose run SERVICE`. */
+  readonly service?: string | undefined;
   /** Default: the files of this machine. */
   readonly fileSystem?: FileSystem | undefined;
 }

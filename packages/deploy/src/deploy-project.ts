@@ -1,10 +1,16 @@
 import { type Client, ClientError, isClientError, type StackSpecJson } from "@waggle/client";
-import { isNotFound, servicesOfStack } from "@waggle/client/internal";
+import { isNotFound } from "@waggle/client/internal";
 import { formatNotice, type Project } from "@waggle/compose";
 import { translateProject, type Translation } from "@waggle/compose/stack";
 import { applyToStack, type DeployResult } from "./apply.ts";
 import type { ShipOptions } from "./artifacts/shipment.ts";
-import { type Deployment, deploymentOf, readDeployed, repeatWhileDown } from "./deployment.ts";
+import {
+  deployedServices,
+  type Deployment,
+  deploymentOf,
+  readDeployed,
+  repeatWhileDown,
+} from "./deployment.ts";
 import { DeployError } from "./errors.ts";
 import type { DeployOptions } from "./options.ts";
 import { readRevisionSource } from "./revision-source.ts";
@@ -52,7 +58,10 @@ function withPlace(error: unknown, { locateRefusal }: Translation): unknown {
 }
 
 /** @throws ComposeError with all that cannot be carried out. */
-async function translate(deployment: Deployment, project: Project): Promise<TranslatedProject> {
+export async function translate(
+  deployment: Deployment,
+  project: Project,
+): Promise<TranslatedProject> {
   const deployed = await readDeployed(deployment).catch(async (error: unknown) => {
     // A mistake in the file shows also without a swarm.
     await translateProject(project);
@@ -63,12 +72,13 @@ async function translate(deployment: Deployment, project: Project): Promise<Tran
   return { ...project, translation };
 }
 
-async function shipProject(
+/** Builds and uploads the sources, and completes the spec. */
+export async function shipProject(
   deployment: Deployment,
   { model, files, translation }: TranslatedProject,
 ): Promise<StackSpecJson> {
   // Also finds a node that is no manager, before anything is built.
-  const running = await servicesOfStack(deployment.client, deployment.stack);
+  const running = await deployedServices(deployment.client, deployment.stack);
   const credentials = new Map<string, string>();
   const shipping: ShipOptions = {
     ...deployment,

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Client, type ClientError, isClientError } from "@waggle/client";
-import { type Environment, isUnanswered, servicesOfStack } from "@waggle/client/internal";
+import { type Client, type ClientError, isClientError, type ServiceJson } from "@waggle/client";
+import { type Environment, isOneOff, isUnanswered, servicesOfStack } from "@waggle/client/internal";
 import type { Deployed } from "@waggle/compose/stack";
 import type { DeployEvent } from "./events.ts";
 import { DEPLOY_OUTAGE_MS_MAX, DEPLOY_RETRY_MS } from "./limits.ts";
@@ -45,9 +45,14 @@ function isOutage(error: unknown): error is ClientError {
   return isClientError(error) && (isUnanswered(error) || error.status >= 500);
 }
 
+/** The services of a stack, without its one-off commands. */
+export async function deployedServices(client: Client, stack: string): Promise<ServiceJson[]> {
+  return (await servicesOfStack(client, stack)).filter((service) => !isOneOff(service));
+}
+
 /** What the swarm has of a stack. Its volumes count also when the stack was removed. */
 export async function readDeployed({ client, stack }: Deployment): Promise<Deployed> {
-  const services = await servicesOfStack(client, stack);
+  const services = await deployedServices(client, stack);
   const volumes = await client.volumes.list({ all: true }).catch((error: unknown) => {
     // The first releases had no pinned volumes.
     if (isClientError(error) && [404, 501].includes(error.status)) return [];

@@ -124,3 +124,9 @@ export const RECORDED_REFUSALS_MAX = 20;
 export const RECORDED_REFUSALS_MS = 60_000;
 /** Uploads by users with the role `deploy` that a manager remembers, until their image or bundle is stored. */
 export const REMEMBERED_UPLOADS_MAX = 10_000;
+
+/** The client of a one-off command gets an empty frame in this interval, so that it notices a silent loss of its manager. */
+export const ATTACH_HEARTBEAT_MS = 5_000;
+
+/** The largest frame of input for a one-off command. */
+export const ATTACH_FRAME_BYTES_MAX: number = 64 * 1024;

@@ -1,6 +1,8 @@
 import type {
+  CommandStreams,
   DataAccess,
   ManagerPeer,
+  StreamPosition,
   Task,
   TaskAccess,
   TaskStatus,
@@ -22,6 +24,15 @@ export interface AgentStopOptions {
    * event `restart:recorded` shows that it succeeded. Default: they are not notified.
    */
   readonly announcesRestart?: boolean | undefined;
+}
+
+/** One connection of the client of a one-off command. */
+export interface AttachedClient {
+  /** Absent in the first connection. */
+  readonly position?: StreamPosition | undefined;
+  readonly input: AsyncIterable<Uint8Array>;
+  /** Ends the connection, but not the command. */
+  readonly signal: AbortSignal;
 }
 
 /** The agent of a node: keeps a session with a manager and runs the tasks that it assigns. */
@@ -53,6 +64,8 @@ export interface Agent {
    * @throws TaskAccessError `not-running`, `unimplemented`.
    */
   taskAccess(taskId: string, options: StepOptions): Promise<TaskAccess>;
+  /** Connects a client to a one-off command, as `TaskAccess.attach` describes. */
+  attachTask?(taskId: string, client: AttachedClient): CommandStreams;
   /** Measures the CPU and memory of these tasks, and adds their last ten minutes. Leaves out unknown tasks. */
   taskUsage(taskIds: readonly string[]): Promise<TaskUsage[]>;
   /** Reads and writes the node's volumes. Aborting `signal` ends all calls. @throws TaskAccessError `unavailable`. */

@@ -1,4 +1,5 @@
 import {
+  type CommandStreams,
   type DataAccess,
   hasEnded,
   type ManagerPeer,
@@ -12,7 +13,7 @@ import {
   type VolumeAccess,
 } from "@waggle/swarm-state";
 import { orTimeout, RESTART_RECORDED, sleep } from "@waggle/swarm-state/internal";
-import type { Agent, AgentStopOptions } from "./agent-interface.ts";
+import type { Agent, AgentStopOptions, AttachedClient } from "./agent-interface.ts";
 import { Contact } from "./alone/contact.ts";
 import { type AgentClock, createSystemClock } from "./clock.ts";
 import { Dependencies } from "./dependencies/dependencies.ts";
@@ -291,6 +292,12 @@ class NodeAgent implements Agent {
   async taskAccess(taskId: string, options: StepOptions): Promise<TaskAccess> {
     if (this.#worker === undefined) throw new AgentError("not-running", "the agent is not started");
     return this.#worker.access(taskId, options);
+  }
+
+  attachTask(taskId: string, client: AttachedClient): CommandStreams {
+    if (this.#worker === undefined)
+      throw new TaskAccessError("unavailable", "the node is starting");
+    return this.#worker.oneOff(taskId).attach(client);
   }
 
   async taskUsage(taskIds: readonly string[]): Promise<TaskUsage[]> {

@@ -1,4 +1,5 @@
 import type {
+  CommandStreams,
   ContainerStatus,
   DataAccess,
   EnginePlugin,
@@ -147,6 +148,16 @@ export interface RunningContainer {
   readonly mounts: readonly Pick<Mount, "type" | "source" | "readOnly">[];
 }
 
+/** Options of {@link Executor.attach}. */
+export interface AttachOptions {
+  /** Read only if the spec has `openStdin`. */
+  readonly input: AsyncIterable<Uint8Array>;
+  /** Resolves when the task has a final state. The output must then end, also if the task has never started. */
+  readonly ended: Promise<unknown>;
+  /** Closes the streams. */
+  readonly signal: AbortSignal;
+}
+
 /** Runs tasks on this node. */
 export interface Executor {
   /** Listed in the node's description, so that the scheduler knows which tasks fit: `process` or `docker`. */
@@ -170,6 +181,11 @@ export interface Executor {
    * Idempotent. Optional. Without it, the agent restarts no task of this executor while it is alone.
    */
   reset?(task: Task): Promise<void>;
+  /**
+   * Connects the standard streams of a one-off command. Called between `prepare` and `start`. The output fails if a part of
+   * it is lost. Optional. Without it, such tasks are rejected.
+   */
+  attach?(task: Task, options: AttachOptions): Promise<CommandStreams>;
   /** Stops and removes a task by its id. */
   discard?(taskId: string): Promise<void>;
   /**

@@ -3,7 +3,7 @@ export { type AgentClock, type AgentTimer, createSystemClock } from "./clock.ts"
 export { removeAgentMemory } from "./dependencies/memory-files.ts";
 export { AgentError, ExecutorError, isAgentError, isExecutorError } from "./errors.ts";
 
-export type { Agent, AgentStopOptions } from "./agent-interface.ts";
+export type { Agent, AgentStopOptions, AttachedClient } from "./agent-interface.ts";
 export type { ResumeTasks } from "./alone/restart-rules.ts";
 export type { ArtifactSource } from "./artifacts.ts";
 export type { NetworkUpdate } from "./dependencies/network-tracker.ts";
@@ -24,6 +24,7 @@ export type {
   TaskStatusEvent,
 } from "./events.ts";
 export type {
+  AttachOptions,
   Controller,
   Executor,
   ExecutorDescription,

@@ -230,3 +230,9 @@ export const RESTART_ANNOUNCEMENT_MS_MAX = 3_000;
 
 /** How long a stop waits for the end of tasks that have no record. */
 export const DISCARD_MS_MAX = 10_000;
+
+/** How much of the latest output of a one-off command is kept, for a client that has lost its connection. */
+export const ONE_OFF_KEPT_BYTES: number = 8 * 1024 * 1024;
+
+/** The same, in pieces of output. */
+export const ONE_OFF_KEPT_PARTS = 10_000;

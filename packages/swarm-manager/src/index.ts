@@ -77,6 +77,7 @@ export {
   type PeerDirectoryOptions,
 } from "./membership/peer-directory.ts";
 export type { RaftPort, RaftPortEvent, RaftPortStatus } from "./ports/raft.ts";
+export type { OneOffCommand, OneOffRequest, OneOffWrites } from "./features/one-offs/api.ts";
 export type { JobReads, JobView, JobWrites, RunView } from "./features/schedules/api.ts";
 export type { NextTime } from "./rules/schedules/times.ts";
 export type { Clock } from "./clock.ts";

@@ -203,6 +203,8 @@ export {
 } from "./session/codec.ts";
 export {
   type ArchiveOptions,
+  type CommandStreams,
+  type StreamPosition,
   type Exec,
   type ExecCommand,
   type ExecOutput,

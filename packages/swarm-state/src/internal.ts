@@ -67,6 +67,14 @@ export { CREATE_SUBPATH_LABEL } from "./objects/mount.ts";
 export { conditionConcerns, limitConditions } from "./objects/node-condition.ts";
 export { isReportedVolume } from "./objects/node-volumes.ts";
 export { conditionsOf, offersOverlay, routePortsOf } from "./objects/node.ts";
+export {
+  firstTerminalSize,
+  isOneOff,
+  ONE_OFF_FEATURE,
+  ONE_OFF_LABEL,
+  ONE_OFF_SIZE_LABEL,
+  ONE_OFFS_SINCE,
+} from "./objects/one-off.ts";
 export { processFeaturesOf, whyNoProcess } from "./objects/process-features.ts";
 export { toStackService } from "./objects/revision.ts";
 export { ROUTE_HOLD_MS_MAX } from "./limits.ts";

@@ -41,6 +41,15 @@ export interface Exec {
   exitCode(): Promise<number>;
 }
 
+/** The output and the terminal of a one-off command. */
+export type CommandStreams = Pick<Exec, "output" | "resize">;
+
+/** How many bytes a client has exchanged with a one-off command, before it lost its connection. */
+export interface StreamPosition {
+  readonly inputBytes: number;
+  readonly outputBytes: number;
+}
+
 /** A file or folder of a task. */
 export interface PathStat {
   /** The last part of the path. */
@@ -65,6 +74,15 @@ export interface ArchiveOptions {
 export interface TaskAccess {
   /** Resolves when the command was started. `input` is read only if the command has `stdin`. */
   exec(command: ExecCommand, input: AsyncIterable<Uint8Array>): Promise<Exec>;
+  /**
+   * Connects to the task of a one-off command, in place of an earlier client. Without `position`, the call lets the task
+   * start. The command gets the end of its input only if `input` ends without an error. Optional.
+   * @throws TaskAccessError `invalid-argument` if bytes were lost; `not-running` if the node has closed the streams.
+   */
+  attach?(
+    position: StreamPosition | undefined,
+    input: AsyncIterable<Uint8Array>,
+  ): Promise<CommandStreams>;
   /** Paths are relative to the task's root. A last symbolic link is followed only if the path ends with `/` or `/.`. */
   stat(path: string): Promise<PathStat>;
   /** The file or folder as a tar archive. */

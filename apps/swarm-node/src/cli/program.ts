@@ -23,6 +23,7 @@ import { addProjectLogsCommand } from "./commands/logs.ts";
 import { addDialStdioCommand, addMachineCommands } from "./commands/machine.ts";
 import { addNetworkCommands } from "./commands/network.ts";
 import { addNodeCommands } from "./commands/node.ts";
+import { addOnceCommand } from "./commands/once.ts";
 import { addPlanCommands } from "./commands/plan.ts";
 import { addPsCommand } from "./commands/ps.ts";
 import { addRestartCommand } from "./commands/restart.ts";
@@ -79,6 +80,7 @@ export function createProgram(io: CliIo): Command {
   addPsCommand(program, io);
   addProjectLogsCommand(program, io);
   addExecCommand(program, io);
+  addOnceCommand(program, io);
   addRestartCommand(program, io);
   addCopyCommand(program, io);
   addStackCommands(program, io);

@@ -94,11 +94,11 @@ export function givenStack(command: Command): string | undefined {
   return optionsOf(command).projectName;
 }
 
-/** Reads the whole project that a command selects. The caller prints its notices. @throws ComposeError */
-export async function readProject(command: Command, io: CliIo): Promise<Project> {
+/** Reads the whole project that a command selects, also with the profiles of `service`. The caller prints its notices. @throws ComposeError */
+export async function readProject(command: Command, io: CliIo, service?: string): Promise<Project> {
   // Other commands start faster without the YAML library.
   const { loadProject } = await import("@waggle/compose");
-  return loadProject(await loadOptions(command, io));
+  return loadProject({ ...(await loadOptions(command, io)), service });
 }
 
 /** The names in the project that a command selects, if there is one. It needs no variables of services. @throws ComposeError */

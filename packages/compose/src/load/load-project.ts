@@ -40,9 +40,10 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
   const { version: _, ...written }: Written = projectShape.read(root, { path: "", reading });
 
   // By default the empty profile is active, so `profiles: ["${OFF:-}"]` is a switch.
-  const profiles =
+  const chosen =
     nonEmpty(options.profiles) ??
     (env.get("COMPOSE_PROFILES") ?? "").split(",").map((profile) => profile.trim());
+  const profiles = [...chosen, ...(written.services?.[options.service ?? ""]?.profiles ?? [])];
   const services: [string, Service][] = [];
   const inactive = new Map<string, Service>();
   for (const [key, service] of Object.entries(written.services ?? {})) {

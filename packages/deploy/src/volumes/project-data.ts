@@ -53,10 +53,13 @@ export class ProjectData {
   }
 
   /** Changes nothing. @throws DeployError if a folder's files would be left behind. */
-  async plan(plan: StackPlanJson): Promise<PreparedFolders> {
+  async plan(
+    plan: StackPlanJson,
+    volumes: readonly FolderVolume[] = this.#project.translation.volumes,
+  ): Promise<PreparedFolders> {
     const { Data: data } = plan;
     await this.#requireSameVolumes();
-    const { volumes, leftVolumes } = this.#project.translation;
+    const { leftVolumes } = this.#project.translation;
     const changes = new LocalChanges(this.#deployment);
     const planned: SurveyedFill[] = [];
     const kept: FolderVolume[] = [];

@@ -206,6 +206,11 @@ export const METHODS: { readonly [M in MethodName]: Method<M> } = {
   },
   runJob: { rule: "write", fallback: lacks("schedules") },
 
+  // One-off commands
+  createOneOff: { rule: "write", fallback: lacks("one-off commands") },
+  renewOneOff: { rule: "write", fallback: lacks("one-off commands") },
+  removeOneOff: { rule: "write", fallback: lacks("one-off commands") },
+
   // Volumes
   listVolumes: { rule: "public", fallback: none },
   getVolume: { rule: "public", fallback: lacks("pinned volumes") },

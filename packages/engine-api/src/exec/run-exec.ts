@@ -72,7 +72,7 @@ export async function runAttached(
 }
 
 /** The client's side of a command. */
-interface ClientStreams {
+export interface ClientStreams {
   readonly input: AsyncIterable<Uint8Array>;
   readonly output: Writable;
   /** Aborted when the client has disconnected. */
@@ -82,7 +82,10 @@ interface ClientStreams {
 }
 
 /** Answers the request that starts a command. Without an upgrade there is only output. */
-function openClientStreams({ response, upgrade }: Exchange, contentType: string): ClientStreams {
+export function openClientStreams(
+  { response, upgrade }: Exchange,
+  contentType: string,
+): ClientStreams {
   const output = upgrade ?? response;
   const signal = signalOf(output);
   if (upgrade === undefined) {

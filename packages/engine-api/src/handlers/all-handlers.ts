@@ -21,6 +21,7 @@ import { addLogHandlers } from "./logs.ts";
 import { addAttachmentHandlers, startContainer } from "./networks/attachments.ts";
 import { addNetworkHandlers } from "./networks/handlers.ts";
 import { addNodeHandlers } from "./nodes.ts";
+import { addOneOffHandlers } from "./one-offs.ts";
 import { addRebalanceHandlers } from "./rebalance.ts";
 import { addRouteHandlers } from "./routes.ts";
 import { addScheduleHandlers } from "./schedules.ts";
@@ -59,6 +60,7 @@ export function createSwarmRouter(): Router {
   addExplainHandlers(router);
   addStackHandlers(router);
   addScheduleHandlers(router);
+  addOneOffHandlers(router);
   addTaskHandlers(router);
   addUsageHandlers(router);
   addLogHandlers(router);

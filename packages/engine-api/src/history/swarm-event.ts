@@ -11,6 +11,7 @@ import {
   type Task,
   type UserAction,
 } from "@waggle/swarm-state";
+import { isOneOff } from "@waggle/swarm-state/internal";
 import { EVENT_ERROR_LENGTH_MAX } from "../limits.ts";
 
 type Attributes = Record<string, string>;
@@ -77,6 +78,8 @@ function attributesOf(object: SwarmObject, before?: SwarmObject): Attributes | u
     case "task":
       return ofTask(object, before as Task | undefined);
     case "service":
+      // Its client renews a one-off command every few seconds.
+      if (before !== undefined && isOneOff(object.spec)) return undefined;
       return ofService(object, before as Service | undefined);
     case "node":
       return ofNode(object, before as Node | undefined);

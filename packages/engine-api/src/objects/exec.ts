@@ -7,7 +7,7 @@ import { count, flag, list, text, texts } from "../json/values.ts";
 const TERMINAL_CHARS_MAX = 0xffff;
 
 /** `[rows, columns]`. */
-const consoleSize: Codec<TerminalSize | undefined> = {
+export const consoleSize: Codec<TerminalSize | undefined> = {
   read: (json, path) => {
     const [rows = 0, columns = 0] = list(count).read(json, path);
     if (Math.max(rows, columns) > TERMINAL_CHARS_MAX) throw invalidJson(path, "a terminal's size");

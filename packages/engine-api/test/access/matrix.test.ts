@@ -31,6 +31,10 @@ const ABOUT_SHOP: Readonly<Record<string, readonly [path: string, body?: object]
   "GET /stacks/:id/logs": ["/stacks/shop/logs?stdout=1"],
   "GET /tasks/:id/logs": [`/tasks/${TASK}/logs?stdout=1`],
   "POST /jobs/:id/run": ["/jobs/shop_web/run"],
+  "POST /one-offs": ["/one-offs", { Service: "shop_web" }],
+  "POST /one-offs/:id/renew": ["/one-offs/ONE_OFF/renew"],
+  "DELETE /one-offs/:id": ["/one-offs/ONE_OFF"],
+  "POST /tasks/:id/attach": [`/tasks/${TASK}/attach`],
   "POST /swarm/plan": ["/swarm/plan", { Action: "restart", Service: "shop_web" }],
   "POST /networks/create": [
     "/networks/create",
@@ -64,6 +68,7 @@ const ABOUT_SHOP: Readonly<Record<string, readonly [path: string, body?: object]
 
 let users: Users;
 let version: number;
+let oneOffId: string;
 let changes = 0;
 
 beforeAll(async () => {
@@ -89,6 +94,8 @@ beforeAll(async () => {
     Driver: "overlay",
     Labels: inStack("shop"),
   });
+  const { text } = await users.call("deploy", "POST /one-offs", { Service: "shop_web" });
+  oneOffId = (JSON.parse(text) as { ID: string }).ID;
   store.subscribe((event) => void (changes += event.changes.length));
 });
 
@@ -147,7 +154,8 @@ test("each handler declares a role, and the role read has only these", () => {
 test("no handler of the role deploy reaches another stack", async () => {
   for (const [handler, about] of Object.entries(ABOUT_SHOP)) {
     if (about === null) continue;
-    const request = `${handler.split(" ")[0]} ${about[0].replace("VERSION", String(version))}`;
+    const path = about[0].replace("VERSION", String(version)).replace("ONE_OFF", oneOffId);
+    const request = `${handler.split(" ")[0]} ${path}`;
     const { status, text } = await users.call("other", request, about[1]);
     expect(status, `${request} ${text}`).toBe(403);
     if (!handler.startsWith("HEAD"))

@@ -22,12 +22,15 @@ export function connectTask({ member }: NodeState, task: Task, signal: AbortSign
   return createRemoteAccess({
     taskId: task.id,
     signal,
-    dial: () =>
-      dialNode(member.network, node, PROTOCOLS.taskAccess.name, { signal }).catch(
-        (cause: unknown) => {
-          const message = `cannot reach the task's node ${hostname}, so nothing changed: ${messageOf(cause)}`;
-          throw new TaskAccessError("unavailable", message, { cause });
-        },
-      ),
+    dial: (request) =>
+      dialNode(
+        member.network,
+        node,
+        PROTOCOLS[request === "attach" ? "oneOff" : "taskAccess"].name,
+        { signal },
+      ).catch((cause: unknown) => {
+        const message = `cannot reach the task's node ${hostname}, so nothing changed: ${messageOf(cause)}`;
+        throw new TaskAccessError("unavailable", message, { cause });
+      }),
   });
 }

@@ -29,13 +29,17 @@ interface MemoryApi {
   close(): Promise<void>;
 }
 
+function serverOf({ listener, upgradeListener }: ReturnType<typeof createEngineApi>) {
+  return createServer(listener).on("upgrade", upgradeListener);
+}
+
 function serveInMemory(ports: EnginePorts): Promise<MemoryApi> {
   const streams = new Set<Duplex>();
   let server: ReturnType<typeof createServer> | undefined;
   return Promise.resolve({
     ports,
     connect: () => {
-      server ??= createServer(createEngineApi(ports).listener);
+      server ??= serverOf(createEngineApi(ports));
       const [up, down] = [new PassThrough(), new PassThrough()];
       const stream = Duplex.from({ readable: up, writable: down });
       streams.add(stream.once("close", () => streams.delete(stream)));
@@ -119,9 +123,14 @@ export class SimulatedHost {
       },
     });
     this.client = createClient({
-      connect: () => this.#running().api.connect(),
+      connect: () => this.connect(),
       clock: { now: () => time.nowMs, setTimer },
     });
+  }
+
+  /** Opens a connection to the node's Engine API. */
+  connect(): Duplex {
+    return this.#running().api.connect();
   }
 
   /** Whether the node is starting or runs. */
@@ -145,6 +154,11 @@ export class SimulatedHost {
   }
 
   /** The running node's inner parts, for checks. They can change in any release. */
+  /** Reaches tasks on any node, as the Engine API of this manager does. */
+  get taskAccess(): EnginePorts["tasks"] {
+    return this.#running().api.ports.tasks;
+  }
+
   get member(): Member | undefined {
     return this.#node?.state.member;
   }

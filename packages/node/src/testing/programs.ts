@@ -1,5 +1,5 @@
 import type { Random } from "@waggle/simkit";
-import type { KeptVolume, Task } from "@waggle/swarm-state";
+import type { CommandStreams, KeptVolume, Task } from "@waggle/swarm-state";
 import { localVolumesOf } from "@waggle/swarm-state/internal";
 
 /** How a task behaves, decided when it starts. */
@@ -59,4 +59,10 @@ export function volumesOf(task: Task): readonly MountedVolume[] {
     name,
     readOnly: mounts.find(({ source }) => source === name)?.readOnly === true,
   }));
+}
+
+/** The streams of a one-off command. Simulated tasks have no output. */
+export function silentStreams(ended: Promise<unknown>): CommandStreams {
+  const next = () => ended.then(() => ({ done: true, value: undefined }) as const);
+  return { output: { [Symbol.asyncIterator]: () => ({ next }) }, resize: () => Promise.resolve() };
 }

@@ -25,6 +25,7 @@ import {
   type Fate,
   type MountedVolume,
   type ProgramEvent,
+  silentStreams,
   volumesOf,
 } from "./programs.ts";
 import { SimulatedVolumes } from "./volumes.ts";
@@ -140,6 +141,7 @@ export class SimulatedTasks {
           ...(name === "docker" && { volumes: this.volumes.inventory(this.#options.hostname) }),
         }),
         controller: (task, context) => agent.call(() => this.#controllerOf(task, agent, context)),
+        attach: (_task, { ended }) => agent.call(() => silentStreams(ended)),
         reset: ({ id }) => agent.call(() => void this.#processes.delete(id)),
         volumes: () => {
           const pause = (ms: number) => this.#sleep(ms).then(() => agent.call(() => undefined));

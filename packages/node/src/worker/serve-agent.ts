@@ -25,12 +25,14 @@ export function serveAgent(
 
   const taskAccess = (taskId: string, signal: AbortSignal) => agent.taskAccess(taskId, { signal });
   let access: Promise<AccessServer> | undefined;
-  network.serve(PROTOCOLS.taskAccess.name, (connection, peer) => {
-    access ??= import("../protocols/task-access/server.ts").then(({ createAccessServer }) =>
-      createAccessServer({ taskAccess, clock, logger }),
-    );
-    access.then((accept) => accept(connection, peer?.nodeId)).catch(() => connection.destroy());
-  });
+  const attachTask = agent.attachTask?.bind(agent);
+  for (const { name } of [PROTOCOLS.taskAccess, PROTOCOLS.oneOff])
+    network.serve(name, (connection, peer) => {
+      access ??= import("../protocols/task-access/server.ts").then(({ createAccessServer }) =>
+        createAccessServer({ taskAccess, attachTask, clock, logger }),
+      );
+      access.then((accept) => accept(connection, peer?.nodeId)).catch(() => connection.destroy());
+    });
 
   const open = (signal: AbortSignal) => agent.volumeAccess({ signal });
   for (const protocol of ["volumes", "volumeFiles"] as const)

@@ -80,6 +80,12 @@ export class Administrator {
     if (manager) await this.#try(manager.control, () => this.#options.deployer.act(manager));
   }
 
+  /** Lets a user work with any manager. Never rejects. */
+  async use(work: (control: FullControlApi) => Promise<void>): Promise<void> {
+    const control = this.#host()?.manager?.control;
+    if (control) await this.#try(control, () => work(control));
+  }
+
   /** Begins to move or import a volume. Never rejects. */
   async moveVolume({ mayImport = true } = {}): Promise<void> {
     const host = this.#host();

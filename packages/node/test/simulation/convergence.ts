@@ -1,5 +1,5 @@
 import type { JobStatus, Service, View } from "@waggle/swarm-state";
-import { mayComplete } from "@waggle/swarm-state/internal";
+import { isOneOff, mayComplete } from "@waggle/swarm-state/internal";
 import { findEndpointDifference } from "./endpoints.ts";
 import { hasEnded, hasSpecOf, isAllowedOn, isWanted, replicaOf, replicasOf } from "./facts.ts";
 import type { SimulatedSwarm } from "../../src/testing/index.ts";
@@ -67,6 +67,7 @@ function findLeftover(view: View): string | undefined {
 }
 
 function findServiceDifference(view: View, service: Service): string | undefined {
+  if (isOneOff(service.spec)) return "the one-off command is still there";
   if (service.jobStatus !== undefined) return findJobDifference(view, service, service.jobStatus);
   const { state = "completed" } = service.updateStatus ?? {};
   if (!state.endsWith("completed")) return `its update is ${state}`;

@@ -128,6 +128,20 @@ export function specOf(wish: Wish): StackSpec {
   };
 }
 
+export const TOOLS = "shop_tools";
+
+/** A service of a profile, which only one-off commands use. */
+export function toolsSpec(): StackSpec {
+  const file = { name: "key", uid: "0", gid: "0", mode: 0o444 };
+  const own = { networks: [{ name: TOOLS, aliases: [] }], secrets: [{ name: TOOLS, file }] };
+  return {
+    services: [{ ...serviceOf(TOOLS, {}), ...own, preStart: [] }],
+    networks: [networkSpec(TOOLS)],
+    secrets: [{ name: TOOLS, labels: {}, data: btoa("the key of the tools.") }],
+    configs: [],
+  };
+}
+
 const FAILS = "SIMULATED_EXIT_CODE=1";
 const UPDATE = { ...DEFAULT_UPDATE_CONFIG, monitorMs: 500 };
 const ROUTE = {

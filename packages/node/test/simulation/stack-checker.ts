@@ -5,6 +5,7 @@ import {
   type Task,
   type View,
 } from "@waggle/swarm-state";
+import { isOneOff } from "@waggle/swarm-state/internal";
 import { MIGRATION, SEED, SHOP } from "./shop.ts";
 
 /** Checks in every committed entry the order in which a stack's services run and go, and that its set-up runs once. */
@@ -31,6 +32,7 @@ export class StackChecker {
         this.#checkSeed(view, object);
       if (object.kind === "service" && type === "delete") this.#checkStopOrder(view, object);
       if (object.kind !== "service" || !(STACK_LABEL in object.spec.labels)) continue;
+      if (isOneOff(object.spec)) continue;
       if (type === "delete" || this.#versions.get(object.id) === object.specVersion) continue;
       this.#versions.set(object.id, object.specVersion);
       this.#checkNewTasks(view, object);

@@ -8,6 +8,7 @@ import { VolumeKeeper } from "./volume-keeper.ts";
 import { Deployer } from "./deployer.ts";
 import { StackChecker } from "./stack-checker.ts";
 import { NameChecker } from "./name-checker.ts";
+import { OneOffChecker, runOneOff } from "./one-off-user.ts";
 import { Operator } from "./operator.ts";
 import { runWithoutManagers } from "./outage.ts";
 import { StateChecker } from "./state-checker.ts";
@@ -91,6 +92,7 @@ class Run {
           this.#state.ledger.work();
         }),
       );
+      this.#runOneOffs();
       if (this.#random.chance(0.5))
         void this.#repeat(6_000, () => this.#administrator.moveVolume());
     }
@@ -118,6 +120,20 @@ class Run {
     else if (this.#random.chance(0.25)) await this.#checkOutage();
     if (hasStack) await this.#checkStack();
     await this.#advance(0);
+  }
+
+  #runOneOffs(): void {
+    const random = this.#random.fork("one-offs");
+    const options = {
+      swarm: this.#swarm,
+      random,
+      checker: this.#state.oneOffs,
+      count: this.#count,
+    };
+    if (random.chance(0.5))
+      void this.#repeat(4_000, () =>
+        this.#administrator.use((control) => runOneOff(options, control)),
+      );
   }
 
   /** The trouble finds a stack that has data, or one that is still being deployed. */
@@ -227,6 +243,7 @@ interface RunState {
   isTroubled: boolean;
   readonly checker: StateChecker;
   readonly ledger: DataLedger;
+  readonly oneOffs: OneOffChecker;
   readonly unlockKeys: Set<string>;
   readonly violations: string[];
   readonly fail: (text: string) => void;
@@ -248,6 +265,7 @@ export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
     isTroubled: false,
     checker,
     ledger,
+    oneOffs: new OneOffChecker(fail),
     unlockKeys: new Set(),
     violations,
     fail,
@@ -266,6 +284,7 @@ export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
       ledger.onProgram(host, program);
       migrations.onProgram(program);
       if (type === "start") names.onStart(host, task);
+      state.oneOffs.onProgram(program);
     },
     onApplied: (event, view) => {
       checker.onApplied(event, view);

@@ -62,6 +62,8 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
     controller: (task, context) =>
       Promise.resolve(new ContainerController({ task, context, parts })),
     reset: (task) => setContainerAside(engine, task),
+    attach: async (task, attach) =>
+      (await import("./access/attach.ts")).attachContainer(engine, task, attach),
     heldTaskIds: () => heldTaskIds(parts, ownLabel),
     runningContainers: (step) => listRunningContainers(engine, options.nodeId, step),
     discard: (taskId) => discard(parts, ownLabel, taskId),

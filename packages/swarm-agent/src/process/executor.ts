@@ -8,7 +8,7 @@ import {
   TEMPLATES_FEATURE,
 } from "@waggle/swarm-state";
 import type { ProcessFeature, Task } from "@waggle/swarm-state";
-import { processFeaturesOf, whyNoProcess } from "@waggle/swarm-state/internal";
+import { isOneOff, onAbort, processFeaturesOf, whyNoProcess } from "@waggle/swarm-state/internal";
 import { BundleStore } from "../bundles/bundle-store.ts";
 import { type AgentClock, createSystemClock } from "../clock.ts";
 import { ExecutorError, unsupported } from "../errors.ts";
@@ -79,7 +79,9 @@ function checkSpec(task: Task, features: readonly ProcessFeature[]): void {
   if ([...command, ...args].some((text) => text.includes("\0"))) {
     throw unsupported("a command cannot contain a zero byte");
   }
-  const refusal = whyNoProcess(task.spec.container, { isStored: true });
+  // Only a one-off command has a client for its terminal.
+  const tty = task.spec.container.tty && !isOneOff(task.service);
+  const refusal = whyNoProcess({ ...task.spec.container, tty }, { isStored: true });
   if (refusal !== undefined) throw unsupported(refusal);
   const missing = processFeaturesOf(task.spec.container).find((need) => !features.includes(need));
   if (missing !== undefined) {
@@ -119,6 +121,7 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
   const files = (taskId: string): TaskFiles => createTaskFiles(join(directory, taskId), table);
   // No task id has a dot.
   const store = new BundleStore({ directory: join(directory, "bundles.d"), artifacts, clock });
+  const attached = new Map<string, Pick<Launch, "startAttached">>();
   return {
     name: "process",
     supports: (task) => executorFor(task.spec.container.image) === "process",
@@ -126,8 +129,23 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
       assertTaskId(assigned.id);
       await mkdir(directory, { recursive: true, mode: 0o700 });
       const offered = (features ??= await findFeatures(path));
-      const parts = { taskFiles: files(assigned.id), offered, store, groups, clock, path };
+      const parts = {
+        taskFiles: files(assigned.id),
+        offered,
+        store,
+        groups,
+        clock,
+        path,
+        attached,
+      };
       return openController(assigned, context, parts, options);
+    },
+    attach: async (task, attach) => {
+      const { attachProcess } = await import("./access/attach.ts");
+      const { startAttached, ...streams } = attachProcess(task, attach, clock);
+      attached.set(task.id, { startAttached });
+      onAbort(attach.signal, () => attached.delete(task.id));
+      return streams;
     },
     reset: ({ id }) => files(id).reset(),
     open: async () => {
@@ -160,12 +178,14 @@ interface ControllerParts {
   readonly groups: ControlGroups;
   /** Where to find programs, in the format of `PATH`. */
   readonly path: string;
+  /** The one-off commands that have a client, by the id of the task. */
+  readonly attached: ReadonlyMap<string, Pick<Launch, "startAttached">>;
 }
 
 function openController(
   assigned: Task,
   context: TaskContext | undefined,
-  { taskFiles, offered, store, groups, clock, path }: ControllerParts,
+  { taskFiles, offered, store, groups, clock, path, attached }: ControllerParts,
   options: ProcessExecutorOptions,
 ): Promise<Controller> {
   const defaultGraceMs = options.stopGracePeriodMs ?? STOP_GRACE_PERIOD_MS_DEFAULT;
@@ -193,7 +213,10 @@ function openController(
     limits: createProcessLimits({ task, files: taskFiles, groups, clock }),
     clock,
     onHeld: options.onHeld,
-    plan: (planned) => planLaunch(planned, { taskFiles, mounts, ownName, folder }, options),
+    plan: async (planned) => ({
+      ...(await planLaunch(planned, { taskFiles, mounts, ownName, folder }, options)),
+      ...attached.get(task.id),
+    }),
     check: async (checked) => {
       checkSpec(assigned, offered);
       await userOf(checked, options);

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { open } from "node:fs/promises";
 import { devNull } from "node:os";
 import { textOf } from "../errors.ts";
+import type { Invocation } from "./access/start-command.ts";
 import { startFailed } from "./command.ts";
 import { splitForShell } from "./environment.ts";
 import { READ_START_TIME } from "./identity.ts";
@@ -22,6 +23,8 @@ export interface Launch {
   readonly keepsOutput: boolean;
   /** The open mount namespace of the task. The shell gets it as `NAMESPACE_FD`. */
   readonly namespaceFd?: number | undefined;
+  /** Only for a one-off command: starts the shell with the streams of the client, instead of the files of the log. */
+  readonly startAttached?: (shell: Invocation, onExit: () => void) => Promise<void>;
 }
 
 /**
@@ -31,24 +34,31 @@ export interface Launch {
  */
 export async function launch(files: TaskFiles, what: Launch, onExit: () => void): Promise<void> {
   const { shell, prefix } = splitForShell(what.environment);
+  const args = [
+    "-c",
+    SHIM_SCRIPT,
+    "waggle-task",
+    files.directory,
+    ...what.enter,
+    ...prefix,
+    ...what.argv,
+  ];
+  const { cwd, uid, namespaceFd, startAttached } = what;
+  if (startAttached !== undefined) {
+    const invocation = { argv: ["/bin/sh", ...args], env: shell, cwd, uid, namespaceFd };
+    return startAttached(invocation, onExit).catch((error: unknown) => {
+      throw startFailed(textOf(error), error);
+    });
+  }
   const stdout = await open(what.keepsOutput ? files.stdout : devNull, "a");
   const stderr = await open(what.keepsOutput ? files.stderr : devNull, "a");
   try {
-    const child = spawn(
-      "/bin/sh",
-      [
-        ...["-c", SHIM_SCRIPT, "waggle-task", files.directory],
-        ...what.enter,
-        ...prefix,
-        ...what.argv,
-      ],
-      {
-        cwd: what.cwd,
-        env: shell,
-        detached: true,
-        stdio: ["ignore", stdout.fd, stderr.fd, "ignore", what.namespaceFd ?? "ignore"],
-      },
-    );
+    const child = spawn("/bin/sh", args, {
+      cwd,
+      env: shell,
+      detached: true,
+      stdio: ["ignore", stdout.fd, stderr.fd, "ignore", namespaceFd ?? "ignore"],
+    });
     child.once("exit", onExit);
     await once(child, "spawn");
     child.unref();

@@ -1,6 +1,6 @@
 import { hasEnded, TaskAccessError, taskStateRank } from "@waggle/swarm-state";
 import type { Assignments, NodeCondition, Task, TaskAccess, TaskStatus } from "@waggle/swarm-state";
-import { isPaused } from "@waggle/swarm-state/internal";
+import { isOneOff, isPaused } from "@waggle/swarm-state/internal";
 import { Restarter, type RestarterOptions } from "../alone/restarter.ts";
 import type { AgentClock } from "../clock.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
@@ -17,6 +17,7 @@ import type { TemplateNode } from "../internal/templates.ts";
 import { TASKS_MAX } from "../limits.ts";
 import { controllerFor } from "./choose-executor.ts";
 import { untilEarlierWritersEnd } from "./earlier-writers.ts";
+import { OneOffSession, streamsLost } from "./one-off.ts";
 import type { RecordWriter } from "./record-writer.ts";
 import { isTaskId } from "./task-id.ts";
 import { TaskRunner, type TaskRunnerOptions } from "./task-runner.ts";
@@ -47,6 +48,7 @@ export class Worker {
   readonly #runners = new Map<string, TaskRunner>();
   readonly #removing = new Map<string, { runner: TaskRunner; next: Task | undefined }>();
   readonly #discarding = new Set<string>();
+  readonly #oneOffs = new Map<TaskRunner, OneOffSession>();
   /** Only while the agent is alone. */
   #restarter: Restarter | undefined;
   #closed = false;
@@ -163,6 +165,16 @@ export class Worker {
     );
   }
 
+  /** @throws TaskAccessError `not-running`; `unavailable` while the node does not know the task. */
+  oneOff(taskId: string): OneOffSession {
+    const runner = this.#runners.get(taskId);
+    if (runner === undefined)
+      throw new TaskAccessError("unavailable", `the node has no task ${taskId}`);
+    const session = this.#oneOffs.get(runner);
+    if (session === undefined) throw streamsLost();
+    return session;
+  }
+
   /** Ids of the tasks whose program runs. */
   running(): readonly string[] {
     return [...this.#runners].flatMap(([taskId, runner]) => (isRunning(runner) ? [taskId] : []));
@@ -175,6 +187,7 @@ export class Worker {
 
   /** Stops all tasks. Resolves when all have reached a final state. */
   async stopAll(): Promise<void> {
+    for (const session of this.#oneOffs.values()) session.abandon();
     await Promise.all(this.#allRunners().map((runner) => runner.stop()));
   }
 
@@ -194,6 +207,7 @@ export class Worker {
   async release(): Promise<void> {
     this.#closed = true;
     this.endRestarts();
+    for (const session of this.#oneOffs.values()) session.close();
     await Promise.all(this.#allRunners().map((runner) => runner.release()));
   }
 
@@ -216,6 +230,7 @@ export class Worker {
       const before = runner.task();
       const changed = before.version !== task.version || before.isOneOfMany !== task.isOneOfMany;
       runner.assign(task);
+      if (task.desiredState === "remove") this.#oneOffs.get(runner)?.abandon();
       if (changed) void this.#options.records.putTask(task);
       this.#repeatIfBehind(task, runner.status());
       return;
@@ -254,6 +269,8 @@ export class Worker {
   #run(task: Task, status: TaskStatus, { isHeld = false } = {}): void {
     const { clock, conditions, executors, files, node, records, emit, report } = this.#options;
     const tasks = { clock, executors, node, runners: () => this.#allRunners() };
+    const isNew = taskStateRank(status.state) < taskStateRank("starting");
+    const session = isOneOff(task.service) && isNew ? new OneOffSession(task) : undefined;
     const runner = new TaskRunner({
       task,
       status,
@@ -262,16 +279,26 @@ export class Worker {
       resolve: (current) => controllerFor(executors, current, { files }),
       conditions,
       whyNotReady: this.#options.whyNotReady,
-      beforeStart: (current, options) => untilEarlierWritersEnd(tasks, current, options),
+      beforeStart: async (current, options) => {
+        await session?.untilAttached(
+          executors.find((each) => each.supports(task)),
+          options,
+        );
+        await untilEarlierWritersEnd(tasks, current, options);
+      },
       persist: (next) => records.putStatus(task.id, next),
       onServing: (isServing) => emit({ type: "task:serving", taskId: task.id, isServing }),
       onStatus: (next) => {
         emit({ type: "task:status", taskId: task.id, status: next });
         report(task.id, next);
+        session?.note(next);
         this.#restarter?.consider(runner);
       },
     });
     this.#runners.set(task.id, runner);
+    if (session !== undefined) this.#oneOffs.set(runner, session);
+    // The command may have run, and its container may be gone. Another start could run it twice.
+    else if (isOneOff(task.service) && status.state === "starting") void runner.stop();
   }
 
   #remove(taskId: string): void {
@@ -281,6 +308,7 @@ export class Worker {
     const runner = this.#runners.get(taskId);
     if (runner === undefined) return;
     this.#runners.delete(taskId);
+    this.#oneOffs.get(runner)?.abandon();
     // Otherwise the next agent would take the task as wanted, and start another one on its data.
     if (runner.isWanted() && !hasEnded({ status: runner.status() }))
       void this.#options.records.putTask({ ...runner.task(), desiredState: "remove" });
@@ -296,6 +324,8 @@ export class Worker {
     } catch (error) {
       logger.warn("could not remove a task completely", { taskId, error: textOf(error) });
     }
+    this.#oneOffs.get(runner)?.close();
+    this.#oneOffs.delete(runner);
     const next = this.#removing.get(taskId)?.next;
     this.#removing.delete(taskId);
     if (this.#closed) return;

@@ -6,6 +6,7 @@ import type {
   ServiceView,
 } from "../control/api.ts";
 import type { FeatureReads, FeatureWrites } from "../features/index.ts";
+import type { OneOffWrites } from "../features/one-offs/api.ts";
 import type { VolumeRemovals } from "../features/volumes/api.ts";
 import type { CallerReads, CallerWrites } from "./caller.ts";
 import type { ExplainReads } from "./explain.ts";
@@ -30,7 +31,9 @@ export interface ControlWrites extends CoreWrites, CallerWrites, FeatureWrites {
  * Users pass this type in too, so methods that were added after its release are optional. The packages always return them.
  */
 export interface FullControlApi
-  extends ControlReads, Omit<ControlWrites, keyof VolumeRemovals>, Partial<VolumeRemovals> {}
+  extends ControlReads, Omit<ControlWrites, keyof LaterWrites>, Partial<LaterWrites> {}
+
+interface LaterWrites extends OneOffWrites, VolumeRemovals {}
 
 /** The methods that every control API has. This list never grows. */
 type BasicMethod =

@@ -39,6 +39,7 @@ export function managersTooOld(
 
 /** A plural, e.g. `networks` or `services with health check`. */
 function nameOf({ kind, path }: NewContent): string {
+  if (path === "oneOff") return "one-off commands";
   if (path === "") return PLAIN_NAMES[kind] ?? `${kind}s`;
   const field = path.slice(path.lastIndexOf(".") + 1);
   const words = field.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);

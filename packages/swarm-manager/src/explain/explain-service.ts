@@ -1,4 +1,5 @@
 import type { Service, Task, View } from "@waggle/swarm-state";
+import { ONE_OFF_LABEL } from "@waggle/swarm-state/internal";
 import { serviceView } from "../control/service-view.ts";
 import { isResult, keyInService, readReplica, replicaOf } from "../planner/replicas.ts";
 import { isTaskDirty } from "../planner/task-dirt.ts";
@@ -10,6 +11,7 @@ import { closedPorts } from "./conditions.ts";
 import { type ExplainContext, info, problem, ranked, type Topic } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";
 import { FINDINGS_MAX, RELATED_OBJECTS_MAX } from "./limits.ts";
+import { explainOneOffs } from "./one-offs.ts";
 import { createTrial, TurnedAway } from "./placement.ts";
 import { explainSchedule, scheduleSummary } from "./schedule.ts";
 import { topicsOf } from "./task-findings.ts";
@@ -39,6 +41,10 @@ export async function explainService(
   const findings = [
     ...explainUpdate(context, service, survey),
     ...(isScheduledJob(service) ? explainSchedule(view, service) : []),
+    ...explainOneOffs(view, [
+      service,
+      ...view.listBy("service", "label", `${ONE_OFF_LABEL}=${name}`),
+    ]),
     ...lostArtifacts(view, service),
     ...(await closedPorts(context, service)),
     ...readsNodeKeys(view, service, survey.nodeIds),

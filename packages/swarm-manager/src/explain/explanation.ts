@@ -20,6 +20,7 @@ export type FindingCause =
   | "removed"
   | "moved"
   | "no-replicas"
+  | "one-off"
   | "run-failed"
   | "run-skipped"
   | "schedule-blocked"

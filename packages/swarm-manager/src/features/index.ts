@@ -7,6 +7,9 @@ import { createArtifactReconciler } from "./artifacts/reconciler.ts";
 import type { CertificateReads, CertificateWrites } from "./https/api.ts";
 import { certificateReads, certificateWrites } from "./https/methods.ts";
 import { createHttpsReconciler } from "./https/reconciler.ts";
+import type { OneOffWrites } from "./one-offs/api.ts";
+import { oneOffWrites } from "./one-offs/methods.ts";
+import { createOneOffReconciler } from "./one-offs/reconciler.ts";
 import type { RouteReads } from "./routes/api.ts";
 import { routeReads } from "./routes/methods.ts";
 import type { JobReads, JobWrites } from "./schedules/api.ts";
@@ -31,6 +34,7 @@ export interface FeatureWrites
     ArtifactWrites,
     CertificateWrites,
     JobWrites,
+    OneOffWrites,
     StackWrites,
     UserWrites,
     VolumeRemovals,
@@ -49,6 +53,7 @@ const FEATURES = [
     reconciler: createHttpsReconciler,
   },
   { reads: userReads, writes: since(9, userWrites) },
+  { writes: since(11, oneOffWrites), reconciler: createOneOffReconciler },
 ];
 
 /** The compiler checks that no method of the interfaces above is missing. */

@@ -10,8 +10,10 @@ import {
 import type { Node, ProcessFeature, Service, Task, TaskSpec, View } from "@waggle/swarm-state";
 import {
   bundlesOf,
+  isOneOff,
   needsHostAccess,
   offersOverlay,
+  ONE_OFF_FEATURE,
   processFeaturesOf,
   storedImageDigest,
 } from "@waggle/swarm-state/internal";
@@ -73,6 +75,7 @@ export function capabilitiesFor(
   }
   if (service?.spec.labels[CLIENT_ADDRESS_LABEL] === "keep")
     needs.push(feature(CLIENT_ADDRESS_LABEL));
+  if (service !== undefined && isOneOff(service.spec)) needs.push(feature(ONE_OFF_FEATURE));
   if (spec.container.templates !== undefined) needs.push(feature(TEMPLATES_FEATURE));
   if (storedImageDigest(image) !== undefined) needs.push(feature(STORED_IMAGES_FEATURE));
   if (bundlesOf(spec.container).length > 0) needs.push(feature(BUNDLES_FEATURE));
@@ -105,6 +108,7 @@ const FEATURES: Readonly<Partial<Record<string, string>>> = {
   [CLIENT_ADDRESS_LABEL]: `support for the label ${CLIENT_ADDRESS_LABEL}: update the node, and run it as root on Linux`,
   [TEMPLATES_FEATURE]: "support for templates beyond single fields: update the node",
   [STORED_IMAGES_FEATURE]: "support for images that the managers store: update the node",
+  [ONE_OFF_FEATURE]: "support for one-off commands: update the node",
   [BUNDLES_FEATURE]: "support for bundles: update the node",
   [HOST_ACCESS_FEATURE]:
     "support for privileged containers, devices, options of a tmpfs and ports on one address: update the node",

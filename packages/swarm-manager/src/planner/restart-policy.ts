@@ -1,5 +1,5 @@
 import { type Task, type TaskState, taskStateRank } from "@waggle/swarm-state";
-import { followsCompose, restartConditionOf } from "@waggle/swarm-state/internal";
+import { followsCompose, isOneOff, restartConditionOf } from "@waggle/swarm-state/internal";
 import { failsOnLoss, isScheduled } from "../rules/schedules/labels.ts";
 import { wasAssigned } from "./task-facts.ts";
 
@@ -27,9 +27,10 @@ export function hasDoneSetUp(task: Task): boolean {
  *
  * A task that was stopped, or whose node was lost, is replaced under every policy, with one exception: with condition
  * `none` a task runs at most once, so it is replaced only if it never reached state `starting`. A schedule has its own
- * rule for this. It is stricter, because a node that is cut off may have started its task.
+ * rule for this. It is stricter, because a node that is cut off may have started its task. A one-off command has one task.
  */
 export function isFinished(task: Task, siblings: readonly Task[]): boolean {
+  if (isOneOff(task.service)) return true;
   const policy = task.spec.restart;
   if (!endedByItself(task) && task.jobIteration !== undefined && isScheduled(task.service))
     return failsOnLoss(task.service.labels, policy) && wasAssigned(task);

@@ -1,5 +1,6 @@
 import { STACK_LABEL } from "@waggle/swarm-state";
 import type { Deployment, ObjectOf, RevisionSpec, Stack, View } from "@waggle/swarm-state";
+import { isOneOff } from "@waggle/swarm-state/internal";
 import { ControlError } from "../errors.ts";
 import { requireObject } from "../require.ts";
 
@@ -16,6 +17,11 @@ export const FILE_LABEL = "waggle.stack.file";
 /** The objects with the label of the stack. */
 export function membersOf<K extends MemberKind>(view: View, kind: K, stack: string): ObjectOf<K>[] {
   return [...view.listBy(kind, "label", `${STACK_LABEL}=${stack}`)];
+}
+
+/** The services of the stack that deployments write and remove. One-off commands are not among them. */
+export function deployedServices(view: View, stack: string): ObjectOf<"service">[] {
+  return membersOf(view, "service", stack).filter(({ spec }) => !isOneOff(spec));
 }
 
 export function hasMembers(view: View, stack: string): boolean {

@@ -1,6 +1,7 @@
 import { SHORT_TEXT_MAX } from "../limits.ts";
 import { localVolumesOf, type VolumeUser } from "./local-volumes.ts";
 import type { Mount } from "./mount.ts";
+import { ONE_OFF_LABEL } from "./one-off.ts";
 import type { VolumeReplica } from "./volume.ts";
 
 /** Tasks mount these to reach the system, not to keep data. */
@@ -38,11 +39,13 @@ export function pathsOverlap(one: string, other: string): boolean {
 
 /**
  * The paths of the host that can be pinned. Each replica has its own pins, because the same path is another
- * folder on each node. All tasks of a job count as one replica.
+ * folder on each node. All tasks of a job count as one replica. A one-off command counts as the first
+ * replica of its service.
  */
 export function hostPathsOf({ spec, service, slot, jobIteration }: VolumeUser): HostPath[] {
   if (slot === 0) return [];
-  const own = { service: service.name, slot: jobIteration === undefined ? slot : 1 };
+  const owner = service.labels[ONE_OFF_LABEL] ?? service.name;
+  const own = { service: owner, slot: jobIteration === undefined ? slot : 1 };
   return (spec.container.mounts ?? []).flatMap((mount) => {
     const path = dataPathOf(mount.readOnly ? { ...mount, readOnly: false } : mount);
     if (path === undefined) return [];

@@ -95,14 +95,14 @@ test("a detached command runs on", async () => {
 });
 
 /** Runs a client in a terminal. Its command changes the size of that terminal, and waits until its own has followed. */
-function inTerminal(command: string): Promise<CommandResult> {
+function inTerminal(command: string, target = "web.1"): Promise<CommandResult> {
   const inner = [
     'until [ "$(stty size)" = "30 100" ]; do sleep 0.05; done',
     // Again and again, because the client may not watch its terminal yet.
     'until [ "$(stty size | cut -d" " -f1)" = 40 ]; do stty -F $OUTER rows 40 cols $((100 + (n += 1))); sleep 0.2; done',
     "echo resized; exit 5",
   ].join("; ");
-  const line = `stty rows 30 cols 100; exec ${command} -t -e OUTER=$(tty) web.1 sh -c '${inner}'`;
+  const line = `stty rows 30 cols 100; exec ${command} -t -e OUTER=$(tty) ${target} sh -c '${inner}'`;
   const env = {
     ...{
       DOCKER_HOST: `unix://${socketPath}`,
@@ -154,6 +154,36 @@ test("swarm-node exec passes streams, options and the exit code on", async () =>
   ];
   const { result } = startCommand(process.execPath, [...PROGRAM, ...args], { input: "input" });
   expect(await result).toEqual({ code: 7, stdout: "b\n", stderr: "input" });
+});
+
+const once = (args: readonly string[], input = "") =>
+  startCommand(process.execPath, [...PROGRAM, "once", "--socket", socketPath, ...args], { input })
+    .result;
+
+test("swarm-node once runs a process with the settings of its service, and leaves nothing", async () => {
+  const input = randomBytes(3_000_000).toString("hex");
+  const script = 'echo "$A $B $PWD $(cat "$WAGGLE_SECRETS_DIR/key")" >&2; cat; exit 7';
+  const [copy, missing] = await Promise.all([
+    once(["--rm", "-T", "-e", "B=once", "-w", "/", "web", "sh", "-c", script], input),
+    once(["web", "no-such-program"]),
+  ]);
+  expect({ ...copy, stdout: copy.stdout === input }).toEqual({
+    code: 7,
+    stdout: true,
+    stderr: "task once / hunter2\n",
+  });
+  expect(missing).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("executable file not found") as string,
+  });
+  expect(await docker.run("service", "ls", "--format", "{{.Name}}")).toBe("web\n");
+});
+
+test("swarm-node once gives a process a terminal", { tags: ["script"] }, async () => {
+  expect(await inTerminal(`${swarmNodeProgram().join(" ")} once`, "web")).toMatchObject({
+    code: 5,
+    stdout: expect.stringContaining("resized") as string,
+  });
 });
 
 test("docker cp copies files and folders in both directions", async () => {

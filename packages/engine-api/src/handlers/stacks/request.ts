@@ -56,7 +56,14 @@ const stackService = record("StackService", {
   isStrict: true,
 });
 
-const stackSpec = record("StackSpec", {
+/** The spec of a stack, before {@link readStackSpec} has read its services and networks. */
+export interface UnreadStackSpec extends Pick<StackSpec, "secrets" | "configs"> {
+  readonly name: string;
+  readonly services: readonly unknown[];
+  readonly networks: readonly unknown[];
+}
+
+export const stackSpec: Codec<UnreadStackSpec> = record<UnreadStackSpec>("StackSpec", {
   fields: {
     name: field("Name", text),
     services: field("Services", list(unread)),
@@ -100,6 +107,11 @@ export async function readDeployRequest({ request, params }: Exchange): Promise<
   if (spec === undefined) return { ...rest, name };
   if (spec.name !== name)
     throw new EngineApiError(400, `the spec is that of stack ${spec.name}, not of ${name}`);
+  return { ...rest, name, spec: await readStackSpec(spec) };
+}
+
+/** @throws EngineApiError 400, 501 */
+export async function readStackSpec(spec: UnreadStackSpec): Promise<StackSpec> {
   const turns = createTurns(LIST_TURN_MS);
   const services: StackSpec["services"][number][] = [];
   for (const [at, json] of spec.services.entries()) {
@@ -107,11 +119,7 @@ export async function readDeployRequest({ request, params }: Exchange): Promise<
     services.push(readService(json, `Spec.Services[${at}]`));
   }
   const networks = spec.networks.map((json, at) => networkSpec.read(json, `Spec.Networks[${at}]`));
-  return {
-    ...rest,
-    name,
-    spec: { services, networks, secrets: spec.secrets, configs: spec.configs },
-  };
+  return { services, networks, secrets: spec.secrets, configs: spec.configs };
 }
 
 function readService(json: unknown, path: string): StackSpec["services"][number] {

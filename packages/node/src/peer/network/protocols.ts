@@ -54,6 +54,8 @@ export const PROTOCOLS = {
   logs: { name: "logs/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
   /** Every node has the other shared key. So until a swarm has certificates, only tasks on managers can be reached. */
   taskAccess: { name: "task-access/1", ...FROM_MANAGERS },
+  /** The streams of one-off commands, in the format of `task-access/1`. */
+  oneOff: { name: "one-off/1", ...FROM_MANAGERS },
   /** Copies of volumes through the Docker Engine. */
   volumes: { name: "volumes/1", ...FROM_MANAGERS },
   /** Copies of the files of volumes, with all their attributes. */

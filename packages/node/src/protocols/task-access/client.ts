@@ -1,4 +1,4 @@
-import { type Exec, type TaskAccess, TaskAccessError } from "@waggle/swarm-state";
+import { type Exec, type ExecOutput, type TaskAccess, TaskAccessError } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import { type Channel, requestOver } from "./channel.ts";
 import { type AccessAnswer, type AccessRequest, answerSchema, invalidMessage } from "./messages.ts";
@@ -6,7 +6,7 @@ import { type AccessAnswer, type AccessRequest, answerSchema, invalidMessage } f
 export interface RemoteAccessOptions {
   readonly taskId: string;
   /** Connects to the task's node. */
-  readonly dial: () => Promise<Connection>;
+  readonly dial: (request: AccessRequest["type"]) => Promise<Connection>;
   /** Closes all connections. */
   readonly signal: AbortSignal;
 }
@@ -15,13 +15,20 @@ type Done = Extract<AccessAnswer, { type: "done" }>;
 
 /** Runs commands and copies files on the node of a task, with a connection for each call. */
 export function createRemoteAccess({ taskId, dial, signal }: RemoteAccessOptions): TaskAccess {
-  const open = async (request: AccessRequest) => requestOver(await dial(), request, signal);
+  const open = async (request: AccessRequest) =>
+    requestOver(await dial(request.type), request, signal);
   return {
     exec: async (command, input) => {
       const channel = await open({ type: "exec", taskId, command });
       await nextAnswer(channel);
       if (command.stdin) void sendAll(channel, input);
       return remoteExec(channel);
+    },
+    attach: async (position, input) => {
+      const channel = await open({ type: "attach", taskId, position });
+      await nextAnswer(channel);
+      void sendAll(channel, input);
+      return { ...remoteExec(channel), output: wholeOutput(channel) };
     },
     stat: async (path) => {
       const { stat } = await untilDone(await open({ type: "stat", taskId, path }));
@@ -58,6 +65,12 @@ function remoteExec(channel: Channel): Exec {
       return exitCode;
     },
   };
+}
+
+/** Fails unless the node confirms that the output is complete. */
+async function* wholeOutput(channel: Channel): AsyncGenerator<ExecOutput> {
+  yield* channel.output();
+  await untilDone(channel);
 }
 
 /** If the source fails, closes the channel. So the node does not take a part for the whole. */

@@ -6,7 +6,7 @@ import * as z from "zod";
  * One connection carries one request. Data flows in both directions beside these messages:
  *
  *   manager → node   the request; then any number of sizes of the terminal
- *   node → manager   `started`, only for exec; the end of its data; then `done` or `failed`
+ *   node → manager   `started`, only for exec and attach; the end of its data; then `done` or `failed`
  *
  * The manager closes the connection after the last message, or to cancel the request.
  */
@@ -42,6 +42,12 @@ const path = z.string();
 
 export const requestSchema = z.discriminatedUnion("type", [
   z.object({ type: z.literal("exec"), taskId, command: commandSchema }),
+  // Only in the protocol `one-off/1`.
+  z.object({
+    type: z.literal("attach"),
+    taskId,
+    position: z.object({ inputBytes: z.number().int(), outputBytes: z.number().int() }).optional(),
+  }),
   z.object({ type: z.literal("stat"), taskId, path }),
   z.object({ type: z.literal("read"), taskId, path }),
   z.object({

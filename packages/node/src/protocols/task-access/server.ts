@@ -1,5 +1,6 @@
+import type { Agent } from "@waggle/swarm-agent";
 import { TaskAccessError } from "@waggle/swarm-state";
-import type { Exec, TaskAccess, TerminalSize } from "@waggle/swarm-state";
+import type { CommandStreams, TaskAccess, TerminalSize } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
@@ -10,6 +11,8 @@ import { type AccessAnswer, type AccessRequest, requestSchema, sizeSchema } from
 
 export interface AccessServerOptions {
   readonly taskAccess: (taskId: string, signal: AbortSignal) => Promise<TaskAccess>;
+  /** Default: the node runs no one-off commands. */
+  readonly attachTask?: Agent["attachTask"] | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -18,11 +21,8 @@ export interface AccessServerOptions {
 export type AccessServer = (connection: Connection, managerId: string | undefined) => Promise<void>;
 
 /** Serves exec and cp for this node's tasks, up to `ACCESS_REQUESTS_MAX` at the same time. */
-export function createAccessServer({
-  taskAccess,
-  clock,
-  logger,
-}: AccessServerOptions): AccessServer {
+export function createAccessServer(options: AccessServerOptions): AccessServer {
+  const { clock, logger } = options;
   let open = 0;
   return async (connection, managerId) => {
     const channel = new Channel(connection);
@@ -36,7 +36,7 @@ export function createAccessServer({
         throw new TaskAccessError("unavailable", message);
       }
       logRequest(logger, request, managerId);
-      answer = await serve(channel, request, await taskAccess(request.taskId, channel.signal));
+      answer = await serve(channel, request, options);
     } catch (error) {
       const code = error instanceof TaskAccessError ? error.code : "failed";
       answer = { type: "failed", code, message: messageOf(error) };
@@ -65,6 +65,8 @@ function logRequest(logger: Logger, request: AccessRequest, managerId: string | 
   if (type === "exec") {
     const { argv, user } = request.command;
     logger.info("running a command in a task", { taskId, managerId, program: argv[0], user });
+  } else if (type === "attach") {
+    logger.info("connecting a client to a one-off command", { taskId, managerId });
   } else if (type !== "stat") {
     const message = `copying files ${type === "read" ? "from" : "to"} a task`;
     logger.info(message, { taskId, managerId, path: request.path });
@@ -74,14 +76,22 @@ function logRequest(logger: Logger, request: AccessRequest, managerId: string | 
 async function serve(
   channel: Channel,
   request: AccessRequest,
-  access: TaskAccess,
+  { taskAccess, attachTask }: AccessServerOptions,
 ): Promise<AccessAnswer> {
+  const { signal } = channel;
+  if (request.type === "attach") {
+    const { taskId, position } = request;
+    const streams = attachTask?.(taskId, { position, input: channel.bytes(), signal });
+    if (streams === undefined)
+      throw new TaskAccessError("unimplemented", "the task's node runs no one-off commands");
+    await sendOutput(channel, streams);
+    return { type: "done" };
+  }
+  const access = await taskAccess(request.taskId, signal);
   switch (request.type) {
     case "exec": {
       const exec = await access.exec(request.command, channel.bytes());
-      channel.sendMessage({ type: "started" } satisfies AccessAnswer);
-      followSizes(channel, exec).catch(() => channel.close());
-      for await (const { stream, data } of exec.output) await channel.sendData(data, stream);
+      await sendOutput(channel, exec);
       channel.endData();
       return { type: "done", exitCode: await exec.exitCode() };
     }
@@ -96,8 +106,14 @@ async function serve(
   }
 }
 
+async function sendOutput(channel: Channel, streams: CommandStreams): Promise<void> {
+  channel.sendMessage({ type: "started" } satisfies AccessAnswer);
+  followSizes(channel, streams).catch(() => channel.close());
+  for await (const { stream, data } of streams.output) await channel.sendData(data, stream);
+}
+
 /** Sizes arrive fast while a window is dragged. Those that are outdated when it is their turn are skipped. */
-async function followSizes(channel: Channel, exec: Exec): Promise<never> {
+async function followSizes(channel: Channel, exec: CommandStreams): Promise<never> {
   let latest: TerminalSize | undefined;
   let resizing: Promise<void> = Promise.resolve();
   for (;;) {

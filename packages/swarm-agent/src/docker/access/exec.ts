@@ -42,29 +42,40 @@ export async function execInContainer(
   } else {
     await engine.call("POST", `${path}/start`, { body: { Tty: tty, Detach: true }, signal });
   }
-  const resize = async ({ rows: h, columns: w }: TerminalSize): Promise<void> => {
-    if (!tty) return;
-    // Fails if the command has ended.
-    await engine.call("POST", `${path}/resize`, { query: { h, w }, signal }).catch(() => undefined);
-  };
+  const resize = (next: TerminalSize): Promise<void> =>
+    tty ? resizeAt(context, path, next) : Promise.resolve();
   if (size !== undefined) await resize(size);
   return { output: outputOf(socket, tty), resize, exitCode: () => untilExit(context, path) };
 }
 
-function connect(
+/** `path` is that of a container or of a command in one. */
+export async function resizeAt(
+  { engine, signal }: Pick<ContainerContext, "engine" | "signal">,
+  path: string,
+  { rows: h, columns: w }: TerminalSize,
+): Promise<void> {
+  // The call fails if the command does not run.
+  await engine.call("POST", `${path}/resize`, { query: { h, w }, signal }).catch(() => undefined);
+}
+
+export function connect(
   socket: Socket,
   input: AsyncIterable<Uint8Array> | undefined,
   signal: AbortSignal,
+  { endsInput = true }: { readonly endsInput?: boolean } = {},
 ): void {
   const close = (): void => void socket.destroy();
   socket.once("close", onAbort(signal, close));
   // The reader of the output gets the error.
   socket.on("error", () => undefined);
   if (input !== undefined)
-    Readable.from(input, { objectMode: false }).on("error", close).pipe(socket);
+    Readable.from(input, { objectMode: false }).on("error", close).pipe(socket, { end: endsInput });
 }
 
-async function* outputOf(socket: Socket | undefined, tty: boolean): AsyncGenerator<ExecOutput> {
+export async function* outputOf(
+  socket: Socket | undefined,
+  tty: boolean,
+): AsyncGenerator<ExecOutput> {
   if (socket === undefined) return;
   try {
     if (!tty) yield* framedPayloads(socket);

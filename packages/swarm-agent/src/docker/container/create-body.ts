@@ -1,6 +1,6 @@
 import { DEFAULT_STOP_SIGNAL } from "@waggle/swarm-state";
 import type { ContainerSpec, HealthCheck, Labels, Task } from "@waggle/swarm-state";
-import { CHOSEN_SIGTERM, macOf } from "@waggle/swarm-state/internal";
+import { CHOSEN_SIGTERM, isOneOff, macOf } from "@waggle/swarm-state/internal";
 import { checkOf } from "../../internal/health-rules.ts";
 import { resourceVariables } from "../../internal/resource-variables.ts";
 import { expanderOf, taskNameOf } from "../../internal/templates.ts";
@@ -34,6 +34,7 @@ export function createBodyOf(plan: ContainerPlan): object {
     ...(container.args.length === 0 ? {} : { Cmd: container.args }),
     Tty: container.tty,
     OpenStdin: container.openStdin === true,
+    ...(isOneOff(task.service) && { StdinOnce: container.openStdin === true }),
     Labels: labelsOf(task),
     ExposedPorts: Object.fromEntries(exposed.map((port) => [portKey(port), {}])),
     ...stopSignalOf(container.stopSignal),

@@ -1,4 +1,5 @@
 import type { Mount, PortConfig, Privileges, Task } from "@waggle/swarm-state";
+import { firstTerminalSize } from "@waggle/swarm-state/internal";
 import type { TemplateNode } from "../../internal/templates.ts";
 import { inOrder, type LocalPort, type TaskNetwork } from "../../task-networks.ts";
 import type { Container } from "../engine/container.ts";
@@ -23,6 +24,7 @@ export function hostConfigOf(plan: ContainerPlan, expand: (text: string) => stri
   const { task, files } = plan;
   const { container, limits, logDriver } = task.spec;
   const { mounts = [] } = container;
+  const size = firstTerminalSize(task.service);
   const bindOf = (mount: Mount): string | undefined =>
     task.newPaths?.includes(mount.source) === true ? creatingBindOf(mount) : undefined;
   return {
@@ -39,6 +41,7 @@ export function hostConfigOf(plan: ContainerPlan, expand: (text: string) => stri
       ...files.map(({ source, target }) => `${source}:${target}:ro,z`),
       ...mounts.flatMap((mount) => bindOf(mount) ?? []),
     ],
+    ...(size && { ConsoleSize: [size.rows, size.columns] }),
     ReadonlyRootfs: container.readOnly,
     ...(container.init === undefined ? {} : { Init: container.init }),
     // 0 means unlimited. Only the scheduler uses reservations.

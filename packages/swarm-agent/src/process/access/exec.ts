@@ -7,7 +7,7 @@ import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { finished, pipeline } from "node:stream/promises";
 import { TaskAccessError } from "@waggle/swarm-state";
-import type { ContainerSpec, Exec, ExecCommand, Task } from "@waggle/swarm-state";
+import type { CommandStreams, ContainerSpec, Exec, ExecCommand, Task } from "@waggle/swarm-state";
 import { onAbort, orAborted } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../../clock.ts";
 import { textOf } from "../../errors.ts";
@@ -17,7 +17,12 @@ import { EXECS_PER_TASK_MAX } from "../limits.ts";
 import type { TaskFiles } from "../task-files.ts";
 import { readChildOutput } from "./child-output.ts";
 import { EXEC_VARIABLE, killExecs, provideRecords, recordExec } from "./exec-records.ts";
-import { type Invocation, startCommand, type StartedCommand } from "./start-command.ts";
+import {
+  type Invocation,
+  startCommand,
+  type StartedCommand,
+  type WantedStreams,
+} from "./start-command.ts";
 import { TERMINAL_NAME_FD, inTerminal, readTerminalName, resizeTerminal } from "./terminal.ts";
 
 export interface ExecContext {
@@ -46,20 +51,36 @@ export async function execInProcess(
   const started = await startCommand(invocation, command).catch((cause: unknown) => {
     throw new TaskAccessError("failed", `could not start the command: ${textOf(cause)}`, { cause });
   });
-  const { child, stdin } = started;
-  const output = readChildOutput(started, clock);
-  const terminal = command.tty ? readTerminalName(child.stdio[TERMINAL_NAME_FD] as Readable) : "";
-  const exited = exitCodeOf(child).finally(() =>
+  const streams = connectStreams(started, command, { input, clock, signal, hangsUp: true });
+  const exited = exitCodeOf(started.child).finally(() =>
     rm(record, { force: true }).catch(() => undefined),
   );
-  disconnectOnAbort(started, command, signal);
-  // A command need not read all of its input.
-  if (command.stdin && stdin !== null) pipeline(input, stdin).catch(() => undefined);
   await context.assertRunning().catch(async (error: unknown) => {
     // The task ended just before the command began.
     if (error instanceof TaskAccessError) await killExecs(files);
     throw error;
   });
+  return { ...streams, exitCode: () => orAborted(exited, signal) };
+}
+
+interface Connecting extends Pick<ExecContext, "clock" | "signal"> {
+  readonly input: AsyncIterable<Uint8Array>;
+  /** Whether `signal` also hangs up the terminal. */
+  readonly hangsUp: boolean;
+}
+
+/** Call it before the command can exit. */
+export function connectStreams(
+  started: StartedCommand,
+  wanted: WantedStreams,
+  connecting: Connecting,
+): CommandStreams {
+  const { child, stdin } = started;
+  const output = readChildOutput(started, connecting.clock);
+  const terminal = wanted.tty ? readTerminalName(child.stdio[TERMINAL_NAME_FD] as Readable) : "";
+  disconnectOnAbort(started, wanted, connecting);
+  // A command need not read all of its input.
+  if (wanted.stdin && stdin !== null) pipeline(connecting.input, stdin).catch(() => undefined);
   return {
     output,
     resize: async (size) => {
@@ -68,7 +89,6 @@ export async function execInProcess(
       const isRunning = child.exitCode === null && child.signalCode === null;
       if (name !== "" && isRunning) await resizeTerminal(name, size);
     },
-    exitCode: () => orAborted(exited, signal),
   };
 }
 
@@ -127,8 +147,8 @@ function exitCodeOf(child: ChildProcess): Promise<number> {
 
 function disconnectOnAbort(
   started: StartedCommand,
-  command: ExecCommand,
-  signal: AbortSignal,
+  { tty, stdin, stdout, stderr }: WantedStreams,
+  { signal, hangsUp }: Connecting,
 ): void {
   const { child } = started;
   const streams = [started.stdin, started.stdout, started.stderr].filter(
@@ -138,7 +158,7 @@ function disconnectOnAbort(
     for (const stream of [...streams, child.stdio[TERMINAL_NAME_FD]]) stream?.destroy();
     child.unref();
     // The end of `script` hangs up the terminal.
-    if (command.tty && (command.stdin || command.stdout || command.stderr)) child.kill("SIGKILL");
+    if (hangsUp && tty && (stdin || stdout || stderr)) child.kill("SIGKILL");
   });
   const ends = [once(child, "close"), ...streams.map((stream) => finished(stream))];
   void Promise.allSettled(ends).then(release);

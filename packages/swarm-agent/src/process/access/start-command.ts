@@ -12,7 +12,12 @@ export interface Invocation {
   readonly cwd: string;
   /** The user to which `argv` changes, if any. */
   readonly uid: number | undefined;
+  /** The open mount namespace of the task. The command gets it as its file descriptor 4. */
+  readonly namespaceFd?: number | undefined;
 }
+
+/** The streams that a command gets. */
+export type WantedStreams = Pick<ExecCommand, "tty" | "stdin" | "stdout" | "stderr">;
 
 /** A child with the agent's ends of its streams. `null`: not connected. */
 export interface StartedCommand {
@@ -23,15 +28,20 @@ export interface StartedCommand {
 }
 
 /**
- * Starts a command in its own session, with the streams that `command` asks for. Resolves before any later event of the child.
+ * Starts a command in its own session, with the streams that are wanted. Resolves before any later event of the child.
  * @throws the system's error.
  */
 export async function startCommand(
-  { argv, env, cwd, uid }: Invocation,
-  { tty, stdin, stdout, stderr }: ExecCommand,
+  { argv, env, cwd, uid, namespaceFd }: Invocation,
+  { tty, stdin, stdout, stderr }: WantedStreams,
 ): Promise<StartedCommand> {
   const [program = "", ...args] = argv;
-  const start = async (stdio: (IOType | number)[]): Promise<ChildProcess> => {
+  const start = async (streams: (IOType | number)[]): Promise<ChildProcess> => {
+    const stdio: typeof streams = [
+      ...streams.slice(0, 3),
+      streams[3] ?? "ignore",
+      namespaceFd ?? "ignore",
+    ];
     const child = spawn(program, args, { cwd, env, detached: true, stdio });
     await once(child, "spawn");
     return child;

@@ -15,11 +15,12 @@ export const TERMINAL_NAME_FD = 3;
  * @throws TaskAccessError `unimplemented` on nodes without that program.
  */
 export async function inTerminal(
-  { argv, env, cwd, uid }: Invocation,
+  { argv, env, ...rest }: Invocation,
   size: TerminalSize | undefined,
 ): Promise<Invocation> {
   const { script, stty, tty, chown } = await findPrograms();
   const { SHELL: shell } = env;
+  const { uid } = rest;
   const line = [
     ...(size === undefined ? [] : [quote(stty, ...sizeArguments(size))]),
     // Otherwise the user could not open `/dev/stdout`.
@@ -32,8 +33,7 @@ export async function inTerminal(
     argv: [script, "--quiet", "--return", "--command", line, "/dev/null"],
     // `script` runs the line with this shell.
     env: { TERM: "xterm", ...env, SHELL: "/bin/sh" },
-    cwd,
-    uid,
+    ...rest,
   };
 }
 

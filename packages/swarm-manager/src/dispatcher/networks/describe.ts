@@ -19,6 +19,7 @@ import {
   directNetworkOf,
   followsCompose,
   holdsAddresses,
+  isOneOff,
   routedPortsOf,
   targetPortsOf,
 } from "@waggle/swarm-state/internal";
@@ -233,11 +234,13 @@ const hostnames = new WeakMap<Task, string>();
 
 /** What the DNS servers of the nodes must know of a task, besides its name. */
 export function dnsOf(task: Task, node: Node): Pick<NetworkMember, "aliases" | "resolvers"> {
-  // The next task of the replica has the same host name.
+  // The next task of the replica has the same host name, and so has a one-off command.
   const isCurrent = task.desiredState === "running" && node.status.state !== "down";
   const shortId = task.status.container?.containerId.slice(0, 12) ?? "";
   const ofReplica = [hostnameOfTask(task, node), composeNameOf(task.service, task.slot)];
-  const aliases = [...(isCurrent ? ofReplica : []), shortId].filter(isDnsName);
+  const aliases = [...(isCurrent && !isOneOff(task.service) ? ofReplica : []), shortId].filter(
+    isDnsName,
+  );
   const { servers = [] } = task.spec.container.dns ?? {};
   return {
     ...(aliases.length > 0 && { aliases: Object.freeze(aliases) }),

@@ -5,7 +5,7 @@ import { isControlError } from "../../errors.ts";
 import { isLive, wasAssigned } from "../../planner/task-facts.ts";
 import { LOST_TASK_WAIT_MS } from "../../rules/limits.ts";
 import { isScheduled } from "../../rules/schedules/labels.ts";
-import { membersOf } from "../../rules/stack-members.ts";
+import { deployedServices } from "../../rules/stack-members.ts";
 import { givesUpVolume } from "./handover.ts";
 import { JOB_TASKS_CANCELLED_MAX } from "./limits.ts";
 import type { Rollout } from "./rollout.ts";
@@ -53,7 +53,7 @@ export function jobWarnings(rollout: Rollout, nowMs: number): string[] {
 }
 
 function earlierJobs({ view, name, progress, isRollback }: Rollout): Service[] {
-  return membersOf(view, "service", name).filter(({ spec, schedule }) => {
+  return deployedServices(view, name).filter(({ spec, schedule }) => {
     const { state = "waiting" } = progress.get(spec.name) ?? {};
     return isJob(spec) && (state === "waiting" || (isRollback && schedule === undefined));
   });

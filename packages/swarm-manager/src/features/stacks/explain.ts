@@ -4,6 +4,7 @@ import { type ExplainContext, info, problem, ranked } from "../../explain/contex
 import { explainService } from "../../explain/explain-service.ts";
 import type { Explanation, Finding } from "../../explain/explanation.ts";
 import { FINDINGS_MAX, PROBLEMS_PER_SERVICE_MAX } from "../../explain/limits.ts";
+import { explainOneOffs } from "../../explain/one-offs.ts";
 import { explainSchedule } from "../../explain/schedule.ts";
 import { isScheduledJob } from "../../rules/schedules/runs.ts";
 import { findStack, lastGoodOf, membersOf } from "../../rules/stack-members.ts";
@@ -23,6 +24,7 @@ export async function explainStack(
   for (const status of open.slice(0, FINDINGS_MAX))
     findings.push(...(await explainOpenService(context, deployment, status)));
   findings.push(...(await explainRoutes(context, membersOf(view, "service", name))));
+  findings.push(...explainOneOffs(view, membersOf(view, "service", name)));
   for (const job of membersOf(view, "service", name).filter(isScheduledJob))
     for (const finding of explainSchedule(view, job))
       findings.push({ ...finding, text: `${job.spec.name}: ${finding.text}` });

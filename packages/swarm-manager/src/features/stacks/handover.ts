@@ -1,7 +1,8 @@
 import { type Service, type ServiceSpec, STACK_LABEL, type TaskSpec } from "@waggle/swarm-state";
+import { isOneOff } from "@waggle/swarm-state/internal";
 import { isJob } from "../../control/methods/service.ts";
 import { mayStillRun } from "../../planner/task-facts.ts";
-import { membersOf } from "../../rules/stack-members.ts";
+import { deployedServices } from "../../rules/stack-members.ts";
 import type { Rollout } from "./rollout.ts";
 
 /** What the tasks of earlier revisions still hold. */
@@ -59,7 +60,7 @@ export class Handover {
   #findGivers(): Map<string, Service[]> {
     const { view, name } = this.#rollout;
     const givers = new Map<string, Service[]>();
-    for (const service of membersOf(view, "service", name))
+    for (const service of deployedServices(view, name))
       for (const volume of this.#givenUp(service, service.spec.task))
         givers.set(volume, [...(givers.get(volume) ?? []), service]);
     return givers;
@@ -70,6 +71,7 @@ export class Handover {
     const held = { names: new Set<string>(), volumes: new Set<string>() };
     for (const id of view.servicesOfTasks({ label: `${STACK_LABEL}=${name}` })) {
       const service = view.get("service", id);
+      if (service !== undefined && isOneOff(service.spec)) continue;
       for (const task of view.tasksOfService(id)) {
         if (!mayStillRun(view, task)) continue;
         if (service === undefined) held.names.add(task.service.name);
@@ -83,7 +85,7 @@ export class Handover {
 /** The services of the stack that the revision does not have. */
 export function surplusServices(rollout: Rollout): Service[] {
   const { view, name } = rollout;
-  return membersOf(view, "service", name).filter((service) => isSurplus(rollout, service));
+  return deployedServices(view, name).filter((service) => isSurplus(rollout, service));
 }
 
 /** A rollback writes no job, so none replaces a service. */

@@ -40,16 +40,16 @@ const checkedLater: Schema<Wanted> = { check: () => undefined, read: (value) => 
 
 const shortText = text(STACK_TEXT_MAX);
 
+export const stackSpecSchema: Schema<StackSpec> = record<StackSpec>({
+  services: list(checkedLater, STACK_SERVICES_MAX),
+  networks: list(networkSpecSchema, STACK_OBJECTS_MAX),
+  secrets: list(fileContentSchema, STACK_OBJECTS_MAX),
+  configs: list(fileContentSchema, STACK_OBJECTS_MAX),
+});
+
 const deployRequest = record<DeployRequest>({
   name: shortText,
-  spec: optional(
-    record<StackSpec>({
-      services: list(checkedLater, STACK_SERVICES_MAX),
-      networks: list(networkSpecSchema, STACK_OBJECTS_MAX),
-      secrets: list(fileContentSchema, STACK_OBJECTS_MAX),
-      configs: list(fileContentSchema, STACK_OBJECTS_MAX),
-    }),
-  ),
+  spec: optional(stackSpecSchema),
   rollbackTo: optional(integer(1)),
   version: optional(integer(0)),
   author: optional(shortText),

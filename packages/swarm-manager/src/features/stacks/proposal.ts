@@ -18,6 +18,7 @@ import { isRestricted, requireStackAccess } from "../../rules/ownership.ts";
 import { validateTimes } from "../../rules/schedules/times.ts";
 import {
   contentOf,
+  deployedServices,
   deploymentsOf,
   FILE_KINDS,
   type FileKind,
@@ -160,9 +161,7 @@ function rollbackTarget(view: View, { name, rollbackTo, version }: DeployRequest
 
 /** What runs under the label of a stack that has no revisions yet. A failed first deployment returns to it. */
 export function runningContent(view: View, stack: string): RevisionSpec | undefined {
-  const services = membersOf(view, "service", stack).map((service) =>
-    asStackService(view, service),
-  );
+  const services = deployedServices(view, stack).map((service) => asStackService(view, service));
   if (services.length === 0) return undefined;
   const names = (kind: FileKind) => membersOf(view, kind, stack).map(({ spec }) => spec.name);
   const networks = membersOf(view, "network", stack).map(({ spec }) => spec);

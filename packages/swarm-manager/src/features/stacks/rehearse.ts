@@ -7,7 +7,13 @@ import { deepEqual } from "../../internal/deep-equal.ts";
 import { isTaskDirty } from "../../planner/task-dirt.ts";
 import { isLive } from "../../planner/task-facts.ts";
 import { requireObject } from "../../require.ts";
-import { contentOf, FILE_KINDS, findStack, membersOf } from "../../rules/stack-members.ts";
+import {
+  contentOf,
+  deployedServices,
+  FILE_KINDS,
+  findStack,
+  membersOf,
+} from "../../rules/stack-members.ts";
 import type { FileKind } from "../../rules/stack-members.ts";
 import { transactionOf } from "../users/access/guard.ts";
 import { take } from "./advance.ts";
@@ -39,7 +45,7 @@ export async function rehearse(
   const rollout = plannedRollout({ fork, time }, { name }, { content, files, restores });
   const write: Write = (step) =>
     fork.update((tx) => take({ tx: transactionOf(tx, caller), rollout, newId }, step));
-  const before = new Map(membersOf(view, "service", name).map((each) => [each.spec.name, each]));
+  const before = new Map(deployedServices(view, name).map((each) => [each.spec.name, each]));
   const filesBefore = filesInUse(view, name);
   const changes: StackChange[] = [];
   for (const spec of content.networks) {

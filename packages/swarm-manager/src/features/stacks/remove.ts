@@ -126,7 +126,7 @@ function deleteSome(tx: Transaction, stack: string): boolean {
   return false;
 }
 
-function isInUse(view: View, object: Network | Secret | Config): boolean {
+export function isInUse(view: View, object: Network | Secret | Config): boolean {
   if (object.kind !== "network") return view.countBy("service", object.kind, object.id) > 0;
   try {
     refuseRemoval(view, object);
@@ -141,12 +141,17 @@ function isInUse(view: View, object: Network | Secret | Config): boolean {
 export function removableNetworks({ view, name, content }: Rollout): Network[] {
   const wanted = new Set(content.networks.map((network) => network.name));
   return membersOf(view, "network", name).filter(
-    ({ id, spec }) =>
-      !wanted.has(spec.name) &&
-      view.countBy("service", "network", id) === 0 &&
-      [...view.listBy("node", "network", id)].every(
-        ({ attachments = [] }) => !attachments.some(({ networkId }) => networkId === id),
-      ),
+    (network) => !wanted.has(network.spec.name) && !hasUsers(view, network),
+  );
+}
+
+/** Whether a service or an attached container needs the network. */
+export function hasUsers(view: View, { id }: Network): boolean {
+  return (
+    view.countBy("service", "network", id) > 0 ||
+    [...view.listBy("node", "network", id)].some(({ attachments = [] }) =>
+      attachments.some(({ networkId }) => networkId === id),
+    )
   );
 }
 

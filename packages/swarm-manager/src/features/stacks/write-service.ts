@@ -125,7 +125,10 @@ export function getsNewTasks(rollout: Rollout, wanted: StackService): boolean {
 }
 
 /** Puts the ids of networks, secrets and configs into the spec. @throws ControlError `not-found` */
-function resolve(view: View, { spec, networks, secrets, configs }: StackService): ServiceSpec {
+export function resolve(
+  view: View,
+  { spec, networks, secrets, configs }: StackService,
+): ServiceSpec {
   const find = (kind: MemberKind, name: string): string => {
     const object = view.byName(kind, name);
     if (object !== undefined) return object.id;

@@ -1,0 +1,187 @@
+import { once } from "node:events";
+import { type Command, InvalidArgumentError, Option } from "commander";
+import {
+  type Client,
+  isClientError,
+  type OneOff,
+  type OneOffConfigJson,
+  type TaskJson,
+} from "@waggle/client";
+import { isNotFound, onAbort } from "@waggle/client/internal";
+import { codeOf, messageOf } from "../../errors.ts";
+import type { CliIo } from "../../io/cli-io.ts";
+import { oneLine, useCliTerms } from "../../io/output.ts";
+import { readCommandLine, splitWords, withValue } from "../arguments.ts";
+import { type CliCommand, withClient } from "../context.ts";
+import { findProject, readProject } from "../project.ts";
+import { expandNames } from "../short-names.ts";
+
+interface OnceFlags {
+  readonly env: readonly string[];
+  readonly user?: string;
+  readonly workdir?: string;
+  readonly entrypoint?: readonly string[];
+  /** Absent: if the input and the output are terminals. */
+  readonly tty?: boolean;
+}
+
+const INTERRUPTED_EXIT_CODE = 130;
+/** As for a program that SIGPIPE has ended. */
+const CLOSED_PIPE_EXIT_CODE = 141;
+/** As with ssh: the command has succeeded, but a part of its output is missing. */
+const INCOMPLETE_EXIT_CODE = 255;
+
+/** `swarm-node once` */
+export function addOnceCommand(program: CliCommand, io: CliIo): void {
+  const accepted = (flags: string): Option =>
+    new Option(flags, "has no effect: this is the default").hideHelp();
+  program
+    .subcommand(
+      "once",
+      "run a command once in a new task of a service, as `docker compose run --rm` does",
+    )
+    .argument("<service>", "the command gets its image, variables, secrets, networks and volumes")
+    .argument("[command...]", "the program and its arguments (default: those of the service)")
+    .listOption(
+      "-e, --env <NAME=value>",
+      "set an environment variable; can be repeated",
+      (entry) => [withValue(entry, io.env)],
+    )
+    .option("-u, --user <user[:group]>", "user (default: that of the service)")
+    .option("-w, --workdir <path>", "working directory (default: that of the service)")
+    .option("--entrypoint <command>", "replace the entry point of the image", splitWords)
+    .option("-t, --tty", "give the command a terminal (default: if input and output are terminals)")
+    .option("-T, --no-tty", "give the command no terminal")
+    .addOption(accepted("-i, --interactive"))
+    .addOption(accepted("--rm"))
+    .addOption(accepted("--no-deps"))
+    .passThroughOptions()
+    .action(async (service: string, words: string[], flags: OnceFlags, command: Command) => {
+      const config = configOf(readCommandLine(words, "the service"), flags);
+      // Ctrl-C must not close the client, which still has to remove the command.
+      const closing = new AbortController();
+      const stopListening = onAbort(io.signal, () => closing.abort());
+      process.exitCode = await withClient(
+        command,
+        { ...io, signal: closing.signal },
+        async (client) => {
+          const target = await findService(command, service, { client, io });
+          stopListening();
+          return runOnce(client, { ...config, ...target }, io);
+        },
+      );
+    });
+}
+
+function configOf(argv: readonly string[], flags: OnceFlags): Omit<OneOffConfigJson, "Service"> {
+  const { stdin, stdout } = process;
+  const { tty = stdin.isTTY && stdout.isTTY } = flags;
+  if (tty && !stdin.isTTY)
+    throw new InvalidArgumentError("the input is not a terminal: omit --tty.");
+  return {
+    Cmd: argv,
+    Entrypoint: flags.entrypoint,
+    Env: flags.env,
+    User: flags.user,
+    WorkingDir: flags.workdir,
+    AttachStdin: true,
+    Tty: tty,
+    ConsoleSize: tty && stdout.isTTY ? [stdout.rows, stdout.columns] : undefined,
+  };
+}
+
+/** A deployed service is used as it runs. Any other one is read from the project, and its image is built or uploaded. */
+async function findService(
+  command: Command,
+  key: string,
+  { client, io }: { readonly client: Client; readonly io: CliIo },
+): Promise<Pick<OneOffConfigJson, "Service" | "Stack">> {
+  const [name = key] = await expandNames(command, "service", [key], { client, io });
+  try {
+    return { Service: (await client.services.inspect(name)).Spec.Name };
+  } catch (error) {
+    if (!isNotFound(error) || (await findProject(command, io)) === undefined) throw error;
+  }
+  const project = await readProject(command, io, key);
+  if (!Object.hasOwn(project.model.services, key))
+    throw new Error(
+      `the project ${project.model.name} has no service ${key}, and none of this name is deployed.`,
+    );
+  const [{ shipService }, { serviceName }, { createProgressPrinter }] = await Promise.all([
+    import("@waggle/deploy"),
+    import("@waggle/compose/stack"),
+    import("../../deploy/progress.ts"),
+  ]);
+  const Service = serviceName(project.model.name, key);
+  const print = createProgressPrinter(project.model.name, { ...io, out: io.err });
+  const Stack = await shipService(client, project, Service, {
+    env: io.env,
+    signal: io.signal,
+    // `deploy` prints the notices of the other services.
+    onEvent: (event) =>
+      print(
+        event.type === "translated"
+          ? {
+              ...event,
+              notices: event.notices.filter(({ message }) => message.includes(`services.${key}.`)),
+            }
+          : event,
+      ),
+  });
+  return { Service, Stack };
+}
+
+/** Resolves to the exit code. */
+async function runOnce(client: Client, config: OneOffConfigJson, io: CliIo): Promise<number> {
+  const onProgress = ({ Status: { State, Message = "", Err } }: TaskJson): void => {
+    const text = Err ?? (State === "preparing" && Message !== State ? Message : "");
+    if (text !== "") io.err(`${config.Service}: ${oneLine(useCliTerms(text))}\n`);
+  };
+  let oneOff: OneOff | undefined;
+  try {
+    oneOff = await client.once(config, { signal: io.signal, onProgress });
+    const loss = await copyStreams(oneOff, config.Tty === true, io.signal);
+    if (loss === undefined) return await oneOff.exitCode();
+    io.signal.throwIfAborted();
+    if (codeOf(loss) === "EPIPE") return CLOSED_PIPE_EXIT_CODE;
+    if (!isClientError(loss))
+      throw new Error(`the output is incomplete (${codeOf(loss)}), so the command was stopped.`);
+    io.err(`swarm-node: ${useCliTerms(messageOf(loss))}\n`);
+    const code = await oneOff.exitCode().catch((error: unknown) => {
+      if (error !== loss) throw error;
+    });
+    if (code !== undefined) io.err(`${oneOff.name} has ended with the exit code ${code}.\n`);
+    return code === undefined || code === 0 ? INCOMPLETE_EXIT_CODE : code;
+  } catch (error) {
+    if (io.signal.aborted) return INTERRUPTED_EXIT_CODE;
+    throw error;
+  } finally {
+    await oneOff?.remove();
+  }
+}
+
+/** Resolves to the error that has cut the output short, if there is one. */
+async function copyStreams(oneOff: OneOff, tty: boolean, signal: AbortSignal): Promise<unknown> {
+  const { stdin, stdout } = process;
+  const resize = (): void => void oneOff.resize(stdout.rows, stdout.columns);
+  const failed = new AbortController();
+  // The program's own listener would exit at once, and leave the command running.
+  stdout.removeAllListeners("error").on("error", (error) => {
+    failed.abort(error);
+    void oneOff.remove();
+  });
+  if (tty) stdout.on("resize", resize);
+  if (tty) stdin.setRawMode(true);
+  stdin.pipe(oneOff.stdin);
+  try {
+    for await (const { stream, data } of oneOff.output)
+      if (!process[stream].write(data)) await once(process[stream], "drain", { signal });
+    return failed.signal.reason;
+  } catch (error) {
+    return failed.signal.reason ?? error;
+  } finally {
+    stdout.off("resize", resize);
+    if (tty) stdin.setRawMode(false);
+    stdin.destroy();
+  }
+}

@@ -1,0 +1,141 @@
+import { sleep } from "../clock.ts";
+import { type Connection, encodeFilters, pathOf } from "../connection.ts";
+import { ClientError } from "../errors.ts";
+import { isNotFound } from "../helpers.ts";
+import type { TaskJson } from "../types/objects.ts";
+import type { OneOffCreatedJson } from "../types/one-off.ts";
+import {
+  LOST_NODE_MS_MAX,
+  PENDING_MS_MAX,
+  POLL_MS,
+  PREPARING_MS_MAX,
+  RENEW_MS,
+  REQUEST_TIMEOUT_MS,
+} from "./limits.ts";
+import { outlastOutage } from "./retry.ts";
+
+const BEFORE_START = ["new", "pending", "assigned", "accepted", "preparing", "ready"];
+const WHILE_RUNNING = ["starting", "running"];
+
+/** The job of a one-off command. This object renews it until `remove`. */
+export class OneOffJob {
+  readonly #http: Connection;
+  readonly #job: OneOffCreatedJson;
+  readonly #path: string;
+  readonly #over = new AbortController();
+  #removal: Promise<void> | undefined;
+
+  constructor(http: Connection, job: OneOffCreatedJson) {
+    this.#http = http;
+    this.#job = job;
+    this.#path = pathOf("/one-offs", job.ID);
+    void this.#renew();
+  }
+
+  /** Aborted when the command is removed, or its task is lost. The reason is the error for the caller. */
+  get signal(): AbortSignal {
+    return this.#over.signal;
+  }
+
+  /** Resolves to the task when its node has prepared it. @throws ClientError `stuck`, `refused` */
+  async untilPrepared(onProgress?: (task: TaskJson) => void): Promise<TaskJson> {
+    const { clock } = this.#http;
+    let last = { text: "", sinceMs: clock.now() };
+    for (; ; await sleep(clock, POLL_MS, this.signal)) {
+      const task = await this.#task();
+      const { State = "new", Message = "", Err = "" } = task?.Status ?? {};
+      if (task !== undefined && State === "ready") return task;
+      if (!BEFORE_START.includes(State))
+        throw this.#error("refused", `could not start: ${Err || Message}`);
+      const text = `${State} ${Message} ${Err}`;
+      if (text !== last.text) {
+        last = { text, sinceMs: clock.now() };
+        if (task !== undefined) onProgress?.(task);
+      }
+      const limitMs = task?.NodeID ? PREPARING_MS_MAX : PENDING_MS_MAX;
+      if (clock.now() - last.sinceMs > limitMs)
+        throw this.#error(
+          "stuck",
+          `has not started within ${limitMs / 1_000} s: ${Err || Message}`,
+        );
+    }
+  }
+
+  /** Waits for the end of the task. @throws ClientError `refused`, `interrupted` if it has no exit code of its own. */
+  async exitCode(): Promise<number> {
+    const { clock } = this.#http;
+    const startMs = clock.now();
+    for (; ; await sleep(clock, POLL_MS, this.signal)) {
+      const { State = "", Err = "", ContainerStatus } = (await this.#task())?.Status ?? {};
+      const mayStart = BEFORE_START.includes(State) && clock.now() - startMs < PENDING_MS_MAX;
+      if (mayStart || WHILE_RUNNING.includes(State)) continue;
+      if (State === "complete") return 0;
+      if (Err.startsWith("task: non-zero exit") && ContainerStatus) return ContainerStatus.ExitCode;
+      if (State === "rejected" || Err.startsWith("starting container failed"))
+        throw this.#error("refused", `could not start: ${Err}`);
+      throw this.#error("interrupted", `has no exit code: ${Err || `its task is ${State}`}`);
+    }
+  }
+
+  /** Stops and removes the command. Never rejects: without renewals, the managers remove it too. */
+  remove(reason: unknown = this.#error("interrupted", "was removed")): Promise<void> {
+    this.#over.abort(reason);
+    return (this.#removal ??= this.#http
+      .send("DELETE", this.#path, { timeoutMs: REQUEST_TIMEOUT_MS })
+      .catch(() => undefined));
+  }
+
+  /** `undefined` until the managers have created it. */
+  async #task(): Promise<TaskJson | undefined> {
+    const { signal } = this;
+    const query = { filters: encodeFilters({ service: this.#job.ID }) };
+    const [task] = await outlastOutage(this.#http.clock, signal, () =>
+      this.#http.json<TaskJson[]>("GET", "/tasks", {
+        query,
+        signal,
+        timeoutMs: REQUEST_TIMEOUT_MS,
+      }),
+    ).catch((error: unknown) => {
+      throw isNotFound(error) ? this.#removed() : error;
+    });
+    return task;
+  }
+
+  async #renew(): Promise<void> {
+    const { signal } = this;
+    const { clock } = this.#http;
+    let stoppedSinceMs = Infinity;
+    try {
+      for (;;) {
+        await sleep(clock, RENEW_MS, signal);
+        await outlastOutage(clock, signal, () =>
+          this.#http.send("POST", `${this.#path}/renew`, { signal, timeoutMs: REQUEST_TIMEOUT_MS }),
+        );
+        const task = await this.#task();
+        const isStopped =
+          task?.DesiredState === "shutdown" &&
+          [...BEFORE_START, ...WHILE_RUNNING].includes(task.Status.State);
+        // A node that returns in time keeps its task.
+        stoppedSinceMs = isStopped ? Math.min(stoppedSinceMs, clock.now()) : Infinity;
+        if (clock.now() - stoppedSinceMs > LOST_NODE_MS_MAX)
+          throw this.#error(
+            "interrupted",
+            "was lost with its node. It may have run in part, and does not run again",
+          );
+      }
+    } catch (error) {
+      await this.remove(isNotFound(error) ? this.#removed() : error);
+    }
+  }
+
+  #removed(): ClientError {
+    return this.#error(
+      "interrupted",
+      "was removed: by a user, with its stack, or because this client was away for 45 s. It may have run in part",
+    );
+  }
+
+  #error(code: ClientError["code"], what: string): ClientError {
+    return new ClientError(code, `the one-off command ${this.#job.Name} ${what}`);
+  }
+}

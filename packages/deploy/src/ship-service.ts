@@ -1,0 +1,89 @@
+import type { Client, ContainerSpecJson, StackSpecJson } from "@waggle/client";
+import type { Project } from "@waggle/compose";
+import type { Source } from "@waggle/compose/stack";
+import { shipProject, translate } from "./deploy-project.ts";
+import { type Deployment, deploymentOf } from "./deployment.ts";
+import type { ApplyOptions } from "./options.ts";
+import { ProjectData, type TranslatedProject } from "./volumes/project-data.ts";
+
+/**
+ * Prepares a service that is not deployed for a one-off command: builds and uploads its image and folders, and fills its
+ * new volumes. Changes no service.
+ * @param project - The result of `loadProject` with the option `service`.
+ * @param name - The complete name of the service, such as `shop_tools`.
+ * @returns the value of `Stack` for `client.once`.
+ * @throws DeployError; ComposeError if a stack cannot carry out the project; ClientError if a request fails.
+ */
+export async function shipService(
+  client: Client,
+  project: Project,
+  name: string,
+  options: Pick<ApplyOptions, "onEvent" | "signal" | "env"> = {},
+): Promise<StackSpecJson> {
+  const deployment = deploymentOf(client, project.model.name, options);
+  const translated = await translate(deployment, project);
+  const { translation } = translated;
+  // No image and no path has such a name. So the spec shows which sources the service needs.
+  const marks = new Map(translation.sources.map((source, at) => [source, `\0${at}`]));
+  const toSpec = (references: ReadonlyMap<Source, string>): StackSpecJson =>
+    withOnly(name, translation.toSpec(new Map([...marks, ...references])));
+  const needed = namesIn(toSpec(marks));
+  const sources = translation.sources.filter((source) => needed.includes(marks.get(source)));
+  const spec = await shipProject(deployment, {
+    ...translated,
+    translation: { ...translation, sources, toSpec },
+  });
+  await fillNewVolumes(deployment, translated, spec);
+  return spec;
+}
+
+function withOnly(name: string, stack: StackSpecJson): StackSpecJson {
+  const service = stack.Services.find(({ Spec }) => Spec.Name === name);
+  if (service === undefined) throw new TypeError(`the project has no active service ${name}`);
+  const { ContainerSpec: container, Networks: networks = [] } = service.Spec.TaskTemplate;
+  const secrets = container.Secrets?.map(({ SecretName }) => SecretName) ?? [];
+  const configs = container.Configs?.map(({ ConfigName }) => ConfigName) ?? [];
+  // The secrets of routes are left out, so the routes must go too.
+  const labels = Object.entries(service.Spec.Labels ?? {}).filter(
+    ([key]) => !key.startsWith("waggle.route"),
+  );
+  return {
+    Name: stack.Name,
+    Services: [
+      { Spec: { ...service.Spec, Labels: Object.fromEntries(labels), EndpointSpec: undefined } },
+    ],
+    Networks: stack.Networks?.filter(({ Name }) => networks.some(({ Target }) => Target === Name)),
+    Secrets: stack.Secrets?.filter(({ Name }) => secrets.includes(Name)),
+    Configs: stack.Configs?.filter(({ Name }) => configs.includes(Name)),
+  };
+}
+
+/** The images, bundles and volumes of the spec. */
+function namesIn({ Services: services }: StackSpecJson): (string | undefined)[] {
+  const namesOf = ({ Image, Bundle, Mounts = [] }: ContainerSpecJson) => [
+    Image,
+    Bundle,
+    ...Mounts.map(({ Source }) => Source),
+  ];
+  return services.flatMap(({ Spec }) => namesOf(Spec.TaskTemplate.ContainerSpec));
+}
+
+/** The command would create such a volume empty, and no later deployment would fill it. */
+async function fillNewVolumes(
+  deployment: Deployment,
+  project: TranslatedProject,
+  spec: StackSpecJson,
+): Promise<void> {
+  const mounted = namesIn(spec);
+  const volumes = project.translation.volumes.filter(
+    ({ name, isNew, isFilled }) => isNew && isFilled && mounted.includes(name),
+  );
+  if (volumes.length === 0) return;
+  const data = new ProjectData(deployment, project);
+  try {
+    const plan = await deployment.client.stacks.plan(spec.Name, { Spec: spec });
+    await (await data.plan(plan, volumes)).carryOut();
+  } finally {
+    await data.close();
+  }
+}

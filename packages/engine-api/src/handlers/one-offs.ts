@@ -1,0 +1,65 @@
+import type { OneOffCreatedJson } from "@waggle/client";
+import type { OneOffCommand } from "@waggle/swarm-manager";
+import { isOneOff } from "@waggle/swarm-state/internal";
+import { enterTask } from "../control/audit.ts";
+import { requireControl } from "../control/control.ts";
+import { EngineApiError } from "../errors.ts";
+import { attachClient } from "../exec/attach.ts";
+import { readJson } from "../http/body.ts";
+import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
+import { field, record } from "../json/record.ts";
+import { flag, nullable, text, texts } from "../json/values.ts";
+import { STACK_BODY_BYTES_MAX, STACK_JSON_VALUES_MAX } from "../limits.ts";
+import { consoleSize } from "../objects/exec.ts";
+import type { Router } from "../server/router.ts";
+import { readStackSpec, stackSpec, type UnreadStackSpec } from "./stacks/request.ts";
+
+type Request = OneOffCommand & {
+  readonly service: string;
+  readonly stack?: UnreadStackSpec | undefined;
+};
+
+const createRequest = record<Request>("OneOffConfig", {
+  fields: {
+    service: field("Service", text),
+    stack: field("Stack", nullable(stackSpec)),
+    entrypoint: field("Entrypoint", nullable(texts)),
+    args: field("Cmd", texts),
+    env: field("Env", texts),
+    user: field("User", text),
+    dir: field("WorkingDir", text),
+    stdin: field("AttachStdin", flag),
+    tty: field("Tty", flag),
+    size: field("ConsoleSize", consoleSize),
+  },
+  // With a misspelt `Cmd`, the service's own command would run.
+  isStrict: true,
+});
+
+/** One-off commands. Not part of Docker's API. */
+export function addOneOffHandlers(router: Router): void {
+  router.on("POST", "/one-offs", "deploy", create);
+  router.on("POST", "/one-offs/:id/renew", "deploy", async ({ ports, params }) => {
+    await requireControl(ports).renewOneOff({ id: params["id"] ?? "" });
+    return empty();
+  });
+  router.on("DELETE", "/one-offs/:id", "deploy", async ({ ports, params }) => {
+    await requireControl(ports).removeOneOff({ id: params["id"] ?? "" });
+    return empty();
+  });
+  router.on("POST", "/tasks/:id/attach", "deploy", async (exchange) => {
+    const task = await requireControl(exchange.ports).getTask(exchange.params["id"] ?? "");
+    await enterTask(exchange, "exec", task);
+    if (isOneOff(task.service)) return attachClient(exchange, task);
+    throw new EngineApiError(400, `task ${task.id} is not a one-off command`);
+  });
+}
+
+async function create({ ports, request }: Exchange): Promise<Reply> {
+  const control = requireControl(ports);
+  const limits = { bytes: STACK_BODY_BYTES_MAX, values: STACK_JSON_VALUES_MAX };
+  const { service, stack, ...command } = createRequest.read(await readJson(request, limits), "");
+  const given = stack && { name: stack.name, spec: await readStackSpec(stack) };
+  const { id, spec } = await control.createOneOff({ service, command, stack: given });
+  return json({ ID: id, Name: spec.name } satisfies OneOffCreatedJson, 201);
+}
