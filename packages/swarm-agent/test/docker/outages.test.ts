@@ -3,10 +3,10 @@ import {
   LIST_INTERVAL_MS,
   LOOK_AGAIN_MS,
   ENGINE_SILENCE_MS,
-  HEALTH_PROGRESS_INTERVAL_MS,
   PING_INTERVAL_MS,
   RECONNECT_MS_MAX,
 } from "../../src/docker/limits.ts";
+import { HEALTH_PROGRESS_INTERVAL_MS } from "../../src/limits.ts";
 import { never } from "../support/processes.ts";
 import { setupDocker } from "../support/docker.ts";
 import type { DockerSetup } from "../support/docker.ts";
