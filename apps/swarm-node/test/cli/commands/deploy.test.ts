@@ -47,6 +47,23 @@ describe("deploy", { timeout: TIMEOUT_MS }, () => {
     expect(JSON.parse(await cli("stack ls --json"))).toEqual([]);
   });
 
+  const numbered = (count: number, value: unknown) =>
+    Object.fromEntries(Array.from({ length: count }, (_, at) => [`n${at}`, value]));
+  const app = { image: "process", command: "a" };
+  const long = "a".repeat(100_000);
+
+  test.each([
+    ["services.n99: the stack has 602 services, more than 600", numbered(601, app)],
+    ["services.a.environment: expected a list", { a: { ...app, environment: numbered(5000, "") } }],
+    ["services.a: the service has", { a: { ...app, environment: numbered(5, long) } }],
+    ["services.n10: the stack is too large", numbered(16, { ...app, environment: { long } })],
+  ])("names the file of a refusal for size: %s", async (text, services) => {
+    await writeFile(pathOf("large.yaml"), JSON.stringify({ services }));
+    expect(await deploy(["--dry-run", "-f", pathOf("large.yaml")])).toContain(
+      `large.yaml:1: ${text}`,
+    );
+  });
+
   test("runs the folder after a yes, and a second time restarts nothing", async () => {
     const confirm = () => Promise.resolve(true);
     expect(await deploy(["-m", "Go live"], { confirm })).toMatch(

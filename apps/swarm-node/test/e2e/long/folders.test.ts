@@ -14,6 +14,7 @@ x-service: &service
 services:
   db: { <<: *service, volumes: ["./data:/data"] }
   site: { <<: *service, volumes: ["./data/new/uploads:/uploads", "./data/rows:/rows:ro"] }
+  notes: { <<: *service, volumes: ["./notes.db:/notes.db", "\${NEW}:/new", "./app:/app", /app/var/cache] }
 `;
 
 test(
@@ -29,11 +30,15 @@ test(
     await mkdir(data, { recursive: true });
     await writeFile(join(cwd, "compose.yaml"), COMPOSE);
     await writeFile(join(data, "rows"), "old\n");
+    await writeFile(join(cwd, "notes.db"), "first\n");
+    await mkdir(join(cwd, "app"));
+    await writeFile(join(cwd, "app/main"), "");
+    const NEW = join(host.directory, "new/path");
     await Promise.all([chown(data, 999, 998), chmod(data, 0o700)]);
     const deploy = async (): Promise<string> => {
       const [command, ...program] = swarmNodeProgram();
       const line = [...program, `--data-dir=${node.dataDirectory}`, "deploy", "--yes"];
-      const env = { DOCKER_HOST: `unix://${host.engineSocket}`, XDG_CACHE_HOME: cwd };
+      const env = { DOCKER_HOST: `unix://${host.engineSocket}`, XDG_CACHE_HOME: cwd, NEW };
       const { code, stdout, stderr } = await startCommand(command, line, { cwd, env }).result;
       expect(code, stderr).toBe(0);
       return stdout + stderr;
@@ -51,6 +56,10 @@ test(
         "stat -c '%a %u:%g' /data; cat /data/new/uploads/a; echo new >>/data/rows",
       ),
     ).toBe("700 999:998\nphoto\n");
+
+    // A mounted file, a path that the host lacked, and a mount point that the bundle lacked.
+    await inTask("notes", "echo second >>/notes.db && cp /notes.db /new && touch /app/var/cache/a");
+    expect(await host.run(["cat", join(NEW, "notes.db")])).toBe("first\nsecond\n");
 
     await writeFile(join(data, "rows"), "local\n");
     expect(await deploy()).toMatch(/No changes[^]*volume import shop_data-\w+ --replace/);
