@@ -15,3 +15,19 @@ test("a stored swarm keeps its stack, and the bundle and secret of an earlier re
   await swarmNode(node, "stack", "rollback", "shop", "--yes");
   await expect.poll(logs).toMatch(/bundle-1 key-1.*bundle-1 key-1/s);
 });
+
+test("a stored swarm keeps the commits and messages of its revisions, also for a rollback", async () => {
+  const swarm = await openStoredSwarm("state-11", ["m1"]);
+  onTestFinished(() => swarm.close());
+  const { stacks } = swarm.nodes[0]!.client;
+  await swarm.runningAgain("shop_web", 1);
+  await stacks.deploy("shop", { Revision: 1 });
+  const Commit = "3b4bbe67e2238e4a936c2afe40a848479f460dd2";
+  const first = { Commit, Clean: true, Message: "Open the shop" };
+  const second = { Commit, Clean: false, Message: "Try a larger cache" };
+  expect((await stacks.history("shop")).map(({ Source }) => Source)).toEqual([
+    first,
+    second,
+    first,
+  ]);
+});
