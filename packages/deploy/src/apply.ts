@@ -11,7 +11,7 @@ import type { Environment } from "@waggle/client/internal";
 import { type Deployment, deploymentOf, repeatWhileDown } from "./deployment.ts";
 import { aborted, DeployError } from "./errors.ts";
 import { createWatch, followRevision } from "./follow.ts";
-import type { ApplyOptions, RollbackOptions } from "./options.ts";
+import type { DeployOptions, RollbackOptions } from "./options.ts";
 import type { PreparedFolders, ProjectData } from "./volumes/project-data.ts";
 
 /** A deployment or a rollback that has succeeded. */
@@ -39,7 +39,7 @@ export function rollBackStack(
 export async function applyToStack(
   deployment: Deployment,
   given: DeployRequestJson,
-  options: ApplyOptions & {
+  options: DeployOptions & {
     readonly data?: ProjectData;
     readonly source?: RevisionSourceJson | undefined;
   },
@@ -52,6 +52,10 @@ export async function applyToStack(
   // Managers of earlier releases refuse this field too.
   const source = plan.RecordsSource === true ? options.source : undefined;
   emit({ type: "planned", plan, revisionSource: plan.Restores?.Source ?? source });
+  if (options.message !== undefined && plan.RecordsSource !== true) {
+    const message = "the message is left out, because a manager has an earlier release";
+    emit({ type: "notice", subject: stack, message });
+  }
   const { folders, newPaths = [], carryOut } = await planFolders(deployment, plan, data);
   if (dryRun) return { stack, plan };
   const mustAsk = force || plan.Changes.length + folders.fills.length > 0;

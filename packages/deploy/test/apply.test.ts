@@ -69,10 +69,12 @@ test.each([
   [undefined, undefined],
   [true, { Message: "new" }],
 ])("with RecordsSource %s in the plan, the request has the source %j", async (records, sent) => {
-  const { stacks } = setup({ Number: 2, State: "deployed" });
+  const { stacks, events } = setup({ Number: 2, State: "deployed" });
   stacks.plan.mockResolvedValue({ Version: 1, Changes: [], Warnings: [], RecordsSource: records });
-  const deployment = deploymentOf({ stacks } as unknown as Client, "shop", {});
-  await applyToStack(deployment, {}, { source: { Message: "new" } });
+  const onEvent: RollbackOptions["onEvent"] = ({ type }) => events.push(type);
+  const deployment = deploymentOf({ stacks } as unknown as Client, "shop", { onEvent });
+  await applyToStack(deployment, {}, { message: "new", source: { Message: "new" } });
+  expect(events.includes("notice")).toBe(sent === undefined);
   expect(stacks.plan).toHaveBeenCalledWith("shop", {});
   expect(stacks.deploy).toHaveBeenCalledWith("shop", expect.objectContaining({ Source: sent }));
 });

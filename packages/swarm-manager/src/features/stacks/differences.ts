@@ -3,7 +3,7 @@ import { isRouteLabel, readRouteLabels, storedImageDigest } from "@waggle/swarm-
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { givenName } from "./files.ts";
 import { FILE_KINDS } from "../../rules/stack-members.ts";
-import { movedTag } from "./moved-tags.ts";
+import { IMAGE_LABEL, movedTag } from "./moved-tags.ts";
 
 /** Names for users where that of the field would be unclear. */
 const WORDS: Readonly<Record<string, string>> = {
@@ -22,8 +22,12 @@ const WORDS: Readonly<Record<string, string>> = {
 export function differences(view: View, old: StackService, next: StackService): string[] {
   const [a, b] = [shownOf(old), shownOf(next)];
   const [left, right] = [namedOf(view, old), namedOf(view, next)];
+  const images = imageDifferences(old, next);
+  // This label changes together with the name of the image.
+  if (images.some((text) => text.startsWith("image ")))
+    for (const parts of [left, right]) parts.delete(`label ${IMAGE_LABEL}`);
   return [
-    ...imageDifferences(old, next),
+    ...images,
     ...Object.keys(b)
       .filter((key) => a[key] !== b[key])
       .map((key) => `${key} ${a[key]} → ${b[key]}`),

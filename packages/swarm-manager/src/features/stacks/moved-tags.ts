@@ -4,7 +4,7 @@ import { isJob } from "../../control/methods/service.ts";
 import { ownVolumesOf } from "../../planner/volumes/own-data.ts";
 
 /** The label with the image as the Compose file names it. */
-const IMAGE_LABEL = "com.docker.stack.image";
+export const IMAGE_LABEL = "com.docker.stack.image";
 
 /** The tag that both specs name, if it stands for different images in them. */
 export function movedTag(old: ServiceSpec, next: ServiceSpec): string | undefined {

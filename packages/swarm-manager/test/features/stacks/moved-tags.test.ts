@@ -26,10 +26,14 @@ test("the plan says that a tag has moved, and warns for a service with data", as
   expect(await moved("postgres:17")).toEqual([]);
 });
 
+const labelsOf = (image: string) => ({ "com.docker.stack.image": image.replace(/@.*/, "") });
+
 test("the plan names images without their digests", async () => {
   const run = await StagedStack.start();
   const detailsOf = (old: string, next: string) => {
-    const [a, b] = [old, next].map((image) => service("db", "1", { container: { image } }));
+    const [a, b] = [old, next].map((image) =>
+      service("db", "1", { container: { image }, labels: labelsOf(image) }),
+    );
     return differences(run.swarm.store.view(), a!, b!);
   };
   const [a, b] = ["a", "b"].map((digit) => `@sha256:${digit.repeat(64)}`);
