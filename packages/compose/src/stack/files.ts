@@ -2,10 +2,13 @@ import type { FileSpecJson, FileTargetJson } from "@waggle/client";
 import { nodeFileSystem } from "../file-system.ts";
 import type { FileReference } from "../model/common.ts";
 import type { FileObject, Project } from "../model/project.ts";
+import { statOf } from "./folders/paths.ts";
 import { FILE_BYTES_END, FILE_NAME_LENGTH_MAX } from "./limits.ts";
 import type { Part } from "./refusals.ts";
 import type { Report } from "./report.ts";
 import { STACK_LABEL, validName } from "./text.ts";
+
+const PROGRAM = /^(?:#!|.ELF)/s;
 
 /** What a file is kept as. */
 export type FileKind = "secret" | "config";
@@ -40,7 +43,7 @@ export class Files {
 
   /** Translates an item of a service's `secrets` or `configs`. */
   async use(kind: FileKind, reference: FileReference, report: Report): Promise<FileUse> {
-    const { source = "", target = source, uid = "0", gid = "0", mode = "0444" } = reference;
+    const { source = "", target = source, uid = "0", gid = "0", mode } = reference;
     if (!/^\d+:\d+$/.test(`${uid}:${gid}`)) report.refuse("write `uid` and `gid` as numbers");
     const object = this.#project.model[`${kind}s`]?.[source] ?? { name: source, external: true };
     const name =
@@ -49,7 +52,21 @@ export class Files {
         : await this.add(kind, object, this.#root.at(`${kind}s`, source));
     // The short form, as `docker stack deploy` writes it.
     const Name = kind === "secret" ? target.replace(/^\/run\/secrets\//, "") : target;
-    return { kind, name, file: { Name, UID: uid, GID: gid, Mode: Number.parseInt(mode, 8) } };
+    const Mode =
+      mode === undefined
+        ? await this.#defaultMode(kind, { ...object, name }, report)
+        : Number.parseInt(mode, 8);
+    return { kind, name, file: { Name, UID: uid, GID: gid, Mode } };
+  }
+
+  /** Compose mounts the file itself, with its mode. The owner's id means nothing on a node, so all users may read the copy. */
+  async #defaultMode(kind: FileKind, { name, file }: FileObject, report: Report): Promise<number> {
+    const { mode = 0o444 } = (file === undefined ? undefined : await statOf(file)) ?? {};
+    const content = atob(this.#specs[kind].get(name)?.Data ?? "");
+    if ((mode & 0o044) === 0 && content.includes("OPENSSH PRIVATE KEY"))
+      report.notice("gets the mode 0444, with which ssh refuses a key. Add `mode: 0o400`");
+    // Some file systems show every file as executable.
+    return (mode & 0o100) !== 0 && PROGRAM.test(content) ? 0o555 : 0o444;
   }
 
   /** Adds an object to the stack, and returns its name there. */

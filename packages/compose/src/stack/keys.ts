@@ -224,7 +224,10 @@ const SERVICE: Rows<Service> = {
   pid: refused("use `image: process` to see the node's processes, or mount its `/proc`"),
   pids_limit: LIMIT,
   platform: done("only nodes of that platform run the service"),
-  ports: { ...done("open on all nodes"), keys: PORT },
+  ports: {
+    ...done("open on all nodes, unless all networks of the service are internal"),
+    keys: PORT,
+  },
   post_start: HOOK,
   pre_start: { ...done("jobs that run before the service gets new tasks"), keys: STEP },
   pre_stop: refused("handle `stop_signal` in the image's entry point"),
@@ -260,7 +263,7 @@ const SERVICE: Rows<Service> = {
 
 const POOL: Rows<AddressPool> = {
   subnet: SAME,
-  gateway: SAME,
+  gateway: done("stays free; the gateway of a task is the address of its node"),
   ip_range: SAME,
   aux_addresses: refused("keep addresses free with `ip_range`"),
 };

@@ -17,6 +17,14 @@ export function endpointOf(context: Context): EndpointSpecJson {
     report.at("ports").notice(`has no effect with \`network_mode: ${service.network_mode}\``);
     return { Mode };
   }
+  if (ports.length > 0 && hasOnlyInternalNetworks(context)) {
+    report
+      .at("ports")
+      .notice(
+        "has no effect, as in Compose: all networks of the service are internal. Add another network to open the ports",
+      );
+    return { Mode };
+  }
   const Ports = ports.map((given, index) => {
     const at = report.at("ports", index);
     const port = portOf(context, given, at);
@@ -26,6 +34,18 @@ export function endpointOf(context: Context): EndpointSpecJson {
     return port;
   });
   return { Mode, Ports: Ports.sort((a, b) => (a.PublishedPort ?? 0) - (b.PublishedPort ?? 0)) };
+}
+
+/**
+ * A published port would open such a service to all, and give it a way out. A file with `driver: overlay` is written for
+ * Docker Swarm, which does that.
+ */
+function hasOnlyInternalNetworks({ project: { model }, service }: Context): boolean {
+  const networks = Object.keys(service.networks ?? {}).map((key) => model.networks?.[key]);
+  return (
+    networks.length > 0 &&
+    networks.every((network) => network?.internal === true && network.driver !== "overlay")
+  );
 }
 
 function portOf({ service, isProcess }: Context, port: Port, report: Report): PortJson {

@@ -5,6 +5,7 @@ import type { StackContext } from "./context.ts";
 import { Files } from "./files.ts";
 import { Folders } from "./folders/folders.ts";
 import { buildersOf } from "./images.ts";
+import { noticeSharedIngress } from "./isolation.ts";
 import { KEYS } from "./keys.ts";
 import { NAME_LENGTH_MAX } from "./limits.ts";
 import { linksOf, networksOf } from "./networks.ts";
@@ -57,6 +58,7 @@ export async function translateProject(given: Project, deployed?: Deployed): Pro
     const spec = await serviceOf({ ...stack, key, name, service, isProcess, report });
     services.push({ kind: "service", name, spec, report });
   }
+  noticeSharedIngress(services, (name) => !folders.history.hasService(name));
   const networks = networksOf(model, root);
   return {
     notices: root.close(),

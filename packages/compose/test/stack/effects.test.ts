@@ -1,0 +1,67 @@
+// Differences from Compose that `npm run compare` has shown.
+import { describe, expect, test } from "vitest";
+import { translate, web } from "./support.ts";
+
+describe("the ports of a service", () => {
+  const networks = `networks: { back: { internal: true }, front: {}, old: { internal: true, driver: overlay } }`;
+  const withNetworks = (names: string) =>
+    translate(web(`ports: ["5432:5432"], networks: [${names}]`, networks));
+
+  test("stay closed if all its networks are internal", async () => {
+    const { service, notices } = await withNetworks("back");
+    expect(service("web").EndpointSpec?.Ports).toBeUndefined();
+    expect(notices).toEqual([expect.stringContaining("services.web.ports: has no effect, as in")]);
+  });
+
+  test.each(["back, front", "old"])("open with the networks %s", async (names) => {
+    const { service, notices } = await withNetworks(names);
+    expect(service("web").EndpointSpec?.Ports).toMatchObject([{ PublishedPort: 5432 }]);
+    expect(notices).toEqual([]);
+  });
+});
+
+describe("two services that only the ingress network connects", () => {
+  const file = (keys: string): string => `services:
+  web: { image: web, ports: ["80:80"] }
+  admin: { image: admin, ${keys} }
+networks: { side: {} }`;
+
+  test.each([
+    [`networks: [side], ports: ["81:80"]`, 2],
+    [`networks: [side], x-routes: { host: admin.example.com, port: 80 }`, 2],
+    [`networks: [side, default], ports: ["81:80"]`, 0],
+    [`networks: [side], ports: ["0.0.0.0:81:80"]`, 0],
+  ])("with %s, %i notices name that", async (keys, count) => {
+    const { notices } = await translate(file(keys));
+    expect(notices.filter((text) => text.includes("no network in common"))).toHaveLength(count);
+  });
+
+  test("get no notice at later deployments", async () => {
+    const text = file(`networks: [side], ports: ["81:80"]`);
+    const services = (await translate(text)).stack.Services.map(({ Spec }) => Spec);
+    expect((await translate(text, {}, { services, volumes: [] })).notices).toEqual([]);
+  });
+});
+
+describe("a secret or config from a file", () => {
+  const use = (file: readonly [string, number], reference = "one") =>
+    translate(web(`configs: [${reference}]`, "configs: { one: { file: one } }"), { one: file });
+
+  test.each([
+    ["#!/bin/sh", 0o755, 0o555],
+    ["\u007FELF", 0o700, 0o555],
+    ["#!/bin/sh", 0o644, 0o444],
+    ["password", 0o777, 0o444],
+  ])("is executable only if it is an executable program: %j, %i", async (text, mode, Mode) => {
+    const { container } = await use([text, mode]);
+    expect(container("web").Configs).toMatchObject([{ File: { Mode } }]);
+  });
+
+  test("has a notice if it is a private key of ssh without a mode", async () => {
+    const key = ["BEGIN OPENSSH PRIVATE KEY", 0o600] as const;
+    expect((await use(key)).notices).toEqual([expect.stringContaining("Add `mode: 0o400`")]);
+    const { notices, container } = await use(key, "{ source: one, mode: 0o400 }");
+    expect(notices).toEqual([]);
+    expect(container("web").Configs).toMatchObject([{ File: { Mode: 0o400 } }]);
+  });
+});
