@@ -1,11 +1,14 @@
 import type { Mount, PortConfig, Privileges, Task } from "@waggle/swarm-state";
-import { firstTerminalSize } from "@waggle/swarm-state/internal";
+import { firstTerminalSize, followsCompose } from "@waggle/swarm-state/internal";
 import type { TemplateNode } from "../../internal/templates.ts";
 import { inOrder, type LocalPort, type TaskNetwork } from "../../task-networks.ts";
 import type { Container } from "../engine/container.ts";
 import type { MountedFile } from "../files/task-files.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
 import { creatingBindOf, mountsOf } from "./mounts.ts";
+
+/** The Engine refuses a smaller one. */
+const SOFT_LIMIT_BYTES_MIN = 6 * 1024 * 1024;
 
 /** Everything that is needed to create a container. */
 export interface ContainerPlan {
@@ -44,8 +47,9 @@ export function hostConfigOf(plan: ContainerPlan, expand: (text: string) => stri
     ...(size && { ConsoleSize: [size.rows, size.columns] }),
     ReadonlyRootfs: container.readOnly,
     ...(container.init === undefined ? {} : { Init: container.init }),
-    // 0 means unlimited. Only the scheduler uses reservations.
+    // 0 means unlimited.
     Memory: limits.memoryBytes,
+    ...softLimitOf(task),
     NanoCpus: limits.nanoCpus,
     // In Podman, 0 would allow no process at all.
     ...(limits.pids === undefined || limits.pids === 0 ? {} : { PidsLimit: limits.pids }),
@@ -73,6 +77,14 @@ export function hostConfigOf(plan: ContainerPlan, expand: (text: string) => stri
       ? {}
       : { LogConfig: { Type: logDriver.name, Config: logDriver.options } }),
   };
+}
+
+/** In Docker Swarm only the scheduler uses a reservation. Under Compose the kernel does too. */
+function softLimitOf({ service, spec: { limits, reservations } }: Task): object {
+  const bytes = Math.min(reservations.memoryBytes, limits.memoryBytes || Infinity);
+  return followsCompose(service) && bytes >= SOFT_LIMIT_BYTES_MIN
+    ? { MemoryReservation: bytes }
+    : {};
 }
 
 function networkModeOf({ task, networks }: ContainerPlan): string {

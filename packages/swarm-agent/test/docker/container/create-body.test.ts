@@ -269,3 +269,22 @@ test("only a new path is bound in the format for which the Engine creates it", (
     HostConfig: { Binds: ["/new:/new:ro,rslave"], Mounts: [{ Source: "/old" }] },
   });
 });
+
+test.each([
+  [{ "waggle.compose": "true" }, 32, 0, 32],
+  [{ "waggle.compose": "true" }, 32, 16, 16],
+  [{ "waggle.compose": "true" }, 4, 0, undefined],
+  [{}, 32, 0, undefined],
+])("with %j, %i MiB reserved and a limit of %i, the soft limit is %s", (labels, ...sizes) => {
+  const [reserved = 0, limit = 0, soft] = sizes.map((size) => size && size * 2 ** 20);
+  const plain = defaultTaskSpec({ image: "web" });
+  const spec = {
+    ...plain,
+    limits: { ...plain.limits, memoryBytes: limit },
+    reservations: { ...plain.reservations, memoryBytes: reserved },
+  };
+  const body = createBodyOf(planOf({}, {}, { spec, service: { name: "web", labels } }));
+  expect((body as { HostConfig: Record<string, unknown> }).HostConfig["MemoryReservation"]).toBe(
+    soft,
+  );
+});
