@@ -73,3 +73,14 @@ describe.each(["watches", "is away"])("a container exits with 0 while its agent 
     },
   );
 });
+
+test("a task reports at once that its container runs and waits for its health check", async () => {
+  const { container, controller, engine } = await setupDocker();
+  const task = await controller({ healthCheck }, { service });
+  await task.prepare(step);
+  const messages: string[] = [];
+  const starting = task.start({ ...step, onProgress: (message) => messages.push(message) });
+  await expect.poll(() => messages, { interval: 1 }).toEqual(["waiting for the health check"]);
+  engine.containers.setHealth(container(), "healthy");
+  await starting;
+});

@@ -1,5 +1,5 @@
 import type { ContainerStatus, PortConfig, TaskAccess } from "@waggle/swarm-state";
-import { mayComplete, orAborted } from "@waggle/swarm-state/internal";
+import { followsCompose, mayComplete, orAborted } from "@waggle/swarm-state/internal";
 import { ExecutorError, failAs, textOf, textOfExit, unhealthy } from "../../errors.ts";
 import type {
   Controller,
@@ -293,6 +293,9 @@ export class ContainerController implements Controller {
     const leave = (states: readonly string[], signal: AbortSignal): Promise<Container> =>
       this.#until((now) => !now.isRunning || !states.includes(now.health), signal, whileAway);
     const report = (): void => options.onProgress?.("waiting for the health check");
+    // The services that depend on this one wait for the first report.
+    if (followsCompose(task.service) && (await leave([], options.signal)).health === "starting")
+      report();
     const checks = { latest: () => this.#container, untilResult: leave.bind(this, ["starting"]) };
     const checked = untilFirstResult(this.#preparation, checks, options.signal);
     const container = await whileReporting(clock, report, checked);

@@ -1,4 +1,5 @@
-import { hasEnded, type Service, type Task, type View } from "@waggle/swarm-state";
+import { hasEnded, PROCESS_IMAGE, type Service, type Task, type View } from "@waggle/swarm-state";
+import { followsCompose } from "@waggle/swarm-state/internal";
 import { modeOf } from "../../planner/modes/mode-of.ts";
 import { groupReplicas, type Replica } from "../../planner/replicas.ts";
 import { endedByItself, hasSucceeded } from "../../planner/restart-policy.ts";
@@ -103,9 +104,18 @@ function countWanted(view: View, service: Service, replicas: readonly Replica[])
 /** Whether all replicas have completed, or have a task of the present spec that is at least this far. */
 export function hasReached(survey: Survey, goal: "started" | "healthy" | "completed"): boolean {
   const running = goal === "completed" ? 0 : survey.running.length;
-  const starting = goal === "started" ? survey.starting.length : 0;
+  const starting = goal === "started" ? survey.starting.filter(hasStarted).length : 0;
   const isReplaced = goal === "started" || survey.outdated === 0;
   return isReplaced && survey.completed + running + starting >= survey.wanted;
+}
+
+/** A task is `starting` before the Engine has started its container. After that, its agent reports what it waits for. */
+function hasStarted({ service, spec, status }: Task): boolean {
+  return !followsCompose(service) || spec.container.image === PROCESS_IMAGE || hasNews(status);
+}
+
+function hasNews({ message }: Task["status"]): boolean {
+  return !["", "starting"].includes(message);
 }
 
 /** Such as `2 of 3 tasks are running`. */
@@ -125,6 +135,6 @@ export function progressText({ jobStatus, schedule }: Service, survey: Survey): 
   if (failures.length > 0) return `${text}, ${failures.length} failed`;
   const news =
     survey.waiting.find(({ status }) => status.message.startsWith("waits for ")) ??
-    survey.starting.find(({ status }) => !["", "starting"].includes(status.message));
+    survey.starting.find(({ status }) => hasNews(status));
   return news === undefined ? text : `${text}: ${news.status.message}`;
 }
