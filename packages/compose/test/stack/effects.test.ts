@@ -65,3 +65,10 @@ describe("a secret or config from a file", () => {
     expect(container("web").Configs).toMatchObject([{ File: { Mode: 0o400 } }]);
   });
 });
+
+test("a step of pre_start has the service's user, unless it has an image of its own", async () => {
+  const steps = "[{ command: seed }, { command: chown, image: busybox }]";
+  const { stack } = await translate(web(`user: app, pre_start: ${steps}`));
+  const users = stack.Services[0]?.PreStart?.map(({ ContainerSpec }) => ContainerSpec.User);
+  expect(users).toEqual(["app", undefined]);
+});
