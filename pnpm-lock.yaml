@@ -136,6 +136,9 @@ importers:
       '@waggle/transport':
         specifier: workspace:^
         version: link:../packages/transport
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
 
   packages/client: {}
 

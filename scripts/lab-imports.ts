@@ -18,4 +18,6 @@ export const labPathImports: Readonly<Record<string, string>> = {
   "support/interrupt.ts": "apps/swarm-node/src/processes/abort-with-npm",
   // This test watches the private tables of the API's fields, to find those that the comparison does not send.
   "test/compare.test.ts": "packages/engine-api/src/",
+  // This one reads the private table of Compose's keys, for the same purpose.
+  "test/compare-compose.test.ts": "packages/compose/src/stack/keys",
 };

@@ -2,10 +2,15 @@ import { existsSync } from "node:fs";
 import { cp, mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type CommandResult, startCommand } from "@waggle/local-swarm/testing";
+import { parse } from "yaml";
 import { type Model, portsOf, type Project } from "./project.ts";
-import { type ComposeSide, PROBE_PORT, STAND_IN } from "./sides.ts";
+import { BUSYBOX, type ComposeSide, PROBE_PORT, STAND_IN } from "./sides.ts";
 
 const COMMAND_TIMEOUT_MS = 600_000;
+const SKIP_CODE = 77;
+
+/** This machine cannot run the project. The message names what it lacks. */
+export class Skipped extends Error {}
 
 /** The copy of a project with which one side works. */
 export class Copy {
@@ -24,16 +29,20 @@ export class Copy {
   async create(): Promise<void> {
     await mkdir(join(this.root, "host"), { recursive: true });
     await cp(this.project.folder, join(this.root, "project"), { recursive: true });
-    if (this.#has("prepare.sh")) await this.#must(["sh", "-e", "prepare.sh"]);
+    if (!this.#has("prepare.sh")) return;
+    const { code, stdout, stderr } = await this.run(
+      ["sh", "-e", "prepare.sh"],
+      this.side.socketPath,
+    );
+    if (code === SKIP_CODE) throw new Skipped(stdout.trim());
+    if (code !== 0) throw new Error(`prepare.sh: ${stderr}`);
   }
 
   /** Selects the files of the first or the changed revision, and tells each stand-in its part. */
   async select(revision: "first" | "changed"): Promise<Model> {
     const hasChange = revision === "changed" && this.#has("change.yaml");
     this.#overrides = hasChange ? ["change.yaml"] : [];
-    const model = JSON.parse(
-      await this.#must(["docker-compose", "config", "--format=json"]),
-    ) as Model;
+    const model = parse(await this.#must(["docker-compose", "config"])) as Model;
     this.#checkPaths(model);
     const jobs = Object.values(model.services)
       .flatMap(({ depends_on: dependencies = {} }) => Object.entries(dependencies))
@@ -68,6 +77,7 @@ export class Copy {
       HOST_FOLDER: join(this.root, "host"),
       SIDE: this.side.name,
       STAND_IN,
+      BUSYBOX,
     };
     const settings = Object.entries(variables).map((entry) => entry.join("="));
     const [file, ...args] = host.command(["env", "-i", ...settings, ...argv]);

@@ -7,9 +7,12 @@
 fact() { name=$1; shift; "$@" 2>/dev/null | while IFS= read -r line || [ -n "$line" ]; do printf '%s\t%s\n' "$name" "$line"; done; }
 run() { fact "$1" sh -c "$2"; }
 
+call() { timeout 3 nc "${1%:*}" "${1##*:}" </dev/null 2>/dev/null | head -n 1 | grep .; }
+
+# The stand-in accepts few connections at once, so each gets a second attempt.
 for entry in $names; do
   target=${entry#*=}
-  (printf 'reaches.%s\t%s\n' "${entry%%=*}" "$(timeout 4 nc "${target%:*}" "${target##*:}" </dev/null 2>/dev/null | head -n 1 | grep . || echo no)") &
+  (printf 'reaches.%s\t%s\n' "${entry%%=*}" "$(call "$target" || call "$target" || echo no)") &
 done
 
 env -0 | tr '\n\0' ' \n' | grep -vE '^(PWD|SHLVL|_)=' | sed 's/^\([^=]*\)=/sees.variables.\1\t=/'
@@ -54,5 +57,5 @@ echo "$writable" | while IFS= read -r place; do
   touch "$place/.mark-$phase-$service" 2>/dev/null && answer=yes || answer=no
   printf 'sees.files.%s.writable\t%s\n' "$place" $answer
 done
-[ -z "$own" ] || run own "exec 2>&1; $own"
+[ -z "$own" ] || run own "exec 2>&1; phase=$phase; $own"
 wait

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { posix } from "node:path";
 import type { Host } from "@waggle/test-hosts";
 import type { Copy } from "./copy.ts";
-import type { Inspected } from "./engines.ts";
+import { type Inspected, type Labels, read } from "./engines.ts";
 import { type Model, type Phase, portsOf } from "./project.ts";
 import { PROBE_PORT } from "./sides.ts";
 
@@ -19,6 +19,8 @@ export interface Replica extends Inspected {
   readonly service: string;
   readonly host: Host;
 }
+
+type Settings = Readonly<Record<string, unknown>> & { readonly Labels?: Labels | null };
 
 /** A project at one moment. */
 export interface Scene {
@@ -50,14 +52,33 @@ export async function probe(scene: Scene, replica: Replica): Promise<Record<stri
   return {
     ...Object.fromEntries(facts),
     state: State.Health?.Status ?? "running",
-    labels: Object.fromEntries(
-      Object.entries(Config.Labels).filter(([name]) => !OWN_LABEL.test(name)),
-    ),
+    labels: usersLabels(Config.Labels),
     logging: HostConfig.LogConfig,
     healthcheck: Config.Healthcheck,
     input: Config.OpenStdin,
     ports: await visit(scene, replica),
   };
+}
+
+/** The settings of the project's networks and volumes. */
+export async function probeObjects({ copy: { side }, model }: Scene): Promise<object> {
+  const facts: Record<string, unknown> = {};
+  for (const [key, { name }] of Object.entries(model.networks ?? {})) {
+    const { Labels, Internal, Attachable, EnableIPv6 } =
+      (await read<Settings>(side.socketPath, `/networks/${name}`)) ?? {};
+    facts[`networks.${key}`] = { Labels: usersLabels(Labels), Internal, Attachable, EnableIPv6 };
+  }
+  for (const [key, { name }] of Object.entries(model.volumes ?? {})) {
+    const copies = side.hosts.map((host) => read<Settings>(host.engineSocket, `/volumes/${name}`));
+    facts[`volumes.${key}`] = (await Promise.all(copies))
+      .filter((volume) => volume !== undefined)
+      .map(({ Labels, Driver, Options }) => ({ Labels: usersLabels(Labels), Driver, Options }));
+  }
+  return facts;
+}
+
+function usersLabels(labels?: Labels | null): Labels {
+  return Object.fromEntries(Object.entries(labels ?? {}).filter(([name]) => !OWN_LABEL.test(name)));
 }
 
 /** A peer counts as reached if one of its addresses answers. */

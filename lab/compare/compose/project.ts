@@ -1,4 +1,4 @@
-import type { ComposeModel } from "@waggle/compose";
+import type { ComposeModel, Network } from "@waggle/compose";
 
 /** What happens to a project, in this order. */
 export const PHASES = ["start", "crash", "change", "removal"] as const;
@@ -9,9 +9,11 @@ export type Phase = (typeof PHASES)[number];
  * that. It may write to its own folder, and to `${HOST_FOLDER}`, which exists on the hosts. The folder can also have:
  *
  * - `prepare.sh`, which runs first. Its `docker` talks to the Engine or to the manager, and `$SIDE` is `Compose` or `Waggle`.
+ *   With exit code 77, it skips the project.
  * - `change.yaml`, an override file for the phase `change`. Without it, each service gets a new variable.
  *
- * A service can have `x-probe`, a shell command whose output is compared, and `x-crash: false`.
+ * The file can name phases to leave out in `x-without`. A service can have `x-probe`, a shell command whose output is compared,
+ * `x-crash: false`, and `x-await: healthy` if it is unhealthy for a while.
  */
 export interface Project {
   /** The name of the project on both sides, and the start of the paths of its facts. */
@@ -26,7 +28,9 @@ export interface Project {
 }
 
 /** The project as `docker-compose config` prints it. Waggle's own reader takes no part in what the probe asks. */
-export type Model = Pick<ComposeModel, "services" | "networks" | "volumes">;
+export type Model = Pick<ComposeModel, "services" | "networks" | "volumes"> & {
+  readonly "x-without"?: Project["without"];
+};
 
 /** The TCP ports of a service, in the container and on the host. */
 export function portsOf({ ports = [] }: Model["services"][string]): [number, number][] {
@@ -42,6 +46,8 @@ export function claimsOf({ services, networks = {}, volumes = {} }: Model): stri
     ...all.flatMap(({ ports = [] }) => ports.map(({ published }) => published?.split("-")[0])),
     ...all.flatMap((one) => [one.container_name, one.network_mode === "host" ? "host" : undefined]),
     ...[...Object.values(networks), ...Object.values(volumes)].map(({ name }) => name),
-    ...Object.values(networks).flatMap(({ ipam }) => ipam.config?.map(({ subnet }) => subnet)),
+    ...Object.values(networks).flatMap(({ ipam }: Partial<Network>) =>
+      ipam?.config?.map(({ subnet }) => subnet),
+    ),
   ].filter((claim) => claim !== undefined);
 }

@@ -1,9 +1,9 @@
 import { mapLimited } from "../../support/map-limited.ts";
 import { compare, type Difference } from "../facts.ts";
 import type { Comparison } from "../list.ts";
-import { Copy } from "./copy.ts";
+import { Copy, Skipped } from "./copy.ts";
 import { read } from "./engines.ts";
-import { claimsOf, type Project } from "./project.ts";
+import { claimsOf, PHASES, type Project } from "./project.ts";
 import { openSides, type Sides } from "./sides.ts";
 import { Trial } from "./trial.ts";
 
@@ -36,10 +36,14 @@ export async function compareWithCompose(
       const outcome = await compareProject(sides, project);
       const seconds = Math.round((performance.now() - startedAt) / 1000);
       console.log(`compose/${project.name}: ${outcome.values} values in ${seconds} s`);
-      if (outcome.differences.some(({ path }) => /\/\w+\.status$/.test(path)))
-        console.log(`${outcome.printed.compose}\n${outcome.printed.waggle}`);
+      if (outcome.differences.some(({ path }) => path.endsWith("/start.status")))
+        console.log(outcome.printed.waggle);
       return outcome;
     } catch (error) {
+      if (error instanceof Skipped) {
+        console.log(`compose/${project.name}: skipped, because ${error.message}`);
+        return { differences: [] };
+      }
       console.error(`compose/${project.name} failed:`, error);
       return undefined;
     }
@@ -85,14 +89,23 @@ export async function compareProject(sides: Sides, project: Project): Promise<Ou
   return { values: compose.facts.size, differences, printed };
 }
 
-/** Leaves out what repeats an earlier phase, and all phases after a command that failed on one side. */
-function firstOfEach(differences: readonly Difference[]): Difference[] {
+/**
+ * Leaves out what follows from another difference: the same one in a later phase, all phases after a command that failed on
+ * one side, and the facts about a container that runs on one side only.
+ */
+export function firstOfEach(differences: readonly Difference[]): Difference[] {
   const found = new Map<string, Difference>();
-  for (const phase of ["start", "crash", "change", "removal", "purge"]) {
+  for (const phase of [...PHASES, "purge"]) {
     const own = differences.filter(({ path }) => path.startsWith(`${phase}.`));
+    const lonely = own
+      .filter(({ docker, waggle }) => /^(nothing|"exited)/m.test(`${docker}\n${waggle}`))
+      .flatMap(({ path }) => /^\w+\.(.*)\.state$/.exec(path)?.[1] ?? []);
+    const follows = (path: string, key: string): boolean =>
+      (path.startsWith(`${phase}.${key}.`) && path !== `${phase}.${key}.state`) ||
+      (path.includes(".reaches.") && path.endsWith(`.${key}`));
     for (const one of own) {
       const key = [one.path.slice(phase.length), one.docker, one.waggle].join("\n");
-      if (!found.has(key)) found.set(key, one);
+      if (!found.has(key) && !lonely.some((other) => follows(one.path, other))) found.set(key, one);
     }
     if (own.some(({ path }) => path === `${phase}.status`)) break;
   }

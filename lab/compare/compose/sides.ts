@@ -15,6 +15,8 @@ import { type Labels, read, withLabel } from "./engines.ts";
 
 /** The image that stands in for all others: see stand-in/. Each side has a registry at this address. */
 export const STAND_IN = "10.88.0.1:5000/stand-in:1";
+/** The stand-in without its entry point. */
+export const BUSYBOX = "10.88.0.1:5000/busybox:1";
 /** Every stand-in listens on this port, and so does the visitor. */
 export const PROBE_PORT = 7777;
 
@@ -108,7 +110,9 @@ async function openWaggle(opened: AsyncDisposableStack): Promise<ComposeSide> {
     ],
     placeOf: (labels, project) => {
       const [name = "", slot = ""] = labels["com.docker.swarm.task.name"]?.split(".") ?? [];
-      return { service: name.slice(project.length + 1), slot };
+      // Compose gives a step of `pre_start` the labels of the first replica.
+      const [service = "", step] = name.slice(project.length + 1).split("-pre-start-");
+      return { service, slot: step === undefined ? slot : "1" };
     },
     hasWork: async (project, running) => {
       const path = `/tasks?${withLabel(`${projectLabel}=${project}`)}`;
@@ -127,10 +131,10 @@ async function openWaggle(opened: AsyncDisposableStack): Promise<ComposeSide> {
 async function furnish(hosts: Hosts): Promise<Host> {
   const [first, visitor] = [hosts.get("h1"), hosts.get("visitor")];
   await startRegistry(first);
-  await loadTestImage(first, { reference: "busybox-of-this-machine:1" });
+  await loadTestImage(first, { reference: BUSYBOX });
   const options = { env: { DOCKER_BUILDKIT: "0" }, timeoutMs: 120_000 };
   await first.docker(["build", "--tag", STAND_IN, join(import.meta.dirname, "stand-in")], options);
-  await first.docker(["push", STAND_IN], options);
+  for (const image of [BUSYBOX, STAND_IN]) await first.docker(["push", image], options);
   await visitor.run([
     ...["dnsmasq", "--conf-file=/dev/null", "--pid-file=", "--no-resolv", "--no-hosts"],
     ...["--local=/#/", `--host-record=outside.example,${visitor.address}`],

@@ -5,12 +5,13 @@ import { type Facts, flatten } from "../facts.ts";
 import type { Copy } from "./copy.ts";
 import { type ContainerEvent, inspectAll, read, watchEvents, withLabel } from "./engines.ts";
 import { historyOf } from "./history.ts";
-import { probe, type Replica } from "./probe.ts";
+import { probe, probeObjects, type Replica, type Scene } from "./probe.ts";
 import { type Model, type Phase, PHASES } from "./project.ts";
 
 /** A project is at rest when nothing has happened for this time. */
 const REST_MS = 2000;
-const REST_TIMEOUT_MS = 120_000;
+const REST_TIMEOUT_MS = 180_000;
+const PROBE_ATTEMPTS = 3;
 
 /** Takes a project through its phases on one side, and records the facts. */
 export class Trial {
@@ -40,8 +41,9 @@ export class Trial {
       await this.#rest("removal");
       this.#note("purge.volumes", await this.#leftVolumes());
     });
+    const skipped: readonly Phase[] = project.without ?? this.#model["x-without"] ?? [];
     for (const phase of PHASES) {
-      if (project.without?.some((other) => other === phase) === true) continue;
+      if (skipped.includes(phase)) continue;
       if (!(await this.#act(phase))) return;
       await this.#observe(phase);
     }
@@ -53,9 +55,8 @@ export class Trial {
     if (phase === "crash") {
       // As the kernel does when memory runs out. After `docker kill`, the Engine would restart nothing.
       for (const { State, service } of await this.#replicas()) {
-        const isSpared = this.#model.services[service]?.["x-crash"] === false;
-        if (State.Status === "running" && State.Pid > 1 && !isSpared)
-          process.kill(State.Pid, "SIGKILL");
+        if (this.#model.services[service]?.["x-crash"] === false) continue;
+        if (State.Status === "running" && State.Pid > 1) process.kill(State.Pid, "SIGKILL");
       }
       return true;
     }
@@ -69,19 +70,15 @@ export class Trial {
 
   async #observe(phase: Phase): Promise<void> {
     const { side, project, root } = this.#copy;
-    const replicas = await this.#rest(phase);
+    const scene = await this.#probeAll(phase);
     const serviceOf = ({ Actor }: ContainerEvent): string =>
       side.placeOf(Actor.Attributes, project.name).service;
     this.#note(phase, historyOf(phase, this.#events.splice(0), serviceOf, this.#model));
-    const scene = { copy: this.#copy, model: this.#model, phase, replicas };
-    const probes = replicas.map(async (replica) => {
-      for (const { Type, Name, Destination } of replica.Mounts) {
-        if (Type === "volume")
-          this.#volumes.set(`${replica.key}:${Destination}`, [replica.host.engineSocket, Name]);
-      }
-      this.#note(`${phase}.${replica.key}`, await probe(scene, replica));
-    });
-    await Promise.all(probes);
+    for (const { key, host, Mounts } of scene.replicas) {
+      for (const { Name, Destination } of Mounts.filter(({ Type }) => Type === "volume"))
+        this.#volumes.set(`${key}:${Destination}`, [host.engineSocket, Name]);
+    }
+    if (phase === "start") this.#note("start", await probeObjects(scene));
     if (phase !== "removal") return;
     const networks = await read<unknown[]>(side.socketPath, `/networks?${withLabel(this.#label)}`);
     const files = await readdir(join(root, "host"), { recursive: true });
@@ -90,6 +87,22 @@ export class Trial {
       volumes: await this.#leftVolumes(),
       files: files.filter((path) => path.includes(".mark-")).sort(),
     });
+  }
+
+  /** On a busy machine, a project can seem to rest while a container is about to end. The probes then run again. */
+  async #probeAll(phase: Phase): Promise<Scene> {
+    for (let attempt = 1; ; attempt++) {
+      const replicas = await this.#rest(phase);
+      const scene = { copy: this.#copy, model: this.#model, phase, replicas };
+      const count = this.#events.length;
+      const probes = replicas.map(async (one) => [one.key, await probe(scene, one)] as const);
+      const results = await Promise.allSettled(probes);
+      const isDisturbed =
+        count !== this.#events.length || results.some(({ status }) => status === "rejected");
+      if (isDisturbed && attempt < PROBE_ATTEMPTS) continue;
+      for (const [key, facts] of await Promise.all(probes)) this.#note(`${phase}.${key}`, facts);
+      return scene;
+    }
   }
 
   async #leftVolumes(): Promise<Record<string, string>> {
@@ -112,13 +125,22 @@ export class Trial {
       const isBusy =
         (phase === "removal" && replicas.length > 0) ||
         replicas.some(({ State }) => State.Status === "restarting") ||
-        running.some(({ State }) => State.Health?.Status === "starting") ||
+        running.some((one) => this.#awaitsHealth(one)) ||
         (await side.hasWork(project.name, new Set(running.map(({ Id }) => Id))));
       if (isBusy) count = -1;
       return count === this.#events.length ? replicas : undefined;
     };
-    const options = { timeoutMs: REST_TIMEOUT_MS, pollMs: 500 };
+    const describe = async (): Promise<string> =>
+      (await this.#replicas())
+        .map(({ key, State }) => `${key} ${State.Status} ${State.Health?.Status ?? State.ExitCode}`)
+        .join(", ");
+    const options = { timeoutMs: REST_TIMEOUT_MS, pollMs: 500, describe };
     return waitUntil(`${project.name} to rest after its ${phase}`, look, options);
+  }
+
+  #awaitsHealth({ State: { Health }, service }: Replica): boolean {
+    const awaited = this.#model.services[service]?.["x-await"];
+    return awaited === undefined ? Health?.Status === "starting" : Health?.Status !== awaited;
   }
 
   async #replicas(): Promise<Replica[]> {

@@ -1,4 +1,4 @@
-FROM busybox-of-this-machine:1
+FROM 10.88.0.1:5000/busybox:1
 COPY stand-in /bin/
 ENV PATH=/bin FROM_IMAGE=image
 ENTRYPOINT ["stand-in"]

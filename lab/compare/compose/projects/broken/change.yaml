@@ -1,0 +1,2 @@
+services:
+  web: { environment: [PROBE_EXIT=1] }

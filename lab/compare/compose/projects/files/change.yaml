@@ -1,0 +1,2 @@
+configs:
+  content: { content: changed }
