@@ -131,7 +131,7 @@ function stepOf(context: Context, task: TaskSpecJson, step: Hook): TaskSpecJson 
       Hostname: undefined,
       Env: variablesOf(context, step.environment),
       Dir: step.working_dir === undefined ? container.Dir : dirIn(Bundle, step.working_dir),
-      User: step.user ?? (step.image === undefined ? container.User : undefined),
+      User: step.user ?? (Image === container.Image ? container.User : undefined),
       Privileged: step.privileged,
       Healthcheck: { Test: ["NONE"] },
     },

@@ -14,7 +14,6 @@ services:
     volumes: [log:/tmp]
     pre_start:
       - { command: *log }
-      - { command: *log, image: "${BUSYBOX}" }
       - { command: *log, user: nobody, working_dir: /www, environment: [REPLACED=step] }
     x-probe: cat /tmp/*
   entrypoint:
@@ -26,6 +25,14 @@ services:
     volumes: [other:/tmp]
     pre_start: [{ command: *log }]
     x-probe: cat /tmp/*
+  other-image:
+    image: ${STAND_IN}
+    restart: always
+    user: app
+    volumes: [third:/tmp]
+    pre_start: [{ command: *log, image: "${BUSYBOX}" }]
+    x-probe: cat /tmp/*
 volumes:
+  third:
   log:
   other:

@@ -276,7 +276,9 @@ test.each([
   [{ "waggle.compose": "true" }, 4, 0, undefined],
   [{}, 32, 0, undefined],
 ])("with %j, %i MiB reserved and a limit of %i, the soft limit is %s", (labels, ...sizes) => {
-  const [reserved = 0, limit = 0, soft] = sizes.map((size) => size && size * 2 ** 20);
+  const [reserved = 0, limit = 0, soft] = sizes.map((size) =>
+    typeof size === "number" ? size * 2 ** 20 : undefined,
+  );
   const plain = defaultTaskSpec({ image: "web" });
   const spec = {
     ...plain,
