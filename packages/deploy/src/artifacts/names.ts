@@ -10,9 +10,12 @@ export function isDigest(text: string): boolean {
   return /^sha256:[\da-f]{64}$/.test(text);
 }
 
+/** The host in the names of stored images. No such host can exist. */
+export const STORED_IMAGE_HOST = "waggle.invalid";
+
 /** The name of a stored image in a spec. `name` is such as `shop_api`, and only for people. */
 export function storedImageName(name: string, digest: string): string {
-  return `waggle.invalid/${name}@${digest}`;
+  return `${STORED_IMAGE_HOST}/${name}@${digest}`;
 }
 
 /** The digest in the name of a stored image. Undefined for other images. */

@@ -1,16 +1,17 @@
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { createInterface } from "node:readline";
-import { Readable } from "node:stream";
 import type { Build } from "@waggle/compose";
 import { archiveEntryOf, archiveOf, listFolder, readIgnoreFile } from "../artifacts/archive.ts";
+import { STORED_IMAGE_HOST } from "../artifacts/names.ts";
 import type { Shipment } from "../artifacts/shipment.ts";
 import { ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
+import { loginsHeader, pullForBuildKit } from "./build-logins.ts";
 import { argumentsOf, type BuildPlan, extraHostsOf, isRemote, ulimitsOf } from "./build-plan.ts";
 import { createTraceReader } from "./buildkit-trace.ts";
-import { credentialsFor, encodeHeader } from "./docker-program.ts";
-import type { Engine } from "./engines.ts";
+import { proxyArguments } from "./docker-program.ts";
+import { imagesOf } from "./dockerfile-images.ts";
+import { type Engine, inspectImage, messagesOf } from "./engines.ts";
 
 /** Keys that an Engine cannot carry out without the program. */
 const ONLY_WITH_BUILDX = [
@@ -30,12 +31,8 @@ const NEEDS_BUILDKIT =
 /** A Dockerfile that is inline, ignored or outside of the context travels under this name. */
 const SENT_DOCKERFILE = ".waggle.Dockerfile";
 
-/** A line of the answer to `POST /build`. */
-interface BuildMessage {
-  readonly stream?: string;
-  readonly error?: string;
-  readonly aux?: string | { readonly ID?: string };
-}
+/** The line in which the classic builder names the image of a step. */
+const STEP_RESULT = /^ ---> ([\da-f]{12})\n$/;
 
 /** The first key of a build that needs `docker buildx`. */
 export function keyForBuildx(build: Build): string | undefined {
@@ -47,37 +44,57 @@ export function keyForBuildx(build: Build): string | undefined {
 
 /** Builds with the API of an Engine. Returns the id of the image. */
 export async function buildWithEngine(
-  { env, signal }: Shipment,
-  { api }: Engine,
+  shipment: Shipment,
+  engine: Engine,
   plan: BuildPlan,
 ): Promise<string> {
+  const { env, signal } = shipment;
   const { dockerfile, name, content } = await contextOf(plan.build);
-  const bases = [...dockerfile.matchAll(/^\s*FROM\s+(?:--\S+\s+)*(\S+)/gim)];
-  const accounts = await Promise.all(bases.map(([, base = ""]) => credentialsFor(base, env)));
-  const byRegistry = accounts.flatMap((each) =>
-    each ? [[each.serveraddress, each] as const] : [],
-  );
+  const needsBuildKit = NEEDS_BUILDKIT.test(dockerfile);
+  const args = { ...(await proxyArguments(env, engine.host)), ...argumentsOf(plan.build) };
+  const images = imagesOf(dockerfile, args);
+  const isPulled = needsBuildKit && (await pullForBuildKit(shipment, engine, plan, images));
+  const build = { ...plan.build, args, ...(isPulled && { pull: false }) };
   const headers = {
     "content-type": "application/x-tar",
-    "x-registry-config": encodeHeader(Object.fromEntries(byRegistry)),
+    "x-registry-config": await loginsHeader(shipment, engine, images),
   };
-  const path = `/build?${queryOf(plan, name, NEEDS_BUILDKIT.test(dockerfile))}`;
+  const path = `/build?${queryOf({ ...plan, build }, name, needsBuildKit)}`;
   const options = { headers, content, signal, timeoutMs: ENGINE_WORK_TIMEOUT_MS };
-  const input = Readable.from(api.stream("POST", path, options));
   const readTrace = createTraceReader();
-  let id: string | undefined;
+  /** The image of each stage. */
+  const ids: string[] = [];
+  let lastStep: string | undefined;
   try {
-    for await (const line of createInterface({ input, crlfDelay: Infinity })) {
-      const { stream = "", error, aux } = JSON.parse(line || "{}") as BuildMessage;
-      if (error !== undefined) throw new Error(error);
+    for await (const { stream = "", aux } of messagesOf(engine.api.stream("POST", path, options))) {
       plan.onOutput(typeof aux === "string" ? readTrace(Buffer.from(aux, "base64")) : stream);
-      if (typeof aux === "object") id = aux.ID ?? id;
+      if (typeof aux === "object" && aux.ID !== undefined) ids.push(aux.ID);
+      lastStep = STEP_RESULT.exec(stream)?.[1] ?? lastStep;
     }
   } finally {
-    input.destroy();
+    // A failed build leaves the image of its last good step.
+    if (engine.host === undefined) await nameForRemoval(engine, plan, [...ids, lastStep]);
   }
+  const id = ids.at(-1);
   if (id === undefined) throw new Error("the Engine ended the build without an image");
   return id;
+}
+
+/** A node removes an unused image after a day if the image has only names of the managers' store. */
+async function nameForRemoval(
+  engine: Engine,
+  { tags: [own] }: BuildPlan,
+  ids: readonly (string | undefined)[],
+): Promise<void> {
+  const name = async (id: string): Promise<void> => {
+    const { Id, RepoTags } = await inspectImage(engine, id);
+    // A stage without steps has the id of its base, which is not this build's.
+    if (RepoTags?.length && !RepoTags.includes(`${own}:latest`)) return;
+    const query = { repo: `${STORED_IMAGE_HOST}/built/${own}`, tag: Id.slice("sha256:".length) };
+    await engine.api.request("POST", `/images/${Id}/tag`, { query });
+  };
+  // An image that stays is no reason to fail the deployment.
+  for (const id of ids) if (id !== undefined) await name(id).catch(() => undefined);
 }
 
 async function contextOf(

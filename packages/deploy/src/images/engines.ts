@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { connect } from "node:net";
-import { Duplex } from "node:stream";
+import { createInterface } from "node:readline";
+import { Duplex, Readable } from "node:stream";
 import { type Client, type ClientOptions, createClient } from "@waggle/client";
 import type { Environment } from "@waggle/client/internal";
 import type { Shipment } from "../artifacts/shipment.ts";
@@ -17,6 +18,8 @@ export interface Engine {
   readonly mayShareLoopback: boolean;
   /** Whether it is reached by a socket of this machine, so that its bind mounts are this machine's files. */
   readonly isOnThisMachine?: boolean;
+  /** Its address for `docker`. Absent for the Engine of a manager. */
+  readonly host?: string;
 }
 
 /** The answer of an Engine about one of its images. */
@@ -46,7 +49,7 @@ export async function findLocalEngine(env: Environment): Promise<Engine | undefi
   const api = createClient(routeTo(host, env));
   const engine = await engineAt(api, process.platform === "linux" && host.startsWith("unix://"));
   if (engine === undefined) api.close();
-  return engine && { ...engine, isOnThisMachine: host.startsWith("unix://") };
+  return engine && { ...engine, host, isOnThisMachine: host.startsWith("unix://") };
 }
 
 /** The Engine at a socket, or behind the socket of a node. */
@@ -62,6 +65,30 @@ async function engineAt(api: Client, mayShareLoopback = false): Promise<Engine |
 
 export async function inspectImage({ api }: Engine, image: string): Promise<EngineImage> {
   return (await api.request("GET", `/images/${image}/json`)) as EngineImage;
+}
+
+/** A line of the answer to a build or a pull. */
+export interface EngineMessage {
+  readonly stream?: string;
+  readonly status?: string;
+  readonly error?: string;
+  readonly aux?: string | { readonly ID?: string };
+}
+
+/** @throws the error that a line of the answer reports. */
+export async function* messagesOf(
+  answer: AsyncIterable<Uint8Array>,
+): AsyncGenerator<EngineMessage> {
+  const input = Readable.from(answer);
+  try {
+    for await (const line of createInterface({ input, crlfDelay: Infinity })) {
+      const message = JSON.parse(line || "{}") as EngineMessage;
+      if (message.error !== undefined) throw new Error(message.error);
+      yield message;
+    }
+  } finally {
+    input.destroy();
+  }
 }
 
 /** Whether two platforms are equal, apart from a variant such as `v8`. */

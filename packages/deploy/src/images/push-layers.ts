@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { onAbort } from "@waggle/client/internal";
 import type { Shipment } from "../artifacts/shipment.ts";
 import { PUSH_TIMEOUT_MS } from "../limits.ts";
-import { encodeHeader } from "./docker-program.ts";
+import { encodeHeader } from "./credentials.ts";
 import type { Engine, EngineImage } from "./engines.ts";
 import type { ImageLayers } from "./image-layers.ts";
 

@@ -4,7 +4,7 @@ import type { Source } from "@waggle/compose/stack";
 import { isDigest, storedImageDigest } from "../artifacts/names.ts";
 import type { Shipment } from "../artifacts/shipment.ts";
 import { REGISTRY_TIMEOUT_MS } from "../limits.ts";
-import { credentialsFor, encodeHeader } from "./docker-program.ts";
+import { credentialsFor, encodeHeader } from "./credentials.ts";
 import { type ImageShipment, inspectImage, isSamePlatform } from "./engines.ts";
 
 type ImageSource = Extract<Source, { kind: "image" }>;

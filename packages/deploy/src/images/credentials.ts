@@ -1,0 +1,73 @@
+// The accounts at registries that the `docker` command would use.
+import type { Environment } from "@waggle/client/internal";
+import { askProgram, type DockerConfig, parseObject, readDockerConfig } from "./docker-program.ts";
+
+/** The name under which `docker login` stores the account of Docker Hub. */
+const DOCKER_HUB = "https://index.docker.io/v1/";
+
+/** An account at a registry, as the Engine takes it. */
+export type Credentials = { readonly serveraddress: string } & (
+  | { readonly username: string; readonly password: string }
+  | { readonly identitytoken: string }
+);
+
+/** The account for the registry of an image: that of `DOCKER_AUTH_CONFIG`, or else that of `docker login`. */
+export function credentialsFor(image: string, env: Environment): Promise<Credentials | undefined> {
+  const [first = "", ...path] = image.split("/");
+  const isHost = path.length > 0 && /[.:]|^localhost$/.test(first);
+  return credentialsAt(isHost ? registryOf(first) : DOCKER_HUB, env);
+}
+
+/** All accounts of the user. */
+export async function allCredentials(env: Environment): Promise<Credentials[]> {
+  const { auths, credHelpers, credsStore = "" } = await readDockerConfig(env);
+  const stored =
+    credsStore === "" ? "{}" : await askProgram([`docker-credential-${credsStore}`, "list"], env);
+  const keys = Object.keys({ ...auths, ...credHelpers, ...parseObject(stored), ...authsOf(env) });
+  const registries = [...new Set(keys.map(registryOf))];
+  const accounts = await Promise.all(registries.map((each) => credentialsAt(each, env)));
+  return accounts.filter((each) => each !== undefined);
+}
+
+/** The value of the headers `X-Registry-Auth` and `X-Registry-Config`. Engines need the padding. */
+export function encodeHeader(value: object): string {
+  const text = Buffer.from(JSON.stringify(value)).toString("base64");
+  return text.replaceAll("+", "-").replaceAll("/", "_");
+}
+
+async function credentialsAt(
+  serveraddress: string,
+  env: Environment,
+): Promise<Credentials | undefined> {
+  const given = findIn(authsOf(env), serveraddress);
+  if (given !== undefined) return given;
+  const config = await readDockerConfig(env);
+  const helper = config.credHelpers?.[serveraddress] ?? config.credsStore ?? "";
+  if (helper === "") return findIn(config.auths, serveraddress);
+  const answer = await askProgram([`docker-credential-${helper}`, "get"], env, serveraddress);
+  const { Username: username = "", Secret: password = "" } =
+    parseObject<Record<string, string>>(answer);
+  if (password === "") return undefined;
+  if (username === "<token>") return { serveraddress, identitytoken: password };
+  return { serveraddress, username, password };
+}
+
+function authsOf(env: Environment): DockerConfig["auths"] {
+  return parseObject<DockerConfig>(env["DOCKER_AUTH_CONFIG"]).auths;
+}
+
+function findIn(auths: DockerConfig["auths"], serveraddress: string): Credentials | undefined {
+  const keys = Object.keys(auths ?? {}).filter((key) => registryOf(key) === serveraddress);
+  const key = keys.includes(serveraddress) ? serveraddress : keys[0];
+  const { auth = "", identitytoken = "" } = auths?.[key ?? ""] ?? {};
+  if (identitytoken !== "") return { serveraddress, identitytoken };
+  const [username = "", ...password] = Buffer.from(auth, "base64").toString().split(":");
+  if (password.length === 0) return undefined;
+  return { serveraddress, username, password: password.join(":") };
+}
+
+/** One name for all spellings of a registry's address. */
+function registryOf(address: string): string {
+  const [host = ""] = address.replace(/^https?:\/\//, "").split("/");
+  return /^(?:index\.)?docker\.io$/.test(host) ? DOCKER_HUB : host;
+}

@@ -1,0 +1,44 @@
+const VARIABLE = /\$(?:(\w+)|\{(\w+)(?:(:?[-+])([^}]*))?\})/g;
+
+/** The images that a Dockerfile names: its bases, the sources of `COPY --from` and of mounts, and its `syntax`. */
+export function imagesOf(dockerfile: string, args: Readonly<Record<string, string>>): string[] {
+  const images = new Set(/^#\s*syntax\s*=\s*(\S+)/im.exec(dockerfile)?.slice(1));
+  const stages = new Set<string>();
+  const values = new Map<string, string>();
+  const add = (word: string): void => {
+    const name = expand(word, values);
+    // A number is the index of a stage.
+    if (!/^(?:\d*|scratch)$/.test(name) && !stages.has(name.toLowerCase())) images.add(name);
+  };
+  const lines = dockerfile.replace(/^\s*#.*\n/gm, "").replace(/\\[ \t]*\r?\n/g, "");
+  let isInStage = false;
+  for (const line of lines.split("\n")) {
+    const [instruction = "", ...words] = line.trim().split(/\s+/);
+    if (/^FROM$/i.test(instruction)) {
+      const [image = "", , stage = ""] = words.filter((word) => !word.startsWith("--"));
+      add(image);
+      stages.add(stage.toLowerCase());
+      isInStage = true;
+    } else if (/^ARG$/i.test(instruction) && !isInStage) {
+      for (const [name = "", ...value] of words.map((word) => word.split("=")))
+        values.set(name, args[name] ?? expand(value.join("="), values));
+    } else {
+      for (const word of words) add(/^--(?:mount=(?:.*,)?)?from=([^,]+)/.exec(word)?.[1] ?? "");
+    }
+  }
+  return [...images];
+}
+
+function expand(word: string, values: ReadonlyMap<string, string>): string {
+  const replace = (
+    _: string,
+    ...[plain, braced = "", operator = "", other = ""]: Parts
+  ): string => {
+    const value = values.get(plain ?? braced) ?? "";
+    if (operator.endsWith("+")) return value && other;
+    return value || other;
+  };
+  return word.replace(/["']/g, "").replace(VARIABLE, replace);
+}
+
+type Parts = (string | undefined)[];
