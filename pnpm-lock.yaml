@@ -183,6 +183,9 @@ importers:
       find-my-way:
         specifier: 9.10.1
         version: 9.10.1
+      tar-stream:
+        specifier: 3.3.0
+        version: 3.3.0(bare-buffer@3.7.4)
     devDependencies:
       '@waggle/test-hosts':
         specifier: workspace:^

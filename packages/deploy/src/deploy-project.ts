@@ -12,6 +12,7 @@ import {
   repeatWhileDown,
 } from "./deployment.ts";
 import { DeployError } from "./errors.ts";
+import { ImageDetails } from "./images/image-details.ts";
 import type { DeployOptions } from "./options.ts";
 import { readRevisionSource } from "./revision-source.ts";
 import { shipSources } from "./ship.ts";
@@ -79,7 +80,8 @@ export async function shipProject(
 ): Promise<StackSpecJson> {
   // Also finds a node that is no manager, before anything is built.
   const running = await deployedServices(deployment.client, deployment.stack);
-  const credentials = new Map<string, string>();
+  const tasks = new Map(running.map(({ Spec }) => [Spec.Name, Spec.TaskTemplate]));
+  const images = new ImageDetails(tasks);
   const shipping: ShipOptions = {
     ...deployment,
     currentImages: running.map(({ Spec }) => Spec.TaskTemplate.ContainerSpec.Image),
@@ -92,14 +94,19 @@ export async function shipProject(
     // They can hold secrets, and a change of them must not restart other services.
     leaveOut: [...files, ...Object.values(model.secrets ?? {}).flatMap(({ file }) => file ?? [])],
     secrets: model.secrets,
-    onRegistryAuth: (image, auth) => credentials.set(image, auth),
+    onRegistryAuth: (image, auth) => images.logins.set(image, auth),
+    onPlatforms: (image, platforms) => images.platforms.set(image, platforms),
   };
   // If the manager dies, the next one of the context gets the layers that it lacks.
   const { sources, toSpec } = translation;
-  const spec = toSpec(await repeatWhileDown(deployment, () => shipSources(sources, shipping)));
-  const services = spec.Services.map((service) => ({
+  const spec = toSpec(
+    await repeatWhileDown(deployment, () => shipSources(sources, shipping, images)),
+  );
+  const services = spec.Services.map(({ Spec, PreStart, ...service }) => ({
     ...service,
-    RegistryAuth: credentials.get(service.Spec.TaskTemplate.ContainerSpec.Image),
+    Spec: { ...Spec, TaskTemplate: images.complete(Spec.Name ?? "", Spec.TaskTemplate) },
+    PreStart: PreStart?.map((task) => images.complete(Spec.Name ?? "", task)),
+    RegistryAuth: images.logins.get(Spec.TaskTemplate.ContainerSpec.Image),
   }));
   return { ...spec, Services: services };
 }

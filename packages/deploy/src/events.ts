@@ -39,6 +39,8 @@ export type DeployEvent =
   | { readonly type: "build-failed"; readonly source: string; readonly output: string }
   /** The upload of a layer has begun. */
   | { readonly type: "uploading"; readonly source: string; readonly bytes: number }
+  /** The managers have begun to copy an image that needs a login from its registry. */
+  | { readonly type: "copying"; readonly image: string }
   /** A fact about a source or a folder that the user should know, such as files that are left out. */
   | { readonly type: "notice"; readonly subject: string; readonly message: string }
   /** Another deployment of the stack is in progress. The next `service` events are about that one. */

@@ -5,6 +5,7 @@ import { openDigestCache } from "./artifacts/digest-cache.ts";
 import type { ShipOptions } from "./artifacts/shipment.ts";
 import { aborted, DeployError } from "./errors.ts";
 import { createBuilders, type ImageShipment } from "./images/engines.ts";
+import type { ImageDetails } from "./images/image-details.ts";
 import { resolveImage } from "./images/resolve-image.ts";
 import { SOURCES_AT_ONCE } from "./limits.ts";
 
@@ -18,6 +19,7 @@ const NO_LEADER = /^rpc error: code = (?:Unavailable|DeadlineExceeded) /;
 export async function shipSources(
   sources: readonly Source[],
   options: ShipOptions,
+  details?: ImageDetails,
 ): Promise<Map<Source, string>> {
   const stop = new AbortController();
   const stopListening = onAbort(options.signal, () => stop.abort(aborted()));
@@ -45,6 +47,8 @@ export async function shipSources(
     ...Array.from({ length: 4 * SOURCES_AT_ONCE }, () => work(images)),
     ...Array.from({ length: SOURCES_AT_ONCE }, () => work(others)),
   ]);
+  if (!stop.signal.aborted)
+    await details?.copyPrivateImages(shipment).catch((cause: unknown) => stop.abort(cause));
   stopListening();
   await Promise.all([shipment.builders.close(), shipment.cache.save()]);
   stop.signal.throwIfAborted();

@@ -8,6 +8,7 @@ import type { Source } from "@waggle/compose/stack";
 import { onTestFinished } from "vitest";
 import { deploymentOf } from "../src/deployment.ts";
 import type { DeployEvent } from "../src/events.ts";
+import type { ImageDetails } from "../src/images/image-details.ts";
 import { shipSources } from "../src/ship.ts";
 import type { ShipOptions } from "../src/artifacts/shipment.ts";
 
@@ -34,8 +35,12 @@ export async function createLaptop(client: Client, env: Readonly<Record<string, 
     env: { HOME: home, PATH: home, DOCKER_HOST: `unix://${home}/none.sock`, ...env },
     onEvent: (event) => events.push(event),
   });
-  const ship = async (source: Source, options: Partial<ShipOptions> = {}): Promise<string> =>
-    (await shipSources([source], { ...deployment, ...options })).get(source)!;
+  const ship = async (
+    source: Source,
+    options: Partial<ShipOptions> = {},
+    details?: ImageDetails,
+  ): Promise<string> =>
+    (await shipSources([source], { ...deployment, ...options }, details)).get(source)!;
   /** One line for each notice. */
   const notices = (): string =>
     events

@@ -130,3 +130,6 @@ export const ATTACH_HEARTBEAT_MS = 5_000;
 
 /** The largest frame of input for a one-off command. */
 export const ATTACH_FRAME_BYTES_MAX: number = 64 * 1024;
+
+/** The copy of an image ends if the Docker Engine sends nothing for this long. The Engine packs an image before it sends it. */
+export const IMAGE_COPY_SILENCE_MS_MAX = 600_000;

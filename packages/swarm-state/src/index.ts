@@ -55,6 +55,7 @@ export type {
 } from "./objects/service.ts";
 export {
   type ContainerSpec,
+  type ImageCopy,
   type Device,
   type FileReference,
   type FileTarget,

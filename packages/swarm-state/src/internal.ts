@@ -25,6 +25,8 @@ export { addressesOf, holdsAddresses } from "./objects/address-holders.ts";
 export {
   artifactIdOf,
   artifactsOf,
+  IMAGE_MARKS,
+  imageCopyOf,
   isDigest,
   STORED_IMAGE_HOST,
   storedImageDigest,
@@ -98,3 +100,4 @@ export { TAR_BLOCK_BYTES } from "./tar/header.ts";
 export { wholeArchive } from "./tar/scanner.ts";
 export { USAGE_POINTS_MAX, USAGE_STEP_MS } from "./task-usage.ts";
 export { uploadName } from "./volume-access.ts";
+export { IMAGE_COPY_SINCE } from "./objects/container-spec.ts";

@@ -80,6 +80,8 @@ export type ResourcesJson = Optional<{
 
 /** The container of a task. With the image `process`, the command runs as a plain process. */
 export type ContainerSpecJson = { readonly Image: string } & Optional<{
+  /** Only in Waggle: the managers' copy of `Image`. A node runs the copy if it cannot pull the image. */
+  ImageCopy: { readonly Image: string; readonly Digest: string; readonly Architecture: string };
   Labels: TextMap;
   Command: readonly string[];
   Args: readonly string[];

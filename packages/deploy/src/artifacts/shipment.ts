@@ -2,6 +2,12 @@ import type { ComposeModel } from "@waggle/compose";
 import type { Deployment } from "../deployment.ts";
 import type { DigestCache } from "./digest-cache.ts";
 
+/** As in the placement of a task. */
+export interface Platform {
+  readonly OS?: string | undefined;
+  readonly Architecture?: string | undefined;
+}
+
 export interface RunningImage {
   readonly image: string;
   readonly given: string | undefined;
@@ -19,6 +25,8 @@ export interface ShipOptions extends Deployment {
   readonly secrets?: ComposeModel["secrets"];
   /** Called for each reference that nodes pull with the user's credentials, with the value of `X-Registry-Auth`. */
   readonly onRegistryAuth?: ((reference: string, registryAuth: string) => void) | undefined;
+  /** Called for each reference of an image whose platforms are known. */
+  readonly onPlatforms?: ((reference: string, platforms: readonly Platform[]) => void) | undefined;
 }
 
 /** What all parts of one call of `shipSources` share. Its signal is also aborted when one source has failed. */

@@ -1,9 +1,8 @@
 import { messageOf } from "@waggle/client/internal";
 import type { Shipment } from "../artifacts/shipment.ts";
-import { ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
 import type { BuildPlan } from "./build-plan.ts";
 import { allCredentials, credentialsFor, encodeHeader } from "./credentials.ts";
-import { type Engine, inspectImage, messagesOf } from "./engines.ts";
+import { type Engine, inspectImage, pullImage } from "./engines.ts";
 
 /**
  * The header `X-Registry-Config` of a build. The user's own Engine gets all accounts, as from `docker build`. Other people
@@ -35,14 +34,10 @@ export async function pullForBuildKit(
   if (accounts.every((each) => each === undefined)) return false;
   for (const [at, image] of images.entries()) {
     if (build.pull !== true && (await inspectImage(engine, image).catch(() => false))) continue;
-    // Without a tag, the Engine would pull all tags.
-    const fromImage = /[:@][^/]*$/.test(image) ? image : `${image}:latest`;
-    const path = `/images/create?${new URLSearchParams({ fromImage, platform }).toString()}`;
-    const headers = { "x-registry-auth": encodeHeader(accounts[at] ?? {}) };
-    const options = { headers, signal, timeoutMs: ENGINE_WORK_TIMEOUT_MS };
+    onOutput(`pulling ${image}\n`);
     try {
-      for await (const { status = "" } of messagesOf(engine.api.stream("POST", path, options)))
-        onOutput(status.startsWith("Status:") ? `${status}\n` : "");
+      const registryAuth = encodeHeader(accounts[at] ?? {});
+      await pullImage(engine, image, { registryAuth, platform, signal });
     } catch (error) {
       if (build.pull === true) throw error;
       // The build may not need the stage with this image.

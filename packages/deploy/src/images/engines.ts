@@ -2,11 +2,12 @@ import { spawn } from "node:child_process";
 import { connect } from "node:net";
 import { createInterface } from "node:readline";
 import { Duplex, Readable } from "node:stream";
+import { finished } from "node:stream/promises";
 import { type Client, type ClientOptions, createClient } from "@waggle/client";
 import type { Environment } from "@waggle/client/internal";
 import type { Shipment } from "../artifacts/shipment.ts";
 import type { Deployment } from "../deployment.ts";
-import { DOCKER_ANSWER_TIMEOUT_MS } from "../limits.ts";
+import { DOCKER_ANSWER_TIMEOUT_MS, ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
 import { askProgram, dockerHost } from "./docker-program.ts";
 
 /** A Docker Engine that can build and export images. */
@@ -68,9 +69,8 @@ export async function inspectImage({ api }: Engine, image: string): Promise<Engi
 }
 
 /** A line of the answer to a build or a pull. */
-export interface EngineMessage {
+interface EngineMessage {
   readonly stream?: string;
-  readonly status?: string;
   readonly error?: string;
   readonly aux?: string | { readonly ID?: string };
 }
@@ -89,6 +89,27 @@ export async function* messagesOf(
   } finally {
     input.destroy();
   }
+}
+
+/** @throws the Engine's error. An empty `platform` is that of the Engine. */
+export async function pullImage(
+  { api }: Engine,
+  image: string,
+  {
+    registryAuth,
+    platform,
+    signal,
+  }: { registryAuth: string; platform: string; signal: AbortSignal },
+): Promise<void> {
+  // Without a tag, the Engine would pull all tags.
+  const query = { fromImage: /[:@][^/]*$/.test(image) ? image : `${image}:latest`, platform };
+  const path = `/images/create?${new URLSearchParams(query).toString()}`;
+  const options = {
+    headers: { "x-registry-auth": registryAuth },
+    signal,
+    timeoutMs: ENGINE_WORK_TIMEOUT_MS,
+  };
+  await finished(Readable.from(messagesOf(api.stream("POST", path, options))).resume());
 }
 
 /** Whether two platforms are equal, apart from a variant such as `v8`. */

@@ -1,16 +1,11 @@
-import { isClientError } from "@waggle/client";
-import { messageOf } from "@waggle/client/internal";
 import type { Source } from "@waggle/compose/stack";
-import { isDigest, storedImageDigest } from "../artifacts/names.ts";
+import { storedImageDigest } from "../artifacts/names.ts";
 import type { Shipment } from "../artifacts/shipment.ts";
-import { REGISTRY_TIMEOUT_MS } from "../limits.ts";
+import { type Answer, askOwnEngine, askRegistry } from "./ask-registry.ts";
 import { credentialsFor, encodeHeader } from "./credentials.ts";
 import { type ImageShipment, inspectImage, isSamePlatform } from "./engines.ts";
 
 type ImageSource = Extract<Source, { kind: "image" }>;
-
-/** What a registry says about a tag. `isAbsent`: it has answered, and has no such image for this user. */
-type Answer = { readonly digest: string } | { readonly isAbsent: boolean; readonly why: string };
 
 const KEEPING_POLICIES: ReadonlySet<string | undefined> = new Set([
   "missing",
@@ -24,31 +19,48 @@ export async function resolveImage(shipment: ImageShipment, source: ImageSource)
   const { env, notify } = shipment;
   const credentials = await credentialsFor(image, env);
   const registryAuth = credentials && encodeHeader(credentials);
-  const pulled = (reference: string): string => {
+  const pulled = (reference: string, answer?: Answer): string => {
     if (registryAuth !== undefined) shipment.onRegistryAuth?.(reference, registryAuth);
+    if (answer && "digest" in answer) shipment.onPlatforms?.(reference, answer.platforms);
     return reference;
   };
-  if (image.includes("@")) return pulled(image);
+  const ask = async (): Promise<Answer> =>
+    pullPolicy === "never"
+      ? { isAbsent: true, why: "pull_policy is never" }
+      : askRegistry(shipment, image, registryAuth);
+  if (image.includes("@")) {
+    const known = await ask();
+    return pulled(
+      image,
+      "digest" in known ? known : await askOwnEngine(shipment, image, registryAuth),
+    );
+  }
   const current = currentImageOf(shipment, source);
   if (current !== undefined && KEEPING_POLICIES.has(pullPolicy)) {
     if (storedImageDigest(current) === undefined) return pulled(current);
     // It came from the user's Engine. As with Compose, a new build under that tag replaces it.
     return (await shipLocal(shipment, source)) ?? current;
   }
-  const answer =
-    pullPolicy === "never"
-      ? { isAbsent: true, why: "pull_policy is never" }
-      : await askRegistry(shipment, image, registryAuth);
-  if ("digest" in answer) return pulled(`${image}@${answer.digest}`);
+  const answer = await ask();
+  if ("digest" in answer) return pulled(`${image}@${answer.digest}`, answer);
   if (answer.isAbsent || !isFromRegistry(current)) {
     const stored = await shipLocal(shipment, source);
     if (stored !== undefined) return stored;
   }
+  // A service that runs without a digest would restart for one.
+  if (pullPolicy !== "never" && (current === undefined || isFromRegistry(current))) {
+    const own = await askOwnEngine(shipment, image, registryAuth);
+    if (own && "digest" in own) return pulled(`${image}@${own.digest}`, own);
+  }
+  const risk =
+    registryAuth !== undefined && current?.includes("@") !== true
+      ? ". Without a digest the managers keep no copy, so a private image needs a login that stays valid"
+      : "";
   const outcome =
     current === undefined
       ? "Each node will use the image that it has or finds under this name"
       : "It keeps the present one";
-  notify(name, `the digest of ${image} is unknown (${answer.why}). ${outcome}`);
+  notify(name, `the digest of ${image} is unknown (${answer.why}). ${outcome}${risk}`);
   return pulled(current ?? image);
 }
 
@@ -71,29 +83,6 @@ function isFromRegistry(image: string | undefined): boolean {
 function tagOf(image: string): string {
   const name = image.replace(/@.*/, "").replace(/^(?:docker\.io\/)?(?:library\/)?/, "");
   return /:[^/]*$/.test(name) ? name : `${name}:latest`;
-}
-
-async function askRegistry(
-  { client, signal }: Shipment,
-  image: string,
-  registryAuth: string | undefined,
-): Promise<Answer> {
-  const headers = registryAuth === undefined ? {} : { "x-registry-auth": registryAuth };
-  try {
-    const options = { headers, signal, timeoutMs: REGISTRY_TIMEOUT_MS };
-    const answer = await client.request("GET", `/distribution/${image}/json`, options);
-    const { digest } = (answer as { Descriptor: { digest: string } }).Descriptor;
-    return isDigest(digest)
-      ? { digest }
-      : { isAbsent: false, why: "the manager reached no registry" };
-  } catch (error) {
-    signal.throwIfAborted();
-    // Another manager can ask the registry.
-    if (!isClientError(error) || error.code === "unreachable" || error.code === "interrupted")
-      throw error;
-    const why = error.code === "timeout" ? "its registry did not answer in time" : messageOf(error);
-    return { isAbsent: [401, 403, 404].includes(error.status), why };
-  }
 }
 
 /** Stores the image of the local Engine, if that has one which the nodes can run. */

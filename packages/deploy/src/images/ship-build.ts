@@ -63,7 +63,7 @@ async function platformFor(
   if (ofNodes.length > 1)
     notify(
       name,
-      `the image runs only on ${chosen}. Add "platform: ${chosen}" to keep its tasks off other nodes`,
+      `the image is built for ${chosen}, and runs only on such nodes. "platform" chooses another one`,
     );
   return chosen;
 }

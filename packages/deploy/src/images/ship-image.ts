@@ -59,7 +59,9 @@ export async function shipImage(
   if (!layers.isComplete()) await saveLayers(shipment, engine, image, layers);
   const config = { mediaType: CONFIG_TYPE, content: configOf(image) };
   const { digest } = await upload.finish(config, layers.descriptors());
-  return nameFor(digest, name, shipment.currentImages);
+  const reference = nameFor(digest, name, shipment.currentImages);
+  shipment.onPlatforms?.(reference, [{ OS: image.Os, Architecture: image.Architecture }]);
+  return reference;
 }
 
 /** An image that runs already keeps its name. Otherwise its services would restart when another one becomes its first user. */

@@ -8,6 +8,7 @@ import { ClientError } from "@waggle/client";
 import { pack } from "tar-stream";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { buildxArguments } from "../../src/images/build-with-buildx.ts";
+import { ImageDetails } from "../../src/images/image-details.ts";
 import { createLaptop, createManager, digestOf, folderWith } from "../shipping.ts";
 
 type Layout = "old" | "plain" | "compressed" | "zstd";
@@ -44,11 +45,18 @@ async function startEngine(layout: Layout, Architecture = "amd64") {
     env: { DOCKER_HOST: `unix://${path}` },
     layers: [Buffer.alloc(300_000, "base"), Buffer.from("code")],
     saves: 0,
+    isPulled: true,
   };
-  const server = createServer(({ url = "" }, response) => {
+  const server = createServer(({ url = "", headers }, response) => {
     const RootFS = { Layers: engine.layers.map(digestOf) };
     const Id = digestOf(Buffer.concat(engine.layers));
-    if (url.endsWith("/get")) {
+    engine.isPulled ||= url.includes("/images/create");
+    if (url.includes("/distribution/"))
+      response
+        .writeHead("x-registry-auth" in headers ? 200 : 401)
+        .end(JSON.stringify({ Descriptor: { digest: DIGEST } }));
+    else if (url.includes("/images/") && !engine.isPulled) response.writeHead(404).end("{}");
+    else if (url.endsWith("/get")) {
       engine.saves++;
       void save(layout, engine.layers).then((archive) => response.end(archive));
     } else response.end(JSON.stringify({ Id, Os: "linux", Arch: "amd64", Architecture, RootFS }));
@@ -168,6 +176,35 @@ test.each(["missing", "never"])("pull_policy %s keeps the service's image", asyn
     expect(await kept(image, env)).toBe(image);
   const stored = `waggle.invalid/web@${DIGEST}`;
   expect(await kept(stored)).toBe(stored);
+});
+
+test("the platforms of an image are reported, from its registry or from the Engine", async () => {
+  const Platforms = [{ os: "linux", architecture: "arm64" }];
+  const { client } = createManager(() =>
+    Promise.resolve({ Descriptor: { digest: DIGEST }, Platforms }),
+  );
+  const { ship } = await createLaptop(client, (await startEngine("plain")).env);
+  const found: unknown[] = [];
+  for (const source of [WEB, { ...WEB, image: `${WEB.image}@${DIGEST}` }, LOCAL])
+    await ship(source, { onPlatforms: (_, [first]) => found.push(first?.Architecture) });
+  expect(found).toEqual(["arm64", "arm64", "amd64"]);
+});
+
+test("without the manager's Engine, that of the user resolves and copies a private image", async () => {
+  const engine = await startEngine("plain");
+  engine.isPulled = false;
+  const manager = createManager(() => Promise.resolve({ Descriptor: { digest: "" } }));
+  const DOCKER_AUTH_CONFIG = JSON.stringify({ auths: { "example.test": { auth: btoa("a:b") } } });
+  const { ship } = await createLaptop(manager.client, { ...engine.env, DOCKER_AUTH_CONFIG });
+  // A service that runs without a digest is not restarted for one.
+  const running = new Map([[WEB.name, { image: WEB.image, given: WEB.image }]]);
+  expect(await ship(WEB, { running })).toBe(WEB.image);
+  const details = new ImageDetails(new Map());
+  const onRegistryAuth = (image: string, auth: string) => void details.logins.set(image, auth);
+  const Image = await ship(WEB, { onRegistryAuth }, details);
+  expect(Image).toBe(`${WEB.image}@${DIGEST}`);
+  const { ImageCopy } = details.complete(WEB.name, { ContainerSpec: { Image } }).ContainerSpec;
+  expect(manager.manifestOf(ImageCopy!.Digest).layers).toHaveLength(2);
 });
 
 test("a lost manager is not taken for a registry that is down", async () => {

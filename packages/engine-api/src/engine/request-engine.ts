@@ -14,16 +14,18 @@ interface EngineRequest {
   /** Includes the API version and the query. */
   readonly path: string | undefined;
   readonly headers: OutgoingHttpHeaders;
+  readonly signal?: AbortSignal;
 }
 
 /** Starts a request to the Engine on a new connection, which is closed after the response. */
 export function requestEngine(
   engine: LocalEngine,
-  { method, path, headers }: EngineRequest,
+  { method, path, headers, signal }: EngineRequest,
 ): ClientRequest {
   const sent = request({
     method,
     path,
+    signal,
     // Keep-alive stops the Engine from closing the connection while Node still writes, which would lose the response.
     headers: { connection: "keep-alive", ...headers },
     // After an upgrade, each side can stop sending and continue to read.

@@ -1,13 +1,17 @@
-import { isDigest } from "@waggle/swarm-state/internal";
+import { IMAGE_COPY_SINCE, isDigest } from "@waggle/swarm-state/internal";
 import { isRestricted, requireAccess } from "../access/access.ts";
 import { recordRequest } from "../control/audit.ts";
 import { requireControl } from "../control/control.ts";
+import { requireEngine } from "../engine/forward.ts";
 import { EngineApiError, unimplemented } from "../errors.ts";
 import { limitIdleUpload, readJson } from "../http/body.ts";
-import { empty, type Exchange, json } from "../http/exchange.ts";
+import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
 import { REMEMBERED_UPLOADS_MAX, UPLOAD_IDLE_MS_MAX } from "../limits.ts";
 import type { ArtifactsPort } from "../ports.ts";
 import type { Router } from "../server/router.ts";
+
+/** Such a name cannot lead to another path of the Engine's API. */
+const PINNED_IMAGE = /^\w[\w.:-]*(?:\/\w[\w.:-]*)*@sha256:[\da-f]{64}$/;
 
 /** The managers' store of images and bundles. Not part of Docker's API. */
 export function addArtifactHandlers(router: Router): void {
@@ -47,6 +51,25 @@ export function addArtifactHandlers(router: Router): void {
     const mayUse = !isRestricted(caller) || (await requireControl(ports).keepArtifact({ digest }));
     return json(mayUse && (await storeOf(exchange).has(digest)));
   });
+  router.on("POST", "/artifacts/copy", "admin", copy);
+}
+
+/** Copies an image from its registry to the store. */
+async function copy(exchange: Exchange): Promise<Reply> {
+  const { ports, query, request, response } = exchange;
+  const image = query.get("image") ?? "";
+  if (!PINNED_IMAGE.test(image))
+    throw new EngineApiError(400, "image must be the name of an image with a digest");
+  const [store, engine] = [storeOf(exchange), requireEngine(ports)];
+  const stop = new AbortController();
+  response.on("close", () => stop.abort());
+  const { stateVersion = 1 } = await requireControl(ports).getCluster();
+  if (stateVersion < IMAGE_COPY_SINCE)
+    throw new EngineApiError(501, "copies of images need a newer release on every manager");
+  const [registryAuth = ""] = request.headersDistinct["x-registry-auth"] ?? [];
+  const { copyImage } = await import("../engine/copy-image.ts");
+  const made = await copyImage({ engine, store, image, registryAuth, signal: stop.signal });
+  return json({ Image: made.image, Digest: made.digest, Architecture: made.architecture });
 }
 
 async function upload(exchange: Exchange): Promise<void> {

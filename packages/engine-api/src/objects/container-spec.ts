@@ -1,6 +1,6 @@
 import { DEFAULT_STOP_GRACE_PERIOD_MS } from "@waggle/swarm-state";
 import type { ContainerSpec, Device, FileReference, HealthCheck } from "@waggle/swarm-state";
-import type { Privileges } from "@waggle/swarm-state";
+import type { ImageCopy, Privileges } from "@waggle/swarm-state";
 import { type Codec, convert } from "../json/codec.ts";
 import { field, record, shown } from "../json/record.ts";
 import {
@@ -119,6 +119,14 @@ function fileReference(kind: "Secret" | "Config", refused = {}): Codec<FileRefer
 const secretReference = fileReference("Secret");
 const configReference = fileReference("Config", { Runtime: "only Windows has credential specs" });
 
+const imageCopy = record<ImageCopy>("ImageCopy", {
+  fields: {
+    image: field("Image", text),
+    digest: field("Digest", text),
+    architecture: field("Architecture", text),
+  },
+});
+
 /**
  * In Docker's API, networks and credentials are not part of the container spec; see `network-targets.ts` and
  * `registry-auth.ts`. The managers derive `templates`.
@@ -133,6 +141,7 @@ export const containerSpec: Codec<PlainContainerSpec> = record<PlainContainerSpe
   {
     fields: {
       image: field("Image", text),
+      imageCopy: field("ImageCopy", nullable(imageCopy)),
       labels: field("Labels", textMap),
       command: field("Command", texts),
       args: field("Args", texts),

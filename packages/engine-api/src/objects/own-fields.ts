@@ -15,13 +15,14 @@ export function withOwnFields(
     ports: withAddresses(posted.endpoint.ports, stored.endpoint?.ports ?? []),
   };
   const { container } = posted.task;
-  const { image, privileged, devices, bundle } = stored.task.container;
+  const { image, imageCopy, privileged, devices, bundle } = stored.task.container;
   if (
     !userAgent.startsWith("Docker-Client/") ||
     executorFor(image) !== executorFor(container.image)
   )
     return { ...posted, endpoint };
   const own = {
+    ...(imageCopy?.image === container.image && { imageCopy }),
     ...(privileged !== undefined && { privileged }),
     ...(devices !== undefined && { devices }),
     ...(bundle !== undefined && { bundle }),

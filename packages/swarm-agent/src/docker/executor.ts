@@ -23,6 +23,7 @@ import { createTaskFiles } from "./files/task-files.ts";
 import { ImageStore } from "./images/image-store.ts";
 import { NODE_LABEL, TASK_LABEL } from "./labels.ts";
 import { STORED_IMAGE_CHECK_MS } from "./limits.ts";
+import { LogLimits } from "./logs/log-limits.ts";
 import { EngineNetworks } from "./networks/engine-networks.ts";
 import { SOCKET_PATH_DEFAULT, validateDockerOptions } from "./options.ts";
 import type { DockerExecutorOptions } from "./options.ts";
@@ -163,6 +164,7 @@ function createParts(options: DockerExecutorOptions): ExecutorParts {
     processes: createLocalProcesses(socketPath, options.directory),
     exits: new ExitPoll(clock),
     images: new ImageStore({ engine, clock, logger, artifacts: options.artifacts }),
+    logLimits: new LogLimits(engine, watch, nodeId),
     files,
     bundles: new BundleStore({
       directory: resolve(options.directory ?? "", "bundles"),

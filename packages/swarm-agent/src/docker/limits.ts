@@ -111,7 +111,13 @@ export const STEADY_SOCKET_START_MS = 60_000;
 /** Interval at which a task checks that process, and the process checks whether a task still needs it. */
 export const STEADY_SOCKET_CHECK_MS = 2_000;
 
-/** Time for which a node keeps an image of the managers' store that no container uses. */
+/** Size of one log file of a Compose service's container, unless the service or the Engine has chosen one. */
+export const LOG_FILE_MEGABYTES_MAX = 10;
+
+/** Such files of one container. The Engine deletes the oldest. */
+export const LOG_FILES_MAX = 3;
+
+/** Time for which a node keeps an unused image of a deployment: one of the managers' store, of a registry, or a build. */
 export const STORED_IMAGE_KEEP_MS: number = 24 * 3_600_000;
 
 /** Interval in which it looks for such images. */

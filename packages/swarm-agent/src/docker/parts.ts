@@ -9,6 +9,7 @@ import type { EngineClient } from "./engine/client.ts";
 import type { EngineWatch } from "./engine/watch.ts";
 import type { TaskFiles } from "./files/task-files.ts";
 import type { ImageStore } from "./images/image-store.ts";
+import type { LogLimits } from "./logs/log-limits.ts";
 import type { EngineNetworks } from "./networks/engine-networks.ts";
 import type { TaskSockets } from "./socket/task-sockets.ts";
 
@@ -19,6 +20,7 @@ export interface ExecutorParts {
   readonly processes: LocalProcesses;
   readonly exits: ExitPoll;
   readonly images: ImageStore;
+  readonly logLimits: LogLimits;
   readonly bundles: BundleStore;
   readonly files: TaskFiles;
   readonly sockets: TaskSockets;

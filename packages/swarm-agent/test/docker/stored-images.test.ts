@@ -1,4 +1,5 @@
 import { Readable } from "node:stream";
+import { IMAGE_MARKS } from "@waggle/swarm-state/internal";
 import { expect, onTestFinished, test } from "vitest";
 import type { EngineClient } from "../../src/docker/engine/client.ts";
 import { openLoopbackRegistry } from "../../src/docker/images/loopback-registry.ts";
@@ -48,4 +49,43 @@ test("a stored image is removed when no container has used it for a day", async 
   images.use(`waggle.invalid/web@${IMAGE}`);
   await images.removeUnused();
   expect(removed).toEqual(["/images/waggle.invalid/old:1"]);
+});
+
+test("a pulled image is removed only if a rollback can get it again, and no user has named it", async () => {
+  const marked = (digit: string, mark: string, ...tags: string[]) => ({
+    Id: digit,
+    RepoTags: [`${mark}:${digit.repeat(64)}`, ...tags],
+    RepoDigests: [`a.test/${digit}@sha256:${digit.repeat(64)}`],
+  });
+  const { pulled, copied } = IMAGE_MARKS;
+  const listed = [
+    marked("1", pulled),
+    marked("2", pulled),
+    marked("3", copied),
+    marked("4", copied, "mine:1"),
+    marked("5", copied),
+    { ...marked("6", pulled), RepoTags: null },
+  ];
+  const removed: string[] = [];
+  const call = (method: string, path: string): Promise<unknown> => {
+    if (method === "DELETE") removed.push(decodeURIComponent(path).replace(/(\d)\1{63}/, "$1"));
+    // The registry has only the first image.
+    if (/^\/distribution\/a\.test\/[^1]/.test(path)) return Promise.reject(new Error("denied"));
+    return Promise.resolve(path === "/images/json" ? listed : []);
+  };
+  let hours = 0;
+  const images = new StoredImages({
+    engine: { call } as unknown as EngineClient,
+    clock: { now: () => hours * 3_600_000 } as AgentClock,
+  });
+  await images.removeUnused();
+  images.use(listed[4]!.RepoDigests[0]!);
+  hours = 24;
+  await images.removeUnused();
+  expect(removed).toEqual([
+    "/images/a.test/1@sha256:1",
+    `/images/${pulled}:1`,
+    "/images/a.test/3@sha256:3",
+    `/images/${copied}:3`,
+  ]);
 });

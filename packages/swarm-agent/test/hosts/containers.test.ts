@@ -5,10 +5,14 @@ import { defaultTaskSpec } from "@waggle/swarm-state";
 import type { ContainerSpec } from "@waggle/swarm-state";
 import { createHosts, loadTestImage, startRegistry } from "@waggle/test-hosts";
 import type { Host, Hosts } from "@waggle/test-hosts";
+import { EngineClient } from "../../src/docker/engine/client.ts";
+import { StoredImages } from "../../src/docker/images/stored-images.ts";
 import { endAbandonedContainers, type TaskNetwork } from "../../src/docker/index.ts";
+import { STORED_IMAGE_KEEP_MS } from "../../src/docker/limits.ts";
 import type { Controller } from "../../src/index.ts";
 import { AS_DOCKER_CP, archiveOf, contentsOfArchive, run } from "../support/access.ts";
 import { setup, untilState } from "../support/agent.ts";
+import { createManualClock } from "../support/clock.ts";
 import { contentsOf, front, networksOf } from "../support/docker.ts";
 import { testFolder } from "../support/folder.ts";
 import { isAlive, logTexts, never, untilLine } from "../support/processes.ts";
@@ -426,6 +430,33 @@ describe("a real Engine", { tags: ["registry"] }, () => {
     await task.start(step);
     await task.wait(step);
     expect(await logTexts(task)).toEqual(["stdout pulled"]);
+  });
+
+  test("a Compose service gets a limit for its log, and its image is removed when it is old", async () => {
+    await using registry = await startRegistry(host);
+    const tag = `${registry.address}/old:1`;
+    await host.docker(["build", "--quiet", "--tag", tag, "-"], {
+      input: `FROM ${image}\nENV OLD=1`,
+    });
+    const [digest] = /sha256:\w+/.exec(await host.docker(["push", tag]))!;
+    await host.docker(["rmi", tag]);
+    const listImages = () => host.docker(["images", "--digests", "--format={{.ID}} {{.Tag}}"]);
+    const before = await listImages();
+    const task = await openTask(await openExecutor(host), {
+      container: { ...shell("true"), image: `${tag}@${digest}` },
+      task: { service: { name: "old", labels: { "waggle.compose": "true" } } },
+    });
+    await task.prepare(step);
+    const container = (await host.docker(["ps", "--latest", "--quiet"])).trim();
+    expect(await host.docker(["inspect", container])).toContain('"max-size": "10m"');
+    await task.remove();
+    const clock = createManualClock(Date.now());
+    const images = new StoredImages({ engine: new EngineClient(host.engineSocket, clock), clock });
+    await images.removeUnused();
+    expect(await listImages()).not.toBe(before);
+    await clock.advance(STORED_IMAGE_KEEP_MS);
+    await images.removeUnused();
+    expect(await listImages()).toBe(before);
   });
 });
 

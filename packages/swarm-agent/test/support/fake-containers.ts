@@ -10,7 +10,7 @@ export interface CreateBody {
   readonly Labels: Labels;
   readonly HostConfig: {
     readonly NetworkMode: string;
-    readonly PortBindings: Readonly<Record<string, readonly { readonly HostPort: string }[]>>;
+    readonly PortBindings?: Readonly<Record<string, readonly { readonly HostPort: string }[]>>;
   } & Readonly<Record<string, unknown>>;
   readonly Healthcheck?: object;
   readonly [name: string]: unknown;
@@ -214,7 +214,7 @@ function hasLabel(labels: Labels, wanted: string): boolean {
 function describe(container: FakeContainer): object {
   const { body, status, health } = container;
   const isRunning = status === "running" || status === "paused";
-  const ports = Object.entries(body.HostConfig.PortBindings).map(
+  const ports = Object.entries(body.HostConfig.PortBindings ?? {}).map(
     ([port, bindings]): [string, object[]] => [
       port,
       bindings.map(({ HostPort }, index) => ({ HostPort: HostPort || String(49_153 + index) })),

@@ -1,5 +1,10 @@
 import { findArtifact, type Node, type Service, type View } from "@waggle/swarm-state";
-import { artifactsOf, holdersOf, storedImageDigest } from "@waggle/swarm-state/internal";
+import {
+  artifactsOf,
+  holdersOf,
+  imageCopyOf,
+  storedImageDigest,
+} from "@waggle/swarm-state/internal";
 import { missingCopies } from "../rules/artifact-copies.ts";
 import { DEMOTION_WAIT_MS } from "../rules/limits.ts";
 import { counted, durationText } from "../rules/words.ts";
@@ -12,6 +17,11 @@ export function lostArtifacts(view: View, { spec }: Service): readonly Finding[]
   return artifactsOf(container).flatMap((digest) => {
     const artifact = findArtifact(view, digest);
     if (artifact !== undefined && holdersOf(view, artifact).length > 0) return [];
+    if (digest === imageCopyOf(container)?.digest)
+      return info("artifact-lost", "No manager has the copy of its image any more.", {
+        details: ["Nodes need a valid login to pull the image from its registry."],
+        advice: ["Copy it again: run `swarm-node deploy` in the application's folder."],
+      });
     const what = digest === storedImageDigest(container.image) ? "image" : "bundle";
     return problem("artifact-lost", `No manager has its ${what} ${digest.slice(0, 19)} any more.`, {
       details: [

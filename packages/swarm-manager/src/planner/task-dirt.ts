@@ -66,11 +66,12 @@ function compare(spec: TaskSpec, wanted: TaskSpec): Difference {
 }
 
 /**
- * Docker's clients add the tag `latest` to an image without a tag, even when they only scale a service. Credentials are
- * ignored, because a new login must not replace tasks.
+ * Docker's clients add the tag `latest` to an image without a tag, even when they only scale a service. Credentials and
+ * the copy of the image are ignored, because a new login must not replace tasks.
  */
 function comparable(spec: TaskSpec): TaskSpec {
   const { image } = spec.container;
   const tagged = /@|:[^/]*$/.test(image) ? image : `${image}:latest`;
-  return { ...spec, container: { ...spec.container, image: tagged, registryAuth: undefined } };
+  const ignored = { registryAuth: undefined, imageCopy: undefined };
+  return { ...spec, container: { ...spec.container, ...ignored, image: tagged } };
 }

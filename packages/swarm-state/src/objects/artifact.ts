@@ -3,7 +3,7 @@ import { list, optional, record } from "../schema/composites.ts";
 import { matching, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { bundlesOf } from "./bundle.ts";
-import type { ContainerSpec } from "./container-spec.ts";
+import type { ContainerSpec, ImageCopy } from "./container-spec.ts";
 import { amount, count, objectId, requiredName } from "./fields.ts";
 import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 
@@ -55,9 +55,23 @@ export function storedImageDigest(image: string): string | undefined {
   return isDigest(digest) ? digest : undefined;
 }
 
-/** The digests of the artifacts that a spec names: its image, if that is stored, and its bundles. */
+/** The managers' copy of the spec's image. A client that changes the image may leave the copy of the old one in the spec. */
+export function imageCopyOf({ image, imageCopy }: ContainerSpec): ImageCopy | undefined {
+  return imageCopy?.image === image ? imageCopy : undefined;
+}
+
+/**
+ * Repositories in a node's Engine that mark the images which the node has pulled itself, and so may remove. The tag is the
+ * digest in the registry, without `sha256:`. `copied` marks an image of which the managers have a copy.
+ */
+export const IMAGE_MARKS: { readonly pulled: string; readonly copied: string } = {
+  pulled: `${STORED_IMAGE_HOST}/registry/pulled`,
+  copied: `${STORED_IMAGE_HOST}/registry/copied`,
+};
+
+/** The digests of the artifacts that a spec names: its stored image or the copy of its image, and its bundles. */
 export function artifactsOf(container: ContainerSpec): readonly string[] {
-  const image = storedImageDigest(container.image);
+  const image = storedImageDigest(container.image) ?? imageCopyOf(container)?.digest;
   const bundles = bundlesOf(container);
   return image === undefined || bundles.includes(image) ? bundles : [image, ...bundles];
 }

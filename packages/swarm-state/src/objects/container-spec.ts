@@ -79,6 +79,19 @@ export interface Privileges {
  */
 export const CHOSEN_SIGTERM = "SIGterm";
 
+/** The state version from which a spec can have an {@link ImageCopy}. */
+export const IMAGE_COPY_SINCE = 11;
+
+/** The managers' copy of an image whose registry needs a login. */
+export interface ImageCopy {
+  /** The original. The copy counts only while the spec has this image. */
+  readonly image: string;
+  /** That of the artifact. */
+  readonly digest: string;
+  /** Such as `amd64`. */
+  readonly architecture: string;
+}
+
 /** The container of a task. With the image name `process`, the command runs on the node itself. */
 export interface ContainerSpec {
   readonly image: string;
@@ -133,6 +146,8 @@ export interface ContainerSpec {
    * responses.
    */
   readonly registryAuth?: string | undefined;
+  /** A node runs this copy if it cannot pull the image. A change of the field replaces no task. */
+  readonly imageCopy?: ImageCopy | undefined;
   /**
    * The values of `env`, `hostname` and `mounts` that are evaluated as Go's templates. In all others only placeholders are
    * replaced, as earlier releases did. The control API sets this field.
@@ -233,5 +248,9 @@ export const containerFieldsSchema: Schema<ContainerSpec> = record<ContainerSpec
     { since: 8 },
   ),
   registryAuth: optional(longText, since2),
+  imageCopy: optional(
+    record<ImageCopy>({ image: longText, digest: shortText, architecture: shortText }),
+    { since: IMAGE_COPY_SINCE },
+  ),
   templates: optional(longTexts, { since: 7 }),
 });

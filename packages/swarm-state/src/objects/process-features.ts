@@ -46,6 +46,7 @@ const SUPPORT: Readonly<Record<keyof ContainerSpec, Support>> = {
   engineNetwork: "everywhere",
   healthCheck: "everywhere",
   registryAuth: "everywhere",
+  imageCopy: "everywhere",
   templates: "everywhere",
   secrets: "process-files",
   configs: "process-files",

@@ -65,15 +65,16 @@ export async function planContainer(
   options: StepOptions & { readonly hasImage: boolean },
 ): Promise<ContainerPlan> {
   const { task, parts } = preparation;
-  const { image, registryAuth } = task.spec.container;
   const apiMinor = await parts.engine.apiMinor();
   checkEngineVersion(task, apiMinor);
-  if (!options.hasImage) await parts.images.provide(image, { ...options, registryAuth });
+  if (!options.hasImage) await parts.images.provide(task, options);
+  const local = await parts.images.withLocalImage(task, options.signal);
+  const limited = await parts.logLimits.apply(local);
   await checkRequiredVolumes(parts.engine, task, options.signal);
   const networks = await joinNetworks(preparation, options);
   const files = await writeFiles(preparation, options);
   const localPorts = await reservePorts(preparation, options);
-  const kept = await withKeptVolumes(parts.engine, task, parts.node, options.signal);
+  const kept = await withKeptVolumes(parts.engine, limited, parts.node, options.signal);
   const forEngine = await withoutNdots(
     await parts.sockets.provide(
       parts.bundles.withLocalMounts(await provideSubpaths(parts, withVolumeOwner(kept))),

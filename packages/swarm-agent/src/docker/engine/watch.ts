@@ -101,6 +101,7 @@ export class EngineWatch {
   #failure: string | undefined;
   #isSilent = false;
   #interruptions = 0;
+  #disconnects = 0;
   /** The number of networks of each task's container in the last list. */
   #networkCounts = new Map<string | undefined, number>();
 
@@ -121,6 +122,11 @@ export class EngineWatch {
   /** How often the Engine has stopped together with its containers, which happens without live-restore. */
   interruptions(): number {
     return this.#interruptions;
+  }
+
+  /** How often a connection to the Engine has ended. The number changes with each restart of the Engine. */
+  disconnects(): number {
+    return this.#disconnects;
   }
 
   /** Calls `listener` when a task's container may have changed. Returns an unsubscribe function. */
@@ -248,6 +254,7 @@ export class EngineWatch {
       ended.abort();
       // The stream ends only when the Engine stops. Requests need not have failed: a restarted Engine may answer
       // already.
+      if (isOpen) this.#disconnects += 1;
       if (isOpen && this.#info?.hasLiveRestore === false) this.#interruptions += 1;
     }
     return isOpen;

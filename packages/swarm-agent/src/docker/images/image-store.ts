@@ -1,14 +1,31 @@
-import { orAborted, storedImageDigest } from "@waggle/swarm-state/internal";
+import type { ContainerSpec, Task } from "@waggle/swarm-state";
+import {
+  followsCompose,
+  IMAGE_MARKS,
+  imageCopyOf,
+  orAborted,
+  storedImageDigest,
+  storedImageName,
+} from "@waggle/swarm-state/internal";
 import { textOf } from "../../errors.ts";
 import type { AgentLogger } from "../../events.ts";
 import type { StepOptions } from "../../executor.ts";
 import { EngineError, toStepError } from "../engine/errors.ts";
+import { textAt } from "../engine/json.ts";
 import { PRUNE_AGE_HOURS } from "../limits.ts";
 import { type ImageName, imagePath, parseImageName } from "./image-name.ts";
-import { pullImage } from "./pull-image.ts";
+import { pullImage, type PullOptions } from "./pull-image.ts";
 import { engineImageName, StoredImages, type StoredImagesOptions } from "./stored-images.ts";
 
 export type ImageStoreOptions = StoredImagesOptions & { readonly logger: AgentLogger };
+
+interface Wanted {
+  readonly image: string;
+  /** The header `X-Registry-Auth`. Empty: none. */
+  readonly registryAuth: string;
+  /** One of `IMAGE_MARKS`. Only for Compose services. */
+  readonly mark?: string;
+}
 
 interface Pull {
   readonly done: Promise<void>;
@@ -29,30 +46,37 @@ export class ImageStore {
   }
 
   /**
-   * Resolves when the image is on this node. A tag is pulled each time, since it may have moved; if that fails, the
-   * existing image is used. Tasks with the same image share one pull, which continues if they are stopped.
+   * Resolves when the task's image, or the managers' copy of it, is on this node. A tag is pulled each time, since it may
+   * have moved; if that fails, the existing image is used. Tasks with the same image share one pull, which continues if
+   * they are stopped.
    * @throws ExecutorError `temporary`, `image-unavailable`.
    */
-  async provide(
-    image: string,
-    options: StepOptions & { readonly registryAuth: string | undefined },
-  ): Promise<void> {
-    this.stored.use(image);
-    const name = parseImageName(image);
-    if (name === undefined || (name.isPinned && (await this.#isHere(image, options.signal))))
-      return;
+  async provide(task: Task, options: StepOptions): Promise<void> {
+    const { container } = task.spec;
+    const { image, registryAuth = "" } = container;
+    const copy = await this.#copyFor(container, options.signal);
+    if (copy !== undefined) this.stored.use(copy);
+    if (copy !== undefined && (await this.#isHere(copy, options.signal))) return;
+    const mark = IMAGE_MARKS[copy === undefined ? "pulled" : "copied"];
     try {
-      await this.#join(image, name, options);
+      await this.#provide(
+        { image, registryAuth, ...(followsCompose(task.service) && { mark }) },
+        options,
+      );
     } catch (error) {
-      options.signal.throwIfAborted();
-      if (!(await this.#isHere(image, options.signal))) {
-        throw toStepError(error, "image-unavailable", `pulling ${image} failed: `);
-      }
-      this.#options.logger.warn("could not pull an image again; using the existing one", {
-        image,
-        error: textOf(error),
-      });
+      if (copy === undefined || options.signal.aborted) throw error;
+      const details = { image, error: textOf(error) };
+      this.#options.logger.info("could not pull an image; using the managers' copy", details);
+      await this.#provide({ image: copy, registryAuth: "" }, options);
     }
+  }
+
+  /** The task with the name of the copy as its image, if the node has only that. Call it after {@link provide}. */
+  async withLocalImage(task: Task, signal: AbortSignal): Promise<Task> {
+    const { container } = task.spec;
+    const image = await this.#copyFor(container, signal);
+    if (image === undefined || (await this.#isHere(container.image, signal))) return task;
+    return { ...task, spec: { ...task.spec, container: { ...container, image } } };
   }
 
   /** Removes images that are unused and older than a day. */
@@ -78,15 +102,39 @@ export class ImageStore {
     }
   }
 
-  async #join(
-    image: string,
-    name: ImageName,
-    options: StepOptions & { readonly registryAuth: string | undefined },
-  ): Promise<void> {
-    const { registryAuth = "", signal, onProgress } = options;
-    const key = `${image} ${registryAuth}`;
-    const pull = this.#pulls.get(key) ?? this.#start(key, name, registryAuth);
-    const listener = (text: string): void => onProgress?.(`pulling ${image}${text}`);
+  /** The name of the managers' copy, if this Engine can run it. */
+  async #copyFor(container: ContainerSpec, signal: AbortSignal): Promise<string | undefined> {
+    const copy = imageCopyOf(container);
+    if (copy === undefined) return undefined;
+    const version = await this.#options.engine.call("GET", "/version", { signal });
+    if (textAt(version, "Arch") !== copy.architecture) return undefined;
+    return storedImageName(container.image.replace(/^[^@]*\/|[:@].*/g, ""), copy.digest);
+  }
+
+  async #provide(wanted: Wanted, options: StepOptions): Promise<void> {
+    const { image } = wanted;
+    this.stored.use(image);
+    const name = parseImageName(image);
+    if (name === undefined || (name.isPinned && (await this.#isHere(image, options.signal))))
+      return;
+    try {
+      await this.#join(wanted, name, options);
+    } catch (error) {
+      options.signal.throwIfAborted();
+      if (!(await this.#isHere(image, options.signal))) {
+        throw toStepError(error, "image-unavailable", `pulling ${image} failed: `);
+      }
+      this.#options.logger.warn("could not pull an image again; using the existing one", {
+        image,
+        error: textOf(error),
+      });
+    }
+  }
+
+  async #join(wanted: Wanted, name: ImageName, { signal, onProgress }: StepOptions): Promise<void> {
+    const key = `${wanted.image} ${wanted.registryAuth}`;
+    const pull = this.#pulls.get(key) ?? this.#start(key, name, wanted);
+    const listener = (text: string): void => onProgress?.(`pulling ${wanted.image}${text}`);
     pull.listeners.add(listener);
     try {
       await orAborted(pull.done, signal);
@@ -95,7 +143,7 @@ export class ImageStore {
     }
   }
 
-  #start(key: string, name: ImageName, registryAuth: string): Pull {
+  #start(key: string, name: ImageName, { image, registryAuth, mark }: Wanted): Pull {
     const listeners = new Set<(text: string) => void>();
     const report = (text: string): void => {
       for (const listener of listeners) listener(text);
@@ -103,12 +151,29 @@ export class ImageStore {
     const { engine, clock } = this.#options;
     const { signal } = this.#closed;
     const options = { engine, clock, name, registryAuth, signal, report };
-    const isStored = storedImageDigest(`${name.repository}@${name.tag}`) !== undefined;
-    const pulling = isStored ? this.stored.pull(options) : pullImage(options);
+    const pullFromRegistry = (): Promise<void> =>
+      mark === undefined ? pullImage(options) : pullAndMark(options, mark);
+    const isStored = storedImageDigest(image) !== undefined;
+    const pulling = isStored ? this.stored.pull(options) : pullFromRegistry();
     const done = pulling.finally(() => this.#pulls.delete(key));
     done.catch(() => undefined);
     const pull = { done, listeners };
     this.#pulls.set(key, pull);
     return pull;
   }
+}
+
+/** The pull of a Compose service. An image with a digest gets the mark, so that it is removed when it is old. */
+async function pullAndMark(options: PullOptions, mark: string): Promise<void> {
+  const { engine, name, registryAuth } = options;
+  await pullImage(options).catch(async (error: unknown) => {
+    if (registryAuth === "" || !(error instanceof EngineError)) throw error;
+    // Registries refuse an expired login even for a public image.
+    await pullImage({ ...options, registryAuth: "" }).catch(() => Promise.reject(error));
+  });
+  if (!name.isPinned) return;
+  const query = { repo: mark, tag: name.tag.replace("sha256:", "") };
+  const path = `${imagePath(`${name.repository}@${name.tag}`)}/tag`;
+  // Without the mark, the image only stays.
+  await engine.call("POST", path, { query }).catch(() => undefined);
 }

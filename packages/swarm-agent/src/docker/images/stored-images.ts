@@ -1,4 +1,4 @@
-import { STORED_IMAGE_HOST, storedImageDigest } from "@waggle/swarm-state/internal";
+import { IMAGE_MARKS, STORED_IMAGE_HOST, storedImageDigest } from "@waggle/swarm-state/internal";
 import type { ArtifactSource } from "../../artifacts.ts";
 import { ExecutorError, textOf } from "../../errors.ts";
 import type { EngineContext } from "../engine/client.ts";
@@ -24,7 +24,7 @@ export function engineImageName(image: string): string {
   return `${parseImageName(image)?.repository}:${digest.slice("sha256:".length)}`;
 }
 
-/** The Engine's copies of the images that the managers store. */
+/** The images that the node may remove from the Engine: those of the managers' store, builds, and marked ones of registries. */
 export class StoredImages {
   readonly #options: StoredImagesOptions;
   /** By name in the Engine. A restart begins these times anew. */
@@ -37,6 +37,8 @@ export class StoredImages {
   /** Keeps the image for another day. */
   use(image: string): void {
     this.#unusedSinceMs.delete(engineImageName(image));
+    const [, digest] = image.split("@sha256:");
+    for (const mark of Object.values(IMAGE_MARKS)) this.#unusedSinceMs.delete(`${mark}:${digest}`);
   }
 
   /** Gives the image the name {@link engineImageName}. @throws EngineError, ExecutorError. */
@@ -70,26 +72,54 @@ export class StoredImages {
     await engine.call("DELETE", pulled).catch(() => undefined);
   }
 
-  /** Removes those that no container has used for a day. @throws EngineError. */
+  /** Removes the images that no container has used for a day, unless a user has given them a name. @throws EngineError. */
   async removeUnused(): Promise<void> {
     const { engine, clock } = this.#options;
     const images = listAt(await engine.call("GET", "/images/json"));
     const containers = listAt(await engine.call("GET", "/containers/json", { query: { all: 1 } }));
     const used = new Set(containers.map((container) => textAt(container, "ImageID")));
-    const names = images
-      .filter((image) => !used.has(textAt(image, "Id")))
-      .flatMap((image) => listAt(image, "RepoTags").map(String))
-      .filter((name) => name.startsWith(`${STORED_IMAGE_HOST}/`));
+    const unused = new Map(
+      images
+        .filter((image) => !used.has(textAt(image, "Id")) && tagsOf(image).every(isOwn))
+        .flatMap((image) => tagsOf(image).map((name) => [name, image] as const)),
+    );
     const nowMs = clock.now();
     this.#unusedSinceMs = new Map(
-      names.map((name) => [name, this.#unusedSinceMs.get(name) ?? nowMs]),
+      Array.from(unused.keys(), (name) => [name, this.#unusedSinceMs.get(name) ?? nowMs]),
     );
     for (const [name, sinceMs] of this.#unusedSinceMs) {
-      // The Engine refuses if a container has just been created.
-      if (nowMs - sinceMs >= STORED_IMAGE_KEEP_MS)
-        await engine.call("DELETE", imagePath(name)).catch(() => undefined);
+      if (nowMs - sinceMs < STORED_IMAGE_KEEP_MS) continue;
+      // After a refusal, the next attempt is a day later.
+      await this.#remove(name, unused.get(name)).catch(() => this.#unusedSinceMs.delete(name));
     }
   }
+
+  /** @throws EngineError if a container has just been created, or if a rollback could not get the image again. */
+  async #remove(name: string, image: unknown): Promise<void> {
+    const { engine } = this.#options;
+    const { repository, tag } = parseImageName(name) ?? {};
+    const inRegistry = listAt(image, "RepoDigests")
+      .map(String)
+      .filter((each) => !isOwn(each) && each.endsWith(`@sha256:${tag}`));
+    const { pulled, copied } = IMAGE_MARKS;
+    if (repository === pulled)
+      for (const each of inRegistry) await engine.call("GET", `/distribution/${each}/json`);
+    // A task may have asked for the image meanwhile.
+    if (!this.#unusedSinceMs.has(name)) return;
+    const names = repository === pulled || repository === copied ? [...inRegistry, name] : [name];
+    for (const each of names) await engine.call("DELETE", imagePath(each));
+  }
+}
+
+/** The image store of containerd lists names with a digest too. */
+function tagsOf(image: unknown): string[] {
+  return listAt(image, "RepoTags")
+    .map(String)
+    .filter((name) => !name.includes("@"));
+}
+
+function isOwn(name: string): boolean {
+  return name.startsWith(`${STORED_IMAGE_HOST}/`);
 }
 
 function notSent(cause: unknown): never {

@@ -45,7 +45,8 @@ export function routeName({ host, path }: Pick<Route, "host" | "path">): string 
 /** Names digests only where nothing else tells two images apart. The commits of the revisions tell two builds apart. */
 function imageDifferences({ spec: old }: StackService, { spec: next }: StackService): string[] {
   const images = [old.task.container.image, next.task.container.image];
-  if (images[0] === images[1]) return [];
+  const hasSameCopy = deepEqual(old.task.container.imageCopy, next.task.container.imageCopy);
+  if (images[0] === images[1]) return hasSameCopy ? [] : ["the managers' copy of the image"];
   const isStored = (image: string): boolean => storedImageDigest(image) !== undefined;
   if (images.every(isStored)) return ["another build of its image"];
   const tag = movedTag(old, next);
@@ -93,7 +94,14 @@ function portText({ publishedPort, targetPort, protocol, publishMode }: PortConf
 function namedOf(view: View, service: StackService): Map<string, unknown> {
   const { labels, task, mode: _mode, endpoint, ...settings } = service.spec;
   const { container, forceUpdate: _count, ...taskSettings } = task;
-  const { image: _image, templates: _derived, env, mounts = [], ...containerSettings } = container;
+  const {
+    image: _image,
+    imageCopy: _copy,
+    templates: _derived,
+    env,
+    mounts = [],
+    ...containerSettings
+  } = container;
   const parts = new Map<string, unknown>();
   for (const entry of env) parts.set(`variable ${entry.split("=", 1)[0]}`, entry);
   for (const kind of FILE_KINDS)

@@ -152,5 +152,6 @@ export const containerRule: Rule<ContainerSpec> = fields<ContainerSpec>({
   privileged: never("a privileged container"),
   devices: each(never("a device")),
   registryAuth: any,
+  imageCopy: any,
   templates: any,
 });

@@ -1,0 +1,69 @@
+import { type ContainerSpecJson, isClientError } from "@waggle/client";
+import { messageOf } from "@waggle/client/internal";
+import type { Platform } from "../artifacts/shipment.ts";
+import { ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
+import { askOwnEngine, askRegistry } from "./ask-registry.ts";
+import { type ImageShipment, inspectImage, pullImage } from "./engines.ts";
+
+export type ImageCopy = NonNullable<ContainerSpecJson["ImageCopy"]>;
+
+/** True unless the registry is known to serve the image without a login. */
+export async function needsLogin(shipment: ImageShipment, image: string): Promise<boolean> {
+  const own = await askOwnEngine(shipment, image, undefined);
+  return !("digest" in (own ?? (await askRegistry(shipment, image, undefined))));
+}
+
+/** Stores a copy of a registry's image on the managers. A failure is only a notice, because nodes can still pull the image. */
+export async function copyImage(
+  shipment: ImageShipment,
+  image: string,
+  registryAuth: string,
+  offered: readonly Platform[],
+): Promise<ImageCopy | undefined> {
+  const { builders, emit, notify, signal } = shipment;
+  const name = image.replace(/@.*/, "");
+  const warn = (start: string): void =>
+    notify(name, `${start} can pull the image only while your login is valid`);
+  const platforms = (await builders.platforms()).filter((each) =>
+    offered.some(({ OS, Architecture }) => each === `${OS}/${Architecture}`),
+  );
+  emit({ type: "copying", image: name });
+  try {
+    const copy = await store(shipment, image, registryAuth, platforms[0] ?? "");
+    const others = platforms.filter((each) => !each.endsWith(`/${copy.Architecture}`));
+    if (others.length > 0)
+      warn(`the managers' copy is for ${copy.Architecture}. Nodes with ${others.join(" or ")}`);
+    return copy;
+  } catch (error) {
+    // Another manager can make the copy.
+    const isLost = isClientError(error) && ["unreachable", "interrupted"].includes(error.code);
+    if (isLost || signal.aborted) throw error;
+    warn(`the managers got no copy (${messageOf(error)}). Nodes`);
+    return undefined;
+  }
+}
+
+/** The manager's Engine comes first, because the layers then do not pass through this machine. */
+async function store(
+  shipment: ImageShipment,
+  image: string,
+  registryAuth: string,
+  platform: string,
+): Promise<ImageCopy> {
+  const { builders, client, signal } = shipment;
+  if ((await builders.manager()) !== undefined) {
+    const headers = { "x-registry-auth": registryAuth };
+    const options = { query: { image }, headers, signal, timeoutMs: ENGINE_WORK_TIMEOUT_MS };
+    return (await client.request("POST", "/artifacts/copy", options)) as ImageCopy;
+  }
+  const engine = await builders.local();
+  if (engine === undefined)
+    throw new Error(
+      "that needs a Docker Engine on this machine, or the right to use that of a manager",
+    );
+  await pullImage(engine, image, { registryAuth, platform, signal });
+  const found = await inspectImage(engine, image);
+  const { shipImage } = await import("./ship-image.ts");
+  const stored = await shipImage(shipment, image.replace(/^[^@]*\/|[:@].*/g, ""), engine, found);
+  return { Image: image, Digest: stored.replace(/.*@/, ""), Architecture: found.Architecture };
+}

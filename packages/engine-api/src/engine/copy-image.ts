@@ -1,0 +1,171 @@
+// The manager's Engine pulls an image as the nodes would, with their certificates and proxies. Its export goes to the store.
+import { createHash } from "node:crypto";
+import type { IncomingMessage } from "node:http";
+import { createInterface } from "node:readline";
+import { Readable } from "node:stream";
+import type { BlobReference, ImageCopy } from "@waggle/swarm-state";
+import { IMAGE_MARKS, isDigest } from "@waggle/swarm-state/internal";
+import { extract } from "tar-stream";
+import { EngineApiError } from "../errors.ts";
+import { IMAGE_COPY_SILENCE_MS_MAX } from "../limits.ts";
+import type { ArtifactsPort, LocalEngine } from "../ports.ts";
+import { askEngine, readWhole } from "./ask-engine.ts";
+import { requestHeaders } from "./headers.ts";
+import { answerOf, requestEngine } from "./request-engine.ts";
+
+const OCI = "application/vnd.oci.image";
+
+/** What {@link copyImage} needs. */
+export interface Copying {
+  readonly engine: LocalEngine;
+  readonly store: ArtifactsPort;
+  /** A valid name with a digest. */
+  readonly image: string;
+  /** The header `X-Registry-Auth`. */
+  readonly registryAuth: string;
+  readonly signal: AbortSignal;
+}
+
+interface EngineImage {
+  readonly Architecture: string;
+  readonly RootFS: { readonly Layers?: readonly string[] };
+}
+
+/** Stores the image as an artifact. */
+export async function copyImage(copying: Copying): Promise<ImageCopy> {
+  const { engine, image } = copying;
+  const ports = { engine: () => engine };
+  const wasHere = (await askEngine(ports, { path: `/images/${image}/json` })) !== undefined;
+  await pull(copying);
+  let mark = IMAGE_MARKS.pulled;
+  try {
+    const answer = await send(copying, "GET", `/images/${image}/json`);
+    const found = JSON.parse(await readWhole(answer.setEncoding("utf8"))) as EngineImage;
+    const digest = await storeExport(copying, found);
+    mark = IMAGE_MARKS.copied;
+    return { image, digest, architecture: found.Architecture };
+  } finally {
+    const path = `/images/${image}/tag?repo=${mark}&tag=${image.replace(/.*:/, "")}`;
+    if (!wasHere) await askEngine(ports, { method: "POST", path });
+  }
+}
+
+async function pull(copying: Copying): Promise<void> {
+  const path = `/images/create?fromImage=${encodeURIComponent(copying.image)}`;
+  const input = await send(copying, "POST", path, { "x-registry-auth": copying.registryAuth });
+  for await (const line of createInterface({ input, crlfDelay: Infinity })) {
+    const { error } = JSON.parse(line || "{}") as { error?: string };
+    if (error !== undefined) throw new EngineApiError(500, error);
+  }
+}
+
+/** Returns the digest of the manifest. */
+async function storeExport(copying: Copying, { RootFS }: EngineImage): Promise<string> {
+  const { store } = copying;
+  const files = new Map<string, BlobReference>();
+  const links = new Map<string, string>();
+  let listed: { Config: string; Layers: string[] } | undefined;
+  const upload = async (blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void> => {
+    if ((await store.missing([blob.digest])).length > 0) await store.upload(blob, content);
+  };
+  for await (const { name, size, linkname, content } of exportOf(copying)) {
+    const digest = name.replace("blobs/sha256/", "sha256:");
+    if (name === "manifest.json")
+      [listed] = JSON.parse(await readWhole(textOf(content))) as [typeof listed];
+    else if (linkname) links.set(name, linkname.replace("../", ""));
+    else if (isDigest(digest)) {
+      files.set(name, { digest, size });
+      await upload({ digest, size }, content);
+    } else files.set(name, await measure(content));
+  }
+  const [config, ...layers] = [listed?.Config ?? "", ...(listed?.Layers ?? [])].map(
+    (name) => files.get(links.get(name) ?? name) ?? incomplete(),
+  );
+  // Before release 25, the names in an export have no digests. An upload needs its digest first, so it takes a second export.
+  const missing = new Set(
+    await store.missing([config ?? incomplete(), ...layers].map(({ digest }) => digest)),
+  );
+  for await (const { name, content } of missing.size === 0 ? [] : exportOf(copying)) {
+    const blob = files.get(name);
+    if (blob !== undefined && missing.delete(blob.digest)) await store.upload(blob, content);
+  }
+  // Engines recognise the kind of compression by the content.
+  const typeOf = ({ digest }: BlobReference): string =>
+    `${OCI}.layer.v1.tar${RootFS.Layers?.includes(digest) === true ? "" : "+gzip"}`;
+  const bytes = Buffer.from(
+    JSON.stringify({
+      schemaVersion: 2,
+      mediaType: `${OCI}.manifest.v1+json`,
+      config: { mediaType: `${OCI}.config.v1+json`, ...config },
+      layers: layers.map((layer) => ({ mediaType: typeOf(layer), ...layer })),
+    }),
+  );
+  const manifest = await measure([bytes]);
+  await upload(manifest, Readable.from([bytes]));
+  await store.create(manifest.digest);
+  return manifest.digest;
+}
+
+interface ExportedFile {
+  readonly name: string;
+  readonly size: number;
+  readonly linkname?: string | null | undefined;
+  readonly content: AsyncIterable<Buffer>;
+}
+
+/** The files of `docker save`. Content that the caller does not read is skipped. */
+async function* exportOf(copying: Copying): AsyncGenerator<ExportedFile> {
+  const answer = await send(copying, "GET", `/images/${copying.image}/get`);
+  const parser = extract();
+  answer.on("error", (error) => parser.destroy(error)).pipe(parser);
+  try {
+    for await (const entry of parser) {
+      yield { ...entry.header, content: entry as AsyncIterable<Buffer> };
+      entry.resume();
+    }
+  } finally {
+    answer.destroy();
+  }
+}
+
+function textOf(content: AsyncIterable<Buffer>): Readable {
+  return Readable.from(content, { objectMode: false }).setEncoding("utf8");
+}
+
+async function measure(content: AsyncIterable<Buffer> | Buffer[]): Promise<BlobReference> {
+  const hash = createHash("sha256");
+  let size = 0;
+  for await (const chunk of content) {
+    hash.update(chunk);
+    size += chunk.length;
+  }
+  return { digest: `sha256:${hash.digest("hex")}`, size };
+}
+
+function incomplete(): never {
+  throw new EngineApiError(500, "the Docker Engine has exported only a part of the image");
+}
+
+/** @throws EngineApiError 500 with the Engine's message. */
+async function send(
+  { engine, signal }: Copying,
+  method: string,
+  path: string,
+  headers: Readonly<Record<string, string>> = {},
+): Promise<IncomingMessage> {
+  const sent = requestEngine(engine, {
+    method,
+    path,
+    signal,
+    headers: { ...requestHeaders(), ...headers },
+  });
+  sent.setTimeout(IMAGE_COPY_SILENCE_MS_MAX, () =>
+    sent.destroy(new Error("the Docker Engine has sent nothing for too long")),
+  );
+  const answer = await answerOf(sent.end());
+  if (answer.statusCode === 200) return answer;
+  const { message } = JSON.parse(await readWhole(answer.setEncoding("utf8"))) as {
+    message: string;
+  };
+  throw new EngineApiError(500, message);
+}

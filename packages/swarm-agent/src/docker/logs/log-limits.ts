@@ -1,0 +1,70 @@
+import type { LogDriver, Task } from "@waggle/swarm-state";
+import { followsCompose } from "@waggle/swarm-state/internal";
+import type { EngineClient } from "../engine/client.ts";
+import { labelsOf } from "../engine/container.ts";
+import { pathOf, removeContainer } from "../engine/containers.ts";
+import { textAt } from "../engine/json.ts";
+import type { EngineWatch } from "../engine/watch.ts";
+import { engineImageName } from "../images/stored-images.ts";
+import { LOG_FILE_MEGABYTES_MAX, LOG_FILES_MAX } from "../limits.ts";
+
+/** The only driver that writes to the node's disk without a limit of its own. */
+const UNLIMITED_DRIVER = "json-file";
+
+/** Limits the logs of Compose services. The spec does not change, so a running task stays as it is. */
+export class LogLimits {
+  readonly #engine: EngineClient;
+  readonly #watch: EngineWatch;
+  readonly #probeName: string;
+  #known: { readonly disconnects: number; readonly defaults: Promise<LogDriver> } | undefined;
+
+  constructor(engine: EngineClient, watch: EngineWatch, nodeId: string) {
+    this.#engine = engine;
+    this.#watch = watch;
+    this.#probeName = `waggle-log-probe-${nodeId}`;
+  }
+
+  /** The task with a limit, unless its spec or the Engine has chosen one. Its image must be here. @throws EngineError */
+  async apply(task: Task): Promise<Task> {
+    const { name = "", options = {} } = task.spec.logDriver ?? {};
+    const mayGrow = ["", UNLIMITED_DRIVER].includes(name) && !("max-size" in options);
+    if (!mayGrow || !followsCompose(task.service)) return task;
+    const defaults = await this.#defaults(task.spec.container.image);
+    const isDefault = defaults.name === UNLIMITED_DRIVER;
+    if (isDefault ? "max-size" in defaults.options : name === "") return task;
+    const limit = { "max-size": `${LOG_FILE_MEGABYTES_MAX}m`, "max-file": String(LOG_FILES_MAX) };
+    const all = { ...limit, ...(isDefault && defaults.options), ...options };
+    return { ...task, spec: { ...task.spec, logDriver: { name: UNLIMITED_DRIVER, options: all } } };
+  }
+
+  /** The Engine reads its log options only at its start. */
+  #defaults(image: string): Promise<LogDriver> {
+    const disconnects = this.#watch.disconnects();
+    if (this.#known?.disconnects === disconnects) return this.#known.defaults;
+    const known = { disconnects, defaults: this.#probe(image) };
+    this.#known = known;
+    known.defaults.catch(() => {
+      if (this.#known === known) this.#known = undefined;
+    });
+    return known.defaults;
+  }
+
+  /** The Engine's API shows these options only in a container. This one is never started. */
+  async #probe(image: string): Promise<LogDriver> {
+    const [engine, name] = [this.#engine, this.#probeName];
+    // A node that was killed may have left it.
+    await removeContainer(engine, name);
+    const body = {
+      Image: engineImageName(image),
+      Cmd: ["true"],
+      HostConfig: { NetworkMode: "none" },
+    };
+    await engine.call("POST", "/containers/create", { query: { name }, body });
+    const answer = await engine.call("GET", `${pathOf(name)}/json`);
+    await removeContainer(engine, name);
+    return {
+      name: textAt(answer, "HostConfig", "LogConfig", "Type"),
+      options: Object.fromEntries(labelsOf(answer, "HostConfig", "LogConfig", "Config")),
+    };
+  }
+}

@@ -1,0 +1,64 @@
+import { Readable } from "node:stream";
+import { IMAGE_MARKS } from "@waggle/swarm-state/internal";
+import { expect, test } from "vitest";
+import { setupDocker } from "../../support/docker.ts";
+import { refuse, reply } from "../../support/fake-engine.ts";
+import { never } from "../../support/processes.ts";
+
+const [ORIGINAL, COPY] = ["a".repeat(64), "b".repeat(64)];
+const image = `a.test:5000/team/web:1@sha256:${ORIGINAL}`;
+const imageCopy = { image, digest: `sha256:${COPY}`, architecture: "amd64" };
+const COMPOSE = { service: { name: "shop_web", labels: { "waggle.compose": "true" } } };
+const step = { signal: never };
+
+/** An Engine whose registry refuses each login. Without one, it serves the image if `isPublic`. */
+async function setup(isPublic: boolean) {
+  const openBlob = () => Promise.resolve(Readable.from([Buffer.from("{}")]));
+  const docker = await setupDocker({ artifacts: { openBlob } });
+  const { routes, calls } = docker.engine;
+  routes.set("GET /version", (_, response) => reply(response, 200, { Arch: "amd64" }));
+  routes.set("POST /images/create", ({ query, headers }, response) => {
+    const from = query.get("fromImage")!;
+    if (from.startsWith("a.test") && (!isPublic || "x-registry-auth" in headers)) {
+      refuse(response, 500, "unauthorized");
+      return;
+    }
+    routes.set(`POST /images/${from}@${query.get("tag")}/tag`, (_, tagged) => reply(tagged, 201));
+    if (isPublic) routes.set(`GET /images/${image}/json`, (_, found) => reply(found, 200, {}));
+    reply(response, 200, {});
+  });
+  const tags = () =>
+    calls
+      .filter(({ name }) => name.endsWith("/tag"))
+      .map(({ query }) => [...query.values()].join(":"));
+  return { ...docker, tags };
+}
+
+test("a node runs the managers' copy if the login has expired", async () => {
+  const { controller, container } = await setup(false);
+  await (await controller({ image, imageCopy, registryAuth: "old" }, COMPOSE)).prepare(step);
+  expect(container().body["Image"]).toBe(`waggle.invalid/web:${COPY}`);
+});
+
+test.each([{ architecture: "arm64" }, { image: "another" }])(
+  "a node does not run a copy with %o",
+  async (change) => {
+    const { controller } = await setup(false);
+    const task = await controller({ image, imageCopy: { ...imageCopy, ...change } }, COMPOSE);
+    await expect(task.prepare(step)).rejects.toThrow("unauthorized");
+  },
+);
+
+test("a public image is pulled although the login has expired, and is marked as the node's", async () => {
+  const { controller, container, tags } = await setup(true);
+  await (await controller({ image, registryAuth: "old" }, COMPOSE)).prepare(step);
+  expect(container().body["Image"]).toBe(image);
+  expect(tags()).toEqual([`${IMAGE_MARKS.pulled}:${ORIGINAL}`]);
+});
+
+test("an image is not marked for a service of Docker's API, or if the Engine had it", async () => {
+  const { controller, tags } = await setup(true);
+  await (await controller({ image })).prepare(step);
+  await (await controller({ image }, COMPOSE)).prepare(step);
+  expect(tags()).toEqual([]);
+});
