@@ -190,3 +190,11 @@ test("an aborted read is no error, but an unreadable log is", async () => {
     code: "logs-invalid",
   });
 });
+
+test("lines that an old Engine repeats after a rotation come once", async () => {
+  const line = (at: number) => frame(at === 2 ? "stderr" : "stdout", `${stamp(at)} ${at}\n`);
+  const { lines } = await setup([{ data: Buffer.concat([1, 3, 2, 4, 3, 2, 4, 5].map(line)) }]);
+  expect((await texts(lines({ follow: true }))).join()).toBe(
+    "stdout 1,stdout 3,stderr 2,stdout 4,stdout 5",
+  );
+});

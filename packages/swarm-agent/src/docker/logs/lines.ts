@@ -56,3 +56,16 @@ function lineOf(
 function withoutLineEnd(text: Buffer): Buffer {
   return text.subarray(0, text.at(-2) === 0x0d ? -2 : -1);
 }
+
+/** Returns a function that tells whether a line has come before. The stamps of one stream only grow, and have one length. */
+export function createRepeatFinder(): (line: StampedLine) => boolean {
+  const newest = new Map<StampedLine["stream"], StampedLine>();
+  return (line) => {
+    const { stamp = "", text = line.text } = newest.get(line.stream) ?? {};
+    // The parts of a split line have one stamp, and may be equal.
+    const isSame = line.stamp === stamp && Buffer.compare(text, line.text) === 0;
+    if (line.stamp < stamp || (isSame && line.text.length < LOG_LINE_BYTES_MAX)) return true;
+    newest.set(line.stream, line);
+    return false;
+  };
+}

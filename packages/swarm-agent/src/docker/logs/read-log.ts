@@ -9,8 +9,11 @@ import { cutOff } from "../engine/connection.ts";
 import type { Container } from "../engine/container.ts";
 import { inspectContainer, pathOf } from "../engine/containers.ts";
 import { isEngineAway, isRefusal, toStepError } from "../engine/errors.ts";
-import { joinLines, type StampedLine } from "./lines.ts";
+import { createRepeatFinder, joinLines, type StampedLine } from "./lines.ts";
 import { framedPayloads, terminalPayloads } from "./payloads.ts";
+
+/** When a followed log is rotated, Engines before API 1.42 send the first lines of the new file twice. */
+const ROTATION_FIXED_SINCE = 42;
 
 export interface ReadLogOptions {
   readonly engine: EngineClient;
@@ -122,6 +125,8 @@ async function* linesFrom(
   position: Position | undefined,
 ): AsyncGenerator<StampedLine> {
   const { hasTerminal, hasLogAttributes } = container;
+  const mayRepeat = read.options.follow && (await read.engine.apiMinor()) < ROTATION_FIXED_SINCE;
+  const isRepeated = mayRepeat ? createRepeatFinder() : () => false;
   const body = await open(read, hasLogAttributes, position);
   const chunks = inTurns(body);
   const payloads = hasTerminal
@@ -132,7 +137,7 @@ async function* linesFrom(
     for await (const line of joinLines(payloads, hasLogAttributes)) {
       // The Engine repeats the lines with the requested timestamp.
       if (line.stamp === position?.stamp && known > 0) known -= 1;
-      else yield line;
+      else if (!isRepeated(line)) yield line;
     }
   } catch (error) {
     throw cutOff(error);
