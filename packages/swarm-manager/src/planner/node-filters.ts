@@ -1,5 +1,5 @@
 import { NO_RESOURCES, type Service, type Task, type VolumeUser } from "@waggle/swarm-state";
-import type { AddressBook } from "./address-book.ts";
+import { type AddressBook, NO_FREE_ADDRESS } from "./address-book.ts";
 import { capabilitiesFor, isCapable } from "./capabilities.ts";
 import { freeUnits, unitsOf } from "./generic-resources.ts";
 import { hindranceOn } from "./hindrance.ts";
@@ -61,6 +61,7 @@ export function createNodeFilters(
   };
 }
 
+const INSUFFICIENT_RESOURCES = "insufficient resources";
 const PORT_IN_USE = "host-mode port already in use";
 const NODE_IS_FULL = "max replicas per node limit exceed";
 
@@ -73,6 +74,13 @@ export function isCrowdedOut({ status }: Task): boolean {
     status.state === "pending" &&
     (status.error.includes(PORT_IN_USE) || status.error.includes(NODE_IS_FULL))
   );
+}
+
+/** Whether a waiting task lacks something that other tasks use. */
+export function lacksRoom(task: Task): boolean {
+  const { state, error } = task.status;
+  const isShort = error.includes(INSUFFICIENT_RESOURCES) || error.includes(NO_FREE_ADDRESS);
+  return isCrowdedOut(task) || (state === "pending" && isShort);
 }
 
 const readyFilter: NodeFilter = {
@@ -92,7 +100,7 @@ function conditionFilter({ spec }: FilteredTask, service: Service | undefined): 
 
 const missingPlugin = (nodes: string): string => `missing plugin on ${nodes}`;
 
-const insufficientResources = (nodes: string): string => `insufficient resources on ${nodes}`;
+const insufficientResources = (nodes: string): string => `${INSUFFICIENT_RESOURCES} on ${nodes}`;
 
 function resourceFilters({ spec: { reservations } }: FilteredTask): NodeFilter[] {
   const { nanoCpus, memoryBytes, generic = [] } = reservations;

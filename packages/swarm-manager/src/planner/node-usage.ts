@@ -73,6 +73,18 @@ export function countTask(usage: NodeUsage, task: Task, times: 1 | -1): void {
   addCount(usage.liveByService, task.serviceId, times);
 }
 
+/** A copy of the usage, as it will be when the task has ended. */
+export function usageWithout(usage: UsedNode, task: Task): UsedNode {
+  const copy = {
+    ...usage,
+    liveByService: new Map(usage.liveByService),
+    hostPorts: new Map(usage.hostPorts),
+    generic: new Map(usage.generic),
+  };
+  countTask(copy, task, -1);
+  return copy;
+}
+
 /** Whether the task failed on its node, or was rejected by it. */
 export function hasFailed({ status: { state } }: Task): boolean {
   return state === "failed" || state === "rejected";

@@ -7,6 +7,7 @@ import type { PlanBuilder, ServiceContext } from "./plan-builder.ts";
 import { describeReplica, type Replica } from "./replicas.ts";
 import { hasDoneSetUp, isFinished, restartsAfter } from "./restart-policy.ts";
 import { mayStay } from "./returned-tasks.ts";
+import { predecessorOf, preparesFirst } from "./successors.ts";
 import {
   causeToLeave,
   isPrepared,
@@ -69,10 +70,13 @@ function isDelayed(task: Task, nowMs: number): boolean {
 /** Starts a waiting task when its delay is over and the old task has stopped. */
 function promote({ view, service, out }: ServiceContext, replica: Replica, task: Task): void {
   if (!isPrepared(task) && startsInTwoSteps(view, service)) return;
-  const stopping = replica.tasks.some((other) => isStopping(view, other));
+  if (predecessorOf(view, task) !== undefined) return;
+  const stopping = replica.tasks.filter((other) => isStopping(view, other));
+  // A successor may have fetched its image for minutes before the old task was told to stop.
+  const stopsMs = preparesFirst(view, service) ? stopping.map((old) => old.updatedAtMs) : [];
   const dueAtMs = Math.max(
     task.startAfterMs ?? 0,
-    stopping ? task.createdAtMs + stopWaitMs(view, replica) : 0,
+    stopping.length > 0 ? Math.max(task.createdAtMs, ...stopsMs) + stopWaitMs(view, replica) : 0,
   );
   if (dueAtMs > out.nowMs) {
     out.wakeAt(dueAtMs, task);

@@ -10,6 +10,7 @@ import type {
   TaskSpec,
   TaskStatus,
 } from "@waggle/swarm-state";
+import { followsCompose } from "@waggle/swarm-state/internal";
 import { createLeaderService } from "../../src/dispatcher/leader-service.ts";
 import { createControlApi } from "../../src/index.ts";
 import type {
@@ -63,6 +64,8 @@ export class StagedSwarm {
   stops = true;
   /** Whether agents prepare the tasks of jobs that must not start yet. */
   prepares = true;
+  /** What agents report for the tasks of Compose services that must not start yet. */
+  preparation: Behaviour = () => ({ state: "ready" });
   readonly #states = createFakeGossip();
   readonly #suspicions = new Map<string, Suspicion>();
   readonly #gossip: GossipPort = { ...this.#states, suspicionOf: (id) => this.#suspicions.get(id) };
@@ -170,9 +173,11 @@ export class StagedSwarm {
       const statuses = [...view.list("task")].flatMap((task) => {
         if (!mayStillRun(view, task)) return [];
         if (task.desiredState === "ready") {
-          const status = { ...taskStatus("running"), state: "ready" } as const;
-          const isNews = task.jobIteration !== undefined && this.prepares;
-          return isNews ? [{ nodeId: task.nodeId, taskId: task.id, status }] : [];
+          const ofJob = this.prepares ? ({ state: "ready" } as const) : undefined;
+          const ofService = followsCompose(task.service) ? this.preparation(task) : undefined;
+          const report = task.jobIteration === undefined ? ofService : ofJob;
+          const status = report && { ...taskStatus("running"), ...report };
+          return status ? [{ nodeId: task.nodeId, taskId: task.id, status }] : [];
         }
         const stopped = this.stops ? ({ state: "shutdown" } as const) : undefined;
         const report = isLive(task) ? this.behaviour(task) : stopped;

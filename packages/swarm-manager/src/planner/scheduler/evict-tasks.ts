@@ -6,6 +6,7 @@ import { countTask, emptyUsage, type NodeUsage, type UsedNode } from "../node-us
 import type { PlanBuilder } from "../plan-builder.ts";
 import { shutDown } from "../replica-tasks.ts";
 import { byAge } from "../replicas.ts";
+import { predecessorOf } from "../successors.ts";
 import { isActive, isAvailable, isLive } from "../task-facts.ts";
 import { hasOverlay, isInNetwork } from "../task-networks.ts";
 
@@ -21,6 +22,7 @@ export function evictTasks(view: View, out: PlanBuilder, usage: UsedNode): void 
   if (hasEnough(node, usage)) return;
   const kept = emptyUsage();
   for (const task of [...view.tasksOfNode(node.id)].filter(isActive).sort(byAge)) {
+    if (predecessorOf(view, task)?.nodeId === node.id) continue;
     // While a Docker Engine is down, its generic resources are unknown. Its tasks stay.
     if (missingCapability(node, task, view.get("service", task.serviceId), view) !== undefined)
       continue;

@@ -9,10 +9,11 @@ import {
 } from "../limits.ts";
 import { newStatus } from "../new-task.ts";
 import { createNodeFilters, type NodeFilters } from "../node-filters.ts";
-import { bestNode, countRecent, type UsedNode, versionKey } from "../node-usage.ts";
+import { bestNode, countRecent, usageWithout, type UsedNode, versionKey } from "../node-usage.ts";
 import { createPlanBuilder, type PlanBuilder } from "../plan-builder.ts";
 import type { ChangedIds, Planner } from "../planner.ts";
 import { RecentAddresses } from "../recent-addresses.ts";
+import { predecessorOf } from "../successors.ts";
 import { isLive, isUnassigned } from "../task-facts.ts";
 import { hasOverlay, isInNetwork, networksOf } from "../task-networks.ts";
 import { relayFieldsOf } from "../task-relay.ts";
@@ -135,8 +136,21 @@ function placeOnOwnNode(context: PlacementContext, task: Task): void {
   if (node === undefined) return;
   const service = context.view.get("service", task.serviceId);
   const filters = createNodeFilters(task, service, context.book);
+  if (takeOldPlace(context, task, filters)) return;
   if (!filters.passes(node) || !assign(context, task, node))
     keepWaiting(context.out, task, filters.explainNode(node));
+}
+
+/**
+ * Assigns a successor to the node of its predecessor, which has most layers of its image. The two never run at once, so they
+ * can have the same ports and reservations. Returns whether the node took the task.
+ */
+function takeOldPlace(context: PlacementContext, task: Task, filters: NodeFilters): boolean {
+  const old = predecessorOf(context.view, task);
+  const node = old && context.usage.nodeOf(old);
+  if (old === undefined || node === undefined || old.mustMove === true) return false;
+  const usage = usageWithout(node, old);
+  return filters.passes(usage) && assign(context, task, usage);
 }
 
 /** A group with tasks that fit on no node. */
@@ -181,7 +195,7 @@ function placeGroup(
   const placed = new Set<Task>();
   for (const task of group.oldestFirst()) {
     if (!room.isLeftFor(task)) break;
-    if (!placeOne(context, task, chooser)) {
+    if (!takeOldPlace(context, task, filters) && !placeOne(context, task, chooser)) {
       const reason = filters.explainNoNode(context.usage.nodes());
       // Tasks with another error get their reason when that is written.
       if (task.status.error === reason) context.out.addReason(task.id, reason);

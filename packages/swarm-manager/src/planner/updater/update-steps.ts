@@ -11,14 +11,14 @@ import { deepEqual } from "../../internal/deep-equal.ts";
 import { failureOf, ifStorable, originOf } from "../causes.ts";
 import { START_FIRST_WAIT_MS } from "../limits.ts";
 import { createTask } from "../new-task.ts";
-import { isCrowdedOut } from "../node-filters.ts";
+import { isCrowdedOut, lacksRoom } from "../node-filters.ts";
 import { onlyIf, type ServiceContext } from "../plan-builder.ts";
 import { shutDown } from "../replica-tasks.ts";
 import { describeReplica } from "../replicas.ts";
 import { endedByItself } from "../restart-policy.ts";
+import { predecessorOf, preparesFirst, stopsFirst } from "../successors.ts";
 import { hasSameSpec } from "../task-dirt.ts";
 import { mayStillRun } from "../task-facts.ts";
-import { mustStopFirst } from "../volumes/own-data.ts";
 import { prepareRollback } from "./rollback.ts";
 import { settledAtMs, verifiedAtMs } from "./update-progress.ts";
 import type { UpdatedReplica, UpdatePhase } from "./update-progress.ts";
@@ -41,7 +41,7 @@ export function continueUpdate(context: ServiceContext, tracker: UpdateTracker):
  * Reduces each replica that needs no update to one live task. Returns whether any replica had several, or was not
  * checked yet.
  *
- * The old tasks stop when the new one runs, or at once with order stop-first. Replicas that still need their update are
+ * The old tasks stop when the new one runs. With order stop-first they stop at once, or when a successor is prepared. Replicas that still need their update are
  * skipped, unless the update is paused. A task can be up to date although the version increased: its spec is the same
  * again, or only the placement changed and its node still fits. Such tasks get the current version and spec, so that
  * comparing versions is enough later.
@@ -57,10 +57,7 @@ function mergeTasks(
     if (!context.out.hasRoomFor(context.service)) return true;
     if (replica.live.length === 0 || (clean.length === 0 && phase !== "paused")) continue;
     const keep = furthest(clean.length > 0 ? clean : replica.live);
-    const waits =
-      config.order === "start-first" &&
-      keep.status.state !== "running" &&
-      !needsOldPlace(context, keep);
+    const waits = oldTaskStays(context, keep, config);
     if (replica.live.length > 1) isMerging = true;
     for (const task of replica.live) {
       const isClean = clean.includes(task);
@@ -73,12 +70,21 @@ function mergeTasks(
   return isMerging;
 }
 
-/** Whether the new task has waited in vain for a place beside the old one. */
-function needsOldPlace({ out, service }: ServiceContext, task: Task): boolean {
-  if (!isCrowdedOut(task)) return false;
-  const untilMs = task.createdAtMs + START_FIRST_WAIT_MS;
-  if (untilMs > out.nowMs) out.wakeAt(untilMs, service);
-  return untilMs <= out.nowMs;
+/** Whether the new task is not yet far enough for the old one to stop. */
+function oldTaskStays(context: ServiceContext, task: Task, { order }: UpdateConfig): boolean {
+  const { state } = task.status;
+  const isAhead = (atMs: number): boolean => {
+    if (atMs > context.out.nowMs) context.out.wakeAt(atMs, context.service);
+    return atMs > context.out.nowMs;
+  };
+  // After that time, the new task has waited in vain for a place beside the old one.
+  const placeAtMs = task.createdAtMs + START_FIRST_WAIT_MS;
+  if (predecessorOf(context.view, task) !== undefined) {
+    if (state === "ready") return isAhead(task.startAfterMs ?? 0);
+    return !lacksRoom(task) || isAhead(placeAtMs);
+  }
+  if (order === "stop-first" || state === "running") return false;
+  return !isCrowdedOut(task) || isAhead(placeAtMs);
 }
 
 /** Sets the current version and spec on the task without replacing it. */
@@ -118,22 +124,21 @@ function advance(context: ServiceContext, tracker: UpdateTracker): void {
       // If a replica's new task failed while the old one still runs, the next attempt does not count for `parallelism`.
       if (turn !== "retry" && free-- <= 0) return;
       if (!out.hasRoomFor(service)) return;
-      replace(context, replica, config);
+      replace(context, replica);
     }
 }
 
-function replace(context: ServiceContext, updated: UpdatedReplica, config: UpdateConfig): void {
+function replace(context: ServiceContext, updated: UpdatedReplica): void {
   const { replica } = updated;
   const { view, service, out } = context;
-  const startFirst =
-    config.order === "start-first" &&
-    !replica.tasks.some((task) => mustStopFirst(view, service, task));
+  const startFirst = !stopsFirst(view, service, replica.tasks);
+  const keepsOld = startFirst || preparesFirst(view, service);
   const stopping = replica.tasks.some((task) => mayStillRun(view, task));
   for (const task of replica.live)
-    if (!startFirst || task.status.state !== "running")
+    if (!keepsOld || task.status.state !== "running")
       shutDown(context, task, causeToReplace(context, task));
   const [old] = replica.live;
-  const startAfterMs = startFirst ? retryAtMs(updated, out.nowMs) : undefined;
+  const startAfterMs = keepsOld ? retryAtMs(updated, out.nowMs) : undefined;
   const { id } = createTask(context, replica, {
     waits: startAfterMs !== undefined || (!startFirst && stopping),
     startAfterMs,

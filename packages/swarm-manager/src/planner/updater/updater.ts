@@ -5,6 +5,7 @@ import { isCrowdedOut } from "../node-filters.ts";
 import { createPlanBuilder, type ServiceContext } from "../plan-builder.ts";
 import type { ChangedIds, Planner } from "../planner.ts";
 import { keyInService } from "../replicas.ts";
+import { predecessorOf } from "../successors.ts";
 import { isOutdated } from "../task-dirt.ts";
 import { isLive } from "../task-facts.ts";
 import { isBeforeRunning, phaseOf } from "./update-progress.ts";
@@ -116,11 +117,12 @@ function isBeingUpdated(view: View, { serviceId }: Task): boolean {
 
 /**
  * Whether a change of the task needs no action. Without a running update, that is true of up-to-date tasks; during an
- * update, of new tasks that do not run yet.
+ * update, of new tasks that do not run yet, except successors.
  */
 function needsNoAction(view: View, task: Task): boolean {
   const service = view.get("service", task.serviceId);
   if (service === undefined) return true;
+  if (predecessorOf(view, task) !== undefined) return false;
   if (isBeingUpdated(view, task))
     return (
       isLive(task) && isBeforeRunning(task) && !isCrowdedOut(task) && !isOutdated(service, task)

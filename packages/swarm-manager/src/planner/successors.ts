@@ -1,0 +1,34 @@
+// With the order stop-first, the new task of a Compose service is prepared while the old one still runs. So the node has the
+// image and the bundles before the gap begins, and an image that cannot be fetched stops nothing. Such a task is a successor.
+import type { Service, Task, View } from "@waggle/swarm-state";
+import { followsCompose, understoodVersion } from "@waggle/swarm-state/internal";
+import { isLive, mayStillRun } from "./task-facts.ts";
+import { updateConfigOf } from "./updater/update-progress.ts";
+import { mustStopFirst } from "./volumes/own-data.ts";
+
+/** The leader of an earlier release would start a successor beside the old task. */
+const SUCCESSORS_SINCE = 11;
+
+/** Whether the old tasks of a replica must stop before its new one starts. */
+export function stopsFirst(view: View, service: Service, tasks: readonly Task[]): boolean {
+  return (
+    updateConfigOf(service).order === "stop-first" ||
+    tasks.some((task) => mustStopFirst(view, service, task))
+  );
+}
+
+/** Whether an update with the order stop-first creates successors. */
+export function preparesFirst(view: View, service: Service): boolean {
+  return followsCompose(service.spec) && understoodVersion(view) >= SUCCESSORS_SINCE;
+}
+
+/** The running task whose place this one will take, if it is a successor. */
+export function predecessorOf(view: View, task: Task): Task | undefined {
+  if (task.desiredState !== "ready") return undefined;
+  const tasks = [...view.tasksOfReplica(task)];
+  const old = tasks.find(
+    (other) => other.status.state === "running" && isLive(other) && mayStillRun(view, other),
+  );
+  const service = old && view.get("service", task.serviceId);
+  return service !== undefined && stopsFirst(view, service, tasks) ? old : undefined;
+}
