@@ -48,10 +48,9 @@ export async function resolveImage(shipment: ImageShipment, source: ImageSource)
     if (stored !== undefined) return stored;
   }
   // A service that runs without a digest would restart for one.
-  if (pullPolicy !== "never" && (current === undefined || isFromRegistry(current))) {
-    const own = await askOwnEngine(shipment, image, registryAuth);
-    if (own && "digest" in own) return pulled(`${image}@${own.digest}`, own);
-  }
+  const mayAsk = pullPolicy !== "never" && (current === undefined || isFromRegistry(current));
+  const last = (mayAsk ? await askOwnEngine(shipment, image, registryAuth) : undefined) ?? answer;
+  if ("digest" in last) return pulled(`${image}@${last.digest}`, last);
   const risk =
     registryAuth !== undefined && current?.includes("@") !== true
       ? ". Without a digest the managers keep no copy, so a private image needs a login that stays valid"
@@ -60,7 +59,7 @@ export async function resolveImage(shipment: ImageShipment, source: ImageSource)
     current === undefined
       ? "Each node will use the image that it has or finds under this name"
       : "It keeps the present one";
-  notify(name, `the digest of ${image} is unknown (${answer.why}). ${outcome}${risk}`);
+  notify(name, `the digest of ${image} is unknown (${last.why}). ${outcome}${risk}`);
   return pulled(current ?? image);
 }
 
