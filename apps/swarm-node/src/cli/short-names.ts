@@ -40,7 +40,7 @@ const OWNERS: Readonly<Record<Section, (client: Client, name: string[]) => Promi
     new Map(
       (await networks.list({ filters: { name } })).map(({ Name, Labels }) => [
         Name,
-        Labels?.[STACK_LABEL],
+        Labels[STACK_LABEL],
       ]),
     ),
   volumes: async ({ volumes }) =>

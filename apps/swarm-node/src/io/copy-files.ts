@@ -98,13 +98,14 @@ export async function upload(
   { task, path }: Place,
   copyUIDGID: boolean,
 ): Promise<void> {
-  const put = (folder: string, content: AsyncIterable<Uint8Array>): Promise<unknown> =>
-    client.request("PUT", routeOf(task), {
+  const put = async (folder: string, content: AsyncIterable<Uint8Array>): Promise<void> => {
+    await client.request("PUT", routeOf(task), {
       query: { path: folder, copyUIDGID, noOverwriteDirNonDir: true },
       content,
       timeoutMs: COPY_TIMEOUT_MS,
     });
-  if (source === "-") return void (await put(path, process.stdin));
+  };
+  if (source === "-") return put(path, process.stdin);
   const stats = await lstat(source).catch((cause: unknown) => {
     throw refusal(`cannot read ${source} (${codeOf(cause)}). Nothing was copied.`);
   });
@@ -115,7 +116,7 @@ export async function upload(
     () => true,
     (error: unknown) => {
       const isOther =
-        isClientError(error) && (error.status === 404 || /not a directory/.test(error.message));
+        isClientError(error) && (error.status === 404 || error.message.includes("not a directory"));
       if (!isOther || (path.endsWith("/") && !stats.isDirectory())) throw error;
       return false;
     },

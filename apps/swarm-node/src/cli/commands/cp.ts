@@ -1,4 +1,4 @@
-import { type Command, InvalidArgumentError } from "commander";
+import { InvalidArgumentError } from "commander";
 import type { CliIo } from "../../io/cli-io.ts";
 import type { CliCommand } from "../context.ts";
 import { addProjectOptions } from "../project.ts";
@@ -25,14 +25,14 @@ export function addCopyCommand(program: CliCommand, io: CliIo): void {
     .option("--index <number>", "only this replica", readIndex)
     .flag("-a, --archive", "give the files to the user of the container, not to root");
   addProjectOptions(cp).clientAction(
-    async (client, source: string, destination: string, options: CopyOptions, command: Command) => {
+    async (client, source: string, destination: string, options: CopyOptions) => {
       const [from, to] = [IN_TASK.exec(source), IN_TASK.exec(destination)];
       const [, name, path = ""] = (from === null ? to : to === null ? from : null) ?? [];
       if (name === undefined || path === "")
         throw new InvalidArgumentError(
           "one side must be SERVICE:PATH, and the other one a path of this machine, as in: swarm-node cp web:/etc/hosts .",
         );
-      const [full = name] = await expandNames(command, "task", [name], { client, io });
+      const [full = name] = await expandNames(cp, "task", [name], { client, io });
       const tasks = await tasksOfName(client, full, options.index);
       const [first = full, ...others] = (tasks ?? []).map(({ ID }) => ID);
       const { download, upload } = await import("../../io/copy-files.ts");

@@ -111,7 +111,8 @@ function statusOf(task: TaskJson, all: readonly TaskJson[]): string {
   const { State: state, Timestamp: time, Err: error = "" } = task.Status;
   const why = error && `: ${error}`;
   if (hasEnded(task)) return `${state} ${ago(time)}${why}`;
-  const text = `${state} for ${formatAge(Date.now() - Date.parse(time))}${why}`;
+  // In the state `ready`, a task waits for its start.
+  const text = `${state === "ready" ? "waiting" : state} for ${formatAge(Date.now() - Date.parse(time))}${why}`;
   const replicaOf = ({ Slot, NodeID }: TaskJson): unknown => Slot ?? NodeID;
   const before = all.find((each) => replicaOf(each) === replicaOf(task) && hasEnded(each));
   const failure = before?.Status.State === "shutdown" ? undefined : before?.Status.Err;
