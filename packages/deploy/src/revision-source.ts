@@ -66,7 +66,10 @@ function askGit(
   } as const;
   return new Promise((resolve) => {
     execFile("git", command.split(" "), options, (error, output, errors) => {
-      if (error === null) return resolve({ output });
+      if (error === null) {
+        resolve({ output });
+        return;
+      }
       const late = `git did not answer within ${timeout / 1_000} s`;
       const [reason = ""] = (errors || error.message).split("\n");
       resolve({ output, problem: error.killed === true ? late : reason });

@@ -18,16 +18,15 @@ import { useLog } from "./use-log.ts";
 /** The view follows new lines while it is this close to the end. */
 const AT_END_PIXELS = 24;
 
-/** `serviceIds` are the services whose tasks write the lines. The name of `stack` is left out of their names. */
-export function LogView({
-  path,
-  serviceIds,
-  stack = "",
-}: {
+interface LogViewProps {
   readonly path: string;
+  /** The services whose tasks write the lines. */
   readonly serviceIds: readonly string[];
+  /** Its name is left out of the names of tasks. */
   readonly stack?: string;
-}) {
+}
+
+export function LogView({ path, serviceIds, stack = "" }: LogViewProps) {
   const log = useLog(path, { tail: LOG_LINES_SHOWN, follow: true });
   const [search, setSearch] = useState("");
   const [paused, setPaused] = useState<readonly LogLine[] | undefined>(undefined);

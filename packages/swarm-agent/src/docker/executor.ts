@@ -78,10 +78,8 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
       const { EngineData } = await import("./data/engine-data.ts");
       return (data ??= new EngineData(parts, (taskId) => isOver?.(taskId) === true));
     },
-    openAttachments: async (attachmentOptions) => {
-      const { Attachments } = await import("./attachments/attachments.ts");
-      return new Attachments(parts, attachmentOptions);
-    },
+    openAttachments: async (attachmentOptions) =>
+      new (await import("./attachments/attachments.ts")).Attachments(parts, attachmentOptions),
     open: async ({ onChange, hasEnded }) => {
       isOver = hasEnded;
       opened?.abort();
