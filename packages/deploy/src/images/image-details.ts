@@ -7,8 +7,8 @@ import type { ImageShipment } from "./engines.ts";
 /** The logins, platforms and copies of the images of one deployment. Each key is the reference of an image. */
 export class ImageDetails {
   /** The values of `X-Registry-Auth`. */
-  readonly logins: Map<string, string> = new Map();
-  readonly platforms: Map<string, readonly Platform[]> = new Map();
+  readonly logins: Map<string, string> = new Map<string, string>();
+  readonly platforms: Map<string, readonly Platform[]> = new Map<string, readonly Platform[]>();
   readonly #copies = new Map<string, ImageCopy>();
   readonly #running: ReadonlyMap<string, TaskSpecJson>;
 
