@@ -41,7 +41,7 @@ export class OneOffJob {
   async untilPrepared(onProgress?: (task: TaskJson) => void): Promise<TaskJson> {
     const { clock } = this.#http;
     let last = { text: "", sinceMs: clock.now() };
-    for (; ; await sleep(clock, POLL_MS, this.signal)) {
+    for (;;) {
       const task = await this.#task();
       const { State = "new", Message = "", Err = "" } = task?.Status ?? {};
       if (task !== undefined && State === "ready") return task;
@@ -58,6 +58,7 @@ export class OneOffJob {
           "stuck",
           `has not started within ${limitMs / 1_000} s: ${Err || Message}`,
         );
+      await sleep(clock, POLL_MS, this.signal);
     }
   }
 
@@ -65,10 +66,13 @@ export class OneOffJob {
   async exitCode(): Promise<number> {
     const { clock } = this.#http;
     const startMs = clock.now();
-    for (; ; await sleep(clock, POLL_MS, this.signal)) {
+    for (;;) {
       const { State = "", Err = "", ContainerStatus } = (await this.#task())?.Status ?? {};
       const mayStart = BEFORE_START.includes(State) && clock.now() - startMs < PENDING_MS_MAX;
-      if (mayStart || WHILE_RUNNING.includes(State)) continue;
+      if (mayStart || WHILE_RUNNING.includes(State)) {
+        await sleep(clock, POLL_MS, this.signal);
+        continue;
+      }
       if (State === "complete") return 0;
       if (Err.startsWith("task: non-zero exit") && ContainerStatus) return ContainerStatus.ExitCode;
       if (State === "rejected" || Err.startsWith("starting container failed"))
@@ -96,7 +100,7 @@ export class OneOffJob {
         timeoutMs: REQUEST_TIMEOUT_MS,
       }),
     ).catch((error: unknown) => {
-      throw isNotFound(error) ? this.#removed() : error;
+      throw isNotFound(error) ? this.removedError() : error;
     });
     return task;
   }
@@ -124,11 +128,12 @@ export class OneOffJob {
           );
       }
     } catch (error) {
-      await this.remove(isNotFound(error) ? this.#removed() : error);
+      await this.remove(isNotFound(error) ? this.removedError() : error);
     }
   }
 
-  #removed(): ClientError {
+  /** The error for a job or task that the managers do not find. */
+  removedError(): ClientError {
     return this.#error(
       "interrupted",
       "was removed: by a user, with its stack, or because this client was away for 45 s. It may have run in part",

@@ -56,7 +56,10 @@ export async function startOneOff(
       name: created.Name,
       stdin: streams.stdin,
       output,
-      resize: (rows, columns) => Promise.resolve(streams.resize(rows, columns)),
+      resize: (rows, columns) => {
+        streams.resize(rows, columns);
+        return Promise.resolve();
+      },
       exitCode: async () => {
         try {
           while ((await output.next().catch(() => undefined))?.done === false);
@@ -82,6 +85,7 @@ async function* removingOnLoss(
   try {
     yield* output;
   } catch (cause) {
+    if (isNotFound(cause)) await job.remove(job.removedError());
     job.signal.throwIfAborted();
     // The node has answered that it has closed the streams.
     const isClosed =

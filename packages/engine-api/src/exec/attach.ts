@@ -43,8 +43,9 @@ export async function attachClient(exchange: Exchange, task: Task): Promise<Repl
     await writer.write(encodeFrame("stderr", NOTHING));
   } catch (error) {
     const { status, message } = toApiError(error);
-    // Without an error, the client connects again.
-    if (status !== 503) await writer.write(encodeFrame("systemError", Buffer.from(message)));
+    // Without an error, the client connects again. It then also learns that the command was removed.
+    if (status !== 503 && status !== 404)
+      await writer.write(encodeFrame("systemError", Buffer.from(message)));
   }
   clearInterval(heartbeat);
   client.end();

@@ -162,7 +162,7 @@ test("a new leader removes the command of a laptop that has vanished, with its n
 test("a command whose node is lost does not run again", async () => {
   const run = await openShop(1);
   const oneOff = await start(run, run.host(1).client, 1e9);
-  const failure = oneOff.exitCode().catch((error: Error) => error.message);
+  const failure = oneOff.exitCode().catch(String);
   const { id, nodeId } = taskOf(run)!;
   const host = run.swarm.hosts.find((each) => each.nodeId === nodeId)!;
   host.crash("power");
@@ -174,13 +174,20 @@ test("a command whose node is lost does not run again", async () => {
   await run.converge();
 });
 
+test("the removal of its stack ends a command, and the client learns that", async () => {
+  const run = await openShop(1);
+  const oneOff = await start(run, run.host(1).client, 1e9);
+  const failure = oneOff.output[Symbol.asyncIterator]().next().catch(String);
+  await run.call(1, ({ stacks }) => stacks.remove("shop"));
+  expect(await run.settle(failure)).toMatch(/shop_web-once-\w+ was removed/);
+  await run.converge();
+  expect(run.processes()).toEqual([]);
+});
+
 test("a command that fits on no node fails with the reason, and is removed", async () => {
   const run = await openShop(1);
   for (const number of [2, 3]) await run.changeNode(number, { availability: "pause" });
-  const failure = run
-    .host(1)
-    .client.once({ Service: "shop_web" })
-    .catch((error: Error) => error.message);
+  const failure = run.host(1).client.once({ Service: "shop_web" }).catch(String);
   await run.advance(35_000);
   expect(await run.settle(failure)).toMatch(/has not started within 30 s: no suitable node/);
   expect(taskOf(run)).toBeUndefined();

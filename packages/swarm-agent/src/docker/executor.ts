@@ -1,9 +1,9 @@
 import { hostname, uptime } from "node:os";
 import { resolve } from "node:path";
-import { executorFor, STACK_LABEL } from "@waggle/swarm-state";
+import { executorFor, STACK_LABEL, type Task } from "@waggle/swarm-state";
 import { BundleStore } from "../bundles/bundle-store.ts";
 import { createSystemClock } from "../clock.ts";
-import type { Executor } from "../executor.ts";
+import type { AttachOptions, Executor } from "../executor.ts";
 import { silentLogger } from "../events.ts";
 import { repeat } from "../internal/waits.ts";
 import type { AttachmentOptions, ContainerAttachments } from "./attachments/types.ts";
@@ -63,8 +63,7 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
     controller: (task, context) =>
       Promise.resolve(new ContainerController({ task, context, parts })),
     reset: (task) => setContainerAside(engine, task),
-    attach: async (task, attach) =>
-      (await import("./access/attach.ts")).attachContainer(engine, task, attach),
+    attach: (task, streams) => attach(engine, task, streams),
     heldTaskIds: () => heldTaskIds(parts, ownLabel),
     runningContainers: (step) => listRunningContainers(engine, options.nodeId, step),
     discard: (taskId) => discard(parts, ownLabel, taskId),
@@ -113,6 +112,11 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
       return Promise.resolve();
     },
   };
+}
+
+/** Loads the code on demand, as for `exec`. */
+async function attach(engine: EngineClient, task: Task, options: AttachOptions) {
+  return (await import("./access/attach.ts")).attachContainer(engine, task, options);
 }
 
 async function heldTaskIds({ engine, files }: ExecutorParts, ownLabel: string): Promise<string[]> {

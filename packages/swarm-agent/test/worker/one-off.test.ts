@@ -52,7 +52,7 @@ test("only the first connection of a client lets the command start", async () =>
 test("a second connection continues both streams at the same byte", async () => {
   const { command, connect, output, print } = setup();
   const first = connect();
-  const replaced = textOf(first).catch((error: Error) => error.message);
+  const replaced = textOf(first).catch(String);
   first.input.write("ab");
   print("one two");
   await settle();
@@ -65,7 +65,7 @@ test("a second connection continues both streams at the same byte", async () => 
   print(" three");
   output.end();
   expect(await textOf(second)).toBe("two three");
-  expect(await replaced).toBe("another client has attached");
+  expect(await replaced).toBe("TaskAccessError: another client has attached");
   await settle();
   expect(command).toMatchObject({ input: "abc", hasInputEnded: true });
 });

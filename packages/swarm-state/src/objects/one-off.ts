@@ -16,7 +16,9 @@ export const ONE_OFF_FEATURE = "one-off/1";
 /** The state version from which leaders remove abandoned one-off commands. */
 export const ONE_OFFS_SINCE = 11;
 
-type Labelled = { readonly labels: Labels };
+interface Labelled {
+  readonly labels: Labels;
+}
 
 /** Takes the spec of a service, or `Task.service`. */
 export function isOneOff({ labels }: Labelled): boolean {

@@ -15,6 +15,7 @@ services:
   db: { <<: *service, volumes: ["./data:/data"] }
   site: { <<: *service, volumes: ["./data/new/uploads:/uploads", "./data/rows:/rows:ro"] }
   notes: { <<: *service, volumes: ["./notes.db:/notes.db", "\${NEW}:/new", "./app:/app", /app/var/cache] }
+  tools: { <<: *service, profiles: [tools], volumes: ["./data:/data", "./tools/data:/own"] }
 `;
 
 test(
@@ -35,11 +36,14 @@ test(
     await writeFile(join(cwd, "app/main"), "");
     const NEW = join(host.directory, "new/path");
     await Promise.all([chown(data, 999, 998), chmod(data, 0o700)]);
-    const deploy = async (): Promise<string> => {
+    const run = (args: readonly string[], input = "") => {
       const [command, ...program] = swarmNodeProgram();
-      const line = [...program, `--data-dir=${node.dataDirectory}`, "deploy", "--yes"];
+      const line = [...program, `--data-dir=${node.dataDirectory}`, ...args];
       const env = { DOCKER_HOST: `unix://${host.engineSocket}`, XDG_CACHE_HOME: cwd, NEW };
-      const { code, stdout, stderr } = await startCommand(command, line, { cwd, env }).result;
+      return startCommand(command, line, { cwd, env, input }).result;
+    };
+    const deploy = async (): Promise<string> => {
+      const { code, stdout, stderr } = await run(["deploy", "--yes"]);
       expect(code, stderr).toBe(0);
       return stdout + stderr;
     };
@@ -64,6 +68,15 @@ test(
     await writeFile(join(data, "rows"), "local\n");
     expect(await deploy()).toMatch(/No changes[^]*volume import shop_data-\w+ --replace/);
     expect(await inTask("site", "cat /rows")).toBe("old\nnew\n");
+
+    // The service of a profile shares the volume, and its first command fills a volume of its own.
+    await mkdir(join(cwd, "tools/data"), { recursive: true });
+    await writeFile(join(cwd, "tools/data/seed"), "seed\n");
+    const once = await run(
+      ["once", "tools", "sh", "-c", "cat /data/rows /own/seed -; exit 7"],
+      "input",
+    );
+    expect(once, once.stderr).toMatchObject({ code: 7, stdout: "old\nnew\nseed\ninput" });
 
     await node.client.stacks.remove("shop");
     await expect.poll(() => host.run(["cat", "/proc/mounts"])).not.toContain("waggle-subpaths");
