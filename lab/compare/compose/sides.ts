@@ -118,10 +118,12 @@ async function openWaggle(opened: AsyncDisposableStack): Promise<ComposeSide> {
       const path = `/tasks?${withLabel(`${projectLabel}=${project}`)}`;
       return ((await read<Task[]>(socketPath, path)) ?? []).some(
         ({ DesiredState, Status: { State, ContainerStatus } }) =>
-          !ENDED.test(State) &&
-          (State !== "running" ||
-            DesiredState !== "running" ||
-            !running.has(ContainerStatus?.ContainerID ?? "")),
+          // The leader has not yet decided whether such a failed task gets a replacement.
+          (State === "failed" && DesiredState === "running") ||
+          (!ENDED.test(State) &&
+            (State !== "running" ||
+              DesiredState !== "running" ||
+              !running.has(ContainerStatus?.ContainerID ?? ""))),
       );
     },
   };

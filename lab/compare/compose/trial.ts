@@ -54,10 +54,16 @@ export class Trial {
     const { side, project } = this.#copy;
     if (phase === "crash") {
       // As the kernel does when memory runs out. After `docker kill`, the Engine would restart nothing.
-      for (const { State, service } of await this.#replicas()) {
-        if (this.#model.services[service]?.["x-crash"] === false) continue;
-        if (State.Status === "running" && State.Pid > 1) process.kill(State.Pid, "SIGKILL");
-      }
+      const victims = (await this.#replicas())
+        .filter(({ service }) => this.#model.services[service]?.["x-crash"] !== false)
+        .filter(({ State }) => State.Status === "running" && State.Pid > 1);
+      for (const { State } of victims) process.kill(State.Pid, "SIGKILL");
+      // A busy Engine can show a dead container as running for longer than a rest.
+      const hasDied = ({ Id }: Replica): boolean =>
+        this.#events.some(({ Action, Actor }) => Action === "die" && Actor.ID === Id);
+      await waitUntil(`the crash of ${project.name}`, () => victims.every(hasDied) || undefined, {
+        timeoutMs: REST_TIMEOUT_MS,
+      });
       return true;
     }
     if (phase === "change") this.#model = await this.#copy.select("changed");

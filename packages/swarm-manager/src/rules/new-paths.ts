@@ -14,9 +14,10 @@ export function creatablePathOf(mount: Mount): string | undefined {
  */
 export function newPathsOf(view: View, task: Task): string[] | undefined {
   const { mounts } = task.spec.container;
-  const stack = mounts && task.service.labels[STACK_LABEL];
-  const { newPaths, state } = (stack && findStack(view, stack)?.deployment) || {};
-  if (mounts === undefined || newPaths === undefined) return undefined;
+  const stack = task.service.labels[STACK_LABEL];
+  if (mounts === undefined || stack === undefined) return undefined;
+  const { newPaths, state } = findStack(view, stack)?.deployment ?? {};
+  if (newPaths === undefined) return undefined;
   const unused = hostPathsOf(task)
     .filter(
       ({ name, replica }) => replica.slot === 1 && volumeNamed(view, name)?.isCreated === false,
