@@ -40,10 +40,15 @@ function endpointsInState(
       .filter(({ networkId }) => networks.has(networkId))
       .map(({ address }) => `service ${id} at ${address}`),
   );
-  const ofRoutes = [...view.list("service")].flatMap(
-    ({ spec }) => spec.labels["waggle.route.host"] ?? [],
-  );
-  return [...ofTasks, ...ofServices, ...ofRoutes.map((name) => `the route ${name}`)];
+  const ofRoutes = [...view.list("service")].flatMap(({ id, spec }) => {
+    const host = spec.labels["waggle.route.host"];
+    return host === undefined ? [] : routeLine(host, [...view.tasksOfService(id)].some(isWanted));
+  });
+  return [...ofTasks, ...ofServices, ...ofRoutes];
+}
+
+function routeLine(host: string, expectsTask: boolean): string {
+  return `the route ${host} that ${expectsTask ? "holds" : "does not hold"} requests`;
 }
 
 function endpointsOnHost({ ip, tables }: SimulatedHost): string[] {
@@ -62,7 +67,9 @@ function endpointsOnHost({ ip, tables }: SimulatedHost): string[] {
         virtualIp === undefined ? [] : [`service ${id} at ${virtualIp}`],
       ),
   );
-  const ofRoutes = Array.from(tables.routes.values(), ({ host }) => `the route ${host}`);
+  const ofRoutes = Array.from(tables.routes.values(), ({ host, holdMs }) =>
+    routeLine(host, holdMs !== 0),
+  );
   const standby = [...tables.members.values()].filter((member) => member.standby === true);
   return [
     ...ofTasks,
