@@ -233,13 +233,9 @@ class ProcessController implements Controller {
     const check = checkOf(task);
     if (!hasHealthCheck(check)) return undefined;
     const probe = probeOf(check, () => this.#planInside(task));
-    this.#health ??= new HealthMonitor({
-      check,
-      probe,
-      clock,
-      checksEarly: followsCompose(task.service),
-      onChange: () => this.#watch?.poke(),
-    });
+    const checksEarly = followsCompose(task.service);
+    const onChange = (): void => this.#watch?.poke();
+    this.#health ??= new HealthMonitor({ check, probe, clock, checksEarly, onChange });
     return this.#health;
   }
 
