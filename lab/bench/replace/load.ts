@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { Agent, type IncomingMessage, request } from "node:http";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
 
 /** The results since the last tally. */
 export interface Tally {
@@ -35,6 +36,7 @@ const TIMEOUT_MS = 60_000;
 const hosts = process.argv.slice(2);
 const underWay = new Set<Promise<void>>();
 let uploads = 0;
+let isEnding = false;
 let tally: Tally = { answered: 0, longestMs: 0, failures: [] };
 
 async function ask(host: string, path: string, agent: Agent | false, body?: string) {
@@ -62,7 +64,7 @@ async function send(host: string, { name, agent, upload }: Kind): Promise<void> 
 }
 
 async function end(): Promise<void> {
-  for (const timer of timers) clearInterval(timer);
+  isEnding = true;
   await Promise.all(underWay);
   const stored = (await ask(hosts[0]!, "/cgi-bin/names", false)).trim().split("\n");
   const distinct = new Set(stored).size;
@@ -70,14 +72,17 @@ async function end(): Promise<void> {
     tally.failures.push(`${uploads} uploads, ${stored.length} stored, ${distinct} distinct`);
 }
 
-const timers = hosts.flatMap((host) =>
-  KINDS.map((kind) =>
-    setInterval(() => {
-      const sent = send(host, kind).finally(() => underWay.delete(sent));
-      underWay.add(sent);
-    }, kind.pauseMs),
-  ),
-);
+async function keepSending(host: string, kind: Kind): Promise<void> {
+  // Clients in step would overflow the server's listen queue without any deployment.
+  await sleep(Math.random() * kind.pauseMs);
+  while (!isEnding) {
+    const sent = send(host, kind).finally(() => underWay.delete(sent));
+    underWay.add(sent);
+    await sleep(kind.pauseMs * (0.5 + Math.random()));
+  }
+}
+
+for (const host of hosts) for (const kind of KINDS) void keepSending(host, kind);
 for await (const line of createInterface({ input: process.stdin })) {
   if (line === "end") await end();
   console.log(JSON.stringify(tally));
