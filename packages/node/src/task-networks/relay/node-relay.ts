@@ -216,6 +216,7 @@ export class NodeRelay implements TaskRelay {
     if (tcpSockets === undefined || pid === undefined) return;
     await untilRequestsEnd({
       addresses: this.#state?.routedAddressesOf(task.id).map(({ address }) => address) ?? [],
+      relayHosts: this.#state?.relayHostsOf(task.id) ?? new Set(),
       sockets: () => tcpSockets(pid),
       graceMs: task.spec.container.stopGracePeriodMs,
       clock,

@@ -119,6 +119,17 @@ export class RelayState {
     });
   }
 
+  /** The addresses from which relays connect to the task, if it has routes. */
+  relayHostsOf(taskId: string): ReadonlySet<string> {
+    const service = this.index.services.get(this.index.members.get(taskId)?.serviceId ?? "");
+    if (service?.routedPorts === undefined) return new Set();
+    const ingressId = ingressIdOf(service);
+    const ofNodes = [...this.index.membersOfService.get("")].flatMap(({ addresses }) => addresses);
+    return new Set(
+      ofNodes.flatMap(({ networkId, address }) => (networkId === ingressId ? address : [])),
+    );
+  }
+
   /** The changes since the last call. The first call returns the complete state. */
   take(): RelayStateChanges {
     if (this.#areLinksStale) this.#resolveLinks();

@@ -16,6 +16,7 @@ async function drainMs(sockets: TcpSocket[], openMs: number, graceMs = 60_000): 
   const startMs = Date.now();
   const drained = untilRequestsEnd({
     addresses: [routed],
+    relayHosts: new Set([remote.host]),
     sockets: () => Promise.resolve(Date.now() - startMs < openMs ? sockets : []),
     graceMs,
     clock: { ...systemClock, awake: () => Date.now() },
@@ -32,11 +33,15 @@ test("a stop waits for the requests of routes, up to the grace period and a limi
   expect(await drainMs([request], Infinity)).toBe(REQUESTS_DRAIN_MS_MAX);
 });
 
+test("a stop waits for a request that was led to another address of the task", async () => {
+  expect(await drainMs([{ ...request, local: { ...routed, host: "10.0.1.5" } }], 500)).toBe(500);
+});
+
 test("a stop waits neither for closed connections nor for those of other networks", async () => {
   const others: TcpSocket[] = [
     { ...request, state: "listening" },
     { ...request, state: "closing" },
-    { ...request, local: { host: "10.0.1.5", port: 80 } },
+    { ...request, remote: { ...remote, host: "10.0.1.2" } },
   ];
   expect(await drainMs(others, Infinity)).toBe(0);
 });

@@ -128,6 +128,7 @@ test("routes reach a task at its address in the ingress network", () => {
       })),
     });
   const state = open(true, [service("web", { routedPorts: [80] }), inBoth("n1"), inBoth("t1")]);
+  expect([...state.relayHostsOf("t1")]).toEqual(["ingress-n1"]);
   expect(state.routedAddressesOf("t1")).toEqual([
     { port: 80, address: { host: "ingress-t1", port: 80 } },
   ]);
