@@ -1,6 +1,6 @@
 // Small functions that contexts, `@waggle/deploy` and the command line share.
-import type { Client } from "./client.ts";
 import { type ClientError, isClientError } from "./errors.ts";
+import type { Services } from "./services.ts";
 import type { ServiceJson } from "./types/objects.ts";
 
 /** Variables of the environment, such as `process.env`. */
@@ -10,7 +10,10 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 export const STACK_LABEL = "com.docker.stack.namespace";
 
 /** The services of a stack, also of one that `docker stack deploy` has deployed. */
-export function servicesOfStack(client: Client, name: string): Promise<ServiceJson[]> {
+export function servicesOfStack(
+  client: { readonly services: Services },
+  name: string,
+): Promise<ServiceJson[]> {
   return client.services.list({ filters: { label: `${STACK_LABEL}=${name}` } });
 }
 
