@@ -1,5 +1,5 @@
 import type { ContainerStatus, PortConfig, TaskAccess } from "@waggle/swarm-state";
-import { followsCompose, mayComplete, orAborted } from "@waggle/swarm-state/internal";
+import { mayComplete, orAborted } from "@waggle/swarm-state/internal";
 import { ExecutorError, failAs, textOf, textOfExit, unhealthy } from "../../errors.ts";
 import type {
   Controller,
@@ -9,7 +9,6 @@ import type {
   TaskExit,
   UsageReading,
 } from "../../executor.ts";
-import { outlastUnhealthyStart, whileReporting } from "../../internal/health-rules.ts";
 import { taskNameOf } from "../../internal/templates.ts";
 import { unnamedVolumesOf } from "../data/kept-volumes.ts";
 import { pruneIfWanted } from "../engine/conditions.ts";
@@ -36,9 +35,9 @@ import { ContainerProcess } from "./container-process.ts";
 import { ContainerWatch } from "./container-watch.ts";
 import { graceSecondsOf } from "./create-body.ts";
 import { assertOwn } from "./create-container.ts";
-import { untilFirstResult } from "./early-health.ts";
 import { previousNameOf } from "./ended-containers.ts";
 import { disconnected, exitOf, gone, interrupted, socketLost } from "./exit.ts";
+import { untilChecked } from "./first-health.ts";
 import { publishedPorts } from "./host-config.ts";
 import { lacksNameFile, provideWithNameFiles } from "./name-files.ts";
 import { planContainer, type Preparation, writeFiles } from "./prepare.ts";
@@ -99,7 +98,8 @@ export class ContainerController implements Controller {
       throw toStepError(error, "start-failed", "starting container failed: ");
     }
     await announceStart(this.#preparation, options.signal);
-    const container = await this.#untilChecked(options);
+    const watched = { latest: () => this.#container, until: this.#until.bind(this) };
+    const container = await untilChecked(this.#preparation, watched, options);
     if (container.isRunning && container.health === "unhealthy") {
       throw await this.#stopUnhealthy(container, options);
     }
@@ -280,30 +280,6 @@ export class ContainerController implements Controller {
     const { task, parts } = this.#preparation;
     if (container !== undefined && container.volumes.length > 0)
       onVolumes?.(unnamedVolumesOf(task, parts.node, container));
-  }
-
-  /** Waits for the result of the health check. The image may define it, so only the Engine knows how long that may take. */
-  async #untilChecked(options: StepOptions): Promise<Container> {
-    const { task, parts } = this.#preparation;
-    const { clock, watch } = parts;
-    const whileAway = (): Promise<void> =>
-      Promise.reject(
-        new ExecutorError("temporary", watch.problem() ?? "the Docker Engine does not answer"),
-      );
-    const leave = (states: readonly string[], signal: AbortSignal): Promise<Container> =>
-      this.#until((now) => !now.isRunning || !states.includes(now.health), signal, whileAway);
-    const report = (): void => options.onProgress?.("waiting for the health check");
-    // The services that depend on this one wait for the first report.
-    if (followsCompose(task.service) && (await leave([], options.signal)).health === "starting")
-      report();
-    const checks = { latest: () => this.#container, untilResult: leave.bind(this, ["starting"]) };
-    const checked = untilFirstResult(this.#preparation, checks, options.signal);
-    const container = await whileReporting(clock, report, checked);
-    if (!container.isRunning || container.health !== "unhealthy") return container;
-    const untilChanged = (signal: AbortSignal): Promise<Container> =>
-      leave(["starting", "unhealthy"], signal);
-    const start = { task, clock, output: container.healthOutput, untilChanged };
-    return (await outlastUnhealthyStart(start, options)) ?? container;
   }
 
   /** Stops the container without the Engine. Resolves with whether that has worked. */

@@ -2,17 +2,61 @@ import { Readable } from "node:stream";
 import { finished } from "node:stream/promises";
 import { followsCompose } from "@waggle/swarm-state/internal";
 import { monotonicMs } from "../../clock.ts";
+import { ExecutorError } from "../../errors.ts";
+import type { StepOptions } from "../../executor.ts";
 import { checkEarly } from "../../internal/early-checks.ts";
+import { outlastUnhealthyStart, whileReporting } from "../../internal/health-rules.ts";
 import { taskNameOf } from "../../internal/templates.ts";
 import { isPublicListener, readTcpSockets } from "../../internal/tcp-sockets.ts";
 import { withScope } from "../../internal/waits.ts";
 import type { Container } from "../engine/container.ts";
 import type { Preparation } from "./prepare.ts";
 
-/** The Engine's own checks of a container. */
-interface EngineChecks {
+/** A container that has been started. */
+interface Watched {
   /** The last known state. */
   readonly latest: () => Container | undefined;
+  /** Resolves when `isWanted` holds. Calls `whileAway` while the Engine does not answer. */
+  readonly until: (
+    isWanted: (container: Container) => boolean,
+    signal: AbortSignal,
+    whileAway: () => Promise<void>,
+  ) => Promise<Container>;
+}
+
+/** Waits for the result of the health check. The image may define it, so only the Engine knows how long that may take. */
+export async function untilChecked(
+  preparation: Preparation,
+  { latest, until }: Watched,
+  options: StepOptions,
+): Promise<Container> {
+  const { task, parts } = preparation;
+  const { clock, watch } = parts;
+  const whileAway = (): Promise<void> =>
+    Promise.reject(
+      new ExecutorError("temporary", watch.problem() ?? "the Docker Engine does not answer"),
+    );
+  const leaving =
+    (...states: readonly Container["health"][]) =>
+    (signal: AbortSignal): Promise<Container> =>
+      until(({ isRunning, health }) => !isRunning || !states.includes(health), signal, whileAway);
+  const report = (): void => options.onProgress?.("waiting for the health check");
+  if (followsCompose(task.service)) {
+    const { health } = await until(() => true, options.signal, whileAway);
+    // The services that depend on this one wait for the first report.
+    if (health === "starting") report();
+  }
+  const checks = { latest, untilResult: leaving("starting") };
+  const checked = untilFirstResult(preparation, checks, options.signal);
+  const container = await whileReporting(clock, report, checked);
+  if (!container.isRunning || container.health !== "unhealthy") return container;
+  const untilChanged = leaving("starting", "unhealthy");
+  const start = { task, clock, output: container.healthOutput, untilChanged };
+  return (await outlastUnhealthyStart(start, options)) ?? container;
+}
+
+/** The Engine's own checks of a container. */
+interface EngineChecks extends Pick<Watched, "latest"> {
   /** Resolves when the container is healthy or unhealthy, or has ended. */
   readonly untilResult: (signal: AbortSignal) => Promise<Container>;
 }
@@ -21,7 +65,7 @@ interface EngineChecks {
  * Waits for the Engine's result. For a Compose service, also runs the health check itself, and resolves as soon as that
  * passes. The Engine alone decides whether the container is unhealthy.
  */
-export function untilFirstResult(
+function untilFirstResult(
   preparation: Preparation,
   { latest, untilResult }: EngineChecks,
   step: AbortSignal,
