@@ -16,7 +16,7 @@ export const DEPLOYMENT_TIMEOUT_MS = 600_000;
 /** A service has failed if its new tasks still fail this long after the first one: with the default delay, the third. */
 export const FAILING_MS_MAX = 10_000;
 
-/** The same for a service that depends on one with new tasks, such as a database that may not answer yet. */
+/** The same for a service that may be waiting: in its first start, or for a database with new tasks. */
 export const FAILING_DEPENDENT_MS_MAX = 60_000;
 
 /** An update has failed if a new task is unhealthy for this long before its first passed check. */

@@ -1,6 +1,7 @@
 // How long a deployment accepts failures of new tasks. Many applications exit until their database answers, and a first
 // start can be long. But a broken update must be rolled back soon.
 import type { Service, Task, View } from "@waggle/swarm-state";
+import { followsCompose, mayComplete } from "@waggle/swarm-state/internal";
 import { isJob } from "../../control/methods/service.ts";
 import { FAILING_DEPENDENT_MS_MAX, FAILING_MS_MAX, UNHEALTHY_UPDATE_MS_MAX } from "./limits.ts";
 import type { Rollout } from "./rollout.ts";
@@ -24,20 +25,24 @@ export function patienceOf(rollout: Rollout, name: string, timeoutMs: number): P
     rollout.hasNewTasks(other) && !isJobIn(rollout, other);
   const starting = [...needed].filter(isStarting);
   if (starting.some((other) => !rollout.isMet(other, "healthy"))) return { ms: Infinity };
+  const isFirst = rollout.isFirstStart(name);
   // Many files leave out `depends_on`.
-  const others =
-    needed.size === 0 && rollout.isFirstStart(name)
-      ? [...rollout.services.keys()].filter((other) => other !== name && isStarting(other))
-      : starting;
+  const others = isFirst ? [...rollout.services.keys()].filter(isStarting) : starting;
   // Only a health check tells when a service answers.
-  const unchecked = others.filter((other) => !hasCheck(rollout, other));
+  const unchecked = others.filter((other) => other !== name && !hasCheck(rollout, other));
   const awaits = unchecked.find(
     (other) => rollout.isFirstStart(other) && !dependenciesOf(rollout, other).has(name),
   );
   if (awaits !== undefined) return { ms: timeoutMs, awaits };
   const isDoubtful = (other: string): boolean =>
     unchecked.includes(other) || rollout.isFirstStart(other);
-  return { ms: starting.some(isDoubtful) ? FAILING_DEPENDENT_MS_MAX : FAILING_MS_MAX };
+  // It may also wait for a database outside of the stack.
+  const mayRecover = (isFirst && isServer(failure)) || starting.some(isDoubtful);
+  return { ms: mayRecover ? FAILING_DEPENDENT_MS_MAX : FAILING_MS_MAX };
+}
+
+function isServer({ service, jobIteration }: Task): boolean {
+  return followsCompose(service) && !mayComplete(service) && jobIteration === undefined;
 }
 
 /** Whether the task's program has run, and so may have missed another service. */

@@ -81,7 +81,9 @@ function beginRemoval(tx: Transaction, name: string): boolean {
 async function untilRemoved({ store, clock }: Context, name: string): Promise<void> {
   const isOver = (): boolean => findStack(store.view(), name)?.isRemoving !== true;
   const over = withResolvers<undefined>();
-  const unsubscribe = store.subscribe(() => void (isOver() && over.resolve(undefined)));
+  const unsubscribe = store.subscribe(() => {
+    if (isOver()) over.resolve(undefined);
+  });
   if (!isOver()) await (clock ? orTimeout(clock, REMOVAL_WAIT_MS, over.promise) : over.promise);
   unsubscribe();
   const stack = findStack(store.view(), name);

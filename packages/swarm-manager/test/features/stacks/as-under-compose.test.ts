@@ -66,6 +66,12 @@ describe("an application that exits until its database answers", () => {
     expect(await run.finish()).toEqual(["1 deployed"]);
   });
 
+  test("gets a minute in its first start, if the database is outside of the stack", async () => {
+    const run = await StagedStack.start();
+    delay(run, "web", 40_000, exited(1));
+    expect(await run.deploy(stack([service("web", "1", { labels })]))).toEqual(["1 deployed"]);
+  });
+
   test("fails at the timeout", async () => {
     const run = await StagedStack.start();
     const { seconds, history } = await timed(run, app("1", "crash"), { timeoutMs: 90_000 });
