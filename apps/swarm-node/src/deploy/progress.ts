@@ -10,12 +10,17 @@ import { renderData, renderPlan } from "./plan.ts";
 
 /** Returns a function that prints the events of a deployment. The plan goes to standard output, the rest to standard error. */
 export function createProgressPrinter(stack: string, io: CliIo): (event: DeployEvent) => void {
-  let lastImport = "";
+  /** Different events can have the same text. By service, or for an import by the empty name. */
+  const lastTexts = new Map<string, string>();
   return (event) => {
     const text = renderEvent(stack, event);
     const write = event.type === "planned" || event.type === "data-planned" ? io.out : io.err;
-    if (text !== "" && text !== lastImport) write(text);
-    lastImport = event.type === "importing" ? text : "";
+    if (event.type === "service" || event.type === "importing") {
+      const subject = event.type === "service" ? event.service.Name : "";
+      if (lastTexts.get(subject) === text) return;
+      lastTexts.set(subject, text);
+    }
+    if (text !== "") write(text);
   };
 }
 
