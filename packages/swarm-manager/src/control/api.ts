@@ -38,7 +38,7 @@ export interface ServiceView {
   readonly runningTasks: number;
   /** How many tasks should run; in a replicated job, how many may run at the same time. */
   readonly desiredTasks: number;
-  /** Replicas that have completed in the current run of a job. 0 for other services. Default: 0. */
+  /** Replicas that have completed in the current run of a job, or in a set-up service. Default: 0. */
   readonly completedTasks?: number;
   /** Present if the run of a job is over although not all replicas have completed: one of the tasks that failed. */
   readonly failedTask?: Task | undefined;

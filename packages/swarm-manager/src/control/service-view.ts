@@ -1,6 +1,7 @@
 import type { Service, Task, View } from "@waggle/swarm-state";
+import { mayComplete } from "@waggle/swarm-state/internal";
 import { addCount } from "../internal/maps.ts";
-import { isInCurrentRun, isResult } from "../planner/replicas.ts";
+import { groupReplicas, isInCurrentRun, isResult } from "../planner/replicas.ts";
 import { isLive } from "../planner/task-facts.ts";
 import type { FullServiceView } from "./api.ts";
 
@@ -57,7 +58,11 @@ function progressOf(
   service: Service,
 ): Omit<FullServiceView, "service" | "runningTasks"> {
   const { mode } = service.spec;
-  if (mode.type === "replicated") return { desiredTasks: mode.replicas, completedTasks: 0 };
+  if (mode.type === "replicated")
+    return {
+      desiredTasks: mode.replicas,
+      completedTasks: completedSetUps(view, service, mode.replicas),
+    };
   const nodes = new Set<string>();
   const completed = new Set<string | number>();
   const ended = new Map<string | number, Task>();
@@ -77,4 +82,12 @@ function progressOf(
     completedTasks: completed.size,
     failedTask: mode.type !== "global" && isOver ? [...ended.values()].at(-1) : undefined,
   };
+}
+
+/** The replicas of a service without `restart` that have ended for good. */
+function completedSetUps(view: View, service: Service, replicas: number): number {
+  if (!mayComplete(service.spec) || view.countBy("task", "running", service.id) >= replicas)
+    return 0;
+  const all = groupReplicas(service, view.tasksOfService(service.id));
+  return all.filter(({ finished }) => finished?.status.state === "complete").length;
 }

@@ -165,8 +165,11 @@ export function replicasText(service: ServiceJson): string {
   const { RunningTasks: running = 0, DesiredTasks: desired = 0 } = status ?? {};
   if (isScheduled(service)) return `${running} running (scheduled)`;
   const completed = status?.CompletedTasks ?? 0;
+  const setUps = completed > 0 ? mode.Replicated?.Replicas : undefined;
   const total =
-    mode.GlobalJob === undefined ? mode.ReplicatedJob?.TotalCompletions : completed + desired;
+    mode.GlobalJob === undefined
+      ? (mode.ReplicatedJob?.TotalCompletions ?? setUps)
+      : completed + desired;
   const counts = `${running}/${desired}`;
   return total === undefined ? counts : `${counts} (${completed}/${total} completed)`;
 }

@@ -173,6 +173,7 @@ describe("a service without `restart` that exits with 0", () => {
     expect(await run.finish()).toEqual(["1 deployed", "2 deployed"]);
     expect(run.created).toEqual(["seed:once-1", "seed:once-2"]);
     expect(await run.statuses()).toEqual(["seed ready: 1 of 1 tasks have completed"]);
+    expect((await run.swarm.api.getService(run.service("seed")!.id)).completedTasks).toBe(1);
     expect(await run.swarm.explain("service", "seed")).not.toMatch(/problem/);
   });
 
