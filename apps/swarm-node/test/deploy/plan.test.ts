@@ -1,5 +1,4 @@
 import type { StackDataJson, StackPlanJson } from "@waggle/client";
-import type { Project } from "@waggle/compose";
 import { expect, test } from "vitest";
 import { describeSharedVolumes, renderData } from "../../src/deploy/plan.ts";
 
@@ -43,7 +42,7 @@ test("a volume with a fixed name that another stack has created gets a warning",
   };
   const text = await describeSharedVolumes(
     { volumes: { list: () => Promise.resolve(pins as never) } },
-    { model: { name: "staging", services: {}, volumes } } as Pick<Project, "model">,
+    { model: { name: "staging", services: {}, volumes } },
   );
   expect(text).toMatch(/^Warning: the volume files belongs to the stack shop, and staging .*\n$/);
 });

@@ -1,7 +1,6 @@
 import type { LogDriver } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import type { EngineClient } from "../../src/docker/engine/client.ts";
-import type { EngineWatch } from "../../src/docker/engine/watch.ts";
 import { LogLimits } from "../../src/docker/logs/log-limits.ts";
 import { testTask } from "../support/tasks.ts";
 
@@ -16,7 +15,7 @@ function setup(defaults: LogDriver) {
     const LogConfig = { Type: engine.defaults.name, Config: engine.defaults.options };
     return Promise.resolve({ HostConfig: { LogConfig } });
   };
-  const watch = { disconnects: () => engine.disconnects } as EngineWatch;
+  const watch = { disconnects: () => engine.disconnects };
   const limits = new LogLimits({ call } as unknown as EngineClient, watch, "node");
   const driverFor = async (logDriver?: LogDriver, follows = "true") => {
     const task = testTask({ service: { name: "web", labels: { "waggle.compose": follows } } });

@@ -14,11 +14,11 @@ const UNLIMITED_DRIVER = "json-file";
 /** Limits the logs of Compose services. The spec does not change, so a running task stays as it is. */
 export class LogLimits {
   readonly #engine: EngineClient;
-  readonly #watch: EngineWatch;
+  readonly #watch: Pick<EngineWatch, "disconnects">;
   readonly #probeName: string;
   #known: { readonly disconnects: number; readonly defaults: Promise<LogDriver> } | undefined;
 
-  constructor(engine: EngineClient, watch: EngineWatch, nodeId: string) {
+  constructor(engine: EngineClient, watch: Pick<EngineWatch, "disconnects">, nodeId: string) {
     this.#engine = engine;
     this.#watch = watch;
     this.#probeName = `waggle-log-probe-${nodeId}`;

@@ -37,7 +37,7 @@ async function setup(isPublic: boolean) {
 test("a node runs the managers' copy if the login has expired", async () => {
   const { controller, container } = await setup(false);
   await (await controller({ image, imageCopy, registryAuth: "old" }, COMPOSE)).prepare(step);
-  expect(container().body["Image"]).toBe(`waggle.invalid/web:${COPY}`);
+  expect(container().body.Image).toBe(`waggle.invalid/web:${COPY}`);
 });
 
 test.each([{ architecture: "arm64" }, { image: "another" }])(
@@ -52,7 +52,7 @@ test.each([{ architecture: "arm64" }, { image: "another" }])(
 test("a public image is pulled although the login has expired, and is marked as the node's", async () => {
   const { controller, container, tags } = await setup(true);
   await (await controller({ image, registryAuth: "old" }, COMPOSE)).prepare(step);
-  expect(container().body["Image"]).toBe(image);
+  expect(container().body.Image).toBe(image);
   expect(tags()).toEqual([`${IMAGE_MARKS.pulled}:${ORIGINAL}`]);
 });
 

@@ -5,7 +5,13 @@ import { replicas, stack } from "./staged-stack.ts";
 
 const update = (more: object) => ({ update: { ...DEFAULT_UPDATE_CONFIG, ...more } });
 const START_FIRST = update({ order: "start-first" });
-const port = { name: "", protocol: "tcp", targetPort: 80, publishedPort: 81, publishMode: "host" };
+const port = {
+  name: "",
+  protocol: "tcp",
+  targetPort: 80,
+  publishedPort: 81,
+  publishMode: "host",
+} as const;
 
 test.for([
   ["a volume", [named("uploads")], {}, { cause: "volume", subject: "uploads" }],
@@ -30,7 +36,7 @@ test.for([
   const data = await StagedData.start();
   await data.put("/srv/files", { a: 1 });
   const web = (version: string, changes = {}) =>
-    stack([app("web", version, [...mounts], { ...(more as object), ...changes })]);
+    stack([app("web", version, [...mounts], { ...more, ...changes })]);
   await data.staged.deploy(web("1"));
   const outagesOf = async (spec: ReturnType<typeof web>) =>
     (await data.plan(spec)).changes.map((change) => change.outage);

@@ -42,8 +42,8 @@ test.each([
     message: "",
   }));
   const stored = run.service("backup")!;
-  await run.swarm.store.update(
-    (tx) => void tx.update({ ...stored, schedule: { ...stored.schedule!, runs } }),
+  await run.swarm.store.update((tx) =>
+    tx.update({ ...stored, schedule: { ...stored.schedule!, runs } }),
   );
   const [status] = (await run.swarm.api.getStack("shop")).services;
   expect([status?.state, status?.failedRun]).toEqual(["ready", failedRun]);

@@ -18,7 +18,7 @@ async function startRemoval(options?: Parameters<typeof StagedStack.start>[0]) {
   run.swarm.stops = false;
   const outcome = run.swarm.api.removeStack({ name: "shop" }).then(
     () => "removed",
-    (error: Error) => error.message,
+    (error: unknown) => (error as Error).message,
   );
   await run.pass(2_000);
   return { run, outcome };
