@@ -49,8 +49,10 @@ export async function resolveImage(shipment: ImageShipment, source: ImageSource)
   }
   // A service that runs without a digest would restart for one.
   const mayAsk = pullPolicy !== "never" && (current === undefined || isFromRegistry(current));
-  const last = (mayAsk ? await askOwnEngine(shipment, image, registryAuth) : undefined) ?? answer;
-  if ("digest" in last) return pulled(`${image}@${last.digest}`, last);
+  const own = mayAsk ? await askOwnEngine(shipment, image, registryAuth) : undefined;
+  if (own && "digest" in own) return pulled(`${image}@${own.digest}`, own);
+  const why =
+    own && own.why !== answer.why ? `${answer.why}; on this machine: ${own.why}` : answer.why;
   const risk =
     registryAuth !== undefined && current?.includes("@") !== true
       ? ". Without a digest the managers keep no copy, so a private image needs a login that stays valid"
@@ -59,7 +61,7 @@ export async function resolveImage(shipment: ImageShipment, source: ImageSource)
     current === undefined
       ? "Each node will use the image that it has or finds under this name"
       : "It keeps the present one";
-  notify(name, `the digest of ${image} is unknown (${last.why}). ${outcome}${risk}`);
+  notify(name, `the digest of ${image} is unknown (${why}). ${outcome}${risk}`);
   return pulled(current ?? image);
 }
 
