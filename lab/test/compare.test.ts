@@ -13,7 +13,7 @@ import { merge, serviceWith } from "../compare/objects.ts";
 import * as samples from "../compare/samples.ts";
 
 /** Docker Swarm has no such requests. */
-const NOT_OF_SWARM = /^(Exec|Recovery|Backup|Plan|Rebalance|Stack|Deploy|Acme|User|Invite)/;
+const NOT_OF_SWARM = /^(Exec|Recovery|Backup|Plan|Rebalance|Stack|Deploy|Acme|User|Invite|OneOff)/;
 
 /** Docker Swarm has no such fields. */
 const OWN_FIELDS =
