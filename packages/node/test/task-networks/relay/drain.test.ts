@@ -1,11 +1,8 @@
 import type { TcpSocket } from "@waggle/swarm-agent/internal";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { systemClock } from "../../../src/system/clock.ts";
 import { REQUESTS_DRAIN_MS_MAX } from "../../../src/task-networks/limits.ts";
 import { untilRequestsEnd } from "../../../src/task-networks/relay/drain.ts";
-
-beforeEach(() => void vi.useFakeTimers());
-afterEach(() => void vi.useRealTimers());
 
 const routed = { host: "10.0.0.5", port: 80 };
 const remote = { host: "10.0.0.2", port: 40_000 };
@@ -13,18 +10,21 @@ const request: TcpSocket = { local: routed, remote, state: "open" };
 
 /** The time that the task gets, if it has these sockets for `openMs`. */
 async function drainMs(sockets: TcpSocket[], openMs: number, graceMs = 60_000): Promise<number> {
-  const startMs = Date.now();
-  const drained = untilRequestsEnd({
+  let nowMs = 0;
+  const setTimer = (delayMs: number, run: () => void) => {
+    nowMs += delayMs;
+    queueMicrotask(run);
+    return () => undefined;
+  };
+  await untilRequestsEnd({
     addresses: [routed],
     relayHosts: new Set([remote.host]),
-    sockets: () => Promise.resolve(Date.now() - startMs < openMs ? sockets : []),
+    sockets: () => Promise.resolve(nowMs < openMs ? sockets : []),
     graceMs,
-    clock: { ...systemClock, awake: () => Date.now() },
+    clock: { ...systemClock, awake: () => nowMs, setTimer },
     signal: new AbortController().signal,
   });
-  await vi.runAllTimersAsync();
-  await drained;
-  return Date.now() - startMs;
+  return nowMs;
 }
 
 test("a stop waits for the requests of routes, up to the grace period and a limit", async () => {
