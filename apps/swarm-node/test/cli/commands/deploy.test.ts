@@ -101,6 +101,8 @@ describe("deploy", { timeout: TIMEOUT_MS }, () => {
   test("a rollback replaces a deployment that was not awaited", async () => {
     await writeApp("echo second; exec sleep 600");
     expect(await deploy(["--yes", "--detach"])).toContain("deploy revision 4");
+    // Until the managers have written the service, the rollback would have no plan.
+    await expect.poll(() => deploy(["--dry-run"]), { timeout: 60_000 }).toContain("No changes");
     expect(await cli("stack rollback --yes --detach notes")).toContain('to revision 3, "Go live"');
     expect((await history()).at(-1)).toMatchObject({ Number: 5, RollbackTo: 3 });
   });
