@@ -64,12 +64,15 @@ it("`service ls` shows ports, with ranges", async () => {
 });
 
 it("`service ls` shows how much of a job is done", () => {
-  const text = (Mode: object): string =>
+  const text = (Mode: object, Labels = {}): string =>
     replicasText({
-      Spec: { Mode },
+      Spec: { Mode, Labels },
       ServiceStatus: { RunningTasks: 1, DesiredTasks: 2, CompletedTasks: 3 },
     } as ServiceJson);
   expect(text({ Replicated: { Replicas: 2 } })).toBe("1/2");
+  expect(text({ Replicated: { Replicas: 4 } }, { "waggle.may-complete": "true" })).toBe(
+    "1/2 (3/4 completed)",
+  );
   expect(text({ ReplicatedJob: { TotalCompletions: 5 } })).toBe("1/2 (3/5 completed)");
   expect(text({ GlobalJob: {} })).toBe("1/2 (3/5 completed)");
 });

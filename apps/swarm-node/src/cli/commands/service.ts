@@ -165,7 +165,8 @@ export function replicasText(service: ServiceJson): string {
   const { RunningTasks: running = 0, DesiredTasks: desired = 0 } = status ?? {};
   if (isScheduled(service)) return `${running} running (scheduled)`;
   const completed = status?.CompletedTasks ?? 0;
-  const setUps = completed > 0 ? mode.Replicated?.Replicas : undefined;
+  const isSetUp = "waggle.may-complete" in service.Spec.Labels;
+  const setUps = isSetUp && completed > 0 ? mode.Replicated?.Replicas : undefined;
   const total =
     mode.GlobalJob === undefined
       ? (mode.ReplicatedJob?.TotalCompletions ?? setUps)
