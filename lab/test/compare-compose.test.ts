@@ -67,6 +67,21 @@ test("the history tells whether a service has stopped before its dependency got 
   expect(order("web kill", "db kill", "web die", "db die")).toBe("no");
 });
 
+test("a service counts as healthy from the first check that its new container has passed", () => {
+  const needs = { db: { condition: "service_healthy", required: true } } as const;
+  const model = { services: { web: { command: null, entrypoint: null, depends_on: needs } } };
+  const order = (...lines: string[]): unknown => {
+    const events = lines.map((line, timeNano) => {
+      const [ID, Action, exitCode] = line.split(" ");
+      return { Action, Actor: { ID, Attributes: { exitCode } }, timeNano } as ContainerEvent;
+    });
+    return historyOf("start", events, ({ Actor }) => Actor.ID, model)["web.starts-after.db"];
+  };
+  expect(order("db start", "db exec_die 1", "db exec_die 0", "web start")).toBe("yes");
+  expect(order("db start", "db exec_die 1", "web start", "db exec_die 0")).toBe("no");
+  expect(order("db exec_die 0", "web start")).toBeUndefined();
+});
+
 test("a difference is left out if it repeats, or follows from a container that has ended", () => {
   const differences = [
     ["start.web.sees.mtu", "1500", "1450"],

@@ -31,7 +31,7 @@ export interface Inspected {
 }
 
 export interface ContainerEvent {
-  readonly Action: "start" | "kill" | "die" | "health_status: healthy";
+  readonly Action: "start" | "kill" | "die" | "exec_die";
   readonly Actor: { readonly ID: string; readonly Attributes: Labels };
   readonly timeNano: number;
 }
@@ -72,7 +72,7 @@ export async function watchEvents(
 ): Promise<ContainerEvent[]> {
   const events: ContainerEvent[] = [];
   const closed = opened.adopt(new AbortController(), (controller) => controller.abort());
-  const filters = { label: [label], event: ["start", "kill", "die", "health_status"] };
+  const filters = { label: [label], event: ["start", "kill", "die", "exec_die"] };
   for (const { engineSocket } of hosts) {
     const path = `/events?filters=${JSON.stringify(filters)}`;
     createInterface(await open(engineSocket, path, closed.signal))

@@ -1,12 +1,6 @@
 import type { ContainerEvent } from "./engines.ts";
 import type { Model, Phase } from "./project.ts";
 
-const AWAITED = {
-  service_started: "start",
-  service_healthy: "health_status: healthy",
-  service_completed_successfully: "die",
-} as const;
-
 /** For each service: how often it has started, how it has ended, and whether that was in the order of `depends_on`. */
 export function historyOf(
   phase: Phase,
@@ -22,6 +16,13 @@ export function historyOf(
     [...new Set(all(service, action).map(({ Actor }) => Actor.Attributes[name]))].join(" ");
   const isBefore = (a?: ContainerEvent, b?: ContainerEvent): string | undefined =>
     a && b && (a.timeNano <= b.timeNano ? "yes" : "no");
+  // Waggle runs further checks at the start, which the Engine's health status does not count.
+  const firstPassedCheck = (service: string): ContainerEvent | undefined =>
+    all(service, "exec_die").find(
+      ({ Actor: { ID, Attributes } }) =>
+        Attributes["exitCode"] === "0" &&
+        all(service, "start").some(({ Actor }) => Actor.ID === ID),
+    );
   const facts: Record<string, unknown> = {};
   for (const service of new Set([...Object.keys(services), ...events.map(serviceOf)])) {
     facts[`${service}.starts`] = String(all(service, "start").length);
@@ -30,7 +31,10 @@ export function historyOf(
     // Restarts after a crash have no order.
     if (phase === "crash") continue;
     for (const [other, { condition }] of Object.entries(services[service]?.depends_on ?? {})) {
-      const [awaited] = all(other, AWAITED[condition]);
+      const awaited =
+        condition === "service_healthy"
+          ? firstPassedCheck(other)
+          : all(other, condition === "service_started" ? "start" : "die")[0];
       facts[`${service}.starts-after.${other}`] = isBefore(awaited, all(service, "start")[0]);
       if (phase !== "removal") continue;
       const end = all(service, "die").at(-1);

@@ -9,7 +9,7 @@ import { PROBE_PORT, STAND_IN } from "./sides.ts";
 const KEPT_KEYS: readonly (keyof Service)[] = [
   ...(["cap_drop", "configs", "container_name", "cpus", "depends_on", "expose"] as const),
   ...(["hostname", "init", "labels", "links", "mem_limit", "mem_reservation"] as const),
-  ...(["network_mode", "networks", "pids_limit", "ports", "read_only", "restart"] as const),
+  ...(["network_mode", "networks", "pids_limit", "read_only", "restart"] as const),
   ...(["scale", "secrets", "shm_size", "stdin_open", "stop_grace_period"] as const),
   ...(["stop_signal", "tmpfs", "tty", "volumes_from", "working_dir"] as const),
 ];
@@ -75,6 +75,10 @@ function serviceOf(service: Service): object {
   return {
     ...Object.fromEntries(KEPT_KEYS.map((key) => [key, service[key]])),
     image: STAND_IN,
+    // The registry of the hosts has port 5000.
+    ports: service.ports?.map((port) =>
+      port.published === "5000" ? { ...port, published: "15000" } : port,
+    ),
     // Compose does not restart such a service, so all later facts would differ.
     ...(service.restart === undefined && { "x-crash": false }),
     // The stand-in has no names of users.
