@@ -95,16 +95,21 @@ export class Trial {
     });
   }
 
+  /** The number of starts and stops so far. The ends of health checks and probes do not count. */
+  #changes(): number {
+    return this.#events.filter(({ Action }) => Action !== "exec_die").length;
+  }
+
   /** On a busy machine, a project can seem to rest while a container is about to end. The probes then run again. */
   async #probeAll(phase: Phase): Promise<Scene> {
     for (let attempt = 1; ; attempt++) {
       const replicas = await this.#rest(phase);
       const scene = { copy: this.#copy, model: this.#model, phase, replicas };
-      const count = this.#events.length;
+      const count = this.#changes();
       const probes = replicas.map(async (one) => [one.key, await probe(scene, one)] as const);
       const results = await Promise.allSettled(probes);
       const isDisturbed =
-        count !== this.#events.length || results.some(({ status }) => status === "rejected");
+        count !== this.#changes() || results.some(({ status }) => status === "rejected");
       if (isDisturbed && attempt < PROBE_ATTEMPTS) continue;
       for (const [key, facts] of await Promise.all(probes)) this.#note(`${phase}.${key}`, facts);
       return scene;
@@ -124,7 +129,7 @@ export class Trial {
     const { side, project } = this.#copy;
     let [count, since] = [-1, 0];
     const look = async (): Promise<Replica[] | undefined> => {
-      if (count !== this.#events.length) [count, since] = [this.#events.length, performance.now()];
+      if (count !== this.#changes()) [count, since] = [this.#changes(), performance.now()];
       if (performance.now() - since < REST_MS) return undefined;
       const replicas = await this.#replicas();
       const running = replicas.filter(({ State }) => State.Status === "running");
@@ -134,7 +139,7 @@ export class Trial {
         running.some((one) => this.#awaitsHealth(one)) ||
         (await side.hasWork(project.name, new Set(running.map(({ Id }) => Id))));
       if (isBusy) count = -1;
-      return count === this.#events.length ? replicas : undefined;
+      return count === this.#changes() ? replicas : undefined;
     };
     const describe = async (): Promise<string> =>
       (await this.#replicas())
