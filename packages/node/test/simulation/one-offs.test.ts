@@ -114,7 +114,7 @@ test("a command has the settings and the data of its service, but not its names,
   expect([...viewOf(run).list("volume")].map(({ name }) => name)).toEqual(pins);
 });
 
-test("a command outlasts a deployment and the death of its manager, who is the leader", async () => {
+test("a command outlasts a deployment and the death of its leading manager", async () => {
   const run = await openShop(3);
   const leader = run.swarm.leader!.number;
   const oneOff = await start(run, laptop(run, [leader, 1, 2, 3]), 200_000);
