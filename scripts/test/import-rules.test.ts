@@ -37,7 +37,7 @@ const CASES = [
   ["node/src/launch.ts", value("./testing/host.ts"), LAYERS],
   ["swarm-manager/src/planner/volumes", type("../../control/api.ts"), LAYERS],
   ["swarm-manager/src/planner/updater", value("../volumes/pins.ts"), "no rule"],
-  ["swarm-manager/src/features/volumes", value("../https/names.ts"), LAYERS],
+  ["swarm-manager/src/features/volumes", value("../https/limits.ts"), LAYERS],
   ["swarm-manager/src/features/new-feature", using("1"), LAYERS],
   ["engine-api/src/lookups", type("../handlers/tasks.ts"), LAYERS],
   ["../apps/swarm-node/src/doctor", type("../cli/program.ts"), LAYERS],

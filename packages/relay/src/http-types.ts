@@ -29,6 +29,8 @@ export interface Route {
   readonly holdMs?: number | undefined;
   /** What the targets speak: HTTP/1.1, or HTTP/2 without TLS, which gRPC needs. Default: `http`. */
   readonly protocol?: "http" | "h2c" | undefined;
+  /** If all routes of a host name have it, a request for a challenge `http-01` is routed like any other. Default: false. */
+  readonly passesChallenges?: boolean | undefined;
 }
 
 /** The certificate that HTTPS listeners present for one host name. The relay keeps it only in memory. */

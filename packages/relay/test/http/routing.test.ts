@@ -165,3 +165,11 @@ test("answers http-01 for routed names and valid tokens, before passwords and re
   for (const token of ["", "<b>", "a/b", "a.b", "a".repeat(257)])
     expect(await challenge(token)).toMatchObject({ status: 404 });
 });
+
+test("passes a challenge to the target if the name's certificate is not ordered", async () => {
+  const route = { ...SHOP, tls: false, passesChallenges: true };
+  const proxy = await openProxy([route], await saying("web"));
+  proxy.apply({ acmeThumbprint: "print" });
+  const path = "/.well-known/acme-challenge/token";
+  expect(await ask(proxy, "plain", { path })).toMatchObject({ status: 200, body: "web" });
+});

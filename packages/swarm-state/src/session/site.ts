@@ -27,6 +27,8 @@ export interface Site {
   readonly isIssued?: boolean | undefined;
   /** Of the swarm's ACME account, so the same in all sites. Answers the challenge `http-01`. */
   readonly thumbprint?: string | undefined;
+  /** Whether the swarm orders no certificate for the name, so that its challenges belong to the service. */
+  readonly passesChallenges?: boolean | undefined;
 }
 
 export const siteSchema: Schema<Site> = record<Site>({
@@ -39,4 +41,5 @@ export const siteSchema: Schema<Site> = record<Site>({
   certificate: optional(record({ chain: longText, key: longText })),
   isIssued: optional(flag),
   thumbprint: optional(shortText),
+  passesChallenges: optional(flag),
 });

@@ -47,10 +47,10 @@ export class Sites {
 
   /** `undefined` removes the site. */
   set(host: string, site: Site | undefined): void {
-    const { routes = [], certificate, thumbprint = "" } = site ?? {};
+    const { routes = [], certificate, thumbprint = "", passesChallenges } = site ?? {};
     this.#routes.set(
       host,
-      routes.map((route) => routeOf(host, route)),
+      routes.map((route) => ({ ...routeOf(host, route), passesChallenges })),
     );
     this.#certificates.set(host, certificate ? [{ id: host, ...certificate }] : []);
     this.#hosts.http[site ? "add" : "delete"](host);

@@ -13,6 +13,7 @@ function site(id: string, tls: boolean): Site {
     id,
     routes,
     thumbprint: "print",
+    passesChallenges: !tls,
     certificate: tls ? { chain: "c", key: "k" } : undefined,
   };
 }
@@ -43,7 +44,7 @@ test("ports and pools exist only while a route needs them", () => {
     listeners: { put: [{ port: 80, serves: "http" }] },
     targets: { put: [{ pool: "web/tcp/3000" }, { pool: "web/tcp/3000" }] },
     sites: {
-      routes: { put: [{ id: "a/", host: "a", pool: "web/tcp/3000" }] },
+      routes: { put: [{ id: "a/", host: "a", pool: "web/tcp/3000", passesChallenges: true }] },
       acmeThumbprint: "print",
     },
   });

@@ -44,6 +44,12 @@ export class RouteTable {
     return this.#sites.has(host);
   }
 
+  /** Whether the relay itself answers the challenge `http-01` for exactly this name. */
+  answersChallenges(host: string): boolean {
+    const routes = [...(this.#sites.get(host)?.routes.values() ?? [])];
+    return routes.some(({ passesChallenges }) => passesChallenges !== true);
+  }
+
   /** The route with the longest prefix. `unclear` if a server could read the path as that of another route with a password. */
   find(host: string, path: string): Route | "unclear" | undefined {
     const site = this.#sites.get(host);

@@ -85,7 +85,7 @@ export class Router {
     const { acmeThumbprint } = this.#options.model;
     const path = pathOf(target);
     const token = acmeThumbprint === "" ? undefined : CHALLENGE.exec(path)?.[1];
-    if (token !== undefined && this.#table.has(host))
+    if (token !== undefined && this.#table.answersChallenges(host))
       return { status: 200, text: `${token}.${acmeThumbprint}` };
     const route = this.#table.find(host, path);
     return route === "unclear" ? REFUSALS.unclearPath : (route ?? REFUSALS.noRoute);

@@ -7,7 +7,7 @@ import type {
   View,
 } from "@waggle/swarm-state";
 import { forAccount, kindOfOrder, orderAllowedAtMs } from "./attempts.ts";
-import { isNeeded, isPrivateName } from "./names.ts";
+import { isNeeded, isPrivateName } from "../../rules/routes/certificate-names.ts";
 
 /** What a host name has, until when, and why not. It contains no key. */
 export interface CertificateView {

@@ -5,7 +5,7 @@ import { forAccount, heldUntilMs } from "./attempts.ts";
 import type { AcmeRequest, CertificateReads, CertificateWrites } from "./api.ts";
 import { describeCertificate, NO_AUTHORITY, timeText } from "./describe.ts";
 import { ACME_STEP_MS } from "./limits.ts";
-import { allHosts, isNeeded, isPrivateName } from "./names.ts";
+import { allHosts, isNeeded, isPrivateName } from "../../rules/routes/certificate-names.ts";
 import { setAuthority } from "./set-authority.ts";
 import { writeIssuers } from "./writes.ts";
 import { ControlError, precondition } from "../../errors.ts";

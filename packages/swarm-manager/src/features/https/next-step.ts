@@ -2,7 +2,7 @@ import { certificateOf, issuersOf } from "@waggle/swarm-state";
 import type { AcmeAccount, Certificate, KeyedCertificate, View } from "@waggle/swarm-state";
 import { forAccount, heldUntilMs, kindOfOrder, orderAllowedAtMs } from "./attempts.ts";
 import { CERTIFICATES_MAX } from "./limits.ts";
-import { isNeeded, isPrivateName } from "./names.ts";
+import { isNeeded, isPrivateName } from "../../rules/routes/certificate-names.ts";
 
 /**
  * - `remove`: deletes a certificate that no route needs.

@@ -5,7 +5,7 @@ import type { IssuerPort } from "../../ports/issuer.ts";
 import { advanceOrder, askForWindow, beginOrder, type Pause } from "./acme-steps.ts";
 import { forAccount } from "./attempts.ts";
 import { CERTIFICATE_STEPS_MAX, CHECK_BACKOFF, SURVEY_INTERVAL_MS } from "./limits.ts";
-import { allHosts, hostsOf } from "./names.ts";
+import { allHosts, hostsOf } from "../../rules/routes/certificate-names.ts";
 import { type Action, nextStep, type Step } from "./next-step.ts";
 import { issueOwn } from "./writes.ts";
 

@@ -2,7 +2,7 @@ import { certificateOf, issuersOf } from "@waggle/swarm-state";
 import type { Certificate, Issuers, Transaction } from "@waggle/swarm-state";
 import type { CertificateAndKey } from "../../ports/crypto.ts";
 import type { IssuerPort } from "../../ports/issuer.ts";
-import { isPrivateName } from "./names.ts";
+import { isPrivateName } from "../../rules/routes/certificate-names.ts";
 import { withRenewalTime } from "./outcomes.ts";
 
 /** There is only one such object. */

@@ -1,6 +1,7 @@
 import { certificateOf, issuersOf, routesOf } from "@waggle/swarm-state";
 import type { Change, Route, Service, Site, SiteRoute, View } from "@waggle/swarm-state";
 import { deepEqual } from "../../internal/deep-equal.ts";
+import { isNeeded, isPrivateName } from "./certificate-names.ts";
 import { expectsTask, holdMsOf, isWanted } from "./hold.ts";
 import { ownCertificate, textOf } from "./secrets.ts";
 
@@ -100,6 +101,7 @@ export function describeSite(view: View, host: string): Site | undefined {
         : undefined,
     isIssued: (pair !== undefined && own === undefined) || undefined,
     thumbprint: issuersOf(view)?.acme?.thumbprint,
+    passesChallenges: isPrivateName(host) || !isNeeded(view, host) || undefined,
   });
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { isPrivateName } from "../../../src/features/https/names.ts";
+import { isPrivateName } from "../../../src/rules/routes/certificate-names.ts";
 import { dropExposedIssuers } from "../../../src/features/https/writes.ts";
 import { refused } from "../../support/control.ts";
 import { acmeError, DAY, HOUR, MINUTE, NODE_ADDRESS } from "./fake-issuer.ts";

@@ -113,3 +113,13 @@ test("a name has the newest of its own certificates", { tags: ["openssl"] }, asy
   expect(sitesOf(a)[0]?.certificate).toEqual(second.pem);
   expect(ownCertificateOf(swarm.store.view(), HOST)?.secretName).toBe("second.crt");
 });
+
+test("challenges belong to the service unless the swarm orders the name's certificate", async () => {
+  const { swarm, a } = await start();
+  const passing = () => sitesOf(a).flatMap((site) => (site.passesChallenges ? [site.id] : []));
+  const others = [{ host: "shop.localhost" }, { host: "mail.example.com", tls: "false" }];
+  await swarm.deploy(routed("web", {}, ...others));
+  expect(passing().sort()).toEqual(["mail.example.com", "shop.localhost"]);
+  await swarm.deploy(routed("web", { tls: "false" }, { host: "mail.example.com" }));
+  expect(passing()).toEqual([HOST]);
+});
