@@ -50,3 +50,4 @@ export {
   servicesOfStack,
   STACK_LABEL,
 } from "./helpers.ts";
+export { isPublicAddress } from "./public-address.ts";

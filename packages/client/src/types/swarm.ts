@@ -14,6 +14,8 @@ export type SwarmSpecJson = Optional<{
     SigningCAKey: string;
   }>;
   EncryptionConfig: Optional<{ AutoLockManagers: boolean }>;
+  /** Whether all overlay networks are encrypted. Not part of Docker's API. Absent in an update: unchanged. */
+  EncryptNetworks: boolean;
   /** Whether services pin their local volumes by default. Not part of Docker's API. Absent in an update: unchanged. */
   PinVolumes: boolean;
 }>;
@@ -49,6 +51,8 @@ export type InitRequestJson = MembershipJson &
     Spec: SwarmSpecJson;
     ForceNewCluster: boolean;
     AutoLockManagers: boolean;
+    /** Sets `Spec.EncryptNetworks`. Nodes then need WireGuard for tasks with networks, published ports or routes. */
+    EncryptNetworks: boolean;
     DefaultAddrPool: readonly string[];
     SubnetSize: number;
     DataPathPort: number;

@@ -43,6 +43,7 @@ const initFields = record("InitRequest", {
     forceNewCluster: field("ForceNewCluster", flag),
     settings: field("Spec", newSwarmSpec),
     autolock: field("AutoLockManagers", flag),
+    encryptNetworks: field("EncryptNetworks", flag),
     subnets: field("DefaultAddrPool", texts),
     networkBits: field("SubnetSize", count),
     port: field("DataPathPort", count),
@@ -52,8 +53,13 @@ const initFields = record("InitRequest", {
 /** `newCluster` has only settings that differ from the defaults. */
 export const initRequest: Reader<SwarmInitRequest> = {
   read: (json, path) => {
-    const { settings, autolock, subnets, networkBits, port, ...rest } = initFields.read(json, path);
-    const spec = autolock ? { ...settings, autolock } : settings;
+    const { settings, autolock, encryptNetworks, ...fields } = initFields.read(json, path);
+    const { subnets, networkBits, port, ...rest } = fields;
+    const spec = {
+      ...settings,
+      ...(autolock && { autolock }),
+      ...(encryptNetworks && { encryptNetworks }),
+    };
     const addressPool = {
       subnets: subnets.length === 0 ? DEFAULT_ADDRESS_POOL.subnets : subnets,
       networkBits: networkBits || DEFAULT_ADDRESS_POOL.networkBits,

@@ -78,6 +78,7 @@ const swarmFields = record("SwarmSpec", {
     certificates: shown("CAConfig", caConfig),
     taskDefaults: shown("TaskDefaults", taskDefaults),
     // Not in Docker's API either.
+    encryptNetworks: field("EncryptNetworks", nullable(flag)),
     pinVolumes: field("PinVolumes", nullable(flag)),
     autolock: shown(
       "EncryptionConfig",
@@ -114,6 +115,7 @@ export function readSwarmSpec(json: unknown, before: ClusterSpec): ClusterSpec {
     ...(nodeCertificateMs === DEFAULT_NODE_CERTIFICATE_MS ? {} : { nodeCertificateMs }),
     ...(forceRotate === undefined ? {} : { forceRotate }),
     ...(autolock ? { autolock: true } : {}),
+    ...((fields.encryptNetworks ?? before.encryptNetworks) === true && { encryptNetworks: true }),
     ...(nodeDownMs === DEFAULT_NODE_DOWN_MS ? {} : { nodeDownMs }),
     ...(nodeRestartMs === DEFAULT_NODE_RESTART_MS ? {} : { nodeRestartMs }),
     ...((fields.pinVolumes ?? before.pinVolumes) === true ? { pinVolumes: true } : {}),
@@ -152,6 +154,7 @@ export function writeSwarmSpec(spec: ClusterSpec): SwarmSpecJson {
         key: "",
       },
       taskDefaults: {},
+      encryptNetworks: spec.encryptNetworks,
       pinVolumes: spec.pinVolumes,
       autolock: spec.autolock ?? false,
     },

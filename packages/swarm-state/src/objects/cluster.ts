@@ -21,6 +21,8 @@ export interface ClusterSpec extends Annotations {
   readonly forceRotate?: number | undefined;
   /** Whether managers need the unlock key after each start. Default: no. */
   readonly autolock?: boolean | undefined;
+  /** Whether all networks are encrypted, also those without the option. Default: no. */
+  readonly encryptNetworks?: boolean | undefined;
   /** Time from the crash of a node until it is marked as down. Default: `DEFAULT_NODE_DOWN_MS`. */
   readonly nodeDownMs?: number | undefined;
   /** Time that a node gets to return from an announced restart. Default: `DEFAULT_NODE_RESTART_MS`. */
@@ -65,6 +67,7 @@ export const clusterSpecSchema: Schema<ClusterSpec> = record<ClusterSpec>({
   nodeCertificateMs: optional(amount, { since: 4 }),
   forceRotate: optional(count, { since: 4 }),
   autolock: optional(flag, { since: 4 }),
+  encryptNetworks: optional(flag, { since: 12 }),
   nodeDownMs: optional(amount, { since: 6 }),
   nodeRestartMs: optional(amount, { since: 6 }),
   pinVolumes: optional(flag, { since: 8 }),
