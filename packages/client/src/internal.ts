@@ -50,4 +50,5 @@ export {
   servicesOfStack,
   STACK_LABEL,
 } from "./helpers.ts";
+export { managerCountWarning } from "./manager-count.ts";
 export { isPublicAddress } from "./public-address.ts";
