@@ -3,7 +3,13 @@
  * It loads none of the code of a node.
  * @packageDocumentation
  */
-export { type Host, isLoopback, LOOPBACK, outsideAddresses } from "./base/addresses.ts";
+export {
+  type Host,
+  isBehindNat,
+  isLoopback,
+  LOOPBACK,
+  outsideAddresses,
+} from "./base/addresses.ts";
 export { codeOf, messageOf } from "./base/errors.ts";
 export type { Finding } from "./base/finding.ts";
 export { forwardAbort } from "./base/forward-abort.ts";

@@ -43,6 +43,12 @@ export function isLoopback(address: string): boolean {
   return /^(::ffff:)?127\.|^::1$/i.test(address);
 }
 
+/** Whether a node's advertised host is an IP address that is on no interface. The node may not reach it itself. */
+export function isBehindNat(advertised: string, host: Pick<Host, "addresses">): boolean {
+  if (isIP(advertised) === 0 || isLoopback(advertised)) return false;
+  return !host.addresses().some(({ address }) => address === advertised);
+}
+
 /** Whether the address means all addresses of the machine. */
 export function isUnspecified(address: string): boolean {
   return address === "0.0.0.0" || (isIP(address) === 6 && /^[0:]+$/.test(address));

@@ -9,6 +9,9 @@ import {
   createAcmeClient,
 } from "@waggle/swarm-identity/acme";
 import type { IssuerPort } from "@waggle/swarm-manager";
+import { type Address, formatAddress, parseAddress } from "@waggle/transport";
+import { isBehindNat, LOOPBACK } from "../base/addresses.ts";
+import type { Identity } from "../base/identity/identity.ts";
 import type { Platform, WebPort } from "../base/platform.ts";
 
 const unreachable = (): Promise<never> =>
@@ -16,11 +19,15 @@ const unreachable = (): Promise<never> =>
 const NO_WEB: WebPort = { resolve: unreachable, request: unreachable };
 
 /** The cryptography and the network for the certificates of routes. */
-export function httpsIssuer({
-  clock,
-  random,
-  web = NO_WEB,
-}: Pick<Platform, "clock" | "random" | "web">): IssuerPort {
+export function httpsIssuer(
+  { clock, random, network, web = NO_WEB }: Pick<Platform, "clock" | "random" | "network" | "web">,
+  node: Pick<Identity, "advertiseAddress"> & { readonly httpPort?: number | undefined },
+): IssuerPort {
+  // NAT may not lead back to this node, although the authority reaches it.
+  const reachable = (host: string): Address =>
+    host === parseAddress(node.advertiseAddress).host && isBehindNat(host, network)
+      ? { host: LOOPBACK, port: node.httpPort ?? 80 }
+      : { host, port: 80 };
   const bytesMax = ACME_ANSWER_BYTES_MAX;
   return {
     createKey: () => random.createKey().export({ type: "pkcs8", format: "pem" }).toString(),
@@ -39,7 +46,7 @@ export function httpsIssuer({
       }),
     resolve: (host, signal) => web.resolve(host, signal),
     fetch: ({ address, host, path }, signal) => {
-      const url = `http://${address.includes(":") ? `[${address}]` : address}${path}`;
+      const url = `http://${formatAddress(reachable(address)).replace(/:80$/, "")}${path}`;
       return web.request({
         method: "GET",
         url,

@@ -78,6 +78,7 @@ type Context = Pick<
   | "hostname"
   | "holdsUpgrade"
   | "electionTimeoutMs"
+  | "routePorts"
   | "onStore"
 >;
 
@@ -217,7 +218,7 @@ function settingsOf(
     newRaftId: () => createRaftId(random.bytes),
     clock,
     crypto: authorityCrypto(platform),
-    issuer: httpsIssuer(platform),
+    issuer: httpsIssuer(platform, { ...identity, httpPort: options.routePorts?.http }),
     sharedSecret: swarmSecret && toBase64(swarmSecret),
     hasOtherHolder: (...claim) => hasOtherHolder(options, ...claim),
     openData: (node, signal) => connectData(options.network, node, signal),

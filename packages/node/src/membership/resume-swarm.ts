@@ -40,6 +40,8 @@ export async function addressesAtStart(
     { started, listenAddress: "", advertiseAddress },
     host,
   );
+  // The interface of the node's address may be down. That is no reason to listen on all others from now on.
+  if (started === undefined && advertise.host === stored.host) return identity;
   const listening = listen.port === 0 ? { ...listen, port: stored.port } : listen;
   const addresses = memberAddresses(listening, advertise);
   const isSame =

@@ -72,3 +72,6 @@ export const NOTICE_PAST_ENTRIES_MAX = 32;
 
 /** Time without changes after which a notice drops all such tasks. */
 export const NOTICE_PAST_ENTRIES_MS = 600_000;
+
+/** MTU of networks on a node behind NAT. Clouds give interfaces jumbo frames, but their gateways carry 1,500 bytes. */
+export const NAT_NETWORK_MTU_MAX = 1_450;

@@ -5,6 +5,7 @@ import { type HostAddress, isOwnDevice } from "../base/addresses.ts";
 import type { NodeContext } from "../base/context.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
 import type { Platform } from "../base/platform.ts";
+import { localAddressOf } from "../peer/network/member-addresses.ts";
 import { IPV6_ADDRESS_CHECK_MS } from "./limits.ts";
 import { type NodeNetworks, openNodeNetworks } from "./overlay/node-networks.ts";
 import { PublishedPorts } from "./published-ports.ts";
@@ -53,6 +54,7 @@ export class TaskTraffic {
       ...context,
       nodeId,
       address: parseAddress(advertiseAddress).host,
+      localAddress: await localAddressOf(this.#identity.current, context.platform.network),
       dataPathPort: trust?.dataPathPort,
       storesSecrets,
       finishRequests: async (task, options) => this.relay?.routing.finishRequests(task, options),

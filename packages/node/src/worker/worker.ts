@@ -25,6 +25,7 @@ import { PROTOCOLS } from "../peer/network/protocols.ts";
 import { endRelay, type RunningRelay } from "../task-networks/relay/start-node-relay.ts";
 import type { NodeContext } from "../base/context.ts";
 import type { ExecutorOptions } from "../base/platform.ts";
+import { localAddressOf } from "../peer/network/member-addresses.ts";
 import { serveAgent } from "./serve-agent.ts";
 
 type NodeName = Pick<Identity, "nodeId" | "advertiseAddress">;
@@ -96,7 +97,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
   agent.subscribe((event) => options.logger.debug("agent", { event }));
   serveAgent(agent, options.relay.relay, {
     ...options,
-    host: parseAddress(identity.current.advertiseAddress).host,
+    host: await localAddressOf(identity.current, options.platform.network),
   });
   agent.subscribe((event) => options.traffic.agentChanged(event));
   agent.subscribe((event) => {
@@ -129,6 +130,11 @@ export async function stopLockedTasks(context: NodeContext, node: NodeName): Pro
     ...context,
     nodeId: node.nodeId,
     address,
+    // Autolock encrypts the listen address.
+    localAddress: await localAddressOf(
+      { ...node, listenAddress: "0.0.0.0:0" },
+      context.platform.network,
+    ),
     storesSecrets: false,
   });
   const agent = createAgent({

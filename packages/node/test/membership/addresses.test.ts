@@ -4,6 +4,7 @@ import type { Host } from "../../src/base/addresses.ts";
 import {
   type AddressRequest,
   chooseAddresses,
+  localAddressOf,
   memberAddresses,
 } from "../../src/peer/network/member-addresses.ts";
 import { createFakeHost } from "../support/fake-host.ts";
@@ -63,6 +64,22 @@ describe("the addresses of a new member", () => {
       { started: "0.0.0.0:2377", remote: "10.0.0.7" },
       "0.0.0.0:2377 10.0.0.1:2377",
     ],
+    ["all, behind NAT", { advertiseAddress: "203.0.113.9" }, "0.0.0.0:2377 203.0.113.9:2377"],
+    [
+      "all, behind NAT with a name",
+      { advertiseAddress: "elsewhere" },
+      "0.0.0.0:2377 elsewhere:2377",
+    ],
+    [
+      "the advertised port, behind NAT",
+      { advertiseAddress: "203.0.113.9:7" },
+      "0.0.0.0:7 203.0.113.9:7",
+    ],
+    [
+      "Docker's default, behind a router that changes the port",
+      { advertiseAddress: "203.0.113.9:7", listenAddress: "0.0.0.0:2377" },
+      "0.0.0.0:2377 203.0.113.9:7",
+    ],
     [
       "one of several, if it listens on all",
       { started: "[::]:2377", advertiseAddress: "192.168.0.2" },
@@ -83,8 +100,6 @@ describe("the addresses of a new member", () => {
     ],
     ["listens on 127.0.0.1 only", { started: "127.0.0.1:0", advertiseAddress: "203.0.113.9" }],
     ["listens on 127.0.0.1 only", { started: "127.0.0.1:0", advertiseAddress: "here" }],
-    ["this machine does not have this address", { advertiseAddress: "203.0.113.9" }],
-    ["this machine does not have this address", { advertiseAddress: "elsewhere" }],
     ["other nodes cannot connect to it", { advertiseAddress: "0.0.0.0" }],
     ["other nodes cannot connect to it", { started: "10.0.0.1:1", advertiseAddress: "10.0.0.1:0" }],
     ["10.0.0.1 on eth0, 192.168.0.1 on eth1", { started: "0.0.0.0:2377" }],
@@ -123,3 +138,14 @@ describe("the addresses of a new member", () => {
     expect(await chosen({ started: "0.0.0.0:1" }, host)).toBe(`0.0.0.0:1 ${address}:1`);
   });
 });
+
+it.each([
+  ["0.0.0.0:2377", "192.168.0.2:2377", "192.168.0.2"],
+  ["0.0.0.0:2377", "203.0.113.9:2377", "10.0.0.1"],
+  ["192.168.0.1:2377", "203.0.113.9:2377", "192.168.0.1"],
+])(
+  "a member that listens on %s and advertises %s has its tunnels at %s",
+  async (listenAddress, advertiseAddress, local) => {
+    expect(await localAddressOf({ listenAddress, advertiseAddress }, createFakeHost())).toBe(local);
+  },
+);

@@ -53,3 +53,9 @@ test("with an advertised address, a manager moves although the machine still has
   const options = { listenAddress: undefined, advertiseAddress: "10.0.0.1" };
   expect(await addressesAtStart(options, gone, host)).toEqual(here);
 });
+
+test("a node whose interface is down at its start does not move to all addresses", async () => {
+  const late = managerAt("10.7.7.7:2377");
+  const options = { listenAddress: undefined, advertiseAddress: "10.7.7.7" };
+  expect(await addressesAtStart(options, late, createFakeHost())).toBe(late);
+});

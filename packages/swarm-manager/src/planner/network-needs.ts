@@ -16,12 +16,12 @@ export function networkNeeds({ spec, ipv6Subnet, overIpv6 = false }: Network): C
   if (spec.encrypted === true)
     needs.push({
       isOffered: ({ wireGuardKey }) => wireGuardKey !== undefined,
-      name: `WireGuard, which the encrypted network ${spec.name} needs: install wireguard-tools (and wireguard-go, if the kernel has no WireGuard), then restart the node, as root and with a current release`,
+      name: `WireGuard, which the encrypted network ${spec.name} needs: install wireguard-tools (and wireguard-go, if the kernel has no WireGuard), then restart the node with a current release`,
     });
   if (ipv6Subnet !== undefined)
     needs.push({
       isOffered: ({ networks = [] }) => networks.includes("ipv6"),
-      name: `IPv6, which network ${spec.name} has: run a current release as root, on a kernel with IPv6`,
+      name: `IPv6, which network ${spec.name} has: run a current release on a kernel with IPv6`,
     });
   return needs;
 }

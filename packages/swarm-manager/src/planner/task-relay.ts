@@ -10,7 +10,7 @@ import { hasOverlay, networksOf } from "./task-networks.ts";
 const RELAY_STATE_VERSION = 5;
 
 const OVERLAY =
-  "overlay networks, which the service uses: run the node as root on Linux; its log names what else it lacks";
+  "overlay networks, which the service uses: `swarm-node doctor network` names what a node lacks for them";
 
 /** What a task with networks or published ports needs from a node: overlay networks, or a relay in their place. */
 export function overlayOrRelay(view: View, spec: TaskSpec): Capability {

@@ -42,7 +42,7 @@ export function listenOption(): Option {
 export function advertiseOption(): Option {
   return new Option(
     "--advertise-addr <address>",
-    "address that other nodes use for this one, if it differs from --listen-addr, such as a host name or a router's address",
+    "address that other nodes use for this one, if it differs from --listen-addr, such as a public address behind NAT",
   );
 }
 

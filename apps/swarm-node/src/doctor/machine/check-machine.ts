@@ -11,7 +11,7 @@ import { formatAddress } from "@waggle/transport";
 import { DOCTOR_CLOCK_WARNING_MS, DOCTOR_MANAGERS_MAX } from "../../limits.ts";
 import { checkCertificates } from "./certificates.ts";
 import { checkDisk } from "./disk.ts";
-import { checkManagerPort, checkMtu, checkNames, checkPort } from "./network.ts";
+import { checkManagerPort, checkMtu, checkNames, checkPort, ownPortOf } from "./network.ts";
 import { reportOn } from "./report.ts";
 import {
   checkDockerSwarm,
@@ -79,7 +79,9 @@ async function certificatesOf(
   if (identity === undefined) {
     // Autolock encrypts the file, but a running manager shows its certificates to everyone.
     const self =
-      running?.swarm.LocalNodeState === "active" ? await probeManager(address) : undefined;
+      running?.swarm.LocalNodeState === "active"
+        ? await probeManager(ownPortOf(address))
+        : undefined;
     if (self?.type === "answered") return checkCertificates(self, probes, Date.now());
     const message = "not checked, because autolock encrypts it";
     return [warning(message, "start the node, then swarm-node unlock")];

@@ -1,7 +1,14 @@
 // The checks of ports, host names and MTUs.
 import { readFile } from "node:fs/promises";
 import { isIP } from "node:net";
-import { type Finding, type Host, isLoopback, outsideAddresses } from "@waggle/node/internal";
+import {
+  type Finding,
+  type Host,
+  isBehindNat,
+  isLoopback,
+  LOOPBACK,
+  outsideAddresses,
+} from "@waggle/node/internal";
 import {
   assertCanListen,
   DEFAULT_PORT,
@@ -25,7 +32,7 @@ export async function checkPort(
   const state = running?.swarm.LocalNodeState ?? "inactive";
   const unknown = notChecked("the data directory does not name it", "--data-dir PATH");
   if (state !== "inactive" && state !== "locked")
-    return address === undefined ? unknown : checkOwnPort(address);
+    return address === undefined ? unknown : checkOwnPort(address, identity?.listenAddress);
   if (given !== undefined) return checkFreePort(await resolveListenAddress(given, systemNetwork));
   if (identity !== undefined) return checkFreePort(parseAddress(identity.listenAddress));
   if (address === undefined)
@@ -56,12 +63,21 @@ export async function checkFreePort(listen: Address): Promise<Finding> {
   }
 }
 
-/** For a running member: whether its advertised address leads to a listener. */
-async function checkOwnPort(address: string): Promise<Finding> {
-  const error = await systemNetwork.probe(parseAddress(address)).then(() => undefined, codeOf);
-  if (error === undefined) return report.ok(`${address} accepts connections`);
-  // Some routers do not forward connections that come from inside.
-  const message = `this machine cannot connect to its advertised address ${address} (${error})`;
+/** Where this machine reaches its own node. Many routers do not forward connections that come from inside. */
+export function ownPortOf(advertiseAddress: string, listenAddress?: string): string {
+  const { host, port } = parseAddress(advertiseAddress);
+  if (!isBehindNat(host, systemNetwork)) return advertiseAddress;
+  return listenAddress ?? `${LOOPBACK}:${port}`;
+}
+
+/** For a running member: whether its port has a listener. */
+async function checkOwnPort(address: string, listening: string | undefined): Promise<Finding> {
+  const tried = ownPortOf(address, listening);
+  const error = await systemNetwork.probe(parseAddress(tried)).then(() => undefined, codeOf);
+  const note = `. Its address ${address} is on no interface: \`swarm-node doctor network\` checks that NAT leads here`;
+  if (error === undefined)
+    return report.ok(`${tried} accepts connections${tried === address ? "" : note}`);
+  const message = `this machine cannot connect to its own port at ${tried} (${error})`;
   return report.warning(message, "swarm-node run --advertise-addr ADDRESS");
 }
 

@@ -3,7 +3,13 @@ import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import type { MemberOptions, NodeContext } from "../../base/context.ts";
 import { NodeError } from "../../base/errors.ts";
 import type { Identity } from "../../base/identity/identity.ts";
-import { type Host, isLoopback, isUnspecified, outsideAddresses } from "../../base/addresses.ts";
+import {
+  type Host,
+  isBehindNat,
+  isLoopback,
+  isUnspecified,
+  outsideAddresses,
+} from "../../base/addresses.ts";
 import {
   DEFAULT_PORT,
   invalidAddress,
@@ -33,8 +39,8 @@ export interface ChosenAddresses {
 }
 
 /**
- * Chooses the addresses of a new member. Without `--listen-addr` it listens on the advertised address, or if there is
- * none, on all addresses of this machine.
+ * Chooses the addresses of a new member. Without `--listen-addr` it listens on the advertised address. If there is
+ * none, or if it belongs to a router that does NAT, the member listens on all addresses of this machine.
  * @throws NodeError `invalid-argument` if other nodes could not reach this one.
  */
 export async function chooseAddresses(
@@ -81,8 +87,7 @@ async function choose(request: AddressRequest, host: Host): Promise<ChosenAddres
     if (named !== undefined && !isUnspecified(named.host))
       return { listen: named, advertise: { ...named, port: 0 } };
     const outside = await outsideAddress(request.remote ?? (named ? undefined : FAR_AWAY), host);
-    const all = { host: isIP(outside) === 6 ? "::" : "0.0.0.0", port: DEFAULT_PORT };
-    return { listen: named ?? all, advertise: { host: outside, port: 0 } };
+    return { listen: named ?? allAddresses(outside), advertise: { host: outside, port: 0 } };
   }
   const text = request.advertiseAddress;
   const name = "--advertise-addr";
@@ -99,15 +104,8 @@ async function choose(request: AddressRequest, host: Host): Promise<ChosenAddres
   const ownHost = owns.find((address) => address === named?.host) ?? owns[0];
   const own =
     ownHost === undefined ? undefined : { host: ownHost, port: typed.port ?? DEFAULT_PORT };
-  const listen = named ?? own;
-  if (listen === undefined) {
-    throw invalidAddress(
-      text,
-      name,
-      `this machine does not have this address; it has ${ownAddresses(host)}. If a router forwards it to this machine, add` +
-        " --listen-addr",
-    );
-  }
+  const port = request.listenAddress === DOCKER_LISTEN_DEFAULT ? DEFAULT_PORT : typed.port;
+  const listen = named ?? own ?? allAddresses(typed.ips[0], port);
   const isName = isIP(typed.host) === 0 && !isInterface(typed.host, host);
   const leadsHere =
     isUnspecified(listen.host) ||
@@ -122,6 +120,11 @@ async function choose(request: AddressRequest, host: Host): Promise<ChosenAddres
     );
   }
   return { listen, advertise: { host: isName ? typed.host : typed.ips[0], port: typed.port ?? 0 } };
+}
+
+/** All addresses of this machine that have the IP version of `like`. */
+function allAddresses(like: string, port = DEFAULT_PORT): Address {
+  return { host: isIP(like) === 6 ? "::" : "0.0.0.0", port };
 }
 
 /**
@@ -203,14 +206,15 @@ export function isOwn(address: string, host: Pick<Host, "addresses">): boolean {
   return isLoopback(address) || host.addresses().some((own) => own.address === address);
 }
 
-function isInterface(name: string, host: Host): boolean {
-  return host.addresses().some(({ interfaceName }) => interfaceName === name);
+/** The address of this machine at which packets for the advertised address arrive, and from which answers leave. */
+export async function localAddressOf(addresses: MemberAddresses, host: Host): Promise<string> {
+  const advertised = parseAddress(addresses.advertiseAddress).host;
+  if (!isBehindNat(advertised, host)) return advertised;
+  const listening = parseAddress(addresses.listenAddress).host;
+  if (!isUnspecified(listening) && isIP(listening) === isIP(advertised)) return listening;
+  return (await host.sourceTowards(advertised)) ?? advertised;
 }
 
-function ownAddresses(host: Host): string {
-  return host
-    .addresses()
-    .map(({ address }) => address)
-    .filter((address) => !/^fe80:/i.test(address))
-    .join(", ");
+function isInterface(name: string, host: Host): boolean {
+  return host.addresses().some(({ interfaceName }) => interfaceName === name);
 }

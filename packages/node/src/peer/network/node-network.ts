@@ -28,7 +28,10 @@ export type ConnectionHandler = (connection: Connection, peer: Peer | undefined)
 type DatagramHandler = (from: Address, data: Uint8Array) => void;
 type NetworkContext = Pick<NodeContext, "platform" | "logger">;
 type NetworkIdentity = Partial<
-  Pick<Identity, "nodeKey" | "manager" | "credentials" | "trust" | "advertiseAddress">
+  Pick<
+    Identity,
+    "nodeKey" | "manager" | "credentials" | "trust" | "listenAddress" | "advertiseAddress"
+  >
 >;
 
 export interface DialNodeOptions {
@@ -188,10 +191,14 @@ export class NodeNetwork {
     this.clock.setTimer(delayMs, () => this.#open.cutShared(protocol), { ref: false });
   }
 
-  /** A node reaches itself on loopback, because a laptop may have lost its advertised address. */
+  /** A node reaches itself directly: a laptop may have lost its advertised address, and NAT may not lead back to it. */
   #reachable(to: Address): Address {
     const { host, port } = this.address;
-    if (!isUnspecified(host) || formatAddress(to) !== this.#identity.advertiseAddress) return to;
+    const { listenAddress, advertiseAddress } = this.#identity;
+    if (formatAddress(to) !== advertiseAddress) return to;
+    // A network that only dials has another address than the node.
+    if (!isUnspecified(host))
+      return formatAddress(this.address) === listenAddress ? this.address : to;
     return { host: host.includes(":") ? "::1" : "127.0.0.1", port };
   }
 

@@ -52,7 +52,7 @@ async function readLegacyChains(): Promise<Firewall["chains"]> {
 
 /** The parts of a node that are checked. */
 export interface ProbedNode {
-  /** Its advertised address, without port. */
+  /** The address of its interface towards other nodes. */
   readonly host: string;
   readonly platform: Platform;
   readonly network: NodeNetwork;

@@ -1,8 +1,13 @@
 import { isIP } from "node:net";
 import type { Manager } from "@waggle/swarm-manager";
-import { parseAddress } from "@waggle/transport";
+import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import { isLoopback } from "../../base/addresses.ts";
 import { messageOf, NodeError } from "../../base/errors.ts";
+import { DEFAULT_PORT } from "../../peer/network/typed-address.ts";
+
+const LISTEN_ELSEWHERE =
+  "Start the node with `swarm-node run --listen-addr HOST:PORT` and an address that other machines reach, TCP and UDP;" +
+  " then join again.";
 
 export interface ReachabilityOptions {
   readonly manager: Pick<Manager, "managers">;
@@ -31,22 +36,40 @@ export async function assertReachable(
         " changed. Create the swarm again on a node that was started with `swarm-node run --listen-addr HOST:PORT`.",
     );
   }
-  const refuse = (reason: string, cause?: unknown): NodeError =>
+  const tried = parseAddress(address);
+  const refuse = (reason: string, advice: string, cause?: unknown): NodeError =>
     new NodeError(
       "invalid-argument",
-      `the manager cannot reach this node at ${address}: ${reason}. Start the node with` +
-        " `swarm-node run --listen-addr HOST:PORT` and an address that other machines reach, TCP and UDP; then join again.",
+      `the manager cannot reach this node at ${address}: ${reason}. ${advice}`,
       { cause },
     );
   const hasOtherMachines =
     isFromOutside || hosts.some((host) => isIP(host) && !isLoopback(host) && !isThisMachine(host));
-  if (isLoopback(parseAddress(address).host) && hasOtherMachines) {
-    throw refuse("only its own machine reaches that address");
+  if (isLoopback(tried.host) && hasOtherMachines) {
+    throw refuse("only its own machine reaches that address", LISTEN_ELSEWHERE);
   }
-  if (managers.includes(address)) throw refuse("that is the address of a manager");
+  const advice = isFromOutside ? adviceFor(tried, from) : LISTEN_ELSEWHERE;
+  // Machines of different clouds can have the same private address. The probe would then reach this manager.
+  const isOwnPort =
+    isFromOutside &&
+    !isThisMachine(from) &&
+    isThisMachine(tried.host) &&
+    managers.some((known) => parseAddress(known).port === tried.port);
+  if (isOwnPort || managers.includes(address))
+    throw refuse("that is the address of a manager", advice);
   try {
     await probe(address);
   } catch (cause) {
-    throw refuse(messageOf(cause), cause);
+    throw refuse(messageOf(cause), advice, cause);
   }
+}
+
+/** What to do for a node of another machine, whose connection came from the IP address `from`. */
+function adviceFor({ host, port }: Address, from: string): string {
+  const seen = `Nothing changed. The manager saw this node's connection come from ${from}.`;
+  const open = `open TCP and UDP port ${port} of this node in all firewalls, such as a security group`;
+  if (from === host)
+    return `${seen} Check that the node listens on that port, and ${open}; then join again.`;
+  const advised = port === DEFAULT_PORT ? from : formatAddress({ host: from, port });
+  return `${seen} If that address leads to this machine, join again with \`--advertise-addr ${advised}\`. Otherwise ${open}.`;
 }

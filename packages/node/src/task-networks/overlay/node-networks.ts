@@ -1,4 +1,4 @@
-import { isIPv6 } from "node:net";
+import { isIP, isIPv6 } from "node:net";
 import { HostNetworkError, isHostNetworkError } from "@waggle/host-network";
 import type { HostNetwork, HostNetworkOptions } from "@waggle/host-network";
 import { ExecutorError, type NetworkUpdate } from "@waggle/swarm-agent";
@@ -9,7 +9,12 @@ import { isLoopback } from "../../base/addresses.ts";
 import type { NodeContext } from "../../base/context.ts";
 import { messageOf } from "../../base/errors.ts";
 import type { Platform } from "../../base/platform.ts";
-import { LOOPBACK_NETWORK_MTU, NETWORK_CHANGES_WAIT_MS, TRAFFIC_DRAIN_MS } from "../limits.ts";
+import {
+  LOOPBACK_NETWORK_MTU,
+  NAT_NETWORK_MTU_MAX,
+  NETWORK_CHANGES_WAIT_MS,
+  TRAFFIC_DRAIN_MS,
+} from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import { NetworkMetrics } from "../network-metrics.ts";
 import type { Family } from "../../base/registry.ts";
@@ -34,6 +39,8 @@ export interface NodeNetworksOptions extends Pick<
   readonly nodeId: string;
   /** This node's advertised address, without port. */
   readonly address: string;
+  /** Behind NAT, the address of this machine that `address` leads to. Default: `address`. */
+  readonly localAddress?: string;
   /** UDP port of the swarm's networks. Default 4789. */
   readonly dataPathPort?: number | undefined;
   /** Called when a task has left load balancing. Its stop signal waits for the result. */
@@ -82,6 +89,8 @@ export interface NodeNetworks extends TaskNetworks {
   close(options: { readonly keep: boolean }): Promise<void>;
 }
 
+const ADVERTISES_NAME = "The node advertises a host name: give --advertise-addr an IP address.";
+
 /** If this host does not support overlay networks, `drivers` is empty and the log contains the reason. */
 export async function openNodeNetworks(options: NodeNetworksOptions): Promise<NodeNetworks> {
   const standIn = standInOf(options);
@@ -93,9 +102,10 @@ export async function openNodeNetworks(options: NodeNetworksOptions): Promise<No
     return withoutOverlay({ reason: "The node runs with --no-overlay.", isExpected: true });
   }
   try {
+    if (isIP(options.address) === 0) throw new HostNetworkError("unsupported", ADVERTISES_NAME);
     const host = await createCapableHostNetwork(options, {
       ...keys,
-      underlayAddress: options.address,
+      underlayAddress: options.localAddress ?? options.address,
       standIn,
       ...(options.dataPathPort !== undefined && { vxlanPort: options.dataPathPort }),
     });
@@ -265,10 +275,10 @@ class HostNodeNetworks implements NodeNetworks {
   }
 
   describeHost(): Pick<NodeDescription, "overlayMtu" | "hostRoutes" | "ipv6HostRoutes"> {
-    return {
-      overlayMtu: this.#host.capabilities.mtu,
-      ...this.#options.platform.hostNetwork.routes(),
-    };
+    const { address, localAddress = address, platform } = this.#options;
+    const { mtu } = this.#host.capabilities;
+    const mtuMax = localAddress === address ? Infinity : NAT_NETWORK_MTU_MAX;
+    return { overlayMtu: mtu && Math.min(mtu, mtuMax), ...platform.hostNetwork.routes() };
   }
 
   diagnose(): NetworkDiagnosis {

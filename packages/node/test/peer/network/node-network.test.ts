@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { readCertificate } from "@waggle/swarm-identity";
 import { withResolvers } from "@waggle/swarm-state/internal";
-import type { Connection } from "@waggle/transport";
+import { type Connection, formatAddress } from "@waggle/transport";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { STRANGER_FRAME_BYTES_MAX } from "../../../src/peer/limits.ts";
 import { createJoinDialer } from "../../../src/protocols/join/dialer.ts";
@@ -228,4 +228,16 @@ describe("a node's network", () => {
       code: "refused",
     });
   });
+});
+
+it("a node that listens on one address reaches itself without its advertised address", async () => {
+  const network = await open(asManager);
+  const advertised = { host: network.address.host, port: 0 };
+  const [listenAddress, advertiseAddress] = [
+    formatAddress(network.address),
+    formatAddress(advertised),
+  ];
+  network.setIdentity({ ...asManager, listenAddress, advertiseAddress });
+  network.serve(PROTOCOLS.raft.name, (connection) => void echo(connection).catch(() => undefined));
+  expect((await network.dial(advertised, PROTOCOLS.raft.name)).remote).toEqual(network.address);
 });

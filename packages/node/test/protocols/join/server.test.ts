@@ -157,7 +157,7 @@ describe("a join with a token of the old form", () => {
       type: "refused",
       code: "invalid-argument",
       message: expect.stringContaining(
-        `the manager cannot reach this node at ${address}: ${reason}. Start`,
+        `the manager cannot reach this node at ${address}: ${reason}. `,
       ) as string,
     });
     await served;

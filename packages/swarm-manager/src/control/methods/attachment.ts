@@ -150,7 +150,7 @@ function refuseUnable(node: Node, network: Network): void {
   }
   if (!hasOverlay(node)) {
     throw precondition(
-      "this node has no overlay networks: run it as root on Linux; its log names what else it lacks",
+      "this node has no overlay networks: `swarm-node doctor network` on a manager names what it lacks",
     );
   }
   const missing = networkNeeds(network).find((need) => !isCapable(node, need));

@@ -39,7 +39,7 @@ function warningsOfNetworks(view: View, spec: ServiceSpec): readonly string[] {
     const isProcess = executorFor(task.container.image) === "process";
     return [
       `${name} cannot start yet: ${isProcess ? "its networks need" : "containers in networks need"} a node with overlay` +
-        " networks, and none meets its constraints. Add a node that runs as root on Linux.",
+        " networks, and none meets its constraints. `swarm-node doctor network` names what the nodes lack.",
     ];
   }
   const start = `${name} will run on nodes without overlay networks`;

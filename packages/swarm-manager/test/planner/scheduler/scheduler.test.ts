@@ -307,7 +307,7 @@ describe("filters", () => {
     expect(schedule(nodes, withImage("nginx"), 2, { endpoint }).places).toEqual(["n2", "n2"]);
     const { errors } = schedule(nodes.slice(0, 1), withImage("nginx"), 1, { endpoint });
     expect(errors[0]).toMatch(
-      /1 node has no overlay networks, which the service uses: run the node as root on Linux/,
+      /1 node has no overlay networks, which the service uses: `swarm-node doctor network` names/,
     );
     expect(schedule(nodes, { ...taskSpec, networks }, 2).places).toEqual(["n2", "n2"]);
     expect(schedule(nodes, taskSpec, 2, { endpoint }).places).toEqual(["n2", "n2"]);
