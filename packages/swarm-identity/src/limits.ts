@@ -58,8 +58,20 @@ export const ACME_ANSWER_BYTES_MAX = 65_536;
 /** Characters of a URL from an ACME authority. */
 export const ACME_URL_LENGTH_MAX = 1_024;
 
-/** Characters of an ACME authority's text in an error. The rest is left out. */
-export const ACME_DETAIL_LENGTH_MAX = 500;
+/** Characters of an ACME authority's text in an error. The rest is left out. Let's Encrypt's link to end a pause needs up to 1,100. */
+export const ACME_DETAIL_LENGTH_MAX = 1_500;
+
+/** How long an ACME authority's directory is used before it is fetched again. */
+export const ACME_DIRECTORY_AGE_MS_MAX = 3_600_000;
+
+/** How long an unused nonce is kept. The authority forgets old ones. */
+export const ACME_NONCE_AGE_MS_MAX = 60_000;
+
+/** Unused nonces in a cache. Beyond it, the oldest is dropped. */
+export const ACME_NONCES_MAX = 16;
+
+/** Started challenges and finalizations in a cache. Beyond it, the oldest is dropped. */
+export const ACME_STARTED_MAX = 1_024;
 
 /** Times that one request is sent while the ACME authority refuses its nonce. */
 export const ACME_NONCE_ATTEMPTS_MAX = 10;

@@ -93,7 +93,8 @@ async function createOrder(
   const hasInfo = (await session.directory())["renewalInfo"] !== undefined;
   const replaces = hasInfo && present !== undefined ? renewalId(present) : undefined;
   const { headers } = await session.post(url, { identifiers, replaces }).catch((error: unknown) => {
-    // The certificate may be replaced already, or be one of another account.
+    // The certificate may be one of another account, or an order whose URL was lost may replace it already. Let's Encrypt
+    // then answers the plain request with that order, which still has `replaces`.
     if (replaces === undefined || !(error instanceof AcmeError) || error.code !== "refused")
       throw error;
     return session.post(url, { identifiers });

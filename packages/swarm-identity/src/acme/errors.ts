@@ -5,7 +5,7 @@ import { ACME_DETAIL_LENGTH_MAX } from "../limits.ts";
  *
  * | code | cause | retry |
  * |---|---|---|
- * | `unavailable` | no answer, a server error, or an answer that is not ACME | later, with the same order |
+ * | `unavailable` | no answer, a busy server, a server error, or an answer that is not ACME | later, with the same order |
  * | `rate-limited` | a limit of the authority is reached | after `retryAfterMs`, with the same order |
  * | `refused` | the authority refused the request | after removing the cause, with a new order |
  * | `order-failed` | the validation failed, the order expired, or its certificate is wrong | with a new order |
@@ -22,11 +22,17 @@ export class AcmeError extends Error {
   readonly type: string;
   /** From the header `Retry-After`. */
   readonly retryAfterMs: number | undefined;
+  /** The HTTP status, if the authority answered the request with an error. */
+  readonly status?: number | undefined;
 
   constructor(
     code: AcmeErrorCode,
     message: string,
-    details: { readonly type?: string; readonly retryAfterMs?: number | undefined } = {},
+    details: {
+      readonly type?: string;
+      readonly retryAfterMs?: number | undefined;
+      readonly status?: number | undefined;
+    } = {},
   ) {
     super(
       message
@@ -37,6 +43,7 @@ export class AcmeError extends Error {
     this.code = code;
     this.type = details.type ?? "";
     this.retryAfterMs = details.retryAfterMs;
+    this.status = details.status;
     Object.defineProperty(this, brand, { value: true });
   }
 }

@@ -1,6 +1,7 @@
 import type { KeyObject } from "node:crypto";
 import { ACME_ANSWER_BYTES_MAX, ACME_NONCE_ATTEMPTS_MAX } from "../limits.ts";
 import { type Fields, parseFields, problemOf, requireUrl, retryAfterOf } from "./answers.ts";
+import { type AcmeCache, Cache } from "./cache.ts";
 import { AcmeError } from "./errors.ts";
 import { jwkOf, openAccountKey, signRequest } from "./jws.ts";
 
@@ -34,6 +35,8 @@ export interface AcmeOptions {
   readonly http: AcmeHttp;
   /** Ends all calls of this client. Give it a deadline. */
   readonly signal: AbortSignal;
+  /** From `createAcmeCache`. Give the same one to all clients of an account. Default: a cache of this client alone. */
+  readonly cache?: AcmeCache | undefined;
 }
 
 /** A successful answer. */
@@ -44,23 +47,25 @@ export interface Reply extends AcmeAnswer {
 /** Signed requests of one account, with their nonces. */
 export class Session {
   readonly key: KeyObject;
+  readonly cache: Cache;
   accountUrl: string | undefined;
   readonly #options: AcmeOptions;
-  #directory: Fields | undefined;
-  #nonce: string | undefined;
 
   constructor(options: AcmeOptions) {
     this.key = openAccountKey(options.key);
+    this.cache = options.cache instanceof Cache ? options.cache : new Cache();
     this.accountUrl = options.accountUrl;
     this.#options = options;
   }
 
   async directory(): Promise<Fields> {
-    if (this.#directory !== undefined) return this.#directory;
+    const known = this.cache.directory();
+    if (known !== undefined) return known;
     const { fields } = await this.get(requireUrl(this.#options.directoryUrl, "the directory"));
     if (fields["newOrder"] === undefined)
       throw new AcmeError("unavailable", "the answer is not an ACME directory");
-    return (this.#directory = fields);
+    this.cache.putDirectory(fields);
+    return fields;
   }
 
   async urlOf(name: "newNonce" | "newAccount" | "newOrder"): Promise<string> {
@@ -76,9 +81,7 @@ export class Session {
     const { key, accountUrl } = this;
     const signer = accountUrl === undefined ? { jwk: jwkOf(key) } : { kid: accountUrl };
     for (let attempt = 1; ; attempt++) {
-      if (this.#nonce === undefined) await this.#send("HEAD", await this.urlOf("newNonce"));
-      const header = { ...signer, nonce: this.#nonce, url };
-      this.#nonce = undefined;
+      const header = { ...signer, nonce: this.cache.takeNonce() ?? (await this.#newNonce()), url };
       try {
         return await this.#send("POST", url, JSON.stringify(signRequest(key, header, payload)));
       } catch (error) {
@@ -88,10 +91,15 @@ export class Session {
     }
   }
 
+  async #newNonce(): Promise<string | undefined> {
+    const { headers } = await this.#send("HEAD", await this.urlOf("newNonce"));
+    return headers["replay-nonce"];
+  }
+
   async #send(method: AcmeRequest["method"], url: string, body?: string): Promise<Reply> {
     const { http, signal } = this.#options;
     const headers = {
-      "user-agent": "waggle-acme",
+      "user-agent": `waggle-acme Node.js/${process.versions.node}`,
       ...(body !== undefined && { "content-type": "application/jose+json" }),
     };
     const answer = await http({ method, url, headers, body, signal }).catch((error: unknown) => {
@@ -100,7 +108,8 @@ export class Session {
     });
     if (answer.body.length > ACME_ANSWER_BYTES_MAX)
       throw new AcmeError("unavailable", "the answer is too long");
-    this.#nonce = answer.headers["replay-nonce"] ?? this.#nonce;
+    const nonce = answer.headers["replay-nonce"];
+    if (nonce !== undefined && method !== "HEAD") this.cache.putNonce(nonce);
     const reply = { ...answer, fields: parseFields(answer.body) };
     if (answer.status >= 200 && answer.status < 300) return reply;
     throw errorOf(reply);
@@ -109,9 +118,10 @@ export class Session {
 
 function errorOf({ status, headers, fields }: Reply): AcmeError {
   const { type, detail } = problemOf(fields);
-  const details = { type, retryAfterMs: retryAfterOf(headers) };
+  const details = { type, status, retryAfterMs: retryAfterOf(headers) };
   const message = detail || `the answer has the HTTP status ${status}`;
-  if (type === "rateLimited" || status === 429)
+  // With status 503, the server is busy. That is no limit of the account or the name.
+  if ((type === "rateLimited" && status !== 503) || status === 429)
     return new AcmeError("rate-limited", message, details);
   // A refusal without a type may come from a proxy on the way, and says nothing about the order.
   const isRefusal = status < 500 && (status === 404 || (type !== "" && type !== "badNonce"));

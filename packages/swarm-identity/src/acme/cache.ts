@@ -1,0 +1,69 @@
+import {
+  ACME_DIRECTORY_AGE_MS_MAX,
+  ACME_NONCE_AGE_MS_MAX,
+  ACME_NONCES_MAX,
+  ACME_STARTED_MAX,
+} from "../limits.ts";
+import type { Fields } from "./answers.ts";
+
+/** What the clients of one account share, to save requests. Its content is private. */
+export interface AcmeCache {
+  readonly kind: "acme-cache";
+}
+
+/**
+ * Creates a cache for the option `cache` of clients.
+ * @param now the time in milliseconds; the default is the system's clock
+ */
+export function createAcmeCache(now: () => number = Date.now): AcmeCache {
+  return new Cache(now);
+}
+
+interface Dated<T> {
+  readonly value: T;
+  readonly atMs: number;
+}
+
+/** The directory, unused nonces, and the challenges and finalizations that have started. */
+export class Cache implements AcmeCache {
+  readonly kind = "acme-cache";
+  readonly #now: () => number;
+  readonly #started = new Set<string>();
+  #directory: Dated<Fields> | undefined;
+  #nonces: Dated<string>[] = [];
+
+  constructor(now: () => number = Date.now) {
+    this.#now = now;
+  }
+
+  directory(): Fields | undefined {
+    return this.#ifYoung(this.#directory, ACME_DIRECTORY_AGE_MS_MAX);
+  }
+
+  putDirectory(value: Fields): void {
+    this.#directory = { value, atMs: this.#now() };
+  }
+
+  /** The newest one, so a request with a refused nonce is repeated with the nonce of that refusal. */
+  takeNonce(): string | undefined {
+    return this.#ifYoung(this.#nonces.pop(), ACME_NONCE_AGE_MS_MAX);
+  }
+
+  putNonce(value: string): void {
+    this.#nonces = [...this.#nonces, { value, atMs: this.#now() }].slice(-ACME_NONCES_MAX);
+  }
+
+  hasStarted(url: string): boolean {
+    return this.#started.has(url);
+  }
+
+  putStarted(url: string): void {
+    const [oldest = ""] = this.#started.add(url);
+    if (this.#started.size > ACME_STARTED_MAX) this.#started.delete(oldest);
+  }
+
+  #ifYoung<T>(item: Dated<T> | undefined, ageMsMax: number): T | undefined {
+    // The clock may have been set back.
+    return item && Math.abs(this.#now() - item.atMs) < ageMsMax ? item.value : undefined;
+  }
+}
