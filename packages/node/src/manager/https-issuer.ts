@@ -5,7 +5,9 @@ import {
 } from "@waggle/swarm-identity";
 import {
   ACME_ANSWER_BYTES_MAX,
+  type AcmeCache,
   accountThumbprint,
+  createAcmeCache,
   createAcmeClient,
 } from "@waggle/swarm-identity/acme";
 import type { IssuerPort } from "@waggle/swarm-manager";
@@ -29,6 +31,13 @@ export function httpsIssuer(
       ? { host: LOOPBACK, port: node.httpPort ?? 80 }
       : { host, port: 80 };
   const bytesMax = ACME_ANSWER_BYTES_MAX;
+  let last: { readonly accountUrl: string | undefined; readonly cache: AcmeCache } | undefined;
+  /** A registration has no URL yet, and drops the cache. So setting the authority again reads its directory anew. */
+  const cacheOf = (accountUrl: string | undefined): AcmeCache => {
+    if (accountUrl === undefined || last?.accountUrl !== accountUrl)
+      last = { accountUrl, cache: createAcmeCache(() => clock.now()) };
+    return last.cache;
+  };
   return {
     createKey: () => random.createKey().export({ type: "pkcs8", format: "pem" }).toString(),
     thumbprint: accountThumbprint,
@@ -42,6 +51,7 @@ export function httpsIssuer(
         key,
         accountUrl,
         signal,
+        cache: cacheOf(accountUrl),
         http: (request) => web.request({ ...request, trustedRoots, bytesMax }),
       }),
     resolve: (host, signal) => web.resolve(host, signal),

@@ -7,7 +7,7 @@ export type AcmeAccess = Pick<AcmeAccount, "directoryUrl" | "trustedRoots" | "ke
 
 /**
  * The calls to an ACME authority, as `@waggle/swarm-identity/acme` has them. They reject with an error that has the `code`,
- * `type` and `retryAfterMs` of its `AcmeError`. Any other error counts as `unavailable`.
+ * `type`, `status` and `retryAfterMs` of its `AcmeError`. Any other error counts as `unavailable`.
  */
 export interface AcmePort {
   terms(): Promise<{
@@ -23,6 +23,7 @@ export interface AcmePort {
     readonly url: string;
     readonly hosts: readonly string[];
     readonly key: string;
+    readonly isOverdue?: boolean | undefined;
   }): Promise<{ readonly chain?: string | undefined; readonly retryAfterMs?: number | undefined }>;
   renewalWindow(chain: string): Promise<
     | {

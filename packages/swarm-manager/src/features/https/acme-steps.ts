@@ -1,5 +1,11 @@
 import { certificateOf, issuersOf } from "@waggle/swarm-state";
-import type { AcmeAccount, Certificate, SwarmStore, Transaction } from "@waggle/swarm-state";
+import type {
+  AcmeAccount,
+  Certificate,
+  KeyedCertificate,
+  SwarmStore,
+  Transaction,
+} from "@waggle/swarm-state";
 import { backoffMs, withDeadline } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../clock.ts";
 import type { Logger } from "../../logger.ts";
@@ -9,6 +15,7 @@ import { checkName } from "./check.ts";
 import {
   ACME_STEP_MS,
   ASK_MS,
+  BUSY_PAUSE_MS_MAX,
   CHECK_BACKOFF,
   CHECK_DELAY_MS,
   CHECK_MS,
@@ -16,8 +23,18 @@ import {
   POLLS_MAX,
   QUIET_CHECKS_MAX,
   RATE_LIMIT_MS,
+  REPLICA_LAG_MS,
 } from "./limits.ts";
-import { afterFailure, afterSuccess, failureOf, withRenewalTime, withWindow } from "./outcomes.ts";
+import {
+  afterFailure,
+  afterSuccess,
+  afterWindow,
+  failureOf,
+  isUnknownOrder,
+  isUrgent,
+  withRenewalTime,
+  withWindow,
+} from "./outcomes.ts";
 import type { AcmeFailure } from "./outcomes.ts";
 import { writeIssuers } from "./writes.ts";
 
@@ -90,67 +107,85 @@ export async function advanceOrder(step: AcmeStep): Promise<Pause> {
   if (url === undefined) {
     const replaces = issued?.directoryUrl === directoryUrl ? issued.chain : undefined;
     const created = await attempt(step, (acme) => acme.createOrder([name], replaces));
-    if (created !== undefined)
-      await change(step, (present, tx) => ({
-        ...present,
-        order: { key, url: created, startedAtMs: tx.nowMs },
-      }));
+    if (created.failure !== undefined) return handleFailure(step, created.failure);
+    await change(step, (present, tx) => ({
+      ...present,
+      order: { key, url: created.result, startedAtMs: tx.nowMs },
+    }));
     return undefined;
   }
-  const progress = await attempt(step, async (acme) => {
-    const result = await acme.advanceOrder({ url, key, hosts: [name] });
-    if (result.chain === undefined && repeats >= POLLS_MAX)
-      throw new Error("the order takes too long");
-    return result;
-  });
-  if (progress === undefined) return undefined;
-  const { chain, retryAfterMs = 0 } = progress;
+  const isOverdue = repeats >= POLLS_MAX;
+  const progress = await attempt(step, (acme) =>
+    acme.advanceOrder({ url, key, hosts: [name], isOverdue }),
+  );
+  if (progress.failure !== undefined) return handleFailure(step, progress.failure);
+  const { chain, retryAfterMs } = progress.result;
   if (chain === undefined)
-    return Math.max(
-      backoffMs(repeats, POLL_BACKOFF),
-      Math.min(retryAfterMs, RATE_LIMIT_MS.unknown),
-    );
-  const fresh = {
+    return isOverdue
+      ? handleFailure(step, { message: "the order takes too long" })
+      : pollPause(step, retryAfterMs);
+  const fresh = withRenewalTime({
     chain,
     key,
     directoryUrl,
     ...issuer.read(chain),
     orderedAtMs: startedAtMs,
     askAtMs: 0,
-  };
-  await change(step, (present, tx) => afterSuccess(present, withRenewalTime(fresh), tx.nowMs));
+  });
+  // If the successor of an urgent certificate is urgent from its start, the pause holds. Otherwise the orders might never end.
+  const next = isUrgent(issued) ? await withPresentWindow(step, fresh) : fresh;
+  await change(step, (present, tx) => afterSuccess(present, next, tx.nowMs));
+  return undefined;
+}
+
+export async function askForWindow(step: AcmeStep): Promise<Pause> {
+  const { issued } = step.certificate;
+  if (issued === undefined) return undefined;
+  const next = await withPresentWindow(step, issued);
+  await change(step, (present) => afterWindow(present, next));
   return undefined;
 }
 
 /** Without an answer, the time of renewal stays. */
-export async function askForWindow(step: AcmeStep): Promise<Pause> {
-  const { issued } = step.certificate;
-  if (issued === undefined) return undefined;
-  const next = await call(step, (acme) => acme.renewalWindow(issued.chain)).then(
+function withPresentWindow(step: AcmeStep, issued: KeyedCertificate): Promise<KeyedCertificate> {
+  return call(step, (acme) => acme.renewalWindow(issued.chain)).then(
     (window) => withWindow(issued, window, step.clock.now()),
     () => ({ ...issued, askAtMs: step.clock.now() + ASK_MS.usual }),
   );
-  await change(step, (present) => ({ ...present, issued: next }));
-  return undefined;
 }
 
-/** Resolves to `undefined` after a failure, which it has stored. */
-async function attempt<T>(
+function attempt<T>(
   step: AcmeStep,
   work: (acme: AcmePort) => Promise<T>,
-): Promise<T | undefined> {
-  let failure: AcmeFailure;
-  try {
-    return await call(step, work);
-  } catch (error) {
-    failure = failureOf(error);
-  }
+): Promise<{ result: T; failure?: undefined } | { failure: AcmeFailure }> {
+  return call(step, work).then(
+    (result) => ({ result }),
+    (error: unknown) => ({ failure: failureOf(error) }),
+  );
+}
+
+/** Stores the failure, unless it should pass within seconds. */
+async function handleFailure(step: AcmeStep, failure: AcmeFailure): Promise<Pause> {
+  const { certificate, clock, repeats } = step;
+  const { code, retryAfterMs = Infinity } = failure;
+  const isBusy =
+    (code === "unavailable" || code === "rate-limited") &&
+    retryAfterMs <= BUSY_PAUSE_MS_MAX &&
+    certificate.failures === 0;
+  const isLagging =
+    isUnknownOrder(certificate, failure) &&
+    clock.now() - (certificate.order?.startedAtMs ?? 0) < REPLICA_LAG_MS;
+  if ((isBusy || isLagging) && repeats < POLLS_MAX) return pollPause(step, failure.retryAfterMs);
   await change(step, (present, tx) => afterFailure(present, failure, tx.nowMs));
   step.logger.warn(
-    { host: step.certificate.name, reason: failure.message },
+    { host: certificate.name, reason: failure.message },
     "could not get a certificate; trying again later",
   );
   return undefined;
+}
+
+function pollPause({ repeats }: AcmeStep, retryAfterMs = 0): number {
+  return Math.max(backoffMs(repeats, POLL_BACKOFF), Math.min(retryAfterMs, RATE_LIMIT_MS.unknown));
 }
 
 function call<T>(step: AcmeStep, work: (acme: AcmePort) => Promise<T>): Promise<T> {

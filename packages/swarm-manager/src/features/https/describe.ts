@@ -43,7 +43,7 @@ export interface CertificateView {
 export const NO_AUTHORITY = {
   cause: "no-authority",
   message:
-    "No ACME authority is set. Set one with `swarm-node certificate authority set URL --accept-terms`.",
+    "No ACME authority is set. Set one with `swarm-node certificate authority set letsencrypt`, or with the URL of another.",
 } as const;
 
 const WAITS_FOR_TURN = {

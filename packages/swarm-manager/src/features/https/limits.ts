@@ -33,6 +33,12 @@ export const POLL_BACKOFF: BackoffRange = { minMs: 250, maxMs: 10_000 };
 /** Polls of an order, about 5 minutes, before the attempt counts as failed. */
 export const POLLS_MAX = 35;
 
+/** If a busy authority asks for a pause up to this, the request is repeated like a poll, and does not count as failed. */
+export const BUSY_PAUSE_MS_MAX = 10_000;
+
+/** For this time after an order, status 404 does not count. Let's Encrypt reads from replicas of its database, which lag. */
+export const REPLICA_LAG_MS = 30_000;
+
 /** Age at which an order is given up if an attempt fails. */
 export const ORDER_AGE_MS_MAX: number = 24 * HOUR_MS;
 
@@ -66,7 +72,7 @@ export const ORDER_BURSTS: Readonly<Record<"renewal" | "first" | "retry", number
   retry: 40,
 };
 
-/** Time between two automatic certificates of a name, whatever the clock says. Let's Encrypt allows 5 a week. */
+/** Time between two automatic certificates of a name, whatever the clock says, unless the renewal is urgent. Let's Encrypt allows 5 a week. */
 export const RENEWAL_PAUSE_MS: number = 36 * HOUR_MS;
 
 /** Time until the authority is asked for the time of renewal again: the default, and the bounds of its `Retry-After`. */

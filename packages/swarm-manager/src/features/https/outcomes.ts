@@ -17,6 +17,7 @@ export interface AcmeFailure {
   readonly message: string;
   readonly code?: string;
   readonly type?: string;
+  readonly status?: number | undefined;
   readonly retryAfterMs?: number | undefined;
 }
 
@@ -33,9 +34,9 @@ export function failureOf(error: unknown): AcmeFailure {
   return error instanceof Error ? error : { message: String(error) };
 }
 
-/** The authority's text, as the end of a sentence. */
+/** The authority's text, as the end of a sentence. A link at its end gets no dot. */
 export function detailOf({ message }: AcmeFailure): string {
-  return `${message.replace(/\.$/, "")}.`;
+  return /https:\/\/\S+$/.test(message) ? message : `${message.replace(/\.$/, "")}.`;
 }
 
 /** Renews after two thirds of the validity. */
@@ -63,6 +64,18 @@ export function withWindow(
   };
 }
 
+/** Whether the authority wants a renewal far earlier than usual, as after a revocation. No clock of the swarm has a part in it. */
+export function isUrgent(issued: KeyedCertificate | undefined): boolean {
+  return issued !== undefined && issued.renewAtMs < afterShare(issued, 1 / 3);
+}
+
+/** The pause after a success ends when the renewal becomes urgent. The back-off after a failure stays. */
+export function afterWindow(certificate: Certificate, issued: KeyedCertificate): Certificate {
+  const endsPause =
+    certificate.problem === undefined && isUrgent(issued) && !isUrgent(certificate.issued);
+  return { ...certificate, issued, ...(endsPause && { nextAttemptMs: 0 }) };
+}
+
 export function afterSuccess(
   certificate: Certificate,
   issued: KeyedCertificate,
@@ -81,7 +94,7 @@ export function afterSuccess(
   };
 }
 
-/** Keeps the present certificate, and the order if it may still succeed. */
+/** Keeps the present certificate, and the order if it may still succeed. While that order is open, no other may have `replaces`. */
 export function afterFailure(
   certificate: Certificate,
   failure: AcmeFailure,
@@ -94,21 +107,31 @@ export function afterFailure(
     failures: failures + 1,
     isRequested: undefined,
   };
-  if (failure.code === "refused" || failure.code === "order-failed") {
+  const isExpired = isUnknownOrder(certificate, failure);
+  const mayContinue =
+    order?.url !== undefined && nowMs - order.startedAtMs < ORDER_AGE_MS_MAX && !isExpired;
+  if ((failure.code === "refused" && !isExpired) || failure.code === "order-failed") {
     const times = [...failedAtMs, nowMs].slice(-ORDER_BACKOFF_MS.length);
     const nextAttemptMs = nowMs + (ORDER_BACKOFF_MS[times.length - 1] ?? 0);
-    const next = { ...failed, order: undefined, failedAtMs: times, nextAttemptMs };
+    // An order stays ready if a CAA record forbids its finalization.
+    const isOpen = mayContinue && failure.code === "refused" && failure.type === "caa";
+    const next = { ...failed, order: isOpen ? order : undefined, failedAtMs: times, nextAttemptMs };
     return { ...next, nextAttemptMs: Math.max(nextAttemptMs, heldUntilMs(next)) };
   }
   const isLimited = failure.code === "rate-limited";
   const { retryAfterMs = isLimited ? RATE_LIMIT_MS.unknown : 0 } = failure;
   const askedMs = Math.min(retryAfterMs, isLimited ? RATE_LIMIT_MS.max : UNAVAILABLE_BACKOFF.maxMs);
   const nextAttemptMs = nowMs + Math.max(backoffMs(failures, UNAVAILABLE_BACKOFF), askedMs);
-  const mayContinue = order?.url !== undefined && nowMs - order.startedAtMs < ORDER_AGE_MS_MAX;
   return { ...failed, order: mayContinue ? order : undefined, nextAttemptMs };
 }
 
-function problemOf({ problem: checked }: Certificate, failure: AcmeFailure): CertificateProblem {
+/** Let's Encrypt answers with status 404 for an order or an authorization that has expired. */
+export function isUnknownOrder({ order }: Certificate, { status }: AcmeFailure): boolean {
+  return order?.url !== undefined && status === 404;
+}
+
+function problemOf(certificate: Certificate, failure: AcmeFailure): CertificateProblem {
+  const checked = certificate.problem;
   const problem = (
     cause: CertificateProblem["cause"],
     start: string,
@@ -118,7 +141,7 @@ function problemOf({ problem: checked }: Certificate, failure: AcmeFailure): Cer
     message: `${start}: ${detailOf(failure)}${advice}`,
     isCheckFailing: false,
   });
-  const { code, type } = failure;
+  const { code, type, message } = failure;
   const cause = code === "order-failed" ? VALIDATION_CAUSES.get(type) : undefined;
   if (cause !== undefined && checked?.isCheckFailing === true)
     return {
@@ -127,8 +150,13 @@ function problemOf({ problem: checked }: Certificate, failure: AcmeFailure): Cer
     };
   if (cause !== undefined)
     return problem(cause, "The authority could not fetch the challenge from port 80");
+  // Let's Encrypt reports it as a limit. But a user ends the pause, and may then renew at once.
+  if (code === "rate-limited" && message.includes("/unpause?"))
+    return problem("refused", "The authority has paused the name after many failures");
   if (code === "rate-limited") return problem("rate-limit", "A limit of the authority is reached");
-  if (type === "accountDoesNotExist" || type === "userActionRequired")
+  if (isUnknownOrder(certificate, failure)) return problem("authority", "The order has expired");
+  const isDeactivated = type === "unauthorized" && /\baccount\b/i.test(message);
+  if (isDeactivated || type === "accountDoesNotExist" || type === "userActionRequired")
     return problem("refused", "The authority refuses the account", " Set the authority again.");
   if (code === "refused" || type === "caa")
     return problem("refused", "The authority refuses the order");

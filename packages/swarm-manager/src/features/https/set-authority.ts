@@ -25,13 +25,21 @@ export async function setAuthority(
   const { directoryUrl, trustedRoots, email } = request;
   // As a transaction, it fails on a manager that is not the leader, before any request.
   const present = await store.update((tx) => issuersOf(tx)?.acme);
-  const key = present?.directoryUrl === directoryUrl ? present.key : issuer.createKey();
-  const access = { directoryUrl, trustedRoots, key };
-  const registered = await withDeadline(clock, ACME_STEP_MS, (signal) =>
-    register(issuer.connect(access, signal), request),
-  ).catch((error: unknown) => {
+  const { key, ...registered } = await withDeadline(clock, ACME_STEP_MS, async (signal) => {
+    const registerWith = async (key: string) => ({
+      key,
+      ...(await register(issuer.connect({ directoryUrl, trustedRoots, key }, signal), request)),
+    });
+    if (present?.directoryUrl !== directoryUrl) return registerWith(issuer.createKey());
+    return registerWith(present.key).catch((error: unknown) => {
+      // The key of a deactivated account is refused for good.
+      if (failureOf(error).type !== "unauthorized") throw error;
+      return registerWith(issuer.createKey());
+    });
+  }).catch((error: unknown) => {
     throw isControlError(error) ? error : unusable(request, error);
   });
+  const access = { directoryUrl, trustedRoots, key };
   await store.update((tx) => {
     const before = issuersOf(tx)?.acme;
     const ordersUntilMs = before?.key === key ? before.ordersUntilMs : 0;
@@ -76,7 +84,7 @@ function validate({ directoryUrl, email, trustedRoots }: AcmeRequest, issuer: Is
     !/^https:\/\/[^\s/@]+(\/[!-~]*)?$/.test(directoryUrl)
   )
     throw invalid(
-      "the authority must be the https:// URL of its ACME directory, without a password. Nothing changed.",
+      "the authority must be the https:// URL of its ACME directory, without a password. Nothing changed. The command line also takes the names letsencrypt and letsencrypt-staging.",
     );
   if (email !== undefined && !/^[^\s@,?]{1,64}@[^\s@,?]{1,253}$/.test(email))
     throw invalid(

@@ -17,16 +17,40 @@ export interface FakeCertificate {
 
 interface Order {
   readonly host: string;
+  readonly account: string;
   readonly atMs: number;
-  status: "pending" | "ready" | "invalid" | "valid";
+  /** The chain of the certificate that it replaces. */
+  readonly replaces: string | undefined;
+  status: "pending" | "ready" | "processing" | "invalid" | "valid";
+  /** When its validation or its finalization ends. */
+  doneAtMs?: number | undefined;
   chain?: string;
 }
+
+const ORDER_LIFETIME_MS = 7 * DAY;
+const AUTHORIZATION_LIFETIME_MS = 30 * DAY;
+
+/** Around two thirds of the validity; around the half if that is less than 10 days. */
+export const usualWindow: AcmePort["renewalWindow"] = (chain) => {
+  const { notBeforeMs, notAfterMs } = JSON.parse(chain) as FakeCertificate;
+  const validityMs = notAfterMs - notBeforeMs;
+  const idealMs = notAfterMs - validityMs / (validityMs < 10 * DAY ? 2 : 3);
+  const [startMs, endMs] = [idealMs - validityMs / 100, idealMs + validityMs / 100];
+  return Promise.resolve({ startMs, endMs, retryAfterMs: 6 * HOUR });
+};
 
 export function acmeError(code: string, message: string, more: object = {}): Error {
   return Object.assign(new Error(message), { code, ...more });
 }
 
-/** An authority with the limits of Let's Encrypt, and the DNS and the web around it. `clock` has the true time. */
+export function unknownOrder(): Error {
+  return acmeError("refused", "no such order", { type: "malformed", status: 404 });
+}
+
+/**
+ * An authority with the limits of Let's Encrypt, and the DNS and the web around it. `clock` has the true time. As there,
+ * validations and finalizations take time, open orders and valid authorizations are used again, and an expired order is unknown.
+ */
 export class FakeIssuer implements IssuerPort {
   /** Names that are missing here point to the node. */
   readonly dns = new Map<string, readonly string[]>();
@@ -37,6 +61,9 @@ export class FakeIssuer implements IssuerPort {
   readonly violations: string[] = [];
   calls = 0;
   lifetimeMs = 90 * DAY;
+  validationMs = 3_000;
+  /** The keys of accounts that the authority refuses. */
+  readonly deactivated = new Set<string>();
   /** What the leader gets from its own node. The authority reaches the node in any case. */
   hairpinError: string | undefined;
   window: AcmePort["renewalWindow"] = () => Promise.resolve(undefined);
@@ -46,6 +73,8 @@ export class FakeIssuer implements IssuerPort {
   after: (call: string) => void = () => undefined;
   readonly #clock: Clock;
   readonly #systemMs: () => number;
+  /** By account and name. */
+  readonly #validatedAtMs = new Map<string, number>();
   #serial = 0;
 
   constructor(clock: Clock, systemMs: () => number) {
@@ -81,10 +110,15 @@ export class FakeIssuer implements IssuerPort {
   };
 
   connect({ directoryUrl, key }: AcmeAccess, signal: AbortSignal): AcmePort {
+    const requireAccount = (): void => {
+      if (this.deactivated.has(key))
+        throw acmeError("refused", "Account is not valid", { type: "unauthorized", status: 403 });
+    };
     const call = async <T>(name: string, act: () => T): Promise<Awaited<T>> => {
       this.calls++;
       await this.#wait(100, signal);
       this.before(name);
+      requireAccount();
       const result = await act();
       this.after(name);
       await this.#wait(100, signal);
@@ -93,42 +127,80 @@ export class FakeIssuer implements IssuerPort {
     return {
       terms: () =>
         Promise.resolve({ termsUrl: `${directoryUrl}/terms`, needsExternalAccount: false }),
-      register: () => Promise.resolve(`${directoryUrl}/account/${key.slice(11)}`),
-      createOrder: ([host]) => call("create", () => this.#create(host!)),
+      register: () =>
+        Promise.resolve()
+          .then(requireAccount)
+          .then(() => `${directoryUrl}/account/${key.slice(11)}`),
+      createOrder: ([host], replaces) => call("create", () => this.#create(key, host!, replaces)),
       advanceOrder: (order) => call("advance", () => this.#advance(order, directoryUrl)),
       renewalWindow: (chain) => call("window", () => this.window(chain)),
     };
   }
 
-  #create(host: string): string {
+  #create(account: string, host: string, replaces: string | undefined): string {
+    const atMs = this.#clock.now();
+    const alive = this.orders.filter(
+      (each) =>
+        each.host === host && each.account === account && atMs - each.atMs <= ORDER_LIFETIME_MS,
+    );
+    const open = alive.find(({ status }) => status === "pending" || status === "ready");
+    if (open !== undefined) return String(this.orders.indexOf(open));
+    // The client repeats the request without the field if the authority refuses it.
+    const isReplaced = alive.some(
+      (each) => each.replaces === replaces && each.status !== "invalid",
+    );
+    const validatedAtMs = this.#validatedAtMs.get(`${account} ${host}`) ?? -Infinity;
+    const status = atMs - validatedAtMs < AUTHORIZATION_LIFETIME_MS ? "ready" : "pending";
     this.#limit("orders", this.orders, 3 * HOUR, 300);
-    return String(this.orders.push({ host, atMs: this.#clock.now(), status: "pending" }) - 1);
+    const order = {
+      host,
+      account,
+      atMs,
+      replaces: isReplaced ? undefined : replaces,
+      status,
+    } as const;
+    return String(this.orders.push(order) - 1);
   }
 
   #advance(
-    { url, key }: { url: string; key: string },
+    { url, key, isOverdue }: Parameters<AcmePort["advanceOrder"]>[0],
     issuerName: string,
-  ): { chain?: string | undefined } {
+  ): Awaited<ReturnType<AcmePort["advanceOrder"]>> {
     const order = this.orders[Number(url)]!;
-    const { host, status } = order;
+    const { host } = order;
     const atMs = this.#clock.now();
-    const own = (each: { host: string }): boolean => each.host === host;
-    if (status === "valid") return { chain: order.chain };
-    if (status === "invalid")
+    if (atMs - order.atMs > ORDER_LIFETIME_MS) throw unknownOrder();
+    if (order.status === "pending") this.#validate(order, isOverdue === true);
+    if (order.status === "invalid")
       throw acmeError("order-failed", "wrong answer", { type: "unauthorized" });
-    if (atMs - order.atMs > 7 * DAY) throw acmeError("order-failed", "the order has expired");
-    if (status === "pending") {
-      order.status = this.dns.get(host)?.includes(NODE_ADDRESS) === false ? "invalid" : "ready";
-      if (order.status === "ready") return {};
-      this.failedValidations.push({ host, atMs });
-      this.#limit(`validations of ${host}`, this.failedValidations.filter(own), HOUR, 5);
-      return {};
+    if (order.status === "ready") {
+      const own = this.issued.filter((each) => each.host === host);
+      this.#limit(`certificates of ${host}`, own, 7 * DAY, 5);
+      const certificate = this.#sign({ host, key, issuerName }, atMs, this.lifetimeMs);
+      this.issued.push({ ...certificate, atMs });
+      const chain = JSON.stringify(certificate);
+      Object.assign(order, { status: "processing", doneAtMs: atMs + 1_000, chain });
     }
-    this.#limit(`certificates of ${host}`, this.issued.filter(own), 7 * DAY, 5);
-    const certificate = this.#sign({ host, key, issuerName }, atMs, this.lifetimeMs);
-    this.issued.push({ ...certificate, atMs });
-    Object.assign(order, { status: "valid", chain: JSON.stringify(certificate) });
-    return {};
+    if (order.status === "pending") return {};
+    if (atMs < order.doneAtMs!) return { retryAfterMs: 3_000 };
+    order.status = "valid";
+    return { chain: order.chain };
+  }
+
+  #validate(order: Order, isOverdue: boolean): void {
+    const { host, account } = order;
+    const atMs = this.#clock.now();
+    order.doneAtMs ??= atMs + this.validationMs;
+    const isDone = atMs >= order.doneAtMs;
+    if (isDone && this.dns.get(host)?.includes(NODE_ADDRESS) !== false) {
+      order.status = "ready";
+      this.#validatedAtMs.set(`${account} ${host}`, atMs);
+    } else if (isDone || isOverdue) {
+      order.status = "invalid";
+      this.failedValidations.push({ host, atMs });
+      const own = this.failedValidations.filter((each) => each.host === host);
+      this.#limit(`validations of ${host}`, own, HOUR, 5);
+    }
   }
 
   #limit(what: string, events: readonly { atMs: number }[], windowMs: number, max: number): void {

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { acmeError, DAY, HOUR } from "./fake-issuer.ts";
+import { acmeError, DAY, HOUR, usualWindow } from "./fake-issuer.ts";
 import { createWorld, DIRECTORY } from "./world.ts";
 
 const GOOD = ["a.example.com", "b.example.com", "c.example.com"];
@@ -20,6 +20,9 @@ test("names always have a valid certificate through a year of outages and new le
     issuer.after = () => {
       if (dice.next().value === 0) newLeader();
     };
+    // Only one name has renewal information, and is asked about once a day.
+    issuer.window = async (chain) =>
+      chain.includes(GOOD[0]!) ? { ...(await usualWindow(chain))!, retryAfterMs: DAY } : undefined;
     await route(...GOOD, "localhost");
     await clock.advance(HOUR);
     let wasDown = false;
@@ -46,6 +49,8 @@ test("names always have a valid certificate through a year of outages and new le
         expect(served(host)!.notAfterMs - clock.now()).toBeGreaterThan(7 * DAY);
     }
     expect(issuer.violations).toEqual([]);
+    const renewals = issuer.orders.filter(({ status }) => status === "valid").slice(GOOD.length);
+    expect(renewals.filter(({ replaces }) => replaces === undefined)).toEqual([]);
     // One each 60 days, or a few days earlier by a clock that is ahead. A second one for the same renewal would show.
     for (const host of GOOD) {
       const times = issuer.issued.filter((each) => each.host === host).map(({ atMs }) => atMs);
