@@ -71,7 +71,7 @@ async function inspect({ ports }: Exchange): Promise<Reply> {
   if (acme === undefined)
     throw new EngineApiError(
       404,
-      "no ACME authority is set. Set one with `swarm-node certificate authority set URL`",
+      "no ACME authority is set. Set one with `swarm-node certificate authority set letsencrypt`, or with the URL of another",
     );
   return json({
     DirectoryURL: acme.directoryUrl,

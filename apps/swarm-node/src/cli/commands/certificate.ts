@@ -13,6 +13,11 @@ interface AuthorityOptions {
   readonly eabKeyFile?: string;
 }
 
+const DIRECTORY_URLS: ReadonlyMap<string, string> = new Map([
+  ["letsencrypt", "https://acme-v02.api.letsencrypt.org/directory"],
+  ["letsencrypt-staging", "https://acme-staging-v02.api.letsencrypt.org/directory"],
+]);
+
 /** `certificate ls | renew | root | authority` */
 export function addCertificateCommands(program: CliCommand, io: CliIo): void {
   const certificate = program.subcommand("certificate", "manage the HTTPS certificates of routes");
@@ -49,7 +54,7 @@ function addAuthorityCommands(certificate: CliCommand, io: CliIo): void {
   );
   authority
     .subcommand("set", "name the authority, and create the swarm's account there")
-    .argument("<url>", "the https:// URL of its ACME directory")
+    .argument("<url>", "letsencrypt, letsencrypt-staging, or the https:// URL of an ACME directory")
     .flag("--accept-terms", "accept its terms; without this, only their address is shown")
     .option("--email <address>", "where the authority may write to")
     .option("--ca-file <file>", "the root of its HTTPS server as PEM, if that is not a public one")
@@ -59,7 +64,7 @@ function addAuthorityCommands(certificate: CliCommand, io: CliIo): void {
       const read = (file: string | undefined) =>
         file === undefined ? undefined : readText(file, io);
       const account = await client.certificates.setAuthority({
-        DirectoryURL: url,
+        DirectoryURL: DIRECTORY_URLS.get(url) ?? url,
         AcceptTerms: options.acceptTerms,
         Email: options.email,
         TrustedRoots: await read(options.caFile),
