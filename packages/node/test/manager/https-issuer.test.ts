@@ -1,9 +1,7 @@
-import { createRandom } from "@waggle/simkit";
 import { expect, test } from "vitest";
 import type { WebPort } from "../../src/base/platform.ts";
 import { httpsIssuer } from "../../src/manager/https-issuer.ts";
-import { systemClock } from "../../src/system/clock.ts";
-import { seededRandom } from "../../src/testing/random.ts";
+import { systemPlatform } from "../../src/system/platform.ts";
 
 test("the polls of an account share one directory and their nonces", async () => {
   const base = "https://authority.test";
@@ -20,11 +18,11 @@ test("the polls of an account share one directory and their nonces", async () =>
       });
     },
   };
-  const issuer = httpsIssuer({
-    clock: { ...systemClock, now: () => 0 },
-    random: seededRandom(createRandom(1)),
-    web,
-  });
+  const clock = { ...systemPlatform.clock, now: () => 0 };
+  const issuer = httpsIssuer(
+    { ...systemPlatform, clock, web },
+    { advertiseAddress: "192.0.2.1:2377" },
+  );
   const key = issuer.createKey();
   const poll = (url: string) =>
     issuer

@@ -70,7 +70,10 @@ describe("a challenge that stays pending during its validation", () => {
     const order = await create();
     await advance(order);
     newProcess();
-    authority.before = (kind) => void (kind === "challenge" && authority.endValidations("invalid"));
+    authority.before = (kind) => {
+      if (kind === "challenge") authority.endValidations("invalid");
+      return undefined;
+    };
     await expect(advance(order)).rejects.toMatchObject({ type: "connection" });
   });
 

@@ -81,7 +81,9 @@ describe("an order", () => {
     const present = JSON.stringify(served(SHOP));
     fail("advance", acmeError("refused", "forbidden", { type: "caa", status: 403 }), 2);
     let requests = 0;
-    issuer.after = (call) => void (call === "create" && requests++);
+    issuer.after = (call) => {
+      if (call === "create") requests++;
+    };
     await api.renewCertificate({ host: SHOP });
     await clock.advance(2 * MINUTE);
     expect(view(SHOP).problem?.cause).toBe("refused");
