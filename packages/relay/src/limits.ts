@@ -84,9 +84,12 @@ export const HTTP_REQUESTS_MAX = 50_000;
 /** A process also has at most one HTTP connection, and one request, for each such part of the machine's memory. */
 export const MEMORY_BYTES_PER_CONNECTION: number = 256 * 1024;
 
-/** Bytes and fields in the head of a request or an answer. A larger request gets status 431, a larger answer becomes 502. */
+/** Bytes and fields in the head of a request or an answer. The cookies of an HTTP/2 request count only as bytes. A larger request gets status 431, a larger answer becomes 502. */
 export const HEAD_BYTES_MAX: number = 32 * 1024;
 export const HEAD_FIELDS_MAX = 200;
+
+/** Interim answers to one request, such as status 103, that reach the client. Further ones are dropped. */
+export const INTERIM_ANSWERS_MAX = 100;
 
 /** Time for the TLS handshake of a client, and then for the head of a request. Then the connection is closed. */
 export const HEAD_TIMEOUT_MS = 10_000;

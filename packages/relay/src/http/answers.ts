@@ -8,6 +8,7 @@ export interface Answer {
 
 /** The reasons for which a request gets no answer from a target. */
 export const REFUSALS = {
+  badSyntax: { status: 400, text: "The request is not valid HTTP/1.1.\n" },
   badHost: { status: 400, text: "The request needs exactly one valid host name.\n" },
   badTarget: { status: 400, text: "The method or the path of the request is invalid.\n" },
   badField: { status: 400, text: "The name of a header field is invalid.\n" },
@@ -26,7 +27,8 @@ export const REFUSALS = {
   largeBody: { status: 413, text: "The body of the request is larger than this route allows.\n" },
   otherName: { status: 421, text: "This TLS connection was opened for another host name.\n" },
   manyPasswords: { status: 429, text: "Too many passwords wait for their check.\n" },
-  manyFields: { status: 431, text: "The request has too many header fields.\n" },
+  largeHead: { status: 431, text: "The request has too many or too large header fields.\n" },
+  unknownMethod: { status: 501, text: "This method is possible only with HTTP/2.\n" },
   unreachable: { status: 502, text: "No server of this route could be reached.\n" },
   badAnswer: { status: 502, text: "The server closed the connection, or its answer is invalid.\n" },
   noTarget: {

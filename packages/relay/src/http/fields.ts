@@ -1,3 +1,5 @@
+import { STATUS_CODES } from "node:http";
+
 /** Header or trailer fields, in their order. Each character stands for one byte. */
 export type Fields = [name: string, value: string][];
 
@@ -15,6 +17,13 @@ const NOT_FORWARDED = new Set([
   "transfer-encoding",
   "upgrade",
 ]);
+
+/** The fields that `node:http2` sends only once. */
+const SINGLE_IN_HTTP2 = new RegExp(
+  "^(?:access-control-(?:allow-credentials|max-age|request-method)|content-(?:encoding|language|location|md5|range|type)|" +
+    "if-(?:match|modified-since|none-match|range|unmodified-since)|age|authorization|date|dnt|etag|expires|from|host|last-modified|" +
+    "location|max-forwards|range|referer|retry-after|tk|upgrade-insecure-requests|user-agent|x-content-type-options)$",
+);
 
 /** Whether the text can be a method, or the name of a field. */
 export function isToken(text: string): boolean {
@@ -41,24 +50,37 @@ export function withoutNamed(fields: Fields, connection: string): Fields {
   return fields.filter(([name]) => !names.has(name.toLowerCase()));
 }
 
-/** The form that `node:http2` takes. It refuses repeats of many fields, so they are joined. */
+/** Whether an `upgrade` names a protocol that carries further requests. These would skip routes and passwords. */
+export function carriesHttp(protocols: string): boolean {
+  return /h2c|\b(?:h2|http|tls)\b/i.test(protocols);
+}
+
+/** The head of an answer in HTTP/1.1. */
+export function toHttp1(status: number, fields: Fields): string {
+  const lines = fields.map(([name, value]) => `${name}: ${value}\r\n`).join("");
+  return `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ""}\r\n${lines}\r\n`;
+}
+
+/** The form that `node:http2` takes. Repeats stay apart, unless Node refuses that: their different values are then joined. */
 export function toHttp2(fields: Fields): Record<string, string | string[]> {
   const headers = Object.create(null) as Record<string, string | string[]>;
   for (const [original, value] of fields) {
     const name = original.toLowerCase();
     const before = headers[name];
-    if (before === undefined) headers[name] = name === "set-cookie" ? [value] : value;
+    if (before === undefined) headers[name] = value;
     else if (Array.isArray(before)) before.push(value);
-    else headers[name] = `${before}, ${value}`;
+    else if (!SINGLE_IN_HTTP2.test(name)) headers[name] = [before, value];
+    else if (before !== value) headers[name] = `${before}, ${value}`;
   }
   return headers;
 }
 
-/** The forwarded fields among those that `node:http2` has received. */
-export function fromHttp2(headers: Record<string, string | string[] | undefined>): Fields {
+/** The forwarded fields among those that `node:http2` has received, as names and values in turn. */
+export function fromHttp2(raw: readonly string[]): Fields {
   const fields: Fields = [];
-  for (const [name, values = []] of Object.entries(headers))
-    if (!name.startsWith(":") && isForwarded(name))
-      for (const value of [values].flat()) fields.push([name, value]);
+  for (let at = 0; at < raw.length; at += 2) {
+    const name = raw[at] ?? "";
+    if (!name.startsWith(":") && isForwarded(name)) fields.push([name, raw[at + 1] ?? ""]);
+  }
   return fields;
 }

@@ -21,7 +21,7 @@ export class RouteCounters implements RouteStats {
 
   count(status: number, latencyMs: number): void {
     const bucket = LATENCY_BOUNDS_MS.findIndex((bound) => latencyMs <= bound);
-    increment(this.statusCounts, Math.floor(status / 100) - 1);
+    increment(this.statusCounts, Math.min(Math.floor(status / 100), 5) - 1);
     increment(this.latencyCounts, bucket < 0 ? LATENCY_BOUNDS_MS.length : bucket);
     this.latencySumMs += latencyMs;
   }

@@ -7,6 +7,7 @@ function read(text: string, sizes: readonly number[]): object {
   const result = { heads: [] as object[], body: "", used: 0, isInvalid: false };
   const reader = new AnswerReader(
     {
+      onInterim: () => undefined,
       onHead: (head) => result.heads.push(head),
       onBody: (chunk) => (result.body += chunk.toString("latin1")),
     },

@@ -30,6 +30,7 @@ test("refuses malformed and contradictory requests before they reach a target", 
   const proxy = await openProxy([PLAIN], await serve(() => connections++));
   const cases: Record<string, [string, number]> = {
     "no HTTP": ["\u0016\u0003\u0001\u0002\r\n", 400],
+    "a method that Node does not know": ["BAN / HTTP/1.1\r\nHost: shop.test\r\n", 501],
     "no host": ["GET / HTTP/1.0\r\n", 400],
     "two hosts": [`${GET}Host: shop.test\r\n`, 400],
     "a user in the host": ["GET / HTTP/1.1\r\nHost: a@shop.test\r\n", 400],
@@ -64,6 +65,16 @@ test("never passes on a folded field: Node refuses it, or joins its lines in ear
   const socket = await dial((await openProxy([PLAIN], echo)).http);
   socket.write(`${GET}A: b\r\n c\r\nConnection: close\r\n\r\n`);
   expect(await restOf(socket)).toMatch(/^HTTP\/1.1 400 |\r\nA: b c\r\n/);
+});
+
+test("over HTTP/2, cookies count only as bytes, and too many get status 431", async () => {
+  const session = await openSession(await openProxy([SHOP], await saying("web")));
+  const statusOf = async (count: number, bytes: number): Promise<number> => {
+    const cookie = Array.from({ length: count }, (_, at) => `${at}=${"v".repeat(bytes)}`);
+    return (await askOn(session, { headers: { cookie } })).status;
+  };
+  expect(await statusOf(5 * HEAD_FIELDS_MAX, 1)).toBe(200);
+  expect(await statusOf(100, HEAD_BYTES_MAX / 100)).toBe(431);
 });
 
 test("refuses an HTTP/2 request with two hosts", async () => {
@@ -128,11 +139,11 @@ describe.for(VERSIONS)("%s", (version) => {
     for (text of [
       "",
       "SSH-2.0\r\n",
-      "HTTP/1.1 999 High\r\n\r\n",
+      "HTTP/1.1 099 Low\r\n\r\n",
       "HTTP/1.1 101 Unasked\r\n\r\n",
       "HTTP/1.1 200 OK\r\nA b: c\r\n\r\n",
       "HTTP/1.1 200 OK\r\nA: b\rC: d\r\n\r\n",
-      `HTTP/1.1 200 OK\r\nContent-Length: 1\r\n${CHUNKED}\r\n`,
+      "HTTP/1.1 200 OK\r\nTransfer-Encoding: gzip\r\n\r\n",
       "HTTP/1.1 200 OK\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n",
       "HTTP/1.1 103 Hint\r\n\r\n".repeat(HEAD_BYTES_MAX / 10),
     ])
@@ -149,6 +160,16 @@ describe.for(VERSIONS)("%s", (version) => {
     const proxy = await openProxy([SHOP], await replying(`HTTP/1.1 200 OK\r\n${rest}`));
     await expect(ask(proxy, version)).rejects.toThrow();
   });
+});
+
+test("does not keep a connection whose answer has both a length and chunks", async () => {
+  const [ended, end] = signal();
+  const answer = `HTTP/1.1 200 OK\r\nContent-Length: 99\r\n${CHUNKED}\r\n2\r\nok\r\n0\r\n\r\n`;
+  const server = await serve((socket) =>
+    socket.on("data", () => socket.write(answer)).on("end", end),
+  );
+  expect(await ask(await openProxy([PLAIN], server), "plain")).toMatchObject({ body: "ok" });
+  await ended;
 });
 
 test("never gives bytes behind an answer to the next client", async () => {

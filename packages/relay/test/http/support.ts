@@ -88,17 +88,17 @@ export function serveHttp(handle: RequestListener): Promise<Address> {
   return listen(server);
 }
 
+type StreamEvent = [http2.ServerHttp2Stream, IncomingHttpHeaders, flags: number, raw: string[]];
+
 export function serveH2c(
-  handle: (stream: http2.ServerHttp2Stream, headers: IncomingHttpHeaders) => void,
+  handle: (stream: http2.ServerHttp2Stream, headers: IncomingHttpHeaders, raw: string[]) => void,
   options: http2.ServerOptions = {},
 ): Promise<Address> {
-  const server = http2.createServer(options).on("stream", (stream, headers) => {
-    handle(
-      stream.on("error", () => undefined),
-      headers,
-    );
-  });
-  return listen(server);
+  const take = (...[stream, headers, , raw]: StreamEvent): void => {
+    stream.on("error", () => undefined);
+    handle(stream, headers, raw);
+  };
+  return listen(http2.createServer(options).on("stream", take));
 }
 
 /** A server that answers with its name. */

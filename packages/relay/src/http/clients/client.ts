@@ -12,6 +12,7 @@ import { TICK_MS } from "../ticks.ts";
 /** A request of the client that has not ended. */
 interface OpenExchange {
   readonly blockedMs: number | undefined;
+  readonly state: "waiting" | "answering" | "answered" | "closed";
   tick(): void;
   abort(): void;
   close(): void;

@@ -1,7 +1,7 @@
 import type { Duplex, Readable } from "node:stream";
 import { LINGER_MS, READER_TIMEOUT_MS } from "../../limits.ts";
 import type { Answer } from "../answers.ts";
-import type { Fields } from "../fields.ts";
+import { type Fields, toHttp1 } from "../fields.ts";
 import type { RouteCounters } from "../route-counters.ts";
 import { TICK_MS } from "../ticks.ts";
 import type { Client } from "./client.ts";
@@ -44,9 +44,10 @@ export abstract class Exchange {
   abstract readonly body: Readable;
   /** Whether the client has sent its whole request. Node also ends a body that was cut off. */
   abstract readonly isComplete: boolean;
-  /** Whether the client asks for a WebSocket. */
-  readonly isUpgrade: boolean = false;
-  abstract sendContinue(): void;
+  /** The protocol to which the client asks to switch, such as `websocket`. */
+  readonly upgradeTo: string | undefined;
+  /** Sends an answer with status 1xx, before the final one. */
+  abstract sendInterim(status: number, fields: Fields): void;
   /** Sends a head that would otherwise wait for the first part of the body. */
   abstract flush(): void;
   /** Ends the exchange so that the client sees a failure. */
@@ -97,11 +98,9 @@ export abstract class Exchange {
     this.end();
   }
 
-  /** Accepts a WebSocket. Returns the client's connection. */
+  /** Switches to another protocol, which the fields name. Returns the client's connection. */
   upgrade(fields: Fields): Duplex {
-    const lines = fields.map(([name, value]) => `${name}: ${value}\r\n`).join("");
-    const head = "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket";
-    this.client.socket.write(`${head}\r\n${lines}\r\n`, "latin1");
+    this.client.socket.write(toHttp1(101, [["Connection", "Upgrade"], ...fields]), "latin1");
     this.#started(101);
     return this.client.socket;
   }

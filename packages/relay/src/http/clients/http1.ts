@@ -1,7 +1,8 @@
 import { createServer, IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { HEAD_BYTES_MAX, STREAMS_MAX } from "../../limits.ts";
-import type { Fields } from "../fields.ts";
+import { type Answer, REFUSALS } from "../answers.ts";
+import { carriesHttp, type Fields, toHttp1 } from "../fields.ts";
 import type { Client } from "./client.ts";
 import { Exchange, type Head } from "./exchange.ts";
 import type { RawRequest } from "./request.ts";
@@ -11,14 +12,14 @@ export function createHttp1(
   handle: (exchange: Exchange, request: RawRequest) => void,
 ): (client: Client) => void {
   const clients = new WeakMap<object, Client>();
-  const take = (request: IncomingMessage, response: ServerResponse, isUpgrade = false): void => {
+  const take = (request: Incoming, response: ServerResponse): void => {
     const client = clients.get(request.socket);
     if (client === undefined || client.exchanges.size >= STREAMS_MAX) {
       request.socket.destroy();
       return;
     }
     const { method = "", url: target = "", rawHeaders, httpVersion: version } = request;
-    const exchange = new Http1Exchange(client, response, isUpgrade);
+    const exchange = new Http1Exchange(client, response, request.upgradeTo);
     const start = (): void =>
       handle(exchange, { method, target, rawHeaders, version, isOpen: false });
     // The answer to a pipelined request gets the socket after the one before it.
@@ -34,21 +35,35 @@ export function createHttp1(
   });
   server.maxHeadersCount = 0;
   server.on("request", take).on("checkContinue", take);
-  server.on("upgrade", (request: IncomingMessage, socket: Socket, early: Buffer) => {
-    const response = new ServerResponse(request);
-    try {
-      response.assignSocket(socket);
-    } catch {
-      // The answer to an earlier request still has the socket.
+  // Node has stopped reading the socket. Its further bytes reach the target only after status 101.
+  server.on("upgrade", (request: Incoming, socket: Socket, early: Buffer) => {
+    // The answer to an earlier request still has the socket.
+    if ((clients.get(socket)?.exchanges.size ?? 0) > Number(request.hasBody)) {
       socket.destroy();
       return;
     }
     socket.allowHalfOpen = true;
     socket.unshift(early);
-    socket.on("drain", () => response.emit("drain"));
-    response.shouldKeepAlive = false;
+    // Without this, a socket that Node has paused for a large body would never read again.
+    socket.push(Buffer.alloc(0));
+    if (request.hasBody) return;
+    const response = new ServerResponse(request);
+    try {
+      response.assignSocket(socket);
+    } catch {
+      socket.destroy();
+      return;
+    }
     response.on("finish", () => socket.destroySoon());
-    take(request, response, true);
+    take(request, response);
+  });
+  server.on("clientError", (error: ParserError, socket: Socket) => {
+    const exchanges = [...(clients.get(socket)?.exchanges ?? [])];
+    if (socket.writable && exchanges.every(({ state }) => state === "waiting")) {
+      const { status, text } = refusalOf(error);
+      socket.write(toHttp1(status, [["Connection", "close"]]) + text);
+    }
+    socket.destroy();
   });
   return (client) => {
     clients.set(client.socket, client);
@@ -56,15 +71,35 @@ export function createHttp1(
   };
 }
 
-/** Makes only WebSockets count as upgrades. Other requests with `upgrade`, such as `h2c`, are ordinary ones. */
+interface ParserError extends NodeJS.ErrnoException {
+  readonly rawPacket?: Buffer;
+}
+
+function refusalOf({ code, rawPacket }: ParserError): Answer {
+  if (code === "HPE_HEADER_OVERFLOW") return REFUSALS.largeHead;
+  if (code === "HPE_INVALID_URL") return REFUSALS.badTarget;
+  // Node's parser knows a fixed list of methods.
+  const hasMethod = /^[\w-]+ \//.test(rawPacket?.toString("latin1", 0, 64) ?? "");
+  return code === "HPE_INVALID_METHOD" && hasMethod ? REFUSALS.unknownMethod : REFUSALS.badSyntax;
+}
+
+/** Tells Node which requests are upgrades. One with a body is an ordinary request until Node has read that body. */
 class Incoming extends IncomingMessage {
   declare private asksForUpgrade: boolean;
 
+  get upgradeTo(): string | undefined {
+    const protocols = this.asksForUpgrade ? this.headers.upgrade : undefined;
+    return protocols === undefined || carriesHttp(protocols) ? undefined : protocols;
+  }
+
+  get hasBody(): boolean {
+    const { "content-length": length = "0", "transfer-encoding": coding } = this.headers;
+    return Number(length) !== 0 || coding !== undefined;
+  }
+
   get upgrade(): boolean {
-    if (!this.asksForUpgrade) return false;
-    const { upgrade, "content-length": length = "0", "transfer-encoding": coding } = this.headers;
-    const isEmptyGet = this.method === "GET" && length === "0" && coding === undefined;
-    return this.method === "CONNECT" || (isEmptyGet && upgrade?.toLowerCase() === "websocket");
+    if (this.method === "CONNECT") return true;
+    return this.upgradeTo !== undefined && (this.complete || !this.hasBody);
   }
 
   set upgrade(value: boolean) {
@@ -74,16 +109,20 @@ class Incoming extends IncomingMessage {
 
 class Http1Exchange extends Exchange {
   override readonly body: IncomingMessage;
-  override readonly isUpgrade: boolean;
+  override readonly upgradeTo: string | undefined;
   readonly #response: ServerResponse;
 
-  constructor(client: Client, response: ServerResponse, isUpgrade: boolean) {
+  constructor(client: Client, response: ServerResponse, upgradeTo: string | undefined) {
     super(client);
     this.body = response.req;
-    this.isUpgrade = isUpgrade;
+    this.upgradeTo = upgradeTo;
     this.#response = response;
-    // Node does not close the socket of a client that asked for an upgrade and left.
-    if (isUpgrade) client.socket.on("end", () => this.state === "waiting" && this.abort());
+    if (upgradeTo !== undefined) {
+      response.shouldKeepAlive = false;
+      // Node does not watch the socket of an upgrade.
+      client.socket.on("end", () => this.state === "waiting" && this.abort());
+      client.socket.on("drain", () => this.drained());
+    }
     response.on("drain", () => this.drained());
     response.on("finish", () => {
       if (this.isComplete) this.close();
@@ -99,8 +138,10 @@ class Http1Exchange extends Exchange {
     return this.#response.writableFinished;
   }
 
-  override sendContinue(): void {
-    this.#response.writeContinue();
+  override sendInterim(status: number, fields: Fields): void {
+    if (status === 100) this.#response.writeContinue();
+    else if (this.body.httpVersion !== "1.0")
+      this.client.socket.write(toHttp1(status, fields), "latin1");
   }
 
   override flush(): void {

@@ -4,11 +4,17 @@ import {
   type IncomingHttpHeaders,
   type ServerHttp2Stream,
 } from "node:http2";
-import { BUFFER_BYTES_MAX, HEAD_BYTES_MAX, HEAD_FIELDS_MAX, STREAMS_MAX } from "../../limits.ts";
+import { BUFFER_BYTES_MAX, HEAD_BYTES_MAX, STREAMS_MAX } from "../../limits.ts";
 import { type Fields, toHttp2 } from "../fields.ts";
 import type { Client } from "./client.ts";
 import { Exchange, type Head } from "./exchange.ts";
 import type { RawRequest } from "./request.ts";
+
+/** HTTP/2 adds this to the size of each field. */
+const FIELD_OVERHEAD_BYTES = 32;
+
+/** Browsers send each cookie as a field. Beyond this size Node resets the stream, and the client does not see status 431. */
+const FIELD_LIST_BYTES_MAX = 2 * HEAD_BYTES_MAX;
 
 /** Options of both kinds of HTTP/2 connections: with clients and with targets. */
 export const HTTP2_OPTIONS: {
@@ -16,14 +22,14 @@ export const HTTP2_OPTIONS: {
   readonly maxSessionMemory: number;
   readonly settings: Readonly<Record<string, number | boolean>>;
 } = {
-  maxHeaderListPairs: HEAD_FIELDS_MAX,
+  maxHeaderListPairs: FIELD_LIST_BYTES_MAX / FIELD_OVERHEAD_BYTES,
   // In megabytes. Each stream can have a full buffer in both directions.
   maxSessionMemory: Math.ceil((2 * STREAMS_MAX * BUFFER_BYTES_MAX) / 1e6),
   settings: {
     enablePush: false,
     initialWindowSize: BUFFER_BYTES_MAX,
     maxConcurrentStreams: STREAMS_MAX,
-    maxHeaderListSize: HEAD_BYTES_MAX,
+    maxHeaderListSize: FIELD_LIST_BYTES_MAX,
   },
 };
 
@@ -90,8 +96,8 @@ class Http2Exchange extends Exchange {
     return this.body.writableFinished;
   }
 
-  override sendContinue(): void {
-    if (this.#isOpen) this.body.additionalHeaders({ ":status": 100 });
+  override sendInterim(status: number, fields: Fields): void {
+    if (this.#isOpen) this.body.additionalHeaders({ ...toHttp2(fields), ":status": status });
   }
 
   override flush(): void {
@@ -114,7 +120,8 @@ class Http2Exchange extends Exchange {
   protected override sendHead({ status, fields, length, rest }: Head): void {
     if (!this.#isOpen) return;
     const headers = toHttp2(fields);
-    headers[":status"] = String(status);
+    // Node refuses a higher status, which clients must take for a server's error anyway.
+    headers[":status"] = String(status > 599 ? 500 : status);
     if (length !== undefined) headers["content-length"] = String(length);
     const waitForTrailers = rest === "body and trailers";
     this.body.respond(headers, { endStream: rest === "nothing", waitForTrailers });

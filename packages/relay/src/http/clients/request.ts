@@ -1,4 +1,4 @@
-import { HEAD_FIELDS_MAX } from "../../limits.ts";
+import { HEAD_BYTES_MAX, HEAD_FIELDS_MAX } from "../../limits.ts";
 import { type Answer, REFUSALS } from "../answers.ts";
 import { type Fields, isForwarded, isToken, withoutNamed } from "../fields.ts";
 
@@ -32,6 +32,7 @@ export interface Request {
 }
 
 const AUTHORITY = /^([\w.-]{1,254}?|\[[\da-f:.]{2,45}\])\.?(?::\d{0,5})?$/;
+const WHOLE_URL = /^https?:\/\/([^/?]*)\/?(.*)$/is;
 const TARGET = /^\/[!"$-~\u0080-\u00FF]*$/;
 
 /** A target would believe these. CGI and its successors read `_` as `-`, and `proxy` as the variable `HTTP_PROXY`. */
@@ -55,15 +56,18 @@ type Read = Map<(typeof READ_FIELDS)[number], string>;
 /** Returns the refusal if the request is invalid or contradictory. */
 export function readRequest(raw: RawRequest): Request | Answer {
   const { method, rawHeaders } = raw;
-  if (rawHeaders.length > 2 * HEAD_FIELDS_MAX) return REFUSALS.manyFields;
+  if (isTooLarge(rawHeaders)) return REFUSALS.largeHead;
   const { fields, read } = sortFields(rawHeaders);
   // Node 20.8 accepts names that are empty or have a space, and throws when they are sent with HTTP/2.
   if (!fields.every(([name]) => isToken(name))) return REFUSALS.badField;
-  const authority = (read.get(":authority") ?? read.get("host") ?? "").toLowerCase();
-  const host = AUTHORITY.exec(authority)?.[1];
-  if (host === undefined || (read.get("host")?.toLowerCase() ?? authority) !== authority)
+  const url = raw.target.startsWith("/") ? null : WHOLE_URL.exec(raw.target);
+  const named = (read.get(":authority") ?? read.get("host") ?? url?.[1] ?? "").toLowerCase();
+  const authority = url?.[1]?.toLowerCase() ?? named;
+  const host = hostOf(authority);
+  const isSame = (read.get("host")?.toLowerCase() ?? named) === named;
+  if (host === undefined || !isSame || (url !== null && hostOf(named) !== host))
     return REFUSALS.badHost;
-  const target = raw.target.startsWith("/") ? raw.target : withoutOrigin(raw.target, authority);
+  const target = url === null ? raw.target : `/${url[2] ?? ""}`;
   if (!TARGET.test(target) || !isToken(method) || method === "CONNECT") return REFUSALS.badTarget;
   const bodyBytes = bodyBytesOf(raw, read);
   if (Number.isNaN(bodyBytes)) return REFUSALS.badLength;
@@ -78,6 +82,13 @@ export function readRequest(raw: RawRequest): Request | Answer {
     expectsContinue: raw.version !== "1.0" && read.get("expect")?.toLowerCase() === "100-continue",
     isGrpc: read.get("content-type")?.startsWith("application/grpc") === true,
   };
+}
+
+function isTooLarge(rawHeaders: readonly string[]): boolean {
+  // With HTTP/2, browsers send each cookie as a field.
+  const names = rawHeaders.filter((text, at) => at % 2 === 0 && text !== "cookie");
+  const bytes = rawHeaders.reduce((sum, text) => sum + text.length, 0);
+  return names.length > HEAD_FIELDS_MAX || bytes > HEAD_BYTES_MAX;
 }
 
 function sortFields(rawHeaders: readonly string[]): { fields: Fields; read: Read } {
@@ -102,10 +113,8 @@ function sortFields(rawHeaders: readonly string[]): { fields: Fields; read: Read
   return { fields, read: read as Read };
 }
 
-/** The path and query of a whole URL. Empty if it has another host than the request. */
-function withoutOrigin(url: string, authority: string): string {
-  const [, named, rest = ""] = /^https?:\/\/([^/?]*)\/?(.*)$/is.exec(url) ?? [];
-  return named?.toLowerCase() === authority ? `/${rest}` : "";
+function hostOf(authority: string): string | undefined {
+  return AUTHORITY.exec(authority)?.[1];
 }
 
 /** `NaN` if the fields are invalid or contradict each other. */

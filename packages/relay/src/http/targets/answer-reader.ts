@@ -4,17 +4,18 @@ import { type Fields, isForwarded, itemsOf, isToken, withoutNamed } from "../fie
 
 /** Gets the parts of an answer. A chunk is valid only during the call. */
 export interface AnswerParts {
+  onInterim(status: number, fields: Fields): void;
   onHead(head: Head): void;
   onBody(chunk: Buffer): void;
 }
 
-const STATUS_LINE = /^HTTP\/1\.([01]) ([1-5]\d\d)(?: |$)/;
-const CHUNK_LINE = /^([\da-f]{1,12})[\t ]*(?:;|$)/i;
-const INVALID_IN_VALUE = /[^\t -~\u0080-\u00FF]/;
+const STATUS_LINE = /^HTTP\/1\.([01]) +([1-9]\d\d)(?: |$)/;
+const CHUNK_LINE = /^0*([\da-f]{1,12})[\t ]*(?:;|$)/i;
+const CONTROL_CHARACTERS = /[^\t -~\u0080-\u00FF]/g;
 const LINE_FEED = 10;
 
 /**
- * Reads one HTTP/1.1 answer of a target, and skips interim ones. It accepts only answers whose end is certain: bytes of one answer must
+ * Reads one HTTP/1.1 answer of a target, and the interim ones before it. It accepts only answers whose end is certain: bytes of one answer must
  * never reach the client of the next.
  */
 export class AnswerReader {
@@ -25,6 +26,8 @@ export class AnswerReader {
   status = 0;
   /** The fields of the head, and then those of the trailer. */
   fields: Fields = [];
+  /** The value of the field `upgrade`. */
+  protocol: string | undefined;
   readonly #parts: AnswerParts;
   readonly #isHead: boolean;
   #line = "";
@@ -71,12 +74,13 @@ export class AnswerReader {
   #text(chunk: Buffer, start: number): number {
     const found = chunk.indexOf(LINE_FEED, start);
     const end = found < 0 ? chunk.length : found;
-    this.#lineBytes += end + 1 - start;
+    this.#lineBytes += (found < 0 ? end : end + 1) - start;
     if (this.#lineBytes > HEAD_BYTES_MAX) throw new Error("the head is too large");
     this.#line += chunk.toString("latin1", start, end);
     if (found < 0) return end;
     const line = this.#line.endsWith("\r") ? this.#line.slice(0, -1) : this.#line;
     this.#line = "";
+    if (line.includes("\r") || line.includes("\0")) throw new Error("a line has a CR or NUL byte");
     this.#takeLine(line);
     return end + 1;
   }
@@ -102,20 +106,24 @@ export class AnswerReader {
     this.status = Number(match[2]);
     this.isReusable = match[1] === "1";
     this.fields = [];
-    this.#length = this.#coding = undefined;
+    this.protocol = this.#length = this.#coding = undefined;
     this.#connection = "";
   }
 
   #takeField(line: string): void {
     const colon = line.indexOf(":");
     const original = line.slice(0, Math.max(colon, 0));
-    if (!isToken(original) || INVALID_IN_VALUE.test(line)) throw new Error("a field is invalid");
+    if (!isToken(original)) throw new Error("the name of a field is invalid");
     const name = original.toLowerCase();
-    const value = trimBlanks(line, colon + 1);
+    const value = trimBlanks(line.slice(colon + 1));
     if (isForwarded(name)) {
-      if (this.fields.push([original, value]) > HEAD_FIELDS_MAX) throw new Error("too many fields");
+      // Node refuses to send control characters.
+      this.fields.push([original, trimBlanks(value.replace(CONTROL_CHARACTERS, " "))]);
+      if (this.fields.length > HEAD_FIELDS_MAX) throw new Error("the head has too many fields");
     } else if (name === "connection") this.#connection += (this.#connection && ",") + value;
-    else if (name === "transfer-encoding") this.#coding = (this.#coding ?? "") + value;
+    else if (name === "upgrade") this.protocol = value.replace(CONTROL_CHARACTERS, " ");
+    else if (name === "transfer-encoding")
+      this.#coding = this.#coding === undefined ? value : `${this.#coding}, ${value}`;
     else if (name === "content-length") {
       if (!/^\d{1,15}$/.test(value) || (this.#length ?? value) !== value)
         throw new Error("the length is invalid");
@@ -129,12 +137,16 @@ export class AnswerReader {
     if (status < 200) {
       this.fields = fields;
       this.state = status === 101 ? "done" : "status";
+      if (status > 101) this.#parts.onInterim(status, fields);
       return;
     }
     const isChunked = this.#coding !== undefined;
-    if (isChunked && (this.#coding?.toLowerCase() !== "chunked" || this.#length !== undefined))
-      throw new Error("the length is unclear");
-    const length = this.#length === undefined || status === 204 ? undefined : Number(this.#length);
+    if (isChunked && this.#coding?.toLowerCase() !== "chunked")
+      throw new Error("the transfer coding is unknown");
+    // Chunks override a length. The target may have meant the length, so no further answer is read.
+    if (isChunked && this.#length !== undefined) this.isReusable = false;
+    const hasLength = this.#length !== undefined && !isChunked && status !== 204;
+    const length = hasLength ? Number(this.#length) : undefined;
     const isEmpty = this.#isHead || status === 204 || status === 304 || length === 0;
     this.#missing = length ?? Infinity;
     this.fields = [];
@@ -148,9 +160,9 @@ export class AnswerReader {
 }
 
 /** `trim` would also remove the byte 0xA0, with which a character in UTF-8 can end. */
-function trimBlanks(line: string, from: number): string {
-  let [start, end] = [from, line.length];
-  while (start < end && line.charCodeAt(start) <= 32) start++;
-  while (end > start && line.charCodeAt(end - 1) <= 32) end--;
-  return line.slice(start, end);
+function trimBlanks(text: string): string {
+  let [start, end] = [0, text.length];
+  while (start < end && " \t".includes(text.charAt(start))) start++;
+  while (end > start && " \t".includes(text.charAt(end - 1))) end--;
+  return text.slice(start, end);
 }

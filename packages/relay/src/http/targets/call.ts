@@ -4,6 +4,7 @@ import {
   ATTEMPTS_MAX,
   BODY_BYTES_MIN,
   BODY_TIMEOUT_MS,
+  INTERIM_ANSWERS_MAX,
   LEFT_TARGET_TIMEOUT_MS,
   LINGER_MS,
   RECENT_CONNECTION_MS,
@@ -55,6 +56,7 @@ export class Call implements Receiver, ExchangeObserver {
   #waiter: Waiter | undefined;
   #dialStartMs: number | undefined;
   #repeats = 0;
+  #interims = 0;
   #bodyBytes = 0;
   /** Time since the body last made progress, and its bytes at that time. */
   #waitedMs = 0;
@@ -66,7 +68,7 @@ export class Call implements Receiver, ExchangeObserver {
     this.#options = options;
     this.#exchange = exchange;
     this.#pool = { protocol: "tcp", pool: route.pool ?? "" };
-    this.#dialect = exchange.isUpgrade ? "http" : (route.protocol ?? "http");
+    this.#dialect = exchange.upgradeTo === undefined ? (route.protocol ?? "http") : "http";
     this.#isRepeatable = request.bodyBytes === 0 && IDEMPOTENT.has(request.method);
     exchange.observer = this;
     request.fields.push(
@@ -98,6 +100,11 @@ export class Call implements Receiver, ExchangeObserver {
     const kept = this.#repeats > 0 ? undefined : connections.take(target, this.#dialect, idleMsMax);
     if (kept === undefined) void this.#dial(target);
     else this.#send(kept);
+  }
+
+  onInterim(status: number, fields: Fields): void {
+    if (this.#exchange.state === "waiting" && this.#interims++ < INTERIM_ANSWERS_MAX)
+      this.#exchange.sendInterim(status, fields);
   }
 
   onHead(head: Head): void {
@@ -137,7 +144,7 @@ export class Call implements Receiver, ExchangeObserver {
       side.once("close", () => setTimeout(closeBoth, LINGER_MS).unref());
   }
 
-  onFailure(isSilent: boolean): void {
+  onFailure(_cause: string, isSilent: boolean): void {
     this.#release();
     if (isSilent && this.#dialed !== undefined)
       this.#options.connections.balancer.markFailed(this.#dialed);
@@ -230,7 +237,7 @@ export class Call implements Receiver, ExchangeObserver {
   #send(connection: Connection): void {
     const { request } = this.#options;
     const turn = this.#turn;
-    const sender = connection.send(request, this, this.#exchange.isUpgrade);
+    const sender = connection.send(request, this, this.#exchange.upgradeTo);
     // A new connection can fail, or answer, during that call.
     if (turn !== this.#turn) return;
     this.#sender = sender;
@@ -241,7 +248,7 @@ export class Call implements Receiver, ExchangeObserver {
     const { request, route } = this.#options;
     const { body } = this.#exchange;
     if (request.expectsContinue && this.#exchange.state === "waiting")
-      this.#exchange.sendContinue();
+      this.#exchange.sendInterim(100, []);
     body.on("data", (chunk: Buffer) => {
       this.#bodyBytes += chunk.length;
       if (this.#bodyBytes > (route.bodyBytesMax ?? Infinity)) this.#refuse(REFUSALS.largeBody);

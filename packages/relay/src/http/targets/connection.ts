@@ -5,6 +5,8 @@ import type { Fields } from "../fields.ts";
 
 /** Gets the answer to a request. Nothing follows `onEnd`, `onUpgrade` or `onFailure`. */
 export interface Receiver {
+  /** An answer with status 1xx, other than 100 and 101. */
+  onInterim(status: number, fields: Fields): void;
   onHead(head: Head): void;
   /** Returns false if the rest should wait for {@link Sender.resume}. */
   onBody(chunk: Buffer): boolean;
@@ -12,8 +14,8 @@ export interface Receiver {
   onPause(): void;
   onEnd(trailers?: Fields): void;
   onUpgrade(fields: Fields, connection: Duplex): void;
-  /** `isSilent` tells that the target has sent nothing. */
-  onFailure(isSilent: boolean): void;
+  /** `cause` is for the log. `isSilent` tells that the target has sent nothing. */
+  onFailure(cause: string, isSilent: boolean): void;
   /** The target takes more of the request's body. */
   onTargetDrain(): void;
 }
@@ -34,7 +36,7 @@ export interface Connection {
   readonly idleSinceMs: number | undefined;
   /** Whether it can take another request now. */
   readonly hasRoom: boolean;
-  send(request: Request, receiver: Receiver, isUpgrade: boolean): Sender;
+  send(request: Request, receiver: Receiver, upgradeTo: string | undefined): Sender;
   /** Closes it after the requests that are under way. */
   close(): void;
 }

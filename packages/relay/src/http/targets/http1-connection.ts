@@ -1,6 +1,8 @@
+import { messageOf } from "../../errors.ts";
 import { Stream } from "../../forward/stream.ts";
 import type { Head } from "../clients/exchange.ts";
 import type { Request } from "../clients/request.ts";
+import { carriesHttp, type Fields } from "../fields.ts";
 import { type AnswerParts, AnswerReader } from "./answer-reader.ts";
 import type { Connection, Keeper, Receiver, Sender } from "./connection.ts";
 import { toDuplex } from "./duplex-stream.ts";
@@ -14,7 +16,7 @@ const LAST_CHUNK = Buffer.from("0\r\n\r\n");
 interface Current {
   readonly receiver: Receiver;
   readonly reader: AnswerReader;
-  readonly isUpgrade: boolean;
+  readonly upgradeTo: string | undefined;
   readonly isChunked: boolean;
   /** Whether the whole request was sent. */
   isSent: boolean;
@@ -43,7 +45,7 @@ export class Http1Connection extends Stream implements Connection, Sender, Answe
     return this.#current === undefined;
   }
 
-  send(request: Request, receiver: Receiver, isUpgrade: boolean): Sender {
+  send(request: Request, receiver: Receiver, upgradeTo: string | undefined): Sender {
     const { method, target, authority, fields, bodyBytes } = request;
     const isChunked = bodyBytes === undefined;
     const reader = new AnswerReader(this, method);
@@ -51,15 +53,15 @@ export class Http1Connection extends Stream implements Connection, Sender, Answe
     this.#current = {
       receiver,
       reader,
-      isUpgrade,
+      upgradeTo,
       isChunked,
       isSent: bodyBytes === 0,
       isSilent: true,
     };
     let head = `${method} ${target} HTTP/1.1\r\nHost: ${authority}\r\n`;
     for (const [name, value] of fields) head += `${name}: ${value}\r\n`;
-    if (isUpgrade) head += "Connection: Upgrade\r\nUpgrade: websocket\r\n";
-    else if (isChunked) head += "Transfer-Encoding: chunked\r\n";
+    if (upgradeTo !== undefined) head += `Connection: Upgrade\r\nUpgrade: ${upgradeTo}\r\n`;
+    if (isChunked) head += "Transfer-Encoding: chunked\r\n";
     else if (bodyBytes > 0 || METHODS_WITH_BODY.has(method))
       head += `Content-Length: ${bodyBytes}\r\n`;
     this.onData(Buffer.from(`${head}\r\n`, "latin1"));
@@ -101,6 +103,10 @@ export class Http1Connection extends Stream implements Connection, Sender, Answe
     this.cancel();
   }
 
+  onInterim(status: number, fields: Fields): void {
+    this.#current?.receiver.onInterim(status, fields);
+  }
+
   onHead(head: Head): void {
     this.#isHeadAlone = true;
     this.#current?.receiver.onHead(head);
@@ -111,11 +117,8 @@ export class Http1Connection extends Stream implements Connection, Sender, Answe
     if (this.#current?.receiver.onBody(Buffer.from(chunk)) === false) this.#isClientFull = true;
   }
 
-  /** The connection has failed, or the target has broken the protocol. */
   override abort(): void {
-    const current = this.#current;
-    this.cancel();
-    current?.receiver.onFailure(current.isSilent);
+    this.#fail("the connection with the target was reset");
   }
 
   /** Takes bytes of the target. */
@@ -132,8 +135,8 @@ export class Http1Connection extends Stream implements Connection, Sender, Answe
       if (current.reader.state !== "done") return this.#awaitRest(current);
       if (current.reader.status === 101) this.#upgrade(current, chunk.subarray(used));
       else this.#finish(current, used === chunk.length);
-    } catch {
-      this.abort();
+    } catch (error) {
+      this.#fail(`the target's answer is invalid: ${messageOf(error)}`);
     }
     return true;
   }
@@ -142,7 +145,7 @@ export class Http1Connection extends Stream implements Connection, Sender, Answe
   protected override end(): void {
     if (this.#current === undefined) this.close();
     else if (this.#current.reader.endsWithConnection) this.#finish(this.#current, false);
-    else this.abort();
+    else this.#fail("the target closed the connection");
   }
 
   protected override pause(): void {
@@ -152,6 +155,12 @@ export class Http1Connection extends Stream implements Connection, Sender, Answe
   protected override resume(): void {
     this.#isTargetFull = false;
     this.#current?.receiver.onTargetDrain();
+  }
+
+  #fail(cause: string): void {
+    const current = this.#current;
+    this.cancel();
+    current?.receiver.onFailure(cause, current.isSilent);
   }
 
   #awaitRest({ receiver }: Current): boolean {
@@ -171,10 +180,13 @@ export class Http1Connection extends Stream implements Connection, Sender, Answe
     receiver.onEnd(reader.fields.length > 0 ? reader.fields : undefined);
   }
 
-  #upgrade({ receiver, reader, isUpgrade }: Current, early: Buffer): void {
-    if (!isUpgrade) throw new Error("the request did not ask for an upgrade");
+  #upgrade({ receiver, reader, upgradeTo, isSent }: Current, early: Buffer): void {
+    if (upgradeTo === undefined) throw new Error("the request did not ask for an upgrade");
+    const { protocol = upgradeTo, fields } = reader;
+    if (carriesHttp(protocol)) throw new Error("the new protocol would skip the routes");
+    if (!isSent) throw new Error("the upgrade came before the end of the request");
     this.#current = undefined;
     this.#keeper.forget(this);
-    receiver.onUpgrade(reader.fields, toDuplex(this.#upstream, early));
+    receiver.onUpgrade([["Upgrade", protocol], ...fields], toDuplex(this.#upstream, early));
   }
 }

@@ -92,24 +92,29 @@ function receive(
   let isSilent = true;
   let missing: number | undefined;
   let trailers: Fields | undefined;
+  let reason = "it ended too early";
   const finish = (isWhole: boolean): void => {
     if (aborter.signal.aborted) return;
     // Ends a request whose answer came before its whole body.
     aborter.abort();
     if (isWhole) receiver.onEnd(trailers);
-    else receiver.onFailure(isSilent);
+    else receiver.onFailure(`the HTTP/2 stream with the target failed: ${reason}`, isSilent);
   };
-  stream.on("response", (headers, flags) => {
+  stream.on("headers", ({ ":status": status = 0 }, _flags, raw: string[] = []) => {
+    isSilent = false;
+    if (status > 101 && !aborter.signal.aborted) receiver.onInterim(status, fromHttp2(raw));
+  });
+  stream.on("response", (headers, flags, raw: string[] = []) => {
     const { ":status": status = 0, "content-length": text } = headers;
     const length = text === undefined ? undefined : Number(text);
     const isEmpty = (flags & constants.NGHTTP2_FLAG_END_STREAM) !== 0;
     isSilent = false;
     missing = method === "HEAD" || status === 304 ? undefined : length;
     if (aborter.signal.aborted) return;
-    if (status < 200 || status > 599) finish(false);
+    if (status < 200) finish(false);
     else {
       const rest = isEmpty ? "nothing" : "body and trailers";
-      receiver.onHead({ status, fields: fromHttp2(headers), length, rest });
+      receiver.onHead({ status, fields: fromHttp2(raw), length, rest });
       receiver.onPause();
       // An earlier listener could get data before the head.
       stream.on("data", (chunk: Buffer) => {
@@ -118,9 +123,9 @@ function receive(
       });
     }
   });
-  stream.on("trailers", (headers: Record<string, string>) => (trailers = fromHttp2(headers)));
+  stream.on("trailers", (_headers, _flags, raw: string[] = []) => (trailers = fromHttp2(raw)));
   stream.on("drain", () => receiver.onTargetDrain());
   // Node also ends the data of a stream that was reset.
   stream.on("end", () => finish(!isSilent && !stream.rstCode && (missing ?? 0) === 0));
-  stream.on("error", () => undefined).on("close", () => finish(false));
+  stream.on("error", (error: Error) => (reason = error.message)).on("close", () => finish(false));
 }

@@ -1,0 +1,78 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished } from "vitest";
+import type { Address } from "../../../src/index.ts";
+import { dial, HOST, serve, temporaryDirectory } from "../../support.ts";
+import { certificateOf, type Ports } from "../support.ts";
+
+/** The task, with HTTP/1.1 and with HTTP/2. The latter serves the path `/h2c`. */
+export interface Task {
+  readonly http: Address;
+  readonly h2c: Address;
+}
+
+/** nginx has its defaults, and the settings that its manual gives for WebSockets and gRPC. */
+export function openNginx({ http, h2c }: Task): Promise<Ports> {
+  const configOf = (port: number): string => `daemon off; master_process off; pid pid; events {}
+    http {
+      access_log off;
+      ${["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path .;`).join(" ")}
+      map $http_upgrade $connection_upgrade { default upgrade; "" close; }
+      server {
+        listen ${HOST}:${port} ssl http2;
+        ssl_certificate chain.pem;
+        ssl_certificate_key key.pem;
+        location / {
+          proxy_pass http://${http.host}:${http.port};
+          proxy_http_version 1.1;
+          proxy_set_header Host $host;
+          proxy_set_header Upgrade $http_upgrade;
+          proxy_set_header Connection $connection_upgrade;
+        }
+        location /h2c { grpc_pass ${h2c.host}:${h2c.port}; }
+      }
+    }`;
+  return open("nginx", ["-p", ".", "-c", "config"], configOf);
+}
+
+export function openCaddy({ http, h2c }: Task): Promise<Ports> {
+  const configOf = (port: number): string => `{
+      admin off
+      auto_https off
+      servers {
+        protocols h1 h2
+      }
+    }
+    shop.test:${port} {
+      bind ${HOST}
+      tls chain.pem key.pem
+      reverse_proxy /h2c* h2c://${h2c.host}:${h2c.port}
+      reverse_proxy ${http.host}:${http.port}
+    }`;
+  return open("caddy", ["run", "--adapter", "caddyfile", "--config", "config"], configOf);
+}
+
+async function open(
+  program: string,
+  args: readonly string[],
+  configOf: (port: number) => string,
+): Promise<Ports> {
+  const cwd = temporaryDirectory();
+  const { port, close } = await serve(() => undefined);
+  close();
+  const { chain, key } = certificateOf("shop.test");
+  for (const [name, text] of Object.entries({ "chain.pem": chain, "key.pem": key }))
+    writeFileSync(join(cwd, name), text);
+  writeFileSync(join(cwd, "config"), configOf(port));
+  const env = { ...process.env, XDG_DATA_HOME: cwd, XDG_CONFIG_HOME: cwd };
+  const child = spawn(program, args, { cwd, env, stdio: "ignore" });
+  const ended = once(child, "exit");
+  onTestFinished(async () => {
+    child.kill("SIGKILL");
+    await ended;
+  });
+  await expect.poll(async () => (await dial(port)).destroy()).toBeDefined();
+  return { http: 0, https: port };
+}
