@@ -59,6 +59,8 @@ export default defineConfig({
           ...STARTING_TYPESCRIPT,
           "test/simulation/**",
           "**/*-simulation.test.ts",
+          // Its reference is the newest parser of Node. That of Node 20 expects a body after status 204.
+          "test/http/reader-against-node.test.ts",
           // It mostly runs Compose. `cases.test.ts` compares the loader with Compose's stored answers.
           "test/long/docker-compose.test.ts",
           // They run on the oldest release, and with the sources on the newest.
