@@ -4,6 +4,7 @@ import { parseAddress } from "@waggle/transport";
 import { type HostAddress, isOwnDevice } from "../base/addresses.ts";
 import type { NodeContext } from "../base/context.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
+import type { Identity } from "../base/identity/identity.ts";
 import type { Platform } from "../base/platform.ts";
 import { localAddressOf } from "../peer/network/member-addresses.ts";
 import { IPV6_ADDRESS_CHECK_MS } from "./limits.ts";
@@ -59,6 +60,7 @@ export class TaskTraffic {
       storesSecrets,
       finishRequests: async (task, options) => this.relay?.routing.finishRequests(task, options),
     }));
+    this.#reportMissingWireGuard(networks);
     const hasOverlay = networks.drivers.length > 0;
     const relay = (this.relay = await startNodeRelay(context, this.#identity, hasOverlay));
     const ports = (this.#ports = new PublishedPorts({
@@ -94,8 +96,22 @@ export class TaskTraffic {
   async close(options: { readonly keep: boolean }): Promise<void> {
     this.#readiness.stop();
     this.#stopIpv6Watch?.();
+    this.#context.conditions.set("encryption", []);
     await this.relay?.close(options);
     await this.networks?.close(options);
+  }
+
+  #reportMissingWireGuard(networks: NodeNetworks): void {
+    const { noEncryption } = networks.diagnose();
+    if (noEncryption === undefined) return;
+    const message = `the swarm encrypts its networks, so tasks with networks, published ports and routes do not work on this node. ${noEncryption} Then restart the node`;
+    const report = ({ trust }: Identity): void =>
+      this.#context.conditions.set(
+        "encryption",
+        trust?.encryptNetworks === true ? [{ kind: "host", subject: "wireguard", message }] : [],
+      );
+    report(this.#identity.current);
+    this.#identity.subscribe(report);
   }
 
   #distribute(update: NetworkUpdate): void {

@@ -38,6 +38,7 @@ export function trustOf(
     upgradeStage: authority.upgrade?.stage,
     swarmSize: swarmSizeOf(view),
     dataPathPort: cluster.dataPathPort,
+    encryptNetworks: cluster.spec.encryptNetworks,
     role,
     isRaftMember: node.manager !== undefined,
     unlockKey: isManager ? keys.unlock : undefined,

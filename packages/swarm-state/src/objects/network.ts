@@ -31,7 +31,7 @@ export interface NetworkSpec extends Annotations {
     | undefined;
 }
 
-/** An overlay network. It cannot be changed after its creation. */
+/** An overlay network. After its creation, only `ClusterSpec.encryptNetworks` changes it. */
 export interface Network extends ObjectMeta {
   readonly kind: "network";
   readonly spec: NetworkSpec;

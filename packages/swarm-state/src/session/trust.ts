@@ -33,6 +33,8 @@ export interface Trust {
   readonly swarmSize: number;
   /** `Cluster.dataPathPort`. It is here because a node needs it at its start, before it has a session. */
   readonly dataPathPort?: number | undefined;
+  /** `ClusterSpec.encryptNetworks`. A node without WireGuard reports a condition then. */
+  readonly encryptNetworks?: boolean | undefined;
   /** The role that this node should have. */
   readonly role: NodeRole;
   readonly isRaftMember: boolean;
@@ -54,6 +56,7 @@ export const trustSchema: Schema<Trust> = record<Trust>({
   upgradeStage: optional(upgradeStage),
   swarmSize: count,
   dataPathPort: optional(count),
+  encryptNetworks: optional(flag),
   role: oneOf(["worker", "manager"]),
   isRaftMember: flag,
   unlockKey: optional(shortText),

@@ -2,6 +2,7 @@ import type { Finding } from "@waggle/node/internal";
 import type { Command } from "commander";
 import type { Client } from "@waggle/client";
 import { isUserContext } from "@waggle/client/internal";
+import { checkEncryption } from "../../doctor/check-encryption.ts";
 import { printFindings } from "../../doctor/machine/report.ts";
 import type { CliIo, Format, FormatOptions } from "../../io/cli-io.ts";
 import { formatOption } from "../../io/output.ts";
@@ -71,7 +72,8 @@ export function addDoctorCommands(program: CliCommand, io: CliIo): void {
     .formatOption();
   network.clientAction(async (client, first?: string, second?: string) => {
     const { format } = network.optsWithGlobals<FormatOptions>();
-    printFindings(await checkSwarmNetwork(client, first, second), format, io);
+    const paths = await checkSwarmNetwork(client, first, second);
+    printFindings([...paths, ...(await checkEncryption(client))], format, io);
   });
 }
 

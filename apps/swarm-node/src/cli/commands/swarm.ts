@@ -1,7 +1,8 @@
+import { isPublicAddress } from "@waggle/client/internal";
 import { isLoopback } from "@waggle/node/internal";
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
 import type { InfoJson, InitRequestJson, NodeSpecJson, SwarmSpecJson } from "@waggle/client";
-import { type CliIo, type FormatOptions, print } from "../../io/cli-io.ts";
+import { type CliIo, type FormatOptions, print, printWarnings } from "../../io/cli-io.ts";
 import { ago, counted, useCliTerms } from "../../io/output.ts";
 import { readDurationMs } from "../arguments.ts";
 import { type CliCommand, withClient } from "../context.ts";
@@ -30,6 +31,13 @@ export function availabilityOption(help: string): Option {
 }
 
 const AVAILABILITIES = "active: runs tasks; pause: gets no new tasks; drain: runs no tasks";
+
+const ENCRYPT_HELP =
+  "encrypt the traffic of tasks between nodes, in all networks; each node needs wireguard-tools and UDP port 4788";
+
+const CLEAR_TEXT =
+  "This node has a public address, so others may read and forge the traffic of tasks between nodes. To prevent that, install" +
+  " wireguard-tools on each node, and run `swarm-node update --encrypt-networks`. `init` has that option too.";
 
 export function listenOption(): Option {
   return new Option(
@@ -96,17 +104,18 @@ function addInit(program: CliCommand, io: CliIo): void {
     .addOption(availabilityOption(AVAILABILITIES).default("active"))
     .addOption(downAfterOption())
     .addOption(restartWaitOption())
+    .option("--encrypt-networks", ENCRYPT_HELP)
     .flag(
       "--force-new-cluster",
       "recover a swarm that permanently lost most managers: this node continues as the only manager, with all services",
     )
     .flag("--dry-run", "with --force-new-cluster: only print what would change")
     .formatOption()
-    .action(async (options: AddressOptions & RecoveryOptions & NodeWaits, command: Command) => {
+    .action(async (options: AddressOptions & RecoveryOptions & Settings, command: Command) => {
       if (options.forceNewCluster) {
         if (command.getOptionValueSource("availability") !== "default")
           command.error("error: --availability cannot be used with --force-new-cluster");
-        if (hasNodeWaits(options))
+        if (hasNodeWaits(options) || options.encryptNetworks === true)
           command.error("error: use `swarm-node update` after the recovery");
         await withClient(command, io, (client) => recoverSwarm(client, options, io));
         return;
@@ -114,7 +123,10 @@ function addInit(program: CliCommand, io: CliIo): void {
       if (options.dryRun) command.error("error: --dry-run needs --force-new-cluster");
       await withClient(command, io, async (client) => {
         const request = { ...membership(options), Spec: nodeWaitsSpec(options) };
-        const nodeId = await client.swarm.init(request);
+        const nodeId = await client.swarm.init({
+          ...request,
+          EncryptNetworks: options.encryptNetworks,
+        });
         const { JoinTokens: tokens } = await client.swarm.inspect();
         const info = await client.info();
         const address = info.Swarm.RemoteManagers?.find((peer) => peer.NodeID === nodeId)?.Addr;
@@ -126,6 +138,11 @@ function addInit(program: CliCommand, io: CliIo): void {
           loopbackNote(address);
         const both = { worker: tokens.Worker, manager: tokens.Manager };
         print({ nodeId, address, tokens: both }, () => text, options, io);
+        if (
+          options.encryptNetworks !== true &&
+          isPublicAddress(info.Swarm.NodeAddr.replace(/^\[|]$/g, ""))
+        )
+          printWarnings([CLEAR_TEXT], io);
       });
     });
 }
@@ -196,6 +213,11 @@ export interface NodeWaits {
   readonly restartWait?: number;
 }
 
+interface Settings extends NodeWaits {
+  readonly encryptNetworks?: boolean;
+  readonly pinVolumes?: boolean;
+}
+
 function downAfterOption(): Option {
   return new Option(
     "--down-after <duration>",
@@ -227,7 +249,7 @@ function addUpdateCommand(program: CliCommand, io: CliIo): void {
   program
     .subcommand(
       "update",
-      "change how long the swarm waits for nodes that crash or restart, and whether it pins volumes",
+      "change how long the swarm waits for nodes that crash or restart, whether it pins volumes, and whether it encrypts networks",
     )
     .addOption(downAfterOption())
     .addOption(restartWaitOption())
@@ -239,14 +261,24 @@ function addUpdateCommand(program: CliCommand, io: CliIo): void {
       "--no-pin-volumes",
       "pin only the volumes of services with that label; existing pins stay (new swarms)",
     )
-    .action(async (options: NodeWaits & { readonly pinVolumes?: boolean }, command: Command) => {
-      const { pinVolumes: PinVolumes } = options;
-      if (!hasNodeWaits(options) && PinVolumes === undefined)
+    .option("--encrypt-networks", `${ENCRYPT_HELP}; running tasks continue`)
+    .option(
+      "--no-encrypt-networks",
+      "encrypt only new networks with the option encrypted; existing networks stay encrypted",
+    )
+    .action(async (options: Settings, command: Command) => {
+      const { pinVolumes: PinVolumes, encryptNetworks: EncryptNetworks } = options;
+      if (!hasNodeWaits(options) && (PinVolumes ?? EncryptNetworks) === undefined)
         command.error(
-          "error: use --down-after or --restart-wait, or --pin-volumes or --no-pin-volumes",
+          "error: use --down-after or --restart-wait, or --pin-volumes or --no-pin-volumes, or --encrypt-networks or --no-encrypt-networks",
         );
       await withClient(command, io, (client) =>
-        client.swarm.update((spec) => ({ ...spec, ...nodeWaitsSpec(options), PinVolumes })),
+        client.swarm.update((spec) => ({
+          ...spec,
+          ...nodeWaitsSpec(options),
+          PinVolumes,
+          EncryptNetworks,
+        })),
       );
       io.out("Swarm updated.\n");
     });

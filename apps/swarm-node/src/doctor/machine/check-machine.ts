@@ -1,14 +1,18 @@
+import { createClient } from "@waggle/client";
 import { type Finding, isRoot } from "@waggle/node/internal";
 import {
   CLOCK_DIFFERENCE_MS_MAX,
+  DOCTOR_ANSWER_MS,
   DEFAULT_PORT,
   type ManagerProbe,
   probeManager,
   readTypedAddress,
+  runProgram,
   systemNetwork,
 } from "@waggle/node/maintenance";
 import { formatAddress } from "@waggle/transport";
 import { DOCTOR_CLOCK_WARNING_MS, DOCTOR_MANAGERS_MAX } from "../../limits.ts";
+import { checkEncryption } from "../check-encryption.ts";
 import { checkCertificates } from "./certificates.ts";
 import { checkDisk } from "./disk.ts";
 import { checkManagerPort, checkMtu, checkNames, checkPort, ownPortOf } from "./network.ts";
@@ -60,6 +64,7 @@ export async function checkMachine(options: MachineOptions): Promise<readonly Fi
     ...names,
     ...(process.platform === "linux" && isRoot() ? await checkPrograms() : []),
     ...mtu,
+    ...(await encryptionOf(subject, options.socketPath)),
     checkClock(probes),
     ...(await certificatesOf(subject, probes)),
     // Last and alone, so that other checks do not slow it down.
@@ -67,6 +72,29 @@ export async function checkMachine(options: MachineOptions): Promise<readonly Fi
     engine,
     ...dockerSwarm,
   ];
+}
+
+/** Only a manager knows the networks of the swarm. If it does not answer, another finding reports that. */
+async function encryptionOf(
+  { running, identity }: Subject,
+  socketPath: string,
+): Promise<Finding[]> {
+  if (identity?.trust?.encryptNetworks === true) return isRoot() ? checkWireGuard() : [];
+  if (running?.swarm.Cluster === undefined) return [];
+  const client = createClient({ socketPath, timeoutMs: DOCTOR_ANSWER_MS });
+  return checkEncryption(client)
+    .catch(() => [])
+    .finally(() => client.close());
+}
+
+async function checkWireGuard(): Promise<Finding[]> {
+  const isInstalled = await runProgram("wg", ["--version"]).then(
+    () => true,
+    () => false,
+  );
+  const message = "the swarm encrypts its networks, and the program wg is missing";
+  const fix = "apt-get install wireguard-tools && systemctl restart swarm-node";
+  return isInstalled ? [] : [reportOn("encryption").fault(message, fix)];
 }
 
 async function certificatesOf(

@@ -1,10 +1,11 @@
 import { randomInt } from "node:crypto";
-import { isIPv6 } from "node:net";
+import { isIP, isIPv6 } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { WIREGUARD_PORT_DEFAULT } from "@waggle/host-network";
+import type { NetworkSpec } from "@waggle/swarm-state";
 import type { Finding } from "../../base/finding.ts";
 import type { CheckedNode } from "./checked-node.ts";
-import { onNode, openPort, RESTART } from "./fixes.ts";
+import { onNode, openPath, openPort, RESTART } from "./fixes.ts";
 import type { Datagram } from "./messages.ts";
 
 /** One direction between two nodes. */
@@ -12,6 +13,8 @@ export interface Direction {
   readonly from: CheckedNode;
   readonly to: CheckedNode;
   readonly vxlanPort: number;
+  /** Whether the swarm encrypts all networks. */
+  readonly encryptsAll: boolean;
 }
 
 /** The result of one check. Without `problem`, it passed. */
@@ -21,6 +24,14 @@ interface Outcome {
   readonly problem?: Required<Pick<Finding, "message" | "fix">> | undefined;
   readonly isHarmless?: boolean;
 }
+
+type Arrived = ReadonlySet<Datagram>;
+
+const UDP_PURPOSES = {
+  "gossip-port": "the node's port, for gossip",
+  "vxlan-port": "VXLAN, for overlay networks",
+  "wireguard-port": "WireGuard, for encrypted networks",
+};
 
 /** The usual MTUs of jumbo frames, Ethernet, PPPoE, clouds and VPNs. */
 const COMMON_MTUS = [9000, 8896, 1500, 1492, 1460, 1450, 1420, 1400, 1380, 1350, 1280, 1000, 700];
@@ -41,67 +52,134 @@ export async function checkDirection(direction: Direction): Promise<Finding[]> {
   return [{ level: "ok", check: "path", subject, message }];
 }
 
-function checkTcp({ from, to }: Direction): Promise<Outcome[]> {
+function haveOverlay({ from, to }: Direction): boolean {
+  return [from, to].every(({ facts }) => facts.noOverlay === undefined);
+}
+
+function checkTcp(direction: Direction): Promise<Outcome[]> {
+  const { from, to } = direction;
   const check = async (name: string, purpose: string, port: number): Promise<Outcome> => {
     const failure = await from.calls.connect({ host: to.address.host, port });
     const message = `TCP port ${port} (${purpose}) is blocked: ${failure}`;
     const problem = failure === "" ? undefined : { message, fix: openPort(to, "tcp", port) };
-    return { check: name, what: `TCP ${port}`, problem };
+    // Nodes with overlay networks send no task's traffic through their relays' port.
+    const isHarmless = name === "relay-port" && haveOverlay(direction);
+    return { check: name, what: `TCP ${port}`, problem, isHarmless };
   };
   const relayPort = to.node.description?.engine.relay?.port ?? 0;
   return Promise.all([
     check("node-port", "the node's port", to.address.port),
-    ...(relayPort === 0 ? [] : [check("relay-port", "the relay", relayPort)]),
+    ...(relayPort === 0
+      ? []
+      : [check("relay-port", "the relay, for nodes without overlay networks", relayPort)]),
   ]);
 }
 
+/** The datagrams for one UDP port. */
+interface PortProbes {
+  /** Counted after the firewall of the receiving node. */
+  readonly inside: Datagram;
+  /** Counted before that firewall. */
+  readonly outside: Datagram;
+}
+
+function probesOf({ to }: Direction, port: number, receiver: "node" | "host"): PortProbes {
+  const inside = { ...to.address, port, bytes: 0, receiver };
+  return { inside, outside: { ...inside, receiver: "tunnel" } };
+}
+
 async function checkUdp(direction: Direction): Promise<Outcome[]> {
-  const { from, to, vxlanPort } = direction;
-  const toPort = (port: number, bytes = 0): Datagram => ({
-    ...to.address,
-    port,
-    bytes,
-    receiver: "host",
-  });
-  const gossip: Datagram = { ...to.address, bytes: 0, receiver: "node" };
-  const [vxlan, wireGuard] = [toPort(vxlanPort), toPort(WIREGUARD_PORT_DEFAULT)];
-  const hasOverlay = [from, to].every(({ facts }) => facts.noOverlay === undefined);
-  const canEncrypt =
-    hasOverlay && [from, to].every(({ facts }) => facts.noEncryption === undefined);
-  const shared = to.networks.filter(
-    ({ network: { id } }) => id in to.facts.mtus && id in from.facts.mtus,
-  );
-  const tunnels = shared.map(({ network, address: host }) => {
-    const datagram: Datagram = { host, port: DISCARD_PORT, bytes: 0, receiver: "tunnel" };
-    return { spec: network.spec, datagram };
-  });
-  const sizes = hasOverlay ? packetSizes(direction).map((bytes) => toPort(vxlanPort, bytes)) : [];
+  const { from, to, vxlanPort, encryptsAll } = direction;
+  const gossip = probesOf(direction, to.address.port, "node");
+  if (!haveOverlay(direction))
+    return [
+      judgePort(direction, "gossip-port", gossip, await exchange(direction, [gossip.inside])),
+    ];
+  const vxlan = probesOf(direction, vxlanPort, "host");
+  const wireGuard = probesOf(direction, WIREGUARD_PORT_DEFAULT, "host");
+  const canEncrypt = [from, to].every(({ facts }) => facts.noEncryption === undefined);
+  const tunnels = tunnelProbes(direction);
+  const carrier = (encryptsAll ? wireGuard : vxlan).inside;
+  const sizes = packetSizes(direction).map((bytes) => ({ ...carrier, bytes }));
+  // WireGuard knows a node by its key, and VXLAN by its address.
+  const needsSource = !encryptsAll && isIP(from.facts.localAddress ?? "") === isIP(to.address.host);
+  const fromOwn = { ...vxlan.inside, source: from.address.host };
+  const ports = [gossip, vxlan, ...(canEncrypt ? [wireGuard] : [])];
   const arrived = await exchange(direction, [
-    gossip,
-    ...(hasOverlay ? [vxlan] : []),
-    ...(canEncrypt ? [wireGuard] : []),
+    ...ports.flatMap(({ inside, outside }) => [inside, outside]),
+    ...(needsSource ? [fromOwn] : []),
     ...sizes,
     ...tunnels.map(({ datagram }) => datagram),
   ]);
-  const ofPort = (check: string, purpose: string, probe: Datagram): Outcome => {
-    const message = `UDP port ${probe.port} (${purpose}) is blocked`;
-    const problem = { message, fix: openPort(to, "udp", probe.port) };
-    return { check, what: `UDP ${probe.port}`, problem: arrived.has(probe) ? undefined : problem };
-  };
-  const outcomes = [ofPort("gossip-port", "the node's port, for gossip", gossip)];
-  if (hasOverlay) outcomes.push(ofPort("vxlan-port", "VXLAN, for overlay networks", vxlan));
+  const outcomes = [judgePort(direction, "gossip-port", gossip, arrived)];
+  const isVxlanOpen = arrived.has(vxlan.inside);
+  const isBlockedInside =
+    !isVxlanOpen &&
+    arrived.has(vxlan.outside) &&
+    !tunnels.some(({ datagram }) => arrived.has(datagram));
+  if (!encryptsAll || isVxlanOpen)
+    outcomes.push(judgePort(direction, "vxlan-port", vxlan, arrived));
+  // Without a tunnel to try, a rule for the devices of WireGuard may allow the port.
+  else if (isBlockedInside)
+    outcomes.push({ ...blockedInside(direction), isHarmless: tunnels.length === 0 });
   if (canEncrypt) {
-    const isHarmless = !tunnels.some(({ spec }) => spec.encrypted === true);
-    const outcome = ofPort("wireguard-port", "WireGuard, for encrypted networks", wireGuard);
-    outcomes.push({ ...outcome, isHarmless });
+    const isHarmless = !encryptsAll && !tunnels.some(({ spec }) => spec.encrypted === true);
+    outcomes.push({ ...judgePort(direction, "wireguard-port", wireGuard, arrived), isHarmless });
   }
-  if (arrived.has(vxlan)) outcomes.push(judgeSizes(direction, sizes, arrived));
-  for (const { spec, datagram } of tunnels) {
-    // A blocked port explains it already.
-    if (!arrived.has(spec.encrypted === true ? wireGuard : vxlan)) continue;
-    outcomes.push(judgeTunnel(direction, spec.name, arrived.has(datagram)));
-  }
+  const hasOtherSource = needsSource && isVxlanOpen && !arrived.has(fromOwn);
+  if (hasOtherSource) outcomes.push(otherSource(direction));
+  if (arrived.has(carrier)) outcomes.push(judgeSizes(direction, sizes, arrived));
+  // An earlier finding explains why the other tunnels fail.
+  const shouldWork = ({ encrypted }: NetworkSpec): boolean =>
+    encrypted === true
+      ? arrived.has(wireGuard.inside) && !isBlockedInside
+      : isVxlanOpen && !hasOtherSource;
+  for (const { spec, datagram } of tunnels)
+    if (shouldWork(spec)) outcomes.push(judgeTunnel(direction, spec.name, arrived.has(datagram)));
   return outcomes;
+}
+
+/** A datagram for each network that both nodes have set up. */
+function tunnelProbes({ from, to }: Direction): { spec: NetworkSpec; datagram: Datagram }[] {
+  return to.networks
+    .filter(({ network: { id } }) => id in to.facts.mtus && id in from.facts.mtus)
+    .map(({ network: { spec }, address: host }) => ({
+      spec,
+      datagram: { host, port: DISCARD_PORT, bytes: 0, receiver: "tunnel" },
+    }));
+}
+
+function judgePort(
+  direction: Direction,
+  check: keyof typeof UDP_PURPOSES,
+  { inside, outside }: PortProbes,
+  arrived: Arrived,
+): Outcome {
+  const { from, to } = direction;
+  const { port } = inside;
+  const nameOf = ({ name, address }: CheckedNode): string => `${name} (${address.host})`;
+  // Only nodes with overlay networks count packets before their firewall.
+  const fix =
+    haveOverlay(direction) && !arrived.has(outside)
+      ? openPath(nameOf(from), nameOf(to), "udp", port)
+      : openPort(to, "udp", port);
+  const problem = { message: `UDP port ${port} (${UDP_PURPOSES[check]}) is blocked`, fix };
+  return { check, what: `UDP ${port}`, problem: arrived.has(inside) ? undefined : problem };
+}
+
+/** VXLAN inside of WireGuard passes the node's own firewall too. */
+function blockedInside({ to, vxlanPort }: Direction): Outcome {
+  const message = `the firewall of ${to.name} blocks UDP port ${vxlanPort}. Encrypted networks need that port over IPv6 on its devices wgle-*`;
+  const problem = { message, fix: openPort(to, "udp", vxlanPort) };
+  return { check: "vxlan-port", what: `UDP ${vxlanPort}`, problem };
+}
+
+function otherSource({ from }: Direction): Outcome {
+  const problem = {
+    message: `packets of ${from.name} do not come from its advertised address ${from.address.host}, so networks without encryption drop them`,
+    fix: `swarm-node update --encrypt-networks, or start ${from.name} with the --advertise-addr from which its packets come`,
+  };
+  return { check: "source-address", what: "source address", problem };
 }
 
 /** The largest packet that the tunnels send between these nodes, and then smaller sizes. */
@@ -116,11 +194,7 @@ function packetSizes({ from, to }: Direction): number[] {
   return [largest, ...COMMON_MTUS.filter((size) => size < largest)];
 }
 
-function judgeSizes(
-  { from }: Direction,
-  sizes: readonly Datagram[],
-  arrived: ReadonlySet<Datagram>,
-): Outcome {
+function judgeSizes({ from }: Direction, sizes: readonly Datagram[], arrived: Arrived): Outcome {
   const needed = sizes[0]?.bytes;
   const fitting = sizes.find((size) => arrived.has(size))?.bytes ?? 576;
   const command = `ip link set ${from.facts.device ?? "DEVICE"} mtu ${fitting}`;
@@ -140,10 +214,7 @@ function judgeTunnel({ from, to }: Direction, network: string, hasArrived: boole
 }
 
 /** Repeats the datagrams until all have arrived, or for two seconds. Returns those that did. */
-async function exchange(
-  { from, to }: Direction,
-  datagrams: Datagram[],
-): Promise<ReadonlySet<Datagram>> {
+async function exchange({ from, to }: Direction, datagrams: Datagram[]): Promise<Arrived> {
   const probes = { token: randomInt(2 ** 32), datagrams };
   await to.calls.expect(probes);
   let arrived: readonly boolean[] = [];

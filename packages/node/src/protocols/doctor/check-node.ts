@@ -9,12 +9,14 @@ type Problem = Omit<Finding, "subject">;
 
 /**
  * Checks what a node needs for overlay networks, apart from its paths to other nodes.
- * @param networks All networks of the swarm.
  * @param otherHost The address of another node, if there is one.
  */
 export async function checkNode(
   node: CheckedNode,
-  networks: readonly Network[],
+  {
+    networks,
+    encryptsAll,
+  }: { readonly networks: readonly Network[]; readonly encryptsAll: boolean },
   otherHost: string | undefined,
 ): Promise<Finding[]> {
   const { noOverlay } = node.facts;
@@ -27,7 +29,7 @@ export async function checkNode(
   }
   const member = await checkAsMember(node, otherHost);
   const problems = [
-    ...checkSoftware(node, networks),
+    ...checkSoftware(node, encryptsAll || networks.some(({ spec }) => spec.encrypted === true)),
     ...networks.flatMap((network) => checkOverlap(node, network, otherHost)),
     ...(member ?? []),
   ];
@@ -36,9 +38,9 @@ export async function checkNode(
   return [{ level: "ok", check: "node", subject, message: `kernel, programs, addresses${probes}` }];
 }
 
-function* checkSoftware(node: CheckedNode, networks: readonly Network[]): Generator<Problem> {
+function* checkSoftware(node: CheckedNode, needsWireGuard: boolean): Generator<Problem> {
   const { noEncryption, hasConntrack, portProblems } = node.facts;
-  if (noEncryption !== undefined && networks.some(({ spec }) => spec.encrypted === true)) {
+  if (noEncryption !== undefined && needsWireGuard) {
     const message = `cannot join encrypted networks. ${withoutStop(noEncryption)}`;
     yield { level: "fault", check: "wireguard", message, ...fixOf(provide(node, noEncryption)) };
   }
@@ -48,7 +50,7 @@ function* checkSoftware(node: CheckedNode, networks: readonly Network[]): Genera
     yield { level: "fault", check: "conntrack", message, fix };
   }
   for (const { kind, subject = kind, message } of conditionsOf(node.node))
-    if (kind === "host" && subject !== "conntrack")
+    if (kind === "host" && subject !== "conntrack" && subject !== "wireguard")
       yield { level: "fault", check: subject, message };
   for (const message of portProblems) {
     const fix = onNode(node, "ss -lntup");

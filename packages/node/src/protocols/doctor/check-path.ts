@@ -25,14 +25,17 @@ export async function checkPath(
     nodes.find((each) => each !== node);
   const networks = [...view.list("network")];
   const vxlanPort = clusterOf(view)?.dataPathPort ?? VXLAN_PORT_DEFAULT;
+  const encryptsAll = clusterOf(view)?.spec.encryptNetworks === true;
   const findings = await Promise.all([
     ...nodes.map((node) =>
-      checkNode(node, networks, peerOf(node)?.address.host).catch(notChecked(node.name)),
+      checkNode(node, { networks, encryptsAll }, peerOf(node)?.address.host).catch(
+        notChecked(node.name),
+      ),
     ),
     ...nodes.map(async (from) => {
       const to = peerOf(from);
       if (to === undefined) return [];
-      return checkDirection({ from, to, vxlanPort }).catch(
+      return checkDirection({ from, to, vxlanPort, encryptsAll }).catch(
         notChecked(`${from.name} -> ${to.name}`),
       );
     }),

@@ -20,9 +20,10 @@ function payloadOf(token: number, index: number, bytes = 0): Buffer {
 /** Sends each datagram once. One that cannot be sent counts as lost. */
 export async function sendDatagrams(
   network: Pick<NodeNetwork, "sendDatagram">,
+  localAddress: string,
   { token, datagrams }: Datagrams,
 ): Promise<void> {
-  for (const [index, { host, port, bytes, receiver }] of datagrams.entries()) {
+  for (const [index, { host, port, bytes, receiver, source }] of datagrams.entries()) {
     if (receiver === "node") {
       network.sendDatagram({ host, port }, payloadOf(token, index));
       continue;
@@ -30,10 +31,16 @@ export async function sendDatagrams(
     const headerBytes = (isIPv6(host) ? 40 : 20) + UDP_HEADER_BYTES;
     const socket = createSocket(isIPv6(host) ? "udp6" : "udp4");
     await new Promise((done) => {
-      socket.on("error", done).send(payloadOf(token, index, bytes - headerBytes), port, host, done);
+      socket.on("error", done);
+      if (source !== undefined) socket.bind(0, localAddress);
+      socket.send(payloadOf(token, index, bytes - headerBytes), port, host, done);
     });
     socket.close();
   }
+}
+
+function sourceMatch(source: string | undefined): string {
+  return source === undefined ? "" : `${isIPv6(source) ? "ip6" : "ip"} saddr ${source} `;
 }
 
 /** Starts to count the datagrams of another node. */
@@ -44,9 +51,9 @@ export async function expectDatagrams(
   const field = (at: number, bits: number): string => `@th,${(UDP_HEADER_BYTES + at) * 8},${bits}`;
   const inKernel = [...datagrams.entries()].filter(([, { receiver }]) => receiver !== "node");
   const counters = await countPackets(
-    inKernel.map(([index, { port, receiver }]): Count => ({
+    inKernel.map(([index, { port, receiver, source }]): Count => ({
       hook: receiver === "host" ? "input" : "prerouting",
-      match: `udp dport ${port} ${field(TOKEN_AT, 32)} ${token} ${field(INDEX_AT, 16)} ${index}`,
+      match: `${sourceMatch(source)}udp dport ${port} ${field(TOKEN_AT, 32)} ${token} ${field(INDEX_AT, 16)} ${index}`,
     })),
   );
   const arrived = datagrams.map(() => false);

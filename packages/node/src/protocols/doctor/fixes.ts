@@ -53,6 +53,11 @@ export function openPort(node: FixedNode, protocol: "tcp" | "udp", port: number)
   return `${between}, and on ${node.name}: ${iptablesCommand("iptables", "filter", "INPUT", opening)}`;
 }
 
+/** How to let packets pass that get lost before they reach the node. */
+export function openPath(from: string, to: string, protocol: "tcp" | "udp", port: number): string {
+  return `allow ${protocol.toUpperCase()} port ${port} from ${from} to ${to} in the firewalls between them, such as a security group`;
+}
+
 export function openForwarding(node: FixedNode): string {
   return open(node, FORWARDING) ?? onNode(node, "sysctl -w net.ipv4.ip_forward=1");
 }

@@ -32,6 +32,8 @@ const factsSchema = z.object({
   routes: z.array(z.object({ subnet: z.cidrv4(), device: text, isDirect: z.boolean() })).max(1_000),
   /** The device with the node's address. */
   device: name.optional(),
+  /** The address from which its tunnels send. Earlier releases do not tell it. */
+  localAddress: text.optional(),
   /** The MTU of each requested network that the node has set up. */
   mtus: z.record(z.string(), z.number().int().positive()),
   /** Absent if the node may not read the rules. */
@@ -44,6 +46,8 @@ const datagramSchema = address.extend({
   bytes: z.number().int().min(0).max(65_535),
   /** `node`: for the node's own socket. `host`: counted after the host's firewall. `tunnel`: counted before it. */
   receiver: z.enum(["node", "host", "tunnel"]),
+  /** It is sent as the tunnels send, and counts only if it comes from this address. */
+  source: z.union([z.ipv4(), z.ipv6()]).optional(),
 });
 export type Datagram = z.output<typeof datagramSchema>;
 

@@ -77,7 +77,7 @@ export async function serveProbes(connection: Connection, node: ProbedNode): Pro
       expected = forget().then(() => expectDatagrams(node.network, datagrams));
       await expected;
     },
-    send: (datagrams) => sendDatagrams(node.network, datagrams),
+    send: (datagrams) => sendDatagrams(node.network, node.host, datagrams),
     arrived: async () => (await expected)?.read() ?? [],
   };
   await serveRpc(connection, createServer(DOCTOR_CALLS, handlers, NodeError));
@@ -105,6 +105,7 @@ async function describe(
     portProblems: portProblems.slice(0, DOCTOR_PROBES_MAX),
     routes: [...(platform.hostNetwork.routes().hostRoutes ?? [])],
     device,
+    localAddress: host,
     mtus,
     firewall: await readFirewall(),
   };

@@ -22,6 +22,7 @@ import { requireSpecSeen } from "../../require.ts";
 import type { CoreReads, CoreWrites } from "../api.ts";
 import type { ControlContext, ReadMethods, WriteMethods } from "../method.ts";
 import { validateCluster } from "../validate/cluster.ts";
+import { encryptAllNetworks } from "./network-encryption.ts";
 
 type ClusterUpdate = Parameters<CoreWrites["updateCluster"]>[0];
 
@@ -89,6 +90,8 @@ function update(tx: Transaction, request: ClusterUpdate, context: ControlContext
     worker: rotate.workerToken || isCompromised ? context.newId() : worker,
     manager: rotate.managerToken || isCompromised ? context.newId() : manager,
   };
+  if (spec.encryptNetworks === true && cluster.spec.encryptNetworks !== true)
+    encryptAllNetworks(tx);
   tx.update({ ...cluster, spec, joinSecrets });
 }
 

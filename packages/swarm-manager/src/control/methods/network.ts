@@ -11,6 +11,7 @@ import { ENGINE_RANGE_BITS, VXLAN_ID_MAX, VXLAN_ID_MIN } from "../limits.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
 import { validateNetwork } from "../validate/network.ts";
 import { refuseAttached } from "./attachment.ts";
+import { withSwarmEncryption } from "./network-encryption.ts";
 import { ipv6Fields } from "./network-ipv6.ts";
 import { subnetFor, subnetWarnings } from "./network-subnet.ts";
 import { byId, type Candidates } from "./read-list.ts";
@@ -120,7 +121,7 @@ function createNetwork(tx: Transaction, id: string, spec: NetworkSpec, addresses
   tx.create<Network>({
     kind: "network",
     id,
-    spec,
+    spec: withSwarmEncryption(tx, spec),
     vxlanId: freeVxlanId(tx, id),
     subnet: formatSubnet(subnet),
     engineRange: formatSubnet({ ...engineRange, size: engineSize }),

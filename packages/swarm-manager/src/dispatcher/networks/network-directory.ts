@@ -3,6 +3,7 @@ import {
   type Change,
   type Dependency,
   dependencyKey,
+  type Network,
   type NetworkMember,
   type ObjectKind,
   type SwarmObject,
@@ -86,6 +87,7 @@ export class NetworkDirectory {
   apply(changes: readonly Change[]): void {
     if (this.#feeds.size === 0) return;
     for (const { object } of changes) {
+      if (object.kind === "network") this.#refreshMembers(object);
       this.#refresh(object);
       // A node's tasks depend on it: their description has the node's address, and they are not ready while it is down.
       if (object.kind === "node") {
@@ -185,6 +187,16 @@ export class NetworkDirectory {
     const before = this.#attachments.get(nodeId) ?? [];
     const now = new Map(this.#noteAttachments(nodeId).map((item) => [dependencyKey(item), item]));
     for (const key of new Set([...before, ...now.keys()])) this.#replace(key, now.get(key));
+  }
+
+  /** The members of a network get the keys of their nodes when it becomes encrypted. */
+  #refreshMembers({ id, spec }: Network): void {
+    if (spec.encrypted !== true || !this.#feeds.has(id)) return;
+    for (const task of this.#view().listBy("task", "network", id)) this.#refresh(task);
+    for (const node of this.#view().listBy("node", "network", id)) {
+      this.#refresh(node);
+      this.#refreshAttachments(node.id);
+    }
   }
 
   #refresh(object: SwarmObject): void {

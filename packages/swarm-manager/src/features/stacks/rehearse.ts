@@ -1,5 +1,6 @@
 import { routesOf } from "@waggle/swarm-state";
 import type { NetworkSpec, Service, StackService, View } from "@waggle/swarm-state";
+import { isEncryptedBySwarm } from "../../control/methods/network-encryption.ts";
 import { isJob, runsAtOnce } from "../../control/methods/service.ts";
 import { precondition } from "../../errors.ts";
 import type { ForkWork } from "../../explain/fork.ts";
@@ -114,10 +115,20 @@ function hasNetwork(view: View, stack: string, wanted: NetworkSpec): boolean {
   const live = view.byName("network", wanted.name)?.spec;
   if (live === undefined) return false;
   requireMember(stack, "network", live);
-  if (deepEqual({ ...live, labels: {} }, { ...wanted, labels: {} })) return true;
+  const compared = (spec: NetworkSpec): NetworkSpec => ({
+    ...(isEncryptedBySwarm(live) ? asEncrypted(spec) : spec),
+    labels: {},
+  });
+  if (deepEqual(compared(live), compared(wanted))) return true;
   throw precondition(
     `network ${wanted.name} exists with other options, and a network cannot be changed: give it a new name, so that its services move to a new one`,
   );
+}
+
+/** A network that the swarm has encrypted fits a spec with the option, and one without it. */
+function asEncrypted(spec: NetworkSpec): NetworkSpec {
+  const options = { ...spec.driver.options, encrypted: "" };
+  return { ...spec, driver: { ...spec.driver, options }, encrypted: true };
 }
 
 function rehearseService(

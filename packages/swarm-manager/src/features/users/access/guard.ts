@@ -10,6 +10,7 @@ import {
   type SwarmStore,
   type Transaction,
 } from "@waggle/swarm-state";
+import { withSwarmEncryption } from "../../../control/methods/network-encryption.ts";
 import { DEFAULT_INGRESS } from "../../../control/methods/network.ts";
 import { hasReferences } from "../../../rules/references.ts";
 import { deepEqual } from "../../../internal/deep-equal.ts";
@@ -52,7 +53,8 @@ const CHECKS: { readonly [K in ObjectKind]: Check<ObjectOf<K>> } = {
   service: checkService,
   network: (scope, write) => {
     // The first published port creates it.
-    if (!deepEqual(write.after?.spec, DEFAULT_INGRESS)) checkMember(scope, write, networkRule);
+    const ingress = withSwarmEncryption(scope.view, DEFAULT_INGRESS);
+    if (!deepEqual(write.after?.spec, ingress)) checkMember(scope, write, networkRule);
   },
   secret: (scope, write) => checkMember(scope, write, fileRule),
   config: (scope, write) => checkMember(scope, write, fileRule),
