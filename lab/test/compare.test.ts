@@ -17,7 +17,7 @@ const NOT_OF_SWARM = /^(Exec|Recovery|Backup|Plan|Rebalance|Stack|Deploy|Acme|Us
 
 /** Docker Swarm has no such fields. */
 const OWN_FIELDS =
-  /^(ContainerSpec\.(Bundle|ImageCopy|Privileged|Devices)$|PortConfig\.HostIP$|SwarmSpec\.PinVolumes$|(SwarmSpec|InitRequest)\.EncryptNetworks$|(DeviceMapping|ImageCopy)\.)/;
+  /^(ContainerSpec\.(Bundle|ImageCopy|Privileged|Devices)$|PortConfig\.HostIP$|SwarmSpec\.(PinVolumes|TrustedProxies)$|(SwarmSpec|InitRequest)\.EncryptNetworks$|(DeviceMapping|ImageCopy|TrustedProxies)\.)/;
 
 afterEach(() => vi.restoreAllMocks());
 

@@ -89,6 +89,7 @@ export async function launchNode<Api extends { close(): Promise<void> }>(
         const tasksSurvive = !stopTasks && !(await platform.machine.isStopping());
         // First, because the rest takes time: meanwhile, the swarm has a leader.
         await state.member?.manager?.transferLeadership();
+        if (!tasksSurvive) await state.member?.withdraw();
         await api.close();
         // Waits for a join in progress, which would otherwise continue and keep the process alive.
         await state.inTurn(() => stop(stopTasks ? "stop" : "leave-running", tasksSurvive));

@@ -1,7 +1,8 @@
 import { isIP } from "node:net";
-import { RelayError } from "./errors.ts";
-import type { HostCertificate, Route } from "./http-types.ts";
-import { HOLD_MS_MAX, ID_LENGTH_MAX } from "./limits.ts";
+import { messageOf, RelayError } from "./errors.ts";
+import type { HostCertificate, Route, TrustedProxies } from "./http-types.ts";
+import { listOf } from "./http/routing/origin.ts";
+import { HOLD_MS_MAX, ID_LENGTH_MAX, PROXY_SUBNETS_MAX } from "./limits.ts";
 import type { Address, Listener, Peer, Target } from "./types.ts";
 
 export function checkListener(listener: Listener): void {
@@ -40,7 +41,7 @@ export function checkPeer({ id, address }: Peer): void {
 export function checkRoute(route: Route): void {
   const { id, host, path = "/", pool, redirect, htpasswd = "", bodyBytesMax = 0 } = route;
   checkId("the id of a route", id);
-  checkHostName(`route ${id}: host`, host);
+  checkHostPattern(`route ${id}: host`, host);
   if (typeof path !== "string" || !path.startsWith("/"))
     throw invalid(`route ${id}: path must start with /`);
   if ((pool === undefined) === (redirect === undefined))
@@ -54,9 +55,26 @@ export function checkRoute(route: Route): void {
 }
 
 export function checkCertificate({ id }: HostCertificate, isUsable: boolean): void {
-  checkHostName("the id of a certificate", id);
+  checkHostPattern("the id of a certificate", id);
   if (!isUsable)
     throw invalid(`the certificate of ${id} or its key cannot be read, or they do not match`);
+}
+
+/** Returns why the list cannot be used, or `undefined`. */
+export function problemOfProxies(proxies: TrustedProxies): string | undefined {
+  try {
+    checkInteger("the number of subnets", proxies.subnets.length, [0, PROXY_SUBNETS_MAX]);
+    checkOneOf("proxyProtocol", proxies.proxyProtocol ?? "optional", ["optional", "required"]);
+    listOf(proxies);
+    return undefined;
+  } catch (error) {
+    return `the trusted proxies are invalid: ${messageOf(error)}`;
+  }
+}
+
+function checkHostPattern(name: string, host: string): void {
+  checkId(name, host);
+  checkHostName(name, host.replace(/^\*\./, ""));
 }
 
 function checkHostName(name: string, host: string): void {

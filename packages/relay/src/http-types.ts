@@ -4,7 +4,7 @@
  */
 export interface Route {
   readonly id: string;
-  /** In lower case and punycode, without a port or a final dot. No wildcard. */
+  /** In lower case and punycode, without a port or a final dot. `*.example.com` stands for each name with one more label that has no route of its own. */
   readonly host: string;
   /** A prefix of whole segments: `/api` matches `/api/a`, but not `/apis`. The longest wins. Default: `/`. */
   readonly path?: string | undefined;
@@ -41,6 +41,14 @@ export interface HostCertificate {
   readonly chain: string;
   /** The private key, as PEM. */
   readonly key: string;
+}
+
+/** The load balancers and proxies in front of the HTTP listeners. */
+export interface TrustedProxies {
+  /** Addresses or subnets, such as `10.0.0.0/24` or `2001:db8::1`. Only their `X-Forwarded-For` and `X-Forwarded-Proto` count. */
+  readonly subnets: readonly string[];
+  /** Whether their connections may or must start with a header of the PROXY protocol, version 1 or 2. Default: they must not. */
+  readonly proxyProtocol?: "optional" | "required" | undefined;
 }
 
 /** The upper bounds of {@link RouteStats.latencyCounts}. */

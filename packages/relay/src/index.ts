@@ -4,7 +4,13 @@
  * @packageDocumentation
  */
 export { isRelayError, RelayError, type RelayErrorCode } from "./errors.ts";
-export type { HoldCounts, HostCertificate, Route, RouteStats } from "./http-types.ts";
+export type {
+  HoldCounts,
+  HostCertificate,
+  Route,
+  RouteStats,
+  TrustedProxies,
+} from "./http-types.ts";
 export type { RelayLogger, RelayOptions } from "./options.ts";
 export type { Relay } from "./relay.ts";
 export type {

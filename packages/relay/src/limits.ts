@@ -69,6 +69,10 @@ export const FROZEN_AFTER_CHECKS = 10;
 /** Interval at which taken ports are tried again, and at which a relay that has ended is started again. */
 export const RETRY_MS = 500;
 
+/** With `pauseConnections`, an outdated relay keeps its ports until it has accepted no connection in this interval. After this many intervals, it closes them anyway. */
+export const HANDOVER_CHECK_MS = 150;
+export const HANDOVER_CHECKS_MAX = 8;
+
 /** A relay that was replaced by another version keeps its connections for this time. Then it closes them. */
 export const DRAIN_MS = 3_600_000;
 
@@ -93,6 +97,13 @@ export const INTERIM_ANSWERS_MAX = 100;
 
 /** Time for the TLS handshake of a client, and then for the head of a request. Then the connection is closed. */
 export const HEAD_TIMEOUT_MS = 10_000;
+
+/** Subnets of trusted proxies. A longer list is refused. */
+export const PROXY_SUBNETS_MAX = 1_000;
+
+/** Bytes and time for the header of the PROXY protocol from a trusted proxy. Then the connection is closed. */
+export const PROXY_HEADER_BYTES_MAX = 4_096;
+export const PROXY_HEADER_TIMEOUT_MS = 10_000;
 
 /** An HTTP connection of a client is closed after this time without a request. */
 export const CLIENT_IDLE_MS = 120_000;

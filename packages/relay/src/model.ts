@@ -1,4 +1,4 @@
-import type { HostCertificate, Route } from "./http-types.ts";
+import type { HostCertificate, Route, TrustedProxies } from "./http-types.ts";
 import type { Changes, Listener, Peer, RelayChange, RelayState, Target } from "./types.ts";
 
 interface Item {
@@ -13,6 +13,8 @@ export class Model {
   readonly routes: Map<string, Route> = new Map<string, Route>();
   readonly certificates: Map<string, HostCertificate> = new Map<string, HostCertificate>();
   acmeThumbprint = "";
+  proxies: TrustedProxies = { subnets: [] };
+  isDraining = false;
 
   get state(): RelayState {
     return {
@@ -22,6 +24,8 @@ export class Model {
       routes: [...this.routes.values()],
       certificates: [...this.certificates.values()],
       acmeThumbprint: this.acmeThumbprint,
+      proxies: this.proxies,
+      isDraining: this.isDraining,
     };
   }
 
@@ -32,6 +36,8 @@ export class Model {
     applyTo(this.routes, change.routes);
     applyTo(this.certificates, change.certificates);
     this.acmeThumbprint = change.acmeThumbprint ?? this.acmeThumbprint;
+    this.proxies = change.proxies ?? this.proxies;
+    this.isDraining = change.isDraining ?? this.isDraining;
   }
 
   /** The change that leads to `state`. It also puts the items that stay the same. */
@@ -43,6 +49,8 @@ export class Model {
       routes: replacing(this.routes, state.routes ?? []),
       certificates: replacing(this.certificates, state.certificates ?? []),
       acmeThumbprint: state.acmeThumbprint ?? "",
+      proxies: state.proxies ?? { subnets: [] },
+      isDraining: state.isDraining ?? false,
     };
   }
 }

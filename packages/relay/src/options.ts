@@ -36,6 +36,13 @@ export interface RelayOptions {
    * nothing is applied.
    */
   readonly partial?: boolean | undefined;
+  /**
+   * Called before a relay is replaced. It should make clients wait that connect to these TCP ports, as a firewall does that drops
+   * their first packet. It resolves to a function that ends this. Default: clients are refused for a few milliseconds.
+   */
+  readonly pauseConnections?:
+    | ((ports: readonly number[]) => Promise<() => Promise<unknown>>)
+    | undefined;
   /** Default: no logging. */
   readonly logger?: RelayLogger | undefined;
 }
@@ -48,6 +55,8 @@ export interface RelaySettings {
   readonly processesMax: number;
   readonly endsWithController: boolean;
   readonly version: string;
+  /** The release of Node. Its program can change while its path stays. */
+  readonly runtime: string;
   readonly command: readonly [string, ...string[]];
 }
 
@@ -70,6 +79,7 @@ export function resolveOptions(options: RelayOptions): RelaySettings {
     processesMax,
     endsWithController,
     version,
+    runtime: process.version,
     command,
   };
 }

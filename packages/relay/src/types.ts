@@ -1,4 +1,4 @@
-import type { HostCertificate, Route, RouteStats } from "./http-types.ts";
+import type { HostCertificate, Route, RouteStats, TrustedProxies } from "./http-types.ts";
 
 /** An IP address or host name, and a port. */
 export interface Address {
@@ -77,6 +77,10 @@ export interface RelayChange {
   readonly certificates?: Changes<HostCertificate>;
   /** Replaces {@link RelayState.acmeThumbprint}. An empty text removes it. */
   readonly acmeThumbprint?: string | undefined;
+  /** Replaces {@link RelayState.proxies}. */
+  readonly proxies?: TrustedProxies | undefined;
+  /** Replaces {@link RelayState.isDraining}. */
+  readonly isDraining?: boolean | undefined;
 }
 
 /** The complete wanted state. */
@@ -88,6 +92,10 @@ export interface RelayState {
   readonly certificates?: readonly HostCertificate[] | undefined;
   /** The thumbprint of an ACME account's key, in base64url. With it, the relay answers `http-01` for its routes' names. */
   readonly acmeThumbprint?: string | undefined;
+  /** The load balancers in front of the routes. Default: none. */
+  readonly proxies?: TrustedProxies | undefined;
+  /** Makes the health check fail, so that load balancers use other hosts. Routes are still served. Default: false. */
+  readonly isDraining?: boolean | undefined;
 }
 
 /** The certificate of a relay, and the authorities that it trusts. All texts are PEM. */
@@ -119,6 +127,8 @@ export interface RelayStats {
   readonly connectionsOpen: number;
   /** Failed attempts to reach a target. */
   readonly targetFailuresTotal: number;
+  /** Requests for the health check. */
+  readonly healthChecksTotal?: number | undefined;
   /** The routes that have had a request. */
   readonly routes?: readonly RouteStats[] | undefined;
 }

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import type { RelayChange, RelayOptions } from "../src/index.ts";
 import { LISTENERS_MAX, PEERS_MAX } from "../src/limits.ts";
 import {
@@ -86,6 +86,39 @@ test("a relay of another version is replaced, and ends with its last connection"
   client.end();
   await expect.poll(pids).not.toContain(old);
   expect(await next.stats()).toMatchObject({ processes: 1, connectionsTotal: 2 });
+});
+
+test("a relay is replaced within a pause of its ports, which stay known", async () => {
+  const peerAddress = { host: HOST, port: 0 };
+  const { relay, options, state, port } = await echoRelay({ version: "1", peerAddress });
+  await relay.setCredentials(credentialsOf("me"));
+  const ports = [port, relay.peerPort];
+  await relay.close({ keep: true });
+
+  const steps: unknown[] = [];
+  const pauseConnections = async (paused: readonly number[]) => {
+    steps.push(paused, ...(await answers(port, 1)));
+    return async () => steps.push(...(await answers(port, 1)));
+  };
+  const next = await openRelay({ ...options, version: "2", pauseConnections });
+  const seen = new Set<string>();
+  next.subscribe(() => seen.add([next.portOf("web"), next.peerPort].join()));
+  await next.setCredentials(credentialsOf("me"));
+  await next.replaceAll({ ...state, targets: [await named("new")] });
+  expect(steps).toEqual([ports, "?", "new"]);
+  expect([...seen]).toEqual([ports.join()]);
+});
+
+test("a relay is replaced when its Node has another release, also if the pause fails", async () => {
+  const { relay, options, state, port, pids } = await echoRelay();
+  const [old] = pids();
+  await relay.close({ keep: true });
+  vi.stubGlobal("process", Object.create(process, { version: { value: "v99.0.0" } }));
+  const opened = openRelay({ ...options, pauseConnections: () => Promise.reject(new Error("no")) });
+  vi.unstubAllGlobals();
+  await (await opened).replaceAll(state);
+  expect(await answers(port, 1)).toEqual(["?"]);
+  await expect.poll(pids).not.toContain(old);
 });
 
 test("all processes end with close, or when the directory is deleted", async () => {

@@ -65,6 +65,7 @@ export {
 } from "./objects/container-spec.ts";
 export type { AttachedContainer, Attachment } from "./objects/attachment.ts";
 export { type Route, ROUTE_LABEL, type RouteSecret, routesOf } from "./objects/route.ts";
+export type { TrustedProxies } from "./objects/route.ts";
 export type { LabelledRoutes, RouteSpec } from "./objects/route-labels.ts";
 export { ROUTES_FEATURE, SERVE_ROUTES_LABEL } from "./objects/node.ts";
 export type { RoutePorts } from "./objects/node.ts";

@@ -68,7 +68,7 @@ export {
 export { CREATE_SUBPATH_LABEL } from "./objects/mount.ts";
 export { conditionConcerns, limitConditions } from "./objects/node-condition.ts";
 export { isReportedVolume } from "./objects/node-volumes.ts";
-export { conditionsOf, offersOverlay, routePortsOf } from "./objects/node.ts";
+export { BALANCERS_FEATURE, conditionsOf, offersOverlay, routePortsOf } from "./objects/node.ts";
 export {
   firstTerminalSize,
   isOneOff,
@@ -82,6 +82,7 @@ export { toStackService } from "./objects/revision.ts";
 export { ROUTE_HOLD_MS_MAX } from "./limits.ts";
 export { isRouteLabel, readRouteLabels, renameRouteSecrets } from "./objects/route-labels.ts";
 export { needsCertificate, routedPortsOf, ROUTES_SINCE, secretsOfRoute } from "./objects/route.ts";
+export { isWildcard, wildcardOf, WILDCARDS_SINCE } from "./objects/route.ts";
 export { SCHEDULES_SINCE } from "./objects/schedule.ts";
 export { isScaledToZero, openRunOf } from "./objects/service.ts";
 export { targetPortsOf } from "./objects/target-ports.ts";

@@ -90,7 +90,7 @@ export function createProgram(io: CliIo): Command {
   addFileCommands(program, "secret", io);
   addFileCommands(program, "config", io);
   addNetworkCommands(program, io);
-  addRouteCommands(program);
+  addRouteCommands(program, io);
   addVolumeCommands(program, io);
   addCertificateCommands(program, io);
   program.commandsGroup(GROUPS.security);

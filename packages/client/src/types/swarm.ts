@@ -18,6 +18,13 @@ export type SwarmSpecJson = Optional<{
   EncryptNetworks: boolean;
   /** Whether services pin their local volumes by default. Not part of Docker's API. Absent in an update: unchanged. */
   PinVolumes: boolean;
+  /** Not part of Docker's API. Absent in an update: unchanged. Without subnets, no proxy is trusted. */
+  TrustedProxies: Optional<{
+    /** IPv4 or IPv6 addresses or subnets of the load balancers in front of the routes. */
+    Subnets: readonly string[];
+    /** Whether their connections start with a header of the PROXY protocol. Default: `off`. */
+    ProxyProtocol: "off" | "optional" | "required";
+  }>;
 }>;
 
 /** A swarm without its join tokens. */

@@ -19,10 +19,18 @@ const HOST: Key = {
   },
   expected: "a host name such as shop.example.com, without scheme, port, path or `*`",
 };
+const HOST_OR_WILDCARD: Key = {
+  read: (text) => {
+    const star = text.startsWith("*.") ? "*." : "";
+    const name = HOST.read(text.slice(star.length));
+    return name && star + name;
+  },
+  expected: "a host name such as shop.example.com or *.example.com, without scheme, port or path",
+};
 const SECRET: Key = { read: (text) => text, expected: "the name of a secret" };
 
 const KEYS: Readonly<Record<string, Key>> = {
-  host: HOST,
+  host: HOST_OR_WILDCARD,
   port: {
     read: (text) => (/^[1-9]\d*$/.test(text) && Number(text) <= 65_535 ? text : undefined),
     expected: "the port on which the service listens, from 1 to 65535",
@@ -116,6 +124,8 @@ async function readRoute(
   if (has("certificate") !== has("key")) at.refuse("name both `certificate` and `key`");
   if (has("certificate") && values.get("tls") === "false")
     at.at("certificate").refuse("remove it, or `tls: false`");
+  if (values.get("host")?.startsWith("*") && !has("certificate") && values.get("tls") !== "false")
+    at.refuse("add `certificate` and `key`: a wildcard gets no automatic certificate");
   for (const name of ["port", "protocol", "max_body", "hold", "password"])
     if (has("redirect") && has(name)) at.at(name).refuse("remove it: a redirect reaches no task");
   if (!has("redirect") && !has("port")) values.set("port", onlyPort(context.service, at));

@@ -77,6 +77,16 @@ test("mistakes are refused together, each with its line", async () => {
   ]);
 });
 
+test("a wildcard needs an own certificate, or no TLS", async () => {
+  const { service } = await translate(
+    web('x-routes: { host: "*.Bücher.de", port: 1, tls: false }'),
+  );
+  expect(service("web").Labels).toMatchObject({ "waggle.route.1.host": "*.xn--bcher-kva.de" });
+  await expect(translate(web('x-routes: { host: "*.a.de", port: 1 }'))).rejects.toThrow(
+    "a wildcard gets no automatic certificate",
+  );
+});
+
 test("routes under a similar key get a notice", async () => {
   const { notices } = await translate(web("x-route: a, deploy: { x-routes: a }"));
   expect(notices.join()).toMatch(/write `x-routes`.*move it out of `deploy`/);

@@ -14,10 +14,13 @@ import {
   duration,
   flag,
   integer,
+  invalid,
   nullable,
   optional,
   text,
   textMap,
+  texts,
+  word,
   wrapped,
 } from "../json/values.ts";
 
@@ -67,6 +70,16 @@ const taskDefaults = record<object>("TaskDefaults", {
   refused: { LogDriver: "services name their log driver themselves" },
 });
 
+const trustedProxies = record("TrustedProxies", {
+  fields: {
+    subnets: shown("Subnets", texts),
+    mode: shown(
+      "ProxyProtocol",
+      word(invalid("mode of the PROXY protocol"), ["off", "optional", "required"], "off"),
+    ),
+  },
+});
+
 /** The settings of a swarm with Docker's structure. */
 const swarmFields = record("SwarmSpec", {
   fields: {
@@ -80,6 +93,7 @@ const swarmFields = record("SwarmSpec", {
     // Not in Docker's API either.
     encryptNetworks: field("EncryptNetworks", nullable(flag)),
     pinVolumes: field("PinVolumes", nullable(flag)),
+    proxies: field("TrustedProxies", nullable(trustedProxies)),
     autolock: shown(
       "EncryptionConfig",
       wrapped("EncryptionConfig", shown("AutoLockManagers", flag)),
@@ -119,7 +133,18 @@ export function readSwarmSpec(json: unknown, before: ClusterSpec): ClusterSpec {
     ...(nodeDownMs === DEFAULT_NODE_DOWN_MS ? {} : { nodeDownMs }),
     ...(nodeRestartMs === DEFAULT_NODE_RESTART_MS ? {} : { nodeRestartMs }),
     ...((fields.pinVolumes ?? before.pinVolumes) === true ? { pinVolumes: true } : {}),
+    ...proxiesOf(fields.proxies, before),
   };
+}
+
+function proxiesOf(
+  given: ReturnType<typeof trustedProxies.read> | undefined,
+  { trustedProxies: before }: ClusterSpec,
+): Pick<ClusterSpec, "trustedProxies"> {
+  if (given === undefined) return before === undefined ? {} : { trustedProxies: before };
+  const { subnets, mode } = given;
+  if (subnets.length === 0) return {};
+  return { trustedProxies: { subnets, ...(mode !== "off" && { proxyProtocol: mode }) } };
 }
 
 /** Returns the user's own root from the settings of a swarm. It is never shown again. @throws EngineApiError 400 */
@@ -156,6 +181,10 @@ export function writeSwarmSpec(spec: ClusterSpec): SwarmSpecJson {
       taskDefaults: {},
       encryptNetworks: spec.encryptNetworks,
       pinVolumes: spec.pinVolumes,
+      proxies: spec.trustedProxies && {
+        subnets: spec.trustedProxies.subnets,
+        mode: spec.trustedProxies.proxyProtocol ?? "off",
+      },
       autolock: spec.autolock ?? false,
     },
     { insertDefaults: false },

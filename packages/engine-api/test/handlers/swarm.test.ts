@@ -226,6 +226,22 @@ test("the setting for volumes stays if a client leaves it out", async () => {
   expect(cluster().spec.pinVolumes).toBeUndefined();
 });
 
+test("trusted proxies are checked, and stay if a client leaves them out", async () => {
+  const subnets = ["10.1.0.0/24", "2001:db8::1"];
+  const TrustedProxies = { Subnets: subnets, ProxyProtocol: "required" };
+  expect(await update({ TrustedProxies })).toEqual([200, ""]);
+  for (const more of [{}, { TrustedProxies: undefined }])
+    expect(await update(more)).toEqual([200, ""]);
+  for (const subnet of ["10.1.0.0/33", "10.1.0/24", "lb.test", "fe80::1%eth0", "0.0.0.0/0", "::/0"])
+    expect(await update({ TrustedProxies: { Subnets: [subnet] } })).toEqual([
+      400,
+      expect.stringContaining(subnet),
+    ]);
+  expect(cluster().spec.trustedProxies).toEqual({ subnets, proxyProtocol: "required" });
+  expect(await update({ TrustedProxies: { Subnets: [] } })).toEqual([200, ""]);
+  expect(cluster().spec.trustedProxies).toBeUndefined();
+});
+
 test("the times for failed and restarting nodes stay if a client leaves them out", async () => {
   const Dispatcher = { HeartbeatPeriod: 20e9, RestartPeriod: 120e9 };
   expect(await update({ Dispatcher })).toEqual([200, ""]);

@@ -76,13 +76,14 @@ const docker: readonly (readonly [table: string, fields: string])[] = [
   [
     "InitRequest",
     "ListenAddr AdvertiseAddr DataPathAddr DataPathPort ForceNewCluster Spec AutoLockManagers" +
-      " Availability DefaultAddrPool SubnetSize",
+      " Availability DefaultAddrPool SubnetSize EncryptNetworks",
   ],
   ["JoinRequest", "ListenAddr AdvertiseAddr DataPathAddr RemoteAddrs JoinToken Availability"],
   ["UnlockRequest", "UnlockKey"],
   [
     "SwarmSpec",
-    "Name Labels Orchestration Raft Dispatcher CAConfig TaskDefaults PinVolumes EncryptionConfig",
+    "Name Labels Orchestration Raft Dispatcher CAConfig TaskDefaults PinVolumes TrustedProxies" +
+      " EncryptNetworks EncryptionConfig",
   ],
   ["OrchestrationConfig", "TaskHistoryRetentionLimit"],
   [
@@ -92,6 +93,7 @@ const docker: readonly (readonly [table: string, fields: string])[] = [
   ["DispatcherConfig", "HeartbeatPeriod RestartPeriod"],
   ["CAConfig", "NodeCertExpiry ExternalCAs SigningCACert SigningCAKey ForceRotate"],
   ["TaskDefaults", "LogDriver"],
+  ["TrustedProxies", "Subnets ProxyProtocol"],
   ["EncryptionConfig", "AutoLockManagers"],
 ];
 

@@ -106,6 +106,8 @@ export interface HostNetworkPort {
   routes(): Pick<NodeDescription, "hostRoutes" | "ipv6HostRoutes">;
   startNameStandIn(options: NameStandInOptions): void;
   openRelay(options: RelayOptions): Promise<Relay>;
+  /** Needs the rights and programs of overlay networks. */
+  readonly pauseConnections?: RelayOptions["pauseConnections"];
   claimPorts(): PortClaims;
   /** Opens a TCP connection to a task of this node, and closes it. Default: all tasks listen. */
   readonly probeTask?: NetworkPort["probe"];

@@ -57,6 +57,7 @@ function consequence(others: number): string {
 
 /** Ends the membership: stops the tasks, and deletes their containers, keys and state. */
 export async function leaveSwarm(context: NodeContext, member: Member): Promise<void> {
+  await member.withdraw();
   await member.attachments?.disconnectAll();
   await member.stop({ tasks: "stop" });
   await context.platform.executors.removeContainers(context, member.identity.nodeId);

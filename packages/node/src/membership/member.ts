@@ -232,6 +232,11 @@ export class Member {
     return this.#role?.isDemoted() === true;
   }
 
+  /** Call it before a stop that ends the routes of this node. Resolves when load balancers have had time to notice. */
+  async withdraw(): Promise<void> {
+    await this.#traffic?.withdraw();
+  }
+
   /**
    * `leave-running` is for a restart. `stop` is for leaving the swarm: it ends the tasks and informs the other nodes.
    */

@@ -5,6 +5,7 @@ import { type Logger, silentLogger } from "../base/logger.ts";
 import type { HostNetworkPort } from "../base/platform.ts";
 import { removeOverlayNetworks } from "../task-networks/overlay/node-networks.ts";
 import { readKernelRoutes, readIpv6KernelRoutes } from "./kernel-routes.ts";
+import { pauseConnections } from "./pause-connections.ts";
 import { LockedPorts } from "./port-claims.ts";
 import { systemNetwork } from "./network.ts";
 
@@ -13,6 +14,7 @@ export const systemHostNetwork: HostNetworkPort = {
   routes: () => ({ hostRoutes: readKernelRoutes(), ipv6HostRoutes: readIpv6KernelRoutes() }),
   startNameStandIn,
   openRelay: createRelay,
+  pauseConnections,
   claimPorts: () => new LockedPorts(),
   probeTask: (address) => systemNetwork.probe(address),
   tcpSockets: readTcpSockets,

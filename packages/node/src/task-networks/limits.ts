@@ -12,6 +12,9 @@ export const REQUESTS_DRAIN_MS_MAX = 10_000;
 /** Interval at which the connections of the task are counted in that time. */
 export const REQUESTS_DRAIN_CHECK_MS = 100;
 
+/** A node that leaves, or whose machine shuts down, serves routes for this time after its health check has begun to fail. Only if the check is in use. */
+export const BALANCER_NOTICE_MS = 8_000;
+
 /** Time for which a task waits for the changes of this node's networks. Then its status has the reason, and it tries again. */
 export const NETWORK_CHANGES_WAIT_MS = 20_000;
 
@@ -33,6 +36,9 @@ export const LOCAL_PORT_MAX = 29_999;
 
 /** The TCP port on which relays connect to each other. If it is taken, the node uses a free one. */
 export const RELAY_PORT = 4789;
+
+/** Longest time for which new connections wait while a relay of another release is replaced. Then they are let through. */
+export const CONNECTIONS_PAUSE_MS_MAX = 5_000;
 
 /** How often a node without an IPv6 address checks whether it has got one. Published ports then answer there too. */
 export const IPV6_ADDRESS_CHECK_MS = 5_000;

@@ -1,5 +1,6 @@
 import { isIPv6 } from "node:net";
 import type { Agent, AgentEvent, NetworkUpdate } from "@waggle/swarm-agent";
+import { orTimeout, sleep } from "@waggle/swarm-state/internal";
 import { parseAddress } from "@waggle/transport";
 import { type HostAddress, isOwnDevice } from "../base/addresses.ts";
 import type { NodeContext } from "../base/context.ts";
@@ -7,7 +8,7 @@ import type { IdentityStore } from "../base/identity/identity-store.ts";
 import type { Identity } from "../base/identity/identity.ts";
 import type { Platform } from "../base/platform.ts";
 import { localAddressOf } from "../peer/network/member-addresses.ts";
-import { IPV6_ADDRESS_CHECK_MS } from "./limits.ts";
+import { BALANCER_NOTICE_MS, IPV6_ADDRESS_CHECK_MS, METRICS_ANSWER_MS } from "./limits.ts";
 import { type NodeNetworks, openNodeNetworks } from "./overlay/node-networks.ts";
 import { PublishedPorts } from "./published-ports.ts";
 import { Readiness, type ReadinessOptions } from "./readiness/readiness.ts";
@@ -26,6 +27,7 @@ export class TaskTraffic {
   readonly #identity: IdentityStore;
   readonly #readiness: Readiness;
   #ports: PublishedPorts | undefined;
+  #isWithdrawn = false;
   #stopIpv6Watch: (() => void) | undefined;
 
   /** Create it right after the start of gossip, so that it sees the notices of all nodes. */
@@ -84,6 +86,20 @@ export class TaskTraffic {
   /** Call it with each event of the agent, also during its start. */
   agentChanged(event: AgentEvent): void {
     this.#readiness.agentChanged(event);
+    // A removed node learns of no further change of its routes.
+    if (event.type === "session:refused" && event.fatal) this.relay?.routing.setLeaving(true);
+    else if (event.type === "session:opened") this.relay?.routing.setLeaving(this.#isWithdrawn);
+  }
+
+  /** Call it before the relay or the machine stops. The health check fails, and a load balancer that uses it gets time to notice. */
+  async withdraw(): Promise<void> {
+    const { clock } = this.#context.platform;
+    if (this.relay === undefined) return;
+    this.#isWithdrawn = true;
+    this.relay.routing.setLeaving(true);
+    const stats = await orTimeout(clock, METRICS_ANSWER_MS, this.relay.relay.stats());
+    if (stats !== "timeout" && (stats.healthChecksTotal ?? 0) > 0)
+      await sleep(clock, BALANCER_NOTICE_MS);
   }
 
   /** Call it when the agent has started. */

@@ -1,6 +1,6 @@
 import { CLIENT_ADDRESS_LABEL, ROUTES_FEATURE, STORED_IMAGES_FEATURE } from "@waggle/swarm-state";
 import type { NodeDescription, RoutePorts } from "@waggle/swarm-state";
-import { ONE_OFF_FEATURE } from "@waggle/swarm-state/internal";
+import { BALANCERS_FEATURE, ONE_OFF_FEATURE } from "@waggle/swarm-state/internal";
 import type { NodeContext } from "../base/context.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
 
@@ -48,6 +48,7 @@ export function describeNode(
         ONE_OFF_FEATURE,
         STORED_IMAGES_FEATURE,
         ROUTES_FEATURE,
+        BALANCERS_FEATURE,
         ...(networks.some((name) => name.startsWith("overlay")) ? [CLIENT_ADDRESS_LABEL] : []),
       ],
       ...(relayPort === undefined ? {} : { relay: { port: relayPort } }),

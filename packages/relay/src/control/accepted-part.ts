@@ -7,6 +7,7 @@ import {
   checkPeer,
   checkRoute,
   checkTarget,
+  problemOfProxies,
 } from "../check-values.ts";
 import { messageOf } from "../errors.ts";
 import type { HostCertificate } from "../http-types.ts";
@@ -16,14 +17,16 @@ import type { Changes, RelayChange } from "../types.ts";
 
 /** A change without its invalid items, and without new ones beyond a limit. `refusal` is the reason for the first. */
 export async function acceptedPart(
-  { listeners, targets, peers, routes, certificates, acmeThumbprint }: RelayChange,
+  wanted: RelayChange,
   model: Model,
 ): Promise<{ readonly change: RelayChange; readonly refusal: string | undefined }> {
+  const { listeners, targets, peers, routes, certificates, acmeThumbprint, proxies } = wanted;
   const unusable = await unusableCertificates(certificates?.put ?? [], model.certificates);
   const checkUsable = (item: HostCertificate): void => checkCertificate(item, !unusable.has(item));
-  let refusal: string | undefined;
+  const ofProxies = proxies && problemOfProxies(proxies);
+  let refusal = ofProxies;
   const accept = <T extends { readonly id: string }>(
-    name: Exclude<keyof RelayChange, "acmeThumbprint">,
+    name: Exclude<keyof RelayChange, "acmeThumbprint" | "proxies" | "isDraining">,
     { put = [], remove = [] }: Changes<T> = {},
     check: (item: T) => void,
     max: number,
@@ -55,6 +58,8 @@ export async function acceptedPart(
     routes: accept("routes", routes, checkRoute, ROUTES_MAX),
     certificates: accept("certificates", certificates, checkUsable, CERTIFICATES_MAX),
     acmeThumbprint: isThumbprint ? acmeThumbprint : undefined,
+    proxies: ofProxies === undefined ? proxies : undefined,
+    isDraining: wanted.isDraining,
   };
   return { change, refusal };
 }

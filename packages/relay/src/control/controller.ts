@@ -21,6 +21,7 @@ import type {
   RelayStats,
 } from "../types.ts";
 import { acceptedPart } from "./accepted-part.ts";
+import { handOver } from "./hand-over.ts";
 import { KnownPorts } from "./known-ports.ts";
 import { type Link, openLink } from "./link.ts";
 import { fingerprintOf, logFileOf, type PortsReport, type Request } from "./messages.ts";
@@ -50,6 +51,7 @@ class Controller implements Relay {
   readonly #settings: RelaySettings;
   readonly #logger: RelayLogger | undefined;
   readonly #isPartial: boolean;
+  readonly #pauseConnections: RelayOptions["pauseConnections"];
   readonly #model = new Model();
   readonly #ports: KnownPorts;
   #credentials: RelayCredentials | undefined;
@@ -68,9 +70,13 @@ class Controller implements Relay {
   #retry: NodeJS.Timeout | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(settings: RelaySettings, { logger, partial = false }: RelayOptions) {
+  constructor(
+    settings: RelaySettings,
+    { logger, partial = false, pauseConnections }: RelayOptions,
+  ) {
     this.#settings = settings;
     this.#isPartial = partial;
+    this.#pauseConnections = pauseConnections;
     this.#logger = logger;
     this.#ports = new KnownPorts(logger);
   }
@@ -167,7 +173,8 @@ class Controller implements Relay {
   async #sendAll(): Promise<void> {
     if (this.#link === undefined && !this.#isNeeded) return;
     if (this.#link === undefined) await this.#connect();
-    const link = this.#link === undefined || this.#isOutdated ? await this.#start() : this.#link;
+    if (this.#link !== undefined && this.#isOutdated) return this.#replace(this.#link);
+    const link = this.#link ?? (await this.#startFirst());
     const credentials = this.#credentials;
     if (credentials !== undefined) await link.request({ type: "credentials", credentials });
     await link.request({ type: "replace", state: this.#model.state });
@@ -184,20 +191,38 @@ class Controller implements Relay {
     this.#ports.replace(ports);
   }
 
-  /** An outdated relay keeps its ports until the new one runs. */
   async #start(): Promise<Link> {
-    const outdated = this.#link;
-    await outdated?.request({ type: "resign" });
     const link = await startRelay(this.#settings);
     link.onFrozen = this.#reportFrozen;
-    const ports = outdated === undefined ? this.#formerPorts : this.#ports.report;
     this.#use(link);
     this.#isOutdated = false;
-    await link.request({ type: "prefer", ports });
-    await outdated?.close();
-    this.#ports.replace(NO_PORTS);
-    this.#logger?.info(outdated === undefined ? "relay started" : "relay replaced");
     return link;
+  }
+
+  async #startFirst(): Promise<Link> {
+    const link = await this.#start();
+    await link.request({ type: "prefer", ports: this.#formerPorts });
+    this.#logger?.info("relay started");
+    return link;
+  }
+
+  /** An outdated relay keeps its ports until the new one has its state. */
+  async #replace(outdated: Link): Promise<void> {
+    await outdated.request({ type: "resign" });
+    const successor = await this.#start();
+    await handOver({
+      outdated,
+      successor,
+      ports: this.#ports.report,
+      state: this.#model.state,
+      credentials: this.#credentials,
+      pauseConnections: this.#pauseConnections,
+      logger: this.#logger,
+    });
+    const { ports = NO_PORTS } = await successor.request({ type: "hello" });
+    this.#ports.replace(ports);
+    this.#hasState = successor === this.#link;
+    this.#logger?.info("relay replaced");
   }
 
   #use(link: Link): void {

@@ -9,7 +9,7 @@ import type {
 } from "../types.ts";
 
 /** Increases when these messages change. `hello`, `resign` and `ping` must stay as they are: they replace an old relay. */
-const MESSAGES_VERSION = 3;
+const MESSAGES_VERSION = 4;
 
 /** The relay's Unix socket in its directory. */
 export const SOCKET_NAME = "relay.sock";

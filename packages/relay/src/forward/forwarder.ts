@@ -34,7 +34,7 @@ export class Forwarder {
 
   get stats(): RelayStats {
     const connectionsOpen = this.#clients + this.#httpClients + this.#flows.size;
-    return { processes: 1, ...this.#balancer.counts, connectionsOpen, routes: this.#http?.stats };
+    return { processes: 1, ...this.#balancer.counts, connectionsOpen, ...this.#http?.stats };
   }
 
   apply(change: RelayChange): void {

@@ -1,10 +1,10 @@
 import { isIPv4 } from "node:net";
 import type { Address } from "../types.ts";
 
-const SIGNATURE = Buffer.from("\r\n\r\n\0\r\nQUIT\n", "latin1");
+export const SIGNATURE: Buffer = Buffer.from("\r\n\r\n\0\r\nQUIT\n", "latin1");
 /** Version 2, and the command for a forwarded connection. */
-const VERSION_AND_COMMAND = 0x21;
-const TCP_OVER = { ipv4: 0x11, ipv6: 0x21 };
+export const VERSION_AND_COMMAND = 0x21;
+export const TCP_OVER = { ipv4: 0x11, ipv6: 0x21 } as const;
 
 /** The header of HAProxy's PROXY protocol for a TCP connection from `client` to `server`. */
 export function proxyHeader(version: 1 | 2, client: Address, server: Address): Buffer {

@@ -2,8 +2,8 @@ import { constants, randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import { totalmem } from "node:os";
-import { createSecureContext, createServer, type SecureContext, type Server } from "node:tls";
-import type { RouteStats } from "../http-types.ts";
+import { createServer, type Server } from "node:tls";
+import { readProxyHeader } from "../forward/read-proxy-header.ts";
 import {
   HEAD_TIMEOUT_MS,
   HTTP_CONNECTIONS_MAX,
@@ -12,11 +12,19 @@ import {
   MEMORY_BYTES_PER_CONNECTION,
   SLOW_READERS_MAX,
 } from "../limits.ts";
-import { changedIds, type Model } from "../model.ts";
-import type { RelayChange } from "../types.ts";
-import { addressOf, Client, nameOf, networkOf } from "./clients/client.ts";
+import type { Model } from "../model.ts";
+import type { RelayChange, RelayStats } from "../types.ts";
+import {
+  addressOf,
+  Client,
+  nameOf,
+  networkOf,
+  plainAddress,
+  type Remote,
+} from "./clients/client.ts";
 import { createHttp1 } from "./clients/http1.ts";
 import { createHttp2 } from "./clients/http2.ts";
+import { isProxy } from "./routing/origin.ts";
 import { Router, type RouterOptions } from "./routing/router.ts";
 import { Shares } from "./shares.ts";
 import { TICK_MS } from "./ticks.ts";
@@ -30,19 +38,24 @@ export class HttpProxy {
   readonly #router: Router;
   readonly #places: Shares;
   readonly #clients = new Set<Client>();
-  readonly #contexts = new Map<string, SecureContext | undefined>();
+  /** By the ends of the connection, which a TLS socket has in common with the socket under it. */
+  readonly #remotes = new Map<string, Remote>();
   readonly #http1 = createHttp1((exchange, request) => this.#router.handle(exchange, request));
   readonly #http2 = createHttp2((exchange, request) => this.#router.handle(exchange, request));
   readonly #tls: Server;
   #isRetired = false;
 
-  constructor(options: Omit<RouterOptions, "requestsMax">) {
+  constructor(options: Omit<RouterOptions, "requestsMax" | "closeClients">) {
     // A request needs a connection with its target. The rest of the files is left to TCP and UDP.
     const files = openFilesMax();
     const inMemory = totalmem() / MEMORY_BYTES_PER_CONNECTION;
     const requestsMax = Math.min(HTTP_REQUESTS_MAX, inMemory, files / 4);
     this.#model = options.model;
-    this.#router = new Router({ ...options, requestsMax });
+    this.#router = new Router({
+      ...options,
+      requestsMax,
+      closeClients: () => this.#closeClients(),
+    });
     this.#router.apply({ routes: { put: [...options.model.routes.values()] } });
     this.#places = new Shares(Math.min(HTTP_CONNECTIONS_MAX, inMemory, files * 0.6));
     // This server does not listen. It has no certificate of its own, so a handshake for any other name fails.
@@ -53,35 +66,51 @@ export class HttpProxy {
         "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:ECDHE+AESGCM:ECDHE+CHACHA20",
       secureOptions: constants.SSL_OP_NO_RENEGOTIATION,
       handshakeTimeout: HEAD_TIMEOUT_MS,
-      SNICallback: (name, done) => done(null, this.#contextOf(nameOf(name))),
+      SNICallback: (name, done) => done(null, this.#router.certificates.contextOf(nameOf(name))),
     })
       .on("tlsClientError", (_error, socket) => socket.destroy())
       .on("secureConnection", (socket) => {
-        (socket.alpnProtocol === "h2" ? this.#http2 : this.#http1)(this.#track(socket));
+        const remote = this.#remotes.get(endsOf(socket));
+        if (remote === undefined) socket.destroy();
+        else
+          (socket.alpnProtocol === "h2" ? this.#http2 : this.#http1)(this.#track(socket, remote));
       });
     setInterval(() => this.#tick(), TICK_MS).unref();
     setInterval(() => this.#tls.setTicketKeys(randomBytes(48)), TICKET_KEYS_MS).unref();
   }
 
-  get stats(): RouteStats[] {
-    return this.#router.stats;
+  get stats(): Pick<RelayStats, "routes" | "healthChecksTotal"> {
+    return { routes: this.#router.stats, healthChecksTotal: this.#router.healthChecksTotal };
   }
 
   /** The model and the balancer have the change already. */
   apply(change: RelayChange): void {
     this.#router.apply(change);
-    for (const id of changedIds(change.certificates)) this.#contexts.delete(id);
   }
 
   /** Returns false if there is no room for the connection. */
   accept(socket: Socket, scheme: "http" | "https"): boolean {
-    const network = networkOf(addressOf(socket));
-    if (network === "" || !this.#places.hasRoom(network)) return false;
-    this.#places.take(network);
-    socket.setNoDelay().setKeepAlive(true, KEEP_ALIVE_MS);
-    socket.on("error", () => undefined).on("close", () => this.#places.release(network));
-    if (scheme === "https") this.#tls.emit("connection", socket);
-    else this.#acceptPlain(this.#track(socket));
+    const { proxies } = this.#model;
+    const address = addressOf(socket);
+    const peer = { address, isUnknown: false };
+    const release = address === "" ? undefined : this.#takePlace(socket, peer);
+    if (release === undefined) return false;
+    socket
+      .setNoDelay()
+      .setKeepAlive(true, KEEP_ALIVE_MS)
+      .on("error", () => undefined);
+    if (proxies.proxyProtocol === undefined || !isProxy(peer, proxies)) {
+      this.#serve(socket, scheme, peer);
+      return true;
+    }
+    readProxyHeader(socket, (header) => {
+      const isUnknown = header !== undefined && header.source === undefined;
+      const remote = { address: plainAddress(header?.source ?? address), isUnknown };
+      const isAllowed = header !== undefined || proxies.proxyProtocol === "optional";
+      release();
+      if (isAllowed && this.#takePlace(socket, remote)) this.#serve(socket, scheme, remote);
+      else socket.destroy();
+    });
     return true;
   }
 
@@ -89,7 +118,37 @@ export class HttpProxy {
   retire(): void {
     this.#isRetired = true;
     this.#router.connections.retire();
-    for (const client of this.#clients) client.close();
+    this.#closeClients();
+  }
+
+  #closeClients(): void {
+    for (const client of this.#clients) if (!client.isClosing) client.close();
+  }
+
+  /** Counts the connection until it closes, or until the returned function is called. `undefined` if there is no room. */
+  #takePlace(socket: Socket, remote: Remote): (() => void) | undefined {
+    // A proxy carries many clients, so it may use all places.
+    const key = isProxy(remote, this.#model.proxies) ? endsOf(socket) : networkOf(remote.address);
+    if (!this.#places.hasRoom(key)) return undefined;
+    const release = (): void => {
+      socket.off("close", release);
+      this.#places.release(key);
+    };
+    this.#places.take(key);
+    socket.on("close", release);
+    return release;
+  }
+
+  #serve(socket: Socket, scheme: "http" | "https", remote: Remote): void {
+    if (scheme === "http") {
+      this.#acceptPlain(this.#track(socket, remote));
+      return;
+    }
+    const ends = endsOf(socket);
+    this.#remotes.set(ends, remote);
+    // The next connection with the same ends may come before this event.
+    socket.on("close", () => this.#remotes.get(ends) === remote && this.#remotes.delete(ends));
+    this.#tls.emit("connection", socket);
   }
 
   /** Without TLS, only the first bytes tell the version. Clients of gRPC start with HTTP/2. */
@@ -103,29 +162,15 @@ export class HttpProxy {
         socket.resume();
       }
     });
+    socket.resume();
   }
 
-  #track(socket: Socket): Client {
-    const client = new Client(socket);
+  #track(socket: Socket, remote: Remote): Client {
+    const client = new Client(socket, remote);
     this.#clients.add(client);
     socket.on("error", () => socket.destroy()).on("close", () => this.#clients.delete(client));
     if (this.#isRetired) client.close();
     return client;
-  }
-
-  #contextOf(name: string): SecureContext | undefined {
-    const certificate = this.#model.certificates.get(name);
-    if (certificate === undefined || this.#contexts.has(name)) return this.#contexts.get(name);
-    try {
-      this.#contexts.set(
-        name,
-        createSecureContext({ cert: certificate.chain, key: certificate.key }),
-      );
-    } catch {
-      // The controller has checked the certificate, but may run on another release of Node.
-      this.#contexts.set(name, undefined);
-    }
-    return this.#contexts.get(name);
   }
 
   #tick(): void {
@@ -135,12 +180,17 @@ export class HttpProxy {
       for (const exchange of client.exchanges) {
         exchange.tick();
         if ((exchange.blockedMs ?? 0) <= 2 * TICK_MS) continue;
-        if (slowReaders.hasRoom(client.network)) slowReaders.take(client.network);
+        const { network } = exchange.origin;
+        if (slowReaders.hasRoom(network)) slowReaders.take(network);
         else exchange.abort();
       }
     }
     this.#router.tick();
   }
+}
+
+function endsOf({ remoteAddress, remotePort, localAddress, localPort }: Socket): string {
+  return [remoteAddress, remotePort, localAddress, localPort].join(" ");
 }
 
 /** `Infinity` if the system does not tell. */

@@ -97,7 +97,7 @@ class Worker {
 /** Adds up the numbers of several processes. */
 function sumStats(all: readonly RelayStats[]): RelayStats {
   const sum = (key: Exclude<keyof RelayStats, "routes">): number =>
-    all.reduce((total, stats) => total + stats[key], 0);
+    all.reduce((total, stats) => total + (stats[key] ?? 0), 0);
   const routes = new Map<string, RouteStats>();
   for (const route of all.flatMap((stats) => stats.routes ?? [])) {
     const before = routes.get(route.id);
@@ -109,6 +109,7 @@ function sumStats(all: readonly RelayStats[]): RelayStats {
     connectionsFailedTotal: sum("connectionsFailedTotal"),
     connectionsOpen: sum("connectionsOpen"),
     targetFailuresTotal: sum("targetFailuresTotal"),
+    healthChecksTotal: sum("healthChecksTotal"),
     ...(routes.size > 0 && { routes: [...routes.values()] }),
   };
 }

@@ -1,9 +1,12 @@
+import { execFileSync } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { connect } from "node:tls";
 import { describe, expect, test } from "vitest";
 import type { Route } from "../../src/index.ts";
 import { RouteTable } from "../../src/http/routing/route-table.ts";
-import { HOST, say, target } from "../support.ts";
+import { HOST, say, target, temporaryDirectory } from "../support.ts";
 import {
   ask,
   askOn,
@@ -60,9 +63,57 @@ describe("the table of routes", () => {
     "/x%2F..%2Fadmin",
     "/admin/../x",
     "/admin/open/../x",
+    "//x/admin",
+    "///x/admin",
+    "//ann@x:80/admin/y",
+    "//;x/admin",
+    "//x%2Fy/admin",
+    String.raw`/\x\admin`,
+    String.raw`//x\y/admin`,
+    "/%2Fx/admin",
+    "/%09/x/admin",
+    "/admin%3Fx",
+    "/admin%23",
+    "/ad%0Amin",
+    "/x/.%09./admin",
+    "/admin.",
+    "/adm%C4%B1n",
+    "/%EF%BD%81dmin",
   ])("refuses %s, which a server could read as a path with a password", (path) => {
     const find = tableOf({ path: "/" }, { path: "/admin", htpasswd: "" }, { path: "/admin/open" });
     expect(find(path)).toBe("unclear");
+  });
+
+  test("lets other paths pass beside one with a password", () => {
+    const find = tableOf(
+      { path: "/" },
+      { path: "/admin", htpasswd: "" },
+      { path: "/Café", htpasswd: "" },
+    );
+    for (const path of [
+      "//x/y",
+      "/x/admin",
+      "/x//admin",
+      "//x/y/admin",
+      "/admin.css",
+      "/a%3Fb/...",
+    ])
+      expect(find(path), path).toBe("/");
+    expect(["/admin//x/a%23", "/Caf%C3%A9", "/CAF%C3%89"].map(find)).toEqual([
+      "/admin",
+      "/Café",
+      "unclear",
+    ]);
+  });
+
+  test("uses a wildcard for one label, unless the name has a route of its own", () => {
+    const table = new RouteTable();
+    table.update("all", { ...SHOP, id: "all", host: "*.shop.test" });
+    table.update("api", { ...SHOP, id: "api", host: "api.shop.test", path: "/v1" });
+    const idOf = (host: string, path = "/") => (table.find(host, path) as Route | undefined)?.id;
+    expect([idOf("a.shop.test"), idOf("api.shop.test", "/v1")]).toEqual(["all", "api"]);
+    for (const host of ["shop.test", "a.b.shop.test", ".shop.test", "api.shop.test"])
+      expect(idOf(host), host).toBeUndefined();
   });
 
   test("opens a path below one with a password only in its plain form", () => {
@@ -134,6 +185,44 @@ test("refuses unknown names, names without a certificate, and a host that is not
     status: 421,
   });
 });
+
+test(
+  "serves each routed name of a certificate on one connection",
+  { tags: ["openssl"] },
+  async () => {
+    const file = join(temporaryDirectory(), "key");
+    const request =
+      "req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=shop -addext";
+    const names = "subjectAltName=DNS:shop.test,DNS:*.shop.test,DNS:elsewhere.test";
+    const chain = execFileSync("openssl", [...request.split(" "), names, "-keyout", file], {
+      encoding: "utf8",
+      stdio: "pipe",
+    });
+    const hosts = ["*.shop.test", "new.shop.test", "other.test"];
+    const old = { id: "old", host: "*.old.test", redirect: "www.old.test", tls: false };
+    const routes = [SHOP, old, ...hosts.map((host) => ({ ...SHOP, id: host, host }))];
+    const proxy = await openProxy(routes, await saying("web"));
+    proxy.apply({
+      certificates: { put: [{ id: "*.shop.test", chain, key: readFileSync(file, "utf8") }] },
+    });
+    // This name has no certificate of its own yet.
+    const session = await openSession(proxy, "new.shop.test");
+    const expected = {
+      "a.shop.test": 200,
+      "shop.test": 200,
+      "other.test": 421,
+      "elsewhere.test": 421,
+    };
+    for (const [host, status] of Object.entries(expected))
+      expect((await askOn(session, { host })).status, host).toBe(status);
+    expect((await ask(proxy, "plain", { host: "a.shop.test" })).headers.location).toBe(
+      "https://a.shop.test/",
+    );
+    await expect(dialTls(proxy, "a.b.shop.test")).rejects.toThrow("handshake failure");
+    // The wildcard must not redirect its own destination.
+    expect((await ask(proxy, "plain", { host: "www.old.test" })).status).toBe(404);
+  },
+);
 
 test.for(["TLSv1.2", "TLSv1.3"] as const)("serves a resumed session of %s", async (maxVersion) => {
   const { https } = await openProxy([SHOP], await saying("web"));

@@ -2,9 +2,11 @@ import { SCHEDULE_LABEL, STATE_VERSION } from "@waggle/swarm-state";
 import type { ObjectKind, ServiceSpec, View } from "@waggle/swarm-state";
 import {
   isRouteLabel,
+  isWildcard,
   ROUTES_SINCE,
   SCHEDULES_SINCE,
   understoodVersion,
+  WILDCARDS_SINCE,
 } from "@waggle/swarm-state/internal";
 import { checkParameters } from "../requests.ts";
 import type { DeployRequest } from "../features/stacks/api.ts";
@@ -34,6 +36,8 @@ export function contentTooNew(
     return { kind: "service", stateVersion: ROUTES_SINCE, path: "endpoint.routes" };
   if (understood < SCHEDULES_SINCE && hasLabel(name, request, (label) => label === SCHEDULE_LABEL))
     return { kind: "service", stateVersion: SCHEDULES_SINCE, path: "schedule" };
+  if (understood < WILDCARDS_SINCE && hasLabel(name, request, isWildcardLabel))
+    return { kind: "service", stateVersion: WILDCARDS_SINCE, path: "wildcards" };
   const stored = asStored(view, name, request);
   const content = since > 1 ? { stateVersion: since, path: "" } : schema.newest?.(stored as never);
   if (content === undefined || content.stateVersion <= understood) return undefined;
@@ -44,7 +48,7 @@ export function contentTooNew(
 function hasLabel(
   name: ControlWrite,
   request: unknown,
-  isNew: (label: string) => boolean,
+  isNew: (label: string, value: string) => boolean,
 ): boolean {
   const specs =
     name === "deployStack"
@@ -52,7 +56,11 @@ function hasLabel(
       : name === "createService" || name === "updateService"
         ? [(request as { spec: ServiceSpec }).spec]
         : [];
-  return specs.some((spec) => Object.keys(spec.labels).some(isNew));
+  return specs.some((spec) => Object.entries(spec.labels).some((label) => isNew(...label)));
+}
+
+function isWildcardLabel(label: string, value: string): boolean {
+  return isRouteLabel(label) && isWildcard(value);
 }
 
 /** The leader lists the templates of a service. An earlier one would store them as text. */

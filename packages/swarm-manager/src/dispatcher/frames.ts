@@ -80,10 +80,10 @@ function isSurelyTooLarge({ tasks, dependencies = [] }: Assignments): boolean {
   return characters > FILE_CHARACTERS_PER_MESSAGE_MAX;
 }
 
-function charactersOf({ certificate, routes }: Site): number {
+function charactersOf({ certificate, routes, proxies }: Site): number {
   const { chain = "", key = "" } = certificate ?? {};
   return routes.reduce(
     (sum, { htpasswd = "" }) => sum + htpasswd.length,
-    chain.length + key.length,
+    chain.length + key.length + (proxies?.subnets.join().length ?? 0),
   );
 }

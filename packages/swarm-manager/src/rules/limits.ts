@@ -16,6 +16,9 @@ export const ROUTES_MAX = 5_000;
 /** Routes of one host name. Nodes get them as one item. */
 export const ROUTES_PER_HOST_MAX = 100;
 
+/** Subnets of trusted proxies. Nodes get them with each host name. */
+export const TRUSTED_SUBNETS_MAX = 100;
+
 /** Bytes of a secret that a route uses: about 200 passwords, or a chain of eight certificates. */
 export const ROUTE_SECRET_BYTES_MAX = 16_384;
 

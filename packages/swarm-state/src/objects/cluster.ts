@@ -6,6 +6,7 @@ import { swarmAuthoritySchema, swarmKeysSchema } from "./authority.ts";
 import type { SwarmAuthority, SwarmKeys } from "./authority.ts";
 import { amount, count, requiredName, shortText } from "./fields.ts";
 import { annotationFields, type Annotations, metaFields, type ObjectMeta } from "./meta.ts";
+import { type TrustedProxies, trustedProxiesSchema } from "./route.ts";
 
 /** Settings of the swarm. */
 export interface ClusterSpec extends Annotations {
@@ -29,6 +30,8 @@ export interface ClusterSpec extends Annotations {
   readonly nodeRestartMs?: number | undefined;
   /** Whether services without the label `waggle.pin-volumes` pin their local volumes. Default: no. */
   readonly pinVolumes?: boolean | undefined;
+  /** The load balancers and proxies in front of the routes. Default: none. */
+  readonly trustedProxies?: TrustedProxies | undefined;
 }
 
 /** The subnets that new networks get. Fixed when the swarm is created. */
@@ -71,6 +74,7 @@ export const clusterSpecSchema: Schema<ClusterSpec> = record<ClusterSpec>({
   nodeDownMs: optional(amount, { since: 6 }),
   nodeRestartMs: optional(amount, { since: 6 }),
   pinVolumes: optional(flag, { since: 8 }),
+  trustedProxies: optional(trustedProxiesSchema, { since: 12 }),
 });
 
 /** Schema of {@link Cluster}. */

@@ -186,6 +186,9 @@ export const SERVE_ROUTES_LABEL = "waggle.serve-routes";
 /** Among the `features` of a node whose relay lets other nodes reach the routed ports of its tasks. */
 export const ROUTES_FEATURE = "routes";
 
+/** Among the `features` of a node that knows trusted proxies, wildcards and the health check for load balancers. */
+export const BALANCERS_FEATURE = "load-balancers";
+
 /** Undefined if the node serves no routes. */
 export function routePortsOf({
   spec,

@@ -1,6 +1,6 @@
 import { ROUTE_HOLD_MS_MAX } from "../limits.ts";
 import type { Labels } from "./fields.ts";
-import { type Route, ROUTE_LABEL, ROUTE_SECRETS } from "./route.ts";
+import { isWildcard, type Route, ROUTE_LABEL, ROUTE_SECRETS } from "./route.ts";
 
 type SecretKey = (typeof ROUTE_SECRETS)[number];
 
@@ -94,10 +94,12 @@ function readRoute(labels: Labels, start: string): RouteSpec {
     const given = parse === nameOf ? "" : `, not ${JSON.stringify(text)}`;
     return parse(text.trim()) ?? fail(key, `must be ${expected}${given}`);
   };
-  const aHost = "a host name in ASCII or punycode, without scheme, port, path or *";
+  const aHost = "a host name in ASCII or punycode, without scheme, port or path";
   const aSecret = "the name of a secret";
-  const host = value("host", hostOf, aHost) ?? fail("host", "is missing");
-  const redirect = value("redirect", hostOf, aHost);
+  const host =
+    value("host", hostOrWildcardOf, `${aHost}, and with * only as its first label`) ??
+    fail("host", "is missing");
+  const redirect = value("redirect", hostOf, `${aHost}, and without *`);
   const tls = value("tls", flagOf, "true or false") ?? true;
   const protocol = value("protocol", (text) => /^(?:http|h2c)$/.exec(text)?.[0], "http or h2c");
   if (redirect === undefined && !has("port"))
@@ -111,6 +113,11 @@ function readRoute(labels: Labels, start: string): RouteSpec {
       "is missing: a certificate and its key are two secrets",
     );
   if (!tls && has("certificate")) fail("certificate", "has no effect without TLS: remove it");
+  if (tls && isWildcard(host) && !has("certificate"))
+    fail(
+      "host",
+      `is a wildcard, which gets no automatic certificate: set ${start}certificate and ${start}key, or name each host`,
+    );
   if (tls && /^[\d.]+$/.test(host))
     fail(
       "host",
@@ -137,6 +144,12 @@ function readRoute(labels: Labels, start: string): RouteSpec {
 
 function hostOf(text: string): string | undefined {
   return HOST.exec(text.toLowerCase().replace(/\.$/, ""))?.[0];
+}
+
+function hostOrWildcardOf(text: string): string | undefined {
+  if (!isWildcard(text)) return hostOf(text);
+  const rest = hostOf(text.slice("*.".length));
+  return rest && `*.${rest}`;
 }
 
 function pathOf(text: string): string | undefined {

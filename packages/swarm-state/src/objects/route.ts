@@ -1,5 +1,5 @@
-import { ROUTE_HOLD_MS_MAX } from "../limits.ts";
-import { optional, record } from "../schema/composites.ts";
+import { LIST_ITEMS_MAX, ROUTE_HOLD_MS_MAX } from "../limits.ts";
+import { list, optional, record } from "../schema/composites.ts";
 import { flag, integer, oneOf } from "../schema/scalars.ts";
 import type { Fields, Schema } from "../schema/schema.ts";
 import { objectId, shortText } from "./fields.ts";
@@ -12,7 +12,7 @@ export interface RouteSecret {
 
 /** Requests for a host name and a path, and what nodes do with them. It has either `port` or `redirect`. */
 export interface Route {
-  /** In lower case and punycode. */
+  /** In lower case and punycode. `*.example.com` stands for each name with one more label that has no route of its own. */
   readonly host: string;
   /** A prefix of whole segments: `/`, or a path without a slash at its end. */
   readonly path: string;
@@ -36,6 +36,14 @@ export interface Route {
   readonly key?: RouteSecret | undefined;
 }
 
+/** The peers from which nodes accept the address of a route's client. */
+export interface TrustedProxies {
+  /** IPv4 or IPv6 addresses or subnets, such as `10.0.0.0/24`. */
+  readonly subnets: readonly string[];
+  /** Whether their connections may or must start with a header of the PROXY protocol. Absent: they must not. */
+  readonly proxyProtocol?: "optional" | "required" | undefined;
+}
+
 /** The start of the names of the labels that describe a service's routes. */
 export const ROUTE_LABEL = "waggle.route";
 
@@ -44,6 +52,19 @@ export const ROUTE_SECRETS = ["password", "certificate", "key"] as const;
 
 /** The state version that added routes. */
 export const ROUTES_SINCE = 9;
+
+/** The state version that added wildcards in the host names of routes. */
+export const WILDCARDS_SINCE = 12;
+
+/** Whether the host name of a route stands for many names. */
+export function isWildcard(host: string): boolean {
+  return host.startsWith("*.");
+}
+
+/** The wildcard that stands for a host name, such as `*.example.com` for `shop.example.com`. */
+export function wildcardOf(host: string): string {
+  return host.replace(/^[^.]+(?=\.)/, "*");
+}
 
 const NO_ROUTES: readonly Route[] = Object.freeze([]);
 
@@ -84,8 +105,17 @@ export const routeFields: Fields<Omit<Route, "host" | (typeof ROUTE_SECRETS)[num
 
 export const routeSchema: Schema<Route> = record<Route>({
   ...routeFields,
-  host: shortText,
+  host: {
+    ...shortText,
+    newest: (host) =>
+      isWildcard(host) ? { stateVersion: WILDCARDS_SINCE, path: "wildcards" } : undefined,
+  },
   password: secret,
   certificate: secret,
   key: secret,
+});
+
+export const trustedProxiesSchema: Schema<TrustedProxies> = record<TrustedProxies>({
+  subnets: list(shortText, LIST_ITEMS_MAX),
+  proxyProtocol: optional(oneOf(["optional", "required"])),
 });

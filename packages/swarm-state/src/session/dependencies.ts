@@ -44,6 +44,8 @@ export interface NetworkMember {
   readonly replica?: string | undefined;
   /** Only for such a task, from its start until it is healthy: other tasks reach it while its service has no ready task. */
   readonly isStandby?: boolean | undefined;
+  /** Only for a node: whether its availability is `drain`. Its health check for load balancers then fails. */
+  readonly isDrained?: boolean | undefined;
   /** Only for a node: `NodeDescription.overlayMtu`. */
   readonly overlayMtu?: number | undefined;
   /** Only for a task: the network in which it gets connections with the client's address; see `directNetworkOf`. */
@@ -101,6 +103,7 @@ const memberSchema = record<NetworkMember>({
   isStarting: optional(flag),
   replica: optional(shortText),
   isStandby: optional(flag),
+  isDrained: optional(flag),
   overlayMtu: optional(count),
   directNetworkId: optional(objectId),
   containerId: optional(shortText),

@@ -3,7 +3,12 @@ import { flag, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { LIST_ITEMS_MAX } from "../limits.ts";
 import { longText, objectId, shortText } from "../objects/fields.ts";
-import { type Route, routeFields } from "../objects/route.ts";
+import {
+  type Route,
+  routeFields,
+  type TrustedProxies,
+  trustedProxiesSchema,
+} from "../objects/route.ts";
 
 /** A route as nodes get it. */
 export interface SiteRoute extends Omit<Route, "host" | "password" | "certificate" | "key"> {
@@ -29,6 +34,8 @@ export interface Site {
   readonly thumbprint?: string | undefined;
   /** Whether the swarm orders no certificate for the name, so that its challenges belong to the service. */
   readonly passesChallenges?: boolean | undefined;
+  /** A setting of the swarm, so the same in all sites. */
+  readonly proxies?: TrustedProxies | undefined;
 }
 
 export const siteSchema: Schema<Site> = record<Site>({
@@ -41,5 +48,6 @@ export const siteSchema: Schema<Site> = record<Site>({
   certificate: optional(record({ chain: longText, key: longText })),
   isIssued: optional(flag),
   thumbprint: optional(shortText),
+  proxies: optional(trustedProxiesSchema),
   passesChallenges: optional(flag),
 });

@@ -1,16 +1,73 @@
-import type { RouteJson } from "@waggle/client";
+import { Option } from "commander";
+import type { Client, RouteJson, SwarmSpecJson } from "@waggle/client";
+import type { CliIo } from "../../io/cli-io.ts";
 import { renderRouteProblems } from "../../io/describe.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
 import type { CliCommand } from "../context.ts";
 
 const SOURCES = { own: "own", acme: "ACME", swarm: "swarm's authority", none: "none yet" } as const;
 
-/** `route ls` */
-export function addRouteCommands(program: CliCommand): void {
-  program
-    .subcommand("route", "show the routes from host names to services")
+type Proxies = NonNullable<SwarmSpecJson["TrustedProxies"]>;
+
+/** `route ls | proxies` */
+export function addRouteCommands(program: CliCommand, io: CliIo): void {
+  const route = program.subcommand(
+    "route",
+    "show the routes from host names to services, and name the proxies in front of them",
+  );
+  route
     .listCommand("list routes with their services, certificates and problems")
     .printAction(renderRoutes, (client) => client.routes.list());
+  const proxies = route.subcommand(
+    "proxies",
+    "manage the load balancers and proxies that may name the address of a client",
+  );
+  proxies
+    .subcommand("set", "trust these peers, in place of the former ones")
+    .argument(
+      "<subnet...>",
+      "IPv4 or IPv6 addresses or subnets from which they connect to the nodes",
+    )
+    .addOption(
+      new Option(
+        "--proxy-protocol <mode>",
+        "whether their connections start with a header of the PROXY protocol (default: as before, at first off)",
+      ).choices(["off", "optional", "required"]),
+    )
+    .clientAction(
+      async (
+        client,
+        Subnets: string[],
+        options: { readonly proxyProtocol?: Proxies["ProxyProtocol"] },
+      ) => {
+        await client.swarm.update((spec) => {
+          const ProxyProtocol = options.proxyProtocol ?? spec.TrustedProxies?.ProxyProtocol;
+          return { ...spec, TrustedProxies: { Subnets, ProxyProtocol } };
+        });
+        const stored = await readProxies(client);
+        // A manager of an earlier release ignores the field.
+        if (stored.Subnets?.length === 0)
+          throw new Error(
+            "trusted proxies need a newer release on every manager. Nothing was changed.",
+          );
+        io.out(renderProxies(stored));
+      },
+    );
+  proxies.subcommand("show", "show the trusted peers").printAction(renderProxies, readProxies);
+  proxies.subcommand("unset", "trust no peer").clientAction(async (client) => {
+    await client.swarm.update((spec) => ({ ...spec, TrustedProxies: { Subnets: [] } }));
+    io.out(renderProxies(await readProxies(client)));
+  });
+}
+
+async function readProxies(client: Client): Promise<Proxies> {
+  return (
+    (await client.swarm.inspect()).Spec.TrustedProxies ?? { Subnets: [], ProxyProtocol: "off" }
+  );
+}
+
+function renderProxies({ Subnets = [], ProxyProtocol }: Proxies): string {
+  return `Trusted proxies:  ${Subnets.join(", ") || "none"}\nPROXY protocol:   ${ProxyProtocol}\n`;
 }
 
 function renderRoutes(routes: readonly RouteJson[], options?: TableOptions): string {

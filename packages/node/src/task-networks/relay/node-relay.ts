@@ -48,6 +48,9 @@ export class NodeRelay implements TaskRelay {
   #state: RelayState | undefined;
   #serviceAddedAtMs = -Infinity;
   #servesIpv6 = false;
+  #isLeaving = false;
+  /** What the relay was told last. */
+  #isDraining = false;
 
   constructor(options: NodeRelayOptions) {
     this.#options = options;
@@ -75,10 +78,13 @@ export class NodeRelay implements TaskRelay {
     if (update.complete || released.length > 0) state.setLinks(ports.links);
     const {
       published,
-      sites: { acmeThumbprint, ...ofSites },
+      sites: { acmeThumbprint, proxies, ...ofSites },
       ...ofTasks
     } = state.take();
     const change = { ...ofTasks, ...ofSites };
+    const wasDraining = this.#isDraining;
+    const isDraining = (this.#isDraining =
+      this.#isLeaving || state.index.members.get(this.#options.nodeId)?.isDrained === true);
     if (update.complete) {
       for (const id of this.#lost) if (!state.index.membersOfNode.has(id)) this.#lost.delete(id);
       const listeners = [...change.listeners.put, ...published.put];
@@ -89,14 +95,18 @@ export class NodeRelay implements TaskRelay {
         routes: change.routes.put,
         certificates: change.certificates.put,
         acmeThumbprint,
+        proxies,
+        isDraining,
       };
       this.#conditions.clear();
       void this.#follow(relay.replaceAll(all), { listeners: { put: listeners } });
     } else if (
       acmeThumbprint !== undefined ||
+      proxies !== undefined ||
+      isDraining !== wasDraining ||
       Object.values(change).some(({ put, remove }) => put.length + remove.length > 0)
     ) {
-      void this.apply({ ...change, acmeThumbprint });
+      void this.apply({ ...change, acmeThumbprint, proxies, isDraining });
     }
     return published;
   }
@@ -114,6 +124,12 @@ export class NodeRelay implements TaskRelay {
     this.#servesIpv6 = true;
     this.#state?.serveIpv6();
     return this.#state && this.update({ complete: false, changed: [], removed: [] });
+  }
+
+  /** While the node is leaving, the health check for load balancers fails. */
+  setLeaving(isLeaving: boolean): void {
+    this.#isLeaving = isLeaving;
+    if (this.#state !== undefined) this.update({ complete: false, changed: [], removed: [] });
   }
 
   /** Call it when gossip detects that a node failed or returned. */

@@ -1,4 +1,5 @@
-import type { Changes, HostCertificate, Listener, Route } from "@waggle/relay";
+import { isDeepStrictEqual } from "node:util";
+import type { Changes, HostCertificate, Listener, Route, TrustedProxies } from "@waggle/relay";
 import type { RoutePorts, Site, SiteRoute } from "@waggle/swarm-state";
 import { Declared } from "./declared.ts";
 import { idOf } from "./service-plan.ts";
@@ -15,7 +16,11 @@ export interface SiteChanges {
   readonly certificates: Required<Changes<HostCertificate>>;
   /** Empty if there is none, and `undefined` if it is as before. */
   readonly acmeThumbprint: string | undefined;
+  /** `undefined` if they are as before. */
+  readonly proxies: TrustedProxies | undefined;
 }
+
+const NO_PROXIES: TrustedProxies = { subnets: [] };
 
 /** Ids of listeners end with `PROTOCOL/PORT`. */
 export function routeListenerId(serves: keyof RoutePorts, ports: RoutePorts): string {
@@ -36,6 +41,8 @@ export class Sites {
   readonly #certificates = new Declared<HostCertificate>();
   #thumbprint = "";
   #takenThumbprint = "";
+  #proxies = NO_PROXIES;
+  #takenProxies = NO_PROXIES;
 
   constructor(options: SitesOptions) {
     this.#options = options;
@@ -55,7 +62,9 @@ export class Sites {
     this.#certificates.set(host, certificate ? [{ id: host, ...certificate }] : []);
     this.#hosts.http[site ? "add" : "delete"](host);
     this.#hosts.https[routes.some(({ tls }) => tls) ? "add" : "delete"](host);
-    if (site !== undefined || this.isEmpty) this.#thumbprint = thumbprint;
+    if (site === undefined && !this.isEmpty) return;
+    this.#thumbprint = thumbprint;
+    this.#proxies = site?.proxies ?? NO_PROXIES;
   }
 
   /** A port is open only while a route needs it, and no service publishes it. */
@@ -74,7 +83,16 @@ export class Sites {
     const acmeThumbprint =
       this.#thumbprint === this.#takenThumbprint ? undefined : this.#thumbprint;
     this.#takenThumbprint = this.#thumbprint;
-    return { routes: this.#routes.take(), certificates: this.#certificates.take(), acmeThumbprint };
+    const proxies = isDeepStrictEqual(this.#proxies, this.#takenProxies)
+      ? undefined
+      : this.#proxies;
+    this.#takenProxies = this.#proxies;
+    return {
+      routes: this.#routes.take(),
+      certificates: this.#certificates.take(),
+      acmeThumbprint,
+      proxies,
+    };
   }
 }
 

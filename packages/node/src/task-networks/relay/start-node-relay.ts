@@ -41,6 +41,7 @@ export async function startNodeRelay(
     version: program.version,
     partial: true,
     command: program.relay,
+    pauseConnections: hasOverlay ? platform.hostNetwork.pauseConnections : undefined,
     logger,
   });
   supplyCredentials(relay, identity, logger);

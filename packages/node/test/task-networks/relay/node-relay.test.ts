@@ -67,6 +67,27 @@ test("the relay learns the pid of a process, and its end, without the managers",
   expect(changes.at(-1)?.targets?.remove).toEqual(["t1/tcp/3000"]);
 });
 
+test("the relay drains while the node is drained or leaves", () => {
+  const { routing, changes } = setup();
+  const setDrained = (isDrained: boolean) =>
+    routing.update({
+      complete: false,
+      changed: [{ ...relayed("n1", "n1"), isDrained }],
+      removed: [],
+    });
+  const steps = [
+    () => setDrained(true),
+    () => setDrained(false),
+    () => routing.setLeaving(true),
+    () => setDrained(false),
+  ];
+  const states = steps.map((step) => {
+    step();
+    return changes.at(-1)?.isDraining;
+  });
+  expect(states).toEqual([true, false, true, true]);
+});
+
 test("a port that the relay cannot open is a condition until it can", () => {
   const { relay, conditions } = setup();
   relay.problems = [{ listenerId: "ipv6/tcp/8080", code: "EADDRINUSE", message: "taken" }];

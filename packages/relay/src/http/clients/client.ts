@@ -11,6 +11,7 @@ import { TICK_MS } from "../ticks.ts";
 
 /** A request of the client that has not ended. */
 interface OpenExchange {
+  readonly origin: Origin;
   readonly blockedMs: number | undefined;
   readonly state: "waiting" | "answering" | "answered" | "closed";
   tick(): void;
@@ -18,12 +19,30 @@ interface OpenExchange {
   close(): void;
 }
 
-/** The connection of an HTTP client, after its TLS handshake. Closes it when it is idle or too slow. */
-export class Client {
-  readonly socket: Socket;
+/** Who has sent a request, and how. */
+export interface Origin {
   readonly address: string;
   /** See {@link networkOf}. */
   readonly network: string;
+  readonly scheme: "http" | "https";
+  /** Whether a trusted proxy has reported it. */
+  readonly isForwarded?: boolean;
+}
+
+/** The other end of a connection. With the PROXY protocol, it is the one that the header names. */
+export interface Remote {
+  readonly address: string;
+  /** Whether the header names no address. `address` is then that of its sender, and anyone may have written the requests. */
+  readonly isUnknown: boolean;
+}
+
+/** The connection of an HTTP client, after its TLS handshake. Closes it when it is idle or too slow. */
+export class Client implements Origin, Remote {
+  readonly socket: Socket;
+  readonly address: string;
+  readonly network: string;
+  readonly scheme: Origin["scheme"];
+  readonly isUnknown: boolean;
   /** The name in the TLS handshake. `undefined` without TLS. Empty for a resumed session of TLS 1.2, whose name Node does not tell. */
   readonly serverName: string | undefined;
   readonly exchanges: Set<OpenExchange> = new Set<OpenExchange>();
@@ -36,9 +55,11 @@ export class Client {
   #bytesRead = 0;
   #cancelsLeft = CANCELS_MAX;
 
-  constructor(socket: Socket | TLSSocket) {
+  constructor(socket: Socket | TLSSocket, { address, isUnknown }: Remote) {
     this.socket = socket;
-    this.address = addressOf(socket);
+    this.address = address;
+    this.isUnknown = isUnknown;
+    this.scheme = "encrypted" in socket ? "https" : "http";
     this.network = networkOf(this.address);
     if ("encrypted" in socket) {
       const { servername } = socket as { servername?: string | false };
@@ -91,7 +112,12 @@ export function nameOf(serverName: string): string {
 
 /** Empty if the client has reset the connection already. */
 export function addressOf({ remoteAddress = "" }: Socket): string {
-  return remoteAddress.replace(/^::ffff:(?=\d+\.)/, "");
+  return plainAddress(remoteAddress);
+}
+
+/** An IPv4 client of an IPv6 socket gets its IPv4 address. */
+export function plainAddress(address: string): string {
+  return address.replace(/^::ffff:(?=\d+\.)/, "");
 }
 
 /** What counts as one client in limits: an IPv4 address, or the first 64 bits of an IPv6 address. */

@@ -4,7 +4,7 @@ import type { Answer } from "../answers.ts";
 import { type Fields, toHttp1 } from "../fields.ts";
 import type { RouteCounters } from "../route-counters.ts";
 import { TICK_MS } from "../ticks.ts";
-import type { Client } from "./client.ts";
+import type { Client, Origin } from "./client.ts";
 
 /** The head of an answer. */
 export interface Head {
@@ -28,6 +28,8 @@ export interface ExchangeObserver {
 /** One request of a client and its answer, in either version of HTTP. */
 export abstract class Exchange {
   readonly client: Client;
+  /** The client, or the one for which a trusted proxy has sent the request. */
+  origin: Origin;
   observer: ExchangeObserver | undefined;
   state: "waiting" | "answering" | "answered" | "closed" = "waiting";
   /** Time for which the client has taken nothing. `undefined` while nothing waits for it. */
@@ -38,6 +40,7 @@ export abstract class Exchange {
 
   constructor(client: Client) {
     this.client = client;
+    this.origin = client;
     client.exchanges.add(this);
   }
 

@@ -10,15 +10,48 @@ export function strictSegments(path: string): string[] {
 }
 
 /** The segments as the most tolerant servers read them. They drop parameters either before decoding or after it. */
-export function looseReadings(path: string): string[][] {
+function looseReadings(path: string): string[][] {
   const variants = path.includes(";") ? [path, withoutParameters(path)] : [path];
   return variants.map((variant) =>
     withoutParameters(decode(decode(variant)))
-      .toLowerCase()
       .split(/[/\\]/)
       .map((segment) => segment.trim())
       .filter((segment) => segment !== ""),
   );
+}
+
+/** The form in which the path of a route is compared with {@link possibleReadings}. */
+export function plainestReading(path: string): string[] {
+  return folded(looseReadings(path)[0] ?? []);
+}
+
+/**
+ * The loose readings, and those of a task that parses the path as an address, before or after decoding it. That task takes `x` in
+ * `//x/admin` for a host name, and ends the path at `?` or `#`.
+ */
+export function possibleReadings(path: string): string[][] {
+  const spellings = new Set([path, decode(path), decode(decode(path))]);
+  const asAddresses = [...spellings].flatMap((spelling) => {
+    const cut = spelling.replaceAll(/[\t\n\r]/g, "").replace(/[#?].*/s, "");
+    // Some parsers take `\` for `/`, and skip further slashes before the host name.
+    return [cut, cut.replace(/^\/\/[^/]*/, ""), cut.replace(/^[/\\]{2,}[^/\\]*/, "")];
+  });
+  return [...new Set([path, ...asAddresses])].flatMap(looseReadings).map(folded);
+}
+
+/** Some servers treat equivalent Unicode letters alike, or drop control characters. Windows drops dots at the end of a name. */
+function folded(segments: readonly string[]): string[] {
+  return segments
+    .flatMap((segment) =>
+      Buffer.from(segment, "latin1")
+        .toString()
+        .normalize("NFKC")
+        .toUpperCase()
+        .replaceAll(/\p{Cc}/gu, "")
+        .split(/[/\\]/),
+    )
+    .map((segment) => segment.replace(/(?<=[^.])\.+$/, "").trim())
+    .filter((segment) => segment !== "" && segment !== ".");
 }
 
 /** Whether some server would leave the path's folder, or cut the path off. Browsers and `curl` never send such a path. */

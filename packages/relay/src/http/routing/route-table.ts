@@ -1,5 +1,5 @@
 import type { Route } from "../../http-types.ts";
-import { isUnsafe, looseReadings, strictSegments } from "./paths.ts";
+import { isUnsafe, plainestReading, possibleReadings, strictSegments } from "./paths.ts";
 
 /** The routes with one prefix, and those below it by their next segment. */
 interface Branch {
@@ -19,7 +19,12 @@ interface Site {
   trees: Trees | undefined;
 }
 
-/** Finds the route of a host name and a path. */
+/** The wildcard that stands for a host name, such as `*.example.com` for `shop.example.com`. */
+export function wildcardOf(host: string): string {
+  return host.replace(/^[^.]+(?=\.)/, "*");
+}
+
+/** Finds the route of a host name and a path. A name with routes of its own uses no route of its wildcard. */
 export class RouteTable {
   readonly #sites = new Map<string, Site>();
   readonly #hostOfRoute = new Map<string, string>();
@@ -41,7 +46,7 @@ export class RouteTable {
   }
 
   has(host: string): boolean {
-    return this.#sites.has(host);
+    return this.#siteOf(host) !== undefined;
   }
 
   /** Whether the relay itself answers the challenge `http-01` for exactly this name. */
@@ -52,7 +57,7 @@ export class RouteTable {
 
   /** The route with the longest prefix. `unclear` if a server could read the path as that of another route with a password. */
   find(host: string, path: string): Route | "unclear" | undefined {
-    const site = this.#sites.get(host);
+    const site = this.#siteOf(host);
     if (site === undefined) return undefined;
     if (isUnsafe(path)) return "unclear";
     const { strict, guarded } = (site.trees ??= treesOf(site.routes.values()));
@@ -61,10 +66,14 @@ export class RouteTable {
     const route = passed.findLast(({ routes }) => routes.length > 0)?.routes[0];
     if (route === undefined || guarded.below.size === 0) return route;
     const isPassed = (other: Route): boolean => passed.some(({ routes }) => routes.includes(other));
-    const isClear = looseReadings(path)
-      .flatMap((segments) => branchesOn(guarded, segments))
-      .every(({ routes }) => routes.every(isPassed));
-    return isClear ? route : "unclear";
+    const isClear = (segments: readonly string[]): boolean =>
+      !segments.includes("..") &&
+      branchesOn(guarded, segments).every(({ routes }) => routes.every(isPassed));
+    return possibleReadings(path).every(isClear) ? route : "unclear";
+  }
+
+  #siteOf(host: string): Site | undefined {
+    return this.#sites.get(host) ?? this.#sites.get(wildcardOf(host));
   }
 }
 
@@ -74,7 +83,7 @@ function treesOf(routes: Iterable<Route>): Trees {
     const path = Buffer.from(route.path ?? "/").toString("latin1");
     const segments = strictSegments(path).filter((segment) => segment !== "");
     insert(trees.strict, segments, route);
-    if (route.htpasswd !== undefined) insert(trees.guarded, looseReadings(path)[0] ?? [], route);
+    if (route.htpasswd !== undefined) insert(trees.guarded, plainestReading(path), route);
   }
   return trees;
 }

@@ -3,7 +3,7 @@ import type { Route, RouteStats } from "../../http-types.ts";
 import { changedIds, type Model } from "../../model.ts";
 import type { RelayChange } from "../../types.ts";
 import { type Answer, REFUSALS } from "../answers.ts";
-import type { Client } from "../clients/client.ts";
+import type { Origin } from "../clients/client.ts";
 import type { Exchange } from "../clients/exchange.ts";
 import { type RawRequest, readRequest, type Request } from "../clients/request.ts";
 import { RouteCounters } from "../route-counters.ts";
@@ -11,6 +11,8 @@ import { Quota } from "../shares.ts";
 import { Call } from "../targets/call.ts";
 import { Connections } from "../targets/connections.ts";
 import { HeldRequests } from "../targets/held-requests.ts";
+import { Certificates } from "./certificates.ts";
+import { originOf } from "./origin.ts";
 import { PasswordProcess } from "./password-process.ts";
 import { Passwords } from "./passwords.ts";
 import { RouteTable } from "./route-table.ts";
@@ -21,18 +23,24 @@ export interface RouterOptions {
   /** Starts a process of the relay. */
   readonly command: readonly [string, ...string[]];
   readonly requestsMax: number;
+  /** Asks all clients to use another connection for their next request. */
+  readonly closeClients: () => void;
   /** The port of a listener that serves this scheme. */
   readonly portOf: (scheme: Scheme) => number | undefined;
 }
 
-type Scheme = keyof typeof DEFAULT_PORTS;
+type Scheme = Origin["scheme"];
 
 const DEFAULT_PORTS = { http: 80, https: 443 };
 const CHALLENGE = /^\/\.well-known\/acme-challenge\/([\w-]{1,256})$/;
+const HEALTH_PATH = "/.well-known/waggle/health";
+const NOT_CACHED = ["cache-control", "no-store"] as const;
 
 /** Answers each request, or passes it to a target. */
 export class Router {
   readonly connections: Connections;
+  readonly certificates: Certificates;
+  healthChecksTotal = 0;
   readonly #held: HeldRequests;
   readonly #options: RouterOptions;
   readonly #table = new RouteTable();
@@ -43,6 +51,7 @@ export class Router {
   constructor(options: RouterOptions) {
     this.#options = options;
     this.connections = new Connections(options.balancer, options.model.targets);
+    this.certificates = new Certificates(options.model.certificates);
     this.#held = new HeldRequests(options.model.routes, options.balancer.pools);
     this.#passwords = new Passwords(new PasswordProcess(options.command));
     this.#requests = new Quota(options.requestsMax, 2);
@@ -71,17 +80,42 @@ export class Router {
 
   handle(exchange: Exchange, raw: RawRequest): void {
     if (exchange.state !== "waiting") return;
+    // Load balancers ask without a host name.
+    if (pathOf(raw.target) === HEALTH_PATH) {
+      exchange.answer(this.#health());
+      return;
+    }
+    exchange.origin = originOf(exchange.client, raw.rawHeaders, this.#options.model.proxies);
     const request = readRequest(raw);
-    const route = "status" in request ? request : this.#find(exchange.client, request);
+    const route = "status" in request ? request : this.#find(exchange, request);
     const counters = this.#countersOf("id" in route ? route.id : "");
     exchange.countIn(counters);
     if ("status" in route) exchange.answer(route);
     else this.#serve(exchange, request as Request, route, counters);
   }
 
-  #find({ serverName }: Client, { host, target }: Request): Route | Answer {
-    if (serverName !== undefined && serverName !== "" && serverName !== host)
-      return REFUSALS.otherName;
+  #health(): Answer {
+    const { model, closeClients } = this.#options;
+    this.healthChecksTotal++;
+    // A load balancer moves only new connections to other hosts.
+    if (model.isDraining) closeClients();
+    else if (model.routes.size > 0) return { status: 200, text: "ok\n", field: NOT_CACHED };
+    return {
+      status: 503,
+      text: model.isDraining ? "draining\n" : "no routes\n",
+      field: NOT_CACHED,
+    };
+  }
+
+  /** A proxy uses its connections for all names. A browser uses one for all names of the certificate. */
+  #mayAskFor({ client, origin }: Exchange, host: string): boolean {
+    const { serverName = "" } = client;
+    if (serverName === "" || serverName === host || origin.isForwarded === true) return true;
+    return this.#table.has(host) && this.certificates.covers(serverName, host);
+  }
+
+  #find(exchange: Exchange, { host, target }: Request): Route | Answer {
+    if (!this.#mayAskFor(exchange, host)) return REFUSALS.otherName;
     const { acmeThumbprint } = this.#options.model;
     const path = pathOf(target);
     const token = acmeThumbprint === "" ? undefined : CHALLENGE.exec(path)?.[1];
@@ -92,20 +126,20 @@ export class Router {
   }
 
   #serve(exchange: Exchange, request: Request, route: Route, counters: RouteCounters): void {
-    const { client } = exchange;
+    const { network } = exchange.origin;
     const verdict =
-      this.#redirectOf(client, request, route) ??
+      this.#redirectOf(exchange, request, route) ??
       (route.htpasswd === undefined
         ? undefined
-        : this.#passwords.check(route, request.authorization ?? "", client.network));
+        : this.#passwords.check(route, request.authorization ?? "", network));
     const proceed = (answer: Answer | undefined): void => {
       if (exchange.state !== "waiting") return;
       if (answer !== undefined) exchange.answer(answer);
       else if ((request.bodyBytes ?? 0) > (route.bodyBytesMax ?? Infinity))
         exchange.answer(REFUSALS.largeBody);
-      else if (!this.#requests.take(route.id, client.network)) exchange.answer(REFUSALS.busy);
+      else if (!this.#requests.take(route.id, network)) exchange.answer(REFUSALS.busy);
       else {
-        const onClose = (): void => this.#requests.release(route.id, client.network);
+        const onClose = (): void => this.#requests.release(route.id, network);
         const { connections } = this;
         new Call({
           exchange,
@@ -122,26 +156,31 @@ export class Router {
     else proceed(verdict);
   }
 
-  #redirectOf(client: Client, request: Request, route: Route): Answer | undefined {
+  #redirectOf(exchange: Exchange, request: Request, route: Route): Answer | undefined {
     const { host, target } = request;
-    const isPlain = client.serverName === undefined;
+    const isPlain = exchange.origin.scheme === "http";
+    const { isForwarded = false } = exchange.origin;
+    // The name to which a wildcard redirects may have no route of its own.
+    if (route.redirect === host) return REFUSALS.noRoute;
     if (route.redirect !== undefined) {
       const next = this.#table.find(route.redirect, pathOf(target));
       const isTls = typeof next === "object" ? next.tls !== false : route.tls !== false;
-      const scheme = isTls ? "https" : "http";
-      const port = this.#table.has(route.redirect) ? this.#portText(scheme, client, request) : "";
+      const scheme = isTls || (isForwarded && !isPlain) ? "https" : "http";
+      const port = this.#table.has(route.redirect) ? this.#portText(scheme, exchange, request) : "";
       return redirect(`${scheme}://${route.redirect}${port}${target}`);
     }
     if (!isPlain || route.tls === false) return undefined;
-    if (!this.#options.model.certificates.has(host)) return REFUSALS.noCertificate;
-    return redirect(`https://${host}${this.#portText("https", client, request)}${target}`);
+    // A proxy has its own certificate.
+    if (!isForwarded && this.certificates.contextOf(host) === undefined)
+      return REFUSALS.noCertificate;
+    return redirect(`https://${host}${this.#portText("https", exchange, request)}${target}`);
   }
 
-  #portText(scheme: Scheme, { serverName, socket }: Client, { authority }: Request): string {
-    const current = serverName === undefined ? "http" : "https";
+  #portText(scheme: Scheme, { client, origin }: Exchange, { authority }: Request): string {
+    const current = origin.scheme;
     const named = Number(/:(\d+)$/.exec(authority)?.[1] ?? DEFAULT_PORTS[current]);
     // A router in front maps the default ports to those of the listeners.
-    const isMapped = named === DEFAULT_PORTS[current] && named !== socket.localPort;
+    const isMapped = named === DEFAULT_PORTS[current] && named !== client.socket.localPort;
     const port = scheme === current ? named : this.#options.portOf(scheme);
     return isMapped || port === undefined || port === DEFAULT_PORTS[scheme] ? "" : `:${port}`;
   }

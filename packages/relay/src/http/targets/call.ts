@@ -64,7 +64,7 @@ export class Call implements Receiver, ExchangeObserver {
 
   constructor(options: CallOptions) {
     const { exchange, request, route } = options;
-    const { address, serverName } = exchange.client;
+    const { address, scheme } = exchange.origin;
     this.#options = options;
     this.#exchange = exchange;
     this.#pool = { protocol: "tcp", pool: route.pool ?? "" };
@@ -73,7 +73,7 @@ export class Call implements Receiver, ExchangeObserver {
     exchange.observer = this;
     request.fields.push(
       ["X-Forwarded-For", address],
-      ["X-Forwarded-Proto", serverName === undefined ? "http" : "https"],
+      ["X-Forwarded-Proto", scheme],
       ["X-Forwarded-Host", request.authority],
     );
   }
@@ -192,7 +192,7 @@ export class Call implements Receiver, ExchangeObserver {
     this.#waiter = {
       route,
       request,
-      client: this.#exchange.client.network,
+      client: this.#exchange.origin.network,
       counters,
       sinceMs: this.#waiter?.sinceMs ?? performance.now(),
       tried: this.#tried,

@@ -1,9 +1,11 @@
+import { isIP } from "node:net";
 import { type AddressPool, type ClusterSpec, DEFAULT_CLUSTER_NAME } from "@waggle/swarm-state";
 import { overlaps, parseSubnet, type Subnet } from "../../addressing/ipv4.ts";
 import { NODE_CERTIFICATE_MS_MIN } from "../../authority/limits.ts";
 import { reservedRangeIn } from "../../addressing/reserved-ranges.ts";
 import { NODE_WAIT_MS_MAX, NODE_WAIT_MS_MIN } from "../../liveness/limits.ts";
 import { invalid } from "../../errors.ts";
+import { TRUSTED_SUBNETS_MAX } from "../../rules/limits.ts";
 import {
   DATA_PATH_PORT_MAX,
   DATA_PATH_PORT_MIN,
@@ -86,6 +88,23 @@ export function validateCluster(spec: ClusterSpec): void {
   }
   if (!isNodeWait(spec.nodeRestartMs)) {
     throw invalid("the time that a node gets for a restart must be 1 s to 1 h");
+  }
+  validateTrustedSubnets(spec.trustedProxies?.subnets ?? []);
+}
+
+function validateTrustedSubnets(subnets: readonly string[]): void {
+  if (subnets.length > TRUSTED_SUBNETS_MAX)
+    throw invalid(`a swarm can trust ${TRUSTED_SUBNETS_MAX} subnets. Nothing was changed.`);
+  for (const subnet of subnets) {
+    const [, address = "", bits = "1"] = /^([\d.:a-f]+)(?:\/(\d{1,3}))?$/i.exec(subnet) ?? [];
+    if (isIP(address) === 0 || Number(bits) > (isIP(address) === 4 ? 32 : 128))
+      throw invalid(
+        `a trusted proxy must be an IP address or a subnet, such as 10.0.0.0/24, not ${JSON.stringify(subnet)}. Nothing was changed.`,
+      );
+    if (Number(bits) === 0)
+      throw invalid(
+        `with ${subnet}, every client could choose its own address. Nothing was changed. Name the addresses of your load balancer.`,
+      );
   }
 }
 

@@ -111,6 +111,7 @@ function describeNode(view: View, node: Node): NetworkMember | undefined {
     ready: node.status.state !== "down",
     ...(relayNetworkIds.length > 0 && { relayNetworkIds }),
     ...relayPortOf(description),
+    ...(node.spec.availability === "drain" && { isDrained: true }),
     overlayMtu: description.overlayMtu,
   });
 }

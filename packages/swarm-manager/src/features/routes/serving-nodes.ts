@@ -1,11 +1,17 @@
-import { portKey, SERVE_ROUTES_LABEL } from "@waggle/swarm-state";
+import { clusterOf, portKey, SERVE_ROUTES_LABEL } from "@waggle/swarm-state";
 import type { Node, RoutePorts, View } from "@waggle/swarm-state";
-import { conditionsOf, routePortsOf } from "@waggle/swarm-state/internal";
+import {
+  BALANCERS_FEATURE,
+  conditionsOf,
+  isWildcard,
+  routePortsOf,
+} from "@waggle/swarm-state/internal";
 import { hostOf } from "../../addressing/host-of.ts";
 import { type ExplainContext, problem } from "../../explain/context.ts";
 import type { Finding } from "../../explain/explanation.ts";
 import { addCount } from "../../internal/maps.ts";
 import { NAMED_NODES_MAX } from "../../rules/limits.ts";
+import { routedHosts } from "../../rules/routes/sites.ts";
 import { counted, namedNode, nodeNames } from "../../rules/words.ts";
 
 type Scheme = keyof RoutePorts;
@@ -35,6 +41,7 @@ export async function surveyServingNodes({ view, pause }: ExplainContext): Promi
   const closed: Record<Scheme, Closed[]> = { http: [], https: [] };
   const open = new Set<string>();
   const old: string[] = [];
+  const limited: string[] = [];
   let isServed = false;
   for (const node of [...view.list("node")]) {
     await pause();
@@ -45,6 +52,8 @@ export async function surveyServingNodes({ view, pause }: ExplainContext): Promi
       continue;
     }
     isServed = true;
+    if (node.description.engine.features?.includes(BALANCERS_FEATURE) !== true)
+      limited.push(node.id);
     for (const scheme of SCHEMES) {
       if (ports[scheme] !== 0) addCount(counts[scheme], ports[scheme], 1);
       const reason = whyClosed(view, node, ports[scheme]);
@@ -59,6 +68,7 @@ export async function surveyServingNodes({ view, pause }: ExplainContext): Promi
   const always = [
     ...(isServed ? [] : [unservedFinding()]),
     ...oldFindings(view, old),
+    ...limitedFindings(view, limited),
     ...(http ?? []),
   ];
   return {
@@ -116,6 +126,15 @@ function oldFindings(view: View, ids: readonly string[]): Finding[] {
       related: ids.map((id) => namedNode(view, id)),
     }),
   ];
+}
+
+function limitedFindings(view: View, ids: readonly string[]): Finding[] {
+  if (ids.length === 0) return [];
+  const hasProxies = clusterOf(view)?.spec.trustedProxies !== undefined;
+  if (!hasProxies && ![...routedHosts(view)].some(isWildcard)) return [];
+  const text = `Trusted proxies and wildcards have no effect on ${counted(ids.length, "node")} of an earlier release (${nodeNames(view, ids)}).`;
+  const related = ids.map((id) => namedNode(view, id));
+  return [problem("route-not-served", text, { advice: ["Update these nodes."], related })];
 }
 
 function unservedFinding(): Finding {

@@ -1,4 +1,4 @@
-import { certificateOf, issuersOf, routesOf } from "@waggle/swarm-state";
+import { certificateOf, clusterOf, issuersOf, routesOf } from "@waggle/swarm-state";
 import type { Change, Route, Service, Site, SiteRoute, View } from "@waggle/swarm-state";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { isNeeded, isPrivateName } from "./certificate-names.ts";
@@ -101,6 +101,7 @@ export function describeSite(view: View, host: string): Site | undefined {
         : undefined,
     isIssued: (pair !== undefined && own === undefined) || undefined,
     thumbprint: issuersOf(view)?.acme?.thumbprint,
+    proxies: clusterOf(view)?.spec.trustedProxies,
     passesChallenges: isPrivateName(host) || !isNeeded(view, host) || undefined,
   });
 }
@@ -114,6 +115,10 @@ export function hostsOfChange(view: View, change: Change): Iterable<string> {
     const isSame =
       before?.kind === "issuers" && before.acme?.thumbprint === object.acme?.thumbprint;
     return isSame ? [] : routedHosts(view);
+  }
+  if (object.kind === "cluster") {
+    const proxies = before?.kind === "cluster" ? before.spec.trustedProxies : undefined;
+    return deepEqual(proxies, object.spec.trustedProxies) ? [] : routedHosts(view);
   }
   if (object.kind === "task") {
     if ((before?.kind === "task" && isWanted(before)) === isWanted(object)) return [];

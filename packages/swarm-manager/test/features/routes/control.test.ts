@@ -4,7 +4,15 @@ import { expect, test } from "vitest";
 import { contentTooNew } from "../../../src/api/content-too-new.ts";
 import { spec } from "../../explain/staged-swarm.ts";
 import { port } from "../../support/network-samples.ts";
-import { createPair, createSecret, HTPASSWD, routed, serving, startServing } from "./support.ts";
+import {
+  createPair,
+  createSecret,
+  HTPASSWD,
+  routed,
+  serving,
+  startServing,
+  trust,
+} from "./support.ts";
 
 const publishing = (name: string, published: number): ServiceSpec =>
   spec(1, {}, { name, endpoint: { mode: "vip", ports: [port(published, "ingress")] } });
@@ -73,6 +81,21 @@ test("routes are refused while a manager has an earlier release", async () => {
   });
 });
 
+test("wildcards and trusted proxies are refused while a manager has an earlier release", async () => {
+  const swarm = await startServing({ stateVersion: 11 });
+  const request = { spec: routed("web", { host: "*.example.com", tls: "false" }) };
+  await expect(swarm.api.createService(request)).rejects.toThrow(
+    "services with wildcards need a newer release",
+  );
+  expect(contentTooNew(swarm.store.view(), "createService", request)).toMatchObject({
+    stateVersion: 12,
+  });
+  await expect(trust(swarm, ["10.1.0.1"])).rejects.toThrow(
+    "with trusted proxies need a newer release",
+  );
+  await swarm.deploy(routed("web", {}));
+});
+
 test("a task does not run behind the relay of an earlier release", async () => {
   const swarm = await startServing();
   const engine = { ...serving().engine!, features: [] };
@@ -105,9 +128,12 @@ test("an own certificate must fit its key and name", { tags: ["openssl"] }, asyn
     [{ key: "all.crt" }, "secret all.crt: it is no private key"],
     [{ key: "other.key" }, "not the key of the certificate in secret all.crt"],
     [{ host: "example.com" }, "is for *.example.com, not for example.com"],
+    [{ host: "*.a.example.com" }, "not for *.a.example.com"],
+    [{ host: "*.org", certificate: "other.crt" }, "is for other.org, not for *.org"],
   ] as const)
     await expect(swarm.deploy(routed("web", { ...keys, ...change }))).rejects.toThrow(problem);
   await swarm.deploy(routed("web", keys));
+  await swarm.deploy(routed("all", { ...keys, host: "*.Example.com" }));
   await expect(swarm.deploy(routed("api", { path: "/api" }))).rejects.toThrow(
     "need an own certificate, or none",
   );

@@ -6,7 +6,15 @@ import { framesOf } from "../../../src/dispatcher/frames.ts";
 import { ownCertificateOf } from "../../../src/internal.ts";
 import { follow, ModelAgent } from "../../support/model-agent.ts";
 import { idOf } from "../../support/samples.ts";
-import { createPair, createSecret, HTPASSWD, routed, serving, startServing } from "./support.ts";
+import {
+  createPair,
+  createSecret,
+  HTPASSWD,
+  routed,
+  serving,
+  startServing,
+  trust,
+} from "./support.ts";
 
 const HOST = "shop.example.com";
 
@@ -122,4 +130,18 @@ test("challenges belong to the service unless the swarm orders the name's certif
   expect(passing().sort()).toEqual(["mail.example.com", "shop.localhost"]);
   await swarm.deploy(routed("web", { tls: "false" }, { host: "mail.example.com" }));
   expect(passing()).toEqual([HOST]);
+});
+
+test("each site gets the trusted proxies, and a node learns that it is drained", async () => {
+  const { swarm, a } = await start();
+  await swarm.deploy(routed("web", {}, { host: "other.test" }));
+  a.read();
+  await trust(swarm, ["10.1.0.1"]);
+  expect(sitesOf(a).map(({ proxies }) => proxies?.subnets.join())).toEqual([
+    "10.1.0.1",
+    "10.1.0.1",
+  ]);
+  await swarm.updateNode("a", { availability: "drain" });
+  expect(sitesOf(a)).toHaveLength(2);
+  expect(a.dependencies.get(`member/${idOf("a")}`)).toMatchObject({ isDrained: true });
 });

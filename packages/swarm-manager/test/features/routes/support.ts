@@ -55,3 +55,9 @@ export async function createPair(swarm: StagedSwarm, name: string, host: string)
   await createSecret(swarm, `${name}.key`, key);
   return { keys: { certificate: `${name}.crt`, key: `${name}.key` }, pem: { chain, key } };
 }
+
+export async function trust({ api }: StagedSwarm, subnets: readonly string[]): Promise<void> {
+  const { version, spec: before } = await api.getCluster();
+  const rotate = { workerToken: false, managerToken: false };
+  await api.updateCluster({ version, spec: { ...before, trustedProxies: { subnets } }, rotate });
+}

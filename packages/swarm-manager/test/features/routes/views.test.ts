@@ -1,8 +1,9 @@
-import { SERVE_ROUTES_LABEL } from "@waggle/swarm-state";
+import { ROUTES_FEATURE, SERVE_ROUTES_LABEL } from "@waggle/swarm-state";
+import { BALANCERS_FEATURE } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { routeViews } from "../../../src/features/routes/views.ts";
 import { surveyServingNodes } from "../../../src/features/routes/serving-nodes.ts";
-import { createPair, routed, serving, startServing } from "./support.ts";
+import { createPair, routed, serving, startServing, trust } from "./support.ts";
 
 test("the list has the nodes' ports, the ready tasks and why a name has no certificate", async () => {
   const swarm = await startServing();
@@ -35,6 +36,22 @@ test("explain names the nodes that do not serve a route", async () => {
   for (const name of ["a", "b", "old"])
     await swarm.updateNode(name, { labels: { [SERVE_ROUTES_LABEL]: "false" } });
   expect((await swarm.api.listRoutes())[0]?.problems).toEqual(["No node serves routes."]);
+});
+
+test("the list names the nodes whose release ignores wildcards or trusted proxies", async () => {
+  const swarm = await startServing();
+  await swarm.connect(
+    "a",
+    serving({ engine: { ...serving().engine!, features: [ROUTES_FEATURE, BALANCERS_FEATURE] } }),
+  );
+  const problemsWith = async (host: string) => {
+    await swarm.deploy(routed("web", { host, tls: "false" }));
+    return (await swarm.api.listRoutes())[0]?.problems.join();
+  };
+  expect(await problemsWith("*.a.test")).toContain("no effect on 1 node of an earlier release (b)");
+  expect(await problemsWith("a.test")).toBe("");
+  await trust(swarm, ["10.1.0.1"]);
+  expect(await problemsWith("a.test")).toContain("(b)");
 });
 
 test("an own certificate is a problem in its last 14 days", { tags: ["openssl"] }, async () => {

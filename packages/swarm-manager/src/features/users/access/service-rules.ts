@@ -14,7 +14,8 @@ import {
   type TaskSpec,
   type View,
 } from "@waggle/swarm-state";
-import { artifactsOf, secretsOfRoute } from "@waggle/swarm-state/internal";
+import { artifactsOf, isWildcard, secretsOfRoute, wildcardOf } from "@waggle/swarm-state/internal";
+import { routedHosts } from "../../../rules/routes/sites.ts";
 import { deploymentsOf, findStack } from "../../../rules/stack-members.ts";
 import { containerRule, ownObject } from "./container-rules.ts";
 import { any, each, fields, keys, never, oneOf, type Rule } from "./field-rules.ts";
@@ -104,13 +105,27 @@ export const specRule: Rule<ServiceSpec> = fields<ServiceSpec>({
 
 /** Browsers trust all paths of a host alike, so stacks do not share one. */
 const route: Rule<Route> = (value, scope) => {
-  for (const { spec } of scope.view.listBy("service", "host", value.host))
-    if (!owns(scope.caller, spec)) return `the host name ${value.host} of ${ownerText(spec)}`;
+  for (const host of rivalsOf(scope.view, value.host))
+    for (const { spec } of scope.view.listBy("service", "host", host)) {
+      if (owns(scope.caller, spec)) continue;
+      const overlap = host === value.host ? "" : `, which overlaps ${host}`;
+      return `the host name ${value.host}${overlap} of ${ownerText(spec)}`;
+    }
   return each(ownObject("secret"))(
     secretsOfRoute(value).map(({ id }) => id),
     scope,
   );
 };
+
+/**
+ * The names whose owners a route concerns. A new name takes requests from its wildcard, and a new wildcard gets those of each name
+ * that is removed later. Names that have a route already stay with their owners.
+ */
+function rivalsOf(view: View, host: string): readonly string[] {
+  if (view.countBy("service", "host", host) > 0) return [host];
+  if (!isWildcard(host)) return [wildcardOf(host)];
+  return [...routedHosts(view)].filter((other) => wildcardOf(other) === host);
+}
 
 /** Whether a user has uploaded the image or bundle for one of these stacks, or the stack has it already. */
 export function mayUseArtifact({ view, caller }: Scope, digest: string): boolean {

@@ -205,6 +205,28 @@ test("a host name belongs to one stack, with all its paths", async () => {
   await expect(create(wanted)).resolves.toMatchObject({ spec: { name: "shop_api" } });
 });
 
+test("a wildcard and the names under it belong to one stack, unless an administrator mixes them", async () => {
+  const routed = (name: string, host: string): ServiceSpec => {
+    const route = {
+      "waggle.route.host": host,
+      "waggle.route.port": "80",
+      "waggle.route.tls": "false",
+    };
+    return spec({}, {}, { name, labels: { ...inStack(name.split("_")[0]!).labels, ...route } });
+  };
+  const { id } = await create(routed("shop_old", "old.a.test"));
+  await api.createService({ spec: routed("blog_all", "*.a.test") });
+  await api.createService({ spec: routed("blog_one", "one.b.test") });
+  expect(await refused(create(routed("shop_new", "new.a.test")))).toContain(
+    "the host name new.a.test, which overlaps *.a.test of stack blog",
+  );
+  expect(await refused(create(routed("shop_all", "*.b.test")))).toContain("overlaps one.b.test");
+  await create(routed("shop_deep", "*.x.a.test"));
+  await create(routed("shop_own", "own.x.a.test"));
+  // The user's earlier name stays the user's.
+  await asUser(api, "removeService", { id });
+});
+
 test("a network gets no subnet or options of its own, and is not the ingress network", async () => {
   const driver = {
     name: "overlay",
