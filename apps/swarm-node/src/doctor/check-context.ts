@@ -23,6 +23,9 @@ import { describeUser } from "../io/describe.ts";
 const AS_OWNER =
   'as=; if [ -z "$WAGGLE_SOCKET" ] && [ -d /var/lib/waggle ] && [ "$(id -u)" -gt 0 ] && sudo -n true 2>/dev/null; then as="sudo -n -H"; fi;';
 
+/** The findings are between two lines with this word. A login shell may print anything before and after them. */
+const MARK = "waggle-findings";
+
 /** Runs `doctor` with these options on each machine of a context. One that does not answer is a fault. */
 export async function checkContext(
   { machines }: SshContext,
@@ -33,10 +36,12 @@ export async function checkContext(
   const check = async (ssh: Ssh): Promise<Finding[]> => {
     const { address } = ssh;
     const program = '"$(command -v swarm-node || echo swarm-node)"';
-    const script = `${withSwarmNode(address)} ${AS_OWNER} exec $as ${program} --context=local ${args}`;
+    const doctor = `$as ${program} --context=local ${args}`;
+    const script = `${withSwarmNode(address)} ${AS_OWNER} echo; echo ${MARK}; ${doctor}; code=$?; echo ${MARK}; exit $code`;
     const { output, failure } = await ssh.run(script, { signal });
-    // The exit code also tells of faults, and the start files of a shell may print something first.
-    const json = /^\[$.*^\]$/ms.exec(output)?.[0];
+    // The exit code is also 1 if `doctor` has found a fault.
+    const [, printed = ""] = output.split(new RegExp(`^${MARK}$`, "m"));
+    const json = /^\[$.*^\]$/ms.exec(printed)?.[0];
     if (json === undefined) {
       const message = messageOf(failure ?? "its `doctor` printed no findings");
       return [{ check: "ssh", level: "fault", subject: "ssh", message }];

@@ -37,7 +37,8 @@ export async function dialStdio(sockets: readonly string[]): Promise<void> {
     if (code === undefined) return relay(socket, path);
     if (failure === "" || code !== "ENOENT") failure = `${code} ${path}`;
   }
-  process.stderr.write(`dial-stdio: failed ${failure}\n`);
+  // A login shell may have left a line unfinished.
+  process.stderr.write(`\ndial-stdio: failed ${failure}\n`);
   process.exitCode = 3;
 }
 

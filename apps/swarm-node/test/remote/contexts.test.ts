@@ -112,6 +112,18 @@ describe("ssh", () => {
     });
   });
 
+  it.each([
+    ["a title without a line end", String.raw`\033]0;server\007`],
+    ["lines like those of JSON", String.raw`[\nWelcome\n]\n`],
+  ])("carries the findings of `doctor` between %s", async (_what, noise) => {
+    const shell = `printf '${noise}'; PATH="$PATH:/usr/bin:/bin" /bin/sh -c "$last"; printf '${noise}'`;
+    await standIn(`for last; do :; done; ${shell}`);
+    const findings = [{ check: "node", subject: "node", level: "ok", message: "runs" }];
+    const doctor = `#!/bin/sh\necho '${JSON.stringify(findings, undefined, 2)}'\n`;
+    await writeFile(join(home, "bin", "swarm-node"), doctor, { mode: 0o755 });
+    expect(await cli("--context ssh://a/node.sock doctor")).toBe("ok       a node: runs\n");
+  });
+
   it.each(["info --context ssh://a", "machine add a"])("must be installed for `%s`", (line) =>
     expect(cli(line)).rejects.toThrow("Install OpenSSH"),
   );

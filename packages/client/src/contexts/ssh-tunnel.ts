@@ -24,10 +24,12 @@ export class SshTunnel extends Tunnel {
     this.#child = child;
     let isAsked = false;
     this.once("request", () => (isAsked = true));
+    const afterNoise = skipUntilAnswer();
     child.stdout.on("data", (chunk: Buffer) => {
       this.heard();
       // A node never speaks first. The start files of a shell may.
-      if (isAsked && !this.push(chunk)) child.stdout.pause();
+      const bytes = isAsked ? afterNoise(chunk) : undefined;
+      if (bytes !== undefined && !this.push(bytes)) child.stdout.pause();
     });
     child.stdout.on("end", () => this.ended());
     createInterface({ input: child.stderr }).on("line", (line) => {
@@ -54,4 +56,21 @@ export class SshTunnel extends Tunnel {
   protected isHeldUp(): boolean {
     return this.#child.stdout.isPaused() || (this.state === "" && this.#ssh.questions === "now");
   }
+}
+
+const ANSWER_START = "HTTP/1.1 ";
+
+/**
+ * Returns a filter that drops all bytes before the node's first answer. The output of a shell's start files can arrive after
+ * the node's first report, which comes through another pipe.
+ */
+function skipUntilAnswer(): (chunk: Buffer) => Buffer | undefined {
+  let tail: Buffer | undefined = Buffer.alloc(0);
+  return (chunk) => {
+    if (tail === undefined) return chunk;
+    const bytes = Buffer.concat([tail, chunk]);
+    const start = bytes.indexOf(ANSWER_START);
+    tail = start < 0 ? bytes.subarray(-ANSWER_START.length) : undefined;
+    return start < 0 ? undefined : bytes.subarray(start);
+  };
 }

@@ -46,6 +46,13 @@ it("sends all requests over one connection to the first manager, and closes it",
   expect(a.running.size).toBe(0);
 });
 
+it("skips output of the login shell that arrives after the request", async () => {
+  const { a, ask } = setup("active/manager");
+  a.lateNoise = ["Welcome\n", "HTTP", "\u001b]0;title\u0007"];
+  for (let count = 0; count < 2; count += 1) expect((await ask()).answer).toBe("a");
+  expect(a.dials).toBe(1);
+});
+
 it("sends requests at the same time to one manager", async () => {
   const { client } = setup("down", "active/manager", "active/manager");
   const all = await Promise.all(Array.from({ length: 12 }, () => client.request("GET", "/")));

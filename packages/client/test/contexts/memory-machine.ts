@@ -13,6 +13,8 @@ export class MemoryMachine extends Ssh {
   /** `down` refuses connections, `hung` says nothing. Others are states of the node. */
   state: string;
   dials = 0;
+  /** Output of the login shell that arrives only after the first request. */
+  lateNoise: readonly string[] = [];
   /** Of processes of ssh that have not ended. */
   readonly running: Set<() => void> = new Set<() => void>();
   readonly requests: string[] = [];
@@ -60,6 +62,7 @@ export class MemoryMachine extends Ssh {
         return;
       }
       stdout.write("a greeting from .bashrc\n");
+      stdin.once("data", () => this.lateNoise.forEach((text) => stdout.write(text)));
       report();
       this.#server.emit(
         "connection",
