@@ -38,7 +38,8 @@ export async function startNodeRelay(
     directory: join(dataDirectory, "relay"),
     peerAddress: { host: parseAddress(listenAddress).host, port: RELAY_PORT },
     endsWithController: context.stopsTasks ?? false,
-    version: program.version,
+    // The relay serves the public ports, so it must also get the security updates of Node.js.
+    version: `${program.version} ${process.version}`,
     partial: true,
     command: program.relay,
     pauseConnections: hasOverlay ? platform.hostNetwork.pauseConnections : undefined,
