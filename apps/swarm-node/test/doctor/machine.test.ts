@@ -14,7 +14,7 @@ import {
   ROOT,
 } from "../../../../packages/node/test/support/test-authority.ts";
 import { checkCertificates } from "../../src/doctor/machine/certificates.ts";
-import { checkClock } from "../../src/doctor/machine/check-machine.ts";
+import { checkClock, checkManagerCount } from "../../src/doctor/machine/check-machine.ts";
 import { checkDisk, judgeLatency, judgeSpace } from "../../src/doctor/machine/disk.ts";
 import {
   checkFreePort,
@@ -23,13 +23,10 @@ import {
   checkNames,
   checkPort,
 } from "../../src/doctor/machine/network.ts";
-import {
-  checkDockerSwarm,
-  checkEngine,
-  checkPrograms,
-  checkVersions,
-} from "../../src/doctor/machine/software.ts";
+import { checkDockerSwarm, checkEngine, checkPrograms } from "../../src/doctor/machine/software.ts";
 import { askSocket, readSubject, type SocketAnswer } from "../../src/doctor/machine/subject.ts";
+import { checkVersions } from "../../src/doctor/machine/versions.ts";
+import { VERSION } from "../../src/version.ts";
 
 async function temporaryDirectory(): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), "waggle-doctor-"));
@@ -179,9 +176,47 @@ test("finds a locked node of another release, and a damaged identity", async () 
     { level: "fault", fix: "swarm-node unlock" },
     { level: "fault", message: expect.stringContaining("identity.json is damaged") as unknown },
   ]);
-  expect(checkVersions((await askSocket(socket)) as SocketAnswer)).toMatchObject({
+  expect(checkVersions((await askSocket(socket)) as SocketAnswer)[0]).toMatchObject({
     level: "warning",
   });
+});
+
+test.each([
+  [20, "2026-04-30"],
+  [21, "2024-06-01"],
+  [22, "2027-04-30"],
+  [24, "2028-04-30"],
+  [25, "2026-06-01"],
+  [26, "2029-04-30"],
+  [27, "2030-04-30"],
+  [28, "2031-04-30"],
+])("warns of Node.js %i after %s", (major, end) => {
+  const after = (ms: number) => checkVersions(undefined, Date.parse(end) + ms, `${major}.1.0`);
+  expect(after(0)).toMatchObject([{ level: "ok" }]);
+  const message = `this command uses Node.js ${major}.1.0, whose security updates ended on ${end}`;
+  expect(after(DAY_MS)).toMatchObject([{ level: "ok" }, { level: "warning", message }]);
+});
+
+test.each([
+  ["without", { Version: VERSION, GoVersion: "node v20.9.0" }],
+  [
+    "with",
+    {
+      GoVersion: "go1.19.8",
+      Components: [{ Name: "Waggle", Version: VERSION, Details: { Runtime: "node v20.9.0" } }],
+    },
+  ],
+])("judges the Node.js of a running node %s a Docker Engine", (_how, version) => {
+  const running = { version } as unknown as SocketAnswer;
+  expect(checkVersions(running, Date.parse("2027-01-01"), "24.1.0")).toMatchObject([
+    { level: "ok", message: `swarm-node ${VERSION} on Node.js 20.9.0` },
+    { level: "warning", message: expect.stringMatching(/^the running node uses/) as unknown },
+  ]);
+});
+
+test("warns of two managers, and not of three or on a worker", () => {
+  expect(checkManagerCount(2)).toMatchObject([{ check: "managers", level: "warning" }]);
+  expect([checkManagerCount(3), checkManagerCount(undefined)]).toEqual([[], []]);
 });
 
 test("reports no fault of a port that a locked node may not need", async () => {

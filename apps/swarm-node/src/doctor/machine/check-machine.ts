@@ -1,4 +1,5 @@
 import { createClient } from "@waggle/client";
+import { managerCountWarning } from "@waggle/client/internal";
 import { type Finding, isRoot } from "@waggle/node/internal";
 import {
   CLOCK_DIFFERENCE_MS_MAX,
@@ -17,14 +18,9 @@ import { checkCertificates } from "./certificates.ts";
 import { checkDisk } from "./disk.ts";
 import { checkManagerPort, checkMtu, checkNames, checkPort, ownPortOf } from "./network.ts";
 import { reportOn } from "./report.ts";
-import {
-  checkDockerSwarm,
-  checkEngine,
-  checkPrograms,
-  checkVersions,
-  type EngineChoice,
-} from "./software.ts";
+import { checkDockerSwarm, checkEngine, checkPrograms, type EngineChoice } from "./software.ts";
 import { readSubject, type Subject } from "./subject.ts";
+import { checkVersions } from "./versions.ts";
 
 export interface MachineOptions {
   readonly dataDirectory: string;
@@ -58,7 +54,8 @@ export async function checkMachine(options: MachineOptions): Promise<readonly Fi
   ]);
   return [
     ...subject.findings,
-    checkVersions(running),
+    ...checkVersions(running),
+    ...checkManagerCount(running?.swarm.Managers),
     port,
     ...probes.map(checkManagerPort),
     ...names,
@@ -95,6 +92,12 @@ async function checkWireGuard(): Promise<Finding[]> {
   const message = "the swarm encrypts its networks, and the program wg is missing";
   const fix = "apt-get install wireguard-tools && systemctl restart swarm-node";
   return isInstalled ? [] : [reportOn("encryption").fault(message, fix)];
+}
+
+/** Only managers report the count. */
+export function checkManagerCount(count = 0): Finding[] {
+  const message = managerCountWarning(count);
+  return message === undefined ? [] : [reportOn("managers").warning(message)];
 }
 
 async function certificatesOf(

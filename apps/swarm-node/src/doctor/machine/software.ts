@@ -2,7 +2,6 @@ import { existsSync } from "node:fs";
 import type { Finding } from "@waggle/node/internal";
 import { runProgram } from "@waggle/node/maintenance";
 import { codeOf } from "../../errors.ts";
-import { VERSION } from "../../version.ts";
 import { DATA_PATH_PORT, LISTEN_BESIDE_DOCKER } from "./docker-swarm.ts";
 import { reportOn } from "./report.ts";
 import {
@@ -16,15 +15,6 @@ import {
 /** Docker Engine 20.10. */
 const ENGINE_API_MINOR_MIN = 41;
 const engine = reportOn("engine", "Docker Engine");
-
-export function checkVersions(running: SocketAnswer | undefined): Finding {
-  const { ok, warning } = reportOn("versions");
-  const ofNode = running && (ownComponent(running) ?? running.version.Version);
-  if (ofNode === undefined || ofNode === VERSION)
-    return ok(`swarm-node ${VERSION} on Node.js ${process.versions.node}`);
-  const message = `this command has ${VERSION}, but the running node has ${ofNode}`;
-  return warning(message, "systemctl restart swarm-node");
-}
 
 /** The Docker Engine to check. */
 export interface EngineChoice {
