@@ -107,6 +107,11 @@ export interface NodeJson extends MetaJson {
       Plugins: readonly Readonly<{ Type: string; Name: string }>[];
     }>;
     TLSInfo: TlsInfoJson;
+    /**
+     * The node's release of Waggle. Not part of Docker's API. Absent if the manager that answers has an earlier release, or
+     * if the node has an earlier release and a Docker Engine.
+     */
+    WaggleVersion: string;
   }>;
   readonly Status: { readonly State: string } & Optional<{
     Message: string;

@@ -80,5 +80,12 @@ function writeDescription(description: NodeDescription): NodeJson["Description"]
       })),
     },
     TLSInfo: writeTlsInfo(description.tls),
+    // Not part of Docker's API.
+    WaggleVersion: visibleText(description.version ?? earlierVersion(description)) || undefined,
   };
+}
+
+/** Earlier releases report their version only as that of the engine, and only without a Docker Engine. */
+function earlierVersion({ engine }: NodeDescription): string {
+  return engine.executors.every((name) => name === "process") ? engine.version : "";
 }

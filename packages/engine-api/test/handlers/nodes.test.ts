@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
+import type { NodeJson } from "@waggle/client";
 import type { Node } from "@waggle/swarm-state";
 import { type Engine, filters, openEngine } from "../support/engine.ts";
 import { BEE, description, idOf, QUEEN } from "../support/swarm.ts";
@@ -29,6 +30,7 @@ test("shows a manager and a worker", async () => {
       Resources: { NanoCPUs: 2e9, MemoryBytes: 2 ** 30 },
       Engine: { EngineVersion: "1.0.0", Labels: { rack: "queen" }, Plugins: [] },
       TLSInfo: {},
+      WaggleVersion: "1.0.0",
     },
     Status: { State: "ready", Addr: "10.0.0.1" },
     ManagerStatus: { Leader: true, Reachability: "reachable", Addr: "10.0.0.1:2377" },
@@ -38,6 +40,18 @@ test("shows a manager and a worker", async () => {
   expect(unknown.json).toMatchObject({ ManagerStatus: { Reachability: "unknown" } });
   expect(unknown.text).not.toContain('"Leader"');
   expect((await engine.call("GET", "/nodes/bee")).text).not.toContain("ManagerStatus");
+});
+
+test.each([
+  ["0.9.0", "0.9.0"],
+  [undefined, undefined],
+])("a node with a Docker Engine that reports the release %s shows %s", async (version, shown) => {
+  const own = { version: "28.5.2", labels: {}, executors: ["process", "docker"] };
+  await engine.swarm.store.update((tx) =>
+    tx.update({ ...node(BEE), description: { ...description("bee"), engine: own, version } }),
+  );
+  const { Description } = (await engine.call("GET", "/nodes/bee")).json as NodeJson;
+  expect([Description.WaggleVersion, Description.Engine?.EngineVersion]).toEqual([shown, "28.5.2"]);
 });
 
 test("a node shows its conditions, unless it is down", async () => {

@@ -54,6 +54,7 @@ export function describeNode(
       ...(relayPort === undefined ? {} : { relay: { port: relayPort } }),
     },
     address,
+    version,
     routePorts,
   };
 }

@@ -101,6 +101,8 @@ export interface NodeDescription {
   };
   /** Address of the node's transport: `host:port`. */
   readonly address: string;
+  /** The node's release of Waggle. `engine.version` is that of its Docker Engine, if it has one. Absent in earlier releases. */
+  readonly version?: string | undefined;
   /** A random id of the agent's process. It tells a copy of a node from the original, also at the same address. */
   readonly runId?: string | undefined;
   /** The port of a manager's dashboard, on its loopback. */
@@ -242,6 +244,7 @@ export const nodeDescriptionSchema: Schema<NodeDescription> = record<NodeDescrip
     ),
   }),
   address: shortText,
+  version: optional(shortText),
   runId: optional(shortText),
   dashboardPort: optional(integer(1, 65_535)),
   userPorts: optional(record({ api: optional(shortText), dashboard: optional(shortText) })),

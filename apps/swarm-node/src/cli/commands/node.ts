@@ -1,4 +1,5 @@
 import type { Client, NodeJson, NodeSpecJson } from "@waggle/client";
+import { managerCountWarning } from "@waggle/client/internal";
 import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
 import type { CliCommand } from "../context.ts";
@@ -62,10 +63,23 @@ export function addNodeCommands(program: CliCommand, io: CliIo): void {
     .listOption("--label-rm <key>", "remove a label (repeatable)")
     .clientAction(async (client, name: string, options: NodeUpdateOptions) => {
       const found = await findNode(client, name);
+      // Counted first, because a manager that has demoted itself cannot list nodes.
+      const managers = options.role && (await countManagersAfter(client, found.ID, options.role));
       await client.nodes.update(found.ID, (spec) => changedSpec(spec, options));
       if (found.Spec.Role === "manager" && options.role === "worker") io.err(DEMOTION_NOTE);
+      warnOfManagerCount(managers, io);
       io.out(`${name}\n`);
     });
+}
+
+async function countManagersAfter(client: Client, id: string, role: string): Promise<number> {
+  const managers = await client.nodes.list({ filters: { role: "manager" } });
+  return managers.filter(({ ID }) => ID !== id).length + (role === "manager" ? 1 : 0);
+}
+
+function warnOfManagerCount(count: number | undefined, io: CliIo): void {
+  const warning = managerCountWarning(count ?? 0);
+  if (warning !== undefined) io.err(`Warning: ${warning}\n`);
 }
 
 /** The API omits the host name of a node that has not described itself. The commands promise an empty one. */
@@ -110,10 +124,11 @@ async function printNodes(
     node.Spec.Availability,
     managerColumn(node),
     node.Status.Addr ?? "",
+    node.Description.WaggleVersion ?? "unknown",
   ]);
-  io.out(
-    renderTable(["ID", "HOSTNAME", "STATUS", "AVAILABILITY", "MANAGER", "ADDRESS"], rows, options),
-  );
+  const head = ["ID", "HOSTNAME", "STATUS", "AVAILABILITY", "MANAGER", "ADDRESS", "VERSION"];
+  io.out(renderTable(head, rows, options));
+  warnOfManagerCount(swarm.Managers, io);
   const troubled = nodes.find(({ Status }) => Status.Conditions !== undefined);
   if (troubled !== undefined)
     io.err(`For the problems of a node, run \`swarm-node explain node ${troubled.ID}\`.\n`);

@@ -6,25 +6,71 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { createProgram } from "../../../src/cli/program.ts";
 
+/** Runs a command against a manager that has these nodes. Its lists are filtered only by the role `manager`. */
+async function run(line: string, nodes: readonly { ID: string; Spec?: { Role: string } }[]) {
+  const directory = await mkdtemp(join(tmpdir(), "waggle-cli-"));
+  const socket = join(directory, "api.sock");
+  const managers = nodes.filter(({ Spec }) => Spec?.Role === "manager");
+  const answerTo = (url: string): unknown => {
+    if (url.includes("/info")) return { Swarm: { Managers: managers.length } };
+    const list = url.includes("manager") ? managers : nodes;
+    return nodes.find(({ ID }) => url.includes(`/${ID}`)) ?? list;
+  };
+  const server = createServer(({ url }, response) => {
+    response.setHeader("Content-Type", "application/json");
+    response.end(JSON.stringify(answerTo(url!)));
+  });
+  await once(server.listen(socket), "listening");
+  onTestFinished(async () => {
+    server.close().closeAllConnections();
+    await rm(directory, { recursive: true });
+  });
+  const printed = { out: "", err: "" };
+  await createProgram({
+    out: (text) => (printed.out += text),
+    err: (text) => (printed.err += text),
+    env: {},
+    signal: new AbortController().signal,
+  }).parseAsync(["--socket", socket, ...line.split(" ")], { from: "user" });
+  return printed;
+}
+
+/** The nodes n1 to n4, of which the first `managers` are managers. Only n1 reports its release. */
+function swarmWith(managers: number) {
+  return [1, 2, 3, 4].map((number) => ({
+    ID: `n${number}`,
+    Version: { Index: 1 },
+    Spec: { Role: number <= managers ? "manager" : "worker", Availability: "active" },
+    Description: number === 1 ? { WaggleVersion: "0.9.0" } : {},
+    Status: { State: "ready" },
+  }));
+}
+
 it.each(["node ls --format json", "node inspect n1"])(
   "`%s` prints an empty host name for a node that has not described itself",
   async (line) => {
-    const directory = await mkdtemp(join(tmpdir(), "waggle-cli-"));
-    const socket = join(directory, "api.sock");
     const node = { ID: "n1", Description: {} };
-    const server = createServer(({ url }, response) => {
-      response.setHeader("Content-Type", "application/json");
-      response.end(JSON.stringify(url!.includes("/n1") ? node : [node]));
-    });
-    await once(server.listen(socket), "listening");
-    onTestFinished(async () => {
-      server.close().closeAllConnections();
-      await rm(directory, { recursive: true });
-    });
-    let printed = "";
-    const { signal } = new AbortController();
-    const io = { out: (text: string) => (printed += text), err: () => undefined, env: {}, signal };
-    await createProgram(io).parseAsync(["--socket", socket, ...line.split(" ")], { from: "user" });
-    expect(JSON.parse(printed)).toEqual([{ ID: "n1", Description: { Hostname: "" } }]);
+    const { out } = await run(line, [node]);
+    expect(JSON.parse(out)).toEqual([{ ID: "n1", Description: { Hostname: "" } }]);
   },
 );
+
+it("`node ls` shows the release of each node", async () => {
+  const { out } = await run("node ls", swarmWith(1));
+  expect(out).toMatch(/ VERSION\nn1 .* 0\.9\.0\nn2 .* unknown\n/);
+});
+
+it.each([
+  ["node ls", 2, "2"],
+  ["node ls --filter role=worker", 4, "4"],
+  ["node ls", 3, undefined],
+  ["node update --role worker n3", 3, "2"],
+  ["node update --role manager n2", 1, "2"],
+  ["node update --role manager n2", 2, "2"],
+  ["node update --role manager n3", 2, undefined],
+  ["node update --role worker n2", 2, undefined],
+  ["node update --label-add a=b n2", 2, undefined],
+])("`%s` with %i managers warns of this number: %s", async (line, managers, count) => {
+  const { err } = await run(line, swarmWith(managers));
+  expect(/^Warning: The swarm has (\d) managers/m.exec(err)?.[1]).toBe(count);
+});

@@ -111,7 +111,8 @@ describe("node", () => {
     const managerId = await swarm.nodeIdOf(manager);
     const workerId = await swarm.nodeIdOf(worker);
     const table = await on(manager, "node", "ls");
-    expect(table).toMatch(/^ID\s+HOSTNAME\s+STATUS\s+AVAILABILITY\s+MANAGER\s+ADDRESS\n/);
+    expect(table).toMatch(/^ID\s+HOSTNAME\s+STATUS\s+AVAILABILITY\s+MANAGER\s+ADDRESS\s+VERSION\n/);
+    expect(table).toMatch(new RegExp(`^${workerId} .* \\d+\\.\\d+\\.\\d+$`, "m"));
     expect(table).toMatch(new RegExp(`${managerId} \\*\\s+.*ready\\s+active\\s+leader`));
     expect(table).toMatch(new RegExp(`${workerId}\\s+.*ready\\s+active\\s`));
     const nodes = await jsonOn(manager, z.array(z.custom<NodeJson>()), "node", "ls");
