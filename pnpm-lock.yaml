@@ -55,6 +55,9 @@ importers:
       '@waggle/local-swarm':
         specifier: workspace:^
         version: link:../../packages/local-swarm
+      '@waggle/machines':
+        specifier: workspace:^
+        version: link:../../packages/machines
       '@waggle/node':
         specifier: workspace:^
         version: link:../../packages/node
@@ -224,6 +227,15 @@ importers:
       playwright-core:
         specifier: 1.66.1
         version: 1.66.1
+
+  packages/machines:
+    dependencies:
+      '@waggle/client':
+        specifier: workspace:*
+        version: link:../client
+      tar-stream:
+        specifier: 3.3.0
+        version: 3.3.0(bare-buffer@3.7.4)
 
   packages/node:
     dependencies:

@@ -39,6 +39,7 @@ export const allowedImports: Readonly<Record<string, AllowedImports>> = {
     types: [],
   },
   simkit: { values: [], types: [] },
+  machines: { values: ["client"], types: [] },
   "local-swarm": { values: ["client", "node"], types: [] },
   "test-hosts": { values: [], types: [] },
 };

@@ -52,6 +52,15 @@ const deploy: Layers = [
   ["index.ts", "internal.ts"],
 ];
 
+const machines: Layers = [
+  ["limits.ts", "setup-messages.ts"],
+  "session.ts",
+  "install",
+  "swarm",
+  ["add.ts", "list.ts", "remove.ts", "update.ts"],
+  "index.ts",
+];
+
 const manager: Layers = [
   ["limits.ts", "logger.ts", "errors.ts", "internal", "addressing"],
   ["clock.ts", "requests.ts", "require.ts"],
@@ -98,6 +107,7 @@ export const layers: Readonly<Record<string, Layers>> = {
   "packages/engine-api/src": engineApi,
   "packages/node/src": node,
   "packages/deploy/src": deploy,
+  "packages/machines/src": machines,
   "apps/swarm-node/src": app,
   "packages/swarm-manager/src": manager,
 };

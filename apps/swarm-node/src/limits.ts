@@ -64,11 +64,8 @@ export const DIAL_REPORT_INTERVAL_MS = 1_000;
 /** How long `dial-stdio` and `machine add` wait for a node's answer to a ping. */
 export const PING_TIMEOUT_MS = 20_000;
 
-/** How long `machine add` waits for a node to stop, to start, or to become ready. */
+/** How long `machine add` waits for a node to stop, to start, or to learn that it was removed. */
 export const MACHINE_WAIT_MS = 60_000;
-
-/** `machine add` adds managers until the swarm has this many. */
-export const MACHINE_MANAGERS = 3;
 
 /** Releases that stay on a machine. The relay of an earlier one may still run. */
 export const MACHINE_RELEASES_KEPT = 3;

@@ -1,5 +1,5 @@
 /**
- * For `@waggle/deploy` and `swarm-node` only. Any release may change it.
+ * For `@waggle/deploy`, `@waggle/machines` and `swarm-node` only. Any release may change it.
  * @packageDocumentation
  */
 export {
@@ -20,6 +20,7 @@ export {
 export { isContextError } from "./contexts/errors.ts";
 export {
   addToContext,
+  changeMachines,
   type Context,
   contextOf,
   credentialsFolder,
@@ -35,6 +36,7 @@ export {
   storeUserContext,
   urlsOf,
   type UserContext,
+  variable,
   writeContexts,
 } from "./contexts/store.ts";
 export { writeWhole } from "./contexts/write-whole.ts";

@@ -5,36 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
+import type { Release } from "@waggle/machines";
 import { isSource, packageFolder } from "../own-files.ts";
 import { VERSION } from "../version.ts";
-
-/** The files of this program. */
-export interface Release {
-  /** The version and a digest of the files, because two builds of a checkout have the same version. */
-  readonly name: string;
-  /** The input of {@link UNPACK}. */
-  readonly archive: Uint8Array;
-}
-
-/**
- * A program for `node -e` that writes an archive into the folder that its argument names, so that a machine needs no
- * other tool. The folder gets its name when it is complete and on disk. Node 20.8 lacks the option `flush`.
- */
-export const UNPACK: string = [
-  'const fs = require("fs"), path = require("path"), folder = process.argv[1], partial = folder + "." + process.pid;',
-  'require("stream/consumers").buffer(process.stdin).then((archive) => {',
-  "if (fs.existsSync(folder)) return;",
-  "process.umask(0o022);",
-  'for (const [name, content] of JSON.parse(require("zlib").gunzipSync(archive))) {',
-  "const file = path.join(partial, name);",
-  "fs.mkdirSync(path.dirname(file), { recursive: true });",
-  'const fd = fs.openSync(file, "w");',
-  'fs.writeFileSync(fd, content, "base64"); fs.fsyncSync(fd); fs.closeSync(fd); }',
-  "fs.renameSync(partial, folder);",
-  "}).catch((error) => {",
-  'console.error("cannot write " + folder + " (" + error.message + "). The node was not changed.");',
-  "process.exitCode = 1; fs.rmSync(partial, { recursive: true, force: true }); });",
-].join(" ");
 
 /** Packs the running program. If that runs from its sources, they are built first. */
 export async function packRelease(): Promise<Release> {

@@ -1,9 +1,16 @@
-import { copyFile, mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
+import { mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
-import { createClient } from "@waggle/client";
+import { createClient, type SwarmInfoJson } from "@waggle/client";
 import { quote, writeWhole } from "@waggle/client/internal";
-import { findEngine, sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
+import { type SetupRequest, type SetupResult, wasRemoved } from "@waggle/machines";
+import {
+  findEngine,
+  MOVED_ENGINE_SOCKET,
+  sharedSocketOf,
+  SYSTEM_DATA_DIRECTORY,
+} from "@waggle/node/host";
 import { connectFailure, isRoot } from "@waggle/node/internal";
+import { initBesideDocker, LISTEN_BESIDE_DOCKER } from "../doctor/machine/docker-swarm.ts";
 import { askSocket, dockerSwarmPortOf } from "../doctor/machine/subject.ts";
 import { refusal } from "../errors.ts";
 import type { CliIo } from "../io/cli-io.ts";
@@ -11,59 +18,67 @@ import { MACHINE_RELEASES_KEPT } from "../limits.ts";
 import { packageFolder } from "../own-files.ts";
 import { pingNode, usualSockets } from "../remote/dial-stdio.ts";
 import { VERSION } from "../version.ts";
+import { provideNode } from "./provide-node.ts";
 import { startService } from "./start-service.ts";
-import { admitUser, tryProgram } from "./system.ts";
+import { admitUser, hasSystemd, waitFor } from "./system.ts";
 
-export interface SetupRequest {
-  /** The user of ssh, who must be able to open the socket. */
-  readonly user: string;
-  /** The ids of the nodes in the swarm that the machine is added to, if that is known. */
-  readonly members: readonly string[] | undefined;
-}
-
-export interface SetupResult {
-  /** Sentences for the user. */
-  readonly notes: readonly string[];
-  /** The group of the socket of root's node. */
-  readonly gid: number | undefined;
-  /** The UDP port of Docker Swarm's networks, if the Engine is in such a swarm. */
-  readonly dockerSwarmPort?: number | undefined;
+/** `PREFIX/lib/waggle`, whose folder `releases` has this program. */
+export function installationFolder(): string {
+  if (basename(dirname(packageFolder())) === "releases") return resolve(packageFolder(), "../..");
+  throw refusal("only `swarm-node machine add` and `machine rm` run this command.");
 }
 
 /** The part of `machine add` that runs on the machine, from `PREFIX/lib/waggle/releases/NAME`. */
 export async function setUpMachine(request: SetupRequest, io: CliIo): Promise<SetupResult> {
   process.umask(0o022);
   const release = packageFolder();
-  const folder = resolve(release, "../..");
-  if (basename(dirname(release)) !== "releases")
-    throw refusal("only `swarm-node machine add` runs this command.");
+  const folder = installationFolder();
   const isRunning = await checkNode(request, io);
-  const program = [await provideNode(folder), join(release, "bundle", "main.js")] as const;
+  const node = await provideNode(folder, request.node);
+  const program = [node, join(release, "bundle", "main.js")] as const;
   const launcher = resolve(folder, "../../bin/swarm-node");
-  const script = `#!/bin/sh\nexec ${program.map(quote).join(" ")} "$@"\n`;
+  const script = `#!/bin/sh\n# Node ${process.version}\nexec ${program.map(quote).join(" ")} "$@"\n`;
   const isUpdate = (await readFile(launcher, "utf8").catch(() => "")) !== script;
-  const notes = [await startService({ folder, program, isUpdate, isRunning }, io)];
+  const { options = [], mustRestart = false } = request;
+  const how = await startService(
+    { folder, program, options, isRunning, mustRestart: isUpdate || mustRestart },
+    io,
+  );
+  const notes = [
+    how ?? "A node runs there that this command did not start. Restart it yourself to update it.",
+  ];
   if (!isRunning) await checkNode(request, io);
   // Only now, so that the next run knows whether this one got as far.
-  await replaceFile(launcher, (path) => writeFile(path, script, { mode: 0o755 }));
+  await mkdir(dirname(launcher), { recursive: true });
+  await writeWhole(launcher, (path) => writeFile(path, script, { mode: 0o755 }));
   await removeOldReleases(release);
   const shared = sharedSocketOf(SYSTEM_DATA_DIRECTORY);
   const gid = isRoot() ? (await stat(shared)).gid : undefined;
   const group = gid === undefined ? undefined : await admitUser(request.user, String(gid));
   if (group !== undefined)
     notes.push(`Added ${request.user} to the group ${group}, whose members control the swarm.`);
-  if (!isRoot())
-    notes.push(
-      `${request.user} is not root and may not use sudo without a password. A node of this user has no overlay networks, and no ports below 1024.`,
-    );
+  const result = { notes, node, gid, isForeign: how === undefined };
   const engine = await findEngine({ env: io.env });
   notes.push(
     engine === undefined
       ? "There is no Docker Engine, so only services with `image: process` run there. The node finds one that you install later."
       : `Containers run in the Docker Engine at ${engine}.`,
   );
-  if (engine === undefined) return { notes, gid };
-  return { notes, gid, dockerSwarmPort: dockerSwarmPortOf(await askSocket(engine)) };
+  if (engine === undefined) return result;
+  const socket = isRoot() ? shared : usualSockets(io.env)[0];
+  if (engine !== MOVED_ENGINE_SOCKET)
+    notes.push(
+      `On the machine, \`docker -H unix://${socket}\` reaches the swarm.` +
+        (isRoot() && hasSystemd()
+          ? " For plain `docker`: sudo swarm-node systemd install --take-docker-socket"
+          : ""),
+    );
+  const port = dockerSwarmPortOf(await askSocket(engine));
+  if (port === undefined) return result;
+  return {
+    ...result,
+    besideDocker: { port, listenAddr: LISTEN_BESIDE_DOCKER, init: initBesideDocker(port) },
+  };
 }
 
 /** Resolves to whether a node runs. @throws NodeError if it is newer than this release, in another swarm, or closed to this user. */
@@ -79,30 +94,25 @@ async function checkNode({ members }: SetupRequest, { env }: CliIo): Promise<boo
       throw refusal(
         `its node has the release ${version}, and yours is ${VERSION}. The node was not changed. Update your swarm-node first.`,
       );
-    const { NodeID: id } = (await createClient({ socketPath }).info()).Swarm;
-    if (id === "" || members === undefined || members.includes(id)) return true;
+    const ask = async (): Promise<SwarmInfoJson> =>
+      (await createClient({ socketPath }).info()).Swarm;
+    const own = await ask();
+    if (
+      own.NodeID === "" ||
+      members === undefined ||
+      members.includes(own.NodeID) ||
+      wasRemoved(own)
+    )
+      return true;
+    // It may not know yet that it was removed.
+    const knowsMember = own.RemoteManagers?.some(({ NodeID }) => members.includes(NodeID));
+    if (knowsMember && (await waitFor(async () => wasRemoved(await ask()) || undefined)))
+      return true;
     throw refusal(
       "its node belongs to another swarm, and stays there. To move it, run `swarm-node leave` on that machine first.",
     );
   }
   return false;
-}
-
-/** Root's node gets a copy of a Node in a home directory: its owner may delete it, and the users of tasks cannot reach it. */
-async function provideNode(folder: string): Promise<string> {
-  const { execPath } = process;
-  if (!isRoot() || !/^\/(home|root)\//.test(execPath)) return execPath;
-  const copy = join(folder, "bin", "node");
-  await replaceFile(copy, (path) => copyFile(execPath, path));
-  // It may need libraries beside it.
-  if ((await tryProgram(copy, "--version")) !== undefined) return copy;
-  await rm(copy);
-  return execPath;
-}
-
-async function replaceFile(file: string, write: (path: string) => Promise<void>): Promise<void> {
-  await mkdir(dirname(file), { recursive: true });
-  await writeWhole(file, write);
 }
 
 async function removeOldReleases(own: string): Promise<void> {

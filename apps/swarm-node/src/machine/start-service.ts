@@ -1,13 +1,12 @@
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { isServed } from "@waggle/node/host";
 import { isRoot } from "@waggle/node/internal";
 import { refusal } from "../errors.ts";
 import { type CliIo, defaultDataDirectory } from "../io/cli-io.ts";
 import { findSystemd, installUnit, readUnit, UNIT } from "../systemd/install.ts";
-import { hasUsualSocket, renderUnit, withOptionsOf } from "../systemd/unit.ts";
+import { hasUsualSocket, renderUnit, withOption, withOptionsOf } from "../systemd/unit.ts";
 import { DetachedNode } from "./detached-node.ts";
-import { provideSocketGroup, tryProgram } from "./system.ts";
+import { hasSystemd, provideSocketGroup, tryProgram } from "./system.ts";
 
 /** What is installed on this machine. */
 export interface Installation {
@@ -15,15 +14,23 @@ export interface Installation {
   readonly folder: string;
   /** The command that starts this release. */
   readonly program: readonly [string, string];
-  /** Whether the last complete setup was of another release. */
-  readonly isUpdate: boolean;
+  /** Options of `run` to set. */
+  readonly options: readonly string[];
+  /** Whether a node that runs with this command must start again, such as with a new Node. */
+  readonly mustRestart: boolean;
   /** Whether a node answers already. */
   readonly isRunning: boolean;
 }
 
-/** Lets this release run as the node of this machine. Resolves to a sentence about how it runs. */
-export async function startService(installation: Installation, io: CliIo): Promise<string> {
-  const { folder, program, isUpdate, isRunning } = installation;
+/**
+ * Lets this release run as the node of this machine. Resolves to a sentence about how it runs, or to `undefined` if a node
+ * runs that was started in another way.
+ */
+export async function startService(
+  installation: Installation,
+  io: CliIo,
+): Promise<string | undefined> {
+  const { folder, program, options, mustRestart, isRunning } = installation;
   const dataDirectory = defaultDataDirectory(io.env);
   const socket = join(dataDirectory, "docker.sock");
   const systemd = (await hasLastingSystemd()) ? findSystemd(io) : undefined;
@@ -34,19 +41,21 @@ export async function startService(installation: Installation, io: CliIo): Promi
     );
   const detached = new DetachedNode(folder, dataDirectory);
   const running = await detached.find();
-  if (isRunning && unit === undefined && running === undefined)
-    return "A node runs there that this command did not start. Restart it yourself to update it.";
+  if (isRunning && unit === undefined && running === undefined) return undefined;
   const group = isRoot() ? await provideSocketGroup() : [];
   const command = [...program, "run", `--data-dir=${dataDirectory}`, ...group] as const;
   if (systemd !== undefined) {
     await detached.stop();
     const target = isRoot() ? "multi-user.target" : "default.target";
-    await installUnit(systemd, withOptionsOf(unit, renderUnit({ command, target })), isUpdate);
+    const updated = withOptionsOf(unit, renderUnit({ command, target }));
+    await installUnit(systemd, options.reduce(withOption, updated), mustRestart);
     return `The node runs as ${UNIT}, and starts at each boot.`;
   }
-  if (!(running?.command.startsWith(program.join(" ")) === true && (await isServed(socket)))) {
+  const isCurrent =
+    running?.command.startsWith(program.join(" ")) === true && (await isServed(socket));
+  if (!isCurrent || mustRestart || options.length > 0) {
     await detached.stop();
-    await detached.start(command, socket);
+    await detached.start([...command, ...options], socket);
   }
   return (
     "Without systemd, the node runs as a plain process: it will NOT return after a reboot or a crash, until you run this" +
@@ -56,7 +65,7 @@ export async function startService(installation: Installation, io: CliIo): Promi
 
 /** A user's systemd ends with the last login, unless the user may linger. */
 async function hasLastingSystemd(): Promise<boolean> {
-  if (!existsSync("/run/systemd/system")) return false;
+  if (!hasSystemd()) return false;
   return (
     isRoot() ||
     ((await tryProgram("loginctl", "--no-ask-password", "enable-linger")) !== undefined &&

@@ -1,5 +1,6 @@
 // Programs, groups and waits on the machine that `machine add` sets up.
 import { execFile } from "node:child_process";
+import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { unavailable } from "../errors.ts";
@@ -14,18 +15,19 @@ export function tryProgram(file: string, ...args: readonly string[]): Promise<st
   );
 }
 
+export function hasSystemd(): boolean {
+  return existsSync("/run/systemd/system");
+}
+
 const POLL_MS = 100;
 
 /** Asks until there is a result. Resolves to `undefined` after {@link MACHINE_WAIT_MS}. */
-export async function waitFor<T>(
-  ask: () => Promise<T | undefined>,
-  signal?: AbortSignal,
-): Promise<T | undefined> {
+export async function waitFor<T>(ask: () => Promise<T | undefined>): Promise<T | undefined> {
   const deadline = performance.now() + MACHINE_WAIT_MS;
   for (;;) {
     const result = await ask();
     if (result !== undefined || performance.now() > deadline) return result;
-    await sleep(POLL_MS, undefined, { signal });
+    await sleep(POLL_MS);
   }
 }
 
@@ -39,6 +41,11 @@ export async function provideSocketGroup(): Promise<string[]> {
     (await tryProgram("groupadd", "--system", OWN_GROUP)) ??
     (await tryProgram("addgroup", "-S", OWN_GROUP));
   return found === undefined ? [] : [`--socket-group=${OWN_GROUP}`];
+}
+
+export async function removeSocketGroup(): Promise<void> {
+  if ((await tryProgram("groupdel", OWN_GROUP)) === undefined)
+    await tryProgram("delgroup", OWN_GROUP);
 }
 
 /** Adds a user to the group of the socket. Resolves to its name, or to `undefined` if the user needs no change. */

@@ -59,6 +59,15 @@ export function withOptionsOf(installed: string | undefined, unit: string): stri
   return unit.replace(start, (line, program: string) => (options ? program + options : line));
 }
 
+/** Sets an option of the node, such as `--listen-addr=eth1`. */
+export function withOption(unit: string, option: string): string {
+  const present = new RegExp(` "?${option.slice(0, option.indexOf("="))}=\\S*`, "g");
+  return unit.replace(
+    /^ExecStart=.*$/m,
+    (line) => `${line.replace(present, "")} ${quoteArgument(option)}`,
+  );
+}
+
 /** Whether the node of a unit has its socket in this data directory. */
 export function hasUsualSocket(unit: string, dataDirectory: string): boolean {
   const option = quoteArgument(`--data-dir=${dataDirectory}`);

@@ -148,7 +148,7 @@ describe("ssh", () => {
   });
 
   it("tells `machine add` of a machine whose Node is too old", async () => {
-    await standIn("echo 'old=18.19.0 /usr/bin/node'");
+    await standIn("echo 'waggle:node v18.19.0 /usr/bin/node'");
     await expect(cli("machine add a@b")).rejects.toThrow(/only 18.19.0 at \/usr.*nodejs.org/);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createProgram } from "../../src/cli/program.ts";
-import { hasUsualSocket, renderUnit, withOptionsOf } from "../../src/systemd/unit.ts";
+import { hasUsualSocket, renderUnit, withOption, withOptionsOf } from "../../src/systemd/unit.ts";
 
 const startLine = (unit: string): string | undefined => /^ExecStart=(.*)$/m.exec(unit)?.[1];
 
@@ -54,4 +54,13 @@ it("a unit for another release keeps the options of the installed one", () => {
   expect(withOptionsOf(undefined, fresh)).toBe(fresh);
   expect(hasUsualSocket(fresh, "/d")).toBe(true);
   expect(hasUsualSocket(unitOf("/old.js", "--data-dir=/d2"), "/d")).toBe(false);
+});
+
+it("a new address replaces the former one, and other options stay", () => {
+  const unitOf = (...options: string[]) =>
+    renderUnit({ command: ["/node", "run", ...options], target: "multi-user.target" });
+  const before = unitOf("--advertise-addr=[fd00::1]:2377", "--label=a=$&");
+  expect(withOption(before, "--advertise-addr=eth1")).toBe(
+    unitOf("--label=a=$&", "--advertise-addr=eth1"),
+  );
 });

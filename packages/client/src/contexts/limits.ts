@@ -22,5 +22,8 @@ export const SSH_DIALS_AT_ONCE = 4;
 /** The last characters of the messages of ssh that are kept for errors. */
 export const SSH_MESSAGE_CHARS_MAX = 4_096;
 
-/** Time for a command on another machine, such as the upload of a release or the start of its node. */
+/** Time for a command on another machine, such as the start of its node. It begins anew while an upload advances. */
 export const SSH_COMMAND_TIMEOUT_MS = 600_000;
+
+/** Time for the question after each command which managers a context over ssh should have. */
+export const FOLLOW_MANAGERS_TIMEOUT_MS = 2_000;

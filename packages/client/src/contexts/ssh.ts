@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { text } from "node:stream/consumers";
+import { pipeline } from "node:stream/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isatty } from "node:tty";
 import { promisify } from "node:util";
@@ -28,11 +28,19 @@ const killRunning = (): void => running.forEach((child) => child.kill());
 /** When ssh may ask for a password, or about an unknown host key. Without a terminal it never does. */
 export type Questions = "now" | "as-last-resort" | "never";
 
+interface RunOptions {
+  readonly input?: Iterable<string | Uint8Array> | undefined;
+  readonly signal: AbortSignal;
+  /** Gets all output so far. */
+  readonly onOutput?: ((output: string) => void) | undefined;
+}
+
 /** The system's `ssh` for one machine. */
 export class Ssh implements Machine {
   readonly address: SshAddress;
   questions: Questions;
   readonly #env: Environment;
+  #settings: Promise<string> | undefined;
   #defaults: Promise<string[]> | undefined;
 
   constructor(address: SshAddress, env: Environment, questions: Questions = "as-last-resort") {
@@ -78,7 +86,7 @@ export class Ssh implements Machine {
   /** Runs a script to its end. Never rejects. */
   async run(
     script: string,
-    { input, signal }: { readonly input?: string | Uint8Array; readonly signal: AbortSignal },
+    { input = [], signal, onOutput }: RunOptions,
   ): Promise<{ readonly output: string; readonly failure: MachineFailure | undefined }> {
     const { child, ended } = await this.start(script);
     const stop = (): void => {
@@ -88,8 +96,15 @@ export class Ssh implements Machine {
     const timer = setTimeout(stop, limits.SSH_COMMAND_TIMEOUT_MS);
     const stopListening = onAbort(signal, stop);
     try {
-      child.stdin.end(input);
-      return { output: await text(child.stdout), failure: await ended };
+      // If the script does not read all of it, its exit code tells why.
+      pipeline(input, child.stdin).catch(() => undefined);
+      child.stdin.on("drain", () => timer.refresh());
+      let output = "";
+      for await (const more of child.stdout.setEncoding("utf8") as AsyncIterable<string>) {
+        output += more;
+        onOutput?.(output);
+      }
+      return { output, failure: await ended };
     } catch {
       const reason = signal.aborted ? "interrupted" : "the command there did not end in time";
       const failure = new MachineFailure(this.address, `${reason}. It is safe to try again.`);
@@ -98,6 +113,11 @@ export class Ssh implements Machine {
       clearTimeout(timer);
       stopListening();
     }
+  }
+
+  /** The name or address that ssh connects to, after the aliases of the user's configuration. */
+  async hostName(): Promise<string | undefined> {
+    return /^hostname (\S+)$/m.exec(await this.#readSettings())?.[1];
   }
 
   /** Lets the next command log in again, so that it has the user's new groups. */
@@ -125,14 +145,21 @@ export class Ssh implements Machine {
     }
   }
 
-  /** Options for what the user's configuration leaves open: deadlines, and one login for many commands. */
-  async #findDefaults(): Promise<string[]> {
-    const asked = promisify(execFile)("ssh", ["-G", ...sshTarget(this.address)], {
+  /** The user's configuration for this machine. If it cannot be read, the connection fails too, and says why. */
+  #readSettings(): Promise<string> {
+    this.#settings ??= promisify(execFile)("ssh", ["-G", ...sshTarget(this.address)], {
       env: this.#env,
       timeout: limits.SSH_TIMEOUT_MS,
-    });
-    // If this fails, the connection does too, and says why.
-    const { stdout: settings } = await asked.catch(() => ({ stdout: "" }));
+    }).then(
+      ({ stdout }) => stdout,
+      () => "",
+    );
+    return this.#settings;
+  }
+
+  /** Options for what the user's configuration leaves open: deadlines, and one login for many commands. */
+  async #findDefaults(): Promise<string[]> {
+    const settings = await this.#readSettings();
     const options = [];
     if (/^connecttimeout none$/m.test(settings)) options.push("ConnectTimeout=10");
     if (/^serveraliveinterval 0$/m.test(settings)) options.push("ServerAliveInterval=10");

@@ -153,15 +153,27 @@ export async function rememberManagers(
   addresses: readonly string[],
   env: Environment,
 ): Promise<void> {
+  const named = urlsOf(addresses.map(readTlsAddress));
+  const change = (urls: string[]): string[] =>
+    [...new Set([...named, ...urls])].slice(0, CONTEXT_MANAGERS_MAX);
+  await changeMachines(name, change, env);
+}
+
+/** Changes the machines of a stored context, if it exists. Without machines, the context is removed. */
+export async function changeMachines(
+  name: string,
+  change: (urls: string[]) => string[],
+  env: Environment,
+): Promise<void> {
   const stored = readContexts(env);
   const before = stored.all.find((context) => context.name === name);
   if (before === undefined) return;
-  const named = addresses.map(readTlsAddress);
-  const { machines } = contextOf(name, urlsOf([...named, ...before.machines]));
-  const after = contextOf(name, urlsOf(machines).slice(0, CONTEXT_MANAGERS_MAX));
-  if (urlsOf(after.machines).join() === urlsOf(before.machines).join()) return;
-  const all = stored.all.map((context) => (context === before ? after : context));
-  await writeContexts({ ...stored, all }, env);
+  const urls = change(urlsOf(before.machines));
+  if (urls.join() === urlsOf(before.machines).join()) return;
+  const after = urls.length === 0 ? [] : [contextOf(name, urls)];
+  const all = stored.all.flatMap((context) => (context === before ? after : [context]));
+  const current = stored.current === name && urls.length === 0 ? LOCAL : stored.current;
+  await writeContexts({ current, all }, env);
 }
 
 export function urlsOf(machines: readonly { readonly url: string }[]): string[] {
@@ -215,6 +227,6 @@ function requireFolder(env: Environment): string {
 }
 
 /** An empty variable counts as unset. */
-function variable(env: Environment, name: string): string | undefined {
+export function variable(env: Environment, name: string): string | undefined {
   return env[name] === "" ? undefined : env[name];
 }

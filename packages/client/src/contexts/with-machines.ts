@@ -2,6 +2,7 @@ import type { Client } from "../client.ts";
 import { ClientError, isClientError } from "../errors.ts";
 import { type Environment, onAbort } from "../helpers.ts";
 import { invalidArgument } from "./errors.ts";
+import { followManagers } from "./follow-managers.ts";
 import { createRemoteClient, NoMachineError, type RemoteClient } from "./managers.ts";
 import { type Questions, Ssh } from "./ssh.ts";
 import {
@@ -49,23 +50,26 @@ export async function withContext<T>(
   return withManagers(context, { env, signal }, use, allowPrompts ? "as-last-resort" : "never");
 }
 
-/** {@link withMachines} for the machines of a context. That of a user also stores changes of the managers. */
+/** {@link withMachines} for the machines of a context. It also stores changes of the managers. */
 export function withManagers<T>(
   context: Context,
   { env, signal }: { readonly env: Environment; readonly signal: AbortSignal },
   use: (client: RemoteClient) => Promise<T>,
   questions?: Questions,
 ): Promise<T> {
-  return withMachines(machinesOf(context, env, questions), signal, (client) =>
-    use(client).finally(async () => {
+  return withMachines(machinesOf(context, env, questions), signal, async (client) => {
+    const result = await use(client).finally(async () => {
       const machine = client.machine();
       if (!(machine instanceof TlsMachine) || machine.managers.length === 0) return;
       // A folder that cannot be written must not fail the command.
       await rememberManagers(context, [machine.address.url, ...machine.managers], env).catch(
         () => undefined,
       );
-    }),
-  );
+    });
+    if (!isUserContext(context))
+      await followManagers(context.name, client, env).catch(() => undefined);
+    return result;
+  });
 }
 
 /** Runs `use` with a client of these machines, then closes the client. So does the signal. */

@@ -79,16 +79,11 @@ async function remove(name: string, addresses: readonly string[], io: CliIo): Pr
   const unknown = urls.find((url) => !known.includes(url));
   if (unknown !== undefined) throw new InvalidArgumentError(`${name} has no machine ${unknown}.`);
   const machines = urls.length === 0 ? [] : known.filter((url) => !urls.includes(url));
-  const stored = contexts.readContexts(io.env);
-  const all = stored.all
-    .map((context) => (context.name === name ? contexts.contextOf(name, machines) : context))
-    .filter((context) => context.machines.length > 0);
-  const current =
-    stored.current === name && machines.length === 0 ? contexts.LOCAL : stored.current;
-  await contexts.writeContexts({ current, all }, io.env);
+  const { current: before } = contexts.readContexts(io.env);
+  await contexts.changeMachines(name, () => machines, io.env);
   if (machines.length === 0) await contexts.deleteCredentials(name, io.env);
   io.out(`Removed ${machines.length === 0 ? `the context ${name}` : urls.join(", ")}.\n`);
-  if (current !== stored.current) io.out(describeUse(current, io));
+  if (before === name && machines.length === 0) io.out(describeUse(contexts.LOCAL, io));
 }
 
 /** Commander adds the name of the argument only to its own kind of error. */

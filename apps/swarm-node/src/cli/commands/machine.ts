@@ -1,25 +1,80 @@
 import { json } from "node:stream/consumers";
-import { type Command, InvalidArgumentError } from "commander";
-import { currentContext, LOCAL, readContextName, readSshAddress } from "@waggle/client/internal";
-import { type CliIo, explainInterrupt } from "../../io/cli-io.ts";
-import type { MachineOptions } from "../../machine/add-machine.ts";
-import type { SetupRequest } from "../../machine/setup.ts";
+import { type Command, InvalidArgumentError, Option } from "commander";
+import {
+  currentContext,
+  LOCAL,
+  readContextName,
+  readContexts,
+  readSshAddress,
+} from "@waggle/client/internal";
+import type * as Machines from "@waggle/machines";
+import { type CliIo, explainInterrupt, type FormatOptions, print } from "../../io/cli-io.ts";
+import { describeUse } from "../../io/describe.ts";
+import { oneLine } from "../../io/output.ts";
+import { sessionOf } from "../../io/session.ts";
+import { renderTable, type TableOptions } from "../../io/table.ts";
 import { type CliCommand, clientSocketPath } from "../context.ts";
 import { advertiseOption, listenOption } from "./swarm.ts";
 
 const DEFAULT_CONTEXT = "default";
 const ROLES = ["manager", "worker"];
+const MACHINE = "host name or id of its node, or USER@HOST";
 
-/** `machine add`, and the hidden command that it runs on the machine. */
+type Flags = Omit<Machines.AddOptions, "release"> & {
+  readonly context?: string;
+  readonly force?: boolean;
+};
+
+/** `machine add | ls | update | rm`, and the hidden commands that these run on a machine. */
 export function addMachineCommands(program: CliCommand, io: CliIo): void {
-  const group = program.subcommand("machine", "set up other machines over ssh");
+  const group = program.subcommand("machine", "set up, update and remove other machines over ssh");
+  addAddCommand(group, io);
+  group
+    .listCommand("list the machines of the swarm, with their addresses for ssh and their releases")
+    .formatOption()
+    .action(async (options: FormatOptions, command: Command) => {
+      const { listMachines } = await import("@waggle/machines");
+      const rows = await listMachines(sessionOfCommand(command, io));
+      print(rows, renderMachines, options, io);
+      for (const { hostname, problem } of rows)
+        if (problem !== undefined) io.err(`${oneLine(`${hostname}: ${problem}`)}\n`);
+    });
+  group
+    .subcommand(
+      "update",
+      "install this release on all machines: first the workers, the leader last. It stops at the first failure; tasks continue to run",
+    )
+    .argument("[machine...]", `only these: ${MACHINE}`)
+    .addOption(nodeArchiveOption())
+    .action((names: string[], _options: unknown, command: Command) =>
+      change(command, io, ({ updateMachines }, options, session) =>
+        updateMachines(names, options, session),
+      ),
+    );
+  group
+    .subcommand(
+      "rm",
+      "drain and demote a machine, let it leave the swarm, and uninstall Waggle there. Docker and its volumes stay",
+    )
+    .alias("remove")
+    .argument("<machine>", MACHINE)
+    .flag("-f, --force", "also if services need it, if it is lost, or if it is the last machine")
+    .action((name: string, _options: unknown, command: Command) =>
+      change(command, io, ({ removeMachine }, options, session) =>
+        removeMachine(name, options, session),
+      ),
+    );
+  addHiddenCommands(group, io);
+}
+
+function addAddCommand(group: CliCommand, io: CliIo): void {
   group
     .subcommand(
       "add",
-      "install this release on a machine, start its node, and create the swarm of the context or join it. Run it again to" +
+      "install Node and this release on a machine, start its node, and create the swarm of the context or join it. Run it again to" +
         " update the machine; tasks continue to run",
     )
-    .argument("<user@host>", "the machine, with :port if ssh does not use 22; it needs Node")
+    .argument("<user@host>", "the machine, with :port if ssh does not use 22")
     .option(
       "--context <context>",
       `the swarm's context, which is created if necessary (default: the current one, or "${DEFAULT_CONTEXT}")`,
@@ -27,26 +82,104 @@ export function addMachineCommands(program: CliCommand, io: CliIo): void {
     .choiceOption("--role <role>", "(default: manager, until the swarm has three)", ROLES)
     .addOption(listenOption())
     .addOption(advertiseOption())
+    .option(
+      "--install",
+      "install Docker and other missing programs from the distribution (default: ask)",
+    )
+    .option("--no-install", "install none of them")
+    .option(
+      "--encrypt",
+      "let a new swarm encrypt the traffic of tasks (default: at a public address)",
+    )
+    .option("--no-encrypt", "let it send that traffic in clear")
+    .option("--no-sudo", "run the node as the user of ssh, without overlay networks")
+    .addOption(nodeArchiveOption())
     .action(async (machine: string, _options: unknown, command: Command) => {
-      const options = command.optsWithGlobals<Partial<MachineOptions>>();
       const address = readSshAddress(machine);
       if (address.socket !== undefined)
         throw new InvalidArgumentError("the node gets the usual socket: leave out the path.");
-      const current = currentContext(io.env);
-      const name = options.context ?? (current === LOCAL ? DEFAULT_CONTEXT : current);
-      const { addMachine } = await import("../../machine/add-machine.ts");
-      await addMachine(address, { ...options, context: readContextName(name) }, io).catch(
-        explainInterrupt(io, "interrupted. Run the command again to complete it."),
-      );
+      const { current, all } = readContexts(io.env);
+      await change(command, io, async ({ addMachine }, options, session) => {
+        const context = readContextName(session.context);
+        await addMachine(address, options, session);
+        if (current !== context || !all.some(({ name }) => name === context))
+          io.out(describeUse(context, io));
+      });
     });
+}
+
+function nodeArchiveOption(): Option {
+  return new Option(
+    "--node-archive <file>",
+    "a .tar.gz of the Node project to use in place of the download",
+  );
+}
+
+function addHiddenCommands(group: CliCommand, io: CliIo): void {
+  const answer = async (work: () => Promise<unknown>): Promise<void> => {
+    // First, because `uninstall` deletes the files of this program.
+    const { LINE_MARK } = await import("@waggle/machines");
+    io.out(`\n${LINE_MARK}result ${JSON.stringify(await work())}\n`);
+  };
   group
     .command("setup", { hidden: true })
     .description("start the node from a release that `machine add` has copied here")
     .action(async () => {
       const { setUpMachine } = await import("../../machine/setup.ts");
-      const result = await setUpMachine((await json(process.stdin)) as SetupRequest, io);
-      io.out(`\n${JSON.stringify(result)}\n`);
+      await answer(async () =>
+        setUpMachine((await json(process.stdin)) as Machines.SetupRequest, io),
+      );
     });
+  group
+    .command("uninstall", { hidden: true })
+    .description("remove all that `machine add` has installed here")
+    .action(async () => {
+      const { uninstallMachine } = await import("../../machine/uninstall.ts");
+      await answer(() => uninstallMachine(io));
+    });
+}
+
+function sessionOfCommand(command: Command, io: CliIo): Machines.Session {
+  const current = currentContext(io.env);
+  const { context = current === LOCAL ? DEFAULT_CONTEXT : current } =
+    command.optsWithGlobals<Flags>();
+  return sessionOf(context === LOCAL ? readContextName(context) : context, io);
+}
+
+async function change(
+  command: Command,
+  io: CliIo,
+  work: (
+    machines: typeof Machines,
+    options: Flags & { readonly release: Machines.Release },
+    session: Machines.Session,
+  ) => Promise<void>,
+): Promise<void> {
+  const session = sessionOfCommand(command, io);
+  const { packRelease } = await import("../../machine/release.ts");
+  const options = { ...command.optsWithGlobals<Flags>(), release: await packRelease() };
+  await work(await import("@waggle/machines"), options, session).catch(
+    explainInterrupt(io, "interrupted. Run the command again to complete it."),
+  );
+}
+
+function renderMachines(machines: readonly Machines.MachineRow[], options?: TableOptions): string {
+  const rows = machines.map(
+    ({ hostname, ssh = "", role, state, availability, address, release = "", nodeJs = "" }) => [
+      hostname,
+      ssh.replace("ssh://", ""),
+      role,
+      availability === "active" ? state : `${state}, ${availability}`,
+      address,
+      release,
+      nodeJs,
+    ],
+  );
+  return renderTable(
+    ["HOSTNAME", "SSH", "ROLE", "STATUS", "ADDRESS", "RELEASE", "NODE.JS"],
+    rows,
+    options,
+  );
 }
 
 /** `dial-stdio` with options. Without them, `main.ts` runs it. */

@@ -4,11 +4,13 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 describe("machines over a real ssh", { tags: ["hosts", "sshd", "sudo"] }, () => {
   let laptop: Laptop;
   beforeAll(async () => {
-    laptop = await createLaptop({ servers: 2, engines: false });
+    laptop = await createLaptop({ servers: 3, engines: false });
   });
   afterAll(() => laptop.close());
 
   const run = (line: string, input?: string) => laptop.run(line.split(" "), { input });
+  const asGuest = (line: string) =>
+    laptop.run(line.split(" "), { env: { WAGGLE_SUDO_PASSWORD: "secret" } });
 
   test("become a swarm, with sudo and without root", async () => {
     expect(await run("machine add deploy@h1")).toMatch(
@@ -28,6 +30,90 @@ describe("machines over a real ssh", { tags: ["hosts", "sshd", "sudo"] }, () => 
     expect(await laptop.host.run([process.execPath, "-e", page, link])).toBe("200\n");
     dashboard.process.kill("SIGINT");
     expect(await dashboard.result).toMatchObject({ code: 0 });
+  });
+
+  test("get Node, and a node of root after the password of sudo", async () => {
+    const h3 = laptop.hosts.get("h3");
+    const rule = 'echo "guest ALL=(ALL) ALL" >/etc/sudoers.d/guest; echo guest:secret | chpasswd';
+    await h3.run(["sh", "-c", rule]);
+    await expect(run("machine add guest@h3")).rejects.toThrow("sudo needs a password");
+    // A small program in the place of the Node project's.
+    await laptop.shell(`mkdir -p node-v24.1.0-linux-${process.arch}/bin && cd node-v24*
+      printf '#!/bin/sh\\nexec ${process.execPath} "$@"\\n' >bin/node; cd ..; tar -czf node.tgz node-v24*`);
+    expect(
+      await asGuest(
+        `machine add guest@h3 --role worker --node-archive ${laptop.host.directory}/node.tgz`,
+      ),
+    ).toMatch(
+      /Sending Node 24.1.0.*in \/usr\/local.*Checking the ports between h3 and h1, h2.*h3 is a worker/s,
+    );
+    expect(await h3.run(["cat", "/usr/local/bin/swarm-node"])).toContain(
+      "exec /usr/local/lib/waggle/bin/node ",
+    );
+    expect(await run("machine ls")).toMatch(/^h3 +guest@h3 +worker +ready +10.88.0.3 +\d/m);
+  });
+
+  test("are updated in order, until one fails", async () => {
+    const h3 = laptop.hosts.get("h3");
+    const pid = () => laptop.hosts.get("h1").run(["cat", "/var/lib/waggle/node.pid"]);
+    const before = await pid();
+    // The launcher tells which release a machine has.
+    for (const server of [laptop.hosts.get("h1"), h3])
+      await server.run(["sh", "-c", "echo '# earlier' >>/usr/local/bin/swarm-node"]);
+    await h3.run(["mv", "/var/lib/waggle/node.pid", "/var/lib/waggle/pid"]);
+    await expect(asGuest("machine update")).rejects.toThrow(/stopped at h3.*Not changed: h1/s);
+    expect(await pid()).toBe(before);
+    await h3.run(["mv", "/var/lib/waggle/pid", "/var/lib/waggle/node.pid"]);
+    expect(await asGuest("machine update")).toMatch(
+      /1 of 3: h2.*2 of 3: h3.*3 of 3: h1.*All machines/s,
+    );
+    expect(await pid()).not.toBe(before);
+  });
+
+  test("follow a promotion, and return after they were installed anew or removed", async () => {
+    await run("node update --role manager h3");
+    await expect
+      .poll(() => run("node ls").then(() => run("context ls")))
+      .toContain("ssh://guest@h3");
+    await run("node update --role worker h3");
+    await expect.poll(() => run("node ls")).not.toContain("reachable");
+    expect(await run("context ls")).not.toContain("h3");
+    await run("node rm --force h3");
+    expect(await asGuest("machine add guest@h3 --role worker")).toMatch(
+      /was removed.*h3 is a worker/s,
+    );
+    await run("leave --context ssh://guest@h3");
+    expect(await asGuest("machine add guest@h3")).toMatch(
+      /former node.*Removed it.*2 managers.*h3 is a manager/s,
+    );
+  });
+
+  test("take a new address", async () => {
+    await laptop.hosts.get("h3").run(["ip", "address", "add", "10.88.0.103/24", "dev", "eth0"]);
+    expect(await asGuest("machine add guest@h3 --advertise-addr 10.88.0.103")).toContain(
+      "at 10.88.0.103",
+    );
+  });
+
+  test("are removed only if no service needs them, and keep nothing but the user's files", async () => {
+    await run("service create -d --name only --constraint node.hostname==h3 process sleep 999");
+    await expect.poll(() => run("service ps only")).toMatch(/running +running/i);
+    await expect(asGuest("machine rm h3")).rejects.toThrow(
+      /services need h3. Nothing was changed.*only/s,
+    );
+    await expect(run("machine rm unknown")).rejects.toThrow("has no machine unknown");
+    await run("service rm only");
+    const h3 = laptop.hosts.get("h3");
+    await h3.run(["touch", "/var/lib/waggle/swarm.backup"]);
+    expect(await asGuest("machine rm h3")).toMatch(/Draining.*Demoting.*has left.*uninstalled/s);
+    const found = await h3.run([
+      "sh",
+      "-c",
+      "find /usr/local/bin /usr/local/lib /var/lib/waggle /var/lib/.wag* /run -maxdepth 1 2>&1 | grep -i '^/.*\\(waggle\\|swarm-node\\)'",
+    ]);
+    expect(found).toBe("/var/lib/waggle\n/var/lib/waggle/swarm.backup\n");
+    expect(await run("machine ls")).not.toContain("h3");
+    await expect(run("machine rm h1 --force")).rejects.toThrow("h1 is the only manager");
   });
 
   test("are left as they are by a second run, and by one for another swarm", async () => {

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { quote } from "@waggle/client/internal";
-import { UNPACK } from "../../src/machine/release.ts";
-import { folderWith } from "../../../../packages/deploy/test/shipping.ts";
+import { UNPACK } from "../src/install/installer.ts";
+import { folderWith } from "./machine.ts";
 
 test("a release is unpacked once, and a failure leaves nothing", async () => {
   const releases = join(await folderWith(), `Ann's "own" $HOME`);

@@ -1,0 +1,14 @@
+import type { Session } from "@waggle/machines";
+import type { CliIo } from "./cli-io.ts";
+import { readKey } from "./read-file.ts";
+
+/** The terminal, for the work on the machines of a context. */
+export function sessionOf(context: string, io: CliIo): Session {
+  return {
+    ...io,
+    context,
+    // Parts of a line come from other machines.
+    say: (line) => io.out(`${line.replaceAll(/[^\P{Cc}\n]/gu, " ")}\n`),
+    askPassword: io.confirm && ((prompt) => readKey(io, prompt)),
+  };
+}

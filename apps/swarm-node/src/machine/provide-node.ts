@@ -1,0 +1,37 @@
+import { copyFile, mkdir, open, rename, rm } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { tryProgram } from "./system.ts";
+
+/** An update replaces the file at these paths. Elsewhere it often removes a folder with the version in its name. */
+const LASTING = /^\/usr\/(?:local\/)?bin\/[^/]+$/;
+
+/**
+ * Resolves to a path of the running Node that outlasts an update of the machine's Node. Usually that is a copy in `folder`,
+ * which the users of tasks can reach too.
+ * @param given - The path by which Node was started.
+ */
+export async function provideNode(
+  folder: string,
+  given: string,
+  real = process.execPath,
+): Promise<string> {
+  const own = join(folder, "bin", "node");
+  const staged = `${own}.new`;
+  if (given === own) return own;
+  if (given !== staged) {
+    if (LASTING.test(real)) return real;
+    // Nix deletes the libraries that a copy would need.
+    if (real.startsWith("/nix/")) return given;
+    await mkdir(dirname(own), { recursive: true });
+    // It may also need libraries beside it.
+    const runs = await copyFile(real, staged).then(
+      async () => (await tryProgram(staged, "--version")) !== undefined,
+      () => false,
+    );
+    if (!runs) return rm(staged, { force: true }).then(() => given);
+  }
+  const file = await open(staged, "r");
+  await file.sync().finally(() => file.close());
+  await rename(staged, own);
+  return own;
+}

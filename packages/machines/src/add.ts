@@ -1,0 +1,189 @@
+import type { Client, NodeJson, PinnedVolumeJson } from "@waggle/client";
+import { addToContext, isPublicAddress, type SshAddress } from "@waggle/client/internal";
+import { MachineFailure, Ssh, withMachines } from "@waggle/client/internal/machines";
+import { Installer, type InstallOptions } from "./install/installer.ts";
+import { Login } from "./install/login.ts";
+import { missingForEncryption, offerPrograms } from "./install/programs.ts";
+import { surveyMachine } from "./install/survey.ts";
+import type { Session } from "./session.ts";
+import { type SetupResult, wasRemoved } from "./setup-messages.ts";
+import { type Addresses, findAddresses, resolveAddress } from "./swarm/addresses.ts";
+import { addressOfFirst, createSwarm, joinSwarm, type NodeChoices } from "./swarm/enter.ts";
+import { findSwarm, type FoundSwarm } from "./swarm/find-swarm.ts";
+import { retireFormerNodes } from "./swarm/former-nodes.ts";
+import { contextOfSession, nameOf, recordAddress } from "./swarm/inventory.ts";
+import { meetOnlyNode, moveNode } from "./swarm/move.ts";
+import { canConnect, checkPorts } from "./swarm/ports.ts";
+import { awaitReady, warnOfManagerCount } from "./swarm/roles.ts";
+
+/** The options of `swarm-node machine add`. */
+export interface AddOptions extends NodeChoices, InstallOptions {
+  /** Whether to install missing programs. Default: ask. */
+  readonly install?: boolean | undefined;
+  /** Whether a new swarm encrypts the traffic of tasks. Default: at a public address, if the machine can. */
+  readonly encrypt?: boolean | undefined;
+  /** Whether the node should belong to root, if the user may use sudo. Default: true. */
+  readonly sudo?: boolean | undefined;
+}
+
+/** One run of the command. */
+interface Addition {
+  readonly session: Session;
+  readonly options: AddOptions;
+  readonly installer: Installer;
+  readonly login: Login;
+  readonly addresses: Addresses;
+  readonly swarm: FoundSwarm;
+}
+
+/** The machine after its node has started. */
+interface Installed extends Addition {
+  readonly setup: SetupResult;
+  readonly encrypts: boolean;
+  readonly client: Client;
+}
+
+/** Each step first looks at what is there, so a second run completes the first. */
+export async function addMachine(
+  address: SshAddress,
+  options: AddOptions,
+  session: Session,
+): Promise<void> {
+  const { env, signal } = session;
+  const managers = contextOfSession(session, true).machines.map((each) => new Ssh(each, env));
+  const ssh = new Ssh(address, env, "now");
+  const survey = await surveyMachine(ssh, signal);
+  const swarm = await findSwarm(managers, address, signal);
+  if (swarm.type === "none" && options.role === "worker")
+    throw new Error(
+      "the first machine of a swarm must be a manager. Add one, then this machine again.",
+    );
+  if (swarm.type === "serving" && swarm.encrypts !== (options.encrypt ?? swarm.encrypts))
+    throw new Error(
+      `the swarm was created ${swarm.encrypts ? "with" : "without"} encryption. Nothing was changed. --encrypt and --no-encrypt apply only to a new swarm.`,
+    );
+  const addition: Addition = {
+    session,
+    options,
+    swarm,
+    installer: new Installer(session, options),
+    addresses: await findAddresses(ssh, survey),
+    login: await Login.open(ssh, survey, session, options.sudo),
+  };
+  const installed = await install(addition);
+  await withMachines([ssh], signal, async (client) => {
+    const machine = { ...addition, ...installed, client };
+    if (swarm.type === "serving")
+      return withMachines(managers, signal, (manager) => enter(machine, manager));
+    await becomeFirst(machine);
+    return enter(machine, client);
+  });
+}
+
+async function install(addition: Addition): Promise<Pick<Installed, "setup" | "encrypts">> {
+  const { session, options, swarm, login, addresses } = addition;
+  const { survey, ssh, isRoot } = login;
+  const own = addressOfFirst(options, addresses) ?? options.listenAddr ?? "";
+  const demanded = swarm.type === "serving" ? swarm.encrypts : options.encrypt;
+  let encrypts = isRoot && (demanded ?? isPublicAddress(await resolveAddress(own, survey)));
+  const setup = await addition.installer.install(login, async () => {
+    const mustRestart = await offerPrograms(login, { encrypts, install: options.install }, session);
+    if (!mustRestart && missingForEncryption(survey).length > 0) encrypts = false;
+    if (demanded === true && !encrypts && (isRoot || swarm.type !== "serving"))
+      throw new MachineFailure(
+        ssh.address,
+        "encrypted networks need a node of root, and WireGuard. The node was not changed. Run this command again with --install.",
+      );
+    return {
+      mustRestart,
+      members: swarm.type === "serving" ? swarm.nodes.map(({ ID }) => ID) : undefined,
+    };
+  });
+  for (const note of setup.notes) session.say(note);
+  if (!isRoot) session.say(describeUserNode(login));
+  return { setup, encrypts };
+}
+
+function describeUserNode({ survey: { user, rights }, ssh: { address } }: Login): string {
+  const lacks = `The node runs as ${user}, so it has no overlay networks for Compose projects, and no ports below 1024.`;
+  const steps = `run \`swarm-node machine rm ${address.url}\`, and add the machine again`;
+  return rights === "none"
+    ? `${lacks} ${user} may not use sudo. To change that, allow it, ${steps}.`
+    : `${lacks} For a node of root, ${steps}.`;
+}
+
+/** Without a serving swarm, the machine creates one, or is a manager of one already. */
+async function becomeFirst(machine: Installed): Promise<void> {
+  const { swarm, client, login, options, setup, addresses } = machine;
+  const {
+    NodeID: id,
+    ControlAvailable: isManager,
+    LocalNodeState: state,
+  } = (await client.info()).Swarm;
+  if (isManager || state === "locked") return;
+  if (swarm.type === "unknown") throw swarm.error;
+  if (id !== "")
+    throw new MachineFailure(
+      login.ssh.address,
+      "it is a worker of a swarm. Add a manager of that swarm first.",
+    );
+  const newcomer = { ...options, client, addresses, besideDocker: setup.besideDocker };
+  await createSwarm(newcomer, machine.encrypts, machine.session);
+}
+
+async function enter(machine: Installed, manager: Client): Promise<void> {
+  const { session, options, client, login, addresses, installer, setup } = machine;
+  const { ssh } = login;
+  const mover = { installer, manager, session };
+  const { Name: hostname, Swarm: own } = await client.info();
+  if (own.LocalNodeState === "locked") await awaitReady(ssh, manager, session);
+  if (wasRemoved(own)) {
+    session.say("Its node was removed from the swarm. It leaves, and joins as a new node.");
+    await client.swarm.leave({ force: true });
+  }
+  const id = wasRemoved(own) ? "" : own.NodeID;
+  const marks = {
+    id,
+    url: ssh.address.url,
+    hostname,
+    addresses: [addresses.inner, addresses.outer],
+  };
+  const lost = await retireFormerNodes(manager, marks, session);
+  if (id === "") {
+    const [only, ...others] = await manager.nodes.list();
+    const reaches = async (host: string, port: string): Promise<boolean> =>
+      host !== addresses.inner && canConnect(login, setup.node, host, port);
+    if (only !== undefined && others.length === 0) await meetOnlyNode(only, reaches, mover);
+    await joinSwarm(
+      { ...options, client, addresses, besideDocker: setup.besideDocker },
+      manager,
+      session,
+    );
+  } else await moveNode(login, options, mover);
+  const node = await awaitReady(ssh, manager, session);
+  await recordAddress(manager, node, ssh.address);
+  const machines = node.Spec.Role === "manager" ? [ssh.address] : [];
+  await addToContext({ name: session.context, machines }, session.env);
+  await checkPorts(manager, node, session);
+  await warnOfManagerCount(manager, session);
+  report(node, machine);
+  if (lost.length > 0) throw describeLost(lost, node);
+}
+
+function report(node: NodeJson, { session: { say }, options, setup }: Installed): void {
+  const { Role: role } = node.Spec;
+  if (setup.besideDocker !== undefined) say("Docker Swarm runs there too, with other ports.");
+  say(`${nameOf(node)} is a ${role} of the swarm, at ${node.Status.Addr}.`);
+  if (role !== (options.role ?? role))
+    say(`To change that: swarm-node node update --role ${options.role} ${node.ID}`);
+}
+
+function describeLost(volumes: readonly PinnedVolumeJson[], { ID: id }: NodeJson): Error {
+  return new Error(
+    `these volumes were on the machine's former node, so their tasks wait: ${volumes.map(({ Name }) => Name).join(", ")}. For each one, choose:\n` +
+      `  the machine still has the data:  swarm-node volume move NAME ${id} --no-copy\n` +
+      `  you have an export:              swarm-node volume import NAME FILE --node ${id}\n` +
+      "  start empty:                     swarm-node volume release NAME\n" +
+      "Then run this command again, which removes the former node.",
+  );
+}

@@ -1,0 +1,11 @@
+/**
+ * The work of `swarm-node machine` on the laptop. It prints nothing itself.
+ * @packageDocumentation
+ */
+export { addMachine, type AddOptions } from "./add.ts";
+export type { Release } from "./install/installer.ts";
+export { listMachines, type MachineRow } from "./list.ts";
+export { removeMachine } from "./remove.ts";
+export type { Session } from "./session.ts";
+export { LINE_MARK, type SetupRequest, type SetupResult, wasRemoved } from "./setup-messages.ts";
+export { updateMachines } from "./update.ts";

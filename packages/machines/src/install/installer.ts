@@ -1,0 +1,101 @@
+import { quote } from "@waggle/client/internal";
+import { MachineFailure } from "@waggle/client/internal/machines";
+import type { Session } from "../session.ts";
+import type { SetupRequest, SetupResult } from "../setup-messages.ts";
+import type { Login } from "./login.ts";
+import { newestNode, NodeSupply, stagedNodeOf } from "./node-supply.ts";
+import { markedValues } from "./survey.ts";
+
+/** The files of `swarm-node`. */
+export interface Release {
+  /** The version and a digest of the files, because two builds of a checkout have the same version. */
+  readonly name: string;
+  /** The input of {@link UNPACK}: a JSON list of paths and their contents in Base64, compressed with gzip. */
+  readonly archive: Uint8Array;
+}
+
+/** What machines get. */
+export interface InstallOptions {
+  readonly release: Release;
+  /** An archive of Node to use in place of the download. */
+  readonly nodeArchive?: string | undefined;
+}
+
+/**
+ * A program for `node -e` that writes an archive into the folder that its argument names, so that a machine needs no
+ * other tool. The folder gets its name when it is complete and on disk. Node 20.8 lacks the option `flush`.
+ */
+export const UNPACK: string = [
+  'const fs = require("fs"), path = require("path"), folder = process.argv[1], partial = folder + "." + process.pid;',
+  'require("stream/consumers").buffer(process.stdin).then((archive) => {',
+  "if (fs.existsSync(folder)) return;",
+  "process.umask(0o022);",
+  'for (const [name, content] of JSON.parse(require("zlib").gunzipSync(archive))) {',
+  "const file = path.join(partial, name);",
+  "fs.mkdirSync(path.dirname(file), { recursive: true });",
+  'const fd = fs.openSync(file, "w");',
+  'fs.writeFileSync(fd, content, "base64"); fs.fsyncSync(fd); fs.closeSync(fd); }',
+  "fs.renameSync(partial, folder);",
+  "}).catch((error) => {",
+  'console.error("cannot write " + folder + " (" + error.message + "). The node was not changed.");',
+  "process.exitCode = 1; fs.rmSync(partial, { recursive: true, force: true }); });",
+].join(" ");
+
+type Request = Omit<SetupRequest, "user" | "node">;
+
+/** Copies Node and the release to machines, and lets the release set itself up there. */
+export class Installer {
+  readonly #session: Session;
+  readonly #release: Release;
+  readonly #nodes: NodeSupply;
+
+  constructor(session: Session, { release, nodeArchive }: InstallOptions) {
+    this.#session = session;
+    this.#release = release;
+    this.#nodes = new NodeSupply(session, nodeArchive);
+  }
+
+  /** @param prepare - Runs once it is certain that the machine has a Node. */
+  async install(login: Login, prepare: () => Request | Promise<Request>): Promise<SetupResult> {
+    const { ssh, survey, prefix } = login;
+    const node = await this.#nodes.provide(login);
+    try {
+      const request: SetupRequest = { ...(await prepare()), user: survey.user, node };
+      this.#session.say(
+        `Installing swarm-node ${this.#release.name} on ${ssh.address.destination}, in ${prefix}.`,
+      );
+      const result = (await this.#call(login, node, "setup", request)) as SetupResult;
+      if (login.isRoot && !survey.groups.includes(result.gid ?? 0)) await ssh.logOut();
+      return result;
+    } catch (error) {
+      if (node === stagedNodeOf(login))
+        await login.run(`rm -f ${quote(node)}`).catch(() => undefined);
+      throw error;
+    }
+  }
+
+  /** Removes the node and all its files. Resolves to sentences for the user. */
+  async uninstall(login: Login): Promise<readonly string[]> {
+    this.#session.say(`Uninstalling Waggle on ${login.ssh.address.destination}.`);
+    const node = newestNode(login)?.path ?? (await this.#nodes.provide(login));
+    return (await this.#call(login, node, "uninstall", {})) as string[];
+  }
+
+  /** Runs a hidden command of this release on the machine. */
+  async #call(login: Login, node: string, command: string, request: object): Promise<unknown> {
+    const run = (args: readonly string[], input: string | Uint8Array): Promise<string> =>
+      login.run(`exec ${[node, ...args].map(quote).join(" ")}`, [input]);
+    const folder = `${login.prefix}/lib/waggle/releases/${this.#release.name}`;
+    await run(["-e", UNPACK, folder], this.#release.archive);
+    const output = await run(
+      [`${folder}/bundle/main.js`, "machine", command],
+      JSON.stringify(request),
+    );
+    const [result] = markedValues(output, "result");
+    if (result !== undefined) return JSON.parse(result);
+    throw new MachineFailure(
+      login.ssh.address,
+      `\`machine ${command}\` printed no result. Try again.`,
+    );
+  }
+}

@@ -1,0 +1,95 @@
+import { quote } from "@waggle/client/internal";
+import { MachineFailure, type Ssh } from "@waggle/client/internal/machines";
+import { PASSWORD_TRIES } from "../limits.ts";
+import type { Session } from "../session.ts";
+import type { Survey } from "./survey.ts";
+
+const PASSWORD_VARIABLE = "WAGGLE_SUDO_PASSWORD";
+
+/** The last password that sudo took in a command. Its next machine gets that one first. */
+const passwords = new WeakMap<Session, string>();
+
+/** Runs scripts on a machine with the rights of its node. */
+export class Login {
+  readonly ssh: Ssh;
+  readonly survey: Survey;
+  /** Whether the node belongs to root. Otherwise it belongs to the user of ssh. */
+  readonly isRoot: boolean;
+  /** The parent of `bin` and `lib`. */
+  readonly prefix: string;
+  readonly #session: Session;
+  #password: string | undefined;
+
+  private constructor(ssh: Ssh, survey: Survey, session: Session, isRoot: boolean) {
+    this.ssh = ssh;
+    this.survey = survey;
+    this.isRoot = isRoot;
+    this.prefix = isRoot ? "/usr/local" : `${survey.home}/.local`;
+    this.#session = session;
+  }
+
+  /** Asks for the password of sudo if necessary. An installed node of the user stays one. @throws MachineFailure */
+  static async open(ssh: Ssh, survey: Survey, session: Session, useSudo = true): Promise<Login> {
+    const { rights, installed } = survey;
+    const isRoot = rights === "root" || (useSudo && rights !== "none" && installed !== "user");
+    const login = new Login(ssh, survey, session, isRoot);
+    if (isRoot && rights === "password") await login.#findPassword();
+    return login;
+  }
+
+  /** Resolves to the output. @throws MachineFailure */
+  async run(
+    script: string,
+    input: Iterable<string | Uint8Array> = [],
+    onOutput?: (output: string) => void,
+  ): Promise<string> {
+    const password = this.#password;
+    // With -k, sudo reads the password even if it remembers one. So the password never reaches the script.
+    const sudo = password === undefined ? "sudo -n -H" : "sudo -S -k -p '' -H";
+    const needsSudo = this.isRoot && this.survey.rights !== "root";
+    const line = `cd / && exec ${needsSudo ? sudo : ""} sh -c ${quote(script)}`;
+    function* all(): Generator<string | Uint8Array> {
+      if (password !== undefined) yield `${password}\n`;
+      yield* input;
+    }
+    const { signal } = this.#session;
+    const { output, failure } = await this.ssh.run(line, { input: all(), signal, onOutput });
+    if (failure !== undefined) throw failure;
+    return output;
+  }
+
+  async #findPassword(): Promise<void> {
+    const session = this.#session;
+    const { address } = this.ssh;
+    const given = passwords.get(session) ?? session.env[PASSWORD_VARIABLE];
+    if (given && (await this.#isTaken(given))) return;
+    for (let tries = 0; session.askPassword && tries < PASSWORD_TRIES; tries++) {
+      const typed = await session.askPassword(`Password of sudo for ${address.destination}`);
+      if (typed === "") break;
+      if (await this.#isTaken(typed)) return;
+      session.say("sudo did not take this password.");
+    }
+    const what = given ? "did not take the password" : "needs a password";
+    throw new MachineFailure(
+      address,
+      `sudo ${what}. The machine was not changed. Type the password on a terminal, or put it into ${PASSWORD_VARIABLE}.` +
+        (this.survey.installed
+          ? ""
+          : " For a node without root and overlay networks, add --no-sudo."),
+    );
+  }
+
+  async #isTaken(password: string): Promise<boolean> {
+    this.#password = password;
+    const isTaken = await this.run("true").then(
+      () => true,
+      (error: unknown) => {
+        // A lost connection says nothing about the password.
+        if (this.#session.signal.aborted || String(error).includes("ssh failed")) throw error;
+        return false;
+      },
+    );
+    if (isTaken) passwords.set(this.#session, password);
+    return isTaken;
+  }
+}

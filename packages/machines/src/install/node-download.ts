@@ -1,0 +1,94 @@
+import { createHash } from "node:crypto";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { homedir } from "node:os";
+import { dirname, join } from "node:path";
+import { messageOf, variable, writeWhole } from "@waggle/client/internal";
+import { DOWNLOAD_SILENCE_MS, NODE_BYTES_MAX } from "../limits.ts";
+import { type Session, withProgress } from "../session.ts";
+
+export type Architecture = "x64" | "arm64";
+
+/** A release of the Node project, with the SHA-256 of its `.tar.gz` for Linux on each architecture. */
+export interface NodeRelease {
+  readonly version: string;
+  readonly sha256: Readonly<Record<Architecture, string>>;
+}
+
+/** The Node that machines get. CONTRIBUTING.md says how to renew it. */
+export const NODE_RELEASE: NodeRelease = {
+  version: "24.22.3",
+  sha256: {
+    x64: "061ec3e3062115705b56b51fa9cc330ab50d34b6969387d4e4b1a50c6809acc2",
+    arm64: "261af2af250dfd7e9f25cf151d1b2713a0adf8f10a9ad116c4947f68627affe8",
+  },
+};
+
+type Io = Pick<Session, "env" | "signal" | "say">;
+
+/** Where the archive is. Version managers and node-gyp know a mirror by the same variable. */
+export function nodeUrl(
+  version: string,
+  architecture: Architecture,
+  { env }: Pick<Io, "env">,
+): string {
+  const mirror = (variable(env, "NODEJS_ORG_MIRROR") ?? "https://nodejs.org/dist").replace(
+    /\/+$/,
+    "",
+  );
+  return `${mirror}/v${version}/node-v${version}-linux-${architecture}.tar.gz`;
+}
+
+export function sha256Of(bytes: Uint8Array): string {
+  return createHash("sha256").update(bytes).digest("hex");
+}
+
+/** The archive from the user's cache, or else from the network. @throws if it has another checksum, or cannot be downloaded. */
+export async function downloadNode(
+  { version, sha256 }: NodeRelease,
+  architecture: Architecture,
+  io: Io,
+): Promise<Buffer> {
+  const cache =
+    variable(io.env, "XDG_CACHE_HOME") ?? join(variable(io.env, "HOME") ?? homedir(), ".cache");
+  const file = join(cache, "waggle", `node-linux-${architecture}.tar.gz`);
+  const kept = await readFile(file).catch(() => undefined);
+  if (kept !== undefined && sha256Of(kept) === sha256[architecture]) return kept;
+  const url = nodeUrl(version, architecture, io);
+  io.say(`Downloading Node ${version}.`);
+  const archive = await download(url, io).catch((error: unknown) => {
+    const reason = messageOf(error instanceof Error ? (error.cause ?? error) : error);
+    throw new Error(`${url} cannot be downloaded (${reason})`, { cause: error });
+  });
+  if (sha256Of(archive) !== sha256[architecture])
+    throw new Error(`${url} does not have the checksum of that release, and was not used`);
+  // Without a cache, the next command downloads it again.
+  await mkdir(dirname(file), { recursive: true })
+    .then(() => writeWhole(file, (partial) => writeFile(partial, archive)))
+    .catch(() => undefined);
+  return archive;
+}
+
+async function download(url: string, io: Io): Promise<Buffer> {
+  const silent = new AbortController();
+  const timer = setTimeout(
+    () => silent.abort(new Error(`no data for ${DOWNLOAD_SILENCE_MS / 1_000} s`)),
+    DOWNLOAD_SILENCE_MS,
+  );
+  let length = 0;
+  const read = async (): Promise<Buffer> => {
+    const { ok, status, body } = await fetch(url, {
+      signal: AbortSignal.any([io.signal, silent.signal]),
+    });
+    if (!ok || body === null) throw new Error(`status ${status}`);
+    const chunks: Uint8Array[] = [];
+    for await (const chunk of body as AsyncIterable<Uint8Array>) {
+      timer.refresh();
+      chunks.push(chunk);
+      length += chunk.length;
+      if (length > NODE_BYTES_MAX) throw new Error("it is too large");
+    }
+    return Buffer.concat(chunks);
+  };
+  const describe = (): string => `${Math.round(length / 1e6)} MB downloaded`;
+  return withProgress(io, describe, read()).finally(() => clearTimeout(timer));
+}

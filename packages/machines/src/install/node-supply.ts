@@ -1,0 +1,145 @@
+import { readFile } from "node:fs/promises";
+import { dirname } from "node:path";
+import { messageOf, quote } from "@waggle/client/internal";
+import { MachineFailure } from "@waggle/client/internal/machines";
+import { type Session, withProgress } from "../session.ts";
+import type { Login } from "./login.ts";
+import { type NodeProgram, readNodeArchive } from "./node-archive.ts";
+import {
+  type Architecture,
+  downloadNode,
+  NODE_RELEASE,
+  nodeUrl,
+  sha256Of,
+} from "./node-download.ts";
+import type { FoundNode } from "./survey.ts";
+
+const OLDEST = "20.8.0";
+const CHUNK_BYTES = 2 ** 16;
+
+/** By `Survey.platform`. The Node project's programs need glibc. */
+const ARCHITECTURES: Readonly<Record<string, Architecture>> = {
+  "Linux x86_64": "x64",
+  "Linux aarch64": "arm64",
+};
+
+export function compareVersions(a: string, b: string): number {
+  return a.localeCompare(b, "en", { numeric: true });
+}
+
+/** Where a new Node waits. `machine setup` gives it its lasting name, unless it refuses the machine. */
+export function stagedNodeOf({ prefix }: Pick<Login, "prefix">): string {
+  return `${prefix}/lib/waggle/bin/node.new`;
+}
+
+/** The newest Node of the machine that can run a node. Among equal ones, Waggle's own comes first. */
+export function newestNode({ survey }: Pick<Login, "survey">): FoundNode | undefined {
+  return survey.nodes
+    .filter(({ version }) => compareVersions(version, OLDEST) >= 0)
+    .sort((a, b) => compareVersions(b.version, a.version))[0];
+}
+
+/** Gives machines their Node. It reads or downloads each archive once. */
+export class NodeSupply {
+  readonly #session: Session;
+  readonly #file: string | undefined;
+  readonly #programs = new Map<string, Promise<NodeProgram>>();
+
+  /** @param file - An archive to use in place of the download. */
+  constructor(session: Session, file: string | undefined) {
+    this.#session = session;
+    this.#file = file;
+  }
+
+  /** Resolves to the path of the Node that the machine should use. @throws MachineFailure if there is none. */
+  async provide(login: Login): Promise<string> {
+    const { survey, ssh, prefix } = login;
+    const architecture = ARCHITECTURES[survey.platform];
+    const own = survey.nodes.find(({ path }) => path === `${prefix}/lib/waggle/bin/node`);
+    if (this.#file !== undefined) {
+      const program = await this.#once(this.#file, (file) => this.#read(file));
+      if (program.architecture !== (architecture ?? program.architecture))
+        throw new MachineFailure(
+          ssh.address,
+          `it needs Node for ${architecture}, and ${this.#file} is for ${program.architecture}. It was not changed.`,
+        );
+      return own?.version === program.version ? own.path : this.#send(login, program);
+    }
+    const [major] = NODE_RELEASE.version.split(".");
+    if (
+      own?.version.startsWith(`${major}.`) &&
+      compareVersions(own.version, NODE_RELEASE.version) >= 0
+    )
+      return own.path;
+    try {
+      if (architecture === undefined) throw new Error(`Waggle has no Node for ${survey.platform}`);
+      const program = await this.#once(architecture, async () =>
+        readNodeArchive(await downloadNode(NODE_RELEASE, architecture, this.#session)),
+      );
+      return await this.#send(login, program);
+    } catch (error) {
+      this.#session.signal.throwIfAborted();
+      return this.#fallBack(login, messageOf(error).replace(`${ssh.address.url}: `, ""));
+    }
+  }
+
+  #once(key: string, load: (key: string) => Promise<NodeProgram>): Promise<NodeProgram> {
+    const program = this.#programs.get(key) ?? load(key);
+    this.#programs.set(key, program);
+    return program;
+  }
+
+  async #read(file: string): Promise<NodeProgram> {
+    try {
+      const archive = await readFile(file);
+      const program = await readNodeArchive(archive);
+      if (compareVersions(program.version, OLDEST) < 0)
+        throw new Error(`Node ${program.version} is too old`);
+      const sha256 = sha256Of(archive);
+      if (!Object.values(NODE_RELEASE.sha256).includes(sha256))
+        this.#session.say(
+          `Waggle does not know the checksum of ${file}. Its SHA-256 is ${sha256}.`,
+        );
+      return program;
+    } catch (cause) {
+      const example = nodeUrl(NODE_RELEASE.version, "x64", this.#session);
+      const message = `cannot use ${file} (${messageOf(cause)}). No machine was changed. --node-archive takes a .tar.gz such as ${example}`;
+      throw new Error(message, { cause });
+    }
+  }
+
+  async #send(login: Login, { version, packed }: NodeProgram): Promise<string> {
+    const [staged, total] = [stagedNodeOf(login), `${Math.round(packed.length / 1e6)} MB`];
+    this.#session.say(`Sending Node ${version} to ${login.ssh.address.destination} (${total}).`);
+    let sent = 0;
+    function* chunks(): Generator<Uint8Array> {
+      for (; sent < packed.length; sent += CHUNK_BYTES)
+        yield packed.subarray(sent, sent + CHUNK_BYTES);
+    }
+    const [file, folder] = [quote(staged), quote(dirname(staged))];
+    const write = `mkdir -p ${folder} && rm -f ${file} && gzip -dc >${file} && chmod 755 ${file}`;
+    const fail = `rm -f ${file}; echo "Node ${version} cannot be used there: $said" >&2; exit 1`;
+    const script = `umask 022; said=$({ ${write} && ${file} --version; } 2>&1) || { said=$(echo $said); ${fail}; }`;
+    const describe = (): string => `${Math.round(sent / 1e6)} of ${total} sent`;
+    await withProgress(this.#session, describe, login.run(script, chunks()));
+    return staged;
+  }
+
+  #fallBack(login: Login, reason: string): string {
+    const found = newestNode(login);
+    if (found !== undefined) {
+      this.#session.say(
+        `${reason}. The node runs on Node ${found.version}, which the machine has.`,
+      );
+      return found.path;
+    }
+    const [old] = login.survey.nodes;
+    const has = old === undefined ? "none" : `only ${old.version} at ${old.path}`;
+    throw new MachineFailure(
+      login.ssh.address,
+      `swarm-node needs Node 20.8 or newer, and this machine has ${has}. ${reason}. Nothing was changed.` +
+        " Get the .tar.gz for Linux from https://nodejs.org/en/download, and name it with --node-archive. Or install Node there:" +
+        " `apt-get install nodejs` on Debian 13 or Ubuntu 26.04, `dnf install nodejs` on Fedora, `apk add nodejs` on Alpine.",
+    );
+  }
+}

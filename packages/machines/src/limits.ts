@@ -1,0 +1,32 @@
+/** `machine add` adds managers until the swarm has this many. */
+export const MANAGERS_WANTED = 3;
+
+/** How long a command waits for a node to become ready, to be noticed as down, or to change its role. */
+export const NODE_WAIT_MS = 60_000;
+
+/** How long `machine rm` waits for tasks to move, and for a demotion, which can wait ten minutes for copies of images. */
+export const DRAIN_WAIT_MS = 900_000;
+
+/** How long a drained machine with routes keeps serving, so that load balancers notice its failing health check. */
+export const BALANCER_WAIT_MS = 10_000;
+
+/** `machine add` checks the ports between the machine and this many other nodes. */
+export const CHECKED_PATHS_MAX = 5;
+
+/** Time for a machine to connect to a manager's port, before its join. */
+export const CONNECT_TIMEOUT_MS = 5_000;
+
+/** Machines that are asked for their state at the same time. */
+export const MACHINES_AT_ONCE = 8;
+
+/** Tries for the password of sudo. */
+export const PASSWORD_TRIES = 3;
+
+/** A download of Node is given up after this time without data. */
+export const DOWNLOAD_SILENCE_MS = 30_000;
+
+/** The largest archive of Node, and the largest program in it. */
+export const NODE_BYTES_MAX: number = 512 * 2 ** 20;
+
+/** Long work prints a line this often. */
+export const PROGRESS_INTERVAL_MS = 10_000;

@@ -1,0 +1,181 @@
+import type { Client, NodeJson, SwarmInfoJson } from "@waggle/client";
+import { changeMachines, readSshAddress, urlsOf } from "@waggle/client/internal";
+import {
+  MachineFailure,
+  Ssh,
+  sshAddressOf,
+  withMachines,
+  withManagers,
+} from "@waggle/client/internal/machines";
+import { Installer, type InstallOptions } from "./install/installer.ts";
+import { Login } from "./install/login.ts";
+import { surveyMachine } from "./install/survey.ts";
+import type { Session } from "./session.ts";
+import { wasRemoved } from "./setup-messages.ts";
+import { awaitMoves, drain, findLosses } from "./swarm/drain.ts";
+import { contextOfSession, findMembers, infoOf, isNamed, nameOf } from "./swarm/inventory.ts";
+import { demote, isManager, isReady, warnOfManagerCount } from "./swarm/roles.ts";
+
+/** The options of `swarm-node machine rm`. */
+export interface RemoveOptions extends InstallOptions {
+  /** Goes on if services lose data or their place, if ssh does not reach the machine, or if the swarm ends with it. */
+  readonly force?: boolean | undefined;
+}
+
+/** What is left to do. */
+interface Target {
+  /** Absent if the machine is in no swarm any more. */
+  readonly node?: NodeJson | undefined;
+  /** Absent if the machine cannot be reached. */
+  readonly ssh?: Ssh | undefined;
+  /** Whether the machine's node is certainly `node`, or one that was removed. No other may be told to leave. */
+  readonly mustLeave: boolean;
+}
+
+/** Takes a machine out of its swarm, and uninstalls Waggle there. A second run completes the first. */
+export async function removeMachine(
+  name: string,
+  options: RemoveOptions,
+  session: Session,
+): Promise<void> {
+  const { env, signal, say } = session;
+  const force = options.force === true;
+  const given = /@|^ssh:/.test(name) ? new Ssh(readSshAddress(name), env, "now") : undefined;
+  const own = given && (await swarmOf(given, session));
+  const nodes = await listNodes(session).catch((error: unknown) => {
+    if (given === undefined || isMember(own)) throw error;
+    // What is in no swarm can be uninstalled without one.
+    return [];
+  });
+  const { node, ssh, mustLeave } = await findTarget({ name, given, own }, nodes, force, session);
+  const survey = ssh && (await surveyMachine(ssh, signal));
+  const login = ssh && survey?.installed && (await Login.open(ssh, survey, session));
+  const leave = async (): Promise<void> => {
+    if (ssh && mustLeave)
+      await withMachines([ssh], signal, ({ swarm }) => swarm.leave({ force: true }));
+  };
+  const urls = [ssh?.address.url, node && sshAddressOf(node)?.url];
+  const others = (all: string[]): string[] => all.filter((url) => !urls.includes(url));
+  if (node === undefined || nodes.length === 1) await leave();
+  else {
+    const managers = others(urlsOf(contextOfSession(session).machines));
+    if (managers.length === 0)
+      throw new Error(
+        `the context has no other manager. Nothing was changed. Add one: swarm-node context add ${session.context} ssh://USER@HOST`,
+      );
+    const machines = managers.map((url) => new Ssh(readSshAddress(url), env));
+    await withMachines(machines, signal, (client) =>
+      takeOut(client, node, { force, leave, session }),
+    );
+  }
+  if (node !== undefined) await changeMachines(session.context, others, env);
+  const notes = login
+    ? await new Installer(session, options).uninstall(login)
+    : [ssh ? "`machine add` has installed nothing there, so nothing was uninstalled." : LOST];
+  for (const note of notes) say(note);
+  await changeMachines(session.context, others, env);
+}
+
+const LOST = "If the machine returns, uninstall Waggle there: swarm-node machine rm USER@HOST";
+
+async function listNodes(session: Session): Promise<NodeJson[]> {
+  return withManagers(contextOfSession(session), session, ({ nodes }) => nodes.list());
+}
+
+/** `undefined` if no node answers. */
+async function swarmOf(ssh: Ssh, session: Session): Promise<SwarmInfoJson | undefined> {
+  return (await infoOf(ssh, session).catch(() => undefined))?.Swarm;
+}
+
+function isMember(own: SwarmInfoJson | undefined): boolean {
+  return own !== undefined && own.LocalNodeState !== "inactive" && !wasRemoved(own);
+}
+
+/** The user's argument. One with `@` is an address for ssh, and `own` is what the node there says. */
+interface Named {
+  readonly name: string;
+  readonly given: Ssh | undefined;
+  readonly own: SwarmInfoJson | undefined;
+}
+
+async function findTarget(
+  named: Named,
+  nodes: readonly NodeJson[],
+  force: boolean,
+  session: Session,
+): Promise<Target> {
+  const { name, given, own } = named;
+  const [node, twin] = nodes.filter((each) =>
+    isMember(own) ? each.ID === own?.NodeID : isNamed(each, name),
+  );
+  if (twin !== undefined)
+    throw new Error(`several nodes have the name ${name}. Name one by its id.`);
+  if (node === undefined) {
+    if (given === undefined)
+      throw new Error(
+        `the swarm has no machine ${name}. See \`swarm-node machine ls\`, or name it as USER@HOST.`,
+      );
+    if (!isMember(own)) return { ssh: given, mustLeave: own !== undefined && wasRemoved(own) };
+    throw new MachineFailure(
+      given.address,
+      "its node belongs to another swarm, or is locked. Nothing was changed. Name that swarm's --context, or unlock it.",
+    );
+  }
+  checkRest(node, nodes, force);
+  const [{ ssh, problem } = {}] = isMember(own)
+    ? [{ ssh: given }]
+    : await findMembers([node], session);
+  if (ssh !== undefined) return { node, ssh, mustLeave: true };
+  // An interrupted run may have let it leave already.
+  const label = sshAddressOf(node);
+  const bare = given ?? (label && new Ssh(label, session.env));
+  if (bare && (await swarmOf(bare, session))?.LocalNodeState === "inactive")
+    return { node, ssh: bare, mustLeave: false };
+  if (force) return { node, mustLeave: false };
+  throw new Error(
+    `ssh does not reach the node of ${nameOf(node)}: ${problem}\nNothing was changed. If the machine is lost, add --force.`,
+  );
+}
+
+/** @throws if no swarm would remain without the node. */
+function checkRest(node: NodeJson, nodes: readonly NodeJson[], force: boolean): void {
+  if (nodes.length > 1 && isManager(node) && nodes.filter(isManager).length === 1)
+    throw new Error(
+      `${nameOf(node)} is the only manager. Nothing was changed. Remove the workers first, or promote one: swarm-node node update --role manager NODE`,
+    );
+  if (nodes.length === 1 && !force)
+    throw new Error(
+      `${nameOf(node)} is the last machine, so the swarm would end with all its services and secrets. Nothing was changed. To end it, add --force.`,
+    );
+}
+
+async function takeOut(
+  client: Client,
+  node: NodeJson,
+  {
+    force,
+    leave,
+    session,
+  }: { readonly force: boolean; readonly leave: () => Promise<void>; readonly session: Session },
+): Promise<void> {
+  const name = nameOf(node);
+  const check = async (state: string): Promise<void> => {
+    if (isReady(node)) await awaitMoves(client, node, session);
+    const losses = (await findLosses(client, node)).map((loss) => `\n  ${loss}`).join("");
+    if (losses === "") return;
+    if (!force)
+      throw new Error(
+        `services need ${name}. ${state}${losses}\nTo remove it all the same, add --force.`,
+      );
+    session.say(`Warning: services need ${name}.${losses}`);
+  };
+  await check("Nothing was changed.");
+  if (node.Status.State === "ready") await drain(client, node, !force, session);
+  // A deployment may have pinned a volume since.
+  if (!force) await check("It is drained, and still in the swarm.");
+  await demote(client, node, session);
+  await leave();
+  await client.nodes.remove(node.ID, { force: true });
+  session.say(`${name} has left the swarm.`);
+  await warnOfManagerCount(client, session);
+}

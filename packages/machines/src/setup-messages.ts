@@ -1,0 +1,45 @@
+// What this package exchanges with `swarm-node machine setup` and `machine uninstall`, which run on the machine. Both sides
+// always have the same release.
+import type { InitRequestJson, SwarmInfoJson } from "@waggle/client";
+
+export interface SetupRequest {
+  /** The user of ssh, who must be able to open the socket. */
+  readonly user: string;
+  /** The ids of the nodes in the swarm that the machine is added to, if that is known. */
+  readonly members: readonly string[] | undefined;
+  /** The path by which Node was started. It can be a link. */
+  readonly node: string;
+  /** Restarts the node even if its release stays, so that it finds new programs. */
+  readonly mustRestart?: boolean | undefined;
+  /** Options of `run` to set, such as `--advertise-addr=eth1`. The node keeps its other options. */
+  readonly options?: readonly string[] | undefined;
+}
+
+export interface SetupResult {
+  /** Sentences for the user. */
+  readonly notes: readonly string[];
+  /** The path of the node's Node. */
+  readonly node: string;
+  /** The group of the socket of root's node. */
+  readonly gid: number | undefined;
+  /** Whether the node was started in another way, and so was left as it is. */
+  readonly isForeign: boolean;
+  /** Present if the Engine is in a Docker Swarm. */
+  readonly besideDocker?: BesideDocker | undefined;
+}
+
+/** How a node avoids the ports and subnets of Docker Swarm. */
+export interface BesideDocker {
+  /** The UDP port of Docker's networks. */
+  readonly port: number;
+  readonly listenAddr: string;
+  readonly init: InitRequestJson;
+}
+
+/** Begins each line that is meant for this package. The start files of a shell may print other lines. */
+export const LINE_MARK = "waggle:";
+
+/** Whether the managers have told the node that it is not a member any more. Then it has nothing to lose by leaving. */
+export function wasRemoved({ Error: error }: Pick<SwarmInfoJson, "Error">): boolean {
+  return error.includes("it was removed from the swarm");
+}

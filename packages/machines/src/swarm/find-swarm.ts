@@ -1,0 +1,46 @@
+import { isClientError, type NodeJson } from "@waggle/client";
+import { messageOf, type SshAddress } from "@waggle/client/internal";
+import { NoMachineError, type Ssh, withMachines } from "@waggle/client/internal/machines";
+
+/** The swarm of a context, before a machine is added. */
+export type FoundSwarm =
+  | { readonly type: "serving"; readonly nodes: readonly NodeJson[]; readonly encrypts: boolean }
+  | { readonly type: "none" }
+  /** No manager serves, so no second swarm may be created. The added machine is in the context, and may be the one to repair. */
+  | { readonly type: "unknown"; readonly error: Error };
+
+/** @throws if no manager serves, and the added machine is not one of them. */
+export async function findSwarm(
+  managers: readonly Ssh[],
+  added: SshAddress,
+  signal: AbortSignal,
+): Promise<FoundSwarm> {
+  if (managers.length === 0) return { type: "none" };
+  try {
+    return await withMachines(managers, signal, async ({ nodes, swarm }) => ({
+      type: "serving",
+      nodes: await nodes.list(),
+      encrypts: (await swarm.inspect()).Spec.EncryptNetworks === true,
+    }));
+  } catch (cause) {
+    signal.throwIfAborted();
+    const others = managers.filter(({ address }) => address.url !== added.url);
+    if ((await Promise.all(others.map((ssh) => isBare(ssh, signal)))).every(Boolean))
+      return { type: "none" };
+    const message = `${added.url} cannot join, because no manager of the context serves. For a new swarm, name another --context.\n${messageOf(cause)}`;
+    const error = new Error(message, { cause });
+    if (others.length === managers.length) throw error;
+    return { type: "unknown", error };
+  }
+}
+
+/** Whether a machine is certainly in no swarm. */
+function isBare(ssh: Ssh, signal: AbortSignal): Promise<boolean> {
+  return withMachines([ssh], signal, (client) => client.info()).then(
+    ({ Swarm }) => Swarm.LocalNodeState === "inactive",
+    (error: unknown) =>
+      isClientError(error) &&
+      error.cause instanceof NoMachineError &&
+      error.cause.failures.every(({ kind }) => kind === "not-installed"),
+  );
+}

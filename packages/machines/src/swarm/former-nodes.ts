@@ -1,0 +1,66 @@
+import type { Client, NodeJson, PinnedVolumeJson } from "@waggle/client";
+import { isNotFound } from "@waggle/client/internal";
+import { sshAddressOf } from "@waggle/client/internal/machines";
+import { type Session, waitFor, withProgress } from "../session.ts";
+import { nameOf } from "./inventory.ts";
+import { demote, isManager } from "./roles.ts";
+
+/** What identifies a machine. */
+export interface MachineMarks {
+  /** Of its present node. Empty if that is in no swarm. */
+  readonly id: string;
+  readonly url: string;
+  readonly hostname: string;
+  readonly addresses: readonly (string | undefined)[];
+}
+
+/** Whether the swarm's node was on this machine, before that was installed anew or left. */
+export function wasOn(node: NodeJson, { id, url, hostname, addresses }: MachineMarks): boolean {
+  if (node.ID === id) return false;
+  const hasAddress = node.Status.Addr !== undefined && addresses.includes(node.Status.Addr);
+  return (
+    sshAddressOf(node)?.url === url ||
+    (hasAddress && (isManager(node) || nameOf(node) === hostname))
+  );
+}
+
+export async function pinnedTo(client: Client, { ID }: NodeJson): Promise<PinnedVolumeJson[]> {
+  const volumes = await client.volumes.list().catch((error: unknown) => {
+    // Managers of earlier releases have no volumes.
+    if (isNotFound(error)) return [];
+    throw error;
+  });
+  return volumes.filter(({ Node, Move }) => Node?.ID === ID || Move?.To.ID === ID);
+}
+
+/**
+ * Demotes and removes the former nodes of a machine, so that it can join at their address. A node that still runs is another
+ * machine. One with pinned volumes stays too, because only the user knows where their data is. Resolves to these volumes.
+ */
+export async function retireFormerNodes(
+  client: Client,
+  machine: MachineMarks,
+  session: Session,
+): Promise<PinnedVolumeJson[]> {
+  const lost: PinnedVolumeJson[] = [];
+  for (const { ID: id } of (await client.nodes.list()).filter((node) => wasOn(node, machine))) {
+    const whenDown = waitFor(session, async () => {
+      const now = await client.nodes.inspect(id);
+      return now.Status.State === "ready" ? undefined : now;
+    });
+    const node = await withProgress(
+      session,
+      () => `the former node ${id} still counts as ready`,
+      whenDown,
+    );
+    if (node === undefined) continue;
+    session.say(`The swarm still has the former node of this machine, ${nameOf(node)} (${id}).`);
+    await demote(client, node, session);
+    const volumes = await pinnedTo(client, node);
+    lost.push(...volumes);
+    if (volumes.length > 0) continue;
+    await client.nodes.remove(id, { force: true });
+    session.say("Removed it.");
+  }
+  return lost;
+}

@@ -1,0 +1,62 @@
+// Changes of a node's state that the commands wait for.
+import type { Client, NodeJson } from "@waggle/client";
+import { managerCountWarning } from "@waggle/client/internal";
+import { type Ssh, withMachines } from "@waggle/client/internal/machines";
+import { DRAIN_WAIT_MS } from "../limits.ts";
+import { type Session, waitFor, withProgress } from "../session.ts";
+import { nameOf } from "./inventory.ts";
+
+export function isManager({ ManagerStatus }: NodeJson): boolean {
+  return ManagerStatus !== undefined;
+}
+
+/** Whether it has a session, and as a manager also takes part in Raft. */
+export function isReady({ Spec, Status, ManagerStatus }: NodeJson): boolean {
+  return (
+    Status.State === "ready" &&
+    (Spec.Role === "worker" || ManagerStatus?.Reachability === "reachable")
+  );
+}
+
+export function awaitReady(ssh: Ssh, manager: Client, session: Session): Promise<NodeJson> {
+  return withMachines([ssh], session.signal, async (machine) => {
+    const { NodeID: id } = (await machine.info()).Swarm;
+    const ready = await waitFor(session, async () => {
+      // After a restart, the manager's view may still be that of before.
+      const { LocalNodeState: state } = (await machine.info()).Swarm;
+      if (state === "locked")
+        throw new Error(
+          `its node is locked. Run \`swarm-node --context ${ssh.address.url} unlock\`.`,
+        );
+      if (state !== "active") return undefined;
+      const node = await manager.nodes.inspect(id).catch(() => undefined);
+      return node !== undefined && isReady(node) ? node : undefined;
+    });
+    if (ready !== undefined) return ready;
+    throw new Error(
+      `the node ${id} is in the swarm, but not ready. \`swarm-node explain node ${id}\` and \`swarm-node doctor network\` say why.`,
+    );
+  });
+}
+
+/** Resolves when the node has left the Raft group. */
+export async function demote(client: Client, node: NodeJson, session: Session): Promise<void> {
+  if (!isManager(node) && node.Spec.Role === "worker") return;
+  session.say(`Demoting ${nameOf(node)}.`);
+  await client.nodes.update(node.ID, (spec) => ({ ...spec, Role: "worker" }));
+  const isDemoted = async (): Promise<true | undefined> => {
+    const now = await client.nodes.inspect(node.ID).catch(() => undefined);
+    return now === undefined || isManager(now) ? undefined : true;
+  };
+  const describe = (): string => "it is still a manager";
+  if (await withProgress(session, describe, waitFor(session, isDemoted, DRAIN_WAIT_MS))) return;
+  throw new Error(
+    `${nameOf(node)} is still a manager. \`swarm-node explain node ${node.ID}\` says why.`,
+  );
+}
+
+export async function warnOfManagerCount(client: Client, { say }: Session): Promise<void> {
+  const managers = await client.nodes.list({ filters: { role: "manager" } });
+  const warning = managerCountWarning(managers.length);
+  if (warning !== undefined) say(warning);
+}

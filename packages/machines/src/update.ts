@@ -1,0 +1,121 @@
+import type { Client, NodeJson } from "@waggle/client";
+import { messageOf } from "@waggle/client/internal";
+import { type Ssh, withManagers } from "@waggle/client/internal/machines";
+import { Installer, type InstallOptions } from "./install/installer.ts";
+import { Login } from "./install/login.ts";
+import { surveyMachine } from "./install/survey.ts";
+import { type Session, waitFor } from "./session.ts";
+import {
+  contextOfSession,
+  findMembers,
+  isNamed,
+  nameOf,
+  recordAddress,
+} from "./swarm/inventory.ts";
+import { awaitReady, isManager, isReady } from "./swarm/roles.ts";
+
+/** Workers come first, so that a bad release shows before it can cost the quorum. The leader is last, for one election only. */
+export function inUpdateOrder(nodes: readonly NodeJson[]): NodeJson[] {
+  const rank = (node: NodeJson): number =>
+    Number(isManager(node)) + Number(node.ManagerStatus?.Leader === true);
+  return [...nodes].sort(
+    (a, b) => rank(a) - rank(b) || nameOf(a).localeCompare(nameOf(b), "en", { numeric: true }),
+  );
+}
+
+/** The managers that are away, if the swarm would lose its quorum without this node too. */
+export function missingForQuorum(nodes: readonly NodeJson[], id: string): NodeJson[] {
+  const managers = nodes.filter(isManager);
+  const away = managers.filter((node) => node.ID !== id && !isReady(node));
+  const isNeeded = managers.some((node) => node.ID === id && isReady(node));
+  return isNeeded && (away.length + 1) * 2 >= managers.length ? away : [];
+}
+
+/** Installs the release on the named machines, or on all, one after the other. It stops at the first failure. */
+export async function updateMachines(
+  names: readonly string[],
+  options: InstallOptions,
+  session: Session,
+): Promise<void> {
+  await withManagers(contextOfSession(session), session, async (client) => {
+    const chosen = inUpdateOrder(choose(await client.nodes.list(), names));
+    // One worker that is off must not hold up all others.
+    const skipped = chosen.filter(
+      (node) => names.length === 0 && !isManager(node) && node.Status.State === "down",
+    );
+    const logins = await logIn(
+      chosen.filter((node) => !skipped.includes(node)),
+      session,
+    );
+    const installer = new Installer(session, options);
+    for (const [index, [node, login]] of logins.entries()) {
+      session.say(`${index + 1} of ${logins.length}: ${nameOf(node)}`);
+      await updateOne(node, login, { client, installer, session }).catch((cause: unknown) => {
+        const rest = logins.slice(index + 1).map(([other]) => nameOf(other));
+        const unchanged = rest.length === 0 ? "" : ` Not changed: ${rest.join(", ")}.`;
+        const message = `the update has stopped at ${nameOf(node)}: ${messageOf(cause)}\nMend that, and run this command again.${unchanged}`;
+        throw new Error(message, { cause });
+      });
+    }
+    if (skipped.length > 0)
+      throw new Error(
+        `these workers are down, and were not updated: ${skipped.map(nameOf).join(", ")}. Run this command again when they are back.`,
+      );
+    session.say(
+      `${names.length === 0 ? "All" : "These"} machines run swarm-node ${options.release.name}.`,
+    );
+  });
+}
+
+function choose(nodes: readonly NodeJson[], names: readonly string[]): readonly NodeJson[] {
+  const unknown = names.find((name) => !nodes.some((node) => isNamed(node, name)));
+  if (unknown !== undefined)
+    throw new Error(
+      `the swarm has no machine ${unknown}. Nothing was changed. See \`swarm-node machine ls\`.`,
+    );
+  return nodes.filter((node) => names.length === 0 || names.some((name) => isNamed(node, name)));
+}
+
+/** Before any change, so that the update does not stop halfway for a key or a password. */
+async function logIn(nodes: readonly NodeJson[], session: Session): Promise<[NodeJson, Login][]> {
+  const members = await findMembers(nodes, session);
+  const problems = members.flatMap(({ node, problem }) =>
+    problem ? `  ${nameOf(node)}: ${problem}` : [],
+  );
+  if (problems.length > 0)
+    throw new Error(
+      `ssh does not reach the nodes of these machines. Nothing was changed.\n${problems.join("\n")}\n` +
+        "`swarm-node machine add USER@HOST` updates one machine, and records its address. `machine update NAME…` leaves out the others.",
+    );
+  const open = async (ssh: Ssh): Promise<Login> =>
+    Login.open(ssh, await surveyMachine(ssh, session.signal), session);
+  const logins: [NodeJson, Login][] = [];
+  for (const { node, ssh } of members) if (ssh !== undefined) logins.push([node, await open(ssh)]);
+  return logins;
+}
+
+async function updateOne(
+  node: NodeJson,
+  login: Login,
+  {
+    client,
+    installer,
+    session,
+  }: { readonly client: Client; readonly installer: Installer; readonly session: Session },
+): Promise<void> {
+  let away: NodeJson[] = [];
+  await waitFor(session, async () => {
+    away = isManager(node) ? missingForQuorum(await client.nodes.list(), node.ID) : [];
+    return away.length === 0 || undefined;
+  });
+  if (away.length > 0)
+    throw new Error(
+      `its restart would cost the quorum, because these managers are away: ${away.map(nameOf).join(", ")}. It was not changed.`,
+    );
+  const { isForeign } = await installer.install(login, () => ({ members: [node.ID] }));
+  if (isForeign)
+    throw new Error(
+      "its node was not started by `machine add`, and still has its release. Restart it yourself.",
+    );
+  await recordAddress(client, await awaitReady(login.ssh, client, session), login.ssh.address);
+}

@@ -1,0 +1,42 @@
+import { once } from "node:events";
+import { readdir, writeFile } from "node:fs/promises";
+import { createServer, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { downloadNode, sha256Of } from "../src/install/node-download.ts";
+import { createMachine, nodeArchive } from "./machine.ts";
+
+const archive = await nodeArchive("24.1.0");
+const release = { version: "24.1.0", sha256: { x64: sha256Of(archive), arm64: "" } };
+
+async function withMirror(answer: (response: ServerResponse) => unknown) {
+  const asked: unknown[] = [];
+  const server = createServer((request, response) => {
+    asked.push(request.url);
+    answer(response);
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => server.close().closeAllConnections());
+  const mirror = `http://127.0.0.1:${(server.address() as AddressInfo).port}/dist/`;
+  const { home, session } = await createMachine({}, { env: { NODEJS_ORG_MIRROR: mirror } });
+  return { asked, home, download: () => downloadNode(release, "x64", session) };
+}
+
+test("Node is downloaded once, and again if the kept file is damaged", async () => {
+  const { asked, home, download } = await withMirror((response) => response.end(archive));
+  expect([await download(), await download()]).toEqual([archive, archive]);
+  expect(asked).toEqual(["/dist/v24.1.0/node-v24.1.0-linux-x64.tar.gz"]);
+  await writeFile(join(home, ".cache/waggle/node-linux-x64.tar.gz"), "damaged");
+  expect([await download(), asked.length]).toEqual([archive, 2]);
+});
+
+test.each<[string, (response: ServerResponse) => unknown, string]>([
+  ["another file", (response) => response.end("<html>"), "does not have the checksum"],
+  ["an error", (response) => response.writeHead(404).end(), "cannot be downloaded (status 404)"],
+  ["a part", (response) => response.write("a", () => response.destroy()), "cannot be downloaded"],
+])("a download of %s is refused, and not kept", async (_, answer, message) => {
+  const { home, download } = await withMirror(answer);
+  await expect(download()).rejects.toThrow(message);
+  expect(await readdir(home)).toEqual(["bin"]);
+});
