@@ -37,7 +37,7 @@ export const LAST_ATTEMPT_TIMEOUT_MS = 10_000;
 /** For this time after a failed attempt, a target is tried only if all others have failed too. */
 export const FAILED_TARGET_PAUSE_MS = 1_000;
 
-/** Bytes that are buffered for one direction of a connection. Then TCP stops reading, and UDP drops datagrams. */
+/** Most bytes that are buffered for one direction of a connection. Then TCP stops reading, and UDP drops datagrams. */
 export const BUFFER_BYTES_MAX: number = 256 * 1024;
 
 /** Idle time of a TCP connection before the system checks whether the other side still exists. */
@@ -85,8 +85,27 @@ export const HTTP_CONNECTIONS_MAX = 50_000;
  */
 export const HTTP_REQUESTS_MAX = 50_000;
 
-/** A process also has at most one HTTP connection, and one request, for each such part of the machine's memory. */
+/**
+ * The processes of a relay share the memory of the machine, or of their control group. A process has at most one HTTP connection, and one
+ * request, for each such part of its share. Without a backlog, the two take about a third of it.
+ */
 export const MEMORY_BYTES_PER_CONNECTION: number = 256 * 1024;
+
+/** Share of that memory for backlogs: the full buffers of uploads, answers and WebSockets whose receiver is slow. Beyond it, the longest stalled one is aborted. */
+export const BACKLOGS_MEMORY_SHARE = 0.25;
+
+/** A backlog counts as this much, or as three times its body if that is less. An upload over HTTP/2 adds its window of 256 KiB. */
+export const BACKLOG_BYTES: number = 448 * 1024;
+
+/** Bytes that are read from an HTTP target at a time. A slow client keeps one such piece in memory. */
+export const HTTP_READ_BYTES: number = 64 * 1024;
+
+/** Failed requests that get a log line in this time. One route with one cause gets half of what others leave. Further ones are only counted. */
+export const FAILURE_LINES_MAX = 400;
+export const FAILURE_LINES_MS = 60_000;
+
+/** Characters of a path in such a line. The rest is left out. */
+export const LOGGED_PATH_LENGTH_MAX = 200;
 
 /** Bytes and fields in the head of a request or an answer. The cookies of an HTTP/2 request count only as bytes. A larger request gets status 431, a larger answer becomes 502. */
 export const HEAD_BYTES_MAX: number = 32 * 1024;
@@ -133,8 +152,9 @@ export const HOLD_MS_MAX = 600_000;
 /** On a route with `holdMs`, a request whose targets accept no connection waits this long for a change of the pool. Then it gets status 502. */
 export const UNREACHABLE_WAIT_MS = 2_000;
 
-/** Memory for the held requests of one process. One route, or one client address, gets half of what others leave. Further requests get status 503. */
+/** Memory for the held requests of one process, and its highest share of the memory of that process. One route, or one client address, gets half of what others leave. Further requests get status 503. */
 export const HELD_BYTES_MAX: number = 128 * 1024 * 1024;
+export const HELD_MEMORY_SHARE = 0.125;
 
 /** A held request counts as this much, plus its head and the buffered part of its body. So a process holds at most 8,192. */
 export const HELD_REQUEST_BYTES: number = 16 * 1024;
@@ -148,6 +168,9 @@ export const SLOW_CONNECT_MS = 500;
 
 /** Requests at a time on one connection. HTTP/2 refuses further ones; with HTTP/1.1 they close the connection. */
 export const STREAMS_MAX = 100;
+
+/** Bytes in the heads of the open requests on one HTTP/1.1 connection. A further request closes the connection. */
+export const PIPELINED_BYTES_MAX: number = 64 * 1024;
 
 /** Requests that an HTTP/2 client may cancel at once, and in each further second. More close its connection. */
 export const CANCELS_MAX = 500;

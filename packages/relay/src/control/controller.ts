@@ -228,6 +228,13 @@ class Controller implements Relay {
   #use(link: Link): void {
     this.#link = link;
     link.onPorts = (ports) => this.#ports.update(ports);
+    link.onFailures = ({ failures, leftOut }) => {
+      for (const failure of failures) this.#logger?.warn("a request failed", { ...failure });
+      if (Object.keys(leftOut).length > 0)
+        this.#logger?.warn("further requests failed; their lines are left out", {
+          byStatus: leftOut,
+        });
+    };
     void link.closed.then(() => {
       if (link !== this.#link) return;
       this.#link = undefined;

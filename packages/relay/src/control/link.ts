@@ -4,6 +4,7 @@ import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { RelayError } from "../errors.ts";
+import type { FailureReport } from "../http/failure-log.ts";
 import { ANSWER_TIMEOUT_MS } from "../limits.ts";
 import { watchProcess } from "../watchdog.ts";
 import { readJson, sendJson } from "./json-lines.ts";
@@ -25,6 +26,7 @@ export class Link {
   readonly closed: Promise<void>;
   onPorts: (ports: PortsReport) => void = () => undefined;
   onFrozen: () => void = () => undefined;
+  onFailures: (report: FailureReport) => void = () => undefined;
   #onPong: () => void = () => undefined;
   readonly #socket: Socket;
   readonly #waiting: ((reply: Reply | undefined) => void)[] = [];
@@ -34,8 +36,10 @@ export class Link {
     readJson(socket, (message) => {
       const notice = message as Notice;
       if (notice.type === "ports") this.onPorts(notice.ports);
-      else if (notice.type === "pong") this.#onPong();
-      else this.#waiting.shift()?.(notice);
+      else if (notice.type === "pong") {
+        if (notice.report !== undefined) this.onFailures(notice.report);
+        this.#onPong();
+      } else this.#waiting.shift()?.(notice);
     });
     this.closed = new Promise((resolve) => {
       socket.on("close", () => {

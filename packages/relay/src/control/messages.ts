@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import type { FailureReport } from "../http/failure-log.ts";
 import type { RelaySettings } from "../options.ts";
 import type {
   RelayChange,
@@ -70,5 +71,6 @@ export interface Reply {
 /** From the relay to the controller. Changes of ports come before the reply to the request that caused them. */
 export type Notice =
   | Reply
-  | { readonly type: "pong" }
+  /** Relays of earlier versions send no report. */
+  | { readonly type: "pong"; readonly report?: FailureReport }
   | { readonly type: "ports"; readonly ports: PortsReport };

@@ -49,7 +49,7 @@ export class Balancer {
       const target = this.pools.choose(listener, tried, performance.now());
       if (target === undefined) break;
       const upstream = await this.attempt(target, tried.push(target.id));
-      if (upstream !== undefined) {
+      if (typeof upstream !== "string") {
         if (header !== undefined) upstream.write(header);
         Stream.join(client, upstream);
         return target;
@@ -61,14 +61,17 @@ export class Balancer {
     return undefined;
   }
 
-  /** Connects to a target of a pool. `number` counts the attempts for one client, from 1. The last gets more time. */
-  async attempt(target: Target, number: number): Promise<Upstream | undefined> {
+  /**
+   * Connects to a target of a pool, or returns the cause of the failure. `number` counts the attempts for one client, from 1. The last gets
+   * more time.
+   */
+  async attempt(target: Target, number: number, readBytes?: number): Promise<Upstream | string> {
     const isLast = number >= Math.min(ATTEMPTS_MAX, this.pools.sizeOf(target));
-    const upstream = await this.#reach(
-      target,
-      isLast ? LAST_ATTEMPT_TIMEOUT_MS : ATTEMPT_TIMEOUT_MS,
-    );
-    if (upstream === undefined) this.markFailed(target);
+    const timeoutMs = isLast ? LAST_ATTEMPT_TIMEOUT_MS : ATTEMPT_TIMEOUT_MS;
+    const upstream = await (target.address === undefined
+      ? this.#reachByPeer(target, timeoutMs)
+      : reach(target, timeoutMs, readBytes));
+    if (typeof upstream === "string") this.markFailed(target);
     return upstream;
   }
 
@@ -79,34 +82,46 @@ export class Balancer {
 
   async #servePeer(tunnel: Tunnel, targetId: string): Promise<void> {
     const target = this.#model.targets.get(targetId);
-    const upstream = target && connectTo(target);
-    if (target && upstream && (await isOpened(upstream, LAST_ATTEMPT_TIMEOUT_MS)))
+    const upstream = target && (await reach(target, LAST_ATTEMPT_TIMEOUT_MS));
+    if (target && typeof upstream === "object")
       Stream.join(tunnel.accept(target.protocol), upstream);
     else tunnel.refuse();
   }
 
-  async #reach(target: Target, timeoutMs: number): Promise<Upstream | undefined> {
-    const { id, protocol, address, peer = "" } = target;
-    if (address !== undefined) {
-      const upstream = connectTo(target);
-      return upstream && (await isOpened(upstream, timeoutMs)) ? upstream : undefined;
-    }
+  async #reachByPeer(
+    { id, protocol, peer = "" }: Target,
+    timeoutMs: number,
+  ): Promise<Upstream | string> {
+    const causeOf = (stream: TunnelStream | undefined): string =>
+      stream?.isBroken === false
+        ? `the relay of ${peer} could not connect to the target`
+        : `the relay of ${peer} is not reachable, or did not connect to the target in time`;
     const deadlineMs = performance.now() + timeoutMs;
     const reused = this.tunnels.takeIdle(peer)?.open(id, protocol);
     if (reused !== undefined && (await isOpened(reused, timeoutMs))) return reused;
     // An unused tunnel may have been closed by a peer that works. A refusal is final.
     const leftMs = deadlineMs - performance.now();
     const { address: peerAddress, lost = false } = this.#model.peers.get(peer) ?? {};
-    if (reused?.isBroken === false || leftMs <= 0 || lost || !peerAddress) return undefined;
+    if (reused?.isBroken === false || leftMs <= 0 || lost || !peerAddress) return causeOf(reused);
     const fresh = this.tunnels.dial(peer, peerAddress)?.open(id, protocol);
-    return fresh !== undefined && (await isOpened(fresh, leftMs)) ? fresh : undefined;
+    return fresh !== undefined && (await isOpened(fresh, leftMs)) ? fresh : causeOf(fresh);
   }
 }
 
-/** `undefined` if the target has no address, or its process has ended. */
-function connectTo({ protocol, address, pid }: Target): Upstream | undefined {
-  if (address === undefined || (pid !== undefined && !isRunning(pid))) return undefined;
-  return protocol === "tcp" ? new SocketStream(address) : new TargetFlow(address);
+/** Connects to a target on this host, or returns the cause of the failure. */
+async function reach(
+  target: Target,
+  timeoutMs: number,
+  readBytes?: number,
+): Promise<Upstream | string> {
+  const { protocol, address, pid } = target;
+  if (address === undefined) return "the target has no address";
+  if (pid !== undefined && !isRunning(pid)) return "the process of the target has ended";
+  const upstream =
+    protocol === "tcp" ? new SocketStream(address, readBytes) : new TargetFlow(address);
+  if (await isOpened(upstream, timeoutMs)) return upstream;
+  const error = upstream instanceof SocketStream ? upstream.socket.errored : null;
+  return error?.message ?? `no connection with ${address.host}:${address.port} in ${timeoutMs} ms`;
 }
 
 function isRunning(pid: number): boolean {

@@ -12,9 +12,9 @@ type WithHandle = Socket & { _handle?: { readonly fd?: number } | null };
 const readBuffer = Buffer.allocUnsafeSlow(BUFFER_BYTES_MAX);
 
 /** The option `onread` of a socket. The chunk is valid only during the call of `receive`. */
-export function readWith(receive: (chunk: Buffer) => void): OnReadOpts {
+export function readWith(receive: (chunk: Buffer) => void, bytesMax?: number): OnReadOpts {
   return {
-    buffer: readBuffer,
+    buffer: readBuffer.subarray(0, bytesMax),
     callback: (length) => {
       receive(readBuffer.subarray(0, length));
       return true;
@@ -43,6 +43,5 @@ export function writeNow(socket: WithHandle, chunk: Buffer): boolean {
     }
   }
   if (written === chunk.length) return true;
-  socket.write(Buffer.from(chunk.subarray(written)));
-  return socket.writableLength < BUFFER_BYTES_MAX;
+  return socket.write(Buffer.from(chunk.subarray(written)));
 }

@@ -1,5 +1,7 @@
 import type { Socket as UdpSocket } from "node:dgram";
 import type { AddressInfo, Server, Socket } from "node:net";
+import { Capacity } from "../http/capacity.ts";
+import { FailureLog } from "../http/failure-log.ts";
 import { HttpProxy } from "../http/http-proxy.ts";
 import { CONNECTIONS_MAX, FLOWS_MAX, KEEP_ALIVE_MS } from "../limits.ts";
 import { changedIds, Model } from "../model.ts";
@@ -15,6 +17,8 @@ export const PEER_PORT_ID = "";
 /** Forwards the traffic of open ports. Each process of the relay has one. */
 export class Forwarder {
   readonly model: Model = new Model();
+  readonly capacity: Capacity = new Capacity();
+  readonly failures: FailureLog = new FailureLog();
   readonly #balancer = new Balancer(this.model);
   #clients = 0;
   #peers = 0;
@@ -83,6 +87,8 @@ export class Forwarder {
       model: this.model,
       balancer: this.#balancer,
       command: this.#command,
+      capacity: this.capacity,
+      failures: this.failures,
       portOf: (wanted) => {
         const id = [...this.#httpIds].find(
           (each) => this.model.listeners.get(each)?.serves === wanted,

@@ -7,13 +7,13 @@ import { Stream } from "./stream.ts";
 export class SocketStream extends Stream {
   readonly socket: Socket;
 
-  /** Takes an accepted socket, or connects to an address. */
-  constructor(source: Socket | Address) {
+  /** Takes an accepted socket, or connects to an address. `readBytes` limits the chunks from that address. */
+  constructor(source: Socket | Address, readBytes?: number) {
     super();
     const onData = (chunk: Buffer): void => this.onData(chunk);
     const socket =
       "host" in source
-        ? connect({ host: source.host, port: source.port, onread: readWith(onData) })
+        ? connect({ host: source.host, port: source.port, onread: readWith(onData, readBytes) })
         : takeAccepted(source, onData);
     this.socket = socket;
     socket.allowHalfOpen = true;

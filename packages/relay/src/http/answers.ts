@@ -44,5 +44,10 @@ export const REFUSALS = {
   noCertificate: { status: 503, text: "This host name has no certificate for HTTPS yet.\n" },
   noCheck: { status: 503, text: "The password could not be checked.\n" },
   busy: { status: 503, text: "Too many requests are in progress.\n", field: ["retry-after", "5"] },
+  noMemory: {
+    status: 503,
+    text: "Too many transfers are stalled for the memory of this machine.\n",
+    field: ["retry-after", "5"],
+  },
   slowTarget: { status: 504, text: "The server did not answer in time.\n" },
 } as const;

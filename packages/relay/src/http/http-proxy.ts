@@ -1,17 +1,8 @@
 import { constants, randomBytes } from "node:crypto";
-import { readFileSync } from "node:fs";
 import type { Socket } from "node:net";
-import { totalmem } from "node:os";
 import { createServer, type Server } from "node:tls";
 import { readProxyHeader } from "../forward/read-proxy-header.ts";
-import {
-  HEAD_TIMEOUT_MS,
-  HTTP_CONNECTIONS_MAX,
-  HTTP_REQUESTS_MAX,
-  KEEP_ALIVE_MS,
-  MEMORY_BYTES_PER_CONNECTION,
-  SLOW_READERS_MAX,
-} from "../limits.ts";
+import { HEAD_TIMEOUT_MS, KEEP_ALIVE_MS, SLOW_READERS_MAX } from "../limits.ts";
 import type { Model } from "../model.ts";
 import type { RelayChange, RelayStats } from "../types.ts";
 import {
@@ -45,19 +36,14 @@ export class HttpProxy {
   readonly #tls: Server;
   #isRetired = false;
 
-  constructor(options: Omit<RouterOptions, "requestsMax" | "closeClients">) {
-    // A request needs a connection with its target. The rest of the files is left to TCP and UDP.
-    const files = openFilesMax();
-    const inMemory = totalmem() / MEMORY_BYTES_PER_CONNECTION;
-    const requestsMax = Math.min(HTTP_REQUESTS_MAX, inMemory, files / 4);
+  constructor(options: Omit<RouterOptions, "closeClients">) {
     this.#model = options.model;
     this.#router = new Router({
       ...options,
-      requestsMax,
       closeClients: () => this.#closeClients(),
     });
     this.#router.apply({ routes: { put: [...options.model.routes.values()] } });
-    this.#places = new Shares(Math.min(HTTP_CONNECTIONS_MAX, inMemory, files * 0.6));
+    this.#places = new Shares(options.capacity.connections);
     // This server does not listen. It has no certificate of its own, so a handshake for any other name fails.
     this.#tls = createServer({
       ALPNProtocols: ["h2", "http/1.1", "http/1.0"],
@@ -191,14 +177,4 @@ export class HttpProxy {
 
 function endsOf({ remoteAddress, remotePort, localAddress, localPort }: Socket): string {
   return [remoteAddress, remotePort, localAddress, localPort].join(" ");
-}
-
-/** `Infinity` if the system does not tell. */
-function openFilesMax(): number {
-  try {
-    const limits = readFileSync("/proc/self/limits", "utf8");
-    return Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? Infinity);
-  } catch {
-    return Infinity;
-  }
 }

@@ -1,27 +1,31 @@
+/** A number of places, which may change. */
+type Places = number | (() => number);
+
 /** Divides a number of places among keys, so that no key can take all of them. */
 export class Shares {
   readonly #counts = new Map<string, number>();
   readonly #weight: number;
-  #free: number;
+  readonly #places: () => number;
+  #taken = 0;
 
   /** A key gets a place while `weight` times its places are fewer than the free ones. */
-  constructor(places: number, weight = 1) {
-    this.#free = places;
+  constructor(places: Places, weight = 1) {
+    this.#places = typeof places === "number" ? () => places : places;
     this.#weight = weight;
   }
 
   hasRoom(key: string): boolean {
-    return (this.#counts.get(key) ?? 0) * this.#weight < this.#free;
+    return (this.#counts.get(key) ?? 0) * this.#weight < this.#places() - this.#taken;
   }
 
   take(key: string, places = 1): void {
-    this.#free -= places;
+    this.#taken += places;
     this.#counts.set(key, (this.#counts.get(key) ?? 0) + places);
   }
 
   release(key: string, places = 1): void {
     const count = this.#counts.get(key) ?? 0;
-    this.#free += places;
+    this.#taken -= places;
     if (count > places) this.#counts.set(key, count - places);
     else this.#counts.delete(key);
   }
@@ -32,7 +36,7 @@ export class Quota {
   readonly #routes: Shares;
   readonly #clients: Shares;
 
-  constructor(places: number, clientWeight: number) {
+  constructor(places: Places, clientWeight: number) {
     this.#routes = new Shares(places);
     this.#clients = new Shares(places, clientWeight);
   }

@@ -69,7 +69,7 @@ class Primary {
     readJson(socket, (message) => {
       const request = message as Request | Ping;
       if (request.type === "ping") {
-        sendJson(socket, { type: "pong" });
+        sendJson(socket, { type: "pong", report: this.#forwarder.failures.take() });
         return;
       }
       hasResigned ||= request.type === "resign";
@@ -148,9 +148,18 @@ class Primary {
     await this.#enqueue(async () => {
       if (!this.#isRetired) await this.#updatePorts(this.#ports.failedIds);
     });
+    // A frozen worker must not delay the rest.
+    void this.#gatherReports();
     if (await this.#needsWorker()) await this.#addWorker();
     const isIncomplete = this.#workers.size + 1 < this.#settings.processesMin;
     setTimeout(() => void this.#maintain(), isIncomplete ? RETRY_MS / 10 : RETRY_MS).unref();
+  }
+
+  async #gatherReports(): Promise<void> {
+    const { capacity, failures } = this.#forwarder;
+    const processes = (capacity.processes = this.#workers.size + 1);
+    for (const { report } of await this.#workers.tell({ type: "report", processes }))
+      if (report !== undefined) failures.merge(report);
   }
 
   async #needsWorker(): Promise<boolean> {

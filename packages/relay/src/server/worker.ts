@@ -1,5 +1,6 @@
 import type { Server } from "node:net";
 import { Forwarder } from "../forward/forwarder.ts";
+import type { FailureReport } from "../http/failure-log.ts";
 import { DRAIN_MS } from "../limits.ts";
 import type { RelayChange, RelayCredentials, RelayStats } from "../types.ts";
 import { takeShared } from "./bind.ts";
@@ -14,12 +15,15 @@ export type WorkerRequest =
   | { readonly type: "close"; readonly id: string; readonly host: string }
   | { readonly type: "ping" }
   | { readonly type: "load" }
+  /** Tells the number of processes, and fetches the failed requests. */
+  | { readonly type: "report"; readonly processes: number }
   | { readonly type: "stats" };
 
 export interface WorkerReply {
   /** The share of the time since the last `load` in which the worker was busy. */
   readonly load?: number;
   readonly stats?: RelayStats;
+  readonly report?: FailureReport;
 }
 
 /** A further process of the relay. It accepts TCP connections on the same sockets as the primary. */
@@ -32,6 +36,10 @@ export function runWorker(command: readonly [string, ...string[]]): void {
     if (request.type === "ping") return {};
     if (request.type === "load") return { load: measureLoad() };
     if (request.type === "stats") return { stats: forwarder.stats };
+    if (request.type === "report") {
+      forwarder.capacity.processes = request.processes;
+      return { report: forwarder.failures.take() };
+    }
     if (request.type === "apply") forwarder.apply(request.change);
     else if (request.type === "credentials") forwarder.setCredentials(request.credentials);
     else if (request.type === "close") {

@@ -102,6 +102,10 @@ test.for(VERSIONS)(
 
 test.for([
   ["too many pipelined requests", `${GET}\r\n`.repeat(STREAMS_MAX + 1)],
+  [
+    "too large pipelined requests",
+    `${GET}A: ${"a".repeat(HEAD_BYTES_MAX - 100)}\r\n\r\n`.repeat(4),
+  ],
   ["a WebSocket behind an open request", `${GET}\r\n${GET}${UPGRADE}\r\n`],
 ])("closes a connection with %s", async ([, text]) => {
   const proxy = await openProxy([PLAIN], await serve(() => undefined));

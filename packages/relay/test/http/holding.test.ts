@@ -163,7 +163,9 @@ test("a target that is slow to accept connections gets no further held requests"
 
 test("uploads beyond a client's share of the memory get 503 at once", async () => {
   const proxy = await openEmptied();
-  const share = limits.HELD_BYTES_MAX / 2 / (limits.HELD_REQUEST_BYTES + limits.BUFFER_BYTES_MAX);
+  // Over HTTP/2, an upload also fills its window.
+  const share =
+    limits.HELD_BYTES_MAX / 2 / (limits.HELD_REQUEST_BYTES + 2 * limits.BUFFER_BYTES_MAX);
   const upload = async () => {
     const session = await openSession(proxy);
     return Array.from({ length: limits.STREAMS_MAX }, () =>

@@ -13,6 +13,7 @@ import { TICK_MS } from "../ticks.ts";
 interface OpenExchange {
   readonly origin: Origin;
   readonly blockedMs: number | undefined;
+  readonly headBytes?: number;
   readonly state: "waiting" | "answering" | "answered" | "closed";
   tick(): void;
   abort(): void;

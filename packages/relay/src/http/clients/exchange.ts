@@ -1,10 +1,12 @@
 import type { Duplex, Readable } from "node:stream";
 import { LINGER_MS, READER_TIMEOUT_MS } from "../../limits.ts";
 import type { Answer } from "../answers.ts";
+import type { FailureLog } from "../failure-log.ts";
 import { type Fields, toHttp1 } from "../fields.ts";
 import type { RouteCounters } from "../route-counters.ts";
 import { TICK_MS } from "../ticks.ts";
 import type { Client, Origin } from "./client.ts";
+import type { RawRequest } from "./request.ts";
 
 /** The head of an answer. */
 export interface Head {
@@ -35,6 +37,7 @@ export abstract class Exchange {
   /** Time for which the client has taken nothing. `undefined` while nothing waits for it. */
   blockedMs: number | undefined;
   #counters: RouteCounters | undefined;
+  #logged: { readonly log: FailureLog; readonly method: string; readonly path: string } | undefined;
   #lingerMs = 0;
   readonly #startMs = performance.now();
 
@@ -45,6 +48,8 @@ export abstract class Exchange {
   }
 
   abstract readonly body: Readable;
+  /** Bytes of the body that the client may send while the relay does not read. HTTP/1.1 leaves them to the kernel. */
+  readonly windowBytes: number = 0;
   /** Whether the client has sent its whole request. Node also ends a body that was cut off. */
   abstract readonly isComplete: boolean;
   /** The protocol to which the client asks to switch, such as `websocket`. */
@@ -61,7 +66,9 @@ export abstract class Exchange {
   /** Whether the whole answer has been handed to the system. */
   protected abstract readonly isSent: boolean;
 
-  countIn(counters: RouteCounters): void {
+  /** Counts the exchange for its route, and logs its failure. */
+  track({ method, target }: RawRequest, counters: RouteCounters, log: FailureLog): void {
+    this.#logged = { log, method, path: target };
     this.#counters = counters;
     counters.open++;
   }
@@ -89,10 +96,14 @@ export abstract class Exchange {
     if (!this.isComplete) this.body.removeAllListeners("data").resume();
   }
 
-  /** Sends an answer of the relay itself. Aborts the exchange if another answer has begun. */
-  answer({ status, text, field }: Answer): void {
-    if (this.state === "answering") this.abort();
-    if (this.state !== "waiting") return;
+  /** Sends an answer of the relay itself. Aborts the exchange if another answer has begun. `cause` and `target` are for the log. */
+  answer({ status, text, field }: Answer, cause: string = text.trim(), target?: string): void {
+    if (this.state === "closed") return;
+    if (status >= 500) this.#log(this.state === "waiting" ? status : "aborted", cause, target);
+    if (this.state !== "waiting") {
+      this.abort();
+      return;
+    }
     const body = Buffer.from(text);
     const fields: Fields = [["content-type", "text/plain; charset=utf-8"]];
     if (field !== undefined) fields.push([...field]);
@@ -129,6 +140,13 @@ export abstract class Exchange {
   protected drained(): void {
     this.blockedMs = undefined;
     this.observer?.onClientDrain();
+  }
+
+  #log(status: number | "aborted", cause: string, target: string | undefined): void {
+    if (this.#logged === undefined) return;
+    const { log, method, path } = this.#logged;
+    const [at, route] = [new Date().toISOString(), this.#counters?.id ?? ""];
+    log.add({ at, status, cause, route, target, method, path, client: this.origin.address });
   }
 
   #started(status: number): void {

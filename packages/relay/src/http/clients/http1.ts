@@ -1,11 +1,11 @@
 import { createServer, IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { HEAD_BYTES_MAX, STREAMS_MAX } from "../../limits.ts";
+import { HEAD_BYTES_MAX, PIPELINED_BYTES_MAX, STREAMS_MAX } from "../../limits.ts";
 import { type Answer, REFUSALS } from "../answers.ts";
 import { carriesHttp, type Fields, toHttp1 } from "../fields.ts";
 import type { Client } from "./client.ts";
 import { Exchange, type Head } from "./exchange.ts";
-import type { RawRequest } from "./request.ts";
+import { bytesOf, type RawRequest } from "./request.ts";
 
 /** Returns a function that reads HTTP/1.1 from a client, and passes on its requests one after the other. */
 export function createHttp1(
@@ -14,7 +14,7 @@ export function createHttp1(
   const clients = new WeakMap<object, Client>();
   const take = (request: Incoming, response: ServerResponse): void => {
     const client = clients.get(request.socket);
-    if (client === undefined || client.exchanges.size >= STREAMS_MAX) {
+    if (client === undefined || isFull(client)) {
       request.socket.destroy();
       return;
     }
@@ -69,6 +69,13 @@ export function createHttp1(
     clients.set(client.socket, client);
     server.emit("connection", client.socket);
   };
+}
+
+/** A pipelined request takes memory before any other limit counts it. */
+function isFull({ exchanges }: Client): boolean {
+  let bytes = 0;
+  for (const { headBytes = 0 } of exchanges) bytes += headBytes;
+  return exchanges.size >= STREAMS_MAX || bytes > PIPELINED_BYTES_MAX;
 }
 
 interface ParserError extends NodeJS.ErrnoException {
@@ -128,6 +135,10 @@ class Http1Exchange extends Exchange {
       if (this.isComplete) this.close();
       else this.body.on("end", () => this.close());
     });
+  }
+
+  get headBytes(): number {
+    return (this.body.url?.length ?? 0) + bytesOf(this.body.rawHeaders);
   }
 
   override get isComplete(): boolean {

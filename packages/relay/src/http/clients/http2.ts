@@ -72,6 +72,7 @@ export function createHttp2(
 
 class Http2Exchange extends Exchange {
   override readonly body: ServerHttp2Stream;
+  override readonly windowBytes = BUFFER_BYTES_MAX;
   #trailers: Fields = [];
 
   constructor(client: Client, stream: ServerHttp2Stream) {

@@ -84,11 +84,15 @@ export function readRequest(raw: RawRequest): Request | Answer {
   };
 }
 
+/** The size of names and values. */
+export function bytesOf(rawHeaders: readonly string[]): number {
+  return rawHeaders.reduce((sum, text) => sum + text.length, 0);
+}
+
 function isTooLarge(rawHeaders: readonly string[]): boolean {
   // With HTTP/2, browsers send each cookie as a field.
   const names = rawHeaders.filter((text, at) => at % 2 === 0 && text !== "cookie");
-  const bytes = rawHeaders.reduce((sum, text) => sum + text.length, 0);
-  return names.length > HEAD_FIELDS_MAX || bytes > HEAD_BYTES_MAX;
+  return names.length > HEAD_FIELDS_MAX || bytesOf(rawHeaders) > HEAD_BYTES_MAX;
 }
 
 function sortFields(rawHeaders: readonly string[]): { fields: Fields; read: Read } {

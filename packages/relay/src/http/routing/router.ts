@@ -3,11 +3,14 @@ import type { Route, RouteStats } from "../../http-types.ts";
 import { changedIds, type Model } from "../../model.ts";
 import type { RelayChange } from "../../types.ts";
 import { type Answer, REFUSALS } from "../answers.ts";
+import type { Capacity } from "../capacity.ts";
 import type { Origin } from "../clients/client.ts";
 import type { Exchange } from "../clients/exchange.ts";
 import { type RawRequest, readRequest, type Request } from "../clients/request.ts";
+import type { FailureLog } from "../failure-log.ts";
 import { RouteCounters } from "../route-counters.ts";
 import { Quota } from "../shares.ts";
+import { Backlogs } from "../targets/backlogs.ts";
 import { Call } from "../targets/call.ts";
 import { Connections } from "../targets/connections.ts";
 import { HeldRequests } from "../targets/held-requests.ts";
@@ -22,7 +25,8 @@ export interface RouterOptions {
   readonly balancer: Balancer;
   /** Starts a process of the relay. */
   readonly command: readonly [string, ...string[]];
-  readonly requestsMax: number;
+  readonly capacity: Capacity;
+  readonly failures: FailureLog;
   /** Asks all clients to use another connection for their next request. */
   readonly closeClients: () => void;
   /** The port of a listener that serves this scheme. */
@@ -42,6 +46,7 @@ export class Router {
   readonly certificates: Certificates;
   healthChecksTotal = 0;
   readonly #held: HeldRequests;
+  readonly #backlogs: Backlogs;
   readonly #options: RouterOptions;
   readonly #table = new RouteTable();
   readonly #counters = new Map<string, RouteCounters>();
@@ -52,9 +57,14 @@ export class Router {
     this.#options = options;
     this.connections = new Connections(options.balancer, options.model.targets);
     this.certificates = new Certificates(options.model.certificates);
-    this.#held = new HeldRequests(options.model.routes, options.balancer.pools);
+    this.#held = new HeldRequests(
+      options.model.routes,
+      options.balancer.pools,
+      options.capacity.heldBytes,
+    );
+    this.#backlogs = new Backlogs(options.capacity.backlogBytes);
     this.#passwords = new Passwords(new PasswordProcess(options.command));
-    this.#requests = new Quota(options.requestsMax, 2);
+    this.#requests = new Quota(options.capacity.requests, 2);
   }
 
   get stats(): RouteStats[] {
@@ -89,7 +99,7 @@ export class Router {
     const request = readRequest(raw);
     const route = "status" in request ? request : this.#find(exchange, request);
     const counters = this.#countersOf("id" in route ? route.id : "");
-    exchange.countIn(counters);
+    exchange.track(raw, counters, this.#options.failures);
     if ("status" in route) exchange.answer(route);
     else this.#serve(exchange, request as Request, route, counters);
   }
@@ -147,6 +157,7 @@ export class Router {
           route,
           connections,
           held: this.#held,
+          backlogs: this.#backlogs,
           counters,
           onClose,
         }).start();

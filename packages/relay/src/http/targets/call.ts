@@ -1,9 +1,12 @@
 import type { Duplex } from "node:stream";
+import { messageOf } from "../../errors.ts";
 import type { Route } from "../../http-types.ts";
 import {
   ATTEMPTS_MAX,
+  BACKLOG_BYTES,
   BODY_BYTES_MIN,
   BODY_TIMEOUT_MS,
+  HTTP_READ_BYTES,
   INTERIM_ANSWERS_MAX,
   LEFT_TARGET_TIMEOUT_MS,
   LINGER_MS,
@@ -18,6 +21,7 @@ import type { Request } from "../clients/request.ts";
 import type { Fields } from "../fields.ts";
 import type { RouteCounters } from "../route-counters.ts";
 import { TICK_MS } from "../ticks.ts";
+import type { Backlogs, Flow } from "./backlogs.ts";
 import type { Connection, Receiver, Sender } from "./connection.ts";
 import type { Connections, Dialect } from "./connections.ts";
 import type { HeldRequests, Waiter } from "./held-requests.ts";
@@ -28,6 +32,7 @@ export interface CallOptions {
   readonly route: Route;
   readonly connections: Connections;
   readonly held: HeldRequests;
+  readonly backlogs: Backlogs;
   readonly counters: RouteCounters;
   /** Called once, when the exchange has ended. */
   readonly onClose: () => void;
@@ -42,6 +47,11 @@ export class Call implements Receiver, ExchangeObserver {
   #pool: { readonly protocol: "tcp"; readonly pool: string };
   readonly #dialect: Dialect;
   readonly #isRepeatable: boolean;
+  readonly #upload: Flow;
+  readonly #download: Flow;
+  #answerBytes: number | undefined;
+  /** Why the last target failed. */
+  #cause: string | undefined;
   /** The targets that could not be reached. */
   #tried: Target[] = [];
   /** The target, if the request went over a new connection. */
@@ -70,6 +80,8 @@ export class Call implements Receiver, ExchangeObserver {
     this.#pool = { protocol: "tcp", pool: route.pool ?? "" };
     this.#dialect = exchange.upgradeTo === undefined ? (route.protocol ?? "http") : "http";
     this.#isRepeatable = request.bodyBytes === 0 && IDEMPOTENT.has(request.method);
+    this.#upload = { client: exchange.origin.network, drop: () => this.#drop() };
+    this.#download = { ...this.#upload };
     exchange.observer = this;
     request.fields.push(
       ["X-Forwarded-For", address],
@@ -91,7 +103,7 @@ export class Call implements Receiver, ExchangeObserver {
     const target = connections.balancer.pools.choose(this.#pool, tried, performance.now());
     if (target === undefined || tried.length >= ATTEMPTS_MAX) {
       if (target === undefined) this.#hold();
-      else this.#refuse(REFUSALS.unreachable);
+      else this.#refuse(REFUSALS.unreachable, this.#cause);
       return;
     }
     this.#targetId = target.id;
@@ -109,15 +121,18 @@ export class Call implements Receiver, ExchangeObserver {
 
   onHead(head: Head): void {
     this.#leaveLine();
+    this.#answerBytes = head.length;
     try {
       this.#exchange.start(head);
-    } catch {
-      this.#refuse(REFUSALS.badAnswer);
+    } catch (error) {
+      this.#refuse(REFUSALS.badAnswer, `the target's answer is invalid: ${messageOf(error)}`);
     }
   }
 
   onBody(chunk: Buffer): boolean {
-    return this.#exchange.write(chunk);
+    if (this.#exchange.write(chunk)) return true;
+    this.#addBacklog(this.#download, BACKLOG_BYTES, this.#answerBytes);
+    return false;
   }
 
   onPause(): void {
@@ -133,7 +148,8 @@ export class Call implements Receiver, ExchangeObserver {
     this.#leaveLine();
     this.#release();
     const client = this.#exchange.upgrade(fields);
-    client.pipe(target).pipe(client);
+    this.#pipe(client, target, this.#upload);
+    this.#pipe(target, client, this.#download);
     client.on("close", () => (target.writableEnded ? target.resume() : target.destroy()));
     target.on("close", () => client.end());
     // The other side gets some time to close too.
@@ -144,26 +160,31 @@ export class Call implements Receiver, ExchangeObserver {
       side.once("close", () => setTimeout(closeBoth, LINGER_MS).unref());
   }
 
-  onFailure(_cause: string, isSilent: boolean): void {
+  onFailure(cause: string, isSilent: boolean): void {
+    this.#cause = cause;
     this.#release();
     if (isSilent && this.#dialed !== undefined)
       this.#options.connections.balancer.markFailed(this.#dialed);
     if (isSilent && this.#isRepeatable && this.#repeats++ < REPEATS_MAX) this.#tryNext();
-    else this.#refuse(REFUSALS.badAnswer);
+    else this.#refuse(REFUSALS.badAnswer, cause);
   }
 
   onTargetDrain(): void {
     this.#waitedMs = 0;
+    this.#options.backlogs.remove(this.#upload);
     this.#exchange.body.resume();
   }
 
   onClientDrain(): void {
+    this.#options.backlogs.remove(this.#download);
     this.#sender?.resumeAnswer();
   }
 
   onClientClose(): void {
     this.#release()?.cancel();
     this.#leaveLine();
+    this.#options.backlogs.remove(this.#upload);
+    this.#options.backlogs.remove(this.#download);
     this.#options.onClose();
   }
 
@@ -188,11 +209,13 @@ export class Call implements Receiver, ExchangeObserver {
 
   #hold(): void {
     this.#leaveLine();
-    const { held, route, request, counters } = this.#options;
+    const { held, route, request, counters, backlogs } = this.#options;
+    backlogs.remove(this.#upload);
     this.#waiter = {
       route,
       request,
       client: this.#exchange.origin.network,
+      windowBytes: this.#exchange.windowBytes,
       counters,
       sinceMs: this.#waiter?.sinceMs ?? performance.now(),
       tried: this.#tried,
@@ -204,7 +227,8 @@ export class Call implements Receiver, ExchangeObserver {
         this.#tried = [];
         if (this.#exchange.state === "waiting") this.#tryNext();
       },
-      refuse: (answer) => this.#refuse(answer),
+      refuse: (answer) =>
+        this.#refuse(answer, answer === REFUSALS.unreachable ? this.#cause : undefined),
     };
     held.add(this.#waiter);
   }
@@ -215,6 +239,7 @@ export class Call implements Receiver, ExchangeObserver {
     this.#leftMs = pools.has(this.#pool, this.#targetId) ? 0 : this.#leftMs + TICK_MS;
     if (this.#leftMs <= LEFT_TARGET_TIMEOUT_MS || pools.sizeOf(this.#pool) === 0) return;
     this.#release()?.cancel();
+    this.#cause = "the target has left its pool, and does not answer";
     this.#repeats++;
     this.#tryNext();
   }
@@ -222,10 +247,14 @@ export class Call implements Receiver, ExchangeObserver {
   async #dial(target: Target): Promise<void> {
     const { connections } = this.#options;
     this.#dialStartMs = performance.now();
-    const upstream = await connections.balancer.attempt(target, this.#tried.length + 1);
+    this.#addUploadBacklog();
+    const attempt = this.#tried.length + 1;
+    const upstream = await connections.balancer.attempt(target, attempt, HTTP_READ_BYTES);
     this.#dialStartMs = undefined;
-    if (this.#exchange.state !== "waiting") upstream?.abort();
-    else if (upstream === undefined) {
+    if (this.#exchange.state !== "waiting") {
+      if (typeof upstream !== "string") upstream.abort();
+    } else if (typeof upstream === "string") {
+      this.#cause = upstream;
       this.#tried.push(target);
       this.#tryNext();
     } else {
@@ -245,14 +274,18 @@ export class Call implements Receiver, ExchangeObserver {
   }
 
   #sendBody(): void {
-    const { request, route } = this.#options;
+    const { request, route, backlogs } = this.#options;
     const { body } = this.#exchange;
+    backlogs.remove(this.#upload);
     if (request.expectsContinue && this.#exchange.state === "waiting")
       this.#exchange.sendInterim(100, []);
     body.on("data", (chunk: Buffer) => {
       this.#bodyBytes += chunk.length;
       if (this.#bodyBytes > (route.bodyBytesMax ?? Infinity)) this.#refuse(REFUSALS.largeBody);
-      else if (this.#sender?.sendBody(chunk) === false) body.pause();
+      else if (this.#sender?.sendBody(chunk) === false) {
+        body.pause();
+        this.#addUploadBacklog();
+      }
     });
     const end = (): void => {
       if (this.#exchange.isComplete) this.#sender?.sendEnd();
@@ -269,8 +302,36 @@ export class Call implements Receiver, ExchangeObserver {
     return sender;
   }
 
-  #refuse(answer: Answer): void {
+  #pipe(source: Duplex, destination: Duplex, flow: Flow): void {
+    // Before the listener of `pipe`, which may fill the buffer again.
+    destination.on("drain", () => this.#options.backlogs.remove(flow));
+    source.on(
+      "pause",
+      () => destination.writableNeedDrain && this.#addBacklog(flow, BACKLOG_BYTES),
+    );
+    source.pipe(destination);
+  }
+
+  #addUploadBacklog(): void {
+    const { bodyBytes } = this.#options.request;
+    if (bodyBytes !== 0)
+      this.#addBacklog(this.#upload, BACKLOG_BYTES + this.#exchange.windowBytes, bodyBytes);
+  }
+
+  /** A short body takes less: it is in memory as read, as copied, and as encrypted. */
+  #addBacklog(flow: Flow, bytesMax: number, bodyBytes = Infinity): void {
+    if (this.#exchange.state !== "closed")
+      this.#options.backlogs.add(flow, Math.min(bytesMax, 3 * bodyBytes));
+  }
+
+  #drop(): void {
     this.#release()?.cancel();
-    this.#exchange.answer(answer);
+    this.#exchange.answer(REFUSALS.noMemory, undefined, this.#targetId);
+  }
+
+  #refuse(answer: Answer, cause?: string): void {
+    this.#release()?.cancel();
+    if (this.#exchange.state !== "answered")
+      this.#exchange.answer(answer, cause, this.#targetId || undefined);
   }
 }

@@ -2,7 +2,6 @@ import type { Pools } from "../../forward/pools.ts";
 import type { HoldCounts, Route } from "../../http-types.ts";
 import {
   BUFFER_BYTES_MAX,
-  HELD_BYTES_MAX,
   HELD_REQUEST_BYTES,
   RELEASED_AT_FIRST,
   RELEASED_GROWTH,
@@ -23,6 +22,8 @@ export interface Waiter {
   readonly request: Request;
   /** The network of its client. */
   readonly client: string;
+  /** See `Exchange.windowBytes`. */
+  readonly windowBytes: number;
   readonly counters: RouteCounters;
   /** When it first found no target, as of `performance.now()`. */
   readonly sinceMs: number;
@@ -54,9 +55,10 @@ export class HeldRequests {
   readonly #routes: ReadonlyMap<string, Route>;
   readonly #pools: Pools;
   readonly #lines = new Map<string, Line>();
-  readonly #bytes = new Quota(HELD_BYTES_MAX, 1);
+  readonly #bytes: Quota;
 
-  constructor(routes: ReadonlyMap<string, Route>, pools: Pools) {
+  constructor(routes: ReadonlyMap<string, Route>, pools: Pools, bytesMax: () => number) {
+    this.#bytes = new Quota(bytesMax, 1);
     this.#routes = routes;
     this.#pools = pools;
   }
@@ -72,7 +74,7 @@ export class HeldRequests {
     const routeId = waiter.route.id;
     const pool = this.#poolFor(waiter);
     if (pool === undefined && !this.#mayWait(waiter)) waiter.refuse(waiter.failure);
-    else if (this.#bytes.take(routeId, waiter.client, bytesOf(waiter.request))) {
+    else if (this.#bytes.take(routeId, waiter.client, bytesOf(waiter))) {
       const line = this.#lines.get(routeId) ?? {
         waiting: new Set(),
         released: new Set(),
@@ -167,7 +169,7 @@ export class HeldRequests {
 
   #end({ waiting }: Line, waiter: Waiter, end: keyof HoldCounts): void {
     if (!waiting.delete(waiter)) return;
-    this.#bytes.release(waiter.route.id, waiter.client, bytesOf(waiter.request));
+    this.#bytes.release(waiter.route.id, waiter.client, bytesOf(waiter));
     waiter.counters.held--;
     waiter.counters.holdCounts[end]++;
   }
@@ -181,7 +183,9 @@ function poolOf(route: Route | undefined): { readonly protocol: "tcp"; readonly 
   return { protocol: "tcp", pool: route?.pool ?? "" };
 }
 
-function bytesOf({ target, fields, bodyBytes = Infinity }: Request): number {
+function bytesOf({ request, windowBytes }: Waiter): number {
+  const { target, fields, bodyBytes = Infinity } = request;
   const head = fields.reduce((sum, [name, value]) => sum + name.length + value.length, 0);
-  return HELD_REQUEST_BYTES + target.length + head + Math.min(bodyBytes, BUFFER_BYTES_MAX);
+  const body = Math.min(bodyBytes, BUFFER_BYTES_MAX) + Math.min(bodyBytes, windowBytes);
+  return HELD_REQUEST_BYTES + target.length + head + body;
 }

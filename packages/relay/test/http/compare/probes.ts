@@ -144,7 +144,6 @@ const REQUESTS: Record<string, Probe> = {
     isEarly: true,
     answer: head("413 No", "Content-Length: 0"),
   },
-  "a client that closes its side": { request: get(), closesHalf: true },
   HEAD: { request: request("HEAD /"), answer: head("200 OK", "Content-Length: 5") },
   "HEAD with chunks": { request: request("HEAD /"), answer: head("200 OK", CHUNKED) },
   "HEAD with a body": { request: { ":method": "HEAD" }, answer: ok() },

@@ -13,8 +13,6 @@ export interface Probe {
   readonly body?: string;
   /** For HTTP/2. */
   readonly trailers?: OutgoingHttpHeaders;
-  /** Whether the client closes its side after the request. */
-  readonly closesHalf?: boolean;
   /** The bytes of HTTP/1.1, or the fields of HTTP/2 for the path `/h2c`. The task then closes the connection. */
   readonly answer?: string | OutgoingHttpHeaders;
   /** Whether the task answers without reading the body. */
@@ -84,7 +82,7 @@ export class Prober {
     const rest = isEarly ? NO_BODY : await reader.body(raw, false);
     const fields = fieldsOf(raw).filter((field) => !field.startsWith("expect:"));
     outcome.task = { start: line.replace(/ HTTP.*/, ""), fields, ...rest };
-    const switches = String(answer).includes(" 101 ");
+    const switches = (answer as string).includes(" 101 ");
     const isAsked = fields.some((field) => field.startsWith("upgrade:"));
     socket.write(switches && !isAsked ? OK : (answer as string), "latin1");
     if (switches && isAsked) socket.write(`${await reader.line()} back\r\n`);
@@ -92,11 +90,10 @@ export class Prober {
   }
 
   async #ask(socket: Socket, request: string): Promise<void> {
-    const [{ body = "", closesHalf = false }, { client }] = [this.#probe, this.#outcome];
+    const [{ body = "" }, { client }] = [this.#probe, this.#outcome];
     const reader = new MessageReader(socket);
     const waits = request.includes("100-continue");
     socket.write(waits ? request : request + body, "latin1");
-    if (closesHalf) socket.end();
     for (let status = 100, isSent = !waits; status < 200 && status !== 101;) {
       const { line, raw } = await reader.head();
       status = Number(line.split(" ")[1]);

@@ -1,0 +1,58 @@
+import { FAILURE_LINES_MAX, FAILURE_LINES_MS, LOGGED_PATH_LENGTH_MAX } from "../limits.ts";
+import { Shares } from "./shares.ts";
+
+/** A request that got status 502, 503 or 504 from the relay, or whose answer broke off. */
+export interface Failure {
+  /** When it failed, in ISO 8601. The log gets it later. */
+  readonly at: string;
+  readonly status: number | "aborted";
+  readonly cause: string;
+  readonly route: string;
+  readonly target: string | undefined;
+  readonly method: string;
+  readonly path: string;
+  readonly client: string;
+}
+
+export interface FailureReport {
+  readonly failures: readonly Failure[];
+  /** The number of further failures, by status. */
+  readonly leftOut: Readonly<Record<string, number>>;
+}
+
+/** Keeps the failures of one process until they are fetched. A flood with one route and cause leaves room for others. */
+export class FailureLog {
+  #failures: Failure[] = [];
+  #leftOut: Record<string, number> = {};
+  #lines = new Shares(FAILURE_LINES_MAX);
+  #sinceMs = performance.now();
+
+  add(failure: Failure): void {
+    const key = `${failure.route} ${failure.cause}`;
+    if (this.#lines.hasRoom(key)) {
+      this.#lines.take(key);
+      // A query often has secrets.
+      const path = failure.path.slice(0, LOGGED_PATH_LENGTH_MAX).replace(/\?.*/s, "");
+      this.#failures.push({ ...failure, path });
+    } else this.#leaveOut(failure.status, 1);
+  }
+
+  /** Adds the report of another process. */
+  merge({ failures, leftOut }: FailureReport): void {
+    for (const failure of failures) this.add(failure);
+    for (const [status, count] of Object.entries(leftOut)) this.#leaveOut(status, count);
+  }
+
+  /** Returns the failures since the last call. Only this makes room for further ones. */
+  take(): FailureReport {
+    const report = { failures: this.#failures, leftOut: this.#leftOut };
+    [this.#failures, this.#leftOut] = [[], {}];
+    if (performance.now() - this.#sinceMs >= FAILURE_LINES_MS)
+      [this.#lines, this.#sinceMs] = [new Shares(FAILURE_LINES_MAX), performance.now()];
+    return report;
+  }
+
+  #leaveOut(status: number | string, count: number): void {
+    this.#leftOut[status] = (this.#leftOut[status] ?? 0) + count;
+  }
+}
