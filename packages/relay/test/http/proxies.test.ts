@@ -2,6 +2,7 @@ import * as http2 from "node:http2";
 import { connect } from "node:net";
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { REFUSALS } from "../../src/http/answers.ts";
 import { proxyHeader } from "../../src/forward/proxy-header.ts";
 import { parseProxyHeader } from "../../src/forward/read-proxy-header.ts";
 import type { TrustedProxies } from "../../src/index.ts";
@@ -152,17 +153,18 @@ describe("the PROXY protocol", () => {
       const bodies = await Promise.all(starts.map((start) => send(proxy.http, start, get())));
       return bodies.map((body) => body.split(".")[0]!);
     };
-    expect(await resultsWith({ subnets: SUBNETS })).toEqual(["127", ""]);
+    const refused = REFUSALS.badSyntax.text.split(".")[0];
+    expect(await resultsWith({ subnets: SUBNETS })).toEqual(["127", refused]);
     expect(await resultsWith({ ...REQUIRED, proxyProtocol: "optional" })).toEqual(["127", "203"]);
     expect((await ask(proxy, "HTTP/1.1")).status).toBe(200);
     expect(await resultsWith(REQUIRED)).toEqual(["", "203"]);
-    expect(await resultsWith({ ...REQUIRED, subnets: ["10.1.0.0/16"] })).toEqual(["127", ""]);
+    expect(await resultsWith({ ...REQUIRED, subnets: ["10.1.0.0/16"] })).toEqual(["127", refused]);
   });
 
   test("reads only one header", async () => {
     const { http } = await openBehind(REQUIRED);
     expect(await send(http, headerFor(2, "10.1.0.9"), headerFor(1, "198.51.100.1"), get())).toBe(
-      "",
+      REFUSALS.badSyntax.text,
     );
   });
 
