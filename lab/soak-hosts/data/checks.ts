@@ -60,12 +60,13 @@ export async function pinVolume(swarm: Swarm, machine: Machine): Promise<void> {
   });
 }
 
-/** The route must answer at each node, with the image of the last good deployment. */
+/** The route must answer at each node, with the image of the last good deployment. The node must still trust the laptop, and pass its health check. */
 async function checkRoute({ laptop, machines }: Swarm, possible: readonly number[]): Promise<void> {
   for (const { host, name, isEarlier } of machines) {
     if (isEarlier) continue;
     const options = [
       "-sSk",
+      "--haproxy-protocol",
       "--max-time",
       "10",
       "--noproxy",
@@ -76,5 +77,11 @@ async function checkRoute({ laptop, machines }: Swarm, possible: readonly number
     const answer = await laptop.host.run(["curl", ...options, `https://${ROUTE}`]);
     if (!possible.includes(Number(answer)))
       throw new Error(`the route at ${name} answers ${answer}, not ${possible.join(" or ")}`);
+    await laptop.host.run([
+      "curl",
+      ...options,
+      "--fail",
+      `http://${host.address}/.well-known/waggle/health`,
+    ]);
   }
 }

@@ -38,7 +38,7 @@ export class Stack {
     return this.#swarm.machines.filter(({ name, isEarlier }) => name !== RELAY_HOST && !isEarlier);
   }
 
-  /** Adds the user, and deploys for the first time. */
+  /** Adds the user, trusts the laptop as a load balancer, and deploys for the first time. */
   async create(): Promise<void> {
     const { laptop, managers, run } = this.#swarm;
     const invitation = await laptop.run(
@@ -46,6 +46,9 @@ export class Stack {
     );
     await run.until("the user's context", () =>
       laptop.run(["context", "add", "campaign", invitation.trim()]),
+    );
+    await laptop.run(
+      on(managers[0]!, "route", "proxies", "set", laptop.host.address, "--proxy-protocol=required"),
     );
     if ((await this.deploy()) !== "deployed")
       throw new Error("the first deployment failed: see campaign.log");

@@ -189,6 +189,9 @@ export const REPEATS_MAX = 2;
 /** Such a request also goes to another target if its own has left the pool, and has not begun to answer this much later. Its host may be dead. */
 export const LEFT_TARGET_TIMEOUT_MS = 5_000;
 
+/** Bytes of a path with escapes or parameters, if a prefix of its host name has a password. A longer one gets status 400: it has too many readings. */
+export const ENCODED_PATH_BYTES_MAX = 4_096;
+
 /** Passwords that wait for their check in one process. One route gets half, and one client address a fifth. Further ones get status 429. */
 export const PASSWORD_CHECKS_MAX = 64;
 

@@ -6,7 +6,7 @@ import type {
   NetworkService,
   OverlayNetwork,
 } from "@waggle/host-network";
-import type { Relay, RelayChange, Route } from "@waggle/relay";
+import type { Relay, RelayChange, Route, TrustedProxies } from "@waggle/relay";
 import type { HostNetworkPort } from "../base/platform.ts";
 import { LOCAL_PORT_MIN } from "../task-networks/limits.ts";
 import type { SimulatedProcess } from "./process.ts";
@@ -22,6 +22,10 @@ export class NetworkTables {
   readonly lostHosts = new Set<string>();
   /** The routes of its relay, by id. */
   readonly routes = new Map<string, Route>();
+  /** The proxies that its relay trusts. */
+  proxies: TrustedProxies | undefined;
+  /** Whether the health check of its relay fails. */
+  isDraining = false;
 
   clear(): void {
     for (const table of [this.networks, this.members, this.services]) table.clear();
@@ -45,13 +49,17 @@ export class NetworkTables {
   }
 
   #relayOf(process: SimulatedProcess): Relay {
-    const apply = ({ routes: { put = [], remove = [] } = {} }: RelayChange): Promise<void> =>
+    const apply = ({ routes, proxies, isDraining }: RelayChange): Promise<void> =>
       process.call(() => {
-        for (const id of remove) this.routes.delete(id);
-        for (const route of put) this.routes.set(route.id, route);
+        change(this.routes, routes);
+        this.proxies = proxies ?? this.proxies;
+        this.isDraining = isDraining ?? this.isDraining;
       });
-    const replaceAll: Relay["replaceAll"] = ({ routes = [] }) =>
-      apply({ routes: { put: routes, remove: [...this.routes.keys()] } });
+    const replaceAll: Relay["replaceAll"] = ({
+      routes = [],
+      proxies = { subnets: [] },
+      isDraining = false,
+    }) => apply({ routes: { put: routes, remove: [...this.routes.keys()] }, proxies, isDraining });
     const close: Relay["close"] = ({ keep }) =>
       process.call(() => {
         if (!keep) this.routes.clear();

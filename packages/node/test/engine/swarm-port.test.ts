@@ -210,6 +210,7 @@ describe("the swarm port", () => {
     const state = memberState(3);
     const member = state.member as unknown as Record<string, unknown>;
     Object.assign(member, {
+      withdraw: () => Promise.resolve(done.push("withdrawn")),
       stop: () => Promise.resolve(done.push("stopped")),
       manager: {
         ...(member["manager"] as object),
@@ -224,7 +225,7 @@ describe("the swarm port", () => {
     state.error = "The manager stopped.";
     const port = createSwarmPort({ ...context, dataDirectory: directory }, state);
     await port.leave({ force: true });
-    expect(done).toEqual(["worker 7", "stopped"]);
+    expect(done).toEqual(["worker 7", "withdrawn", "stopped"]);
     expect(port.status()).toMatchObject({ state: "inactive", error: "" });
     await rm(directory, { recursive: true });
   });

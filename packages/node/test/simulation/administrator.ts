@@ -309,6 +309,16 @@ export class Administrator {
     ]);
     count(change.availability ?? "change a label");
     await this.#updateNode(control, node, change);
+    if (change.labels !== undefined) await this.#changeProxies(control);
+  }
+
+  async #changeProxies(control: FullControlApi): Promise<void> {
+    this.#options.count("change the trusted proxies");
+    const { version, spec } = await control.getCluster();
+    const trustedProxies =
+      version % 4 === 0 ? undefined : { subnets: [`192.0.2.${version % 256}`] };
+    const rotate = { workerToken: false, managerToken: false };
+    await control.updateCluster({ version, spec: { ...spec, trustedProxies }, rotate });
   }
 
   async #updateNode(

@@ -1,4 +1,4 @@
-import type { View } from "@waggle/swarm-state";
+import { clusterOf, type View } from "@waggle/swarm-state";
 import type { SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
 import { hasEnded, isWanted } from "./facts.ts";
 
@@ -44,7 +44,15 @@ function endpointsInState(
     const host = spec.labels["waggle.route.host"];
     return host === undefined ? [] : routeLine(host, [...view.tasksOfService(id)].some(isWanted));
   });
-  return [...ofTasks, ...ofServices, ...ofRoutes];
+  const entry = entryLine(
+    clusterOf(view)?.spec.trustedProxies?.subnets,
+    node.spec.availability === "drain",
+  );
+  return [...ofTasks, ...ofServices, ...ofRoutes, ...(ofRoutes.length > 0 ? [entry] : [])];
+}
+
+function entryLine(subnets: readonly string[] = [], isDraining = false): string {
+  return `the trusted proxies [${subnets.join()}] and a health check that ${isDraining ? "fails" : "passes"}`;
 }
 
 function routeLine(host: string, expectsTask: boolean): string {
@@ -75,6 +83,7 @@ function endpointsOnHost({ ip, tables }: SimulatedHost): string[] {
     ...ofTasks,
     ...ofServices,
     ...ofRoutes,
+    ...(ofRoutes.length > 0 ? [entryLine(tables.proxies?.subnets, tables.isDraining)] : []),
     ...standby.map(({ id }) => `starting task ${id}`),
   ];
 }

@@ -67,6 +67,36 @@ test("without managers, a restart keeps networks and secrets, and a reboot only 
   expect(await run.host(2).tasks.holdsSecret(secretId)).toBe(false);
 });
 
+test("trusted proxies and a drain survive a reboot without managers", async () => {
+  const { run } = await startShop();
+  const trustedProxies = { subnets: ["192.0.2.0/28"], proxyProtocol: "required" } as const;
+  await run.changeSwarm({ trustedProxies });
+  await run.changeNode(2, { availability: "drain" });
+  await run.advance(10_000);
+  run.kill(1);
+  run.host(2).crash("power");
+  Object.assign(run.host(2).tables, { proxies: undefined, isDraining: false });
+  await run.start(2);
+  await run.advance(15_000);
+  expect(run.host(2).tables).toMatchObject({ proxies: trustedProxies, isDraining: true });
+});
+
+test("the health check passes through a restart, and fails on a node that was removed", async () => {
+  const { run } = await startShop();
+  const { tables } = run.host(2);
+  const passes = (): boolean => tables.routes.size > 0 && !tables.isDraining;
+  await run.settle(run.host(2).stop());
+  expect(passes()).toBe(true);
+  await run.start(2);
+  await run.advance(15_000);
+  expect(passes()).toBe(true);
+  const { id } = run.node(2);
+  await run.call(1, ({ nodes }) => nodes.remove(id, { force: true }));
+  await run.advance(15_000);
+  // With --keep-tasks-when-removed, it would keep its routes.
+  expect(tables.isDraining).toBe(true);
+});
+
 test("a node does not use its stored networks if managers answer", async () => {
   const { run } = await startShop();
   await run.restart(2);

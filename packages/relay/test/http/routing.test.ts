@@ -99,6 +99,7 @@ describe("the table of routes", () => {
       "/a%3Fb/...",
     ])
       expect(find(path), path).toBe("/");
+    expect(["a", "%41"].map((part) => find(`/${part.repeat(5_000)}`))).toEqual(["/", "unclear"]);
     expect(["/admin//x/a%23", "/Caf%C3%A9", "/CAF%C3%89"].map(find)).toEqual([
       "/admin",
       "/Café",
@@ -124,6 +125,7 @@ describe("the table of routes", () => {
       "/",
       "/",
     ]);
+    expect(find("/open/.%09./secret")).toBe("unclear");
   });
 
   test("uses the lowest id of routes for the same path, and follows changes", () => {

@@ -1,4 +1,5 @@
 // @module-tag hosts
+import { startCommand } from "@waggle/local-swarm/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { openStoredSwarm } from "../open-stored-swarm.ts";
 import { swarmNode } from "../swarm-node-command.ts";
@@ -31,3 +32,29 @@ test("a stored swarm keeps the commits and messages of its revisions, also for a
     first,
   ]);
 });
+
+test(
+  "a stored swarm keeps its trusted proxies, its wildcard and its encryption",
+  { tags: ["curl"] },
+  async () => {
+    const swarm = await openStoredSwarm("state-12", ["m1"], () => ["--no-overlay"]);
+    onTestFinished(() => swarm.close());
+    expect((await swarm.nodes[0]!.client.swarm.inspect()).Spec).toMatchObject({
+      EncryptNetworks: true,
+      TrustedProxies: { Subnets: ["127.0.0.0/8", "2001:db8::/32"], ProxyProtocol: "required" },
+    });
+    const fields = ["-HHost: ann.shop.test", "-HX-Forwarded-Proto: https", "-w%{redirect_url}"];
+    const [program, ...args] = [
+      ...swarm.launcher,
+      "curl",
+      "--noproxy",
+      "*",
+      "--haproxy-protocol",
+      ...fields,
+      "127.0.0.1",
+    ];
+    await expect
+      .poll(async () => (await startCommand(program, args).result).stdout)
+      .toBe("https://shop.test/");
+  },
+);

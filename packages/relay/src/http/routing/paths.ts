@@ -2,6 +2,7 @@
  * The relay forwards a path unchanged, and servers differ in how they read it. Some decode `%2F`, ignore letter case, take `\` for `/`,
  * or drop `;a=b` and empty segments. So a path has one strict reading, which chooses the route, and loose ones.
  */
+import { ENCODED_PATH_BYTES_MAX } from "../../limits.ts";
 
 /** The segments as written, with escapes decoded. Each character stands for one byte. */
 export function strictSegments(path: string): string[] {
@@ -14,6 +15,7 @@ function looseReadings(path: string): string[][] {
   const variants = path.includes(";") ? [path, withoutParameters(path)] : [path];
   return variants.map((variant) =>
     withoutParameters(decode(decode(variant)))
+      .replaceAll(/[\t\n\r]/g, "")
       .split(/[/\\]/)
       .map((segment) => segment.trim())
       .filter((segment) => segment !== ""),
@@ -27,9 +29,11 @@ export function plainestReading(path: string): string[] {
 
 /**
  * The loose readings, and those of a task that parses the path as an address, before or after decoding it. That task takes `x` in
- * `//x/admin` for a host name, and ends the path at `?` or `#`.
+ * `//x/admin` for a host name, and ends the path at `?` or `#`. `undefined` if there is too much to read.
  */
-export function possibleReadings(path: string): string[][] {
+export function possibleReadings(path: string): string[][] | undefined {
+  if (path.length > ENCODED_PATH_BYTES_MAX && /[%;\\\u0080-\u00FF]|^\/\//.test(path))
+    return undefined;
   const spellings = new Set([path, decode(path), decode(decode(path))]);
   const asAddresses = [...spellings].flatMap((spelling) => {
     const cut = spelling.replaceAll(/[\t\n\r]/g, "").replace(/[#?].*/s, "");
@@ -41,16 +45,13 @@ export function possibleReadings(path: string): string[][] {
 
 /** Some servers treat equivalent Unicode letters alike, or drop control characters. Windows drops dots at the end of a name. */
 function folded(segments: readonly string[]): string[] {
-  return segments
-    .flatMap((segment) =>
-      Buffer.from(segment, "latin1")
-        .toString()
-        .normalize("NFKC")
-        .toUpperCase()
-        .replaceAll(/\p{Cc}/gu, "")
-        .split(/[/\\]/),
-    )
-    .map((segment) => segment.replace(/(?<=[^.])\.+$/, "").trim())
+  return Buffer.from(segments.join("/"), "latin1")
+    .toString()
+    .normalize("NFKC")
+    .toUpperCase()
+    .replaceAll(/\p{Cc}|(?<=[^./\\])\.+(?=[/\\]|$)/gu, "")
+    .split(/[/\\]/)
+    .map((segment) => segment.trim())
     .filter((segment) => segment !== "" && segment !== ".");
 }
 

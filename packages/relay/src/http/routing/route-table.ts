@@ -69,7 +69,7 @@ export class RouteTable {
     const isClear = (segments: readonly string[]): boolean =>
       !segments.includes("..") &&
       branchesOn(guarded, segments).every(({ routes }) => routes.every(isPassed));
-    return possibleReadings(path).every(isClear) ? route : "unclear";
+    return possibleReadings(path)?.every(isClear) === true ? route : "unclear";
   }
 
   #siteOf(host: string): Site | undefined {
