@@ -194,7 +194,8 @@ test("a damaged answer that both accept has the same content, and ends at the sa
     const text = mutated(answer.text, all);
     const { own, used } = readOwn(method, piecesOf(text, split));
     expect(own).toEqual(readOwn(method, piecesOf(text, [text.length])).own);
-    if (own.end === "invalid") return;
+    // A tab may follow each value, but Node then does not recognize `chunked`.
+    if (own.end === "invalid" || /chunked *\t/i.test(text)) return;
     const ofNode = await readWithNode(method, piecesOf(text, split));
     if (ofNode.end === "invalid") return;
     expect(own.end).toBe(ofNode.end);
