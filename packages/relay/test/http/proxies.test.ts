@@ -117,7 +117,6 @@ describe("fields of a trusted proxy", () => {
 
 describe("the PROXY protocol", () => {
   const REQUIRED: TrustedProxies = { subnets: SUBNETS, proxyProtocol: "required" };
-  const INVALID = "The request is not valid HTTP/1";
   const FORGED = "X-Forwarded-For: 198.51.100.1\r\n";
 
   test.for([1, 2] as const)("version %i names the client of HTTP and of HTTPS", async (version) => {
