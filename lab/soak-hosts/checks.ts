@@ -17,6 +17,7 @@ export async function checkSwarm(swarm: Swarm, users: Users): Promise<void> {
     await checkWrites(swarm, users);
     await checkReplicas(swarm, users);
     await checkTraffic(swarm, users);
+    await checkEncryption(swarm);
   });
   await run.until("the leader's background work to succeed", () => checkBackgroundWork(swarm));
 }
@@ -26,6 +27,17 @@ async function checkBackgroundWork(swarm: Swarm): Promise<void> {
   const { NodeID: id } = await manager.info();
   const { Findings: findings } = await manager.ask((client) => client.nodes.explain(id));
   refuse(findings.filter(({ Cause }) => Cause === "work-failing").map(({ Text }) => Text));
+}
+
+/** In a swarm that encrypts, each tunnel of each host goes through its WireGuard device. */
+async function checkEncryption(swarm: Swarm): Promise<void> {
+  const { Spec: spec } = await swarm.ask((client) => client.swarm.inspect());
+  if (spec.EncryptNetworks !== true) return;
+  for (const { name, host } of swarm.machines) {
+    const tunnels = await host.run("ip -details -oneline link show type vxlan".split(" "));
+    const plain = tunnels.split("\n").filter((line) => line !== "" && !line.includes(" dev wgle-"));
+    refuse(plain.map((line) => `${name} has a tunnel without encryption: ${line.slice(0, 40)}`));
+  }
 }
 
 async function checkNodes(swarm: Swarm): Promise<void> {

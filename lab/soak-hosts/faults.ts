@@ -1,7 +1,15 @@
 import { DATA_FAULTS } from "./data/faults.ts";
 import { VOLUME } from "./data/project.ts";
 import type { Machine } from "./machine.ts";
-import { join, leave, removeNode, rotateRoot, setAutolock, setRole } from "./operator.ts";
+import {
+  join,
+  leave,
+  removeNode,
+  rotateRoot,
+  setAutolock,
+  setEncryption,
+  setRole,
+} from "./operator.ts";
 import { playOutage } from "./outage.ts";
 import type { Fault, Scene } from "./scene.ts";
 import { MANAGERS_MIN } from "./swarm.ts";
@@ -185,6 +193,8 @@ const OPERATIONS: readonly Fault[] = [
     },
   },
   { name: "root-rotation", play: ({ swarm }) => rotateRoot(swarm) },
+  // It is rarely turned on, because the campaign has no plain network afterwards.
+  { name: "encryption", play: ({ swarm, random }) => setEncryption(swarm, random.chance(0.3)) },
   // The operator must have the key before a manager restarts.
   {
     name: "autolock",

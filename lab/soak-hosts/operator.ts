@@ -81,3 +81,10 @@ export async function setAutolock(swarm: Swarm, isOn: boolean): Promise<void> {
     }),
   );
 }
+
+/** Networks stay encrypted when it is turned off. */
+export async function setEncryption(swarm: Swarm, EncryptNetworks: boolean): Promise<void> {
+  await swarm.run.until("the encryption of networks to change", () =>
+    swarm.ask((client) => client.swarm.update((spec) => ({ ...spec, EncryptNetworks }))),
+  );
+}

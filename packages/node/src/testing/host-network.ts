@@ -27,6 +27,9 @@ export class NetworkTables {
   /** Whether the health check of its relay fails. */
   isDraining = false;
 
+  /** The host's public key for encrypted networks. The host replaces it at each boot. */
+  wireGuardKey = "";
+
   clear(): void {
     for (const table of [this.networks, this.members, this.services]) table.clear();
   }
@@ -71,7 +74,7 @@ export class NetworkTables {
     // Only the process knew them.
     this.lostHosts.clear();
     return {
-      capabilities: { overlay: true, mtu: MTU },
+      capabilities: { overlay: true, mtu: MTU, encryption: { publicKey: this.wireGuardKey } },
       problems: [],
       obstacles: [],
       subscribe: () => ignore,

@@ -253,6 +253,7 @@ export class SimulatedHost {
 
   #platformOf(process: SimulatedProcess): Platform {
     const { time, network } = this.#parts;
+    this.tables.wireGuardKey = btoa(`${this.name}, boot ${this.#boots}`.padEnd(32));
     const load = { CPU: 0, Load1: 0, MemoryUsedBytes: 0, MemoryTotalBytes: FACTS.memoryBytes };
     return {
       clock: process.clock,

@@ -2,32 +2,20 @@ import { expect, test } from "vitest";
 import type { WebPort } from "../../src/base/platform.ts";
 import { httpsIssuer } from "../../src/manager/https-issuer.ts";
 import { systemPlatform } from "../../src/system/platform.ts";
+import { createFakeHost } from "../support/fake-host.ts";
 
-test("the polls of an account share one directory and their nonces", async () => {
-  const base = "https://authority.test";
-  const methods: string[] = [];
+test.each([
+  ["203.0.113.1", "203.0.113.1", "http://127.0.0.1:8080/token"],
+  ["203.0.113.1", "203.0.113.2", "http://203.0.113.2/token"],
+  ["10.0.0.1", "10.0.0.1", "http://10.0.0.1/token"],
+])("a leader that advertises %s checks the address %s at %s", async (own, address, url) => {
   const web: WebPort = {
     resolve: () => Promise.resolve([]),
-    request: ({ method }) => {
-      const headers = { "replay-nonce": `nonce-${methods.push(method)}` };
-      const body = { newNonce: base, newOrder: base, status: "processing" };
-      return Promise.resolve({
-        status: 200,
-        headers: method === "GET" ? {} : headers,
-        body: JSON.stringify(body),
-      });
-    },
+    request: (request) => Promise.resolve({ status: 200, headers: {}, body: request.url }),
   };
-  const clock = { ...systemPlatform.clock, now: () => 0 };
-  const issuer = httpsIssuer(
-    { ...systemPlatform, clock, web },
-    { advertiseAddress: "192.0.2.1:2377" },
-  );
-  const key = issuer.createKey();
-  const poll = (url: string) =>
-    issuer
-      .connect({ directoryUrl: base, key, url }, new AbortController().signal)
-      .advanceOrder({ url: `${base}/order`, hosts: ["shop.example.com"], key });
-  for (const account of ["a", "a", "a", "b"]) await poll(`${base}/${account}`);
-  expect(methods.join(" ")).toBe("GET HEAD POST POST POST GET HEAD POST");
+  const network = { ...systemPlatform.network, ...createFakeHost() };
+  const node = { advertiseAddress: `${own}:2377`, httpPort: 8080 };
+  const issuer = httpsIssuer({ ...systemPlatform, network, web }, node);
+  const challenge = { address, host: "shop.test", path: "/token" };
+  expect((await issuer.fetch(challenge, new AbortController().signal)).body).toBe(url);
 });

@@ -10,6 +10,27 @@ export function findEndpointDifference(swarm: SimulatedSwarm, view: View): strin
     if (surplus !== undefined) return `${host.name} has ${surplus}, which the state has not`;
     const missing = wanted.find((line) => !found.includes(line));
     if (missing !== undefined) return `${host.name} lacks ${missing}`;
+    const gap = findEncryptionGap(swarm, view, host);
+    if (gap !== undefined) return `${host.name} ${gap}`;
+  }
+  return undefined;
+}
+
+/** A swarm that encrypts has no other network on any host. Each host has the present keys of its peers. */
+function findEncryptionGap(
+  swarm: SimulatedSwarm,
+  view: View,
+  { tables }: SimulatedHost,
+): string | undefined {
+  const encryptsAll = clusterOf(view)?.spec.encryptNetworks === true;
+  const plain = [...tables.networks.values()].find(({ encrypted }) => encrypted !== true);
+  if (encryptsAll && plain !== undefined) return `has network ${plain.id} without encryption`;
+  const isEncrypted = ({ networkId }: { readonly networkId: string }): boolean =>
+    tables.networks.get(networkId)?.encrypted === true;
+  for (const { id, host, hostKey, addresses, ready } of tables.members.values()) {
+    const key = swarm.hosts.find(({ ip }) => ip === host)?.tables.wireGuardKey;
+    if (ready && key !== undefined && hostKey !== key && addresses.some(isEncrypted))
+      return `lacks the key for member ${id} on ${host}`;
   }
   return undefined;
 }

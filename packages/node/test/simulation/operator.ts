@@ -50,6 +50,13 @@ export class Operator {
       ],
       ["autolock", () => this.#changeSwarm(({ autolock = false }) => ({ autolock: !autolock }))],
       [
+        "encryption",
+        () =>
+          this.#changeSwarm(({ encryptNetworks = false }) => ({
+            encryptNetworks: !encryptNetworks,
+          })),
+      ],
+      [
         "short certificates",
         () =>
           this.#changeSwarm(({ forceRotate = 0 }) => ({

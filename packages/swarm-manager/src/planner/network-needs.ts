@@ -1,4 +1,5 @@
-import type { Network, NodeDescription } from "@waggle/swarm-state";
+import type { Network, NetworkSpec, NodeDescription } from "@waggle/swarm-state";
+import { offersOverlay } from "@waggle/swarm-state/internal";
 
 const IPV4_ADDRESS: Capability = {
   isOffered: ({ networks = [] }) => !networks.includes("overlay-over-ipv6"),
@@ -10,12 +11,19 @@ const IPV6_ADDRESS: Capability = {
   name: "IPv6 address, which the other nodes use for the service's networks: advertise one",
 };
 
+/** Whether the swarm's setting has encrypted the network, and not an option of its user. */
+export function isEncryptedBySwarm({ encrypted, driver }: NetworkSpec): boolean {
+  return encrypted === true && !("encrypted" in driver.options);
+}
+
 /** What a node needs for this network, besides support for networks in general. */
 export function networkNeeds({ spec, ipv6Subnet, overIpv6 = false }: Network): Capability[] {
   const needs = [overIpv6 ? IPV6_ADDRESS : IPV4_ADDRESS];
   if (spec.encrypted === true)
     needs.push({
-      isOffered: ({ wireGuardKey }) => wireGuardKey !== undefined,
+      // The tunnels of a node that has only a relay use TLS, which meets the swarm's setting.
+      isOffered: (engine) =>
+        engine.wireGuardKey !== undefined || (isEncryptedBySwarm(spec) && !offersOverlay(engine)),
       name: `WireGuard, which the encrypted network ${spec.name} needs: install wireguard-tools (and wireguard-go, if the kernel has no WireGuard), then restart the node with a current release`,
     });
   if (ipv6Subnet !== undefined)

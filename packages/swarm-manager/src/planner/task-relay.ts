@@ -2,7 +2,7 @@ import { executorFor, routesOf } from "@waggle/swarm-state";
 import type { Node, Service, Task, TaskSpec, View } from "@waggle/swarm-state";
 import { offersOverlay, targetPortsOf } from "@waggle/swarm-state/internal";
 import { stateVersionOf } from "../internal/state-version-of.ts";
-import type { Capability } from "./network-needs.ts";
+import { type Capability, isEncryptedBySwarm } from "./network-needs.ts";
 import { hasPlatform, meetsConstraints } from "./placement.ts";
 import { hasOverlay, networksOf } from "./task-networks.ts";
 
@@ -34,8 +34,11 @@ export function canUseRelay(view: View, { container, networks = [] }: TaskSpec):
     return networks.length === 0 && (container.engineNetwork ?? "bridge") === "bridge";
   // Without a network namespace, a process can be neither isolated nor given addresses of its own.
   return networks.every(({ networkId }) => {
-    const { internal, encrypted, ipv6 } = view.get("network", networkId)?.spec ?? {};
-    return internal !== true && encrypted !== true && ipv6 !== true;
+    const spec = view.get("network", networkId)?.spec;
+    if (spec === undefined) return true;
+    return (
+      !spec.internal && spec.ipv6 !== true && (spec.encrypted !== true || isEncryptedBySwarm(spec))
+    );
   });
 }
 

@@ -97,3 +97,28 @@ test("only an agent with WireGuard gets an encrypted network, whatever the state
   expect(sentTo(node)).toContain(`"hostKey":"${KEY}"`);
   expect(sentTo(engineNode("n1"))).not.toContain("10.0.1.");
 });
+
+async function encryptSwarm({ api }: AddressSwarm): Promise<void> {
+  const { version, spec } = await api.getCluster();
+  const rotate = { workerToken: false, managerToken: false };
+  await api.updateCluster({ version, spec: { ...spec, encryptNetworks: true }, rotate });
+}
+
+test("a swarm does not encrypt its networks while a node would lose them", async () => {
+  const { swarm } = await setup({}, engineNode("old"), nodeWith("new", { wireGuardKey: KEY }));
+  await expect(encryptSwarm(swarm)).rejects.toThrow("These nodes have no WireGuard");
+  expect(swarm.store.view().byName("network", "front")?.spec.encrypted).toBeUndefined();
+});
+
+test("a swarm that encrypts its networks runs processes on a node that has only a relay", async () => {
+  const swarm = new AddressSwarm(1);
+  await swarm.initialise(nodeWith("relay", { networks: [], relay: { port: 4789 } }));
+  await encryptSwarm(swarm);
+  const network = await swarm.api.createNetwork({ spec: smallNetwork("front", "10.0.1.0/24") });
+  const networks = [{ networkId: network.id, aliases: [] }];
+  const task = { ...defaultTaskSpec({ image: "process", args: ["true"] }), networks };
+  const { id } = await swarm.api.createService({ spec: serviceSpec("web", { task }) });
+  await swarm.plan();
+  expect(network.spec.encrypted).toBe(true);
+  expect([...swarm.store.view().tasksOfService(id)][0]?.nodeId).toBe(idOf("relay"));
+});

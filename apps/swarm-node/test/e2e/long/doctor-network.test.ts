@@ -20,13 +20,18 @@ describe("doctor network", { tags }, () => {
   let hosts: Hosts;
   let nodes: LocalNode[] = [];
 
-  const nodeOn = (host: Host, prefix: readonly string[] = []): LocalNode =>
+  const nodeOn = (
+    host: Host,
+    prefix: readonly string[] = [],
+    flags: readonly string[] = [],
+  ): LocalNode =>
     createTestNode({
       name: host.name,
       directory: host.directory,
       launcher: host.command(prefix),
       listenAddress: `${host.address}:2377`,
       engine: "none",
+      flags,
     });
 
   const doctor = (...args: string[]): Promise<CommandResult> => {
@@ -190,5 +195,30 @@ describe("doctor network", { tags }, () => {
     );
     expect(overlay?.message).toContain("requires root");
     expect(relay?.fix).toContain("on n3: iptables -I INPUT -p tcp --dport 4789 -j ACCEPT");
+  });
+
+  test("checks a node behind NAT, and warns until the swarm encrypts its networks", async () => {
+    const [manager, host, outside] = [hosts.get("h1"), hosts.get("h2"), "203.0.113.2"];
+    // The manager's host translates, so h2 cannot reach its own public address.
+    const translate = `add table ip router
+      add chain ip router out { type nat hook output priority -100; }
+      add chain ip router in { type nat hook input priority 100; }
+      add rule ip router out ip daddr ${outside} dnat to ${host.address}\n`;
+    await manager.run(["ip", "route", "add", outside, "dev", "eth0"]);
+    await manager.run(["nft", "-f", "-"], { input: translate });
+    await nodes[1]!.stop();
+    nodes[1] = nodeOn(host, [], [`--advertise-addr=${outside}`]);
+    await nodes[1].start();
+    const warning = "warning encryption encryption";
+    await untilProblems(["h1", "h2"], ["fault h2 -> h1 source-address", warning]);
+
+    await manager.run(["nft", `add rule ip router in ip saddr ${host.address} snat to ${outside}`]);
+    await manager.run(["conntrack", "--flush"]);
+    await untilProblems(["h1", "h2"], [warning]);
+
+    await nodes[0]!.client.swarm.update((spec) => ({ ...spec, EncryptNetworks: true }));
+    await setFirewall("h2", 'iifname "eth0" udp dport 4789 drop;');
+    await untilProblems(["h1", "h2"], []);
+    expect((await doctor("h1", "h2")).stdout).toMatch(/h2 -> h1: .*UDP 4788.*network ingress/);
   });
 });

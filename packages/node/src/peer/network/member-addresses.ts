@@ -212,7 +212,8 @@ export async function localAddressOf(addresses: MemberAddresses, host: Host): Pr
   if (!isBehindNat(advertised, host)) return advertised;
   const listening = parseAddress(addresses.listenAddress).host;
   if (!isUnspecified(listening) && isIP(listening) === isIP(advertised)) return listening;
-  return (await host.sourceTowards(advertised)) ?? advertised;
+  const first = outsideAddresses(host).find(({ address }) => isIP(address) === isIP(advertised));
+  return (await host.sourceTowards(advertised)) ?? first?.address ?? advertised;
 }
 
 function isInterface(name: string, host: Host): boolean {

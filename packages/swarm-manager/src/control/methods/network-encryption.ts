@@ -1,4 +1,4 @@
-import { clusterOf, hasEnded } from "@waggle/swarm-state";
+import { clusterOf } from "@waggle/swarm-state";
 import type { NetworkSpec, Node, Transaction, View } from "@waggle/swarm-state";
 import { precondition } from "../../errors.ts";
 import { hasOverlay } from "../../planner/task-networks.ts";
@@ -9,19 +9,12 @@ export function withSwarmEncryption(view: View, spec: NetworkSpec): NetworkSpec 
   return clusterOf(view)?.spec.encryptNetworks === true ? { ...spec, encrypted: true } : spec;
 }
 
-/** Whether the swarm's setting has encrypted the network, and not an option of its user. */
-export function isEncryptedBySwarm({ encrypted, driver }: NetworkSpec): boolean {
-  return encrypted === true && !("encrypted" in driver.options);
-}
-
 /**
  * Encrypts the existing networks. Their tasks keep running.
  * @throws ControlError `failed-precondition` if a node would lose its networks.
  */
 export function encryptAllNetworks(tx: Transaction): void {
-  const unable = [...tx.list("node")]
-    .filter((node) => lacksWireGuard(tx, node))
-    .map(({ id }) => id);
+  const unable = [...tx.list("node")].filter(lacksWireGuard).map(({ id }) => id);
   if (unable.length > 0) {
     throw precondition(
       `These nodes have no WireGuard, and would lose their networks: ${nodeNames(tx, unable)}. Nothing changed.` +
@@ -34,13 +27,6 @@ export function encryptAllNetworks(tx: Transaction): void {
   }
 }
 
-/** A node that has only a relay needs no WireGuard for published ports and routes: its tunnels use TLS. */
-function lacksWireGuard(view: View, node: Node): boolean {
-  if (node.description?.engine.wireGuardKey !== undefined) return false;
-  return (
-    hasOverlay(node) ||
-    [...view.tasksOfNode(node.id)].some(
-      (task) => !hasEnded(task) && (task.spec.networks ?? []).length > 0,
-    )
-  );
+function lacksWireGuard(node: Node): boolean {
+  return hasOverlay(node) && node.description?.engine.wireGuardKey === undefined;
 }

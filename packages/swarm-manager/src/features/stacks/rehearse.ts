@@ -1,10 +1,10 @@
 import { routesOf } from "@waggle/swarm-state";
 import type { NetworkSpec, Service, StackService, View } from "@waggle/swarm-state";
-import { isEncryptedBySwarm } from "../../control/methods/network-encryption.ts";
 import { isJob, runsAtOnce } from "../../control/methods/service.ts";
 import { precondition } from "../../errors.ts";
 import type { ForkWork } from "../../explain/fork.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
+import { isEncryptedBySwarm } from "../../planner/network-needs.ts";
 import { isTaskDirty } from "../../planner/task-dirt.ts";
 import { isLive } from "../../planner/task-facts.ts";
 import { requireObject } from "../../require.ts";

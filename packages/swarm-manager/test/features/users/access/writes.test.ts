@@ -244,6 +244,14 @@ test("a network gets no subnet or options of its own, and is not the ingress net
   }
 });
 
+test("the first published port creates the ingress network also in a swarm that encrypts", async () => {
+  const { version, spec: settings } = await api.getCluster();
+  const rotate = { workerToken: false, managerToken: false };
+  await api.updateCluster({ version, spec: { ...settings, encryptNetworks: true }, rotate });
+  await asUser(api, "createService", { spec: publishing(8080) });
+  expect(await api.listNetworks()).toMatchObject([{ spec: { ingress: true, encrypted: true } }]);
+});
+
 test("the label of the stack stays, even between two stacks of the user", async () => {
   const { id, version } = await create(spec());
   for (const labels of [{}, inStack("blog").labels]) {
