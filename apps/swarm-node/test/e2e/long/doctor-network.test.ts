@@ -200,20 +200,24 @@ describe("doctor network", { tags }, () => {
   test("checks a node behind NAT, and warns until the swarm encrypts its networks", async () => {
     const [manager, host, outside] = [hosts.get("h1"), hosts.get("h2"), "203.0.113.2"];
     // The manager's host translates, so h2 cannot reach its own public address.
-    const translate = `add table ip router
-      add chain ip router out { type nat hook output priority -100; }
-      add chain ip router in { type nat hook input priority 100; }
-      add rule ip router out ip daddr ${outside} dnat to ${host.address}\n`;
-    await manager.run(["ip", "route", "add", outside, "dev", "eth0"]);
-    await manager.run(["nft", "-f", "-"], { input: translate });
+    const translate = (exception: string): Promise<string> =>
+      manager.run(["nft", "-f", "-"], {
+        input: `add table ip router; delete table ip router; table ip router {
+          chain out { type filter hook postrouting priority 400; ip daddr ${outside} ip daddr set ${host.address};
+          }
+          chain in { type filter hook prerouting priority -450; ${exception} ip saddr ${host.address} ip saddr set ${outside};
+          }
+        }\n`,
+      });
+    await manager.run(["ip", "route", "add", outside, "via", host.address]);
+    await translate("udp dport 4789 accept;");
     await nodes[1]!.stop();
     nodes[1] = nodeOn(host, [], [`--advertise-addr=${outside}`]);
     await nodes[1].start();
     const warning = "warning encryption encryption";
     await untilProblems(["h1", "h2"], ["fault h2 -> h1 source-address", warning]);
 
-    await manager.run(["nft", `add rule ip router in ip saddr ${host.address} snat to ${outside}`]);
-    await manager.run(["conntrack", "--flush"]);
+    await translate("");
     await untilProblems(["h1", "h2"], [warning]);
 
     await nodes[0]!.client.swarm.update((spec) => ({ ...spec, EncryptNetworks: true }));
