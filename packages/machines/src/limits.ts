@@ -7,9 +7,6 @@ export const NODE_WAIT_MS = 60_000;
 /** How long `machine rm` waits for tasks to move, and for a demotion, which can wait ten minutes for copies of images. */
 export const DRAIN_WAIT_MS = 900_000;
 
-/** How long a drained machine with routes keeps serving, so that load balancers notice its failing health check. */
-export const BALANCER_WAIT_MS = 10_000;
-
 /** `machine add` checks the ports between the machine and this many other nodes. */
 export const CHECKED_PATHS_MAX = 5;
 

@@ -14,44 +14,69 @@ import {
   withMachines,
   withSwarmNode,
 } from "@waggle/client/internal/machines";
+import { runAsOwner } from "@waggle/machines";
 import type { Finding } from "@waggle/node/internal";
 import { messageOf } from "../errors.ts";
 import type { CliIo } from "../io/cli-io.ts";
 import { describeUser } from "../io/describe.ts";
-
-/** Only root can check the files and the firewall of root's node. */
-const AS_OWNER =
-  'as=; if [ -z "$WAGGLE_SOCKET" ] && [ -d /var/lib/waggle ] && [ "$(id -u)" -gt 0 ] && sudo -n true 2>/dev/null; then as="sudo -n -H"; fi;';
+import { sessionOf } from "../io/session.ts";
 
 /** The findings are between two lines with this word. A login shell may print anything before and after them. */
 const MARK = "waggle-findings";
+const NEEDS_PASSWORD = "waggle-needs-password";
+
+/** Only root can check the files and the firewall of root's node. */
+const AS_OWNER =
+  'as=; if [ -z "$WAGGLE_SOCKET" ] && [ -d /var/lib/waggle ] && [ "$(id -u)" -gt 0 ]; then if sudo -n true 2>/dev/null; then as="sudo -n -H";' +
+  ` elif LC_ALL=C sudo -n -v 2>&1 | grep -q 'is required'; then echo ${NEEDS_PASSWORD}; fi; fi;`;
 
 /** Runs `doctor` with these options on each machine of a context. One that does not answer is a fault. */
 export async function checkContext(
-  { machines }: SshContext,
+  { name, machines }: SshContext,
   options: readonly string[],
-  { env, signal }: CliIo,
+  io: CliIo,
 ): Promise<Finding[]> {
   const args = ["doctor", "--format=json", ...options].map(quote).join(" ");
-  const check = async (ssh: Ssh): Promise<Finding[]> => {
-    const { address } = ssh;
-    const program = '"$(command -v swarm-node || echo swarm-node)"';
-    const doctor = `$as ${program} --context=local ${args}`;
-    const script = `${withSwarmNode(address)} ${AS_OWNER} echo; echo ${MARK}; ${doctor}; code=$?; echo ${MARK}; exit $code`;
-    const { output, failure } = await ssh.run(script, { signal });
-    // The exit code is also 1 if `doctor` has found a fault.
-    const [, printed = ""] = output.split(new RegExp(`^${MARK}$`, "m"));
-    const json = /^\[$.*^\]$/ms.exec(printed)?.[0];
-    if (json === undefined) {
-      const message = messageOf(failure ?? "its `doctor` printed no findings");
-      return [{ check: "ssh", level: "fault", subject: "ssh", message }];
-    }
-    return (JSON.parse(json) as Finding[]).map((finding) => ({
-      ...finding,
-      subject: `${address.destination} ${finding.subject}`,
-    }));
+  const doctor = `$as "$(command -v swarm-node || echo swarm-node)" --context=local ${args}`;
+  const run = async (ssh: Ssh) => {
+    const script = `${withSwarmNode(ssh.address)} ${AS_OWNER} echo; echo ${MARK}; ${doctor}; code=$?; echo ${MARK}`;
+    return { ssh, script, ...(await ssh.run(`${script}; exit $code`, { signal: io.signal })) };
   };
-  return (await Promise.all(machines.map((address) => check(new Ssh(address, env))))).flat();
+  const results = await Promise.all(machines.map((address) => run(new Ssh(address, io.env))));
+  const session = sessionOf(name, { ...io, out: io.err });
+  const findings: Finding[] = [];
+  // One after the other, because each may ask for a password.
+  for (const { ssh, script, output, failure } of results) {
+    const withoutRoot = (error: unknown): string => {
+      const message = `some checks need root, but ${messageOf(error).replace(`${ssh.address.url}: `, "")}`;
+      findings.push({
+        check: "sudo",
+        level: "warning",
+        subject: `${ssh.address.destination} sudo`,
+        message,
+      });
+      return output;
+    };
+    const full = output.includes(NEEDS_PASSWORD)
+      ? await runAsOwner(ssh, script, session).catch(withoutRoot)
+      : output;
+    findings.push(...readFindings(ssh, full, failure));
+  }
+  return findings;
+}
+
+/** @param failure - Counts only without findings: the exit code is also 1 if `doctor` has found a fault. */
+function readFindings({ address }: Ssh, output: string, failure: Error | undefined): Finding[] {
+  const [, printed = ""] = output.split(new RegExp(`^${MARK}$`, "m"));
+  const json = /^\[$.*^\]$/ms.exec(printed)?.[0];
+  if (json === undefined) {
+    const message = messageOf(failure ?? "its `doctor` printed no findings");
+    return [{ check: "ssh", level: "fault", subject: "ssh", message }];
+  }
+  return (JSON.parse(json) as Finding[]).map((finding) => ({
+    ...finding,
+    subject: `${address.destination} ${finding.subject}`,
+  }));
 }
 
 /** Checks the key's file, and that each manager serves the user. The managers' machines need ssh to be checked. */

@@ -62,7 +62,9 @@ export class Ssh implements Machine {
 
   /** Starts a script for `sh` on the machine. Scripts are one line, because the user's shell may be csh. */
   start(script: string): Promise<SshProcess> {
-    return this.startWith(["-o", "ClearAllForwardings=yes"], [`sh -c ${quote(script)}`]);
+    // The login shell may have printed a part of a line. After `exec`, it prints nothing when it would end.
+    const command = `exec sh -c ${quote(`echo >&2; ${script}`)}`;
+    return this.startWith(["-o", "ClearAllForwardings=yes"], [command]);
   }
 
   /** Starts ssh with these options before the machine, and this command after it. */

@@ -2,12 +2,18 @@ import { quote } from "@waggle/client/internal";
 import { MachineFailure, type Ssh } from "@waggle/client/internal/machines";
 import { PASSWORD_TRIES } from "../limits.ts";
 import type { Session } from "../session.ts";
-import type { Survey } from "./survey.ts";
+import { type Survey, surveyMachine } from "./survey.ts";
 
 const PASSWORD_VARIABLE = "WAGGLE_SUDO_PASSWORD";
 
 /** The last password that sudo took in a command. Its next machine gets that one first. */
 const passwords = new WeakMap<Session, string>();
+
+/** Runs one script with the rights of the machine's node. Resolves to its output. @throws MachineFailure */
+export async function runAsOwner(ssh: Ssh, script: string, session: Session): Promise<string> {
+  const login = await Login.open(ssh, await surveyMachine(ssh, session.signal), session);
+  return login.run(script);
+}
 
 /** Runs scripts on a machine with the rights of its node. */
 export class Login {

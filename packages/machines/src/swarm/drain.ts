@@ -1,6 +1,5 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Client, NodeJson, TaskJson, VolumeMoveJson } from "@waggle/client";
-import { BALANCER_WAIT_MS, DRAIN_WAIT_MS } from "../limits.ts";
+import { DRAIN_WAIT_MS } from "../limits.ts";
 import { type Session, waitFor, withProgress } from "../session.ts";
 import { pinnedTo } from "./former-nodes.ts";
 import { nameOf } from "./inventory.ts";
@@ -46,8 +45,6 @@ export async function drain(
   const services = [...new Set((await own()).map(({ ServiceID }) => ServiceID))].filter(Boolean);
   session.say(`Draining ${nameOf(node)}.`);
   await client.nodes.update(node.ID, (spec) => ({ ...spec, Availability: "drain" }));
-  const routes = await client.routes.list().catch(() => []);
-  if (routes.length > 0) await sleep(BALANCER_WAIT_MS, undefined, { signal: session.signal });
   let state = "";
   const isDone = async (): Promise<true | undefined> => {
     const filters = { "desired-state": ["running", "ready"] };

@@ -50,6 +50,9 @@ describe("machines over a real ssh", { tags: ["hosts", "sshd", "sudo"] }, () => 
     expect(await h3.run(["cat", "/usr/local/bin/swarm-node"])).toContain(
       "exec /usr/local/lib/waggle/bin/node ",
     );
+    const doctor = "doctor --context ssh://guest@h3";
+    expect(await run(doctor).catch(String)).toContain("some checks need root");
+    expect(await asGuest(doctor).catch(String)).toMatch(/^ok +guest@h3 certificate/m);
     expect(await run("machine ls")).toMatch(/^h3 +guest@h3 +worker +ready +10.88.0.3 +\d/m);
   });
 
