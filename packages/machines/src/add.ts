@@ -24,6 +24,8 @@ export interface AddOptions extends NodeChoices, InstallOptions {
   readonly encrypt?: boolean | undefined;
   /** Whether the node should belong to root, if the user may use sudo. Default: true. */
   readonly sudo?: boolean | undefined;
+  /** Called when the context is stored, and is the current one. */
+  readonly onContext?: (() => void) | undefined;
 }
 
 /** One run of the command. */
@@ -159,11 +161,12 @@ async function enter(machine: Installed, manager: Client): Promise<void> {
       manager,
       session,
     );
-  } else await moveNode(login, options, mover);
+  } else await moveNode(login, { ...options, besideDocker: setup.besideDocker }, mover);
   const node = await awaitReady(ssh, manager, session);
   await recordAddress(manager, node, ssh.address);
   const machines = node.Spec.Role === "manager" ? [ssh.address] : [];
   await addToContext({ name: session.context, machines }, session.env);
+  options.onContext?.();
   await checkPorts(manager, node, session);
   await warnOfManagerCount(manager, session);
   report(node, machine);

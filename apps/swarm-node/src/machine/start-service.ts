@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { isServed } from "@waggle/node/host";
 import { isRoot } from "@waggle/node/internal";
-import { refusal } from "../errors.ts";
+import { messageOf, refusal } from "../errors.ts";
 import { type CliIo, defaultDataDirectory } from "../io/cli-io.ts";
 import { findSystemd, installUnit, readUnit, UNIT } from "../systemd/install.ts";
 import { hasUsualSocket, renderUnit, withOption, withOptionsOf } from "../systemd/unit.ts";
@@ -44,19 +44,27 @@ export async function startService(
   if (isRunning && unit === undefined && running === undefined) return undefined;
   const group = isRoot() ? await provideSocketGroup() : [];
   const command = [...program, "run", `--data-dir=${dataDirectory}`, ...group] as const;
-  if (systemd !== undefined) {
+  const start = async (more: readonly string[]): Promise<void> => {
+    if (systemd !== undefined) {
+      await detached.stop();
+      const target = isRoot() ? "multi-user.target" : "default.target";
+      const updated = withOptionsOf(unit, renderUnit({ command, target }));
+      await installUnit(systemd, more.reduce(withOption, updated), mustRestart);
+      return;
+    }
+    const isCurrent =
+      running?.command.startsWith(program.join(" ")) === true && (await isServed(socket));
+    if (isCurrent && !mustRestart && more.length === 0) return;
     await detached.stop();
-    const target = isRoot() ? "multi-user.target" : "default.target";
-    const updated = withOptionsOf(unit, renderUnit({ command, target }));
-    await installUnit(systemd, options.reduce(withOption, updated), mustRestart);
-    return `The node runs as ${UNIT}, and starts at each boot.`;
-  }
-  const isCurrent =
-    running?.command.startsWith(program.join(" ")) === true && (await isServed(socket));
-  if (!isCurrent || mustRestart || options.length > 0) {
-    await detached.stop();
-    await detached.start([...command, ...options], socket);
-  }
+    await detached.start([...command, ...more], socket);
+  };
+  await start(options).catch(async (cause: unknown) => {
+    if (options.length === 0) throw cause;
+    await start([]);
+    const [reason] = messageOf(cause).split("\n");
+    throw refusal(`${reason} The node runs with its former options again.`, { cause });
+  });
+  if (systemd !== undefined) return `The node runs as ${UNIT}, and starts at each boot.`;
   return (
     "Without systemd, the node runs as a plain process: it will NOT return after a reboot or a crash, until you run this" +
     ` command again. Its log is ${detached.logFile}.`

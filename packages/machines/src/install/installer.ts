@@ -48,6 +48,8 @@ export class Installer {
   readonly #session: Session;
   readonly #release: Release;
   readonly #nodes: NodeSupply;
+  /** The Node of each machine that was set up. Its survey is older than that. */
+  readonly #provided = new WeakMap<Login, string>();
 
   constructor(session: Session, { release, nodeArchive }: InstallOptions) {
     this.#session = session;
@@ -58,13 +60,14 @@ export class Installer {
   /** @param prepare - Runs once it is certain that the machine has a Node. */
   async install(login: Login, prepare: () => Request | Promise<Request>): Promise<SetupResult> {
     const { ssh, survey, prefix } = login;
-    const node = await this.#nodes.provide(login);
+    const node = this.#provided.get(login) ?? (await this.#nodes.provide(login));
     try {
       const request: SetupRequest = { ...(await prepare()), user: survey.user, node };
       this.#session.say(
         `Installing swarm-node ${this.#release.name} on ${ssh.address.destination}, in ${prefix}.`,
       );
       const result = (await this.#call(login, node, "setup", request)) as SetupResult;
+      this.#provided.set(login, result.node);
       if (login.isRoot && !survey.groups.includes(result.gid ?? 0)) await ssh.logOut();
       return result;
     } catch (error) {

@@ -1,14 +1,16 @@
 // Gives a member of the swarm another address.
+import { isIPv6 } from "node:net";
 import type { Client, NodeJson } from "@waggle/client";
 import { isPublicAddress } from "@waggle/client/internal";
 import type { Installer } from "../install/installer.ts";
 import { Login } from "../install/login.ts";
 import { surveyMachine } from "../install/survey.ts";
 import { type Session, waitFor } from "../session.ts";
+import type { SetupResult } from "../setup-messages.ts";
 import { findAddresses, hostOf, portOf, resolveAddress } from "./addresses.ts";
 import type { NodeChoices } from "./enter.ts";
 import { findMembers, infoOf, nameOf } from "./inventory.ts";
-import { awaitReady } from "./roles.ts";
+import { isReady } from "./roles.ts";
 
 export interface Mover {
   readonly installer: Installer;
@@ -16,34 +18,45 @@ export interface Mover {
   readonly session: Session;
 }
 
+const DEFAULT_PORT = "2377";
+
 /** Restarts the node with the chosen addresses, unless it has them. Its tasks keep running. */
 export async function moveNode(
   login: Login,
-  { advertiseAddr, listenAddr }: NodeChoices,
+  {
+    advertiseAddr: given,
+    listenAddr,
+    besideDocker,
+  }: NodeChoices & Pick<SetupResult, "besideDocker">,
   { installer, manager, session }: Mover,
 ): Promise<void> {
-  const given = advertiseAddr ?? listenAddr;
-  if (given === undefined) return;
+  if (given === undefined) {
+    if (listenAddr !== undefined)
+      session.say("The node keeps its addresses. To change them, add --advertise-addr.");
+    return;
+  }
   const { NodeID: id, NodeAddr: before } = (await infoOf(login.ssh, session)).Swarm;
-  const hosts = [hostOf(given), await resolveAddress(given, login.survey)];
-  const { ManagerStatus: status } = await manager.nodes.inspect(id);
-  const port = portOf(status?.Addr ?? "");
-  const keepsHost = hosts.some((host) => [before, "0.0.0.0", "::"].includes(host));
-  if (keepsHost && (portOf(given) ?? port) === (port ?? portOf(given))) return;
+  const ip = await resolveAddress(given, login.survey);
+  const hosts = [hostOf(given), ip];
+  // The API shows only the ports of managers.
+  const former = portOf((await manager.nodes.inspect(id)).ManagerStatus?.Addr ?? "");
+  const port = portOf(given) ?? former ?? portOf(besideDocker?.listenAddr ?? "") ?? DEFAULT_PORT;
+  if (hosts.includes(before) && port === (former ?? port)) return;
   session.say(`Moving the node from ${before} to ${given}.`);
-  const options = [
-    `--advertise-addr=${given}`,
-    ...(listenAddr ? [`--listen-addr=${listenAddr}`] : []),
-  ];
-  const back = `To go back, run this command with --advertise-addr ${before}.`;
+  const isOwn = login.survey.interfaces.some(({ address }) => address === ip);
+  const listen = listenAddr ?? `${isOwn ? ip : isIPv6(ip) ? "[::]" : "0.0.0.0"}:${port}`;
+  const options = [`--advertise-addr=${given}`, `--listen-addr=${listen}`];
   const { isForeign } = await installer.install(login, () => ({ members: undefined, options }));
   if (isForeign)
     throw new Error(`the node stays at ${before}. Restart it yourself with ${options.join(" ")}.`);
-  await awaitReady(login.ssh, manager, session);
-  const isKnown = async (): Promise<true | undefined> =>
-    hosts.includes((await manager.nodes.inspect(id)).Status.Addr ?? "") || undefined;
-  if (!(await waitFor(session, isKnown)))
-    throw new Error(`the swarm has not learned the address ${given}. ${back}`);
+  const hasMoved = await waitFor(session, async () => {
+    const node = await manager.nodes.inspect(id).catch(() => undefined);
+    return (node && isReady(node) && hosts.includes(node.Status.Addr ?? "")) === true || undefined;
+  });
+  if (hasMoved === undefined)
+    throw new Error(
+      `the swarm does not reach the node at ${given}. To go back, run this command with --advertise-addr ${before}.`,
+    );
 }
 
 /**

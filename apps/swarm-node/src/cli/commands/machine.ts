@@ -101,9 +101,9 @@ function addAddCommand(group: CliCommand, io: CliIo): void {
       const { current, all } = readContexts(io.env);
       await change(command, io, async ({ addMachine }, options, session) => {
         const context = readContextName(session.context);
-        await addMachine(address, options, session);
-        if (current !== context || !all.some(({ name }) => name === context))
-          io.out(describeUse(context, io));
+        const isNew = current !== context || !all.some(({ name }) => name === context);
+        const onContext = isNew ? () => io.out(describeUse(context, io)) : undefined;
+        await addMachine(address, { ...options, onContext }, session);
       });
     });
 }

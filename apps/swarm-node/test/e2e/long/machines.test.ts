@@ -14,7 +14,7 @@ describe("machines over a real ssh", { tags: ["hosts", "sshd", "sudo"] }, () => 
 
   test("become a swarm, with sudo and without root", async () => {
     expect(await run("machine add deploy@h1")).toMatch(
-      /NOT return after a reboot.*no Docker Engine.*h1 is a manager.*go to the context default/s,
+      /NOT return after a reboot.*no Docker Engine.*go to the context default.*h1 is a manager/s,
     );
     expect(await run("machine add guest@h2 --role worker")).toContain("h2 is a worker");
     expect(await run("context ls")).toMatch(/^default \* +ssh:\/\/deploy@h1$/m);
@@ -91,10 +91,13 @@ describe("machines over a real ssh", { tags: ["hosts", "sshd", "sudo"] }, () => 
     );
   });
 
-  test("take a new address", async () => {
-    await laptop.hosts.get("h3").run(["ip", "address", "add", "10.88.0.103/24", "dev", "eth0"]);
-    expect(await asGuest("machine add guest@h3 --advertise-addr 10.88.0.103")).toContain(
-      "at 10.88.0.103",
+  test("take a new address, and keep running after a wrong one", async () => {
+    await laptop.hosts.get("h1").run(["ip", "address", "add", "10.88.0.101/24", "dev", "eth0"]);
+    await expect(run("machine add deploy@h1 --advertise-addr eth9")).rejects.toThrow(
+      /eth9.*former options/,
+    );
+    expect(await run("machine add deploy@h1 --advertise-addr 10.88.0.101")).toContain(
+      "at 10.88.0.101",
     );
   });
 
