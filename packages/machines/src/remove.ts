@@ -50,6 +50,11 @@ export async function removeMachine(
   const { node, ssh, mustLeave } = await findTarget({ name, given, own }, nodes, force, session);
   const survey = ssh && (await surveyMachine(ssh, signal));
   const login = ssh && survey?.installed && (await Login.open(ssh, survey, session));
+  if (login && survey.installed === "root" && !login.isRoot)
+    throw new MachineFailure(
+      ssh.address,
+      "its node belongs to root, and this user may not use sudo. Nothing was changed. Name the machine as root@HOST.",
+    );
   const leave = async (): Promise<void> => {
     if (ssh && mustLeave)
       await withMachines([ssh], signal, ({ swarm }) => swarm.leave({ force: true }));

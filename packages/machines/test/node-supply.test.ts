@@ -30,7 +30,7 @@ describe("the Node of an archive file", () => {
       await nodeArchive("24.1.0", "x64", "echo old glibc; exit 1"),
     );
     await expect(provide()).rejects.toThrow("Node 24.1.0 cannot be used there: old glibc");
-    expect(await readdir(join(own, ".."))).toEqual([]);
+    expect(await readdir(join(own, "../../.."))).toEqual([]);
   });
 
   test.for([

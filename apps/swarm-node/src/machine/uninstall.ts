@@ -64,7 +64,7 @@ async function stopNode(folder: string, data: string, io: CliIo): Promise<void> 
     (unit !== undefined && !hasUsualSocket(unit, data))
   )
     throw refusal(
-      "its node has not left its swarm, so nothing was uninstalled. Start the node there, and run this command again.",
+      "its node has not left its swarm, and does not answer. Nothing was uninstalled. Run this command again when the node runs there.",
     );
   if (systemd !== undefined) await uninstallUnit(systemd);
   await new DetachedNode(folder, data).stop();

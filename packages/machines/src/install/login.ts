@@ -34,10 +34,11 @@ export class Login {
     this.#session = session;
   }
 
-  /** Asks for the password of sudo if necessary. An installed node of the user stays one. @throws MachineFailure */
+  /** Asks for the password of sudo if necessary. An installed node keeps its owner. @throws MachineFailure */
   static async open(ssh: Ssh, survey: Survey, session: Session, useSudo = true): Promise<Login> {
     const { rights, installed } = survey;
-    const isRoot = rights === "root" || (useSudo && rights !== "none" && installed !== "user");
+    const wantsRoot = installed === undefined ? useSudo : installed === "root";
+    const isRoot = rights === "root" || (wantsRoot && rights !== "none");
     const login = new Login(ssh, survey, session, isRoot);
     if (isRoot && rights === "password") await login.#findPassword();
     return login;

@@ -118,7 +118,7 @@ export class NodeSupply {
     }
     const [file, folder] = [quote(staged), quote(dirname(staged))];
     const write = `mkdir -p ${folder} && rm -f ${file} && gzip -dc >${file} && chmod 755 ${file}`;
-    const fail = `rm -f ${file}; echo "Node ${version} cannot be used there: $said" >&2; exit 1`;
+    const fail = `rm -f ${file}; rmdir ${folder} "$(dirname ${folder})" 2>/dev/null; echo "Node ${version} cannot be used there: $said" >&2; exit 1`;
     const script = `umask 022; said=$({ ${write} && ${file} --version; } 2>&1) || { said=$(echo $said); ${fail}; }`;
     const describe = (): string => `${Math.round(sent / 1e6)} of ${total} sent`;
     await withProgress(this.#session, describe, login.run(script, chunks()));
