@@ -1,4 +1,9 @@
-import { createTestNode, type LocalNode } from "@waggle/local-swarm/testing";
+import {
+  createTestNode,
+  type LocalNode,
+  startCommand,
+  swarmNodeProgram,
+} from "@waggle/local-swarm/testing";
 import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
@@ -59,5 +64,16 @@ describe("joining across hosts", { tags: ["hosts"] }, () => {
       `the manager cannot reach this node at ${address}:2391`,
     );
     expect((await manager.client.info()).Swarm.Nodes).toBe(before);
+  });
+
+  test("init at a public address warns, unless the swarm encrypts its networks", async () => {
+    const { client, socketPath } = await startNode(hosts.get("h2"), "0.0.0.0:2395");
+    const [command, ...program] = swarmNodeProgram();
+    const line = [...program, `--socket=${socketPath}`, "init", "--advertise-addr=203.0.113.2"];
+    expect((await startCommand(command, line).result).stderr).toContain("--encrypt-networks");
+    await client.swarm.leave({ force: true });
+    const result = await startCommand(command, [...line, "--encrypt-networks"]).result;
+    expect(result).toMatchObject({ code: 0, stderr: "" });
+    expect((await client.swarm.inspect()).Spec.EncryptNetworks).toBe(true);
   });
 });
