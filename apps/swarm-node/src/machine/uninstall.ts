@@ -10,7 +10,7 @@ import { findSystemd, readUnit, uninstallUnit, UNIT } from "../systemd/install.t
 import { hasUsualSocket } from "../systemd/unit.ts";
 import { DetachedNode } from "./detached-node.ts";
 import { installationFolder } from "./setup.ts";
-import { hasSystemd, removeSocketGroup } from "./system.ts";
+import { hasSystemd, removeSocketGroup, tryProgram } from "./system.ts";
 
 /** What a node that has left its swarm can have in its data directory. Users may keep other files there, such as a backup. */
 const OWN_FILES = [
@@ -39,6 +39,8 @@ export async function uninstallMachine(io: CliIo): Promise<string[]> {
     // Another node may have its socket there.
     await rmdir(dirname(sharedSocketOf(data))).catch(() => undefined);
     await removeSocketGroup();
+    // It stays if a node has died while it replaced its relay.
+    await tryProgram("nft", "delete", "table", "inet", "waggle_pause");
   }
   const launcher = resolve(folder, "../../bin/swarm-node");
   const isOwn = (await readFile(launcher, "utf8").catch(() => "")).includes(folder);
