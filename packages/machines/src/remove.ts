@@ -13,7 +13,14 @@ import { surveyMachine } from "./install/survey.ts";
 import type { Session } from "./session.ts";
 import { wasRemoved } from "./setup-messages.ts";
 import { awaitMoves, drain, findLosses } from "./swarm/drain.ts";
-import { contextOfSession, findMembers, infoOf, isNamed, nameOf } from "./swarm/inventory.ts";
+import {
+  addressIn,
+  contextOfSession,
+  findMembers,
+  infoOf,
+  isNamed,
+  nameOf,
+} from "./swarm/inventory.ts";
 import { demote, isManager, isReady, warnOfManagerCount } from "./swarm/roles.ts";
 
 /** The options of `swarm-node machine rm`. */
@@ -40,7 +47,8 @@ export async function removeMachine(
 ): Promise<void> {
   const { env, signal, say } = session;
   const force = options.force === true;
-  const given = /@|^ssh:/.test(name) ? new Ssh(readSshAddress(name), env, "now") : undefined;
+  const address = addressIn(name);
+  const given = address && new Ssh(address, env, "now");
   const own = given && (await swarmOf(given, session));
   const nodes = await listNodes(session).catch((error: unknown) => {
     if (given === undefined || isMember(own)) throw error;

@@ -1,13 +1,15 @@
 import type { Client, NodeJson } from "@waggle/client";
 import { messageOf } from "@waggle/client/internal";
-import { type Ssh, withManagers } from "@waggle/client/internal/machines";
+import { Ssh, withManagers } from "@waggle/client/internal/machines";
 import { Installer, type InstallOptions } from "./install/installer.ts";
 import { Login } from "./install/login.ts";
 import { surveyMachine } from "./install/survey.ts";
 import { type Session, waitFor } from "./session.ts";
 import {
+  addressIn,
   contextOfSession,
   findMembers,
+  infoOf,
   isNamed,
   nameOf,
   recordAddress,
@@ -38,13 +40,14 @@ export async function updateMachines(
   session: Session,
 ): Promise<void> {
   await withManagers(contextOfSession(session), session, async (client) => {
-    const chosen = inUpdateOrder(choose(await client.nodes.list(), names));
+    const chosen = inUpdateOrder(await choose(await client.nodes.list(), names, session));
     // One worker that is off must not hold up all others.
     const skipped = chosen.filter(
       (node) => names.length === 0 && !isManager(node) && node.Status.State === "down",
     );
     const logins = await logIn(
       chosen.filter((node) => !skipped.includes(node)),
+      names,
       session,
     );
     const installer = new Installer(session, options);
@@ -67,25 +70,44 @@ export async function updateMachines(
   });
 }
 
-function choose(nodes: readonly NodeJson[], names: readonly string[]): readonly NodeJson[] {
-  const unknown = names.find((name) => !nodes.some((node) => isNamed(node, name)));
-  if (unknown !== undefined)
-    throw new Error(
-      `the swarm has no machine ${unknown}. Nothing was changed. See \`swarm-node machine ls\`.`,
-    );
-  return nodes.filter((node) => names.length === 0 || names.some((name) => isNamed(node, name)));
+async function choose(
+  nodes: readonly NodeJson[],
+  names: readonly string[],
+  session: Session,
+): Promise<readonly NodeJson[]> {
+  if (names.length === 0) return nodes;
+  const chosen = new Set<NodeJson>();
+  for (const name of names) {
+    const address = addressIn(name);
+    const own = address && (await infoOf(new Ssh(address, session.env, "now"), session)).Swarm;
+    const found = nodes.filter((node) => (own ? node.ID === own.NodeID : isNamed(node, name)));
+    if (found.length === 0)
+      throw new Error(
+        `the swarm has no machine ${name}. Nothing was changed. See \`swarm-node machine ls\`.`,
+      );
+    for (const node of found) chosen.add(node);
+  }
+  return [...chosen];
 }
 
 /** Before any change, so that the update does not stop halfway for a key or a password. */
-async function logIn(nodes: readonly NodeJson[], session: Session): Promise<[NodeJson, Login][]> {
-  const members = await findMembers(nodes, session);
+async function logIn(
+  nodes: readonly NodeJson[],
+  names: readonly string[],
+  session: Session,
+): Promise<[NodeJson, Login][]> {
+  const members = await findMembers(
+    nodes,
+    session,
+    names.flatMap((name) => addressIn(name) ?? []),
+  );
   const problems = members.flatMap(({ node, problem }) =>
     problem ? `  ${nameOf(node)}: ${problem}` : [],
   );
   if (problems.length > 0)
     throw new Error(
       `ssh does not reach the nodes of these machines. Nothing was changed.\n${problems.join("\n")}\n` +
-        "`swarm-node machine add USER@HOST` updates one machine, and records its address. `machine update NAME…` leaves out the others.",
+        "Name the machines to update, with their addresses: swarm-node machine update USER@HOST…",
     );
   const open = async (ssh: Ssh): Promise<Login> =>
     Login.open(ssh, await surveyMachine(ssh, session.signal), session);

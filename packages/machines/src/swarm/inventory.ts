@@ -43,10 +43,14 @@ export function infoOf(ssh: Ssh, { signal }: Session): Promise<InfoJson> {
 }
 
 /**
- * Finds the machine of each node. It tries the machines of the context, the node's label, and the node's address with the user
- * of the context, since earlier releases wrote no label. An address counts only if this node answers there.
+ * Finds the machine of each node. It tries `given`, the machines of the context, and the node's label. Earlier releases wrote no
+ * label, so it then tries the node's name and address with the context's user. An address counts only if this node answers there.
  */
-export async function findMembers(nodes: readonly NodeJson[], session: Session): Promise<Member[]> {
+export async function findMembers(
+  nodes: readonly NodeJson[],
+  session: Session,
+  given: readonly SshAddress[] = [],
+): Promise<Member[]> {
   const { machines } = contextOfSession(session);
   const answers = new Map<string, Promise<Answer>>();
   const ask = (address: SshAddress): Promise<Answer> => {
@@ -56,12 +60,16 @@ export async function findMembers(nodes: readonly NodeJson[], session: Session):
   };
   const user = /^.*@/.exec(machines[0]?.destination ?? "")?.[0] ?? "";
   const find = async (node: NodeJson): Promise<Member> => {
-    const known = (await Promise.all(machines.map(ask))).find(({ id }) => id === node.ID);
-    const address = sshAddressOf(node) ?? guessAddress(user, node);
-    const found = known ?? (address && (await ask(address)));
-    if (found?.id === node.ID) return { node, ssh: found.ssh, versions: found.versions };
-    const other = address ? `another node answers at ${address.url}.` : "it has no address.";
-    return { node, problem: found?.problem ?? other };
+    const label = sshAddressOf(node);
+    const own = label === undefined ? guessAddresses(user, node) : [label];
+    for (const addresses of [[...given, ...machines], own]) {
+      const found = (await Promise.all(addresses.map(ask))).find(({ id }) => id === node.ID);
+      if (found !== undefined) return { node, ssh: found.ssh, versions: found.versions };
+    }
+    const reasons = own.map(
+      async (address) => (await ask(address)).problem ?? `another node answers at ${address.url}.`,
+    );
+    return { node, problem: (await Promise.all(reasons)).join(" ") || "it has no address." };
   };
   const members: Member[] = [];
   const queue = nodes.entries();
@@ -88,15 +96,18 @@ function identify(address: SshAddress, { env, signal }: Session): Promise<Answer
   }).catch((error: unknown) => ({ problem: messageOf(error) }));
 }
 
-function guessAddress(
-  user: string,
-  { Status: { Addr: host = "" } }: NodeJson,
-): SshAddress | undefined {
-  try {
-    return readSshAddress(user + (host.includes(":") ? `[${host}]` : host));
-  } catch {
-    return undefined;
-  }
+function guessAddresses(user: string, node: NodeJson): SshAddress[] {
+  const { Addr: address = "" } = node.Status;
+  // A node chooses its own name, which must not choose the user or the port.
+  const hosts = [nameOf(node), address.includes(":") ? `[${address}]` : address].filter((host) =>
+    /^(?:\w[\w.-]*|\[[\da-f:.]+\])$/i.test(host),
+  );
+  return hosts.map((host) => readSshAddress(user + host));
+}
+
+/** A name with `@` or `ssh:` is an address for ssh. @throws ContextError if that is malformed. */
+export function addressIn(name: string): SshAddress | undefined {
+  return /@|^ssh:/.test(name) ? readSshAddress(name) : undefined;
 }
 
 /** Whether a user means this node by a host name, an id, or the machine's address for ssh. */

@@ -67,6 +67,10 @@ describe("machines over a real ssh", { tags: ["hosts", "sshd", "sudo"] }, () => 
     await expect(asGuest("machine update")).rejects.toThrow(/stopped at h3.*Not changed: h1/s);
     expect(await pid()).toBe(before);
     await h3.run(["mv", "/var/lib/waggle/pid", "/var/lib/waggle/node.pid"]);
+    // Earlier releases wrote no label.
+    await run("node update --label-rm waggle.ssh h3");
+    expect(await run("machine ls")).toMatch(/^h3 +deploy@h3 /m);
+    expect(await asGuest("machine update guest@h3")).toContain("1 of 1: h3");
     expect(await asGuest("machine update")).toMatch(
       /1 of 3: h2.*2 of 3: h3.*3 of 3: h1.*All machines/s,
     );
