@@ -33,6 +33,19 @@ export function missingForQuorum(nodes: readonly NodeJson[], id: string): NodeJs
   return isNeeded && (away.length + 1) * 2 >= managers.length ? away : [];
 }
 
+/** The messages of the conditions that the node did not have before. */
+export function newProblems(
+  before: NodeJson,
+  { Status: { Conditions: now = [] } }: NodeJson,
+): string[] {
+  const known = before.Status.Conditions ?? [];
+  return now
+    .filter(
+      ({ Kind, Subject }) => !known.some((old) => old.Kind === Kind && old.Subject === Subject),
+    )
+    .map(({ Message }) => Message);
+}
+
 /** Installs the release on the named machines, or on all, one after the other. It stops at the first failure. */
 export async function updateMachines(
   names: readonly string[],
@@ -125,11 +138,9 @@ async function updateOne(
     session,
   }: { readonly client: Client; readonly installer: Installer; readonly session: Session },
 ): Promise<void> {
-  let away: NodeJson[] = [];
-  await waitFor(session, async () => {
-    away = isManager(node) ? missingForQuorum(await client.nodes.list(), node.ID) : [];
-    return away.length === 0 || undefined;
-  });
+  const away = await untilNone(session, async () =>
+    isManager(node) ? missingForQuorum(await client.nodes.list(), node.ID) : [],
+  );
   if (away.length > 0)
     throw new Error(
       `its restart would cost the quorum, because these managers are away: ${away.map(nameOf).join(", ")}. It was not changed.`,
@@ -140,4 +151,15 @@ async function updateOne(
       "its node was not started by `machine add`, and still has its release. Restart it yourself.",
     );
   await recordAddress(client, await awaitReady(login.ssh, client, session), login.ssh.address);
+  const problems = await untilNone(session, async () =>
+    newProblems(node, await client.nodes.inspect(node.ID)),
+  );
+  if (problems.length > 0) throw new Error(`its node has new problems: ${problems.join("; ")}.`);
+}
+
+/** Waits until a list is empty. Resolves to the last one. */
+async function untilNone<T>(session: Session, list: () => Promise<T[]>): Promise<T[]> {
+  let last: T[] = [];
+  await waitFor(session, async () => (last = await list()).length === 0 || undefined);
+  return last;
 }

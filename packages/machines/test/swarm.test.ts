@@ -2,7 +2,7 @@ import type { NodeJson } from "@waggle/client";
 import { expect, test } from "vitest";
 import { firstAddress, hostOf, joinAddresses, portOf } from "../src/swarm/addresses.ts";
 import { wasOn } from "../src/swarm/former-nodes.ts";
-import { inUpdateOrder, missingForQuorum } from "../src/update.ts";
+import { inUpdateOrder, missingForQuorum, newProblems } from "../src/update.ts";
 
 const [PRIVATE, PUBLIC] = ["172.31.1.2", "203.0.113.1"];
 
@@ -78,4 +78,17 @@ test("a former node is known by its label, or by its address and its name or rol
   ]);
   expect([labelled, nodeOf("a")].map((node) => wasOn(node, moved))).toEqual([true, false]);
   expect(wasOn(labelled, { ...machine, id: "w" })).toBe(false);
+});
+
+test("only problems that an update has brought count as its failure", () => {
+  const withPorts = (...ports: string[]): NodeJson => {
+    const Conditions = ports.map((port) => ({
+      Kind: "port",
+      Subject: port,
+      Message: `${port} is in use`,
+    }));
+    return { ...nodeOf("w"), Status: { State: "ready", Conditions } };
+  };
+  expect(newProblems(withPorts("80"), withPorts("80", "443"))).toEqual(["443 is in use"]);
+  expect(newProblems(withPorts("80"), nodeOf("w"))).toEqual([]);
 });
