@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { readdir, writeFile } from "node:fs/promises";
 import { createServer, type ServerResponse } from "node:http";
@@ -5,6 +6,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { downloadNode, sha256Of } from "../src/install/node-download.ts";
+import { NodeSupply } from "../src/install/node-supply.ts";
 import { createMachine, nodeArchive } from "./machine.ts";
 
 const archive = await nodeArchive("24.1.0");
@@ -19,8 +21,8 @@ async function withMirror(answer: (response: ServerResponse) => unknown) {
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => server.close().closeAllConnections());
   const mirror = `http://127.0.0.1:${(server.address() as AddressInfo).port}/dist/`;
-  const { home, session } = await createMachine({}, { env: { NODEJS_ORG_MIRROR: mirror } });
-  return { asked, home, download: () => downloadNode(release, "x64", session) };
+  const { home, session, logIn } = await createMachine({}, { env: { NODEJS_ORG_MIRROR: mirror } });
+  return { asked, home, session, logIn, download: () => downloadNode(release, "x64", session) };
 }
 
 test("Node is downloaded once, and again if the kept file is damaged", async () => {
@@ -39,4 +41,14 @@ test.each<[string, (response: ServerResponse) => unknown, string]>([
   const { home, download } = await withMirror(answer);
   await expect(download()).rejects.toThrow(message);
   expect(await readdir(home)).toEqual(["bin"]);
+});
+
+test("the downloaded Node replaces an older one of Waggle, and goes before the machine's own", async () => {
+  const { home, session, logIn } = await withMirror((response) => response.end(archive));
+  const nodes = [
+    { version: "24.0.9", path: `${home}/.local/lib/waggle/bin/node` },
+    { version: "26.0.0", path: "/usr/bin/node" },
+  ];
+  const path = await new NodeSupply(session, undefined, release).provide(await logIn({ nodes }));
+  expect(String(execFileSync(path))).toBe("v24.1.0\n");
 });

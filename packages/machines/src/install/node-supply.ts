@@ -9,6 +9,7 @@ import {
   type Architecture,
   downloadNode,
   NODE_RELEASE,
+  type NodeRelease,
   nodeUrl,
   sha256Of,
 } from "./node-download.ts";
@@ -43,12 +44,14 @@ export function newestNode({ survey }: Pick<Login, "survey">): FoundNode | undef
 export class NodeSupply {
   readonly #session: Session;
   readonly #file: string | undefined;
+  readonly #release: NodeRelease;
   readonly #programs = new Map<string, Promise<NodeProgram>>();
 
   /** @param file - An archive to use in place of the download. */
-  constructor(session: Session, file: string | undefined) {
+  constructor(session: Session, file: string | undefined, release: NodeRelease = NODE_RELEASE) {
     this.#session = session;
     this.#file = file;
+    this.#release = release;
   }
 
   /** Resolves to the path of the Node that the machine should use. @throws MachineFailure if there is none. */
@@ -65,16 +68,16 @@ export class NodeSupply {
         );
       return own?.version === program.version ? own.path : this.#send(login, program);
     }
-    const [major] = NODE_RELEASE.version.split(".");
+    const [major] = this.#release.version.split(".");
     if (
       own?.version.startsWith(`${major}.`) &&
-      compareVersions(own.version, NODE_RELEASE.version) >= 0
+      compareVersions(own.version, this.#release.version) >= 0
     )
       return own.path;
     try {
       if (architecture === undefined) throw new Error(`Waggle has no Node for ${survey.platform}`);
       const program = await this.#once(architecture, async () =>
-        readNodeArchive(await downloadNode(NODE_RELEASE, architecture, this.#session)),
+        readNodeArchive(await downloadNode(this.#release, architecture, this.#session)),
       );
       return await this.#send(login, program);
     } catch (error) {
@@ -96,13 +99,13 @@ export class NodeSupply {
       if (compareVersions(program.version, OLDEST) < 0)
         throw new Error(`Node ${program.version} is too old`);
       const sha256 = sha256Of(archive);
-      if (!Object.values(NODE_RELEASE.sha256).includes(sha256))
+      if (!Object.values(this.#release.sha256).includes(sha256))
         this.#session.say(
           `Waggle does not know the checksum of ${file}. Its SHA-256 is ${sha256}.`,
         );
       return program;
     } catch (cause) {
-      const example = nodeUrl(NODE_RELEASE.version, "x64", this.#session);
+      const example = nodeUrl(this.#release.version, "x64", this.#session);
       const message = `cannot use ${file} (${messageOf(cause)}). No machine was changed. --node-archive takes a .tar.gz such as ${example}`;
       throw new Error(message, { cause });
     }
