@@ -63,7 +63,10 @@ function endpointsInState(
   );
   const ofRoutes = [...view.list("service")].flatMap(({ id, spec }) => {
     const host = spec.labels["waggle.route.host"];
-    return host === undefined ? [] : routeLine(host, [...view.tasksOfService(id)].some(isWanted));
+    const isExpected = [...view.tasksOfService(id)].some(
+      (task) => isWanted(task) || (task.stopCause === "volume" && !hasEnded(task)),
+    );
+    return host === undefined ? [] : routeLine(host, isExpected);
   });
   const entry = entryLine(
     clusterOf(view)?.spec.trustedProxies?.subnets,

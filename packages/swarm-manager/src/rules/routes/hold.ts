@@ -1,4 +1,4 @@
-import type { Route, Service, Task, View } from "@waggle/swarm-state";
+import { hasEnded, type Route, type Service, type Task, type View } from "@waggle/swarm-state";
 import { ROUTE_HOLD_MS_MAX } from "@waggle/swarm-state/internal";
 import { ROUTE_HOLD_START_MS } from "../limits.ts";
 
@@ -13,8 +13,13 @@ export function isWanted({ desiredState }: Task): boolean {
   return desiredState === "running" || desiredState === "ready";
 }
 
+/** The move of a volume stops a task in one write, and the planner creates its successor in a later one. */
+export function isWantedOrMoving(task: Task): boolean {
+  return isWanted(task) || (task.stopCause === "volume" && !hasEnded(task));
+}
+
 /** False if the service is scaled to 0, or if its restart policy has given up. */
 export function expectsTask(view: View, { id }: Service): boolean {
-  for (const task of view.tasksOfService(id)) if (isWanted(task)) return true;
+  for (const task of view.tasksOfService(id)) if (isWantedOrMoving(task)) return true;
   return false;
 }

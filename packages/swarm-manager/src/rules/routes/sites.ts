@@ -2,7 +2,7 @@ import { certificateOf, clusterOf, issuersOf, routesOf } from "@waggle/swarm-sta
 import type { Change, Route, Service, Site, SiteRoute, View } from "@waggle/swarm-state";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { isNeeded, isPrivateName } from "./certificate-names.ts";
-import { expectsTask, holdMsOf, isWanted } from "./hold.ts";
+import { expectsTask, holdMsOf, isWantedOrMoving } from "./hold.ts";
 import { ownCertificate, textOf } from "./secrets.ts";
 
 /** A route with its service. */
@@ -121,7 +121,8 @@ export function hostsOfChange(view: View, change: Change): Iterable<string> {
     return deepEqual(proxies, object.spec.trustedProxies) ? [] : routedHosts(view);
   }
   if (object.kind === "task") {
-    if ((before?.kind === "task" && isWanted(before)) === isWanted(object)) return [];
+    if ((before?.kind === "task" && isWantedOrMoving(before)) === isWantedOrMoving(object))
+      return [];
     return byHost(routesOf(view.get("service", object.serviceId) ?? {})).keys();
   }
   if (object.kind !== "service") return [];

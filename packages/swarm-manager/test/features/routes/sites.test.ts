@@ -1,6 +1,7 @@
 import { decodeDispatcherMessage, SERVE_ROUTES_LABEL } from "@waggle/swarm-state";
 import type { Certificate, Issuers, Site } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
+import { describeSite } from "../../../src/rules/routes/sites.ts";
 import { AssignmentSource } from "../../../src/dispatcher/assignments.ts";
 import { framesOf } from "../../../src/dispatcher/frames.ts";
 import { ownCertificateOf } from "../../../src/internal.ts";
@@ -89,6 +90,18 @@ test("a route holds requests for its own time or a default, and only while a tas
   const container = { ...spec.task.container, stopGracePeriodMs: 60_000 };
   await swarm.deploy({ ...spec, task: { ...spec.task, container } });
   expect(holds()).toEqual([80_000, 120_000]);
+});
+
+test("a route goes on holding requests between the two writes of a volume's move", async () => {
+  const { swarm } = await start();
+  const serviceId = await swarm.deploy(routed("web", {}));
+  let hold;
+  await swarm.store.update((tx) => {
+    for (const task of [...tx.tasksOfService(serviceId)])
+      tx.update({ ...task, desiredState: "shutdown", stopCause: "volume" });
+    hold = describeSite(tx, HOST)?.routes[0]?.holdMs;
+  });
+  expect(hold).toBe(30_000);
 });
 
 test("of 1,000 names, a change sends only its own, as one object for all nodes", async () => {
