@@ -62,7 +62,7 @@ export async function addMachine(
     );
   if (swarm.type === "serving" && swarm.encrypts !== (options.encrypt ?? swarm.encrypts))
     throw new Error(
-      `the swarm was created ${swarm.encrypts ? "with" : "without"} encryption. Nothing was changed. --encrypt and --no-encrypt apply only to a new swarm.`,
+      "--encrypt and --no-encrypt apply only to a new swarm. Nothing was changed. See `swarm-node update --help` for this one.",
     );
   const addition: Addition = {
     session,
@@ -139,11 +139,13 @@ async function enter(machine: Installed, manager: Client): Promise<void> {
   const mover = { installer, manager, session };
   const { Name: hostname, Swarm: own } = await client.info();
   if (own.LocalNodeState === "locked") await awaitReady(ssh, manager, session);
-  if (wasRemoved(own)) {
+  // Without a serving swarm, the log of a removed manager may be the last copy of the state.
+  const isRemoved = machine.swarm.type === "serving" && wasRemoved(own);
+  if (isRemoved) {
     session.say("Its node was removed from the swarm. It leaves, and joins as a new node.");
     await client.swarm.leave({ force: true });
   }
-  const id = wasRemoved(own) ? "" : own.NodeID;
+  const id = isRemoved ? "" : own.NodeID;
   const marks = {
     id,
     url: ssh.address.url,
@@ -169,8 +171,22 @@ async function enter(machine: Installed, manager: Client): Promise<void> {
   options.onContext?.();
   await checkPorts(manager, node, session);
   await warnOfManagerCount(manager, session);
+  if (login.isRoot) await warnOfClearText(manager, node, session);
   report(node, machine);
   if (lost.length > 0) throw describeLost(lost, node);
+}
+
+async function warnOfClearText(
+  manager: Client,
+  { Status: { Addr: address = "" } }: NodeJson,
+  { say }: Session,
+): Promise<void> {
+  if (!isPublicAddress(address) || (await manager.swarm.inspect()).Spec.EncryptNetworks === true)
+    return;
+  say(
+    `Warning: ${address} is a public address, and the traffic of tasks between machines is not encrypted.` +
+      " Install wireguard-tools on each machine, add it again, and run `swarm-node update --encrypt-networks`.",
+  );
 }
 
 function report(node: NodeJson, { session: { say }, options, setup }: Installed): void {

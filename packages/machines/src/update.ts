@@ -1,6 +1,6 @@
 import type { Client, NodeJson } from "@waggle/client";
 import { messageOf } from "@waggle/client/internal";
-import { Ssh, withManagers } from "@waggle/client/internal/machines";
+import { Ssh, withMachines, withManagers } from "@waggle/client/internal/machines";
 import { Installer, type InstallOptions } from "./install/installer.ts";
 import { Login } from "./install/login.ts";
 import { surveyMachine } from "./install/survey.ts";
@@ -145,11 +145,15 @@ async function updateOne(
     throw new Error(
       `its restart would cost the quorum, because these managers are away: ${away.map(nameOf).join(", ")}. It was not changed.`,
     );
+  // With autolock, a manager needs this key after its restart.
+  const key = isManager(node) ? await client.swarm.unlockKey() : "";
   const { isForeign } = await installer.install(login, () => ({ members: [node.ID] }));
   if (isForeign)
     throw new Error(
       "its node was not started by `machine add`, and still has its release. Restart it yourself.",
     );
+  if (key !== "" && (await infoOf(login.ssh, session)).Swarm.LocalNodeState === "locked")
+    await withMachines([login.ssh], session.signal, ({ swarm }) => swarm.unlock(key));
   await recordAddress(client, await awaitReady(login.ssh, client, session), login.ssh.address);
   const problems = await untilNone(session, async () =>
     newProblems(node, await client.nodes.inspect(node.ID)),

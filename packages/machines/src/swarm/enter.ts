@@ -1,6 +1,6 @@
 // How a machine's node creates a swarm, or joins one.
 import type { Client, NodeJson } from "@waggle/client";
-import { isPublicAddress, messageOf } from "@waggle/client/internal";
+import { messageOf } from "@waggle/client/internal";
 import { MANAGERS_WANTED } from "../limits.ts";
 import type { Session } from "../session.ts";
 import type { BesideDocker } from "../setup-messages.ts";
@@ -40,14 +40,8 @@ export async function createSwarm(
     ...(encrypts && { EncryptNetworks: true }),
     ...besideDocker?.init,
   });
-  const { NodeAddr: address } = (await client.info()).Swarm;
   if (encrypts)
     say("The swarm encrypts the traffic of tasks between its machines, on UDP port 4788.");
-  else if (isPublicAddress(address))
-    say(
-      `Warning: ${address} is a public address, and the traffic of tasks between machines is not encrypted.` +
-        " `swarm-node doctor` says how to change that.",
-    );
 }
 
 /** The token travels only inside of ssh. A join that fails changes nothing, so the next address can be tried. */

@@ -1,5 +1,5 @@
 import { createLaptop, type Laptop } from "@waggle/local-swarm/testing";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 
 describe("machines over a real ssh", { tags: ["hosts", "sshd", "sudo"] }, () => {
   let laptop: Laptop;
@@ -69,12 +69,15 @@ describe("machines over a real ssh", { tags: ["hosts", "sshd", "sudo"] }, () => 
     await h3.run(["mv", "/var/lib/waggle/pid", "/var/lib/waggle/node.pid"]);
     // Earlier releases wrote no label.
     await run("node update --label-rm waggle.ssh h3");
+    await h3.run(["sh", "-c", 'usermod -aG "$(stat -Lc %G /run/waggle/docker.sock)" deploy']);
     expect(await run("machine ls")).toMatch(/^h3 +deploy@h3 /m);
     expect(await asGuest("machine update guest@h3")).toContain("1 of 1: h3");
+    await run("autolock on");
     expect(await asGuest("machine update")).toMatch(
       /1 of 3: h2.*2 of 3: h3.*3 of 3: h1.*All machines/s,
     );
     expect(await pid()).not.toBe(before);
+    await run("autolock off");
   });
 
   test("follow a promotion, and return after they were installed anew or removed", async () => {
@@ -137,3 +140,33 @@ describe("machines over a real ssh", { tags: ["hosts", "sshd", "sudo"] }, () => 
     expect(await pid()).toBe(before);
   });
 });
+
+test(
+  "two machines behind 1:1 NAT become a swarm that encrypts",
+  { tags: ["hosts", "sshd", "iptables", "wg", "wireguard-go"] },
+  async () => {
+    const laptop = await createLaptop({ servers: 2, engines: false });
+    onTestFinished(() => laptop.close());
+    // The laptop is the router of both clouds.
+    await laptop.shell(`sysctl -qw net.ipv4.ip_forward=1 net.ipv4.conf.{all,eth0}.send_redirects=0
+    iptables -I FORWARD -m conntrack ! --ctstate DNAT -j DROP
+    for n in 1 2; do
+      ip address add 172.31.$n.1/24 dev eth0
+      ip route add 203.0.113.$n dev eth0
+      iptables -t nat -I PREROUTING -d 203.0.113.$n -j DNAT --to 172.31.$n.2
+      iptables -t nat -I OUTPUT -d 203.0.113.$n -j DNAT --to 172.31.$n.2
+      iptables -t nat -I POSTROUTING -s 172.31.$n.2 -j SNAT --to 203.0.113.$n
+    done`);
+    for (const [index, server] of laptop.servers.entries()) {
+      const net = `172.31.${index + 1}`;
+      const move = `ip -4 address flush dev eth0; ip address add ${net}.2/24 dev eth0; ip route replace default via ${net}.1`;
+      await server.run(["sh", "-c", move]);
+    }
+    const add = (host: string) => laptop.run(["machine", "add", `root@${host}`]);
+    expect(await add("203.0.113.1")).toMatch(/encrypts the traffic.*at 203.0.113.1/s);
+    await laptop.shell("iptables -I FORWARD -p udp --dport 4788 -j DROP");
+    await expect(add("203.0.113.2")).rejects.toThrow(/network does not work.*UDP port 4788/s);
+    await laptop.shell("iptables -D FORWARD -p udp --dport 4788 -j DROP");
+    expect(await add("203.0.113.2")).toContain("h2 is a manager of the swarm, at 203.0.113.2.");
+  },
+);
