@@ -8,7 +8,6 @@ export function createUpgradeResponse(request: IncomingMessage, client: Duplex):
   response.shouldKeepAlive = false;
   response.assignSocket(asSocket(client));
   response.on("finish", () => void client.end());
-  client.on("error", () => void client.destroy());
   return response;
 }
 

@@ -64,14 +64,24 @@ export function createListeners(
       sendError(serving, toApiError(error));
     }
   };
+  const lastResponses = new WeakMap<Duplex, ServerResponse>();
   return (callerOf) => ({
     request: (request, response) => {
+      lastResponses.set(request.socket, response);
       void serve({ ports, request, response, upgrade: undefined }, callerOf);
     },
     upgrade: (request, socket, head) => {
       if (head.length > 0) socket.unshift(head);
-      const response = createUpgradeResponse(request, socket);
-      void serve({ ports, request, response, upgrade: socket }, callerOf);
+      socket.on("error", () => void socket.destroy());
+      const start = (): void => {
+        if (!socket.writable) return;
+        const response = createUpgradeResponse(request, socket);
+        void serve({ ports, request, response, upgrade: socket }, callerOf);
+      };
+      // Over TLS, a client can have the last answer before Node has taken the connection from it.
+      const last = lastResponses.get(socket);
+      if (last === undefined || last.closed) start();
+      else last.once("close", start);
     },
   });
 }

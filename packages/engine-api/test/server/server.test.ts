@@ -191,6 +191,16 @@ test("a client that disconnects during a body changes nothing", async () => {
   expect((await engine.call("GET", "/services")).json).toEqual([]);
 });
 
+test("an upgrade waits for the answers before it on its connection", async () => {
+  const socket = connect(engine.socketPath);
+  let heard = "";
+  socket.setEncoding("utf8").on("data", (text: string) => (heard += text));
+  const ping = "GET /_ping HTTP/1.1\r\nHost: x\r\n";
+  socket.write(`${ping}\r\n${ping}\r\n${ping}Connection: Upgrade\r\nUpgrade: tcp\r\n\r\n`);
+  await expect.poll(() => heard.match(/HTTP\/1\.1 200 OK/g)?.length).toBe(3);
+  socket.destroy();
+});
+
 test("invalid HTTP closes only its own connection", async () => {
   const socket = connect(engine.socketPath);
   socket.end("\u0016\u0003\u0001 not http\r\n\r\n");
