@@ -20,10 +20,17 @@ export function findEndpointDifference(swarm: SimulatedSwarm, view: View): strin
 function findEncryptionGap(
   swarm: SimulatedSwarm,
   view: View,
-  { tables }: SimulatedHost,
+  { tables, nodeId = "" }: SimulatedHost,
 ): string | undefined {
   const encryptsAll = clusterOf(view)?.spec.encryptNetworks === true;
-  const plain = [...tables.networks.values()].find(({ encrypted }) => encrypted !== true);
+  // A host keeps a network that it has left for its ended tasks. Without members, that sends and accepts nothing.
+  const used = [
+    ...(view.get("node", nodeId)?.addresses ?? []),
+    ...[...tables.members.values()].flatMap(({ addresses }) => addresses),
+  ].map(({ networkId }) => networkId);
+  const plain = [...tables.networks.values()].find(
+    ({ id, encrypted }) => encrypted !== true && used.includes(id),
+  );
   if (encryptsAll && plain !== undefined) return `has network ${plain.id} without encryption`;
   const isEncrypted = ({ networkId }: { readonly networkId: string }): boolean =>
     tables.networks.get(networkId)?.encrypted === true;

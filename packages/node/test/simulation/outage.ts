@@ -58,13 +58,18 @@ export async function runWithoutManagers(options: OutageOptions): Promise<string
 /** False if it depends on the order of the faults, or on the restart policy. */
 function mustRun(
   task: Task,
-  { resumeTasks }: SimulatedHost,
+  { resumeTasks, tables }: SimulatedHost,
   wasStopped: boolean,
   wasRebooted: boolean,
 ): boolean {
   const { restart, container } = task.spec;
   if (restart.condition === "none" || restart.maxAttempts > 0) return false;
-  if (wasRebooted && (resumeTasks === "none" || container.secrets?.length)) return false;
+  // Secrets, and the key of encrypted networks, were in memory.
+  const isEncrypted = task.addresses?.some(
+    ({ networkId }) => tables.networks.get(networkId)?.encrypted,
+  );
+  if (wasRebooted && (resumeTasks === "none" || container.secrets?.length || isEncrypted))
+    return false;
   const mayRunTwice =
     task.slot === 0 || (task.isOneOfMany === true && localVolumesOf(task).length === 0);
   return mayRunTwice || resumeTasks === "all" || !wasStopped;
