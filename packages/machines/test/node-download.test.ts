@@ -19,7 +19,10 @@ async function withMirror(answer: (response: ServerResponse) => unknown) {
     answer(response);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  onTestFinished(() => server.close().closeAllConnections());
+  onTestFinished(() => {
+    server.close();
+    server.closeAllConnections();
+  });
   const mirror = `http://127.0.0.1:${(server.address() as AddressInfo).port}/dist/`;
   const { home, session, logIn } = await createMachine({}, { env: { NODEJS_ORG_MIRROR: mirror } });
   return { asked, home, session, logIn, download: () => downloadNode(release, "x64", session) };
