@@ -99,7 +99,7 @@ describe("the page on load balancers", { tags }, () => {
   }
 
   beforeAll(async () => {
-    set = await createHosts({ count: 4, engines: false });
+    set = await createHosts({ count: 4, engines: false, ownFiles: ["h1"] });
     [h1, h2, balancer, client] = set.all as [Host, Host, Host, Host];
     floating = h1.address.replace(/\d+$/, "200");
     pebble = await startPebble({ host: client });
