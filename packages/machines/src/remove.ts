@@ -35,7 +35,7 @@ interface Target {
   readonly node?: NodeJson | undefined;
   /** Absent if the machine cannot be reached. */
   readonly ssh?: Ssh | undefined;
-  /** Whether the machine's node is certainly `node`, or one that was removed. No other may be told to leave. */
+  /** Whether to run `leave` on the machine. True only if its node is `node`, or was removed from its swarm. */
   readonly mustLeave: boolean;
 }
 

@@ -22,7 +22,7 @@ export const SSH_DIALS_AT_ONCE = 4;
 /** The last characters of the messages of ssh that are kept for errors. */
 export const SSH_MESSAGE_CHARS_MAX = 4_096;
 
-/** Time for a command on another machine, such as the start of its node. It begins anew while an upload advances. */
+/** Time for a command on another machine, such as the start of its node. Progress of an upload restarts it. */
 export const SSH_COMMAND_TIMEOUT_MS = 600_000;
 
 /** Time for the question after each command which managers a context over ssh should have. */

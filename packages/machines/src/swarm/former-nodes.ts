@@ -14,7 +14,7 @@ export interface MachineMarks {
   readonly addresses: readonly (string | undefined)[];
 }
 
-/** Whether the swarm's node was on this machine, before that was installed anew or left. */
+/** Whether the swarm's node was on this machine, before that was reinstalled or left. */
 export function wasOn(node: NodeJson, { id, url, hostname, addresses }: MachineMarks): boolean {
   if (node.ID === id) return false;
   const hasAddress = node.Status.Addr !== undefined && addresses.includes(node.Status.Addr);

@@ -80,7 +80,7 @@ describe("machines over a real ssh", { tags: ["hosts", "sshd", "sudo"] }, () => 
     await run("autolock off");
   });
 
-  test("follow a promotion, and return after they were installed anew or removed", async () => {
+  test("follow a promotion, and return after they were reinstalled or removed", async () => {
     await run("node update --role manager h3");
     await expect
       .poll(() => run("node ls").then(() => run("context ls")))
