@@ -253,3 +253,11 @@ export { VOLUMES_FEATURE } from "./volume-access.ts";
 export type { VolumeAccess, VolumeFacts, VolumeWriteOptions } from "./volume-access.ts";
 export { type TaskUsage, type UsagePoint } from "./task-usage.ts";
 export * from "./deprecated.ts";
+export {
+  type CopyRequest,
+  type CopyResult,
+  type CopyStage,
+  type StoredCopy,
+  VOLUME_COPIES_FEATURE,
+  type VolumeCopies,
+} from "./volume-copies.ts";

@@ -1,3 +1,4 @@
+import type { VolumeCopies } from "./volume-copies.ts";
 import type { VolumeCopy, VolumeFiles } from "./volume-files.ts";
 
 /** In `engine.features` of a node that offers {@link VolumeAccess} and checks `Task.requiredVolumes`. */
@@ -27,6 +28,8 @@ export interface VolumeWriteOptions extends VolumeCopy {
 export interface VolumeAccess {
   /** The better way to copy. `read`, `write` and `checksums` go through the Engine, which loses attributes and refuses some links. */
   readonly files?: VolumeFiles | undefined;
+  /** Absent on nodes of earlier releases. */
+  readonly copies?: VolumeCopies | undefined;
   /** `undefined` if the node has no such volume. */
   inspect(name: string): Promise<VolumeFacts | undefined>;
   /** The content as a tar archive whose first entry is `./`. */

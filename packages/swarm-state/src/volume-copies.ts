@@ -1,0 +1,88 @@
+import type { VolumeCopy } from "./volume-files.ts";
+
+/** In `engine.features` of a node that answers the calls of {@link VolumeCopies}. */
+export const VOLUME_COPIES_FEATURE = "volume-copies";
+
+/** One copy of some volumes, into a store. */
+export interface CopyRequest {
+  /** An id as objects have it. A store is for the volumes of one node: after a move, an import or a failover, use a new one. */
+  readonly storeId: string;
+  /** The volumes to copy at one instant. The store then has only these. */
+  readonly names: readonly string[];
+  /** How long their containers may be paused. With 0 they are not, and the copy is consistent only if none runs. */
+  readonly maxPauseMs: number;
+  /** Whether the node deletes the store by itself after a day without use. */
+  readonly isTemporary: boolean;
+  /** Reads and compares all files on both nodes, also those that seem unchanged. */
+  readonly isThorough: boolean;
+}
+
+/** A copy that has arrived, and is on disk. */
+export interface CopyResult {
+  /** Time since the instant that the copy shows. */
+  readonly ageMs: number;
+  readonly pauseMs: number;
+  /** The size of all files. */
+  readonly bytes: number;
+}
+
+/** The whole copy in a store. */
+export interface StoredCopy {
+  readonly names: readonly string[];
+  /** What the next changes build on. Empty if all files must be sent again: the store was changed by hand, or unpacked. */
+  readonly base: string;
+  /** What is wrong with its files, if anything. */
+  readonly damage?: string | undefined;
+}
+
+/** A volume of a store, and the move whose stage it becomes. */
+export interface CopyStage extends VolumeCopy {
+  readonly name: string;
+}
+
+/** Called at least every few seconds while the work advances. */
+export type Progress = () => void;
+
+/**
+ * Keeps copies of volumes up to date by sending what has changed. A _store_ has one whole copy of some volumes at every
+ * instant after its first. No task can mount it. Usable if `VolumeFiles.obstacle` finds nothing.
+ *
+ * Methods throw `TaskAccessError`: `unavailable` if a retry may help, `not-found` for a missing volume or store,
+ * `unimplemented` for volumes beyond the limits, and else `failed`. A later call for a store ends an earlier `receive`.
+ */
+export interface VolumeCopies {
+  /** `undefined` if the store has no whole copy. */
+  inspect(storeId: string): Promise<StoredCopy | undefined>;
+  /** What has changed in the volumes of this node since the copy `base`. Yields at least every few seconds. */
+  changes(request: CopyRequest & { readonly base: string }): AsyncIterable<Uint8Array>;
+  /** Applies all changes to the store, or none. Refuses those of a volume that was deleted and created again. */
+  receive(
+    request: CopyRequest,
+    changes: AsyncIterable<Uint8Array>,
+    progress: Progress,
+  ): Promise<CopyResult>;
+  /** Copies the volumes of this node into a store of this node. */
+  copyHere(request: CopyRequest, progress: Progress): Promise<CopyResult>;
+  /** Makes a complete stage of each volume, for `VolumeFiles.swap` or `pack`. This needs no room, and the store stays whole. */
+  unpack(storeId: string, stages: readonly CopyStage[], progress: Progress): Promise<void>;
+  /** Renames a volume that no running container mounts. Does nothing if it is missing, or if this move has brought it. */
+  setAside(name: string, options: { readonly moveId: string; readonly as: string }): Promise<void>;
+  /** Deletes a store. What was unpacked from it stays. */
+  remove(storeId: string): Promise<void>;
+}
+
+/** Brings a store of `target` up to date. `progress` gets the bytes that were sent since its last call. @throws TaskAccessError */
+export async function copyVolumes(
+  { source, target }: { readonly source: VolumeCopies; readonly target: VolumeCopies },
+  request: CopyRequest,
+  progress: (bytes: number) => void,
+): Promise<CopyResult> {
+  const base = (await target.inspect(request.storeId))?.base ?? "";
+  async function* counted(): AsyncGenerator<Uint8Array> {
+    for await (const data of source.changes({ ...request, base })) {
+      progress(data.length);
+      yield data;
+    }
+  }
+  return target.receive(request, counted(), () => progress(0));
+}
