@@ -18,6 +18,8 @@ export {
   KEPT_RUNS_MAX,
   NODE_CONDITIONS_MAX,
   NODE_VOLUMES_MAX,
+  OPEN_ALERTS_MAX,
+  WAITING_MESSAGES_MAX,
 } from "./limits.ts";
 export { deploymentSourceSchema, SOURCES_SINCE } from "./objects/stack.ts";
 export { holdersOf, invitedUser, understoodVersion, userWithKey } from "./lookups.ts";

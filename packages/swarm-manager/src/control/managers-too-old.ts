@@ -6,6 +6,7 @@ export type NewContent = NonNullable<StoreErrorOptions["newContent"]>;
 
 /** Names for users where the kind or path alone would be unclear. */
 const PLAIN_NAMES: Readonly<Record<string, string>> = {
+  alerts: "alerts",
   artifact: "images and bundles",
   issuers: "certificates",
   revision: "stacks",

@@ -1,4 +1,5 @@
 import type { Schema } from "../schema/schema.ts";
+import { type Alerts, alertsSchema } from "./alerts.ts";
 import { type Artifact, artifactSchema } from "./artifact.ts";
 import { type Certificate, certificateSchema } from "./certificate.ts";
 import { type Cluster, clusterSchema } from "./cluster.ts";
@@ -28,7 +29,8 @@ export type SwarmObject =
   | Stack
   | Revision
   | User
-  | Volume;
+  | Volume
+  | Alerts;
 /** The kinds of objects. */
 export type ObjectKind = SwarmObject["kind"];
 /** The type of the objects of kind `K`. */
@@ -63,6 +65,7 @@ export const KINDS: { readonly [K in ObjectKind]: KindDefinition<K> } = {
   certificate: { schema: certificateSchema, since: 9, uniqueName: true },
   issuers: { schema: issuersSchema, since: 9, uniqueName: false },
   user: { schema: userSchema, since: 9, uniqueName: true },
+  alerts: { schema: alertsSchema, since: 13, uniqueName: false },
 };
 
 export const OBJECT_KINDS: readonly ObjectKind[] = Object.keys(KINDS) as ObjectKind[];

@@ -30,6 +30,7 @@ export function nameOf(object: SwarmObject): string | undefined {
     case "volume":
     case "artifact":
     case "issuers":
+    case "alerts":
       return undefined;
     default:
       return unreachable(object);

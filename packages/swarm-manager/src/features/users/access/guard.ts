@@ -50,6 +50,7 @@ const CHECKS: { readonly [K in ObjectKind]: Check<ObjectOf<K>> } = {
   user: forAdministrators,
   certificate: forAdministrators,
   issuers: forAdministrators,
+  alerts: forAdministrators,
   service: checkService,
   network: (scope, write) => {
     // The first published port creates it.

@@ -1,0 +1,51 @@
+import { OPEN_ALERTS_MAX, WAITING_MESSAGES_MAX } from "../limits.ts";
+import { list, optional, record } from "../schema/composites.ts";
+import { flag, number, oneOf } from "../schema/scalars.ts";
+import type { Schema } from "../schema/schema.ts";
+import { longText, objectId, shortText } from "./fields.ts";
+import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
+
+/** A problem whose beginning is in a message, and whose end is not. */
+export interface OpenAlert {
+  readonly key: string;
+  /** Such as `node db-1`. */
+  readonly subject: string;
+  /** The cause of its first finding in `explain`. */
+  readonly cause: string;
+  readonly sinceMs: number;
+  /** Whether it began soon after its last end. Its next end then has to last longer. */
+  readonly hasReturned: boolean;
+}
+
+/** Where the leader reports problems, and what it has reported. There is at most one such object. */
+export interface Alerts extends ObjectWithoutSpec {
+  readonly kind: "alerts";
+  /** Both URLs are secrets. The control API never returns them. */
+  readonly webhookUrl?: string | undefined;
+  readonly heartbeatUrl?: string | undefined;
+  readonly open: readonly OpenAlert[];
+  /** The messages that the webhook has not accepted yet, oldest first. `body` is JSON. */
+  readonly waiting: readonly { readonly id: string; readonly body: string }[];
+  /** Each message moves this time ahead, and messages wait while it is too far ahead. That limits their rate. */
+  readonly messagesUntilMs: number;
+}
+
+/** Schema of {@link Alerts}. */
+export const alertsSchema: Schema<Alerts> = record<Alerts>({
+  ...metaFields,
+  kind: oneOf(["alerts"]),
+  webhookUrl: optional(longText),
+  heartbeatUrl: optional(longText),
+  open: list(
+    record<OpenAlert>({
+      key: shortText,
+      subject: shortText,
+      cause: shortText,
+      sinceMs: number(),
+      hasReturned: flag,
+    }),
+    OPEN_ALERTS_MAX,
+  ),
+  waiting: list(record({ id: objectId, body: longText }), WAITING_MESSAGES_MAX),
+  messagesUntilMs: number(),
+});
