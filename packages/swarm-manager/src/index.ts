@@ -162,6 +162,7 @@ export type {
 export { type RevisionChange } from "./features/stacks/revision-changes.ts";
 export type {
   VolumeCopyView,
+  VolumeFailovers,
   VolumeListRequest,
   VolumeMoveRequest,
   VolumeReads,
@@ -170,6 +171,7 @@ export type {
   WaitingTask,
   VolumeWrites,
 } from "./features/volumes/api.ts";
+export type { StandbyStatus } from "./rules/standby.ts";
 export type { NewInvitation, UserReads, UserWrites } from "./features/users/api.ts";
 export type { OpenData, OpenVolumes } from "./ports/volumes.ts";
 export * from "./deprecated.ts";

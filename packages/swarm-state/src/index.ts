@@ -241,6 +241,13 @@ export type { DataAccess, DataFacts } from "./data-access.ts";
 export { ROLES } from "./objects/user.ts";
 export type { Caller, Role, User, UserInvitation, UserKey } from "./objects/user.ts";
 export type { Volume, VolumeMove, VolumeReplica } from "./objects/volume.ts";
+export { STANDBY_EVERY_LABEL, STANDBY_MAX_PAUSE_LABEL } from "./objects/standby.ts";
+export type {
+  StandbyCopy,
+  StandbySettings,
+  VolumeStandby,
+  VolumeStore,
+} from "./objects/standby.ts";
 export { type TarEntry } from "./tar/header.ts";
 export { type TarVisitor } from "./tar/scanner.ts";
 export {

@@ -216,6 +216,7 @@ export const METHODS: { readonly [M in MethodName]: Method<M> } = {
   getVolume: { rule: "public", fallback: lacks("pinned volumes") },
   moveVolume: { rule: "write", fallback: lacks("pinned volumes") },
   releaseVolume: { rule: "write", fallback: lacks("pinned volumes") },
+  failoverVolume: { rule: "write", fallback: lacks("standby copies") },
   removeVolume: { rule: "write", fallback: lacks("pinned volumes") },
 
   // Users

@@ -12,6 +12,7 @@ import type { Random } from "@waggle/simkit";
 import {
   BUNDLES_FEATURE,
   executorFor,
+  VOLUME_COPIES_FEATURE,
   VOLUME_FILES_FEATURE,
   taskName,
   VOLUMES_FEATURE,
@@ -137,7 +138,13 @@ export class SimulatedTasks {
         name,
         supports,
         describe: () => ({
-          features: [VOLUMES_FEATURE, VOLUME_FILES_FEATURE, "process-files", BUNDLES_FEATURE],
+          features: [
+            VOLUMES_FEATURE,
+            VOLUME_FILES_FEATURE,
+            VOLUME_COPIES_FEATURE,
+            "process-files",
+            BUNDLES_FEATURE,
+          ],
           ...(name === "docker" && { volumes: this.volumes.inventory(this.#options.hostname) }),
         }),
         controller: (task, context) => agent.call(() => this.#controllerOf(task, agent, context)),

@@ -1,6 +1,7 @@
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { NodeVolumes, Task, VolumeAccess, VolumeCopy, VolumeFiles } from "@waggle/swarm-state";
 import { isReportedVolume, uploadName } from "@waggle/swarm-state/internal";
+import { SimulatedStores, type StoreHost } from "./volume-stores.ts";
 
 /** Reading or writing one byte takes this long, so that a test can interrupt a small copy. */
 const BYTE_MS = 100;
@@ -10,15 +11,19 @@ type Pause = (ms: number) => Promise<void>;
 interface Stage extends VolumeCopy {
   readonly target: string;
   state: "incoming" | "complete" | "swapping";
+  readonly onSwap?: () => void;
 }
 
 /** Tells when a volume is created or removed, also by a test. */
 class Contents extends Map<string, string> {
   onChange: (() => void) | undefined;
+  /** How often each volume was created. */
+  readonly births = new Map<string, number>();
 
   override set(name: string, content: string): this {
     const isNew = !this.has(name);
     super.set(name, content);
+    if (isNew) this.births.set(name, (this.births.get(name) ?? 0) + 1);
     if (isNew) this.onChange?.();
     return this;
   }
@@ -36,6 +41,7 @@ export class SimulatedVolumes {
   readonly contents: Map<string, string> = this.#contents;
   /** The copies that have not replaced their volume yet, by the id of their move. */
   readonly staged: Map<string, string> = new Map<string, string>();
+  readonly stores: SimulatedStores = new SimulatedStores();
   /** Set it to simulate a node that copies through its Engine, and so writes straight into a volume. */
   obstacle: string | undefined = undefined;
   /** The volumes that `write` has created. One counts as used when its content is no longer `written`. */
@@ -66,6 +72,7 @@ export class SimulatedVolumes {
   access(pause: Pause, usersOf: (name: string) => readonly string[] = () => []): VolumeAccess {
     return {
       files: this.#files(pause),
+      copies: this.stores.access(this.#storeHost(pause, usersOf)),
       inspect: async (name) => {
         await pause(BYTE_MS);
         const { moveId } = this.#copies.get(name) ?? {};
@@ -100,17 +107,44 @@ export class SimulatedVolumes {
     };
   }
 
+  #storeHost(pause: Pause, usersOf: StoreHost["usersOf"]): StoreHost {
+    return {
+      contents: this.contents,
+      birthOf: (name) => this.#contents.births.get(name) ?? 0,
+      usersOf,
+      pause,
+      requireUsable: () => {
+        if (this.obstacle !== undefined) throw failed(this.obstacle);
+      },
+      stage: ({ name: target, moveId, attempt }, content, onSwap) => {
+        this.#begin({ target, moveId, attempt, state: "complete", onSwap });
+        this.staged.set(moveId, content);
+      },
+      setAside: (name, { moveId, as }) => {
+        const content = this.contents.get(name);
+        if (content === undefined || this.#arrivals.get(name) === moveId) return;
+        if (usersOf(name).length > 0) throw failed(`a container uses volume ${name}`);
+        this.contents.set(as, content);
+        this.contents.delete(name);
+      },
+    };
+  }
+
+  #begin(stage: Stage): void {
+    const before = this.#stages.get(stage.moveId);
+    if (before !== undefined && (before.state === "swapping" || stage.attempt <= before.attempt))
+      throw superseded();
+    this.#stages.set(stage.moveId, stage);
+  }
+
   #files(pause: Pause): VolumeFiles {
     return {
       obstacle: () => Promise.resolve(this.obstacle),
       pack: (name) => this.#read(name, pause),
       digests: (name) => this.#checksums(name, pause),
       stage: async (target, archive, { moveId, attempt }) => {
-        const before = this.#stages.get(moveId);
-        if (before !== undefined && (before.state === "swapping" || attempt <= before.attempt))
-          throw superseded();
         const stage: Stage = { target, moveId, attempt, state: "incoming" };
-        this.#stages.set(moveId, stage);
+        this.#begin(stage);
         let content = "";
         for await (const data of archive) content += Buffer.from(data).toString();
         if (this.#stages.get(moveId) !== stage) throw superseded();
@@ -144,6 +178,7 @@ export class SimulatedVolumes {
     this.#copies.delete(target);
     this.staged.delete(moveId);
     stage.state = "swapping";
+    stage.onSwap?.();
   }
 
   #dropStage(moveId: string): void {

@@ -7,7 +7,7 @@ import type {
 } from "../control/api.ts";
 import type { FeatureReads, FeatureWrites } from "../features/index.ts";
 import type { OneOffWrites } from "../features/one-offs/api.ts";
-import type { VolumeRemovals } from "../features/volumes/api.ts";
+import type { VolumeFailovers, VolumeRemovals } from "../features/volumes/api.ts";
 import type { CallerReads, CallerWrites } from "./caller.ts";
 import type { ExplainReads } from "./explain.ts";
 
@@ -33,7 +33,7 @@ export interface ControlWrites extends CoreWrites, CallerWrites, FeatureWrites {
 export interface FullControlApi
   extends ControlReads, Omit<ControlWrites, keyof LaterWrites>, Partial<LaterWrites> {}
 
-interface LaterWrites extends OneOffWrites, VolumeRemovals {}
+interface LaterWrites extends OneOffWrites, VolumeFailovers, VolumeRemovals {}
 
 /** The methods that every control API has. This list never grows. */
 type BasicMethod =

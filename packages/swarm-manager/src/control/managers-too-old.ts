@@ -1,4 +1,6 @@
-import { hostnameOf, type StoreErrorOptions, type View } from "@waggle/swarm-state";
+import { hostnameOf, STANDBY_EVERY_LABEL } from "@waggle/swarm-state";
+import type { Annotations, StoreErrorOptions, View } from "@waggle/swarm-state";
+import { STANDBYS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { type ControlError, precondition } from "../errors.ts";
 
 /** What a manager of an earlier release does not understand. */
@@ -38,8 +40,15 @@ export function managersTooOld(
   return precondition(`${nameOf(content)} need a newer release on every manager. ${pending}`);
 }
 
+/** Leaders of earlier releases would ignore the label. @throws ControlError `failed-precondition` */
+export function requireStandbys(view: View, { labels }: Annotations): void {
+  if (labels[STANDBY_EVERY_LABEL] !== undefined && understoodVersion(view) < STANDBYS_SINCE)
+    throw managersTooOld(view, { kind: "volume", path: "standby", stateVersion: STANDBYS_SINCE });
+}
+
 /** A plural, e.g. `networks` or `services with health check`. */
 function nameOf({ kind, path }: NewContent): string {
+  if (path === "standby") return "standby copies";
   if (path === "oneOff") return "one-off commands";
   if (path === "") return PLAIN_NAMES[kind] ?? `${kind}s`;
   const field = path.slice(path.lastIndexOf(".") + 1);

@@ -20,8 +20,8 @@ import { stackReads, stackWrites } from "./stacks/methods.ts";
 import { createStackReconciler } from "./stacks/reconciler.ts";
 import type { UserReads, UserWrites } from "./users/api.ts";
 import { userReads, userWrites } from "./users/methods.ts";
-import type { VolumeReads, VolumeRemovals, VolumeWrites } from "./volumes/api.ts";
-import { volumeReads, volumeRemovals, volumeWrites } from "./volumes/methods.ts";
+import type { VolumeFailovers, VolumeReads, VolumeRemovals, VolumeWrites } from "./volumes/api.ts";
+import { volumeFailovers, volumeReads, volumeRemovals, volumeWrites } from "./volumes/methods.ts";
 import { createVolumeReconciler } from "./volumes/reconciler.ts";
 
 /** The reads that the features add to the control API. */
@@ -37,6 +37,7 @@ export interface FeatureWrites
     OneOffWrites,
     StackWrites,
     UserWrites,
+    VolumeFailovers,
     VolumeRemovals,
     VolumeWrites {}
 
@@ -46,6 +47,7 @@ const FEATURES = [
   { reads: jobReads, writes: since(9, jobWrites), reconciler: createScheduleReconciler },
   { reads: volumeReads, writes: since(8, volumeWrites), reconciler: createVolumeReconciler },
   { writes: since(10, volumeRemovals) },
+  { writes: since(13, volumeFailovers) },
   { reads: routeReads },
   {
     reads: certificateReads,

@@ -33,3 +33,18 @@ export const NAMED_VOLUMES_MAX = 10;
 
 /** By default, a route holds requests for the stop grace period of its service and this time, in which the next task can start. */
 export const ROUTE_HOLD_START_MS = 20_000;
+
+/** The shortest time between two standby copies that a service can ask for. */
+export const STANDBY_EVERY_MS_MIN = 2_000;
+
+/** The longest such time. */
+export const STANDBY_EVERY_MS_MAX: number = 7 * 86_400_000;
+
+/** The shortest pause for a standby copy that a service can allow. */
+export const STANDBY_PAUSE_MS_MIN = 100;
+
+/** The longest such pause. */
+export const STANDBY_PAUSE_MS_MAX = 300_000;
+
+/** The pause that a service allows by default. */
+export const STANDBY_PAUSE_MS = 5_000;

@@ -4,6 +4,7 @@ import { flag, number, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { count, longText, objectId, requiredName, shortText } from "./fields.ts";
 import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
+import { standbySchema, STANDBYS_SINCE, type VolumeStandby } from "./standby.ts";
 
 /** The first state version with volumes. */
 export const VOLUMES_SINCE = 8;
@@ -16,7 +17,7 @@ export const OWN_DATA_SINCE = 10;
 
 const MOVE_PHASES = ["checking", "stopping", "copying", "verifying"] as const;
 
-/** A move or an import that is under way. The volume's tasks get no node until it has ended. */
+/** A move, an import or a failover that is under way. Unless it `isEarly`, the volume's tasks get no node until it has ended. */
 export interface VolumeMove {
   readonly id: string;
   /** The id of the move that the user asked for, if several volumes move together. All of them arrive, or none. */
@@ -26,6 +27,10 @@ export interface VolumeMove {
   readonly source?: { readonly nodeId: string; readonly name: string } | undefined;
   /** Whether a volume of this name on the target is deleted. Otherwise the move fails. */
   readonly replaces: boolean;
+  /** Whether the tasks may still run and start. The move first copies what it can while they do. */
+  readonly isEarly?: boolean | undefined;
+  /** A failover: the data come from this store of the target, and show this instant. `source` names the target then. */
+  readonly failover?: { readonly storeId: string; readonly atMs: number } | undefined;
   /** Counts from 1. Each attempt begins with the first phase. */
   readonly attempt: number;
   readonly phase: (typeof MOVE_PHASES)[number];
@@ -67,6 +72,7 @@ export interface Volume extends ObjectWithoutSpec {
   readonly replica?: VolumeReplica | undefined;
   /** Why the last move failed. */
   readonly failure?: string | undefined;
+  readonly standby?: VolumeStandby | undefined;
 }
 
 /** Schema of {@link Volume}. */
@@ -85,6 +91,8 @@ export const volumeSchema: Schema<Volume> = record<Volume>({
       toNodeId: objectId,
       source: optional(record({ nodeId: objectId, name: requiredName })),
       replaces: flag,
+      isEarly: optional(flag, { since: STANDBYS_SINCE }),
+      failover: optional(record({ storeId: objectId, atMs: number() }), { since: STANDBYS_SINCE }),
       attempt: count,
       phase: oneOf(MOVE_PHASES),
       copiedBytes: count,
@@ -98,6 +106,7 @@ export const volumeSchema: Schema<Volume> = record<Volume>({
     since: OWN_DATA_SINCE,
   }),
   failure: optional(longText),
+  standby: optional(standbySchema, { since: STANDBYS_SINCE }),
 });
 
 const FNV_OFFSET = 0x6c62272e07bb014262b821756295c58dn;

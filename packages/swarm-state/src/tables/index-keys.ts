@@ -19,7 +19,7 @@ import { textKeys } from "./text-index.ts";
  * | --- | --- | --- |
  * | `service`, `node` | an id | tasks of the service or node; volumes of the node |
  * | `replica` | {@link replicaKey}; `SERVICE.SLOT` | tasks of the replica, including ended ones; its own volumes and paths |
- * | `state` | `new`, `pending`; `down`; `moving` | tasks that wait for the scheduler; nodes that are down; volumes with a move |
+ * | `state` | `new`, `pending`; `down`; `moving`, `standby` | tasks that wait for the scheduler; nodes that are down; volumes with a move, with a standby |
  * | `desired` | a value of {@link shownDesiredState} | tasks with the desired state |
  * | `role` | `manager`, `worker`; `member` | nodes with the desired role; nodes in the Raft group |
  * | `running` | an id | running tasks of the service |
@@ -37,7 +37,8 @@ import { textKeys } from "./text-index.ts";
  * | `label` | `NAME`, `NAME=VALUE` | nodes, services, networks, secrets and configs with the label; volumes by their owner, as `STACK_LABEL=OWNER` |
  * | `engine-label` | `NAME`, `NAME=VALUE` | nodes whose Engine has the label |
  * | `id-part`, `name-part` | one of {@link textKeys} | networks whose id or name contains the key |
- * | `volume` | a name; {@link mountedKey} | tasks with the local volume or path; nodes that have it; services that name it, perhaps as a template; services that give it a driver |
+ * | `volume` | a name; {@link mountedKey}; `{{` | tasks with the local volume or path; nodes that have it; services that name it, perhaps as a template; services that give it a driver; services with a template for a name |
+ * | `standby` | the id of a node or a store | volumes that have their standby copy there, or get the next one |
  * | `vxlan` | a VXLAN id | the network with this VXLAN id |
  */
 export type IndexName =
@@ -65,6 +66,7 @@ export type IndexName =
   | "id-part"
   | "name-part"
   | "volume"
+  | "standby"
   | "vxlan";
 
 /** The label with which the docker command line marks the objects of a stack. */
@@ -140,9 +142,13 @@ function entriesOfLabels(
     .flatMap(([name, value]) => [indexEntry(index, name), indexEntry(index, `${name}=${value}`)]);
 }
 
-function entriesOfVolume({ nodeId, move, owner, replica }: Volume): string[] {
+function entriesOfVolume({ nodeId, move, owner, replica, standby }: Volume): string[] {
   const entries = [indexEntry("node", nodeId)];
   if (move !== undefined) entries.push(indexEntry("state", "moving"));
+  if (standby !== undefined) entries.push(indexEntry("state", "standby"));
+  const stores = [standby?.target, standby?.copy].flatMap((store) => store ?? []);
+  for (const id of new Set(stores.flatMap((store) => [store.nodeId, store.storeId])))
+    entries.push(indexEntry("standby", id));
   if (owner !== undefined) entries.push(indexEntry("label", `${STACK_LABEL}=${owner}`));
   if (replica !== undefined)
     entries.push(indexEntry("replica", `${replica.service}.${replica.slot}`));
@@ -234,6 +240,8 @@ function* entriesOfService({ spec, previousSpec, endpoint }: Service): Generator
   for (const { task } of previousSpec === undefined ? [spec] : [spec, previousSpec])
     for (const digest of artifactsOf(task.container)) yield indexEntry("artifact", digest);
   for (const source of localSourcesOf(spec.task)) yield indexEntry("volume", source);
+  if (localSourcesOf(spec.task).some((source) => source.includes("{{")))
+    yield indexEntry("volume", "{{");
   for (const { source } of container.mounts?.filter(isMountedVolume) ?? [])
     yield indexEntry("volume", mountedKey(source));
   for (const { networkId } of networks) yield indexEntry("network", networkId);

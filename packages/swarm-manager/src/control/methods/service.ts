@@ -30,6 +30,7 @@ import { changedJobFields, newJobFields } from "../../rules/schedules/job-fields
 import { isScheduled } from "../../rules/schedules/labels.ts";
 import { validateTimes } from "../../rules/schedules/times.ts";
 import type { CoreReads, CoreWrites } from "../api.ts";
+import { requireStandbys } from "../managers-too-old.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
 import { serviceView, serviceViews } from "../service-view.ts";
 import { validateService } from "../validate/service.ts";
@@ -128,6 +129,7 @@ export function writeNewService(
     );
   }
   validateStopping(spec.task.container, undefined);
+  requireStandbys(tx, spec);
   validateReferences(tx, spec.task);
   validateProtocols(spec.endpoint, undefined);
   validatePortsFree(tx, spec.endpoint, undefined);
@@ -185,6 +187,7 @@ export function writeServiceUpdate(
     throw new ControlError("unimplemented", "renaming services is not supported");
   }
   validateStopping(spec.task.container, service.spec.task.container);
+  requireStandbys(tx, spec);
   validateReferences(tx, spec.task);
   validateProtocols(spec.endpoint, stored.endpoint);
   validatePortsFree(tx, spec.endpoint, id);

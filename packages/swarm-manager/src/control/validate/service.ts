@@ -4,6 +4,7 @@ import { PROXY_PROTOCOL_LABEL } from "../../rules/endpoints/allocate.ts";
 import { validateRoutesFit } from "../../rules/endpoints/routes.ts";
 import { validateEndpoint } from "../../rules/endpoints/validate.ts";
 import { parseSchedule } from "../../rules/schedules/labels.ts";
+import { validateStandby } from "../../rules/standby.ts";
 import { REPLICAS_MAX, SERVICE_SPEC_BYTES_MAX } from "../limits.ts";
 import { validateTask } from "./task.ts";
 import { validateDuration, validateName } from "./values.ts";
@@ -22,6 +23,7 @@ export function validateService(spec: ServiceSpec): void {
   validateRoutesFit([spec]);
   validateMode(spec);
   parseSchedule(spec);
+  validateStandby(spec);
   const bytes = new TextEncoder().encode(JSON.stringify(spec)).length;
   if (bytes > SERVICE_SPEC_BYTES_MAX) {
     throw invalid(`the service has ${bytes} bytes, more than ${SERVICE_SPEC_BYTES_MAX}`);

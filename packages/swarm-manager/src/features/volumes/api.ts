@@ -1,4 +1,5 @@
 import type { Labels, TaskState, Volume } from "@waggle/swarm-state";
+import type { StandbyStatus } from "../../rules/standby.ts";
 
 /** A task that mounts a volume, and should run but does not. */
 export interface WaitingTask {
@@ -36,6 +37,8 @@ export interface VolumeView {
   readonly labels?: Labels | undefined;
   /** All nodes that have it, also the one of its pin. */
   readonly copies?: readonly VolumeCopyView[] | undefined;
+  /** Absent if it has no standby copy, and needs none. */
+  readonly standby?: StandbyStatus | undefined;
   /** No pin names it. `volume` has only its name then. */
   readonly isUnpinned?: boolean | undefined;
 }
@@ -79,4 +82,13 @@ export interface VolumeRemovals {
     readonly name: string;
     readonly nodeId?: string | undefined;
   }): Promise<void>;
+}
+
+/** Starts services from standby copies. */
+export interface VolumeFailovers {
+  /**
+   * Begins to replace the volume and the others of its group with their standby copy, on the node of that copy. It goes
+   * on and ends as a move does. The tasks lose all later writes, which the former node keeps. Only for administrators.
+   */
+  failoverVolume(request: { readonly name: string }): Promise<Volume>;
 }

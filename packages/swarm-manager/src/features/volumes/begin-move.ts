@@ -13,13 +13,13 @@ import { byAge } from "../../planner/replicas.ts";
 import { isLive } from "../../planner/task-facts.ts";
 import { copiesOf } from "../../planner/volumes/copies.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
+import { companionsOf } from "../../planner/volumes/users.ts";
 import { requireObject } from "../../require.ts";
 import { waysOfPath } from "../../rules/volume-advice.ts";
 import { namedNode } from "../../rules/words.ts";
 import type { VolumeMoveRequest } from "./api.ts";
 import { MOVES_MAX } from "./limits.ts";
 import { cancelCompanions } from "./moving.ts";
-import { companionsOf } from "./users.ts";
 import { notPinned, validateSource, validateTarget } from "./validate.ts";
 import { isInPlace } from "./writes.ts";
 
@@ -45,10 +45,7 @@ export function beginMove(tx: Transaction, request: VolumeMoveRequest, newId: ()
     return;
   }
   requireResting(tx, stored);
-  if (tx.countBy("volume", "state", "moving") >= MOVES_MAX)
-    throw precondition(
-      `${MOVES_MAX} volumes are moving already. Nothing changed. Try again later.`,
-    );
+  requireFewMoves(tx);
   let source: VolumeMove["source"];
   if (uploadId !== undefined) source = { nodeId, name: uploadName(uploadId) };
   else if (!withoutCopy) {
@@ -112,10 +109,15 @@ function companionsFor(view: View, request: VolumeMoveRequest): Volume[] {
   return uploadId === undefined ? companions : companions.filter(canBeCopied);
 }
 
-function requireResting(view: View, volume: Volume | undefined): void {
+export function requireResting(view: View, volume: Volume | undefined): void {
   if (volume?.move === undefined) return;
   const { name: to } = namedNode(view, volume.move.toNodeId);
   throw precondition(
     `volume ${volume.name} is on its way to node ${to}. Nothing changed. Wait until that has ended.`,
   );
+}
+
+export function requireFewMoves(view: View): void {
+  if (view.countBy("volume", "state", "moving") < MOVES_MAX) return;
+  throw precondition(`${MOVES_MAX} volumes are moving already. Nothing changed. Try again later.`);
 }

@@ -12,12 +12,20 @@ import { listVolumes, nodesWith, volumeView } from "./views.ts";
 import { setNode, stopUsers } from "./writes.ts";
 import type { ReadMethods, WriteMethods } from "../../control/method.ts";
 import { notPinned } from "./validate.ts";
-import type { VolumeMoveRequest, VolumeReads, VolumeRemovals, VolumeWrites } from "./api.ts";
+import type {
+  VolumeFailovers,
+  VolumeMoveRequest,
+  VolumeReads,
+  VolumeRemovals,
+  VolumeWrites,
+} from "./api.ts";
+import { isRestricted, refusal } from "../../rules/ownership.ts";
+import { beginFailover } from "./begin-failover.ts";
 import { beginMove } from "./begin-move.ts";
 
 export const volumeReads: ReadMethods<VolumeReads> = {
   listVolumes: (view, request, context) => listVolumes(context, view, request),
-  getVolume: (view, name) => volumeView(view, requireVolume(view, name)),
+  getVolume: (view, name, context) => volumeView(context, view, requireVolume(view, name)),
 };
 
 export const volumeWrites: WriteMethods<VolumeWrites> = {
@@ -46,6 +54,18 @@ export const volumeRemovals: WriteMethods<VolumeRemovals> = {
     request: record({ name: anyText, nodeId: optional(requestId) }),
     timeoutMs: REMOVAL_MS_MAX,
     run: removeVolume,
+  },
+};
+
+export const volumeFailovers: WriteMethods<VolumeFailovers> = {
+  failoverVolume: {
+    request: record({ name: anyText }),
+    answer: volumeSchema,
+    run: async ({ store, newId, caller }, { name }) => {
+      if (isRestricted(caller)) throw refusal(caller, "start a service from a standby copy");
+      await store.update((tx) => beginFailover(tx, requireVolume(tx, name), newId));
+      return requireVolume(store.view(), name);
+    },
   },
 };
 

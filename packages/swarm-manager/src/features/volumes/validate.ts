@@ -5,9 +5,9 @@ import { hasPlatform, meetsConstraints } from "../../planner/placement.ts";
 import { isLive, mayStillRun } from "../../planner/task-facts.ts";
 import { doubtOf, offersVolumes } from "../../planner/volumes/filters.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
+import { allUsersOf } from "../../planner/volumes/users.ts";
 import { placeOf, waysOut } from "../../rules/volume-advice.ts";
 import { namedNode } from "../../rules/words.ts";
-import { allUsersOf } from "./users.ts";
 
 export function notPinned(name: string): ControlError {
   return new ControlError(

@@ -7,6 +7,7 @@ import { copiesOf, wouldReport } from "../../planner/volumes/copies.ts";
 import { keptVolumesFor } from "../../planner/volumes/own-data.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
 import { NAMED_VOLUMES_MAX } from "../../rules/limits.ts";
+import { standbyOf } from "../../rules/standby.ts";
 import type { VolumeListRequest, VolumeView, WaitingTask } from "./api.ts";
 import { type Asker, bytesOf, measure } from "./measure.ts";
 
@@ -18,7 +19,9 @@ export async function listVolumes(
   const isOfStack = (name: string): boolean =>
     view.byName("service", name)?.spec.labels[STACK_LABEL] === stack;
   const views = [
-    ...Array.from(view.list("volume"), (volume) => volumeView(view, volume)).filter(isWorthListing),
+    ...Array.from(view.list("volume"), (volume) => volumeView(asker, view, volume)).filter(
+      isWorthListing,
+    ),
     ...(all ? unpinnedVolumes(view) : []),
   ].filter(({ services }) => stack === undefined || services.some(isOfStack));
   if (!withSizes) return views;
@@ -43,11 +46,12 @@ export async function listVolumes(
   }));
 }
 
-export function volumeView(view: View, volume: Volume): VolumeView {
+export function volumeView({ clock }: Asker, view: View, volume: Volume): VolumeView {
   const services = servicesOf(view, volume.name);
   const mounts = services.flatMap(({ spec }) => spec.task.container.mounts ?? []);
   return {
     volume,
+    standby: standbyOf(view, volume, clock?.now() ?? Date.now()),
     waiting: waitingTasksOf(view, volume),
     labels: mounts.find(({ source }) => source === volume.name)?.volume?.labels,
     services: services.map(({ spec }) => spec.name).sort(),
@@ -95,9 +99,13 @@ export function nodesWith(view: View, name: string): Node[] {
 }
 
 /** A removed volume keeps its object while ended tasks name it. */
-function isWorthListing({ volume, services, copies = [] }: VolumeView): boolean {
+function isWorthListing({ volume, services, standby, copies = [] }: VolumeView): boolean {
   const { nodeId, move, failure } = volume;
-  return nodeId !== "" || (move ?? failure) !== undefined || services.length + copies.length > 0;
+  return (
+    nodeId !== "" ||
+    (move ?? failure ?? standby) !== undefined ||
+    services.length + copies.length > 0
+  );
 }
 
 function unpinnedVolumes(view: View): VolumeView[] {
@@ -116,7 +124,7 @@ function unpinnedVolumes(view: View): VolumeView[] {
         sinceMs: 0,
         isCreated: false,
       };
-      return { ...volumeView(view, volume), isUnpinned: true };
+      return { ...volumeView({}, view, volume), isUnpinned: true };
     });
 }
 

@@ -4,6 +4,7 @@ import {
   PIN_VOLUMES_LABEL,
   replicaKey,
   STACK_LABEL,
+  STANDBY_EVERY_LABEL,
   volumeNamed,
 } from "@waggle/swarm-state";
 import type { HostPath, Service, Task, View, Volume, VolumeUser } from "@waggle/swarm-state";
@@ -21,11 +22,12 @@ import { keepsOwnData } from "./own-data.ts";
 
 type WithSpec = Pick<Service, "spec">;
 
-/** Whether the service asks for pins, by its label or by the setting of the swarm. */
+/** Whether the service asks for pins, by its label, by a standby, or by the setting of the swarm. */
 export function wantsPins(view: View, service: WithSpec | undefined): boolean {
   if (service === undefined || understoodVersion(view) < VOLUMES_SINCE) return false;
   const label = service.spec.labels[PIN_VOLUMES_LABEL];
-  return label === undefined ? clusterOf(view)?.spec.pinVolumes === true : label === "true";
+  if (label !== undefined) return label === "true";
+  return clusterOf(view)?.spec.pinVolumes === true || STANDBY_EVERY_LABEL in service.spec.labels;
 }
 
 /** Whether the service obeys existing pins. It does even if another service asked for them. */

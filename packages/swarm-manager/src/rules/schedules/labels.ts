@@ -1,6 +1,7 @@
 import { SCHEDULE_LABEL } from "@waggle/swarm-state";
 import type { Annotations, RestartPolicy, ScheduleSpec, ServiceSpec } from "@waggle/swarm-state";
 import { invalid } from "../../errors.ts";
+import { durationMsOf } from "../durations.ts";
 import {
   CLOCK_CHECK_MS,
   DEFAULT_DEADLINE_MS,
@@ -12,8 +13,6 @@ const SETTINGS = ["timezone", "overlap", "on-lost", "timeout", "deadline"] as co
 
 type Setting = (typeof SETTINGS)[number];
 type Labels = Annotations["labels"];
-
-const UNIT_MS: Readonly<Record<string, number>> = { s: 1e3, m: 60e3, h: 3_600e3, d: 86_400e3 };
 
 export function isScheduled({ labels }: Annotations): boolean {
   return labels[SCHEDULE_LABEL] !== undefined;
@@ -82,12 +81,8 @@ function choice<const Word extends string>(
 function duration(labels: Labels, setting: Setting, leastMs: number): number | undefined {
   const value = labels[labelOf(setting)];
   if (value === undefined) return undefined;
-  let ms = 0;
-  const rest = value.replace(/(\d+(?:\.\d+)?)([smhd])/gy, (_part, amount: string, unit: string) => {
-    ms += Number(amount) * (UNIT_MS[unit] ?? 0);
-    return "";
-  });
-  if (rest === "" && ms >= leastMs && ms <= SCHEDULE_DURATION_MS_MAX) return Math.round(ms);
+  const ms = durationMsOf(value);
+  if (ms >= leastMs && ms <= SCHEDULE_DURATION_MS_MAX) return ms;
   throw invalid(
     `the label ${labelOf(setting)} needs a duration from ${leastMs / 1_000}s to 365d, such as 1h30m`,
   );

@@ -1,10 +1,9 @@
 import { volumeNamed } from "@waggle/swarm-state";
 import type { Service, View, Volume, VolumeUser } from "@waggle/swarm-state";
-import { localSourcesOf } from "@waggle/swarm-state/internal";
-import { isLive } from "../../planner/task-facts.ts";
-import { keptVolumesFor } from "../../planner/volumes/own-data.ts";
-import { isPlacedByPins, pinnedVolumesOf, usersOf } from "../../planner/volumes/pins.ts";
-import { comingServices } from "../../planner/volumes/sharers.ts";
+import { isLive } from "../task-facts.ts";
+import { keptVolumesFor } from "./own-data.ts";
+import { isPlacedByPins, pinnedVolumesOf, usersOf } from "./pins.ts";
+import { comingServices } from "./sharers.ts";
 
 type Planned = Pick<Service, "id" | "spec">;
 
@@ -17,12 +16,12 @@ export function allUsersOf(view: View, name: string): VolumeUser[] {
     ...tasks.flatMap(({ serviceId }) => view.get("service", serviceId) ?? []),
     ...(owner === undefined ? [] : [owner]),
     // No index has the names that a template gives.
-    ...[...view.list("service")].filter(({ spec }) =>
-      localSourcesOf(spec.task).some((source) => source.includes("{{")),
-    ),
+    ...view.listBy("service", "volume", "{{"),
     ...unwrittenServices(view, name),
   ]);
-  const coming = [...services].flatMap((service) => [...comingUsers(view, service, name)]);
+  const coming = [...services]
+    .flatMap((service) => [...comingUsers(view, service)])
+    .filter((user) => pinnedVolumesOf(view, user).some((volume) => volume.name === name));
   return [...tasks.filter(isLive), ...coming];
 }
 
@@ -34,7 +33,7 @@ function* unwrittenServices(view: View, name: string): Generator<Planned> {
 }
 
 /** Slots beyond the replicas count as long as they have volumes of their own. */
-function* comingUsers(view: View, service: Planned, name: string): Generator<VolumeUser> {
+export function* comingUsers(view: View, service: Planned): Generator<VolumeUser> {
   const { id: serviceId, spec } = service;
   if (!isPlacedByPins(spec)) return;
   const replicas = spec.mode.type === "replicated" ? spec.mode.replicas : 1;
@@ -46,7 +45,7 @@ function* comingUsers(view: View, service: Planned, name: string): Generator<Vol
     const isNew = names.some((each) => !known.has(each));
     if (!isNew && slot > replicas) return;
     for (const each of names) known.add(each);
-    if (isNew && names.includes(name)) yield user;
+    if (isNew) yield user;
   }
 }
 
@@ -63,4 +62,11 @@ export function companionsOf(view: View, name: string, nodeId: string): Volume[]
         found.set(volume.name, volume);
       }
   return [...found.values()];
+}
+
+/** The volume and all pinned volumes and paths that shared services connect it with, by name. They are copied at one instant. */
+export function groupOf(view: View, volume: Volume): Volume[] {
+  return [volume, ...companionsOf(view, volume.name, "")].sort((a, b) =>
+    a.name < b.name ? -1 : 1,
+  );
 }

@@ -1,0 +1,80 @@
+import { STANDBY_EVERY_LABEL, STANDBY_MAX_PAUSE_LABEL } from "@waggle/swarm-state";
+import type { Annotations, StandbyCopy, StandbySettings, View, Volume } from "@waggle/swarm-state";
+import { invalid } from "../errors.ts";
+import { durationMsOf } from "./durations.ts";
+import {
+  STANDBY_EVERY_MS_MAX,
+  STANDBY_EVERY_MS_MIN,
+  STANDBY_PAUSE_MS,
+  STANDBY_PAUSE_MS_MAX,
+  STANDBY_PAUSE_MS_MIN,
+} from "./limits.ts";
+import { placeOf } from "./volume-advice.ts";
+import { durationText } from "./words.ts";
+
+/** The standby of a volume, for users. */
+export interface StandbyStatus {
+  /**
+   * - `fresh`: the copy is as new as asked.
+   * - `late`: the copy is older than asked, or its node is down.
+   * - `starting`: the first copy is being made.
+   * - `missing`: there is no copy, and a problem prevents one.
+   * - `kept`: no service asks for copies now. The last one stays until the volume is removed.
+   */
+  readonly state: "fresh" | "late" | "starting" | "missing" | "kept";
+  /** Absent in the state `kept`. */
+  readonly settings?: StandbySettings | undefined;
+  /** The copy that a failover would use. */
+  readonly copy?: StandbyCopy | undefined;
+  /** Whole sentences, with advice. Always set in the states `late` and `missing`. */
+  readonly problem?: string | undefined;
+}
+
+/** What the labels of a service ask for. `undefined` also if they are invalid: earlier releases did not check them. */
+export function standbySettingsOf({ labels }: Annotations): StandbySettings | undefined {
+  const pause = labels[STANDBY_MAX_PAUSE_LABEL];
+  const everyMs = durationMsOf(labels[STANDBY_EVERY_LABEL] ?? "");
+  const maxPauseMs = pause === undefined ? STANDBY_PAUSE_MS : durationMsOf(pause);
+  if (!(everyMs >= STANDBY_EVERY_MS_MIN && everyMs <= STANDBY_EVERY_MS_MAX)) return undefined;
+  const isValid = maxPauseMs >= STANDBY_PAUSE_MS_MIN && maxPauseMs <= STANDBY_PAUSE_MS_MAX;
+  return isValid ? { everyMs, maxPauseMs } : undefined;
+}
+
+/** @throws ControlError `invalid-argument` */
+export function validateStandby(spec: Annotations): void {
+  const names = Object.keys(spec.labels).filter((name) => name.startsWith("waggle.standby"));
+  const known = [STANDBY_EVERY_LABEL, STANDBY_MAX_PAUSE_LABEL];
+  if (names.length === 0) return;
+  if (names.every((name) => known.includes(name)) && standbySettingsOf(spec) !== undefined) return;
+  throw invalid(
+    `a standby needs the label ${STANDBY_EVERY_LABEL}, with a duration from 2s to 7d, such as 5m.` +
+      ` Its only other label is ${STANDBY_MAX_PAUSE_LABEL}, with a duration from 100ms to 5m`,
+  );
+}
+
+/** The copy that a failover would use. */
+export function usableCopyOf(view: View, { nodeId, standby }: Volume): StandbyCopy | undefined {
+  const copy = standby?.copy;
+  if (copy === undefined || copy.isLost === true || copy.nodeId === nodeId) return undefined;
+  return view.get("node", copy.nodeId) && copy;
+}
+
+/** `undefined` if the volume has no standby copy, and needs none. The index `state` finds the others by the key `standby`. */
+export function standbyOf(view: View, volume: Volume, nowMs: number): StandbyStatus | undefined {
+  const { settings, problem: { message: problem } = {} } = volume.standby ?? {};
+  const copy = usableCopyOf(view, volume);
+  if (settings === undefined) return copy && { state: "kept", copy };
+  if (copy === undefined) return { state: problem ? "missing" : "starting", settings, problem };
+  const late = (reason: string): StandbyStatus => ({
+    state: "late",
+    settings,
+    copy,
+    problem: problem ?? reason,
+  });
+  if (view.get("node", copy.nodeId)?.status.state === "down")
+    return late(`The copy is on ${placeOf(view, copy.nodeId)}.`);
+  if (nowMs - copy.atMs <= settings.everyMs) return { state: "fresh", settings, copy, problem };
+  return late(
+    `The next copy has not ended yet. The last one took ${durationText(copy.tookMs)}. If this lasts, ask for copies less often.`,
+  );
+}

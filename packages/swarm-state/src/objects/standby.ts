@@ -1,0 +1,83 @@
+import { LIST_ITEMS_MAX } from "../limits.ts";
+import { list, optional, record } from "../schema/composites.ts";
+import { flag, number } from "../schema/scalars.ts";
+import type { Schema } from "../schema/schema.ts";
+import { count, longText, objectId, shortText } from "./fields.ts";
+
+/** The first state version with standby copies, failovers, and moves that copy while the tasks run. */
+export const STANDBYS_SINCE = 13;
+
+/** On a service, a duration such as `5m`: another node keeps a copy of its volumes that is at most this old. */
+export const STANDBY_EVERY_LABEL = "waggle.standby.every";
+
+/** On a service, a duration: how long its containers may be paused for a standby copy. Default: `5s`. */
+export const STANDBY_MAX_PAUSE_LABEL = "waggle.standby.max-pause";
+
+/** A store of `VolumeCopies`. */
+export interface VolumeStore {
+  readonly nodeId: string;
+  readonly storeId: string;
+}
+
+/** The last whole copy of a group of volumes. */
+export interface StandbyCopy extends VolumeStore {
+  /** The instant that it shows. The store may have a later one. */
+  readonly atMs: number;
+  readonly pauseMs: number;
+  readonly tookMs: number;
+  readonly sentBytes: number;
+  /** The size of all files of the group. */
+  readonly bytes: number;
+  /** When all files were last compared. */
+  readonly comparedAtMs: number;
+  /** Whether the store was missing at the last check. */
+  readonly isLost?: boolean | undefined;
+}
+
+/** The shortest values in the labels of a group's services. */
+export interface StandbySettings {
+  readonly everyMs: number;
+  readonly maxPauseMs: number;
+}
+
+/** The standby of a volume. The leader writes it, for all volumes of a group at once. */
+export interface VolumeStandby {
+  /** Absent if no service asks for copies now. */
+  readonly settings?: StandbySettings | undefined;
+  /** The name of a service that has asked. The copy is deleted when this service mounts the group without asking. */
+  readonly askedBy?: string | undefined;
+  /** The store for the next copy. `pins` is a hash of the group's pins: other pins need another store. */
+  readonly target?: (VolumeStore & { readonly pins: string }) | undefined;
+  readonly copy?: StandbyCopy | undefined;
+  /** Why no copy is made, with advice, and when the first attempt failed. */
+  readonly problem?: { readonly message: string; readonly sinceMs: number } | undefined;
+  /** The stores that are still to delete. */
+  readonly obsolete?: readonly VolumeStore[] | undefined;
+  /** The pins that a failover has ended. Their nodes have not marked their volume as an old copy yet. */
+  readonly departures?:
+    | readonly { readonly nodeId: string; readonly sinceMs: number }[]
+    | undefined;
+}
+
+const storeFields = { nodeId: objectId, storeId: objectId };
+
+export const standbySchema: Schema<VolumeStandby> = record<VolumeStandby>({
+  settings: optional(record({ everyMs: count, maxPauseMs: count })),
+  askedBy: optional(shortText),
+  target: optional(record({ ...storeFields, pins: shortText })),
+  copy: optional(
+    record<StandbyCopy>({
+      ...storeFields,
+      atMs: number(),
+      pauseMs: number(),
+      tookMs: number(),
+      sentBytes: count,
+      bytes: count,
+      comparedAtMs: number(),
+      isLost: optional(flag),
+    }),
+  ),
+  problem: optional(record({ message: longText, sinceMs: number() })),
+  obsolete: optional(list(record(storeFields), LIST_ITEMS_MAX)),
+  departures: optional(list(record({ nodeId: objectId, sinceMs: number() }), LIST_ITEMS_MAX)),
+});
