@@ -11,6 +11,7 @@ import { ContainerController } from "./container/controller.ts";
 import { createEndedStopper, setContainerAside } from "./container/ended-containers.ts";
 import { ExitPoll } from "./container/exit-poll.ts";
 import { createLocalProcesses } from "./container/local-processes.ts";
+import { Pauses } from "./container/pauses.ts";
 import type { EngineData } from "./data/engine-data.ts";
 import { VolumeInventory } from "./data/inventory.ts";
 import { EngineClient } from "./engine/client.ts";
@@ -99,6 +100,7 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
       await Promise.all([
         watch.open({ onChange: onEngineChange, onRunning }),
         inventory.open(onChange, signal),
+        parts.pauses.open(),
       ]);
     },
     rootFolder: () => watch.info()?.rootFolder,
@@ -165,6 +167,7 @@ function createParts(options: DockerExecutorOptions): ExecutorParts {
     watch,
     processes: createLocalProcesses(socketPath, options.directory),
     exits: new ExitPoll(clock),
+    pauses: new Pauses(engine, clock, options.directory),
     images: new ImageStore({ engine, clock, logger, artifacts: options.artifacts }),
     logLimits: new LogLimits(engine, watch, nodeId),
     files,

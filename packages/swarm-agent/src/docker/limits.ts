@@ -155,3 +155,15 @@ export const MEASURE_MS_MAX = 300_000;
 
 /** Places whose last size is kept. */
 export const MEASURED_PLACES_MAX = 1_000;
+
+/** Containers are thawed this long before the limit of their pause, so that a busy machine keeps the limit too. */
+export const THAW_MARGIN_MS = 200;
+
+/** Interval at which a pause looks whether its containers are frozen. */
+export const FREEZE_POLL_MS = 2;
+
+/** Pauses that are remembered for each container. Health checks that failed in them do not count. */
+export const PAUSES_KEPT_MAX = 100;
+
+/** A container's pauses are forgotten this long after the last one. */
+export const PAUSES_KEPT_MS: number = 24 * 3_600_000;

@@ -30,8 +30,8 @@ export interface DockerExecutorOptions {
    */
   readonly memoryFolder?: string;
   /**
-   * An existing folder for bundles, and for one small file. With that, a restarted agent notices containers that have ended, although the
-   * Engine is still down. Default: none.
+   * An existing folder for bundles, and for two small files. With those, a restarted agent notices containers that have ended, although the
+   * Engine is still down, and thaws containers that a copy of their volumes has left frozen. Default: none.
    */
   readonly directory?: string;
   /** Whether to remove unused images that are older than a day when the disk is full. Default: false. */

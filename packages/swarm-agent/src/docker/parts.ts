@@ -5,6 +5,7 @@ import type { TemplateNode } from "../internal/templates.ts";
 import type { TaskNetworks, TaskRelay } from "../task-networks.ts";
 import type { ExitPoll } from "./container/exit-poll.ts";
 import type { LocalProcesses } from "./container/local-processes.ts";
+import type { Pauses } from "./container/pauses.ts";
 import type { EngineClient } from "./engine/client.ts";
 import type { EngineWatch } from "./engine/watch.ts";
 import type { TaskFiles } from "./files/task-files.ts";
@@ -19,6 +20,7 @@ export interface ExecutorParts {
   readonly watch: EngineWatch;
   readonly processes: LocalProcesses;
   readonly exits: ExitPoll;
+  readonly pauses: Pauses;
   readonly images: ImageStore;
   readonly logLimits: LogLimits;
   readonly bundles: BundleStore;

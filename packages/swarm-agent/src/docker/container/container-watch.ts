@@ -12,7 +12,7 @@ import { hasEndedByItself } from "./own-end.ts";
 
 export interface ContainerWatchOptions extends Pick<
   ExecutorParts,
-  "engine" | "watch" | "clock" | "bootedAtMs"
+  "engine" | "watch" | "clock" | "bootedAtMs" | "pauses"
 > {
   readonly taskId: string;
   readonly name: string;
@@ -31,6 +31,10 @@ export class ContainerWatch {
   #lastRunning: Container | undefined;
   /** Value of `watch.interruptions()` when the container was first seen running. */
   #interruptions = 0;
+  /** When the checks began that have failed in a row outside of pauses. */
+  readonly #failures = new Set<number>();
+  /** Whether the Engine calls the container unhealthy only because of pauses. It sends no event for further failures. */
+  #isExcused = false;
 
   constructor(options: ContainerWatchOptions) {
     this.#options = options;
@@ -57,7 +61,7 @@ export class ContainerWatch {
         const container = await this.#look(signal);
         if (typeof container !== "string" && isWanted(container)) return container;
         if (container === "away") await whileAway?.();
-        if (typeof container === "string") {
+        if (typeof container === "string" || this.#isExcused) {
           await sleep(this.#options.clock, LOOK_AGAIN_MS, changed.signal);
         } else await untilAborted(changed.signal);
       } finally {
@@ -114,7 +118,8 @@ export class ContainerWatch {
         // It was restarted, so the events are those of an earlier run.
         if (container.pid !== (this.#lastRunning ?? container).pid) this.#exitCode = undefined;
         this.#lastRunning = container;
-        return container;
+        this.#isExcused = this.#failsByPauses(container);
+        return this.#isExcused ? { ...container, health: "starting" } : container;
       }
       if (container === undefined || container.status === "created") return container;
       // An Engine that shuts down may still have answered. It does not answer a second request.
@@ -123,6 +128,19 @@ export class ContainerWatch {
       if (!(error instanceof EngineError)) throw error;
       return isEngineAway(error) ? this.#stateFromEvents() : "unknown";
     }
+  }
+
+  /** A check that overlaps a pause fails, and the Engine counts it. Its log is short, so the other failures are collected here. */
+  #failsByPauses({ id, health, failedChecks }: Container): boolean {
+    const { count, latest, retries } = failedChecks;
+    const pauses = this.#options.pauses.periodsOf(id);
+    if (count <= latest.length) this.#failures.clear();
+    if (health !== "unhealthy" || pauses.length === 0) return false;
+    for (const { startMs, endMs } of latest) {
+      const isPaused = pauses.some((pause) => pause.startMs <= endMs && startMs <= pause.endMs);
+      if (!isPaused && this.#failures.size < retries) this.#failures.add(startMs);
+    }
+    return this.#failures.size < retries;
   }
 
   /** While an Engine shuts down, it refuses requests but still sends events. These show how the container ended. */

@@ -128,9 +128,12 @@ export class ContainerController implements Controller {
     const graceSeconds = graceSecondsOf(task.spec.container);
     await orAborted(this.#change, signal);
     try {
-      if ((await this.#look(signal))?.isRunning === true) {
+      const container = await this.#look(signal);
+      if (container?.isRunning === true) {
         await leaveBalancing(this.#preparation, signal);
-        await stopContainer(parts.engine, this.#name, { signal, graceSeconds });
+        await parts.pauses.whileStopping(container.id, () =>
+          stopContainer(parts.engine, this.#name, { signal, graceSeconds }),
+        );
         await this.#look(signal);
       }
     } catch (error) {

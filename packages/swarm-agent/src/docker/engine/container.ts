@@ -5,6 +5,12 @@ import { at, entriesAt, listAt, numberAt, textAt } from "./json.ts";
 /** The Engine's default. */
 const ENGINE_HEALTH_TIMEOUT_MS = 30_000;
 
+/** In Unix milliseconds. */
+export interface Period {
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
 /** The state of a container, as tasks need it. */
 export interface Container {
   readonly id: string;
@@ -20,6 +26,12 @@ export interface Container {
   readonly health: "none" | "starting" | "healthy" | "unhealthy";
   /** Output of the last health check. */
   readonly healthOutput: string;
+  /** The checks that have failed in a row: how many, the last five of them, and how many make it unhealthy. */
+  readonly failedChecks: {
+    readonly count: number;
+    readonly latest: readonly Period[];
+    readonly retries: number;
+  };
   /** From the spec or the image. */
   readonly healthCheck:
     | { readonly argv: readonly string[]; readonly timeoutMs: number }
@@ -61,6 +73,7 @@ export function readContainer(answer: unknown): Container {
     ranOutOfMemory: at(state, "OOMKilled") === true,
     health: healthOf(answer),
     healthOutput: textAt(checks.at(-1), "Output").trim(),
+    failedChecks: failedChecksOf(answer),
     healthCheck: healthCheckOf(at(answer, "Config")),
     exposesTcp: entriesAt(answer, "Config", "ExposedPorts").some(([port]) => port.endsWith("/tcp")),
     finishedAtMs: Date.parse(textAt(state, "FinishedAt")),
@@ -90,10 +103,21 @@ function healthOf(answer: unknown): Container["health"] {
   const status = textAt(health, "Status");
   if (status === "starting" || status === "healthy") return status;
   if (status !== "unhealthy") return "none";
-  const retries = numberAt(answer, "Config", "Healthcheck", "Retries") || DEFAULT_RETRIES;
-  if (numberAt(health, "FailingStreak") >= retries) return "unhealthy";
+  const { count, retries } = failedChecksOf(answer);
+  if (count >= retries) return "unhealthy";
   const hasPassed = listAt(health, "Log").some((check) => at(check, "ExitCode") === 0);
   return hasPassed ? "healthy" : "starting";
+}
+
+function failedChecksOf(answer: unknown): Container["failedChecks"] {
+  const count = numberAt(answer, "State", "Health", "FailingStreak");
+  const checks = count === 0 ? [] : listAt(answer, "State", "Health", "Log").slice(-count);
+  const latest = checks.map((check) => ({
+    startMs: Date.parse(textAt(check, "Start")),
+    endMs: Date.parse(textAt(check, "End")),
+  }));
+  const retries = numberAt(answer, "Config", "Healthcheck", "Retries") || DEFAULT_RETRIES;
+  return { count, latest, retries };
 }
 
 function healthCheckOf(config: unknown): Container["healthCheck"] {

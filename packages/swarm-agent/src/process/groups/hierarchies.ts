@@ -93,13 +93,13 @@ async function asUnified(parent: string): Promise<Hierarchy | undefined> {
 }
 
 /** In a container, only a part of the tree may be mounted. */
-function directoryOf({ root, directory }: Mount, path: string): string {
+export function directoryOf({ root, directory }: Mount, path: string): string {
   const below = relative(root, path);
   return below.startsWith("..") ? directory : join(directory, below);
 }
 
 /** Fields: id, parent, device, root, directory, options, optional ones, `-`, type, source, options of the file system. */
-function parseMounts(text: string): readonly Mount[] {
+export function parseMounts(text: string): readonly Mount[] {
   return text.split("\n").flatMap((line) => {
     const [before = "", after = ""] = line.split(" - ");
     const [, , , root, directory] = before.split(" ").map(unescapeOctal);

@@ -1,0 +1,133 @@
+import { rename, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { withDeadline } from "@waggle/swarm-state/internal";
+import type { AgentClock } from "../../clock.ts";
+import { readText } from "../../internal/system.ts";
+import { atMost, untilAborted } from "../../internal/waits.ts";
+import type { Period } from "../engine/container.ts";
+import type { EngineClient } from "../engine/client.ts";
+import { inspectContainer } from "../engine/containers.ts";
+import { LOOK_AGAIN_MS, PAUSES_KEPT_MAX, PAUSES_KEPT_MS } from "../limits.ts";
+
+/** A container, and the file of its control group that freezes it. */
+export interface Freezer {
+  readonly id: string;
+  readonly file: string;
+}
+
+/** The sole right to pause some containers. */
+export interface PauseTurn {
+  /** Aborted when one of them is to be stopped. */
+  readonly signal: AbortSignal;
+  /** Thaws those that are still frozen, and resolves to whether there were any. Never rejects. */
+  release(): Promise<boolean>;
+}
+
+/** The latest pause comes first. `file` is set until that is known to be over. */
+interface History {
+  readonly periods: readonly Period[];
+  readonly file?: string;
+}
+
+/** When containers were paused for copies of their volumes. A file keeps that for the next agent. */
+export class Pauses {
+  readonly #parts: { readonly engine: EngineClient; readonly clock: AgentClock };
+  readonly #path: string | undefined;
+  readonly #turns = new Map<string, { stop: AbortController; over: Promise<void> }>();
+  readonly #stopping = new Set<string>();
+  readonly #inOrder = atMost(1);
+  #histories = new Map<string, History>();
+
+  constructor(engine: EngineClient, clock: AgentClock, directory: string | undefined) {
+    this.#parts = { engine, clock };
+    this.#path = directory && join(directory, "pauses.json");
+  }
+
+  /** Thaws what an earlier agent has left frozen. Never rejects. */
+  async open(): Promise<void> {
+    if (this.#path === undefined || this.#histories.size > 0) return;
+    try {
+      this.#histories = new Map(JSON.parse(await readText(this.#path)) as [string, History][]);
+      await this.#finish([...this.#histories.keys()]);
+    } catch {
+      // There was no pause, or a crash of the machine has damaged the file. Nothing is frozen then.
+      this.#histories.clear();
+    }
+  }
+
+  periodsOf(id: string): readonly Period[] {
+    return this.#histories.get(id)?.periods ?? [];
+  }
+
+  /** Waits until no other pause has one of the containers. */
+  async take(ids: readonly string[]): Promise<PauseTurn> {
+    const other = ids.map((id) => this.#turns.get(id)).find((turn) => turn !== undefined);
+    if (other !== undefined) return other.over.then(() => this.take(ids));
+    const [stop, over] = [new AbortController(), new AbortController()];
+    for (const id of ids) this.#turns.set(id, { stop, over: untilAborted(over.signal) });
+    if (ids.some((id) => this.#stopping.has(id))) stop.abort();
+    let released: Promise<boolean> | undefined;
+    const free = (): void => {
+      for (const id of ids) this.#turns.delete(id);
+      over.abort();
+    };
+    return { signal: stop.signal, release: () => (released ??= this.#finish(ids).finally(free)) };
+  }
+
+  /** Call it before the containers are frozen. @throws the system's error */
+  begin(freezers: readonly Freezer[]): Promise<void> {
+    const startMs = this.#parts.clock.now();
+    for (const { id, file } of freezers) {
+      const periods = [{ startMs, endMs: Number.MAX_SAFE_INTEGER }, ...this.periodsOf(id)];
+      this.#histories.set(id, { file, periods: periods.slice(0, PAUSES_KEPT_MAX) });
+    }
+    return this.#save();
+  }
+
+  /** Ends a pause of the container, and allows none during `stop`. A frozen process would lose its grace period. */
+  async whileStopping(id: string, stop: () => Promise<void>): Promise<void> {
+    this.#stopping.add(id);
+    this.#turns.get(id)?.stop.abort();
+    await stop().finally(() => this.#stopping.delete(id));
+  }
+
+  async #finish(ids: readonly string[]): Promise<boolean> {
+    const open = ids.flatMap((id) => {
+      const file = this.#histories.get(id)?.file;
+      return file === undefined ? [] : [{ id, file }];
+    });
+    const wereFrozen = await Promise.all(open.map((each) => this.#thaw(each).catch(() => false)));
+    const endMs = this.#parts.clock.now();
+    for (const { id } of open) {
+      const periods = this.periodsOf(id).map((each, at) => (at > 0 ? each : { ...each, endMs }));
+      this.#histories.set(id, { periods });
+    }
+    if (open.length > 0) void this.#save().catch(() => undefined);
+    return wereFrozen.includes(true);
+  }
+
+  async #thaw({ id, file }: Freezer): Promise<boolean> {
+    const { engine, clock } = this.#parts;
+    const { freezerState, wordsOf } = await import("../../process/groups/freezer.ts");
+    if ((await freezerState(file)) === "thawed") return false;
+    // The user may have paused it since.
+    const container = await withDeadline(clock, LOOK_AGAIN_MS, (signal) =>
+      inspectContainer(engine, id, { signal }),
+    ).catch(() => undefined);
+    if (container?.status === "paused") return false;
+    await writeFile(file, wordsOf(file).THAWED);
+    return true;
+  }
+
+  /** Needs no sync: after a crash of the machine, nothing is frozen. */
+  #save(): Promise<void> {
+    return this.#inOrder(async () => {
+      const oldMs = this.#parts.clock.now() - PAUSES_KEPT_MS;
+      for (const [id, { periods }] of this.#histories)
+        if (periods.every(({ endMs }) => endMs < oldMs)) this.#histories.delete(id);
+      if (this.#path === undefined) return;
+      await writeFile(`${this.#path}.new`, JSON.stringify([...this.#histories]), { mode: 0o600 });
+      await rename(`${this.#path}.new`, this.#path);
+    });
+  }
+}

@@ -1,0 +1,14 @@
+import { createSystemClock } from "../../src/clock.ts";
+import { Pauses } from "../../src/docker/container/pauses.ts";
+import { EngineClient } from "../../src/docker/engine/client.ts";
+import type { ExecutorParts } from "../../src/docker/parts.ts";
+
+/** What `pauseContainers` needs, without an executor. */
+export function pauseParts(
+  socketPath: string,
+  directory: string,
+): Pick<ExecutorParts, "engine" | "clock" | "pauses"> {
+  const clock = createSystemClock();
+  const engine = new EngineClient(socketPath, clock);
+  return { engine, clock, pauses: new Pauses(engine, clock, directory) };
+}
