@@ -108,6 +108,13 @@ test("notices name what is ignored or changed, and no value", async () => {
   ]);
 });
 
+test("x-standby of a volume that no service mounts gets a notice", async () => {
+  const { notices } = await load(`${service()}volumes: { data: { x-standby: 5m }, other: }`);
+  expect(notices.map(({ message }) => message)).toEqual([
+    "volumes.data.x-standby: has no effect: no service mounts the volume.",
+  ]);
+});
+
 test("locate names the file and line that a value comes from", async () => {
   const project = await load({
     "compose.yaml": service("ports:", "- 1-2", "- 3"),

@@ -55,8 +55,15 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
   const networks = { default: { name: `${name}_default`, ipam: {} }, ...written.networks };
   const model = { ...written, name, services: Object.fromEntries(services), networks };
   checkModel(model, inactive, root);
+  const used = withUsedEntries(model);
+  for (const [key, volume] of Object.entries(written.volumes ?? {}))
+    if ("x-standby" in volume && used.volumes?.[key] === undefined)
+      reading.notice(
+        `volumes.${key}.x-standby: has no effect: no service mounts the volume.`,
+        locate(root, ["volumes", key]),
+      );
   return {
-    model: withUsedEntries(model),
+    model: used,
     directory: sources.directory,
     files: reading.files,
     env: Object.fromEntries([...combiner.includedVariables, ...env]),

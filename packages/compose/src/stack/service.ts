@@ -65,6 +65,7 @@ export async function serviceOf(context: Context): Promise<StackServiceJson> {
         ...(await folderLabelsOf(context)),
         ...service.deploy?.labels,
         ...scheduleLabelsOf(context),
+        ...context.standbyLabels.get(context.key),
         ...(service.image !== undefined && { "com.docker.stack.image": service.image }),
         [STACK_LABEL]: project.model.name,
       },

@@ -13,6 +13,7 @@ import { locateRefusal, type Part } from "./refusals.ts";
 import { Report } from "./report.ts";
 import { serviceOf } from "./service.ts";
 import { Sources } from "./sources.ts";
+import { standbyLabelsOf } from "./standby.ts";
 import { serviceName, sortedEntries, validName } from "./text.ts";
 import type { Deployed, Translation } from "./translation.ts";
 import { withInheritedMounts } from "./volumes-from.ts";
@@ -46,6 +47,7 @@ export async function translateProject(given: Project, deployed?: Deployed): Pro
     jobs: awaitedIn(model, "service_completed_successfully"),
     servers: awaitedIn(model, "service_healthy"),
     links: linksOf(model),
+    standbyLabels: standbyLabelsOf(model, root),
     publishers: new Map(),
   };
   const services: (Part & { readonly spec: StackServiceJson })[] = [];
