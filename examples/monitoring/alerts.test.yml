@@ -198,13 +198,16 @@ tests:
       - { series: 'waggle_service_update_paused{instance="b",service="whole"}', values: _x7 0x6 }
       - { series: 'waggle_job_failing{instance="b",service="backup"}', values: _x7 1x6 }
       - { series: 'waggle_job_failing{instance="b",service="report"}', values: _x7 1 0x5 }
+      - { series: 'waggle_standby_fresh{instance="b",volume="late"}', values: _x7 0x6 }
+      - { series: 'waggle_standby_fresh{instance="b",volume="new"}', values: _x7 0 1x5 }
     promql_expr_test:
-      - expr: count by (alertname, service) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, service, volume) (ALERTS{alertstate="firing"})
         eval_time: 12m
         exp_samples:
           - { labels: '{alertname="WaggleTasksCrashInLoop",service="loop"}', value: 1 }
           - { labels: '{alertname="WaggleReplicasMissing",service="short"}', value: 1 }
           - { labels: '{alertname="WaggleJobFails",service="backup"}', value: 1 }
+          - { labels: '{alertname="WaggleStandbyLate",volume="late"}', value: 1 }
           - { labels: '{alertname="WaggleUpdatePaused",service="paused"}', value: 1 }
     alert_rule_test:
       - alertname: WaggleReplicasMissing

@@ -148,6 +148,14 @@ groups:
           summary: The last run of {{ $labels.service }} failed or was skipped.
           action: Run `swarm-node job history {{ $labels.service }}`.
 
+      - alert: WaggleStandbyLate
+        expr: max by (job, volume) (waggle_standby_fresh) == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The standby copy of {{ $labels.volume }} is late or missing.
+          action: Run `swarm-node volume ls`.
+
       - alert: WaggleUpdatePaused
         expr: max by (job, service) (waggle_service_update_paused) == 1
         for: 1m

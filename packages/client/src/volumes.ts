@@ -53,6 +53,8 @@ export interface Volumes {
   inspect(name: string, options?: CallOptions): Promise<PinnedVolumeJson>;
   /** Begins a move, which the managers carry out. A move to the volume's own node cancels the current one. */
   move(name: string, node: string, options?: VolumeMoveOptions): Promise<PinnedVolumeJson>;
+  /** Begins a move to the standby copy of the volume, and of those that were copied with it. Their tasks lose all later writes. */
+  failover(name: string, options?: CallOptions): Promise<PinnedVolumeJson>;
   /** The content as a tar archive. Each part has the deadline. */
   export(name: string, options?: VolumeExportOptions): AsyncIterable<Uint8Array>;
   /** Uploads a tar archive, and begins a move that makes it the content of the volume. */
@@ -61,7 +63,7 @@ export interface Volumes {
     archive: AsyncIterable<Uint8Array>,
     options?: VolumeImportOptions,
   ): Promise<PinnedVolumeJson>;
-  /** Waits for the end of the move in a result of `move` or `import`. Rejects with `refused` if it has failed or was cancelled. */
+  /** Waits for the end of the move in a result of `move`, `import` or `failover`. Rejects with `refused` if it has failed or was cancelled. */
   waitForMove(begun: PinnedVolumeJson, options?: VolumeWaitOptions): Promise<PinnedVolumeJson>;
   /** Removes the pin, so that the next task chooses a node. Deletes no data. */
   release(name: string, options?: CallOptions): Promise<void>;
@@ -76,6 +78,7 @@ export function createVolumes(http: Connection): Volumes {
     inspect: (name, options) => http.json("GET", path(name), options),
     move: (name, node, { replace, noCopy, ...options } = {}) =>
       http.json("POST", `${path(name)}/move`, { ...options, query: { node, replace, noCopy } }),
+    failover: (name, options) => http.json("POST", `${path(name)}/failover`, options),
     export: (name, { onWarning, ...options } = {}) =>
       http.download("GET", `${path(name)}/export`, options, ({ headers }) => {
         const warning = headers["waggle-warning"];

@@ -49,6 +49,7 @@ export async function applyToStack(
   // Managers of earlier releases refuse the field.
   const request = force ? { ...given, Force: true } : given;
   const plan = await planInTurn(deployment, request);
+  requireStandbys(request, plan);
   // Managers of earlier releases refuse this field too.
   const source = plan.RecordsSource === true ? options.source : undefined;
   emit({ type: "planned", plan, revisionSource: plan.Restores?.Source ?? source });
@@ -80,6 +81,17 @@ export async function applyToStack(
   emit({ type: "submitted", revision });
   if (!detach) await followRevision(deployment, revision);
   return { stack, plan, revision };
+}
+
+/** A manager of an earlier release would accept the labels of a standby, and make no copy. */
+export function requireStandbys(
+  { Spec: spec }: DeployRequestJson,
+  plan: Pick<StackPlanJson, "KeepsStandbys">,
+): void {
+  const asking = spec?.Services.find(({ Spec }) => Spec.Labels?.["waggle.standby.every"]);
+  if (asking === undefined || plan.KeepsStandbys === true) return;
+  const message = `${asking.Spec.Name} asks for a standby copy, which needs a newer release on every manager. Nothing was deployed. Update them and try again.`;
+  throw new DeployError("unsupported", message);
 }
 
 /** Waits until no other deployment of the stack is in progress, and reports how far that is. Then resolves to the plan. */

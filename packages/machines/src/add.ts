@@ -201,6 +201,9 @@ function describeLost(volumes: readonly PinnedVolumeJson[], { ID: id }: NodeJson
   return new Error(
     `these volumes were on the machine's former node, so their tasks wait: ${volumes.map(({ Name }) => Name).join(", ")}. For each one, choose:\n` +
       `  the machine still has the data:  swarm-node volume move NAME ${id} --no-copy\n` +
+      (volumes.some(({ Standby }) => Standby?.Copy)
+        ? "  another node has a standby copy: swarm-node volume failover NAME\n"
+        : "") +
       `  you have an export:              swarm-node volume import NAME FILE --node ${id}\n` +
       "  start empty:                     swarm-node volume release NAME\n" +
       "Then run this command again, which removes the former node.",

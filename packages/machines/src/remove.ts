@@ -12,7 +12,7 @@ import { Login } from "./install/login.ts";
 import { surveyMachine } from "./install/survey.ts";
 import type { Session } from "./session.ts";
 import { wasRemoved } from "./setup-messages.ts";
-import { awaitMoves, drain, findLosses } from "./swarm/drain.ts";
+import { awaitMoves, drain, findLosses, findStandbys } from "./swarm/drain.ts";
 import {
   addressIn,
   contextOfSession,
@@ -183,6 +183,7 @@ async function takeOut(
     session.say(`Warning: services need ${name}.${losses}`);
   };
   await check("Nothing was changed.");
+  for (const line of await findStandbys(client, node)) session.say(line);
   if (node.Status.State === "ready") await drain(client, node, !force, session);
   // A deployment may have pinned a volume since.
   if (!force) await check("It is drained, and still in the swarm.");

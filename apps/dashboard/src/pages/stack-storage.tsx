@@ -3,7 +3,7 @@ import type { Storage, UsedObject } from "@waggle/node/dashboard";
 import { nowMs } from "../data/clock.ts";
 import { conditionOf, nodeName, nodes } from "../data/swarm.ts";
 import { useJson } from "../data/use-json.ts";
-import { compareNames, formatBytes } from "../format.ts";
+import { compareNames, formatBytes, formatDuration } from "../format.ts";
 import { VOLUME_SIZES_MS } from "../limits.ts";
 import { Badge, ErrorText, NodeLink, Panel, ServiceLink, Unknown } from "../parts/basics.tsx";
 import { Table } from "../parts/table.tsx";
@@ -62,11 +62,14 @@ function Volumes({ stack, volumes }: { readonly stack: string } & Pick<Storage, 
         columns={{
           Volume: nameOf,
           Node: ({ pin }) => <Place pin={pin} />,
+          ...(volumes.some(({ standby }) => standby) && { Standby }),
           Size: ({ name }) =>
             isAsking ? "…" : <Size volume={sizes.data?.find(({ Name }) => Name === name)} />,
           "Used by": usersOf,
         }}
-        noteOf={({ pin }) => pin?.move?.problem?.message ?? pin?.failure}
+        noteOf={({ pin, standby }) =>
+          pin?.move?.problem?.message ?? pin?.failure ?? standby?.problem
+        }
       />
     </Panel>
   );
@@ -96,6 +99,18 @@ function usersOf({ serviceIds }: UsedObject) {
       {serviceIds.map((id) => (
         <ServiceLink key={id} id={id} isShort />
       ))}
+    </span>
+  );
+}
+
+function Standby({ standby }: Storage["volumes"][number]) {
+  if (standby === undefined) return <span class="muted">none</span>;
+  const { state, copy, ageMs = 0, problem } = standby;
+  return (
+    <span class="words">
+      {copy && <NodeLink id={copy.nodeId} />}
+      {copy && <span>{formatDuration(ageMs)} old</span>}
+      {state !== "fresh" && <span class={problem ? "badge bad" : "badge"}>{state}</span>}
     </span>
   );
 }

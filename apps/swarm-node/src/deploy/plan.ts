@@ -66,7 +66,7 @@ function subjectOf({ Kind, Name, Target, Services }: StackDataJson): string {
 }
 
 function factsOf(
-  { Pinned, Node, Forecast, OtherNodes, StartsEmpty, Bytes }: StackDataJson,
+  { Pinned, Node, Forecast, OtherNodes, StartsEmpty, Bytes, StandbyEveryMs }: StackDataJson,
   fill: VolumeFill | undefined,
 ): string[] {
   // A fill pins the volume to the node of the plan.
@@ -78,7 +78,17 @@ function factsOf(
     Node === undefined ? node : `${on} ${Node.Hostname}`,
     ...(StartsEmpty ? [start] : Bytes === undefined ? [] : [sizeText(Bytes)]),
     ...(OtherNodes.length === 0 ? [] : [`${others} ${OtherNodes.join(", ")}`]),
+    ...(StandbyEveryMs === undefined ? [] : [`standby copy every ${everyText(StandbyEveryMs)}`]),
   ];
+}
+
+/** Unlike an age, a setting is not rounded. */
+function everyText(ms: number): string {
+  return ms % 3_600_000 === 0
+    ? `${ms / 3_600_000} h`
+    : ms % 60_000 === 0
+      ? `${ms / 60_000} min`
+      : `${ms / 1_000} s`;
 }
 
 /** Names the volumes that the plan could not know: only a node sees the `VOLUME`s of an image. */

@@ -86,6 +86,8 @@ export interface StackPlanJson {
   readonly Restores?: RevisionJson | undefined;
   /** Whether all managers have a release that stores the `Source` of a request. */
   readonly RecordsSource?: boolean | undefined;
+  /** Whether all managers have a release that keeps standby copies. Earlier ones ignore the labels. */
+  readonly KeepsStandbys?: boolean | undefined;
 }
 
 /** A place in which a stack keeps data. */
@@ -108,6 +110,8 @@ export interface StackDataJson {
   readonly StartsEmpty: boolean;
   /** Absent if the node has not answered in time. */
   readonly Bytes?: number | undefined;
+  /** How old its standby copy may be. Absent if it gets none. */
+  readonly StandbyEveryMs?: number | undefined;
 }
 
 /** The change of one object. */

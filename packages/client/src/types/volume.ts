@@ -14,7 +14,36 @@ export interface VolumeCopyJson {
   readonly Bytes?: number | undefined;
 }
 
-/** A move or an import that is under way. */
+/** The last whole copy of a volume on another node. */
+export interface StandbyCopyJson {
+  /** The same for volumes that were copied at one instant. They fail over together. */
+  readonly ID: string;
+  readonly Node: VolumeNodeJson;
+  /** The instant that the copy shows. */
+  readonly Time: string;
+  /** By the clock of the managers. */
+  readonly AgeMs: number;
+  /** How long the containers were paused for it. */
+  readonly PauseMs: number;
+  /** The size of the files of all its volumes. */
+  readonly Bytes: number;
+  readonly SentBytes: number;
+}
+
+/** The standby of a volume. */
+export interface VolumeStandbyJson {
+  /** `fresh`, `late`, `starting` before the first copy, `missing`, or `kept` if no service asks for new copies. */
+  readonly State: string;
+  /** How old the copy may be. Absent in the state `kept`. */
+  readonly EveryMs?: number | undefined;
+  readonly MaxPauseMs?: number | undefined;
+  /** The copy that a failover would use. */
+  readonly Copy?: StandbyCopyJson | undefined;
+  /** Why copies fail or are late, with advice. */
+  readonly Problem?: string | undefined;
+}
+
+/** A move, an import or a failover that is under way. */
 export interface VolumeMoveJson {
   readonly ID: string;
   /** The same for volumes that move together. */
@@ -23,6 +52,10 @@ export interface VolumeMoveJson {
   /** `checking`, `stopping`, `copying` or `verifying`. */
   readonly Phase: string;
   readonly CopiedBytes: number;
+  /** Whether the tasks still run, while a first copy is made. */
+  readonly TasksRun?: boolean | undefined;
+  /** Whether the data come from the standby copy on `To`. */
+  readonly Failover?: boolean | undefined;
   /** Why the last attempt failed. Another one follows. */
   readonly Problem?: string | undefined;
 }
@@ -52,6 +85,8 @@ export interface PinnedVolumeJson {
   readonly Target?: string | undefined;
   /** Only in a list with `all`: nodes have it, but no pin names it. */
   readonly Unpinned?: boolean | undefined;
+  /** Absent if it has no standby copy, and needs none. */
+  readonly Standby?: VolumeStandbyJson | undefined;
   readonly Move?: VolumeMoveJson | undefined;
   /** Why the last move or import failed. */
   readonly Failure?: string | undefined;

@@ -27,6 +27,7 @@ const PUBLIC_CAUSES: ReadonlySet<Finding["cause"]> = new Set([
   "volume-not-pinned",
   "waits-for-volume",
   "left-data",
+  "standby",
 ] as const);
 
 /** The error of a task for users outside of its stack. Keeps only an exit code. */

@@ -1,7 +1,14 @@
-import type { Client, NodeJson, TaskJson, VolumeMoveJson } from "@waggle/client";
+import type {
+  Client,
+  NodeJson,
+  PinnedVolumeJson,
+  StandbyCopyJson,
+  TaskJson,
+  VolumeMoveJson,
+} from "@waggle/client";
 import { DRAIN_WAIT_MS } from "../limits.ts";
 import { type Session, waitFor, withProgress } from "../session.ts";
-import { pinnedTo } from "./former-nodes.ts";
+import { isStranded, listVolumes, pinnedTo } from "./former-nodes.ts";
 import { nameOf } from "./inventory.ts";
 
 const ENDED = ["complete", "shutdown", "failed", "rejected", "orphaned", "remove"];
@@ -22,14 +29,37 @@ export async function awaitMoves(client: Client, node: NodeJson, session: Sessio
 /** What services would lose with the node: their data, or their only place. One line each. */
 export async function findLosses(client: Client, node: NodeJson): Promise<string[]> {
   const volumes = await pinnedTo(client, node);
-  if (volumes.length > 0)
-    return volumes.map(({ Name: name }) =>
-      name.includes(":")
-        ? `It has the files of ${name}. Copy them to another node, and run: swarm-node volume release ${name}`
-        : `It has the volume ${name}. Run: swarm-node volume move ${name} NODE`,
-    );
+  if (volumes.length > 0) return volumes.map((volume) => lossOf(volume, node));
   const { Problems: problems } = await client.plan({ Action: "drain", Node: node.ID });
   return problems.map(({ Text, Advice }) => [Text, ...Advice].join(" "));
+}
+
+function lossOf(volume: PinnedVolumeJson, { ID: id }: NodeJson): string {
+  const { Name: name } = volume;
+  if (name.includes(":"))
+    return `It has the files of ${name}. Copy them to another node, and run: swarm-node volume release ${name}`;
+  const copy = volume.Standby?.Copy;
+  const [move, failover] = [`volume move ${name} NODE`, `volume failover ${name}`];
+  if (copy === undefined) return `It has the volume ${name}. Run: swarm-node ${move}`;
+  if (isStranded(volume) && copy.Node.ID === id)
+    return `It has the only copy of the volume ${name} (${ageOf(copy)}), whose node is lost. Run: swarm-node ${failover}, and then: swarm-node ${move}`;
+  return `It has the volume ${name}, with a standby copy on ${copy.Node.Hostname} (${ageOf(copy)}). Run: swarm-node ${isStranded(volume) ? failover : move}`;
+}
+
+/** The standby copies on the node whose volumes are safe. One line each. */
+export async function findStandbys(
+  client: Pick<Client, "volumes">,
+  { ID: id }: NodeJson,
+): Promise<string[]> {
+  return (await listVolumes(client)).flatMap((volume) => {
+    const copy = volume.Standby?.Copy;
+    if (copy?.Node.ID !== id || isStranded(volume)) return [];
+    return `It has the standby copy of the volume ${volume.Name} (${ageOf(copy)}). The volume has none until another node has a new one.`;
+  });
+}
+
+function ageOf({ AgeMs: ms }: StandbyCopyJson): string {
+  return ms < 120_000 ? `${Math.round(ms / 1_000)} s old` : `${Math.round(ms / 60_000)} min old`;
 }
 
 /** Resolves when the node's tasks have ended. With `awaitsOthers`, their replacements must run too. */

@@ -24,13 +24,29 @@ export function wasOn(node: NodeJson, { id, url, hostname, addresses }: MachineM
   );
 }
 
-export async function pinnedTo(client: Client, { ID }: NodeJson): Promise<PinnedVolumeJson[]> {
-  const volumes = await client.volumes.list().catch((error: unknown) => {
+export function listVolumes({ volumes }: Pick<Client, "volumes">): Promise<PinnedVolumeJson[]> {
+  return volumes.list().catch((error: unknown) => {
     // Managers of earlier releases have no volumes.
     if (isNotFound(error)) return [];
     throw error;
   });
-  return volumes.filter(({ Node, Move }) => Node?.ID === ID || Move?.To.ID === ID);
+}
+
+/** The volumes whose data would be lost with the node: its own, and those of which it has the only copy. */
+export async function pinnedTo(
+  client: Pick<Client, "volumes">,
+  { ID }: NodeJson,
+): Promise<PinnedVolumeJson[]> {
+  return (await listVolumes(client)).filter(
+    (volume) =>
+      [volume.Node, volume.Move?.To].some((node) => node?.ID === ID) ||
+      (isStranded(volume) && volume.Standby?.Copy?.Node.ID === ID),
+  );
+}
+
+/** Whether the volume's node is down, or was removed. */
+export function isStranded({ Node: node }: PinnedVolumeJson): boolean {
+  return node?.State === "down" || node?.State === "removed";
 }
 
 /**

@@ -24,6 +24,7 @@ import type { Explanation, Finding } from "./explanation.ts";
 import { FINDINGS_MAX } from "./limits.ts";
 import { downText, heldFinding, votesOn } from "./outage.ts";
 import { createTrial } from "./placement.ts";
+import { standbysOfNode } from "./standby.ts";
 import { volumesOfNode } from "./volumes.ts";
 
 /** What this manager knows of a node besides the state. */
@@ -41,7 +42,7 @@ export async function explainNode(
   const name = nodeArgument(view, node.id);
   const findings = [...liveness(view, node, suspicion), ...conditionFindings(view, node)];
   findings.push(...waitingDemotion(view, node));
-  findings.push(...volumesOfNode(view, node));
+  findings.push(...volumesOfNode(context, node), ...standbysOfNode(context, node.id));
   if (manager?.reachability === "unreachable") {
     const advice = [`If it is lost: \`docker node demote ${name}\`, then add another manager.`];
     const text = `As a manager it does not answer at ${manager.address}, but still counts for the quorum.`;

@@ -14,6 +14,7 @@ import { FINDINGS_MAX, RELATED_OBJECTS_MAX } from "./limits.ts";
 import { explainOneOffs } from "./one-offs.ts";
 import { createTrial, TurnedAway } from "./placement.ts";
 import { explainSchedule, scheduleSummary } from "./schedule.ts";
+import { standbysOfServices } from "./standby.ts";
 import { topicsOf } from "./task-findings.ts";
 import { explainUpdate, type UpdateCounts } from "./update.ts";
 
@@ -50,6 +51,7 @@ export async function explainService(
     ...readsNodeKeys(view, service, survey.nodeIds),
   ];
   for (const group of survey.groups) findings.push(await explainGroup(view, group));
+  findings.push(...(await standbysOfServices(context, [service])));
   if (mode.type.startsWith("global") && !isBetweenRuns(service))
     findings.push(...(await nodesWithoutTask(context, service, survey.nodeIds)));
   if (mode.type === "replicated" && mode.replicas === 0) {

@@ -51,6 +51,7 @@ export type FindingCause =
   | "volume-not-pinned"
   | "waits-for-volume"
   | "left-data"
+  | "standby"
   | "work-failing"
   | "manager-unreachable";
 

@@ -93,7 +93,7 @@ function distanceOf({ obstacles }: Candidate): number {
 export async function explainPending(context: ExplainContext, task: Task): Promise<Finding> {
   const { view } = context;
   const tryOn = createTrial(context, task, view.get("service", task.serviceId));
-  const waiting = waitsForVolume(view, task, tryOn);
+  const waiting = waitsForVolume(context, task, tryOn);
   if (waiting !== undefined) return waiting;
   const own = view.get("node", task.nodeId);
   const turnedAway = new TurnedAway();

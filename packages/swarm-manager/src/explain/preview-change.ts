@@ -22,6 +22,7 @@ import type {
 import { FINDINGS_MAX, PREVIEWED_TASKS_MAX } from "./limits.ts";
 import { explainPending } from "./placement.ts";
 import { Simulation, type SimulationOptions } from "./simulation.ts";
+import { standbysOfNode } from "./standby.ts";
 import { wouldLeaveData } from "./volumes.ts";
 
 type PreviewOptions = SimulationOptions &
@@ -47,6 +48,10 @@ export async function previewChange(
 ): Promise<ChangePreview> {
   const { fork, time, pause } = options;
   const view = fork.view();
+  const standbys =
+    change.type === "update-node" && change.spec.availability === "drain"
+      ? standbysOfNode({ view, nowMs: time.nowMs, pause }, change.nodeId).map(({ text }) => text)
+      : [];
   const simulation = new Simulation(options);
   await simulation.prepare();
   const startMs = time.nowMs;
@@ -89,7 +94,7 @@ export async function previewChange(
       ...(await explainMisfits(context, outcome.pending)),
     ].slice(0, FINDINGS_MAX),
     notes: isComplete
-      ? notesOf(view.get("service", serviceId), outcome, time.nowMs - startMs)
+      ? [...standbys, ...notesOf(view.get("service", serviceId), outcome, time.nowMs - startMs)]
       : ["The change is too large to compute in full. This is its first part."],
     isComplete,
   };

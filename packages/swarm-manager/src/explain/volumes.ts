@@ -6,7 +6,7 @@ import { isLive, wasAssigned } from "../planner/task-facts.ts";
 import { rivalCopies } from "../planner/volumes/copies.ts";
 import { doubtOf, placeText } from "../planner/volumes/filters.ts";
 import { pinnedVolumesOf, ranAtMs, VolumePins, wantsPins } from "../planner/volumes/pins.ts";
-import { placeOf, waysOut } from "../rules/volume-advice.ts";
+import { failoverAdvice, placeOf, waysOut } from "../rules/volume-advice.ts";
 import { bytesText, namedNode, namedTask, nodeArgument, nodeNames } from "../rules/words.ts";
 import { type ExplainContext, info, problem, type Topic } from "./context.ts";
 import type { Finding } from "./explanation.ts";
@@ -17,7 +17,7 @@ const UNPIN_ADVICE = `If the service can do without these files, deploy it with 
 
 /** Why a pending task cannot run on the node of its volumes. `undefined` if it can, or has no such volume. */
 export function waitsForVolume(
-  view: View,
+  { view, nowMs }: ExplainContext,
   task: Task,
   tryOn: (node: Node) => readonly Obstacle[],
 ): Finding | undefined {
@@ -53,17 +53,19 @@ export function waitsForVolume(
   }
   const { name } = namedNode(view, first.nodeId);
   const remedies = [...new Set(obstacles?.map(({ remedy }) => remedy))];
+  const advice = new Set([
+    ...volumes.flatMap((volume) => failoverAdvice(view, volume, nowMs)),
+    ...(node === undefined ? [] : [`For ${name}: ${remedies.join("; and ")}.`]),
+    ...volumes.flatMap((volume) => waysOut(view, volume, nowMs)),
+    ...(volumes.every(({ replica }) => replica !== undefined) ? [UNPIN_ADVICE] : []),
+  ]);
   return problem("waits-for-volume", text, {
     ...parts,
     details: [
       ...(obstacles ?? []).map((obstacle) => `${name}: ${obstacle.text}`),
       ...volumes.flatMap(({ failure }) => (failure ? [`the last move failed: ${failure}`] : [])),
     ],
-    advice: [
-      ...(node === undefined ? [] : [`For ${name}: ${remedies.join("; and ")}.`]),
-      ...volumes.flatMap((volume) => waysOut(view, volume)),
-      ...(volumes.every(({ replica }) => replica !== undefined) ? [UNPIN_ADVICE] : []),
-    ],
+    advice: [...advice],
   });
 }
 
@@ -207,7 +209,7 @@ export async function wouldLeaveData(
 }
 
 /** The volumes that are pinned to the node. */
-export function volumesOfNode(view: View, node: Node): readonly Finding[] {
+export function volumesOfNode({ view, nowMs }: ExplainContext, node: Node): readonly Finding[] {
   const isAway = node.status.state === "down" || node.spec.availability === "drain";
   const findings: Finding[] = [];
   for (const volume of view.listBy("volume", "node", node.id)) {
@@ -215,7 +217,7 @@ export function volumesOfNode(view: View, node: Node): readonly Finding[] {
     const text = `${subjectOf(volume.name)} is pinned to it, so tasks with that volume run nowhere else.`;
     findings.push(
       isAway
-        ? problem("volume-pinned", text, { advice: waysOut(view, volume) })
+        ? problem("volume-pinned", text, { advice: waysOut(view, volume, nowMs) })
         : info("volume-pinned", text),
     );
   }

@@ -9,8 +9,7 @@ import {
   STANDBY_PAUSE_MS_MAX,
   STANDBY_PAUSE_MS_MIN,
 } from "./limits.ts";
-import { placeOf } from "./volume-advice.ts";
-import { durationText } from "./words.ts";
+import { durationText, namedNode } from "./words.ts";
 
 /** The standby of a volume, for users. */
 export interface StandbyStatus {
@@ -26,6 +25,8 @@ export interface StandbyStatus {
   readonly settings?: StandbySettings | undefined;
   /** The copy that a failover would use. */
   readonly copy?: StandbyCopy | undefined;
+  /** The age of `copy`, by the clock of this manager. */
+  readonly ageMs?: number | undefined;
   /** Whole sentences, with advice. Always set in the states `late` and `missing`. */
   readonly problem?: string | undefined;
 }
@@ -63,17 +64,22 @@ export function usableCopyOf(view: View, { nodeId, standby }: Volume): StandbyCo
 export function standbyOf(view: View, volume: Volume, nowMs: number): StandbyStatus | undefined {
   const { settings, problem: { message: problem } = {} } = volume.standby ?? {};
   const copy = usableCopyOf(view, volume);
-  if (settings === undefined) return copy && { state: "kept", copy };
+  const ageMs = copy && Math.max(0, nowMs - copy.atMs);
+  if (settings === undefined) return copy && { state: "kept", copy, ageMs };
   if (copy === undefined) return { state: problem ? "missing" : "starting", settings, problem };
   const late = (reason: string): StandbyStatus => ({
     state: "late",
     settings,
     copy,
+    ageMs,
     problem: problem ?? reason,
   });
   if (view.get("node", copy.nodeId)?.status.state === "down")
-    return late(`The copy is on ${placeOf(view, copy.nodeId)}.`);
-  if (nowMs - copy.atMs <= settings.everyMs) return { state: "fresh", settings, copy, problem };
+    return late(
+      `Node ${namedNode(view, copy.nodeId).name} has the copy, and is down. Start that node.`,
+    );
+  if (nowMs - copy.atMs <= settings.everyMs)
+    return { state: "fresh", settings, copy, ageMs, problem };
   return late(
     `The next copy has not ended yet. The last one took ${durationText(copy.tookMs)}. If this lasts, ask for copies less often.`,
   );

@@ -1,9 +1,11 @@
-import type { View, Volume } from "@waggle/swarm-state";
+import type { StandbyCopy, View, Volume } from "@waggle/swarm-state";
 import { pathOfPin } from "@waggle/swarm-state/internal";
-import { namedNode, nodeArgument, quoted } from "./words.ts";
+import { NAMED_VOLUMES_MAX } from "./limits.ts";
+import { usableCopyOf } from "./standby.ts";
+import { durationText, firstFew, namedNode, nodeArgument, quoted } from "./words.ts";
 
 /** What a user can do if tasks cannot run on the node of their volume. Each entry is an alternative. */
-export function waysOut(view: View, volume: Volume): string[] {
+export function waysOut(view: View, volume: Volume, nowMs?: number): string[] {
   const { name, nodeId, partialImportId, newerNodeId } = volume;
   if (pathOfPin(name) !== undefined) return [waysOfPath(name)];
   if (newerNodeId !== undefined) return choiceOfCopies(view, volume, newerNodeId);
@@ -21,10 +23,36 @@ export function waysOut(view: View, volume: Volume): string[] {
         ? `Start node ${nodeArgument(view, nodeId)} again. Then you can move the data: \`${move}\`.`
         : `Move the data to another node: \`${move}\`.`;
   return [
+    ...failoverAdvice(view, volume, nowMs),
     first,
     `Restore an export on another node: \`swarm-node volume import ${name} FILE --node NODE\`.`,
     `Give up the data, and start with an empty volume: \`swarm-node volume release ${name}\`.`,
   ];
+}
+
+/** The failover, if the volume's node is lost and a copy exists. All volumes of one copy get the same text. */
+export function failoverAdvice(view: View, volume: Volume, nowMs?: number): string[] {
+  const copy = isNodeLost(view, volume.nodeId) ? usableCopyOf(view, volume) : undefined;
+  if (copy === undefined) return [];
+  const names = [...view.listBy("volume", "standby", copy.storeId)]
+    .filter(({ standby }) => standby?.copy?.storeId === copy.storeId)
+    .map(({ name }) => name)
+    .sort();
+  return [
+    `Start from the standby copy of ${firstFew(names, NAMED_VOLUMES_MAX, String)} ${copyText(view, copy, nowMs)}, and lose later writes: \`swarm-node volume failover ${names[0]}\`.`,
+  ];
+}
+
+/** `on node b (3 min old)` */
+export function copyText(view: View, { nodeId, atMs }: StandbyCopy, nowMs?: number): string {
+  const age =
+    nowMs === undefined ? "" : ` (${durationText(Math.round((nowMs - atMs) / 1e3) * 1e3)} old)`;
+  return `on ${placeOf(view, nodeId)}${age}`;
+}
+
+/** Whether the node is down, or was removed. */
+export function isNodeLost(view: View, nodeId: string): boolean {
+  return nodeId !== "" && (view.get("node", nodeId)?.status.state ?? "down") === "down";
 }
 
 /** What a user can do if another node may have newer data than the volume's own. */

@@ -93,9 +93,13 @@ async function removeNode(client: Client, name: string, force: boolean, io: CliI
   const volumes = force ? await client.volumes.list().catch(() => []) : [];
   const id = volumes.length === 0 ? name : (await client.nodes.inspect(name)).ID;
   await client.nodes.remove(id, { force });
-  for (const { Name: volume } of volumes.filter(({ Node: node }) => node?.ID === id))
+  for (const { Name: volume, Standby } of volumes.filter(({ Node: node }) => node?.ID === id))
     io.err(
-      `Volume ${volume} was on this node, so its tasks wait. If the machine joins again: \`swarm-node volume move ${volume} NODE --no-copy\`.` +
+      `Volume ${volume} was on this node, so its tasks wait.` +
+        (Standby?.Copy
+          ? ` To start from its standby copy: \`swarm-node volume failover ${volume}\`.`
+          : "") +
+        ` If the machine joins again: \`swarm-node volume move ${volume} NODE --no-copy\`.` +
         ` To restore an export: \`swarm-node volume import ${volume} FILE --node NODE\`. To start empty: \`swarm-node volume release ${volume}\`.\n`,
     );
 }

@@ -1,10 +1,11 @@
 import { Option } from "commander";
 import type { Client, PinnedVolumeJson, VolumeCopyJson, VolumeNodeJson } from "@waggle/client";
 import { type CliIo, explainInterrupt } from "../../io/cli-io.ts";
-import { byName, oneLine, sizeText } from "../../io/output.ts";
+import { byName, formatAge, oneLine, sizeText } from "../../io/output.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
 import type { CliCommand } from "../context.ts";
 import { NODE_NAME, removeEach, resolveSelf } from "../objects.ts";
+import { confirmFailover } from "./volume-failover.ts";
 import { removeVolume, untilUsersRun } from "./volume-tasks.ts";
 
 interface MoveOptions {
@@ -19,11 +20,11 @@ interface MoveOptions {
 const NAME = "its name, or its key in the Compose project of this folder";
 const DETACH = "do not wait; the managers go on, and `volume ls` shows how far they are";
 
-/** `volume ls | rm | move | export | import | release` */
+/** `volume ls | rm | move | failover | export | import | release` */
 export function addVolumeCommands(program: CliCommand, io: CliIo): void {
   const volume = program.subcommand("volume", "manage the local volumes that are pinned to a node");
   volume
-    .listCommand("list pinned volumes with their nodes, sizes and old copies")
+    .listCommand("list pinned volumes with their nodes, sizes, standby copies and old copies")
     .option("-a, --all", "also list the volumes of nodes that have no pin")
     .printAction(renderVolumes, async ({ volumes }, { all }: { readonly all?: boolean }) =>
       (await volumes.list({ all, size: true })).sort(byName),
@@ -42,7 +43,7 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
   volume
     .subcommand(
       "move",
-      "stop the tasks of a volume, copy it and their other volumes to another node, and start them there. The old copy stays",
+      "copy a volume and the others of its services to another node, stop their tasks for the last changes, and start them there. The old copy stays",
     )
     .argument("<volume>", NAME)
     .argument("<node>", `${NODE_NAME}; the volume's own node cancels a move`)
@@ -56,6 +57,7 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
       const begun = await client.volumes.move(name, await resolveSelf(client, node), how);
       await follow(client, begun, options, io);
     });
+  addFailoverCommand(volume, io);
   addArchiveCommands(volume, io);
   volume
     .subcommand(
@@ -69,6 +71,23 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
         `Volume ${name} is released. No data were deleted: a task finds what its node has under this name.\n`,
       );
     });
+}
+
+function addFailoverCommand(volume: CliCommand, io: CliIo): void {
+  volume
+    .subcommand(
+      "failover",
+      "start the tasks of a volume from its standby copy, after its node was lost. Writes since that copy are lost",
+    )
+    .argument("<volume>", NAME)
+    .flag("-y, --yes", "do not ask; needed without a terminal")
+    .flag("-d, --detach", DETACH)
+    .clientAction(
+      async (client, name: string, options: MoveOptions & { readonly yes: boolean }) => {
+        await confirmFailover(client, { name, yes: options.yes }, io);
+        await follow(client, await client.volumes.failover(name), options, io);
+      },
+    );
 }
 
 function addArchiveCommands(volume: CliCommand, io: CliIo): void {
@@ -128,7 +147,8 @@ async function follow(
   const others = (group === undefined ? [] : await client.volumes.list())
     .filter(({ Name, Move }) => Name !== name && Move?.GroupID === group)
     .map(({ Name }) => Name);
-  if (others.length > 0)
+  const isFailover = begun.Move?.Failover === true;
+  if (others.length > 0 && !isFailover)
     io.err(`${name}: its services also mount ${others.join(", ")}, so all move together\n`);
   let shown = "";
   const onProgress = (volume: PinnedVolumeJson): void => {
@@ -140,11 +160,16 @@ async function follow(
     .catch(explainInterrupt(io, "interrupted. The managers go on: see `swarm-node volume ls`."));
   for (const each of [name, ...others]) io.out(`Volume ${each} is on node ${nodeText(node)}.\n`);
   if (begun.Node !== undefined && begun.Node.State !== "removed" && begun.Node.ID !== node?.ID)
-    io.out(`Node ${nodeText(begun.Node)} keeps its copy, which no task uses.\n`);
+    io.out(
+      isFailover
+        ? `The later writes stay on node ${nodeText(begun.Node)}. No task uses them, also if that node returns.\n`
+        : `Node ${nodeText(begun.Node)} keeps its copy, which no task uses.\n`,
+    );
   if (begun.Move !== undefined) await untilUsersRun(client, [name, ...others], io);
 }
 
 function renderVolumes(volumes: readonly PinnedVolumeJson[], options?: TableOptions): string {
+  const hasStandbys = volumes.some(({ Standby }) => Standby !== undefined);
   const rows = volumes.map((volume) => {
     // Managers of earlier releases know only where a volume has been.
     const former = volume.FormerNodes.filter(({ State }) => State !== "removed");
@@ -155,6 +180,7 @@ function renderVolumes(volumes: readonly PinnedVolumeJson[], options?: TableOpti
       nodeText(volume.Node),
       own?.Bytes === undefined ? "" : sizeText(own.Bytes),
       volume.Services.join(", "),
+      ...(hasStandbys ? [standbyText(volume)] : []),
       copies
         .filter((copy) => copy !== own)
         .map(
@@ -165,7 +191,13 @@ function renderVolumes(volumes: readonly PinnedVolumeJson[], options?: TableOpti
       volume.Unpinned === true ? "not pinned" : statusOf(volume),
     ];
   });
-  return renderTable(["NAME", "NODE", "SIZE", "SERVICES", "OTHER COPIES", "STATUS"], rows, options);
+  const head = ["NAME", "NODE", "SIZE", "SERVICES", ...(hasStandbys ? ["STANDBY"] : [])];
+  return renderTable([...head, "OTHER COPIES", "STATUS"], rows, options);
+}
+
+function standbyText({ Standby: standby }: PinnedVolumeJson): string {
+  if (standby?.Copy === undefined) return standby?.State ?? "";
+  return `${nodeText(standby.Copy.Node)}, ${formatAge(standby.Copy.AgeMs)} old`;
 }
 
 function nodeText(node: VolumeNodeJson | undefined): string {
@@ -180,7 +212,9 @@ function statusOf(volume: PinnedVolumeJson): string {
       move.Problem === undefined || move.Phase !== "checking"
         ? ""
         : ` (last attempt: ${move.Problem})`;
-    return `moving to ${nodeText(move.To)}: ${move.Phase}${copied}${problem}`;
+    const verb = move.Failover === true ? "failing over" : "moving";
+    const early = move.TasksRun === true && move.Phase === "copying" ? " while its tasks run" : "";
+    return `${verb} to ${nodeText(move.To)}: ${move.Phase}${early}${copied}${problem}`;
   }
   const state =
     node === undefined
@@ -191,8 +225,11 @@ function statusOf(volume: PinnedVolumeJson): string {
           ? "pinned"
           : `pinned; node: ${node.State}`;
   if (failure !== undefined) return `${state}; last move failed: ${failure}`;
+  if (volume.Standby?.Copy !== undefined && ["down", "removed"].includes(node?.State ?? ""))
+    return `${state}; to start from the standby copy: swarm-node volume failover ${volume.Name}`;
   const stuck = Waiting.find(({ Problem }) => Problem !== undefined);
-  return stuck?.Problem === undefined
-    ? state
-    : `${state}; ${stuck.Service} does not run: ${stuck.Problem}`;
+  if (stuck?.Problem !== undefined)
+    return `${state}; ${stuck.Service} does not run: ${stuck.Problem}`;
+  const problem = volume.Standby?.Problem;
+  return problem === undefined ? state : `${state}; standby: ${problem}`;
 }

@@ -52,6 +52,7 @@ export function writeStackPlan({
   present,
   restores,
   recordsSource,
+  keepsStandbys,
 }: StackPlan): StackPlanJson {
   return {
     Version: version,
@@ -79,11 +80,13 @@ export function writeStackPlan({
       OtherNodes: place.otherNodes.map(({ name }) => visibleText(name)),
       StartsEmpty: place.startsEmpty,
       Bytes: place.bytes,
+      StandbyEveryMs: place.standbyEveryMs,
     })),
     NewPaths: newPaths,
     WaitsFor: waitsFor,
     Present: present && writeRevision(present),
     Restores: restores && writeRevision(restores),
     RecordsSource: recordsSource,
+    KeepsStandbys: keepsStandbys,
   };
 }

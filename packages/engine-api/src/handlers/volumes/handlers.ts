@@ -60,6 +60,10 @@ export function addVolumeHandlers(router: Router): void {
       return json({ ...volume, Warnings: warnings.flat() });
     },
   );
+  router.onStrict("/swarm/volumes/:name/failover", "admin", [], async (exchange) => {
+    await requireControl(exchange.ports).failoverVolume({ name: copyableNameOf(exchange) });
+    return json(await jsonOf(exchange));
+  });
   router.onStrict("/swarm/volumes/:name/release", "admin", [], async (exchange) => {
     await requireControl(exchange.ports).releaseVolume({ name: nameOf(exchange) });
     return empty();

@@ -1,6 +1,7 @@
-import type { PinnedVolumeJson, VolumeNodeJson } from "@waggle/client";
-import type { FullControlApi, VolumeView } from "@waggle/swarm-manager";
+import type { PinnedVolumeJson, VolumeNodeJson, VolumeStandbyJson } from "@waggle/client";
+import type { FullControlApi, StandbyStatus, VolumeView } from "@waggle/swarm-manager";
 import { hostnameOf } from "@waggle/swarm-state";
+import { toTime } from "../../json/times.ts";
 import { visibleText } from "../../json/visible-text.ts";
 
 /** Converts volumes, with the names and states of their nodes. */
@@ -9,9 +10,10 @@ export async function writeVolumes(
   views: readonly VolumeView[],
 ): Promise<PinnedVolumeJson[]> {
   const ids = new Set(
-    views.flatMap(({ volume, copies = [] }) => [
+    views.flatMap(({ volume, standby, copies = [] }) => [
       ...copies.map(({ nodeId }) => nodeId),
       volume.nodeId,
+      standby?.copy?.nodeId ?? "",
       volume.move?.toNodeId ?? "",
       ...(volume.formerNodeIds ?? []),
     ]),
@@ -30,6 +32,7 @@ export async function writeVolumes(
       volume: { name, nodeId, formerNodeIds = [], move, failure, partialImportId, owner, replica },
       services,
       copies,
+      standby,
       isUnpinned,
       waiting = [],
     }) => ({
@@ -41,12 +44,15 @@ export async function writeVolumes(
       Stack: owner === "" ? undefined : owner,
       Target: replica && visibleText(replica.target),
       Unpinned: isUnpinned,
+      Standby: standby && writeStandby(standby, nodeOf),
       Move: move && {
         ID: move.id,
         GroupID: move.groupId,
         To: nodeOf(move.toNodeId),
         Phase: move.phase,
         CopiedBytes: move.copiedBytes,
+        TasksRun: move.isEarly,
+        Failover: move.failover && true,
         Problem: move.problem && visibleText(move.problem.message),
       },
       Failure: failure && visibleText(failure),
@@ -58,4 +64,25 @@ export async function writeVolumes(
       })),
     }),
   );
+}
+
+function writeStandby(
+  { state, settings, copy, ageMs = 0, problem }: StandbyStatus,
+  nodeOf: (id: string) => VolumeNodeJson,
+): VolumeStandbyJson {
+  return {
+    State: state,
+    EveryMs: settings?.everyMs,
+    MaxPauseMs: settings?.maxPauseMs,
+    Copy: copy && {
+      ID: copy.storeId,
+      Node: nodeOf(copy.nodeId),
+      Time: toTime(copy.atMs),
+      AgeMs: ageMs,
+      PauseMs: copy.pauseMs,
+      Bytes: copy.bytes,
+      SentBytes: copy.sentBytes,
+    },
+    Problem: problem && visibleText(problem),
+  };
 }

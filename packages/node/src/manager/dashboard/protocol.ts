@@ -1,6 +1,6 @@
 // What a manager sends to the page, besides the answers of the Engine API. Times are Unix milliseconds.
 import type { GossipJson, LoadJson, ManagersJson } from "@waggle/engine-api";
-import type { RevisionChange } from "@waggle/swarm-manager";
+import type { RevisionChange, StandbyStatus } from "@waggle/swarm-manager";
 import type { Caller, Deployment, PortConfig, Volume } from "@waggle/swarm-state";
 
 export interface NodeRow {
@@ -161,6 +161,7 @@ export interface Storage {
   /** `pin` is absent if the volume is not bound to one node, or not yet. */
   readonly volumes: readonly (UsedObject & {
     readonly pin?: Pick<Volume, "nodeId" | "move" | "failure"> | undefined;
+    readonly standby?: StandbyStatus | undefined;
   })[];
   readonly secrets: readonly UsedObject[];
   readonly configs: readonly UsedObject[];

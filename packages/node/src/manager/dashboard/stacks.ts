@@ -1,6 +1,6 @@
 // What the page of a stack shows besides the live stream. It comes from this manager's state, so it needs no quorum.
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { revisionChanges } from "@waggle/swarm-manager/internal";
+import { revisionChanges, standbyOf } from "@waggle/swarm-manager/internal";
 import {
   type Service,
   STACK_LABEL,
@@ -49,7 +49,7 @@ export async function readStorage(store: Store, serviceId: string): Promise<Stor
   const volumes = usedBy(services, (service) => volumesOf(view, service)).map((used) => {
     const volume = volumeNamed(view, used.name);
     const pin = volume && { nodeId: volume.nodeId, move: volume.move, failure: volume.failure };
-    return { ...used, pin };
+    return { ...used, pin, standby: volume && standbyOf(view, volume, Date.now()) };
   });
   return { volumes, secrets: files("secrets"), configs: files("configs") };
 }

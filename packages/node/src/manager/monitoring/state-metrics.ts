@@ -10,6 +10,7 @@ import { conditionsOf, mayComplete } from "@waggle/swarm-state/internal";
 import { byLabel, counter, type Family, gauge, type Sample, seconds } from "../../base/registry.ts";
 import { httpsMetrics } from "./https-metrics.ts";
 import { jobMetrics } from "./job-metrics.ts";
+import { standbyMetrics } from "./standby-metrics.ts";
 import { countTasks, type ServiceCounts } from "./task-counts.ts";
 
 type Store = Pick<SwarmStore, "view" | "subscribe">;
@@ -40,6 +41,7 @@ export function swarmMetrics(store: Store, isLeader: () => boolean, now: () => n
   return [
     ...serviceMetrics(store),
     ...jobMetrics(store),
+    ...standbyMetrics(store, now),
     ...nodeMetrics(store),
     ...httpsMetrics(store, now),
   ].map((family) => ({

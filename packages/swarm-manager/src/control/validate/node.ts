@@ -1,10 +1,11 @@
-import type { Node, NodeSpec, View } from "@waggle/swarm-state";
+import type { Node, NodeSpec, Transaction, View } from "@waggle/swarm-state";
 import { requireCertificates } from "../../authority/secured-cluster.ts";
 import { lacksCertificate } from "../../authority/upgrade.ts";
 import { ControlError, invalid, precondition } from "../../errors.ts";
 import type { MembershipPort } from "../../ports/membership.ts";
 import { NAMED_VOLUMES_MAX } from "../../rules/limits.ts";
-import { waysOut } from "../../rules/volume-advice.ts";
+import { usableCopyOf } from "../../rules/standby.ts";
+import { isNodeLost, waysOut } from "../../rules/volume-advice.ts";
 import { firstFew, namedNode } from "../../rules/words.ts";
 import { NODE_LABEL_NAME_LENGTH_MAX } from "../limits.ts";
 
@@ -73,14 +74,17 @@ export function validateNodeRemoval(
   }
 }
 
-/** Checks that no volume loses its node. @throws ControlError `failed-precondition` */
-export function requireNoVolumes(view: View, node: Node): void {
-  const volumes = [...view.listBy("volume", "node", node.id)];
+/** Checks that no volume loses its node, or its last copy. @throws ControlError `failed-precondition` */
+export function requireNoVolumes(view: Transaction, node: Node): void {
+  const lastCopies = [...view.listBy("volume", "standby", node.id)].filter(
+    (volume) => usableCopyOf(view, volume)?.nodeId === node.id && isNodeLost(view, volume.nodeId),
+  );
+  const volumes = [...view.listBy("volume", "node", node.id), ...lastCopies];
   const [first] = volumes;
   if (first === undefined) return;
   const names = firstFew(volumes, NAMED_VOLUMES_MAX, ({ name }) => `volume ${name}`);
   throw precondition(
     `node ${namedNode(view, node.id).name} has the data of ${names}. Nothing changed. The ways out: ` +
-      `${waysOut(view, first).join(" ")} Or remove the node with --force, and tasks wait for these data.`,
+      `${waysOut(view, first, view.nowMs).join(" ")} Or remove the node with --force, and tasks wait for these data.`,
   );
 }

@@ -82,6 +82,8 @@ export interface StackData {
   readonly otherNodes: readonly NamedObject[];
   readonly startsEmpty: boolean;
   readonly bytes?: number | undefined;
+  /** How old its standby copy may be. Absent if it gets none. */
+  readonly standbyEveryMs?: number | undefined;
 }
 
 /** What a deployment would do. */
@@ -101,6 +103,8 @@ export interface StackPlan {
   readonly restores?: Deployment | undefined;
   /** Whether all managers can store the source of a request. */
   readonly recordsSource?: boolean | undefined;
+  /** Whether all managers can keep standby copies. */
+  readonly keepsStandbys?: boolean | undefined;
 }
 
 /** How far a service of a stack is. */

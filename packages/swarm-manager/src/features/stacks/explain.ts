@@ -6,6 +6,7 @@ import type { Explanation, Finding } from "../../explain/explanation.ts";
 import { FINDINGS_MAX, PROBLEMS_PER_SERVICE_MAX } from "../../explain/limits.ts";
 import { explainOneOffs } from "../../explain/one-offs.ts";
 import { explainSchedule } from "../../explain/schedule.ts";
+import { standbysOfServices } from "../../explain/standby.ts";
 import { isScheduledJob } from "../../rules/schedules/runs.ts";
 import { findStack, lastGoodOf, membersOf } from "../../rules/stack-members.ts";
 import { counted, namedTask } from "../../rules/words.ts";
@@ -25,6 +26,7 @@ export async function explainStack(
     findings.push(...(await explainOpenService(context, deployment, status)));
   findings.push(...(await explainRoutes(context, membersOf(view, "service", name))));
   findings.push(...explainOneOffs(view, membersOf(view, "service", name)));
+  findings.push(...(await standbysOfServices(context, membersOf(view, "service", name))));
   for (const job of membersOf(view, "service", name).filter(isScheduledJob))
     for (const finding of explainSchedule(view, job))
       findings.push({ ...finding, text: `${job.spec.name}: ${finding.text}` });
@@ -52,7 +54,8 @@ async function explainOpenService(
   // The failure of the deployment has its own finding, with the same cause.
   const hasFailed = failure?.service === name;
   const causes = (own?.findings ?? []).filter(
-    ({ cause }) => cause !== "node-votes" && !(hasFailed && cause === "update-paused"),
+    ({ cause }) =>
+      !["node-votes", "standby"].includes(cause) && !(hasFailed && cause === "update-paused"),
   );
   const problems = causes.filter(({ severity }) => severity === "problem");
   if (problems.length > 0 || hasFailed)

@@ -1,6 +1,11 @@
 import { findArtifact } from "@waggle/swarm-state";
 import type { RevisionSpec, Service, Stack, Transaction, View } from "@waggle/swarm-state";
-import { artifactIdOf, artifactsOf } from "@waggle/swarm-state/internal";
+import {
+  artifactIdOf,
+  artifactsOf,
+  STANDBYS_SINCE,
+  understoodVersion,
+} from "@waggle/swarm-state/internal";
 import { serviceWarnings } from "../../control/methods/service-warnings.ts";
 import type { ExplainContext } from "../../explain/context.ts";
 import type { ForkWork } from "../../explain/fork.ts";
@@ -95,6 +100,7 @@ export async function planStack(
     present: latest,
     restores: proposal.restores,
     recordsSource: recordsSource(view),
+    keepsStandbys: understoodVersion(view) >= STANDBYS_SINCE,
   };
 }
 

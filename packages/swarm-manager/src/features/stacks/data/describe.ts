@@ -10,6 +10,7 @@ import type { StackData } from "../api.ts";
 import { unknownNodesText } from "./locate.ts";
 import { type Place, placesOf } from "./places.ts";
 import { spreadReaderWarnings } from "./readers.ts";
+import { plannedStandbys } from "./standbys.ts";
 
 /** The section of a plan on data. */
 export interface DataSection {
@@ -44,7 +45,8 @@ export async function describeData(
     }),
   );
   const byName = new Map(answers.map(({ name, answer }) => [name, answer]));
-  const warnings: string[] = [];
+  const standbys = plannedStandbys(after, content, places);
+  const warnings = [...standbys.warnings];
   const data = places.map((place): StackData => {
     const { name, kind, path, users, nodeId } = place;
     const answer = byName.get(name) ?? "unknown";
@@ -69,6 +71,7 @@ export async function describeData(
       otherNodes: others.map(({ node }) => namedNode(after, node.id)),
       startsEmpty,
       bytes: bytesOf(answer),
+      standbyEveryMs: standbys.everyMs.get(name),
     };
   });
   const empty = data.filter(({ kind, startsEmpty }) => kind !== "path" && startsEmpty);

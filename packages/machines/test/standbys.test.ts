@@ -1,0 +1,35 @@
+import type { Client, NodeJson, PinnedVolumeJson } from "@waggle/client";
+import { expect, test } from "vitest";
+import { findLosses, findStandbys } from "../src/swarm/drain.ts";
+
+/** The volume `rows` is on node a, and its standby copy on node b. */
+function swarmWith(State: string): Client {
+  const Copy = {
+    ...{ ID: "1", Time: "", AgeMs: 180_000, PauseMs: 0, Bytes: 0, SentBytes: 0 },
+    Node: { ID: "b", Hostname: "b", State: "active" },
+  };
+  const volume: PinnedVolumeJson = {
+    ...{ Name: "rows", Services: ["db"], FormerNodes: [] },
+    Node: { ID: "a", Hostname: "a", State },
+    Standby: { State: "fresh", Copy },
+  };
+  const volumes = { list: () => Promise.resolve([volume]) };
+  return { volumes, plan: () => Promise.resolve({ Problems: [] }) } as unknown as Client;
+}
+
+test.each([
+  ["a", "active", "standby copy on b (3 min old). Run: swarm-node volume move rows NODE"],
+  ["a", "down", "standby copy on b (3 min old). Run: swarm-node volume failover rows"],
+  ["b", "down", "the only copy of the volume rows (3 min old)"],
+  ["b", "removed", "Run: swarm-node volume failover rows"],
+])("node %s is needed if the volume's node is %s", async (ID, state, loss) => {
+  expect(await findLosses(swarmWith(state), { ID } as NodeJson)).toEqual([
+    expect.stringContaining(loss),
+  ]);
+});
+
+test("the node of a standby may go while the volume's node runs, with a notice", async () => {
+  const [client, node] = [swarmWith("active"), { ID: "b" } as NodeJson];
+  expect(await findLosses(client, node)).toEqual([]);
+  expect(await findStandbys(client, node)).toEqual([expect.stringContaining("rows (3 min old)")]);
+});

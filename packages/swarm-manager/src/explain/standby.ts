@@ -1,0 +1,92 @@
+import { type Service, type Volume, volumeNamed } from "@waggle/swarm-state";
+import { localSourcesOf, localVolumesOf } from "@waggle/swarm-state/internal";
+import { NAMED_VOLUMES_MAX } from "../rules/limits.ts";
+import { standbyOf, standbySettingsOf, type StandbyStatus } from "../rules/standby.ts";
+import { copyText, isNodeLost } from "../rules/volume-advice.ts";
+import { bytesText, durationText, firstFew, namedNode } from "../rules/words.ts";
+import { type ExplainContext, info, problem } from "./context.ts";
+import type { Finding } from "./explanation.ts";
+import { FINDINGS_MAX } from "./limits.ts";
+
+/** The standby copies of the volumes that these services mount. */
+export async function standbysOfServices(
+  context: ExplainContext,
+  services: readonly Service[],
+): Promise<Finding[]> {
+  const { view, pause } = context;
+  const hasStandbys = view.countBy("volume", "state", "standby") > 0;
+  const volumes = new Set<Volume>();
+  const findings: Finding[] = [];
+  for (const { id, spec } of services) {
+    const asks = standbySettingsOf(spec) !== undefined;
+    if (!asks && !hasStandbys) continue;
+    const names = new Set(localSourcesOf(spec.task));
+    let runs = false;
+    for (const task of view.tasksOfService(id)) {
+      for (const name of localVolumesOf(task)) names.add(name);
+      runs ||= task.status.state === "running";
+      await pause();
+    }
+    const own = [...names].flatMap((name) => volumeNamed(view, name) ?? []);
+    for (const volume of own) volumes.add(volume);
+    if (!asks || !runs || own.some(({ standby }) => standby !== undefined)) continue;
+    const text = `${spec.name} asks for a standby copy, but has no pinned volume.`;
+    const advice = ["Mount a named local volume. A global service has no pins."];
+    if (own.every(({ nodeId }) => nodeId === ""))
+      findings.push(problem("standby", text, { advice }));
+  }
+  return [...findings, ...standbyFindings(context, volumes)];
+}
+
+/** The standby copies that the node has, and those of its volumes. */
+export function standbysOfNode(context: ExplainContext, nodeId: string): Finding[] {
+  const { view } = context;
+  const volumes = (["node", "standby"] as const).flatMap((index) => [
+    ...view.listBy("volume", index, nodeId),
+  ]);
+  return standbyFindings(context, new Set(volumes));
+}
+
+/** One finding for the volumes that are copied together. */
+function standbyFindings(context: ExplainContext, volumes: Iterable<Volume>): Finding[] {
+  const groups = new Map<string, { status: StandbyStatus; members: [Volume, ...Volume[]] }>();
+  for (const volume of volumes) {
+    const status = standbyOf(context.view, volume, context.nowMs);
+    if (status === undefined) continue;
+    const key = `${volume.nodeId}/${status.copy?.storeId}/${status.problem}`;
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, { status, members: [volume] });
+    else group.members.push(volume);
+  }
+  return [...groups.values()]
+    .map(({ status, members }) => findingOf(context, members, status))
+    .sort((a, b) => Number(b.severity === "problem") - Number(a.severity === "problem"))
+    .slice(0, FINDINGS_MAX);
+}
+
+function findingOf(
+  { view, nowMs }: ExplainContext,
+  members: readonly [Volume, ...Volume[]],
+  { state, settings, copy, problem: reason }: StandbyStatus,
+): Finding {
+  const [{ nodeId, standby }] = members;
+  const names = firstFew(members, NAMED_VOLUMES_MAX, ({ name }) => name);
+  const subject = members.length === 1 ? `Volume ${names} has` : `The volumes ${names} have`;
+  const text = copy
+    ? `${subject} a ${state === "late" ? "late " : ""}standby copy ${copyText(view, copy, nowMs)}.`
+    : `${subject} no standby copy${state === "starting" ? " yet" : ""}.`;
+  const details = [
+    settings === undefined
+      ? "no service asks for new copies"
+      : `it should be at most ${durationText(settings.everyMs)} old`,
+    ...(copy
+      ? [`${bytesText(copy.bytes)}; the last pause took ${durationText(copy.pauseMs)}`]
+      : []),
+  ];
+  const related = [copy?.nodeId ?? "", nodeId].map((id) => namedNode(view, id));
+  // The finding about the lost node is the problem then, and names the failover.
+  if (reason === undefined || isNodeLost(view, nodeId))
+    return info("standby", text, { details, related });
+  const atMs = standby?.problem?.sinceMs;
+  return problem("standby", text, { details, related, atMs, advice: [reason] });
+}
