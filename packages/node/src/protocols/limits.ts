@@ -106,3 +106,6 @@ export const USAGE_DIAL_GAP_MS = 3;
 
 /** Time for a node to measure or delete a volume. The manager may set a shorter deadline. */
 export const DATA_ANSWER_MS = 300_000;
+
+/** How often a node reports that its work on a copy of volumes advances. */
+export const COPY_PROGRESS_MS = 1_000;

@@ -71,7 +71,7 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
     removeUnused: () => parts.engineNetworks.removeUnused(),
     volumes: async ({ signal }) => {
       const { EngineVolumes } = await import("./volumes/engine-volumes.ts");
-      volumes ??= new EngineVolumes(engine, options.nodeId);
+      volumes ??= new EngineVolumes(parts, options.nodeId);
       return volumes.access(signal);
     },
     data: async () => {

@@ -1,40 +1,18 @@
-import { execFileSync } from "node:child_process";
 import { mkdir, readdir, readFile, rename } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import { uploadName } from "@waggle/swarm-state/internal";
+import { copyVolumes, uploadName } from "@waggle/swarm-state/internal";
 import { createHosts, type Host, type Hosts, loadTestImage } from "@waggle/test-hosts";
 import { type Header, pack } from "tar-stream";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { ATTRIBUTES, FILL, run, SHOW } from "../support/file-kinds.ts";
 import { testFolder } from "../support/folder.ts";
 import { never } from "../support/processes.ts";
-import { openExecutor, openTask } from "../support/real-engine.ts";
+import { openExecutor, openTask, startTask } from "../support/real-engine.ts";
 import { id } from "../support/tasks.ts";
 
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
-
-const ATTRIBUTES = String.raw`
-import os, struct
-acl = struct.pack("<I", 2) + b"".join(struct.pack("<HHI", *e) for e in [(1, 7, 2**32 - 1), (2, 7, 33), (4, 0, 2**32 - 1), (16, 7, 2**32 - 1), (32, 0, 2**32 - 1)])
-for folder in (".", "uploads"):
-  for kind in ("access", "default"): os.setxattr(folder, "system.posix_acl_" + kind, acl)
-os.setxattr("orders", "user.a=b", b"\xff\0\n")
-os.setxattr("program", "security.capability", struct.pack("<5I", 0x2000001, 1024, 0, 0, 0))
-for name in (b"\xff\xfe", b"\xff" * 200, "ü".encode() * 99, b"new\nline", b"-rf", b"back\\n"): open(name, "w").close()
-os.symlink(b"../\xff", b"odd")`;
-const FILL = `mkdir uploads; echo 1 >uploads/plain; echo 42 >orders; ln orders hard; ln -s ../../files storage; ln -s /etc etc
-  mkfifo pipe; mknod null c 1 3; touch program; truncate -s 100G sparse; echo x | dd of=sparse bs=1M seek=9000 conv=notrunc status=none
-  chown -hR 3000000:1000 .; chmod 4755 program; python3 -c "$0"`;
-const SHOW = String.raw`
-import os
-for name in sorted([b"."] + [os.path.join(folder, name) for folder, a, b in os.walk(b".") for name in a + b]):
-  s = os.lstat(name)
-  values = [(key, os.getxattr(name, key, follow_symlinks=False)) for key in sorted(os.listxattr(name, follow_symlinks=False))]
-  print(name, s.st_mode, s.st_uid, s.st_gid, s.st_nlink, s.st_rdev, s.st_mtime_ns, s.st_blocks < 999, os.path.islink(name) and os.readlink(name), values)`;
-
-const run = (cwd: string, ...[program = "", ...rest]: string[]): string =>
-  execFileSync(program, rest, { cwd, encoding: "utf8" });
 
 function archiveOf(...entries: (Partial<Header> & { name: string })[]): AsyncIterable<Uint8Array> {
   const packer = pack();
@@ -77,7 +55,7 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
     const source = await start("source");
     const { access, files, folder, options, digestOf, stage } = await start("target");
     expect(await files.obstacle()).toBeUndefined();
-    run(source.folder, "sh", "-ec", FILL, ATTRIBUTES);
+    run(source.folder, "sh", "-ec", FILL, ATTRIBUTES, "100G");
     const labels = { stack: "shop" };
     expect(await files.stage("target", files.pack("source"), { ...options, labels })).toEqual([]);
     expect(await digestOf(stage)).toBe(await digestOf("source"));
@@ -198,6 +176,43 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
     };
     await expect(prepare(1)).rejects.toThrow("swarm-node volume move left h2 --no-copy");
     await expect(prepare(10)).resolves.toBeUndefined();
+  });
+
+  test("a copy of a running task's volume replaces a volume that is set aside", async () => {
+    const { executor, access, files, options, stage } = await start("kept");
+    const copies = access.copies!;
+    const mounts = [{ type: "volume", source: "kept", target: "/data", readOnly: false }] as const;
+    const script = "while :; do i=$((i+1)); echo $i >>/data/first; echo $i >>/data/second; done";
+    const container = { image: await loadTestImage(host), command: ["sh", "-c", script], mounts };
+    const task = await startTask(executor, { container });
+    await vi.waitFor(async () => expect(await namesIn("kept")).toContain("second"), 30_000);
+    const storeId = id("store");
+    const request = {
+      storeId,
+      names: ["kept"],
+      maxPauseMs: 30_000,
+      isTemporary: false,
+      isThorough: true,
+    };
+    const ignore = () => undefined;
+    await copyVolumes({ source: copies, target: copies }, request, ignore);
+    expect((await copies.copyHere(request, ignore)).pauseMs).toBeGreaterThan(0);
+    await copies.unpack(storeId, [{ ...options, name: "kept" }], ignore);
+    const aside = { moveId: options.moveId, as: "kept-aside" };
+    await expect(copies.setAside("kept", aside)).rejects.toThrow("Remove it first");
+    await task.terminate({ signal: never });
+    await copies.setAside("kept", aside);
+    await files.swap(options.moveId, { replaces: false });
+    await copies.setAside("kept", aside);
+    await access.discard(stage, options.moveId);
+    await expect(copies.copyHere(request, ignore)).rejects.toThrow("created again");
+    await copies.remove(storeId);
+    const linesOf = async (name: string, file: string) =>
+      (await readFile(join(await folderOf(name), file), "utf8")).split("\n").length;
+    const first = await linesOf("kept", "first");
+    expect([first - 1, first]).toContain(await linesOf("kept", "second"));
+    expect(await linesOf("kept-aside", "first")).toBeGreaterThan(first);
+    expect(await host.docker(["volume", "ls", "-q"])).not.toContain("waggle-copy-");
   });
 
   test("a stage can be filled, compared and read through the Engine, as earlier releases do", async () => {

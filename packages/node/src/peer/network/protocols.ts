@@ -60,6 +60,8 @@ export const PROTOCOLS = {
   volumes: { name: "volumes/1", ...FROM_MANAGERS },
   /** Copies of the files of volumes, with all their attributes. */
   volumeFiles: { name: "volume-files/1", ...FROM_MANAGERS },
+  /** Copies of the changes of volumes. */
+  volumeCopies: { name: "volume-copies/1", ...FROM_MANAGERS },
   /** Sizes of volumes and paths, and the removal of volumes. */
   data: { name: "data/1", ...FROM_MANAGERS },
   /** CPU and memory of tasks, and requests of routes. */

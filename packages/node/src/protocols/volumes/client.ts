@@ -1,17 +1,34 @@
-import { hostnameOf, TaskAccessError, VOLUME_FILES_FEATURE } from "@waggle/swarm-state";
-import type { Node, VolumeAccess, VolumeFiles } from "@waggle/swarm-state";
+import {
+  hostnameOf,
+  TaskAccessError,
+  VOLUME_COPIES_FEATURE,
+  VOLUME_FILES_FEATURE,
+} from "@waggle/swarm-state";
+import type {
+  CopyResult,
+  Node,
+  VolumeAccess,
+  VolumeCopies,
+  VolumeFiles,
+} from "@waggle/swarm-state";
+import type { Progress } from "@waggle/swarm-state/internal";
 import { messageOf } from "../../base/errors.ts";
 import { dialNode } from "../../peer/network/dial.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { type Channel, requestOver } from "../task-access/channel.ts";
+import { invalidMessage } from "../task-access/messages.ts";
 import { answerSchema } from "./messages.ts";
-import type { FilesRequest, VolumeAnswer, VolumeRequest } from "./messages.ts";
+import type { CopiesRequest, FilesRequest, VolumeAnswer, VolumeRequest } from "./messages.ts";
 
 interface Calls<Request> {
-  readonly ask: (request: Request) => Promise<VolumeAnswer>;
+  readonly ask: (request: Request, progress?: Progress) => Promise<VolumeAnswer>;
   readonly download: (request: Request) => AsyncIterable<Uint8Array>;
-  readonly send: (request: Request, archive: AsyncIterable<Uint8Array>) => Promise<VolumeAnswer>;
+  readonly send: (
+    request: Request,
+    archive: AsyncIterable<Uint8Array>,
+    progress?: Progress,
+  ) => Promise<VolumeAnswer>;
 }
 
 /** Reaches the volumes of a node from this manager, with a connection for each call. Aborting `signal` closes them. */
@@ -20,13 +37,17 @@ export function connectVolumes(
   node: Node,
   signal: AbortSignal,
 ): VolumeAccess {
-  const { ask, download, send } = callsOf<VolumeRequest>(node, signal, () =>
-    dialNode(network, node, PROTOCOLS.volumes.name, { signal }),
-  );
-  const dialFiles = () => dialNode(network, node, PROTOCOLS.volumeFiles.name, { signal });
-  const hasFiles = node.description?.engine.features?.includes(VOLUME_FILES_FEATURE) === true;
+  const over = ({ name }: (typeof PROTOCOLS)["volumes" | "volumeFiles" | "volumeCopies"]) =>
+    callsOf(node, signal, () => dialNode(network, node, name, { signal }));
+  const { ask, download, send }: Calls<VolumeRequest> = over(PROTOCOLS.volumes);
+  const { features = [] } = node.description?.engine ?? {};
   return {
-    files: hasFiles ? filesOf(callsOf(node, signal, dialFiles)) : undefined,
+    files: features.includes(VOLUME_FILES_FEATURE)
+      ? filesOf(over(PROTOCOLS.volumeFiles))
+      : undefined,
+    copies: features.includes(VOLUME_COPIES_FEATURE)
+      ? copiesOf(over(PROTOCOLS.volumeCopies))
+      : undefined,
     inspect: async (name) => (await ask({ type: "inspect", name })).facts,
     read: (name) => download({ type: "read", name }),
     checksums: (name) => textsOf(download({ type: "checksums", name })),
@@ -56,22 +77,45 @@ function filesOf({ ask, download, send }: Calls<FilesRequest>): VolumeFiles {
   };
 }
 
+function copiesOf({ ask, download, send }: Calls<CopiesRequest>): VolumeCopies {
+  const resultOf = ({ result }: VolumeAnswer): CopyResult => {
+    if (result === undefined) throw invalidMessage();
+    return result;
+  };
+  return {
+    inspect: async (storeId) => (await ask({ type: "inspect", storeId })).stored,
+    changes: (request) => download({ ...request, type: "changes" }),
+    receive: (request, changes, progress) =>
+      send({ ...request, type: "receive" }, changes, progress).then(resultOf),
+    copyHere: (request, progress) => ask({ ...request, type: "copyHere" }, progress).then(resultOf),
+    unpack: async (storeId, stages, progress) => {
+      await ask({ type: "unpack", storeId, stages }, progress);
+    },
+    setAside: async (name, options) => {
+      await ask({ type: "setAside", name, ...options });
+    },
+    remove: async (storeId) => {
+      await ask({ type: "remove", storeId });
+    },
+  };
+}
+
 async function* textsOf(frames: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   for await (const data of frames) yield Buffer.from(data).toString();
 }
 
-function callsOf<Request extends VolumeRequest | FilesRequest>(
+function callsOf(
   node: Node,
   signal: AbortSignal,
   dial: () => ReturnType<typeof dialNode>,
-): Calls<Request> {
+): Calls<object> {
   const hostname = hostnameOf(node);
   const lost = (cause: unknown): never => {
     throw new TaskAccessError("unavailable", `the connection to node ${hostname} was lost`, {
       cause,
     });
   };
-  const open = async (request: Request): Promise<Channel> => {
+  const open = async (request: object): Promise<Channel> => {
     const connection = await dial().catch((cause: unknown) => {
       throw new TaskAccessError(
         "unavailable",
@@ -81,7 +125,9 @@ function callsOf<Request extends VolumeRequest | FilesRequest>(
     });
     return requestOver(connection, request, signal);
   };
-  const answerOf = async (channel: Channel): Promise<VolumeAnswer> => {
+  const answerOf = async (channel: Channel, progress?: Progress): Promise<VolumeAnswer> => {
+    const signs = channel.bytes();
+    while (progress !== undefined && (await signs.next().catch(lost)).done !== true) progress();
     const answer = await channel
       .nextMessage(answerSchema)
       .catch(lost)
@@ -89,7 +135,7 @@ function callsOf<Request extends VolumeRequest | FilesRequest>(
     if (answer.error === undefined) return answer;
     throw new TaskAccessError(answer.error.code, `node ${hostname}: ${answer.error.message}`);
   };
-  async function* download(request: Request): AsyncGenerator<Uint8Array> {
+  async function* download(request: object): AsyncGenerator<Uint8Array> {
     const channel = await open(request);
     try {
       try {
@@ -103,11 +149,11 @@ function callsOf<Request extends VolumeRequest | FilesRequest>(
     }
   }
   return {
-    ask: async (request) => answerOf(await open(request)),
+    ask: async (request, progress) => answerOf(await open(request), progress),
     download,
-    send: async (request, archive) => {
+    send: async (request, archive, progress) => {
       const channel = await open(request);
-      const answer = answerOf(channel);
+      const answer = answerOf(channel, progress);
       // An error of the archive says more than the end of the connection that it causes.
       return Promise.race([answer, upload(channel, archive).then(() => answer)]).finally(() => {
         channel.close();

@@ -5,8 +5,8 @@ import * as z from "zod";
 /*
  * One connection carries one request, over a `Channel`:
  *
- *   manager → node   the request; for `write` and `stage`, then the archive
- *   node → manager   the archive for `read` and `pack`, or one frame per checksum or digest; then the answer
+ *   manager → node   the request; for `write`, `stage` and `receive`, then the data
+ *   node → manager   the data for `read`, `pack` and `changes`, or one frame per checksum, digest or sign of progress; then the answer
  *
  * The manager closes the connection after the answer, or to cancel the request.
  */
@@ -38,6 +38,28 @@ export const filesRequestSchema = z.discriminatedUnion("type", [
   z.object({ type: z.literal("swap"), moveId, replaces: z.boolean() }),
 ]);
 
+const copy = {
+  storeId: moveId,
+  names: z.array(name).readonly(),
+  maxPauseMs: z.number().nonnegative(),
+  isTemporary: z.boolean(),
+  isThorough: z.boolean(),
+};
+
+/** The requests of `volume-copies/1`. */
+export const copiesRequestSchema = z.discriminatedUnion("type", [
+  z.object({ type: z.enum(["inspect", "remove"]), storeId: moveId }),
+  z.object({ type: z.enum(["receive", "copyHere"]), ...copy }),
+  z.object({ type: z.literal("changes"), ...copy, base: z.string() }),
+  z.object({
+    type: z.literal("unpack"),
+    storeId: moveId,
+    stages: z.array(z.object({ name, moveId, attempt: z.number().int() })).readonly(),
+  }),
+  z.object({ type: z.literal("setAside"), name, moveId, as: name }),
+]);
+
+export type CopiesRequest = z.output<typeof copiesRequestSchema>;
 export type VolumeRequest = z.output<typeof requestSchema>;
 export type FilesRequest = z.output<typeof filesRequestSchema>;
 
@@ -55,10 +77,17 @@ export const answerSchema = z.object({
   obstacle: z.string().optional(),
   warnings: z.array(z.string()).readonly().optional(),
   state: z.enum(["complete", "swapping"]).optional(),
+  // These two are only in `volume-copies/1`.
+  stored: z
+    .object({ names: z.array(name).readonly(), base: z.string(), damage: z.string().optional() })
+    .optional(),
+  result: z.object({ ageMs: z.number(), pauseMs: z.number(), bytes: z.number() }).optional(),
   error: z
     .object({
       // A later release may have more codes.
-      code: z.enum(["not-found", "invalid-argument", "unavailable", "failed"]).catch("failed"),
+      code: z
+        .enum(["not-found", "invalid-argument", "unavailable", "unimplemented", "failed"])
+        .catch("failed"),
       message: z.string(),
     })
     .optional(),

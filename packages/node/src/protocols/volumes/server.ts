@@ -1,16 +1,17 @@
 import { TaskAccessError } from "@waggle/swarm-state";
-import type { VolumeAccess, VolumeFacts, VolumeFiles } from "@waggle/swarm-state";
+import type { VolumeAccess, VolumeCopies, VolumeFacts, VolumeFiles } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
 import { Channel } from "../task-access/channel.ts";
 import { closeLater } from "../task-access/server.ts";
-import { filesRequestSchema, requestSchema } from "./messages.ts";
-import type { FilesRequest, VolumeAnswer, VolumeRequest } from "./messages.ts";
+import { COPY_PROGRESS_MS } from "../limits.ts";
+import { copiesRequestSchema, filesRequestSchema, requestSchema } from "./messages.ts";
+import type { CopiesRequest, FilesRequest, VolumeAnswer, VolumeRequest } from "./messages.ts";
 
 export interface VolumeServerOptions {
-  readonly protocol: "volumes" | "volumeFiles";
+  readonly protocol: "volumes" | "volumeFiles" | "volumeCopies";
   readonly open: (signal: AbortSignal) => Promise<VolumeAccess>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -30,6 +31,12 @@ export async function serveVolume(
       if (request.type !== "inspect")
         logger.info("volume access", { action: request.type, volume: request.name });
       answer = { facts: await serve(channel, request, await open(channel.signal)) };
+    } else if (protocol === "volumeCopies") {
+      const request = await channel.nextMessage(copiesRequestSchema).finally(cancelTimeout);
+      // A standby sends the others all the time.
+      if (["unpack", "setAside", "remove", "copyHere"].includes(request.type))
+        logger.info("volume access", { action: request.type, request });
+      answer = await serveCopies(channel, request, (await open(channel.signal)).copies, clock);
     } else {
       const request = await channel.nextMessage(filesRequestSchema).finally(cancelTimeout);
       if ("name" in request)
@@ -96,6 +103,42 @@ async function serveFiles(
       break;
     case "swap":
       await files.swap(request.moveId, request);
+  }
+  return {};
+}
+
+async function serveCopies(
+  channel: Channel,
+  request: CopiesRequest,
+  copies: VolumeCopies | undefined,
+  clock: Clock,
+): Promise<VolumeAnswer> {
+  if (copies === undefined)
+    throw new TaskAccessError("unimplemented", "its executor cannot copy changes");
+  let sentAtMs = clock.now();
+  const progress = (): void => {
+    if (Math.abs(clock.now() - sentAtMs) < COPY_PROGRESS_MS) return;
+    sentAtMs = clock.now();
+    channel.sendData(Uint8Array.of(0)).catch(() => undefined);
+  };
+  switch (request.type) {
+    case "inspect":
+      return { stored: await copies.inspect(request.storeId) };
+    case "receive":
+      return { result: await copies.receive(request, channel.bytes(), progress) };
+    case "copyHere":
+      return { result: await copies.copyHere(request, progress) };
+    case "changes":
+      for await (const data of copies.changes(request)) await channel.sendData(data);
+      break;
+    case "unpack":
+      await copies.unpack(request.storeId, request.stages, progress);
+      break;
+    case "setAside":
+      await copies.setAside(request.name, request);
+      break;
+    case "remove":
+      await copies.remove(request.storeId);
   }
   return {};
 }

@@ -6,6 +6,7 @@ import {
   HOST_ACCESS_FEATURE,
   type NodeVolumes,
   TEMPLATES_FEATURE,
+  VOLUME_COPIES_FEATURE,
   VOLUME_FILES_FEATURE,
   VOLUMES_FEATURE,
 } from "@waggle/swarm-state";
@@ -101,7 +102,13 @@ export async function readEngineInfo(
         listAt(answer, "Labels").map((label) => splitLabel(String(label))),
       ),
       plugins: await readPlugins(engine, answer, signal),
-      features: [HOST_ACCESS_FEATURE, TEMPLATES_FEATURE, VOLUMES_FEATURE, VOLUME_FILES_FEATURE],
+      features: [
+        HOST_ACCESS_FEATURE,
+        TEMPLATES_FEATURE,
+        VOLUMES_FEATURE,
+        VOLUME_FILES_FEATURE,
+        VOLUME_COPIES_FEATURE,
+      ],
       genericResources: readGenericResources(answer),
     },
     platform: { os: textAt(answer, "OSType"), architecture: textAt(answer, "Architecture") },

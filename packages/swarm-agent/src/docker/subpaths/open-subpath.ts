@@ -3,7 +3,7 @@ import { join, relative } from "node:path";
 import { systemCodeOf } from "../../errors.ts";
 
 /** Of Linux. Opens only the name, so that a device or pipe is not touched. */
-const O_PATH = 0o10000000;
+export const O_PATH = 0o10000000;
 
 /** A path that leads to the open file, also after its name was changed. */
 export function pathOfHandle({ fd }: FileHandle): string {

@@ -1,11 +1,13 @@
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { VolumeAccess, VolumeFacts, VolumeWriteOptions } from "@waggle/swarm-state";
 import { orAborted, uploadName, wholeArchive } from "@waggle/swarm-state/internal";
+import { EngineCopies } from "../copies/engine-copies.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { cutOff, readBody } from "../engine/connection.ts";
 import { labelsOf } from "../engine/container.ts";
 import { listContainers, pathOf } from "../engine/containers.ts";
 import { listAt, textAt } from "../engine/json.ts";
+import type { ExecutorParts } from "../parts.ts";
 import { checksumsOf, folderLike, peek } from "./archives.ts";
 import {
   copyOf,
@@ -35,19 +37,24 @@ export class EngineVolumes {
   readonly #holders: Holders;
   readonly #turns = new Turns();
   readonly #folders: FolderVolumes;
+  readonly #copies: EngineCopies;
 
-  constructor(engine: EngineClient, nodeId: string) {
+  constructor(parts: ExecutorParts, nodeId: string) {
+    const { engine } = parts;
     this.#engine = engine;
     this.#holders = new Holders(engine, nodeId);
     this.#folders = new FolderVolumes(engine, nodeId, this.#turns);
+    this.#copies = new EngineCopies(parts, this.#folders);
   }
 
   access(signal: AbortSignal): VolumeAccess {
     return {
       files: this.#folders.files(signal),
+      copies: this.#copies.access(signal),
       inspect: async (name) => {
         // Each move, import and export begins here.
         await this.#folders.settle();
+        void this.#copies.removeForgotten();
         return this.#inspect(name, signal).catch(rethrow);
       },
       read: (name) => this.#read(name, signal),

@@ -52,8 +52,8 @@ export class FolderVolumes {
       pack: (name) => this.#read(name, (folder) => packFolder(folder, signal)),
       digests: (name) => this.#read(name, (folder) => digestsOf(folder, signal)),
       stage: (name, archive, options) =>
-        this.#turns.take(uploadName(options.moveId), { ...options, signal }, (own) =>
-          this.#stage(name, options, (folder) => unpackFolder(folder, archive, own)),
+        this.stage(name, { ...options, signal }, (folder, own) =>
+          unpackFolder(folder, archive, own),
         ),
       stateOf: (moveId) =>
         this.#withStage(moveId, (stage) =>
@@ -72,6 +72,17 @@ export class FolderVolumes {
           else if (stage.hasNew) await finishSwap(this.#engine, stage);
         }),
     };
+  }
+
+  /** Makes the stage of a move. `fill` gets an empty folder, and resolves to warnings. */
+  stage(
+    name: string,
+    options: VolumeStageOptions & { readonly signal: AbortSignal },
+    fill: (folder: string, signal: AbortSignal) => Promise<string[]>,
+  ): Promise<string[]> {
+    return this.#turns.take(uploadName(options.moveId), options, (own) =>
+      this.#stage(name, options, (folder) => fill(folder, own)),
+    );
   }
 
   /** Deletes a stage, but first finishes a swap that has begun. Call it in the stage's turn. */

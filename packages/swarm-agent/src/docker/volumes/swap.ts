@@ -1,15 +1,15 @@
-import { lstat, readFile, rename, rmdir, writeFile } from "node:fs/promises";
+import { lstat, rename, rmdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { TaskAccessError } from "@waggle/swarm-state";
 import { textOf } from "../../errors.ts";
-import { ignoreMissing, syncEntries } from "../../internal/system.ts";
+import { ignoreMissing, readText, syncEntries } from "../../internal/system.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { removeContainer } from "../engine/containers.ts";
 import { isEngineAway } from "../engine/errors.ts";
 import { textAt } from "../engine/json.ts";
 import { createVolume, removableUsers, removeVolume } from "./engine-calls.ts";
-import { inspectVolume } from "./required.ts";
+import { inspectVolume, isLocalVolume } from "./required.ts";
 import { ownLabelsOf, type Stage } from "./stage.ts";
 
 /** A file beside the mountpoint, with the id of the move that brought the data. */
@@ -22,8 +22,7 @@ export async function swap(engine: EngineClient, stage: Stage, replaces: boolean
   const folder = textAt(existing, "Mountpoint");
   if (existing !== undefined) {
     if (!replaces) throw new TaskAccessError("failed", `the target has a volume ${name} already`);
-    const arrival = await readFile(join(dirname(folder), ARRIVAL_FILE), "utf8").catch(() => "");
-    if (arrival === stage.copy.moveId)
+    if ((await arrivalOf(folder)) === stage.copy.moveId)
       throw new TaskAccessError(
         "failed",
         `this move has brought volume ${name} before, and tasks may have written to it since`,
@@ -69,6 +68,38 @@ export async function finishSwap(engine: EngineClient, stage: Stage): Promise<vo
     const kept = hasOld && hasNew ? `. The old and the new data are in ${swapping}` : "";
     throw new TaskAccessError(mayPass ? "unavailable" : "failed", textOf(cause) + kept, { cause });
   }
+}
+
+/** As `VolumeCopies.setAside`. The Engine cannot rename a volume, so its folder goes into a new one. */
+export async function setAside(
+  engine: EngineClient,
+  name: string,
+  { moveId, as }: { readonly moveId: string; readonly as: string },
+): Promise<void> {
+  const existing = await inspectVolume(engine, name);
+  const folder = textAt(existing, "Mountpoint");
+  if (existing === undefined || (await arrivalOf(folder)) === moveId) return;
+  if (!isLocalVolume(existing))
+    throw new TaskAccessError("failed", `a driver or a mount has the data of volume ${name}`);
+  await removableUsers(engine, name);
+  // After a crash, the folder is missing or empty.
+  if (
+    await rmdir(folder)
+      .catch(ignoreMissing)
+      .then(
+        () => false,
+        () => true,
+      )
+  ) {
+    const aside = textAt(await createVolume(engine, as, {}), "Mountpoint");
+    await rename(folder, aside);
+    await syncEntries(dirname(aside));
+  }
+  await removeVolume(engine, name);
+}
+
+function arrivalOf(folder: string): Promise<string> {
+  return readText(join(dirname(folder), ARRIVAL_FILE));
 }
 
 export async function setState(

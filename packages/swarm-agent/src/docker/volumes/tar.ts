@@ -40,9 +40,13 @@ export async function hasGnuTar(): Promise<boolean> {
   return (await ended).code === 0 && version.includes("GNU tar");
 }
 
-/** The folder as an archive. @throws TaskAccessError */
-export async function* packFolder(folder: string, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-  const { child, ended } = startTar([...PACK, ...KEEP, "-f-", "-C", folder, "."], signal);
+/** The folder as an archive. `members` are further arguments of tar. @throws TaskAccessError */
+export async function* packFolder(
+  folder: string,
+  signal: AbortSignal,
+  members: readonly string[] = ["."],
+): AsyncGenerator<Uint8Array> {
+  const { child, ended } = startTar([...PACK, ...KEEP, "-f-", "-C", folder, ...members], signal);
   try {
     yield* child.stdout as AsyncIterable<Buffer>;
     const { code, output } = await ended;
@@ -54,7 +58,7 @@ export async function* packFolder(folder: string, signal: AbortSignal): AsyncGen
 }
 
 /**
- * Unpacks an untrusted archive, and resolves to warnings. The folder must be new and empty: GNU tar creates links that lead
+ * Unpacks an untrusted archive, and resolves to warnings. The folder must have no symbolic link: GNU tar creates links that lead
  * outside only at the end, but it would follow one that exists already. @throws TaskAccessError
  */
 export async function unpackFolder(

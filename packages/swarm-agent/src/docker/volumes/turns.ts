@@ -21,7 +21,7 @@ export class Turns {
   /** Aborts an earlier attempt of the same move. @throws TaskAccessError */
   async take<T>(
     name: string,
-    copy: VolumeCopy & { readonly signal?: AbortSignal },
+    copy: VolumeCopy & { readonly signal?: AbortSignal | undefined },
     work: (signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
     const before = this.#changes.get(name);

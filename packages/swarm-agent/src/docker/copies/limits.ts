@@ -1,0 +1,38 @@
+/** The unit in which changes of a file are found and sent. The hashes of these blocks take 1 MB for each GB. */
+export const COPY_BLOCK_BYTES: number = 8 * 1024;
+
+/** Bytes that are read, hashed or compressed in one step. */
+export const COPY_STEP_BYTES: number = 1024 * 1024;
+
+/** The largest record that a node accepts from another. */
+export const COPY_RECORD_BYTES_MAX: number = 8 * 1024 * 1024;
+
+/** Files, folders and links in the volumes of one copy. While it runs, each takes about 600 bytes of memory on both nodes. */
+export const COPY_ENTRIES_MAX = 500_000;
+
+/** A file that is larger than this, and consists of holes to 95 %, is not copied. Node cannot skip holes while it reads. */
+export const COPY_SPARSE_BYTES_MAX = 16_000_000_000;
+
+/** Files that are open at the same time. */
+export const COPY_OPEN_FILES_MAX = 256;
+
+/** The times of a file that has changed within this time may not show its next change. */
+export const COPY_COARSE_TIME_MS = 2_000;
+
+/** A pass that takes longer is repeated before the pause, because much may have changed meanwhile. */
+export const COPY_SHORT_PASS_MS = 10_000;
+
+/** Passes before the pause. */
+export const COPY_PASSES_MAX = 3;
+
+/** A sender that finds no changes sends a sign of life this often. */
+export const COPY_SIGN_OF_LIFE_MS = 1_000;
+
+/** A node checks the free space, and syncs a store, after this many bytes. So it never delays other writers for long. */
+export const COPY_SYNC_BYTES: number = 32 * 1024 * 1024;
+
+/** A standby copy leaves this much of a disk free, or a fifth of a smaller disk. A temporary file leaves a tenth of that. */
+export const COPY_RESERVE_BYTES = 2_000_000_000;
+
+/** The node of a volume forgets what a store has after this time without a copy. The next copy then sends everything. */
+export const COPY_INDEX_KEPT_MS: number = 8 * 24 * 60 * 60 * 1000;

@@ -1,0 +1,76 @@
+import { spawn } from "node:child_process";
+import { VOLUME_TAR_OUTPUT_MAX } from "../limits.ts";
+import type { Entry } from "./records.ts";
+
+/** What `find` prints of an entry. Two equal stamps mean that it has not changed, unless the change was very recent. */
+const STAMP = "%y %m %U %G %T@ %C@ %D:%i %n %s %b %l";
+
+/** The facts in a stamp. */
+export interface Stamp {
+  readonly entry: Entry;
+  readonly inode: string;
+  readonly links: number;
+  readonly size: number;
+  readonly bytesOnDisk: number;
+  readonly changedAtMs: number;
+}
+
+export function readStamp(stamp: string): Stamp {
+  const [
+    kind = "",
+    mode = "",
+    uid,
+    gid,
+    mtime = "",
+    ctime,
+    inode = "",
+    links,
+    size,
+    blocks,
+    ...target
+  ] = stamp.split(" ");
+  const owner = { mode: Number.parseInt(mode, 8), uid: Number(uid), gid: Number(gid) };
+  return {
+    entry: { kind, ...owner, mtime, target: target.join(" ") },
+    inode,
+    links: Number(links),
+    size: Number(size),
+    bytesOnDisk: Number(blocks) * 512,
+    changedAtMs: Number(ctime) * 1_000,
+  };
+}
+
+/**
+ * Visits the folder, whose path is empty, and all below it but sockets. GNU find does that five times as fast as Node, and
+ * follows no link that appears meanwhile. Texts have one character per byte.
+ * @returns why the list may be incomplete, as when a folder vanishes meanwhile.
+ */
+export async function listFolder(
+  folder: string,
+  visit: (path: string, stamp: string) => void,
+  signal?: AbortSignal,
+): Promise<string | undefined> {
+  const options = { env: { PATH: process.env["PATH"], LC_ALL: "C" }, signal };
+  const child = spawn(
+    "find",
+    ["-H", folder, "!", "-type", "s", "-printf", `%P\\0${STAMP}\\0`],
+    options,
+  );
+  let problem = "";
+  child.on("error", ({ message }) => (problem ||= message));
+  child.stderr.on("data", (data: Buffer) => (problem ||= data.toString().trim()));
+  const code = new Promise((resolve) => child.on("close", resolve));
+  try {
+    let rest = "";
+    for await (const text of child.stdout.setEncoding("latin1") as AsyncIterable<string>) {
+      const fields = (rest + text).split("\0");
+      rest = fields.splice(fields.length % 2 === 0 ? -2 : -1).join("\0");
+      for (let at = 0; at < fields.length; at += 2) visit(fields[at] ?? "", fields[at + 1] ?? "");
+    }
+    if ((await code) === 0) return undefined;
+    signal?.throwIfAborted();
+    return problem.slice(0, VOLUME_TAR_OUTPUT_MAX) || "find was killed";
+  } finally {
+    child.kill("SIGKILL");
+  }
+}

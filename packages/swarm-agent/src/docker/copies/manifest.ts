@@ -1,0 +1,59 @@
+import { type Change, type Entry, type Head, readRecords } from "./records.ts";
+
+/** The first record of a manifest. */
+export interface Summary extends Head {
+  readonly isWhole: boolean;
+  readonly files: number;
+  readonly bytes: number;
+}
+
+type File = Extract<Change, { type: "file" }>;
+
+/** The names and attributes in a copy, and the sizes and digests of its contents. */
+export class Manifest {
+  readonly entries: Map<string, Entry> = new Map<string, Entry>();
+  readonly files: Map<number, File> = new Map<number, File>();
+
+  /** @throws Error if the file is damaged. */
+  static async read(path: string): Promise<Manifest> {
+    const manifest = new Manifest();
+    for await (const record of readRecords<Change>(path)) {
+      if (record.type === "end") return manifest;
+      manifest.apply(record);
+    }
+    throw new Error("the list of its files is incomplete");
+  }
+
+  apply(change: Change): void {
+    if (change.type === "file") this.files.set(change.file, change);
+    if (change.type !== "entry") return;
+    if (change.entry === undefined) this.entries.delete(change.path);
+    else this.entries.set(change.path, change.entry);
+  }
+
+  /** Forgets the contents that no entry has. */
+  summarize(head: Head, isWhole: boolean): Summary {
+    const used = new Set<number | undefined>();
+    for (const { file } of this.entries.values()) used.add(file);
+    let bytes = 0;
+    for (const { file, size } of this.files.values())
+      if (used.has(file)) bytes += size;
+      else this.files.delete(file);
+    return { ...head, isWhole, files: this.files.size, bytes };
+  }
+
+  *records(summary: Summary): Generator<object> {
+    yield summary;
+    yield* this.files.values();
+    for (const [path, entry] of this.entries) yield { type: "entry", path, entry };
+    yield { type: "end" };
+  }
+}
+
+/** `undefined` if the manifest is missing, or does not begin with a summary. */
+export async function readSummary(path: string): Promise<Summary | undefined> {
+  const records = readRecords<Summary>(path);
+  const first = await records.next().catch(() => undefined);
+  await records.return(undefined);
+  return first?.done === false && Array.isArray(first.value.volumes) ? first.value : undefined;
+}

@@ -1,0 +1,136 @@
+// Copies are sequences of records, both between nodes and in files. A record is the lengths of its two parts, JSON, and data.
+import { createReadStream } from "node:fs";
+import { open } from "node:fs/promises";
+import { promisify } from "node:util";
+import { brotliCompress, brotliDecompress, constants } from "node:zlib";
+import type { Labels } from "@waggle/swarm-state";
+import { COPY_RECORD_BYTES_MAX, COPY_SIGN_OF_LIFE_MS, COPY_STEP_BYTES } from "./limits.ts";
+
+/** A file, folder, link, pipe or device. Texts have one character per byte, because names need not be UTF-8. */
+export interface Entry {
+  /** As `find -type` names it. */
+  readonly kind: string;
+  readonly mode: number;
+  readonly uid: number;
+  readonly gid: number;
+  /** Seconds, with all digits. */
+  readonly mtime: string;
+  readonly target: string;
+  readonly device?: number | undefined;
+  /** Extended attributes and ACLs, as records of tar. */
+  readonly attributes?: readonly (readonly [string, string])[] | undefined;
+  /** The number of a file's content. Hard links share it, and a rename keeps it. */
+  readonly file?: number | undefined;
+}
+
+/** Begins a copy. */
+export interface Head {
+  readonly type: "head";
+  readonly id: string;
+  /** The copy that the records change. Empty if they have everything. */
+  readonly base: string;
+  /** `identity` differs after a volume was deleted and created again. */
+  readonly volumes: readonly { name: string; identity: string; labels: Labels }[];
+}
+
+/** The records that a sender makes. A path begins with the name of its volume. */
+export type Change =
+  | Head
+  | { readonly type: "blocks"; readonly file: number; readonly at: number; readonly data: Buffer }
+  | { readonly type: "file"; readonly file: number; readonly size: number; readonly digest: string }
+  | { readonly type: "entry"; readonly path: string; readonly entry?: Entry }
+  | { readonly type: "busy" }
+  | {
+      readonly type: "end";
+      readonly isWhole: boolean;
+      readonly ageMs: number;
+      readonly pauseMs: number;
+    };
+
+type Many<T> = Iterable<T> | AsyncIterable<T>;
+
+const LENGTHS_BYTES = 8;
+
+/** Joins records into parts of about `COPY_STEP_BYTES`. The data of a record may be overwritten when the next is asked for. */
+async function* encoded(records: Many<object>): AsyncGenerator<Buffer> {
+  let part = Buffer.allocUnsafe(2 * COPY_STEP_BYTES);
+  let [used, sinceMs] = [0, performance.now()];
+  for await (const record of records) {
+    const { data, ...rest } = record as { readonly data?: Buffer };
+    const json = JSON.stringify(rest);
+    const [jsonBytes, dataBytes] = [Buffer.byteLength(json), data?.length ?? 0];
+    const end = used + LENGTHS_BYTES + jsonBytes + dataBytes;
+    if (end > part.length) part = Buffer.concat([part], end);
+    part.writeUInt32BE(dataBytes, part.writeUInt32BE(jsonBytes, used));
+    part.write(json, used + LENGTHS_BYTES);
+    data?.copy(part, end - dataBytes);
+    used = end;
+    if (used < COPY_STEP_BYTES && performance.now() - sinceMs < COPY_SIGN_OF_LIFE_MS) continue;
+    yield part.subarray(0, used);
+    [used, sinceMs] = [0, performance.now()];
+  }
+  yield part.subarray(0, used);
+}
+
+async function* decoded<T>(parts: Many<Uint8Array>, bytesMax = Infinity): AsyncGenerator<T> {
+  let held: Uint8Array[] = [];
+  let [heldBytes, needed] = [0, LENGTHS_BYTES];
+  for await (const part of parts) {
+    held.push(part);
+    heldBytes += part.length;
+    if (heldBytes < needed) continue;
+    let rest = held.length === 1 && Buffer.isBuffer(part) ? part : Buffer.concat(held);
+    for (needed = LENGTHS_BYTES; rest.length >= needed; needed = LENGTHS_BYTES) {
+      const jsonEnd = LENGTHS_BYTES + rest.readUInt32BE(0);
+      needed = jsonEnd + rest.readUInt32BE(4);
+      if (needed > bytesMax) throw new Error("a record of the copy is too large");
+      if (rest.length < needed) break;
+      const record = JSON.parse(rest.toString("utf8", LENGTHS_BYTES, jsonEnd)) as T;
+      yield needed === jsonEnd ? record : { ...record, data: rest.subarray(jsonEnd, needed) };
+      rest = rest.subarray(needed);
+    }
+    [held, heldBytes] = [rest.length === 0 ? [] : [rest], rest.length];
+  }
+  if (heldBytes > 0) throw new Error("the last record of the copy is incomplete");
+}
+
+/** Appends records to a file. Does not sync it. */
+export async function writeRecords(
+  path: string,
+  records: Many<object>,
+  onWrite?: (bytes: number) => Promise<void>,
+): Promise<void> {
+  const handle = await open(path, "a", 0o600);
+  try {
+    for await (const part of encoded(records)) {
+      await onWrite?.(part.length);
+      await handle.appendFile(part);
+    }
+  } finally {
+    await handle.close();
+  }
+}
+
+export async function* readRecords<T>(path: string): AsyncGenerator<T> {
+  yield* decoded<T>(createReadStream(path, { highWaterMark: COPY_STEP_BYTES / 4 }));
+}
+
+/** The form between nodes: records whose data are compressed records. */
+export async function* packed(changes: Many<Change>): AsyncGenerator<Uint8Array> {
+  const options = {
+    params: { [constants.BROTLI_PARAM_QUALITY]: 1 },
+    chunkSize: COPY_STEP_BYTES / 4,
+  };
+  for await (const part of encoded(changes)) {
+    const data = await promisify(brotliCompress)(part, options);
+    const start = Buffer.from("\0\0\0\x02\0\0\0\0{}");
+    start.writeUInt32BE(data.length, 4);
+    yield Buffer.concat([start, data]);
+  }
+}
+
+export async function* unpacked(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Change> {
+  const options = { maxOutputLength: COPY_RECORD_BYTES_MAX, chunkSize: COPY_STEP_BYTES / 4 };
+  for await (const { data } of decoded<{ data: Buffer }>(stream, COPY_RECORD_BYTES_MAX))
+    yield* decoded<Change>([await promisify(brotliDecompress)(data, options)]);
+}

@@ -1,0 +1,29 @@
+import { statfs } from "node:fs/promises";
+import { TaskAccessError } from "@waggle/swarm-state";
+import { COPY_RESERVE_BYTES, COPY_SYNC_BYTES } from "./limits.ts";
+
+/**
+ * Keeps a copy from filling the disk under other volumes and the Raft log. Call the result before each write.
+ * @param afterStep - Runs whenever the free space is checked.
+ */
+export function roomIn(
+  folder: string,
+  { isTemporary }: { readonly isTemporary: boolean },
+  afterStep?: () => Promise<void>,
+): (bytes: number) => Promise<void> {
+  let allowed = 0;
+  return async (bytes) => {
+    if ((allowed -= bytes) >= 0) return;
+    await afterStep?.();
+    const { bsize, blocks, bavail, files, ffree } = await statfs(folder);
+    const reserve = Math.min(COPY_RESERVE_BYTES, (bsize * blocks) / 5) / (isTemporary ? 10 : 1);
+    // A new file counts as one block. A total of 0 means that the file system has no such limit.
+    const names = files === 0 ? Infinity : (ffree - files / 20) * bsize;
+    allowed = Math.min(COPY_SYNC_BYTES, Math.min(bsize * bavail - reserve, names) - bytes);
+    if (allowed < 0)
+      throw new TaskAccessError(
+        "failed",
+        `its disk is full: a copy leaves ${Math.round(reserve / 1e6)} MB and 5 % of the inodes free`,
+      );
+  };
+}

@@ -1,0 +1,82 @@
+import { rename } from "node:fs/promises";
+import { syncEntries } from "../../internal/system.ts";
+import type { Content } from "./blocks.ts";
+import { readStamp, type Stamp } from "./listing.ts";
+import { readRecords, writeRecords } from "./records.ts";
+
+/** An entry as a store has it. */
+export interface Sent {
+  readonly stamp: string;
+  /** Whether every later change alters the stamp. If not, the entry is read again. */
+  readonly isSure: boolean;
+  /** The last listing that had it. */
+  seen: number;
+}
+
+interface Stored extends Omit<Sent, "seen"> {
+  readonly path: string;
+  readonly file?: number | undefined;
+  readonly data?: Buffer | undefined;
+}
+
+/** What a store has of this node's volumes. It is only a cache: without it, a copy sends everything. */
+export class SentIndex {
+  readonly entries: Map<string, Sent> = new Map<string, Sent>();
+  readonly #byInode = new Map<string, Content>();
+  #lastFile = 0;
+
+  /** `undefined` if the file is missing or damaged. */
+  static async read(path: string): Promise<SentIndex | undefined> {
+    const index = new SentIndex();
+    try {
+      for await (const { path: name, stamp, isSure, file, data } of readRecords<Stored>(path)) {
+        if (name === "") return index;
+        index.entries.set(name, { stamp, isSure, seen: 0 });
+        if (file === undefined) continue;
+        index.#byInode.set(readStamp(stamp).inode, {
+          file,
+          path: name,
+          hashes: Buffer.from(data ?? []),
+        });
+        index.#lastFile = Math.max(index.#lastFile, file);
+      }
+    } catch {
+      // As without its last record.
+    }
+    return undefined;
+  }
+
+  /** Syncs the file under the name `partial` first: wrong hashes would hide changes. */
+  async write(path: string, partial: string): Promise<void> {
+    await writeRecords(partial, this.#records());
+    await syncEntries(partial);
+    await rename(partial, path);
+  }
+
+  /**
+   * The content that the store has for a file, or a new one. A renamed file keeps its content. A file that has replaced another
+   * takes over that one's, because programs often save a file in this way.
+   * @param changed - The inodes of all changed entries.
+   */
+  contentOf(path: string, { inode }: Stamp, changed: ReadonlySet<string>): Content {
+    let content = this.#byInode.get(inode);
+    const former = content ? undefined : readStamp(this.entries.get(path)?.stamp ?? "");
+    const isFree = former?.links === 1 && !changed.has(former.inode);
+    if (isFree && this.#byInode.get(former.inode)?.path === path) {
+      content = this.#byInode.get(former.inode);
+      this.#byInode.delete(former.inode);
+    }
+    content ??= { file: ++this.#lastFile, hashes: Buffer.alloc(0) };
+    content.path = path;
+    this.#byInode.set(inode, content);
+    return content;
+  }
+
+  *#records(): Generator<Stored> {
+    for (const [path, { stamp, isSure }] of this.entries) {
+      const content = stamp.startsWith("f") ? this.#byInode.get(readStamp(stamp).inode) : undefined;
+      yield { path, stamp, isSure, file: content?.file, data: content?.hashes };
+    }
+    yield { path: "", stamp: "", isSure: false };
+  }
+}

@@ -1,0 +1,87 @@
+import * as fs from "node:fs";
+import { join } from "node:path";
+import { createRandom, type Random } from "@waggle/simkit";
+import { expect, test } from "vitest";
+import { openCopies } from "../../support/copies.ts";
+
+const SEEDS = Number(process.env["COPY_SEEDS"] ?? 3);
+const SIZES = [0, 1, 8_191, 8_192, 8_193, 30_000, 1_048_576, 1_100_000];
+
+/** One change as programs make them. Many fail, because the path is missing or of another kind. */
+function change(random: Random, volume: string): void {
+  const pathOf = () =>
+    join(
+      volume,
+      ...Array.from({ length: random.pick([1, 1, 2]) }, () => random.pick(["p", "q", "r"])),
+    );
+  const [path, other] = [pathOf(), pathOf()];
+  const write = (file: string) => {
+    const fd = fs.openSync(
+      file,
+      fs.constants.O_WRONLY | fs.constants.O_CREAT | fs.constants.O_NOFOLLOW,
+    );
+    fs.writeSync(
+      fd,
+      Buffer.alloc(random.pick(SIZES), random.pick([0, 1, 2])),
+      0,
+      undefined,
+      random.pick(SIZES),
+    );
+    fs.closeSync(fd);
+  };
+  const changes = [
+    () => write(path),
+    () => write(path),
+    () => write(path),
+    () => fs.truncateSync(path, random.pick(SIZES)),
+    () => fs.renameSync(path, other),
+    () => fs.linkSync(path, other),
+    () => fs.symlinkSync("nowhere", path),
+    () => fs.mkdirSync(path),
+    () => fs.chmodSync(path, random.pick([0o700, 0o755])),
+    () => fs.rmSync(path, { recursive: true }),
+    () => {
+      write(`${path}.new`);
+      fs.renameSync(`${path}.new`, path);
+    },
+  ];
+  try {
+    random.pick(changes)();
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === undefined) throw error;
+  }
+}
+
+test.for(Array.from({ length: SEEDS }, (_, at) => at + 1))(
+  "seed %i: under random changes, cuts and crashes, a store always has the volumes of one instant",
+  { tags: ["root"], timeout: 240_000 },
+  async (seed) => {
+    const random = createRandom(seed);
+    const { a, b, root, sh, copy, describe, stored } = await openCopies();
+    const write = () => change(random, random.pick([a, b]));
+    await copy();
+    let last = describe();
+    for (let round = 0; round < 6; round++) {
+      for (let count = 0; count < 25; count++) write();
+      const cutsAfter = random.pick([Infinity, Infinity, Infinity, 3, 12]);
+      let [records, instant, crashes] = [0, undefined as string | undefined, 0];
+      const copying = copy({
+        onPause: () => (instant = describe()),
+        onRecord: ({ type }) => {
+          if (type === "end") instant ??= describe();
+          else if (++records > cutsAfter) throw new Error("cut");
+          if (random.chance(0.5)) write();
+        },
+        // What a crash at this step would leave.
+        onStep: () => {
+          if (crashes < 2 && random.chance(0.25)) sh(`cp -a store crash${crashes++}`);
+        },
+      });
+      if (await copying.then(Boolean, (error: Error) => void expect(error.message).toBe("cut")))
+        last = instant!;
+      expect(await stored()).toBe(last);
+      while (crashes > 0) expect(await stored(join(root, `crash${--crashes}`))).toBe(last);
+      sh("rm -rf crash?");
+    }
+  },
+);

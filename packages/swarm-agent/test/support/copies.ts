@@ -1,0 +1,112 @@
+import { mkdir, realpath, rename, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { type Change, packed, unpacked } from "../../src/docker/copies/records.ts";
+import { changesOf } from "../../src/docker/copies/sender.ts";
+import { Store } from "../../src/docker/copies/store.ts";
+import { unpackStore } from "../../src/docker/copies/unpack.ts";
+import { run } from "./file-kinds.ts";
+import { testFolder } from "./folder.ts";
+import { never } from "./processes.ts";
+
+export interface CopyOptions {
+  readonly maxPauseMs?: number;
+  readonly isThorough?: boolean;
+  readonly isTemporary?: boolean;
+  readonly isRunning?: boolean;
+  readonly identity?: string;
+  /** Runs when a record leaves the sender. */
+  readonly onRecord?: (change: Change) => void;
+  /** Runs when the pause begins. Aborting the controller ends its time. */
+  readonly onPause?: (timeUp: AbortController) => void;
+  /** Runs at each step of the store. */
+  readonly onStep?: () => void;
+}
+
+/** All that a user can see of a folder. */
+export function describeFolder(folder: string): string {
+  const names = "find . -type f -printf '%p %m %n %T@\\n' -o -printf '%p %y %m %l %T@\\n' | sort";
+  return run(folder, "sh", "-c", `${names}; find . -type f -exec cksum {} + | sort`);
+}
+
+/** The volumes `a` and `b`, and a store for them, in plain folders. */
+export async function openCopies(parent?: string) {
+  const root = parent ?? (await realpath(await testFolder()));
+  const [a, b, store] = [join(root, "a"), join(root, "b"), join(root, "store")];
+  await Promise.all([mkdir(a), mkdir(b)]);
+  const inspect = async (folder = store) => (await Store.open(folder, () => undefined)).inspect();
+
+  async function copy(options: CopyOptions = {}) {
+    const {
+      maxPauseMs = 5_000,
+      isThorough = false,
+      isTemporary = false,
+      isRunning = true,
+    } = options;
+    const seen = { pauses: 0, blockBytes: 0, entries: 0 };
+    const pause = () => {
+      const timeUp = new AbortController();
+      seen.pauses++;
+      options.onPause?.(timeUp);
+      return Promise.resolve({
+        signal: timeUp.signal,
+        end: () => Promise.resolve({ pauseMs: 1, hasHeld: true }),
+      });
+    };
+    const source = {
+      volumes: Object.entries({ a, b }).map(([name, folder]) => ({
+        name,
+        folder,
+        identity: options.identity ?? "",
+        labels: {},
+      })),
+      workFolder: join(root, "work"),
+      writers: () =>
+        Promise.resolve({ isAnyRunning: isRunning, areSame: () => Promise.resolve(true), pause }),
+    };
+    async function* watched(base: string): AsyncGenerator<Change> {
+      for await (const change of changesOf(source, {
+        base,
+        maxPauseMs,
+        isThorough,
+        signal: never,
+      })) {
+        if (change.type === "blocks") seen.blockBytes += change.data.length;
+        if (change.type === "entry") seen.entries++;
+        options.onRecord?.(change);
+        yield change;
+      }
+    }
+    const changes = unpacked(packed(watched((await inspect())?.base ?? "")));
+    const target = await Store.open(store, () => options.onStep?.());
+    return { ...(await target.receive(changes, { isTemporary, isThorough })), ...seen };
+  }
+
+  /** Resolves to a folder with both volumes. */
+  async function unpack(folder = store, moveId = "move") {
+    const out = `${folder}-${moveId}`;
+    await rm(out, { recursive: true, force: true });
+    await mkdir(out);
+    const stages = ["a", "b"].map((name) => ({ name, moveId, attempt: 1 }));
+    const opened = await Store.open(folder, () => undefined);
+    await unpackStore(
+      opened,
+      stages,
+      { signal: never, progress: () => undefined },
+      ({ name }, _volume, from) => rename(from, join(out, name)),
+    );
+    return out;
+  }
+
+  const describe = (folder = root) =>
+    describeFolder(join(folder, "a")) + describeFolder(join(folder, "b"));
+  /** What the store has, without a change to it. */
+  async function stored(folder = store) {
+    run(root, "sh", "-c", 'rm -rf twin; cp -a "$0" twin', folder);
+    const out = await unpack(join(root, "twin"));
+    // Its files are further links.
+    await rm(join(root, "twin"), { recursive: true });
+    return describe(out);
+  }
+  const sh = (script: string) => run(root, "sh", "-ec", script);
+  return { root, a, b, store, sh, copy, inspect, unpack, describe, stored };
+}
