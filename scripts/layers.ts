@@ -76,7 +76,7 @@ const manager: Layers = [
   ["features/users", "features/schedules", "features/https", "features/volumes"],
   ["features/artifacts", "features/routes"],
   "features/stacks",
-  "features/one-offs",
+  ["features/one-offs", "features/alerts"],
   "features/index.ts",
   ["api", "recovery"],
   "manager",

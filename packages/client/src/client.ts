@@ -1,3 +1,4 @@
+import { type Alerts, createAlerts } from "./alerts.ts";
 import { type Artifacts, createArtifacts } from "./artifacts.ts";
 import { type Certificates, createCertificates } from "./certificates.ts";
 import { Connection } from "./connection.ts";
@@ -43,6 +44,7 @@ export interface Client {
   readonly artifacts: Artifacts;
   readonly routes: Routes;
   readonly certificates: Certificates;
+  readonly alerts: Alerts;
   info(options?: CallOptions): Promise<InfoJson>;
   version(options?: CallOptions): Promise<VersionJson>;
   /** The request starts when the first event is read. */
@@ -84,6 +86,7 @@ export function createClient(clientOptions: ClientOptions): Client {
     artifacts: createArtifacts(http),
     routes: createRoutes(http),
     certificates: createCertificates(http),
+    alerts: createAlerts(http),
     info: (options) => http.json("GET", "/info", options),
     version: (options) => http.json("GET", "/version", options),
     events: (options) => readEvents(http, options),

@@ -24,6 +24,8 @@ export type { ServiceResult, Services, SpecOptions } from "./services.ts";
 export type { Stacks } from "./stacks.ts";
 export type { EventMessage, EventOptions, LogLine, LogOptions, Time } from "./streams.ts";
 export type { BackupOptions, RestoreOptions, RotateOptions, Swarm } from "./swarm.ts";
+export type { Alerts } from "./alerts.ts";
+export type * from "./types/alert.ts";
 export type { Certificates } from "./certificates.ts";
 export type { Change } from "./update.ts";
 export type { Users } from "./users.ts";

@@ -3,6 +3,7 @@ import type { CliIo } from "../io/cli-io.ts";
 import { jsonOption } from "../io/output.ts";
 import { VERSION } from "../version.ts";
 import { refuseEmptyArguments } from "./arguments.ts";
+import { addAlertCommands } from "./commands/alert.ts";
 import { addAutolockCommands } from "./commands/autolock.ts";
 import { addBackupCommands } from "./commands/backup.ts";
 import { addCaCommands } from "./commands/ca.ts";
@@ -102,6 +103,7 @@ export function createProgram(io: CliIo): Command {
   addPlanCommands(program, io);
   addDoctorCommands(program, io);
   addDashboardCommand(program, io);
+  addAlertCommands(program, io);
   addDialStdioCommand(program, io);
   addCommonOptions(program);
   // These commands do not need a running node. `systemd install` has the options of `run`.

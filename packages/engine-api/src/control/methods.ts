@@ -230,6 +230,12 @@ export const METHODS: { readonly [M in MethodName]: Method<M> } = {
   writeAs: { rule: "admin", fallback: lacks("users") },
   recordAction: { rule: "write", fallback: lacks("users") },
 
+  // Alerts
+  getAlerts: { rule: "admin", fallback: lacks("alerts") },
+  setAlerts: { rule: "write", fallback: lacks("alerts") },
+  removeAlerts: { rule: "write", fallback: lacks("alerts") },
+  testAlerts: { rule: "write", fallback: lacks("alerts") },
+
   // Artifacts
   createArtifact: { rule: "write", fallback: lacks("artifacts") },
   updateArtifact: { rule: "write", fallback: lacks("artifacts") },

@@ -7,6 +7,7 @@ import {
   type HandlerFinder,
   type Router,
 } from "../server/router.ts";
+import { addAlertHandlers } from "./alerts.ts";
 import { addArchiveHandlers } from "./archive.ts";
 import { addArtifactHandlers } from "./artifacts.ts";
 import { addBackupHandlers } from "./backup.ts";
@@ -37,7 +38,7 @@ import { addHandlersWithoutEngine } from "./without-engine.ts";
 
 /** A Docker Engine would answer these for its own swarm mode. */
 const SWARM_PATH =
-  /^\/(?:swarm|nodes|services|stacks|tasks|routes|certificates|acme|secrets|configs)(?:\/|$)/;
+  /^\/(?:swarm|nodes|services|stacks|tasks|routes|certificates|acme|alerts|secrets|configs)(?:\/|$)/;
 
 const BUILD_PATH = /^\/(?:build|session|grpc)$/;
 const BUILD =
@@ -54,6 +55,7 @@ export function createSwarmRouter(): Router {
   addVolumeHandlers(router);
   addRouteHandlers(router);
   addHttpsHandlers(router);
+  addAlertHandlers(router);
   addNodeHandlers(router);
   addServiceHandlers(router);
   addRebalanceHandlers(router);

@@ -23,7 +23,7 @@ export interface Platform {
   readonly executors: ExecutorPort;
   readonly hostNetwork: HostNetworkPort;
   readonly machine: Machine;
-  /** Default: the leader reaches no ACME authority. */
+  /** Default: the leader reaches no ACME authority, and sends no alerts. */
   readonly web?: WebPort;
   /** Waits for an `import()`. A simulation stops its clock meanwhile. */
   readonly load: <T>(code: Promise<T>) => Promise<T>;
@@ -69,11 +69,11 @@ export interface NetworkPort extends Host {
   probe(address: Address): Promise<void>;
 }
 
-/** DNS and HTTP outside the swarm, for the certificates of routes. Errors have the `code` of the system. */
+/** DNS and HTTP outside the swarm, for the certificates of routes and for alerts. Errors have the `code` of the system. */
 export interface WebPort {
   /** The addresses in the A and AAAA records of a name. */
   resolve(host: string, signal: AbortSignal): Promise<readonly string[]>;
-  /** Follows no redirect, and rejects beyond `bytesMax`. Without `trustedRoots`, it trusts the public ones. */
+  /** Follows no redirect, and rejects beyond `bytesMax`; with 0, it reads no body. Without `trustedRoots`, it trusts the public ones. */
   request(
     request: AcmeRequest & {
       readonly trustedRoots?: string | undefined;

@@ -50,6 +50,7 @@ import { type LogKeys, openLog } from "./raft/open-log.ts";
 import { createStoreStateMachine } from "./raft/state-machine.ts";
 import { logRaftEvents, raftStatusOf } from "./raft/status.ts";
 import { httpsIssuer } from "./https-issuer.ts";
+import { webhookCaller } from "./webhook-caller.ts";
 import { createManagerChannels } from "../peer/rpc/manager-channels.ts";
 import { ArtifactStore } from "./artifacts/artifact-store.ts";
 import { serveManager } from "./serve-manager.ts";
@@ -223,6 +224,8 @@ function settingsOf(
     hasOtherHolder: (...claim) => hasOtherHolder(options, ...claim),
     openData: (node, signal) => connectData(options.network, node, signal),
     openVolumes: (node, signal) => connectVolumes(options.network, node, signal),
+    callWebhook: platform.web && webhookCaller(platform.web),
+    load: platform.load,
     nextTime,
     holdStateVersion: options.holdsUpgrade,
     onEnded: options.onEnded,

@@ -1,7 +1,7 @@
 import { type IncomingMessage, request as plainRequest } from "node:http";
 import type { WebPort } from "../base/platform.ts";
 
-/** Only a leader with routes uses it, so its modules are loaded late. */
+/** Only a leader with routes or alerts uses it, so its modules are loaded late. */
 export const systemWeb: WebPort = {
   resolve: async (host, signal) => {
     // Not `lookup`: that takes a thread that the Raft log needs, and reads `/etc/hosts`, which no authority sees.
@@ -21,7 +21,8 @@ export const systemWeb: WebPort = {
     }).catch(firstError);
     const chunks: Buffer[] = [];
     let bytes = 0;
-    for await (const chunk of response as AsyncIterable<Buffer>) {
+    if (bytesMax === 0) response.destroy();
+    for await (const chunk of bytesMax === 0 ? [] : (response as AsyncIterable<Buffer>)) {
       bytes += chunk.length;
       if (bytes > bytesMax) throw new Error(`the answer has more than ${bytesMax} bytes`);
       chunks.push(chunk);

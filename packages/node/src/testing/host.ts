@@ -4,6 +4,7 @@ import { type Client, createClient } from "@waggle/client";
 import { createEngineApi, type EnginePorts, type SwarmPort } from "@waggle/engine-api";
 import type { Random } from "@waggle/simkit";
 import type { ResumeTasks } from "@waggle/swarm-agent";
+import type { CallWebhook } from "@waggle/swarm-manager";
 import type { ChangeEvent, View } from "@waggle/swarm-state";
 import { messageOf, NodeError } from "../base/errors.ts";
 import type { Logger } from "../base/logger.ts";
@@ -19,6 +20,7 @@ import type { ProgramEvent } from "./programs.ts";
 import { seededRandom } from "./random.ts";
 import { SimulatedTasks } from "./tasks.ts";
 import type { VirtualTime } from "./time.ts";
+import { simulatedWeb } from "./web.ts";
 
 /** The Engine API of a simulated node. */
 interface MemoryApi {
@@ -78,6 +80,7 @@ export interface HostParts {
   readonly isTroubled: () => boolean;
   readonly onApplied: (event: ChangeEvent, view: View) => void;
   readonly onProgram?: ((host: SimulatedHost, event: ProgramEvent) => void) | undefined;
+  readonly onWebhook?: CallWebhook | undefined;
 }
 
 /** A machine that runs the real node. Its disk and its tasks survive the node's processes. */
@@ -252,7 +255,7 @@ export class SimulatedHost {
   }
 
   #platformOf(process: SimulatedProcess): Platform {
-    const { time, network } = this.#parts;
+    const { time, network, onWebhook } = this.#parts;
     this.tables.wireGuardKey = btoa(`${this.name}, boot ${this.#boots}`.padEnd(32));
     const load = { CPU: 0, Load1: 0, MemoryUsedBytes: 0, MemoryTotalBytes: FACTS.memoryBytes };
     return {
@@ -272,6 +275,7 @@ export class SimulatedHost {
         isStopping: () => Promise.resolve(false),
         bootId: () => Promise.resolve(`boot-${this.#boots}`),
       },
+      ...(onWebhook && { web: simulatedWeb(process, onWebhook) }),
       load: (code) => time.waitFor(code),
     };
   }

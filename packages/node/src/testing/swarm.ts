@@ -1,4 +1,5 @@
 import { createRandom, type Random } from "@waggle/simkit";
+import type { CallWebhook } from "@waggle/swarm-manager";
 import type { ChangeEvent, NodeRole, View } from "@waggle/swarm-state";
 import { NodeError } from "../base/errors.ts";
 import { type HostParts, SimulatedHost } from "./host.ts";
@@ -28,6 +29,8 @@ export interface SimulatedSwarmOptions {
   readonly onApplied?: (event: ChangeEvent, view: View) => void;
   /** Called when the program of a task starts or ends. It can then read and write `host.tasks.volumes.contents`. */
   readonly onProgram?: (host: SimulatedHost, event: ProgramEvent) => void;
+  /** Answers the requests of alerts with an HTTP status. Default: the leader sends none. */
+  readonly onWebhook?: CallWebhook | undefined;
 }
 
 /** Hosts with real nodes in virtual time. Time passes only in `advance`, `settle` and `skip`. */
@@ -44,6 +47,7 @@ export class SimulatedSwarm extends VirtualTime {
     isTroubled = () => false,
     onApplied = () => undefined,
     onProgram = () => undefined,
+    onWebhook,
   }: SimulatedSwarmOptions) {
     super();
     this.#random = createRandom(seed);
@@ -56,6 +60,7 @@ export class SimulatedSwarm extends VirtualTime {
       isTroubled,
       onApplied,
       onProgram,
+      onWebhook,
     };
   }
 

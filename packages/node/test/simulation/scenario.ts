@@ -1,5 +1,5 @@
 import type { Client } from "@waggle/client";
-import type { FullControlApi } from "@waggle/swarm-manager";
+import type { CallWebhook, FullControlApi } from "@waggle/swarm-manager";
 import {
   type ClusterSpec,
   defaultServiceSpec,
@@ -180,6 +180,7 @@ export async function startScenario(
   managers: number,
   workers: number,
   seed = Number(process.env["TEST_SEED"] ?? 1),
+  onWebhook?: CallWebhook,
 ): Promise<Scenario> {
   const violations: string[] = [];
   const everDown = new Set<string>();
@@ -189,6 +190,7 @@ export async function startScenario(
     seed,
     managers,
     workers,
+    onWebhook,
     onApplied: (event, view) => {
       checker.onApplied(event, view);
       for (const { object } of event.changes)

@@ -1,5 +1,6 @@
 import { createRandom, type Random, type SeedOutcome } from "@waggle/simkit";
 import { Administrator } from "./administrator.ts";
+import { ALERT_URLS, AlertReceiver, checkLastingProblem } from "./alert-receiver.ts";
 import { findDifference, findSurplusSecret } from "./convergence.ts";
 import { DataLedger } from "./data-ledger.ts";
 import { loseManagers } from "./disaster.ts";
@@ -27,6 +28,8 @@ const QUIET_MS = 10_000;
 const NEW_KEYS_MS = 120_000;
 /** A node whose disk was full stores its networks again only after this time. A reboot needs them. */
 const STORE_RETRY_MS = 30_000;
+/** The share of runs with a webhook. Their check takes minutes of virtual time. */
+const ALERTS_SHARE = 0.1;
 const POLL_MS = 500;
 const REPAIR_INTERVAL_MS = 2_000;
 /** After that, users try another manager: one that has crashed or stopped never answers. */
@@ -83,6 +86,9 @@ class Run {
   async go(): Promise<void> {
     const hasStack = this.#random.chance(0.5);
     if (hasStack) await this.#openShop();
+    const alerts = this.#random.fork("alerts");
+    const hasAlerts = alerts.chance(ALERTS_SHARE);
+    if (hasAlerts) await this.#setAlerts(alerts);
     this.#state.isTroubled = true;
     void this.#repeat(1_500, () => this.#administrator.act());
     if (hasStack) {
@@ -103,6 +109,7 @@ class Run {
     this.#state.isTroubled = false;
     if (this.#random.chance(0.1)) await this.#advance(LONG_FAULTS_MS);
     this.#swarm.record("run", "the faults end");
+    this.#state.receiver.answer = () => 200;
     void this.#troublemaker.mend().catch((error: unknown) => this.#state.fail(String(error)));
     for (;;) {
       await this.#converge();
@@ -116,10 +123,25 @@ class Run {
     const surplus = await findSurplusSecret(this.#swarm);
     if (surplus !== undefined) throw new Violation(surplus);
     this.#administrator.check([...this.#swarm.leader!.manager!.store.view().list("service")]);
+    if (hasAlerts) await this.#checkAlerts(alerts);
     if (hasStack && this.#random.chance(0.25)) await this.#checkDisaster();
     else if (this.#random.chance(0.25)) await this.#checkOutage();
     if (hasStack) await this.#checkStack();
     await this.#advance(0);
+  }
+
+  async #setAlerts(random: Random): Promise<void> {
+    this.#state.receiver.answer = () => random.pick([200, 200, 503, "hang", "lose"] as const);
+    await this.#swarm.settle(this.#swarm.leader!.manager!.control.setAlerts!(ALERT_URLS));
+  }
+
+  /** It ends without alerts, because a disaster takes the state back to messages that were sent. */
+  async #checkAlerts(random: Random): Promise<void> {
+    const parts = { swarm: this.#swarm, receiver: this.#state.receiver, count: this.#count };
+    const mistake = await checkLastingProblem({ ...parts, random });
+    if (mistake !== undefined) throw new Violation(mistake);
+    await this.#swarm.settle(this.#swarm.leader!.manager!.control.removeAlerts!({}));
+    await this.#converge();
   }
 
   #runOneOffs(): void {
@@ -244,6 +266,7 @@ interface RunState {
   readonly checker: StateChecker;
   readonly ledger: DataLedger;
   readonly oneOffs: OneOffChecker;
+  readonly receiver: AlertReceiver;
   readonly unlockKeys: Set<string>;
   readonly violations: string[];
   readonly fail: (text: string) => void;
@@ -266,6 +289,7 @@ export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
     checker,
     ledger,
     oneOffs: new OneOffChecker(fail),
+    receiver: new AlertReceiver(fail),
     unlockKeys: new Set(),
     violations,
     fail,
@@ -278,6 +302,7 @@ export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
     managers: random.pick([1, 1, 3, 3, 3, 3, 3, 5]),
     workers: 1 + random.integer(3),
     isTroubled: () => state.isTroubled,
+    onWebhook: state.receiver.onWebhook,
     onProgram: (host, program) => {
       const { type, task, volumes } = program;
       if (volumes.length > 0) record(`${host.name}: ${type} of ${task.service.name} ${task.id}`);

@@ -1,5 +1,6 @@
 import type { ChangeEvent } from "@waggle/swarm-state";
 import type { SentFrame } from "../../src/testing/index.ts";
+import { ALERT_URLS } from "./alert-receiver.ts";
 
 /** Reads all frames. No worker may get a secret without a task that uses it, and no removed node anything new. */
 export class Wiretap {
@@ -37,6 +38,8 @@ export class Wiretap {
       this.#fail(`node ${nodeId} was removed, and got ${leaked} by ${protocol}`);
     // Managers have all secrets in their log.
     if (protocol.startsWith("raft") || protocol === "manager/1") return;
+    if (frame.includes(ALERT_URLS.heartbeat))
+      this.#fail(`node ${nodeId} got a URL of alerts by ${protocol}`);
     for (const [id, content] of this.#secrets) {
       if (frame.includes(content) && !this.#needs.has(`${nodeId} ${content}`))
         this.#fail(

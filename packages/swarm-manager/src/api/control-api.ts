@@ -5,6 +5,7 @@ import type {
   ServiceSelection,
   ServiceView,
 } from "../control/api.ts";
+import type { AlertReads, AlertWrites } from "../features/alerts/api.ts";
 import type { FeatureReads, FeatureWrites } from "../features/index.ts";
 import type { OneOffWrites } from "../features/one-offs/api.ts";
 import type { VolumeFailovers, VolumeRemovals } from "../features/volumes/api.ts";
@@ -31,9 +32,12 @@ export interface ControlWrites extends CoreWrites, CallerWrites, FeatureWrites {
  * Users pass this type in too, so methods that were added after its release are optional. The packages always return them.
  */
 export interface FullControlApi
-  extends ControlReads, Omit<ControlWrites, keyof LaterWrites>, Partial<LaterWrites> {}
+  extends
+    Omit<ControlReads, keyof AlertReads>,
+    Omit<ControlWrites, keyof LaterWrites>,
+    Partial<AlertReads & LaterWrites> {}
 
-interface LaterWrites extends OneOffWrites, VolumeFailovers, VolumeRemovals {}
+interface LaterWrites extends AlertWrites, OneOffWrites, VolumeFailovers, VolumeRemovals {}
 
 /** The methods that every control API has. This list never grows. */
 type BasicMethod =

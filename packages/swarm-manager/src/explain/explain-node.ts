@@ -33,11 +33,12 @@ export interface LiveFacts {
   readonly manager: ManagerView | undefined;
 }
 
-export async function explainNode(
+/** The findings that do not depend on pending tasks. They include all problems of the node. */
+export function findingsOfNode(
   context: ExplainContext,
   node: Node,
   { suspicion, manager }: LiveFacts,
-): Promise<Explanation> {
+): Finding[] {
   const { view } = context;
   const name = nodeArgument(view, node.id);
   const findings = [...liveness(view, node, suspicion), ...conditionFindings(view, node)];
@@ -48,6 +49,17 @@ export async function explainNode(
     const text = `As a manager it does not answer at ${manager.address}, but still counts for the quorum.`;
     findings.push(problem("manager-unreachable", text, { advice }));
   }
+  return findings;
+}
+
+export async function explainNode(
+  context: ExplainContext,
+  node: Node,
+  facts: LiveFacts,
+): Promise<Explanation> {
+  const { view } = context;
+  const name = nodeArgument(view, node.id);
+  const findings = findingsOfNode(context, node, facts);
   const { availability } = node.spec;
   const advice = [`Make it active: \`docker node update --availability active ${name}\`.`];
   if (availability === "drain")

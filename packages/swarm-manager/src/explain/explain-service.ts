@@ -36,6 +36,15 @@ export async function explainService(
   context: ExplainContext,
   service: Service,
 ): Promise<Explanation> {
+  const findings = ranked(await findingsOfService(context, service));
+  const summary = summaryOf(context.view, service);
+  return { kind: "service", id: service.id, name: service.spec.name, summary, findings };
+}
+
+export async function findingsOfService(
+  context: ExplainContext,
+  service: Service,
+): Promise<Finding[]> {
   const { view } = context;
   const { name, mode } = service.spec;
   const survey = await surveyTasks(context, service);
@@ -58,8 +67,7 @@ export async function explainService(
     const advice = [`Start a task: \`docker service scale ${name}=1\`.`];
     findings.push(info("no-replicas", "It is scaled to 0.", { advice }));
   }
-  const summary = summaryOf(view, service);
-  return { kind: "service", id: service.id, name, summary, findings: ranked(findings) };
+  return findings;
 }
 
 function summaryOf(view: View, service: Service): string {

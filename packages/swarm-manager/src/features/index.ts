@@ -1,6 +1,10 @@
 // The list of features. docs/ARCHITECTURE.md says how to add one.
 import { type ReadMethods, since, type WriteMethods } from "../control/method.ts";
-import type { LeaderContext, LeaderReconciler } from "../loop/reconcilers.ts";
+import type { LeaderReconciler } from "../loop/reconcilers.ts";
+import type { AlertReads, AlertWrites } from "./alerts/api.ts";
+import { alertReads, alertWrites } from "./alerts/methods.ts";
+import type { LeaderFacts } from "./alerts/problems.ts";
+import { createAlertReconciler } from "./alerts/reconciler.ts";
 import type { ArtifactWrites } from "./artifacts/api.ts";
 import { artifactWrites } from "./artifacts/methods.ts";
 import { createArtifactReconciler } from "./artifacts/reconciler.ts";
@@ -26,11 +30,12 @@ import { createVolumeReconciler } from "./volumes/reconciler.ts";
 
 /** The reads that the features add to the control API. */
 export interface FeatureReads
-  extends CertificateReads, JobReads, RouteReads, StackReads, UserReads, VolumeReads {}
+  extends AlertReads, CertificateReads, JobReads, RouteReads, StackReads, UserReads, VolumeReads {}
 
 /** The writes that the features add to the control API. */
 export interface FeatureWrites
   extends
+    AlertWrites,
     ArtifactWrites,
     CertificateWrites,
     JobWrites,
@@ -56,6 +61,7 @@ const FEATURES = [
   },
   { reads: userReads, writes: since(9, userWrites) },
   { writes: since(11, oneOffWrites), reconciler: createOneOffReconciler },
+  { reads: alertReads, writes: since(13, alertWrites), reconciler: createAlertReconciler },
 ];
 
 /** The compiler checks that no method of the interfaces above is missing. */
@@ -65,7 +71,7 @@ export const FEATURE_WRITES: WriteMethods<FeatureWrites> = merged(
 );
 
 /** Creates the reconcilers of all features, for one leadership. */
-export function createFeatureReconcilers(context: LeaderContext): LeaderReconciler[] {
+export function createFeatureReconcilers(context: LeaderFacts): LeaderReconciler[] {
   return FEATURES.flatMap(({ reconciler }) => reconciler?.(context) ?? []);
 }
 

@@ -4,6 +4,7 @@ import type { Clock } from "../clock.ts";
 import type { Logger } from "../logger.ts";
 import type { IssuerPort } from "../ports/issuer.ts";
 import type { OpenVolumes } from "../ports/volumes.ts";
+import type { CallWebhook } from "../ports/webhook.ts";
 import { SHOWN_ERROR_CHARS_MAX } from "../rules/limits.ts";
 import type { NextTime } from "../rules/schedules/times.ts";
 import { membersOf } from "../rules/stack-members.ts";
@@ -20,6 +21,7 @@ export interface LeaderContext {
   readonly logger: Logger;
   readonly issuer?: IssuerPort | undefined;
   readonly nextTime?: NextTime | undefined;
+  readonly callWebhook?: CallWebhook | undefined;
   readonly openVolumes?: OpenVolumes | undefined;
 }
 

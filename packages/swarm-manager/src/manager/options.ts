@@ -11,6 +11,7 @@ import type { IssuerPort } from "../ports/issuer.ts";
 import type { ManagerChannels } from "../ports/manager-channels.ts";
 import type { RaftPort } from "../ports/raft.ts";
 import type { OpenData, OpenVolumes } from "../ports/volumes.ts";
+import type { CallWebhook } from "../ports/webhook.ts";
 import type { NextTime } from "../rules/schedules/times.ts";
 
 /**
@@ -65,6 +66,10 @@ export interface ManagerOptions {
   readonly openVolumes?: OpenVolumes | undefined;
   /** Reaches the data of a node, for sizes and removals. Default: no node can be asked. */
   readonly openData?: OpenData | undefined;
+  /** Reaches the URLs of alerts. Default: this manager sends none. */
+  readonly callWebhook?: CallWebhook | undefined;
+  /** Waits for an `import()` of background work. A simulation stops its clock meanwhile. Default: it only waits. */
+  readonly load?: (<T>(code: Promise<T>) => Promise<T>) | undefined;
   /** Computes the times of scheduled jobs. Default: schedules are refused, and this manager starts no runs. */
   readonly nextTime?: NextTime | undefined;
   /** Called when this node stops being a manager. Default: nothing. */

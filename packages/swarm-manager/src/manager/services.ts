@@ -93,14 +93,14 @@ export function createServices(
     stateVersion,
   });
   const authorityOptions = crypto && { ...shared, crypto, onTheftEnded: dropExposedIssuers };
-  const leadership = createLeadership({
+  const leadership: Leadership = createLeadership({
     ...shared,
     monitor,
     createReconcilers: () => [
       nodeRoleReconciler({ store, clock, membership }),
       versions,
       ...(authorityOptions ? [new AuthorityReconciler(authorityOptions)] : []),
-      ...createFeatureReconcilers(shared),
+      ...createFeatureReconcilers({ ...controlled, failingWork: () => leadership.failingWork() }),
     ],
   });
   return { local, joins, certificates, dispatcher, leader, leadership, answer };

@@ -10,7 +10,7 @@ import { recoverCluster } from "./recover-cluster.ts";
 
 /** Options of {@link restoreCluster}. */
 export interface RestoreClusterOptions {
-  /** Whether to remove the workers too. Default: they stay, and can connect again. */
+  /** Whether to remove the workers too, and the URLs of alerts. Default: they stay, and can connect again. */
   readonly withoutNodes?: boolean | undefined;
   /** Of this node. Default: as in the backup. */
   readonly availability?: Availability | undefined;
@@ -36,7 +36,11 @@ export async function restoreCluster(
     endTask,
   );
   const others = [...view.list("node")].filter(({ id }) => id !== self.nodeId);
-  if (withoutNodes) await writeEach(others, deleteNode);
+  if (withoutNodes) {
+    await writeEach(others, deleteNode);
+    // The original swarm may still run. The signs of life of a copy would hide its failure.
+    await writeEach([...store.view().list("alerts")], (tx, { id }) => tx.delete("alerts", id));
+  }
   if (availability === undefined) return;
   await store.update((tx) => {
     const node = requireObject(tx, "node", self.nodeId);

@@ -5,6 +5,9 @@ import type { Schema } from "../schema/schema.ts";
 import { longText, objectId, shortText } from "./fields.ts";
 import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 
+/** The id of the only object of the kind `alerts`. */
+export const ALERTS_ID: string = "alerts".padStart(25, "0");
+
 /** A problem whose beginning is in a message, and whose end is not. */
 export interface OpenAlert {
   readonly key: string;

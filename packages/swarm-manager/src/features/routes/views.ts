@@ -64,6 +64,17 @@ export async function explainRoutes(
   return [...findings, ...nodes.findings(hasTls), ...views.map(findingOf)];
 }
 
+/** The finding of each route of the service, without details. It reads no node, so it does not know their ports. */
+export async function explainCertificates(
+  context: ExplainContext,
+  service: Service,
+): Promise<Finding[]> {
+  if (routesOf(service).length === 0) return [];
+  const nodes = { ports: {}, findings: () => [], isClosed: () => false };
+  const views = await routeViews(context, [service], nodes);
+  return views.map((view) => ({ ...findingOf(view), details: [] }));
+}
+
 function findingOf({ route, service, url, readyTasks, certificate }: RouteView): Finding {
   const { name } = service.spec;
   const text =

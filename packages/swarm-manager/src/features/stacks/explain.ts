@@ -76,7 +76,7 @@ function stateText({ number, state, rollbackTo }: Deployment): string {
 }
 
 /** The failure of the latest deployment, and of the one that it rolls back. */
-function explainFailures(view: View, { name, deployment, history }: Stack): Finding[] {
+export function explainFailures(view: View, { name, deployment, history }: Stack): Finding[] {
   const isRollback = deployment.rollbackTo !== undefined;
   return [...(isRollback ? history.slice(-1) : []), deployment].flatMap((each) => {
     if (each.failure === undefined) return [];

@@ -1,0 +1,46 @@
+import type { AlertsJson, AlertUrlsJson } from "@waggle/client";
+import { requireControl } from "../control/control.ts";
+import { readJson } from "../http/body.ts";
+import { empty, json } from "../http/exchange.ts";
+import { field, record } from "../json/record.ts";
+import { toTime } from "../json/times.ts";
+import { optional, text } from "../json/values.ts";
+import type { Router } from "../server/router.ts";
+
+const urls = record("AlertUrls", {
+  fields: {
+    webhook: field("Webhook", optional(text)),
+    heartbeat: field("Heartbeat", optional(text)),
+  },
+  isStrict: true,
+});
+
+/** The URLs to which the leader reports problems. Not part of Docker's API. */
+export function addAlertHandlers(router: Router): void {
+  router.on("GET", "/alerts", "admin", async ({ ports }) => {
+    const { webhook, heartbeat, open, waiting, failures } = await requireControl(ports).getAlerts();
+    return json({
+      Webhook: webhook,
+      Heartbeat: heartbeat,
+      Open: open.map((each) => ({
+        Subject: each.subject,
+        Cause: each.cause,
+        Since: toTime(each.sinceMs),
+      })),
+      Waiting: waiting,
+      Failures: [...failures],
+    } satisfies AlertsJson);
+  });
+  router.onStrict("/alerts", "admin", [], async ({ ports, request }) => {
+    await requireControl(ports).setAlerts(urls.read(await readJson(request), ""));
+    return empty();
+  });
+  router.onStrict("/alerts/test", "admin", [], async ({ ports }) => {
+    const { webhook, heartbeat } = await requireControl(ports).testAlerts({});
+    return json({ Webhook: webhook, Heartbeat: heartbeat } satisfies AlertUrlsJson<number>);
+  });
+  router.on("DELETE", "/alerts", "admin", async ({ ports }) => {
+    await requireControl(ports).removeAlerts({});
+    return empty();
+  });
+}

@@ -1,0 +1,126 @@
+import { clusterOf, type OpenAlert, type Transaction } from "@waggle/swarm-state";
+import { usableCopyOf } from "../../rules/standby.ts";
+import { isNodeLost } from "../../rules/volume-advice.ts";
+import { counted, durationText, firstFew } from "../../rules/words.ts";
+import { timeText } from "../https/describe.ts";
+import { ALERT_FINDINGS_MAX, ALERT_LINE_MAX, ALERT_LISTED_MAX, ALERT_TEXT_MAX } from "./limits.ts";
+import type { LeaderFacts, Problem } from "./problems.ts";
+
+const FENCE = "```";
+
+/** What one message reports. */
+export interface News {
+  readonly began: readonly OpenAlert[];
+  readonly ended: readonly OpenAlert[];
+  /** All present problems. */
+  readonly problems: readonly Problem[];
+}
+
+/** The JSON of a message. All text of users is in one code block, where chat services format nothing. */
+export function messageOf(tx: Transaction, id: string, news: News, facts: LeaderFacts): string {
+  const { began, ended } = news;
+  const swarm = clusterOf(tx)?.id ?? "";
+  const counts = [
+    ...(began.length > 0 ? [counted(began.length, "new problem")] : []),
+    ...(ended.length > 0 ? [`${counted(ended.length, "problem")} ended`] : []),
+  ];
+  let text = `Waggle swarm ${swarm}, ${timeText(facts.systemClock.now())}: ${counts.join(", ")}.\n${FENCE}`;
+  for (const line of linesOf(tx, news, facts)) {
+    const fits = text.length + line.length < ALERT_TEXT_MAX;
+    text += `\n${fits ? plain(line) : "… For the rest, run: swarm-node alert ls"}`;
+    if (!fits) break;
+  }
+  text += `\n${FENCE}`;
+  const entryOf = ({ key, subject, cause }: OpenAlert) => ({ key, subject, cause });
+  const listed = (alerts: readonly OpenAlert[]) => alerts.slice(0, ALERT_LISTED_MAX).map(entryOf);
+  const status = began.length > 0 ? "problem" : "ended";
+  return JSON.stringify({ text, id, swarm, status, began: listed(began), ended: listed(ended) });
+}
+
+/** The most urgent lines come first, because the end may be cut. */
+function* linesOf(tx: Transaction, news: News, facts: LeaderFacts): Generator<string> {
+  const { began, ended, problems } = news;
+  const lost = began.filter(({ key }) => key.endsWith("/node-down"));
+  const lostIds = new Set(lost.map(idOf));
+  const caused = problems.filter(({ lostNodeId = "" }) => lostIds.has(lostNodeId));
+  const once = [...new Map(caused.map((problem) => [problem.key, problem])).values()];
+  const down = new Set(once.filter((problem) => isDown(tx, problem)).map(nameOf));
+  const affected = once.map(nameOf).filter((name) => !down.has(name));
+  yield* namesLine("Nodes that are down", lost.map(nameOf));
+  yield* namesLine("Services that are down", down);
+  yield* namesLine("Also affected", affected);
+  const voters = [...facts.managers().values()].filter(({ learner }) => !learner);
+  const answering = voters.filter(({ reachability }) => reachability === "reachable").length;
+  if (answering < voters.length)
+    yield `${answering} of ${voters.length} managers answer. The swarm needs ${Math.floor(voters.length / 2) + 1}.`;
+  yield* failovers(tx, lostIds);
+  const ends = ended.map(({ subject, cause }) => `${subject} (${cause})`);
+  yield* namesLine("Ended", ends);
+  for (const { key } of began) {
+    const own = problems.filter((problem) => problem.key === key);
+    yield* own.slice(0, ALERT_FINDINGS_MAX).flatMap(findingLines);
+  }
+}
+
+function findingLines({ subject, finding: { cause, text, details, advice } }: Problem): string[] {
+  // The failovers of a lost node have their own lines.
+  const ways = advice.filter((line) => cause !== "volume-pinned" || !line.includes(" failover "));
+  const notes = [details, ways].flatMap((lines) => lines.slice(0, ALERT_FINDINGS_MAX));
+  return [`${subject}: ${text}`, ...notes.map((note) => `  ${note}`)]
+    .map(withoutPasswords)
+    .map((line) => (line.length > ALERT_LINE_MAX ? `${line.slice(0, ALERT_LINE_MAX)}…` : line));
+}
+
+/** Each line can be pasted into a shell as it is. */
+function* failovers(tx: Transaction, nodeIds: ReadonlySet<string>): Generator<string> {
+  let heading = ["To start from a standby copy, and give up all later writes:"];
+  for (const nodeId of nodeIds)
+    for (const volume of tx.listBy("volume", "node", nodeId)) {
+      const copy = usableCopyOf(tx, volume);
+      if (copy === undefined || isNodeLost(tx, copy.nodeId)) continue;
+      yield* heading;
+      heading = [];
+      yield `swarm-node volume failover ${volume.name}  # copy: ${durationText(tx.nowMs - copy.atMs)} old`;
+    }
+}
+
+/** Whether the problem is that of a service without any running task. */
+function isDown(tx: Transaction, problem: Problem): boolean {
+  if (!problem.key.endsWith("/tasks")) return false;
+  for (const { nodeId } of tx.listBy("task", "running", idOf(problem)))
+    if (!isNodeLost(tx, nodeId)) return false;
+  return true;
+}
+
+function namesLine(title: string, names: Iterable<string>): string[] {
+  const all = [...new Set(names)];
+  const line = `${title}: ${firstFew(all, ALERT_LISTED_MAX, (name) => name)}`;
+  return all.length === 0 ? [] : [line.slice(0, ALERT_TEXT_MAX / 3)];
+}
+
+function idOf({ key }: Pick<OpenAlert, "key">): string {
+  return key.split("/")[1] ?? "";
+}
+
+function nameOf({ subject }: Pick<OpenAlert, "subject">): string {
+  return subject.replace(/^(?:node|service) /, "");
+}
+
+/** Errors of tasks often quote the URL of a database. */
+function withoutPasswords(line: string): string {
+  return line.replace(/:\/\/[^\s/]*@/g, "://…@");
+}
+
+/**
+ * Replaces what could end the code block, and what some chat services carry out even there: `<!channel>`, `@all` and links.
+ * A command at the end of a line loses its quotes and its full stop, so it can be copied.
+ */
+function plain(line: string): string {
+  return line
+    .replace(/`([^`]*)`\.?$/, "$1")
+    .replaceAll("`", '"')
+    .replace(/[\p{C}\p{Zl}\p{Zp}]/gu, " ")
+    .replaceAll("<", "‹")
+    .replaceAll("@", "＠")
+    .replaceAll("://", ":∕∕");
+}

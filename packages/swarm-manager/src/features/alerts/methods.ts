@@ -1,0 +1,102 @@
+import { type Alerts, clusterOf, type Transaction } from "@waggle/swarm-state";
+import { ALERTS_ID } from "@waggle/swarm-state/internal";
+import { number, optional, record } from "@waggle/swarm-state/schema";
+import { FORWARD_RETRY_FOR_MS } from "../../control/limits.ts";
+import type { ControlContext, ReadMethods, WriteMethods } from "../../control/method.ts";
+import { ControlError, invalid, precondition } from "../../errors.ts";
+import { anyText } from "../../requests.ts";
+import { isRestricted, refusal } from "../../rules/ownership.ts";
+import type { AlertReads, AlertWrites, PerAlertUrl } from "./api.ts";
+import { deliver } from "./deliver.ts";
+import { WEBHOOK_ANSWER_MS, WEBHOOK_URL_MAX } from "./limits.ts";
+
+export const alertReads: ReadMethods<AlertReads> = {
+  getAlerts: async (view, _request, { askFailingWork }) => {
+    const {
+      webhookUrl,
+      heartbeatUrl,
+      open = [],
+      waiting = [],
+    } = view.get("alerts", ALERTS_ID) ?? {};
+    const failing = (await askFailingWork?.({})) ?? [];
+    return {
+      webhook: webhookUrl && new URL(webhookUrl).origin,
+      heartbeat: heartbeatUrl && new URL(heartbeatUrl).origin,
+      open,
+      waiting: waiting.length,
+      failures: failing
+        .filter(({ reconciler }) => reconciler === "alerts")
+        .map(({ work, message }) => `The leader cannot ${work}: ${message}.`),
+    };
+  },
+};
+
+export const alertWrites: WriteMethods<AlertWrites> = {
+  setAlerts: {
+    request: record({ webhook: optional(anyText), heartbeat: optional(anyText) }),
+    run: ({ store }, urls) => store.update((tx) => setUrls(tx, urls)),
+  },
+  removeAlerts: {
+    request: record({}),
+    run: ({ store }) =>
+      store.update((tx) => {
+        if (tx.count("alerts") > 0) tx.delete("alerts", ALERTS_ID);
+      }),
+  },
+  testAlerts: {
+    request: record({}),
+    answer: record({ webhook: optional(number()), heartbeat: optional(number()) }),
+    timeoutMs: 2 * WEBHOOK_ANSWER_MS + FORWARD_RETRY_FOR_MS,
+    run: testUrls,
+  },
+};
+
+function setUrls(tx: Transaction, { webhook, heartbeat }: PerAlertUrl<string>): void {
+  if ((webhook ?? heartbeat) === undefined)
+    throw invalid("give the URL of a webhook, a URL for signs of life, or both. Nothing changed.");
+  const before = tx.get("alerts", ALERTS_ID);
+  const webhookUrl = validUrl(webhook, "the webhook") ?? before?.webhookUrl;
+  const heartbeatUrl = validUrl(heartbeat, "the heartbeat") ?? before?.heartbeatUrl;
+  const urls = { webhookUrl, heartbeatUrl };
+  const untold = { open: [], waiting: [], messagesUntilMs: 0 };
+  if (before === undefined)
+    tx.create<Alerts>({ kind: "alerts", id: ALERTS_ID, ...urls, ...untold });
+  else tx.update({ ...before, ...urls, ...(webhookUrl !== before.webhookUrl && untold) });
+}
+
+/** The parser of URLs drops line breaks, so it would join two URLs of a file. */
+function validUrl(url: string | undefined, subject: string): string | undefined {
+  if (url === undefined) return undefined;
+  if (url.length <= WEBHOOK_URL_MAX && /^https?:\/\/\S+$/i.test(url) && URL.canParse(url))
+    return new URL(url).href;
+  throw invalid(
+    `${subject} must be one http:// or https:// URL of at most ${WEBHOOK_URL_MAX} characters. Nothing changed.`,
+  );
+}
+
+async function testUrls(context: ControlContext): Promise<PerAlertUrl<number>> {
+  const { store, caller, clock, callWebhook } = context;
+  if (isRestricted(caller)) throw refusal(caller, "test alerts");
+  if (clock === undefined || callWebhook === undefined)
+    throw new ControlError("unimplemented", "this manager cannot send alerts");
+  // As a transaction, it fails on a manager that is not the leader, before any request.
+  const alerts = await store.update((tx) => tx.get("alerts", ALERTS_ID));
+  if (alerts === undefined)
+    throw precondition("no webhook is set. Set one with `swarm-node alert set URL`.");
+  const swarm = clusterOf(store.view())?.id ?? "";
+  const text = `Waggle swarm ${swarm}: this is a test.`;
+  const message = { text, id: context.newId(), swarm, status: "test", began: [], ended: [] };
+  const failures: string[] = [];
+  const test = async (subject: string, url?: string, body?: string) =>
+    url === undefined
+      ? undefined
+      : deliver({ clock, callWebhook }, url, body).catch(
+          (error: unknown) => void failures.push(`${subject} failed: ${(error as Error).message}.`),
+        );
+  const [webhook, heartbeat] = await Promise.all([
+    test("The webhook", alerts.webhookUrl, JSON.stringify(message)),
+    test("The heartbeat", alerts.heartbeatUrl),
+  ]);
+  if (failures.length > 0) throw precondition(failures.join(" "));
+  return { webhook, heartbeat };
+}

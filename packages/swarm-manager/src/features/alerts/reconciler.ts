@@ -1,0 +1,96 @@
+import type { Alerts, Change, View } from "@waggle/swarm-state";
+import { ALERTS_ID, type BackoffRange } from "@waggle/swarm-state/internal";
+import type { LeaderReconciler } from "../../loop/reconcilers.ts";
+import type { CallWebhook } from "../../ports/webhook.ts";
+import type { LeaderFacts } from "./problems.ts";
+import { deliver } from "./deliver.ts";
+import { ALERT_SEARCH_MS, HEARTBEAT_INTERVAL_MS, WEBHOOK_BACKOFF } from "./limits.ts";
+import type { Reporter } from "./reporter.ts";
+
+/** The keys. They run independently, so a slow receiver delays only its own requests. */
+const WORK: Readonly<Record<string, string>> = {
+  search: "record alerts",
+  webhook: "post to the webhook",
+  heartbeat: "send the sign of life",
+};
+
+type Context = LeaderFacts & { readonly callWebhook: CallWebhook };
+
+/** Writes messages about problems to the state, posts them in their order, and sends signs of life. */
+export function createAlertReconciler(context: LeaderFacts): LeaderReconciler | undefined {
+  const { callWebhook } = context;
+  return callWebhook && new AlertReconciler({ ...context, callWebhook });
+}
+
+class AlertReconciler implements LeaderReconciler {
+  readonly name = "alerts";
+  readonly retry: BackoffRange = WEBHOOK_BACKOFF;
+  readonly #context: Context;
+  /** Present only while a webhook is set. */
+  #reporter: Reporter | undefined;
+  /** The last message that the webhook has accepted. It is not repeated if its removal from the state fails. */
+  #postedId = "";
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  describe(key: string): string {
+    return WORK[key] ?? key;
+  }
+
+  allKeys(view: View): Iterable<string> {
+    return view.count("alerts") === 0 ? [] : Object.keys(WORK);
+  }
+
+  keysOf(change: Change, view: View): Iterable<string> {
+    this.#reporter?.problems.note(change, view);
+    const { object } = change;
+    if (object.kind !== "alerts") return [];
+    const before = change.type === "update" ? (change.previous as Alerts | undefined) : undefined;
+    const hasSameUrls =
+      before !== undefined &&
+      before.webhookUrl === object.webhookUrl &&
+      before.heartbeatUrl === object.heartbeatUrl;
+    return hasSameUrls ? ["webhook"] : Object.keys(WORK);
+  }
+
+  async reconcile(key: string, signal: AbortSignal): Promise<number | undefined> {
+    const alerts = this.#context.store.view().get("alerts", ALERTS_ID);
+    if (key === "search") return this.#search(alerts?.webhookUrl !== undefined);
+    if (key === "heartbeat") return this.#beat(alerts?.heartbeatUrl, signal);
+    const { webhookUrl, waiting: [message] = [] } = alerts ?? {};
+    if (webhookUrl === undefined || message === undefined) return undefined;
+    if (message.id !== this.#postedId) await this.#deliver(signal, webhookUrl, message.body);
+    this.#postedId = message.id;
+    await this.#context.store.update((tx) => {
+      const now = tx.get("alerts", ALERTS_ID);
+      if (now?.waiting[0]?.id === message.id) tx.update({ ...now, waiting: now.waiting.slice(1) });
+    });
+    return undefined;
+  }
+
+  async #beat(url: string | undefined, signal: AbortSignal): Promise<number | undefined> {
+    if (url === undefined) return undefined;
+    const startMs = this.#context.clock.now();
+    // A leader that cannot store its messages cannot report problems. The missing sign of life reports that.
+    if (this.#reporter?.isStoring === true) return startMs + ALERT_SEARCH_MS;
+    await this.#deliver(signal, url);
+    return startMs + HEARTBEAT_INTERVAL_MS;
+  }
+
+  /** A leader that has lost its quorum may not know that yet. */
+  async #deliver(signal: AbortSignal, url: string, body?: string): Promise<void> {
+    await this.#context.barrier();
+    await deliver({ ...this.#context, signal }, url, body);
+  }
+
+  /** The code of explanations is loaded only for a swarm with a webhook. */
+  async #search(hasWebhook: boolean): Promise<number | undefined> {
+    const { load = (code) => code } = this.#context;
+    this.#reporter = hasWebhook
+      ? (this.#reporter ?? new (await load(import("./reporter.ts"))).Reporter(this.#context))
+      : undefined;
+    return this.#reporter?.report();
+  }
+}
