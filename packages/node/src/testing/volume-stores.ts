@@ -26,6 +26,10 @@ export class SimulatedStores {
   /** The pause that a copy of a volume in use needs. */
   pauseMs = 10;
   isFull = false;
+  /** Whether the volumes of this host have too many files for a store. */
+  isBeyondLimits = false;
+  /** How often this host has paused containers. */
+  pauses = 0;
   /** What this host has last sent to each store. */
   readonly #sent = new Map<string, { files: Files; base: string }>();
   /** The last call for each store. */
@@ -68,8 +72,9 @@ export class SimulatedStores {
           if (copy === undefined || file === undefined)
             throw new TaskAccessError("not-found", `the store has no volume ${name}`);
           copy.base = "";
-          const present = copy.linked.has(name) ? host.contents.get(name) : undefined;
-          host.stage(stage, present ?? file.content, () => copy.linked.add(name));
+          if (copy.linked.has(name) && host.contents.get(name) !== file.content)
+            throw new TaskAccessError("failed", "a file of the copy was changed");
+          host.stage(stage, file.content, () => copy.linked.add(name));
           progress();
           await host.pause(STEP_MS);
         }
@@ -92,6 +97,7 @@ export class SimulatedStores {
   ): AsyncGenerator<Uint8Array> {
     const { storeId, names, maxPauseMs } = request;
     host.requireUsable();
+    if (this.isBeyondLimits) throw new TaskAccessError("unimplemented", "too many files");
     const sent = this.#sent.get(storeId);
     const read = (name: string): [string, Files[string]] => {
       const content = host.contents.get(name);
@@ -112,6 +118,7 @@ export class SimulatedStores {
     }
     const isPaused = maxPauseMs > 0 && names.some((name) => host.usersOf(name).length > 0);
     const pauseMs = isPaused ? this.pauseMs : 0;
+    if (isPaused) this.pauses++;
     if (pauseMs > maxPauseMs)
       throw new TaskAccessError("failed", `the copy needs a pause of more than ${maxPauseMs} ms`);
     const files = Object.fromEntries(maxPauseMs > 0 ? names.map(read) : early);
@@ -137,7 +144,7 @@ export class SimulatedStores {
     await host.pause(STEP_MS);
     if (this.#turns.get(storeId) !== turn)
       throw new TaskAccessError("unavailable", "a later call has taken the store");
-    if (this.isFull) throw new TaskAccessError("failed", "no space left on device");
+    if (this.isFull) throw new TaskAccessError("failed", "its disk is full");
     const { files, base, pauseMs } = JSON.parse(text) as {
       files: Files;
       base: string;

@@ -1,4 +1,4 @@
-// Moves of volumes, with a crash at each step.
+// Moves of volumes through archives, with a crash at each step.
 import { volumeNamed } from "@waggle/swarm-state";
 import { expect, test, vi } from "vitest";
 import { type Scenario, startScenario } from "./scenario.ts";
@@ -29,6 +29,7 @@ async function startDatabase(): Promise<Scenario> {
   await run.timeUntil(() => volumeOf(run)?.isCreated === true);
   await run.changeNode(TARGET, { availability: "active" });
   contentOn(run, SOURCE).set("data", ORDERS);
+  for (const { tasks } of run.swarm.hosts) tasks.volumes.stores.isBeyondLimits = true;
   return run;
 }
 
@@ -49,7 +50,11 @@ async function untilMoved(run: Scenario): Promise<void> {
 }
 
 async function untilPhase(run: Scenario, phase: string): Promise<void> {
-  await run.timeUntil(() => volumeOf(run)?.move?.phase === phase, 5);
+  const isEarly = phase === "checking" || undefined;
+  await run.timeUntil(() => {
+    const { move } = volumeOf(run) ?? {};
+    return move?.phase === phase && move.isEarly === isEarly;
+  }, 5);
   if (phase === "copying") await run.advance(500);
 }
 

@@ -22,7 +22,8 @@ export function waitsForVolume(
   tryOn: (node: Node) => readonly Obstacle[],
 ): Finding | undefined {
   const volumes = pinnedVolumesOf(view, task);
-  for (const { name, move } of volumes) if (move !== undefined) return moving(view, name, move);
+  for (const { name, move } of volumes)
+    if (move !== undefined && move.isEarly !== true) return moving(view, name, move);
   for (const volume of volumes) {
     const doubt = doubtOf(volume);
     if (doubt === undefined) continue;

@@ -27,6 +27,8 @@ import { userReads, userWrites } from "./users/methods.ts";
 import type { VolumeFailovers, VolumeReads, VolumeRemovals, VolumeWrites } from "./volumes/api.ts";
 import { volumeFailovers, volumeReads, volumeRemovals, volumeWrites } from "./volumes/methods.ts";
 import { createVolumeReconciler } from "./volumes/reconciler.ts";
+import { createStandbyCleaner } from "./volumes/standby/cleaner.ts";
+import { createStandbyReconciler } from "./volumes/standby/reconciler.ts";
 
 /** The reads that the features add to the control API. */
 export interface FeatureReads
@@ -52,7 +54,8 @@ const FEATURES = [
   { reads: jobReads, writes: since(9, jobWrites), reconciler: createScheduleReconciler },
   { reads: volumeReads, writes: since(8, volumeWrites), reconciler: createVolumeReconciler },
   { writes: since(10, volumeRemovals) },
-  { writes: since(13, volumeFailovers) },
+  { writes: since(13, volumeFailovers), reconciler: createStandbyReconciler },
+  { reconciler: createStandbyCleaner },
   { reads: routeReads },
   {
     reads: certificateReads,

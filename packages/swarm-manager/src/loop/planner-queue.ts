@@ -2,6 +2,7 @@ import { type Change, type ChangeEvent, hasEnded, type View } from "@waggle/swar
 import { Backoff } from "@waggle/swarm-state/internal";
 import type { ChangedIds, Plan, PlannedChange, Planner, Wake } from "../planner/planner.ts";
 import { isLive } from "../planner/task-facts.ts";
+import { changesOnlyStandby } from "../rules/standby.ts";
 import {
   CHANGED_IDS_MAX,
   FAILURE_BACKOFF_MS_MAX,
@@ -141,7 +142,9 @@ export class Ids implements ChangedIds {
     this[`${kind}s`].add(id);
   }
 
-  addChange({ type, object }: Change): void {
+  addChange(change: Change): void {
+    if (changesOnlyStandby(change)) return;
+    const { type, object } = change;
     const { kind, id } = object;
     const isLastStateSeen = !this.tasks.has(id);
     if (kind === "service" || kind === "node" || kind === "task") this.add(kind, id);

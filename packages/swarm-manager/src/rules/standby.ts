@@ -1,6 +1,14 @@
 import { STANDBY_EVERY_LABEL, STANDBY_MAX_PAUSE_LABEL } from "@waggle/swarm-state";
-import type { Annotations, StandbyCopy, StandbySettings, View, Volume } from "@waggle/swarm-state";
+import type {
+  Annotations,
+  Change,
+  StandbyCopy,
+  StandbySettings,
+  View,
+  Volume,
+} from "@waggle/swarm-state";
 import { invalid } from "../errors.ts";
+import { deepEqual } from "../internal/deep-equal.ts";
 import { durationMsOf } from "./durations.ts";
 import {
   STANDBY_EVERY_MS_MAX,
@@ -83,4 +91,12 @@ export function standbyOf(view: View, volume: Volume, nowMs: number): StandbySta
   return late(
     `The next copy has not ended yet. The last one took ${durationText(copy.tookMs)}. If this lasts, ask for copies less often.`,
   );
+}
+
+/** Whether the change concerns only the standby of a volume, as each copy does. */
+export function changesOnlyStandby(change: Change): boolean {
+  const { object } = change;
+  if (change.type !== "update" || object.kind !== "volume") return false;
+  const { standby, version, updatedAtMs } = object;
+  return deepEqual({ ...change.previous, standby, version, updatedAtMs }, object);
 }

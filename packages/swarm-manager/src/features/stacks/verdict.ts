@@ -187,7 +187,9 @@ function mayGetRoom(view: View, task: Task): boolean {
 function lastChanceAtMs(view: View, task: Task | undefined): number {
   const volumes = task === undefined ? [] : pinnedVolumesOf(view, task);
   const users = volumes.flatMap(({ name }) => usersOf(view, name)).filter(hasEnded);
-  return [...volumes, ...users, ...view.list("node")].reduce(
+  // Each standby copy updates its volumes.
+  const pins = volumes.map((each) => (each.standby ? { updatedAtMs: each.sinceMs } : each));
+  return [...pins, ...users, ...view.list("node")].reduce(
     (atMs, { updatedAtMs }) => Math.max(atMs, updatedAtMs),
     0,
   );

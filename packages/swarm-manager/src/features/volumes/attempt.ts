@@ -6,9 +6,12 @@ import { mayStillRun } from "../../planner/task-facts.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
 import type { OpenVolumes } from "../../ports/volumes.ts";
 import { namedNode } from "../../rules/words.ts";
-import { MOVE_PROGRESS_MS, MOVE_SILENCE_MS, MOVE_STOP_CHECK_MS } from "./limits.ts";
+import { MOVE_PROGRESS_MS, MOVE_SILENCE_MS } from "./limits.ts";
 import { failed, type MovingVolume, updateMoves } from "./moving.ts";
-import { Transfer } from "./transfer.ts";
+import { afterArrival } from "./standby/fields.ts";
+import { stageFailover, StoreTransfer } from "./through-store.ts";
+import { Transfer, type TransferContext } from "./transfer.ts";
+import { validateStop } from "./validate.ts";
 import { isInPlace, setNode, stopUsers } from "./writes.ts";
 
 /** What a move needs. */
@@ -19,8 +22,8 @@ export interface MoveContext {
 }
 
 /**
- * One attempt to move volumes to one node: check the nodes, stop the tasks, copy, compare, swap, and change the pins. No
- * task sees a copy before that last write, so an attempt can end at any point, and the next one starts over.
+ * One attempt to move volumes to one node: check the nodes, copy, stop the tasks, copy the rest, swap, and change the pins.
+ * No task sees a copy before that last write, so an attempt can end at any point, and the next one starts over.
  */
 export class Attempt {
   readonly #context: MoveContext;
@@ -43,7 +46,7 @@ export class Attempt {
     const unlink = forwardAbort(signal, this.#ended);
     this.#watch().catch((error: unknown) => this.#ended.abort(error));
     try {
-      await this.#move();
+      await (this.#volumes.some(({ move }) => move.failover) ? this.#failOver() : this.#move());
     } catch (error) {
       this.#ended.signal.throwIfAborted();
       throw error;
@@ -54,53 +57,83 @@ export class Attempt {
   }
 
   async #move(): Promise<void> {
-    const transfers = new Map(this.#volumes.map((volume) => [volume.id, this.#transferOf(volume)]));
+    const transfers = new Map(this.#volumes.map((volume) => [volume, this.#transferOf(volume)]));
     const inTurn = async (step: (transfer: Transfer) => Promise<void>): Promise<void> => {
       for (const transfer of transfers.values()) {
         await step(transfer);
         this.#progressAtMs = this.#context.clock.now();
       }
     };
+    const uncopied = (): MovingVolume[] =>
+      this.#volumes.filter((volume) => transfers.get(volume)?.needsCopy);
     await inTurn((transfer) => transfer.check());
-    await this.#enter("stopping");
-    await this.#untilStopped();
+    let store =
+      uncopied().length > 0
+        ? await StoreTransfer.open(this.#contextOf(), this.#volumes)
+        : undefined;
+    if (store !== undefined && this.#volumes.some(({ move }) => move.isEarly)) {
+      await this.#enter("copying");
+      if (!(await store.copyEarly(uncopied()))) store = undefined;
+    }
+    await this.#stopTasks();
     // A task may have created a volume since the check.
-    await inTurn((transfer) => transfer.check());
-    await inTurn((transfer) => transfer.copy());
+    await Promise.all(Array.from(transfers.values(), (transfer) => transfer.check()));
+    const rest = uncopied();
+    if (store !== undefined) for (const volume of rest) transfers.get(volume)?.requireUnused();
+    const [isStaged] = await Promise.all([store?.stage(rest), store && this.#enter("copying")]);
+    if (isStaged === true) for (const volume of rest) transfers.get(volume)?.noteStaged();
+    else await inTurn((transfer) => transfer.copy());
     await inTurn((transfer) => transfer.finish());
+    await this.#arrive((volume) => transfers.get(volume)?.hasData === true);
+  }
+
+  async #failOver(): Promise<void> {
+    const swap = await stageFailover(this.#contextOf(), this.#volumes);
+    await this.#stopTasks();
+    await swap();
+    await this.#arrive(({ move }) => move.source !== undefined);
+  }
+
+  async #arrive(hasData: (volume: MovingVolume) => boolean): Promise<void> {
+    const created = new Set(this.#volumes.filter(hasData).map(({ id }) => id));
     await updateMoves(this.#context.store, this.#volumes, (tx, volume) => {
-      const isCreated = transfers.get(volume.id)?.hasData === true;
-      setNode(tx, volume, { nodeId: volume.move.toNodeId, isCreated });
+      setNode(tx, afterArrival(volume), {
+        nodeId: volume.move.toNodeId,
+        isCreated: created.has(volume.id),
+      });
     });
   }
 
+  /** The bytes of a store count for the first volume. */
+  #contextOf(id = this.#volumes[0]?.id ?? ""): Omit<TransferContext, "setOverwriting"> {
+    return {
+      open: (nodeId) => this.#open(nodeId),
+      nameOf: (nodeId) => this.#nameOf(nodeId),
+      enter: (phase) => this.#enter(phase),
+      progress: (bytes) => {
+        this.#copiedBytes.set(id, (this.#copiedBytes.get(id) ?? 0) + bytes);
+        this.#progressAtMs = this.#context.clock.now();
+      },
+    };
+  }
+
   #transferOf(moving: MovingVolume): Transfer {
-    const { store, clock } = this.#context;
     const { id, move } = moving;
     const setOverwriting = async (isOverwriting: boolean): Promise<void> => {
       if (!isInPlace(moving)) return;
-      await updateMoves(store, [moving], (tx, volume) => {
+      await updateMoves(this.#context.store, [moving], (tx, volume) => {
         if ((volume.partialImportId ?? move.id) === move.id)
           tx.update({ ...volume, partialImportId: isOverwriting ? move.id : undefined });
       });
     };
-    const context = {
-      open: (nodeId: string) => this.#open(nodeId),
-      nameOf: (nodeId: string) => this.#nameOf(nodeId),
-      enter: (phase: VolumeMove["phase"]) => this.#enter(phase),
-      setOverwriting,
-      progress: (bytes: number) => {
-        this.#copiedBytes.set(id, (this.#copiedBytes.get(id) ?? 0) + bytes);
-        this.#progressAtMs = clock.now();
-      },
-    };
-    return new Transfer(context, moving);
+    return new Transfer({ ...this.#contextOf(id), setOverwriting }, moving);
   }
 
-  /** The grace period counts as progress. */
-  async #untilStopped(): Promise<void> {
+  /** Does not wait for a node that is down. The grace period counts as progress. */
+  async #stopTasks(): Promise<void> {
     const { store, clock } = this.#context;
     const { signal } = this.#ended;
+    await this.#enter("stopping");
     const sinceMs = clock.now();
     for (;;) {
       signal.throwIfAborted();
@@ -111,7 +144,10 @@ export class Attempt {
       if (running.length === 0) return;
       if (running.some(({ spec }) => clock.now() < sinceMs + spec.container.stopGracePeriodMs))
         this.#progressAtMs = clock.now();
-      await sleep(clock, MOVE_STOP_CHECK_MS, signal);
+      const changed = new AbortController();
+      const unsubscribe = store.subscribe(() => changed.abort());
+      await sleep(clock, MOVE_PROGRESS_MS, changed.signal);
+      unsubscribe();
     }
   }
 
@@ -142,9 +178,11 @@ export class Attempt {
 
   async #store(phase?: VolumeMove["phase"]): Promise<void> {
     await updateMoves(this.#context.store, this.#volumes, (tx, volume) => {
+      const isEarly = phase === "stopping" ? undefined : volume.move.isEarly;
+      if (isEarly !== volume.move.isEarly) validateStop(tx, volume);
       if (phase === "stopping") stopUsers(tx, volume.name);
       const copiedBytes = this.#copiedBytes.get(volume.id) ?? 0;
-      const move = { ...volume.move, phase: phase ?? volume.move.phase, copiedBytes };
+      const move = { ...volume.move, phase: phase ?? volume.move.phase, copiedBytes, isEarly };
       tx.update({ ...volume, move });
     });
   }

@@ -3,6 +3,7 @@ import type { Transaction, View, Volume, VolumeMove } from "@waggle/swarm-state"
 import {
   isVolumeName,
   pathOfPin,
+  STANDBYS_SINCE,
   understoodVersion,
   uploadName,
   VOLUME_GROUPS_SINCE,
@@ -58,7 +59,15 @@ export function beginMove(tx: Transaction, request: VolumeMoveRequest, newId: ()
   const companions = companionsFor(tx, request);
   const isGroup = companions.length > 0 && understoodVersion(tx) >= VOLUME_GROUPS_SINCE;
   const start = { toNodeId: nodeId, attempt: 0, phase: "checking", copiedBytes: 0 } as const;
-  const move: VolumeMove = { ...start, id, groupId: isGroup ? id : undefined, source, replaces };
+  const isEarly = (source?.name === name && understoodVersion(tx) >= STANDBYS_SINCE) || undefined;
+  const move: VolumeMove = {
+    ...start,
+    id,
+    isEarly,
+    groupId: isGroup ? id : undefined,
+    source,
+    replaces,
+  };
   for (const volume of companions) {
     if (pathOfPin(volume.name) !== undefined)
       throw precondition(

@@ -13,9 +13,6 @@ export const MOVE_GIVE_UP_MS = 300_000;
 /** How often the progress of a move is stored. */
 export const MOVE_PROGRESS_MS = 1_000;
 
-/** How often a move checks whether the tasks have stopped. */
-export const MOVE_STOP_CHECK_MS = 100;
-
 /** Characters of an error that a volume keeps. */
 export const MOVE_ERROR_CHARS_MAX = 1_000;
 
@@ -36,3 +33,42 @@ export const REMOVAL_MS_MAX = 300_000;
 
 /** Replicas of one service whose data a plan looks at. The scheduler keeps all of them with their data. */
 export const PLANNED_REPLICAS_MAX = 20;
+
+/** Copies that a move makes while the tasks run. It ends them earlier if a copy does not halve the rest. */
+export const EARLY_COPIES_MAX = 4;
+
+/** A copy of fewer bytes leaves so little that the move stops the tasks. */
+export const EARLY_REST_BYTES = 1_048_576;
+
+/** Standby copies that one node sends at the same time. */
+export const STANDBY_COPIES_AT_ONCE_MAX = 4;
+
+/** A standby copy ends if a node makes no progress for this time. */
+export const STANDBY_SILENCE_MS = 60_000;
+
+/** Time for a node to answer a question about a standby. */
+export const STANDBY_ASK_MS_MAX = 20_000;
+
+/** How often the leader checks that the store of a standby exists. */
+export const STANDBY_CHECK_MS = 60_000;
+
+/** How often a standby copy compares all files on both nodes. */
+export const STANDBY_COMPARE_MS = 86_400_000;
+
+/** The first delay after a standby copy has not reached a node, unless copies are wanted more often. */
+export const STANDBY_RETRY_MS = 10_000;
+
+/** The first delay after a standby copy has failed, and may have paused tasks. It then doubles. */
+export const STANDBY_BACKOFF_MS_MIN = 30_000;
+
+/** The longest such delay, unless copies are wanted less often. */
+export const STANDBY_BACKOFF_MS_MAX = 900_000;
+
+/** The node of a standby is replaced when it has not answered for this time. A reboot takes less. */
+export const STANDBY_REPLACE_MS = 180_000;
+
+/** Nodes that the leader asks in one search for the node of a standby. */
+export const STANDBY_CANDIDATES_MAX = 10;
+
+/** Stores to delete, and old copies to mark, that a volume remembers. */
+export const STANDBY_LEFTOVERS_MAX = 20;

@@ -3,17 +3,12 @@ import { forwardAbort, uploadName, withDeadline } from "@waggle/swarm-state/inte
 import type { Logger } from "../../logger.ts";
 import type { LeaderContext, LeaderReconciler, Subject } from "../../loop/reconcilers.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
-import type { OpenVolumes } from "../../ports/volumes.ts";
 import { namedNode, nodeArgument } from "../../rules/words.ts";
 import { Attempt, type MoveContext } from "./attempt.ts";
 import { MOVE_ERROR_CHARS_MAX, MOVE_GIVE_UP_MS, MOVE_RETRY_MS, MOVE_SILENCE_MS } from "./limits.ts";
 import { groupIdOf, type MovingVolume, movingVolumes, updateMoves } from "./moving.ts";
-import { usableFiles } from "./transfer.ts";
+import { noVolumes, usableFiles } from "./transfer.ts";
 import { isInPlace } from "./writes.ts";
-
-const unsupported: OpenVolumes = () => {
-  throw new TaskAccessError("unimplemented", "this manager cannot reach the volumes of nodes");
-};
 
 type Context = Pick<LeaderContext, "store" | "clock" | "logger" | "openVolumes">;
 
@@ -30,7 +25,7 @@ class VolumeReconciler implements LeaderReconciler {
   /** `ended` is aborted when a move of the group has succeeded, failed or was cancelled. */
   readonly #groups = new Map<string, { volumes: MovingVolume[]; ended: AbortController }>();
 
-  constructor({ store, clock, openVolumes: open = unsupported, logger }: Context) {
+  constructor({ store, clock, openVolumes: open = noVolumes, logger }: Context) {
     this.#context = { store, clock, open };
     this.#logger = logger;
   }
@@ -116,13 +111,13 @@ class VolumeReconciler implements LeaderReconciler {
     });
   }
 
-  /** Tells the former node of a volume that has moved. Never rejects. */
+  /** Tells the former node of a volume that has moved. After a failover, the state remembers to do that. Never rejects. */
   async #leave({ name, nodeId, sinceMs, move }: MovingVolume): Promise<void> {
     const { store, clock, open } = this.#context;
     const view = store.view();
     const node = view.get("node", nodeId);
     const hasMoved = nodeId !== move.toNodeId && volumeNamed(view, name)?.nodeId === move.toNodeId;
-    if (node === undefined || !hasMoved) return;
+    if (node === undefined || !hasMoved || move.failover !== undefined) return;
     const departure = { sinceMs, to: nodeArgument(view, move.toNodeId) };
     await withDeadline(clock, MOVE_SILENCE_MS, async (signal) => {
       const files = await usableFiles(open(node, signal));
@@ -146,6 +141,8 @@ class VolumeReconciler implements LeaderReconciler {
         const target = open(node, signal);
         if (partialImportId !== move.id) await target.discard(uploadName(move.id), move.id);
         if (nodeId !== move.toNodeId || failure !== undefined) await target.discard(name, move.id);
+        if (groupIdOf(move) === move.id && move.source?.name === name)
+          await target.copies?.remove(move.id);
         // This finishes a swap that was interrupted.
         if (partialImportId === move.id) await target.inspect(name);
       });
@@ -168,7 +165,7 @@ class VolumeReconciler implements LeaderReconciler {
 /** What a move that fails has done to its target. */
 function aftermathOf(view: View, volume: MovingVolume, isFinal: boolean): string {
   const { move, partialImportId } = volume;
-  if (move.source === undefined) return "";
+  if (move.source === undefined || move.failover !== undefined) return "";
   const { name: target } = namedNode(view, move.toNodeId);
   if (partialImportId === move.id)
     return `. The old data may be gone. Node ${target} keeps volume ${uploadName(move.id)}, which has the upload or the old data`;

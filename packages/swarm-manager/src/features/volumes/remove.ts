@@ -10,6 +10,7 @@ import { isRestricted, refusal } from "../../rules/ownership.ts";
 import { placeOf } from "../../rules/volume-advice.ts";
 import { namedNode, nodeNames } from "../../rules/words.ts";
 import { REMOVAL_MS_MAX } from "./limits.ts";
+import { NO_STANDBY, withStandby } from "./standby/fields.ts";
 import { nodesWith, servicesOf } from "./views.ts";
 import { setNode } from "./writes.ts";
 
@@ -101,13 +102,15 @@ async function removeCopy(
   }
 }
 
-/** While tasks name the volume, its object stays. Otherwise they would pin it again where they last ran. */
+/** While tasks name the volume, its object stays. Otherwise they would pin it again where they last ran. It also stays until its stores are deleted. */
 function forget(tx: Transaction, name: string, nodeId: string | undefined): void {
-  const volume = volumeNamed(tx, name);
-  if (volume === undefined) return;
+  const stored = volumeNamed(tx, name);
+  if (stored === undefined) return;
+  const volume = nodeId === undefined ? withStandby(stored, NO_STANDBY) : stored;
   if (nodeId !== undefined)
     tx.update({ ...volume, formerNodeIds: volume.formerNodeIds?.filter((id) => id !== nodeId) });
-  else if (tx.countBy("task", "volume", name) === 0) tx.delete("volume", volume.id);
+  else if (tx.countBy("task", "volume", name) === 0 && !volume.standby)
+    tx.delete("volume", volume.id);
   else {
     const gone = {
       ...volume,

@@ -1,5 +1,14 @@
-import type { VolumeAccess, VolumeFacts, VolumeFiles, VolumeMove } from "@waggle/swarm-state";
+import { TaskAccessError, VOLUME_COPIES_FEATURE } from "@waggle/swarm-state";
+import type {
+  Node,
+  VolumeAccess,
+  VolumeCopies,
+  VolumeFacts,
+  VolumeFiles,
+  VolumeMove,
+} from "@waggle/swarm-state";
 import { uploadName } from "@waggle/swarm-state/internal";
+import type { OpenVolumes } from "../../ports/volumes.ts";
 import { failed, type MovingVolume } from "./moving.ts";
 
 /** What a transfer needs of its attempt. */
@@ -30,6 +39,26 @@ export class Transfer {
   get hasData(): boolean {
     const hasCopy = this.#source !== undefined || this.#stage !== undefined;
     return hasCopy || this.#volume.move.source === undefined;
+  }
+
+  /** Whether the source has data that the target has not swapped in yet. */
+  get needsCopy(): boolean {
+    return this.#source !== undefined && this.#stage !== "swapping";
+  }
+
+  /** Notes that a store has become the stage. Call it instead of {@link copy}. */
+  noteStaged(): void {
+    this.#stage = "complete";
+  }
+
+  /** Call it when the tasks have stopped. */
+  requireUnused(): void {
+    const { source } = this.#volume.move;
+    const { users = [] } = this.#source ?? {};
+    if (source === undefined || users.length === 0) return;
+    throw failed(
+      `container ${users.join(", ")} on node ${this.#context.nameOf(source.nodeId)} uses volume ${source.name}. Stop it first`,
+    );
   }
 
   /** Asks both nodes whether the move is possible. Changes nothing. */
@@ -70,11 +99,8 @@ export class Transfer {
     if (move.source === undefined || this.#source === undefined) return;
     const { nodeId, name: from } = move.source;
     if (this.#stage === "swapping" || (this.#stage === "complete" && from !== name)) return;
-    const { users, labels } = this.#source;
-    if (users.length > 0)
-      throw failed(
-        `container ${users.join(", ")} on node ${this.#context.nameOf(nodeId)} uses volume ${from}. Stop it first`,
-      );
+    const { labels } = this.#source;
+    this.requireUnused();
     const [source, target] = [this.#context.open(nodeId), this.#context.open(move.toNodeId)];
     const writer = from === name ? await usableFiles(target) : undefined;
     const reader = writer && (await usableFiles(source));
@@ -142,3 +168,16 @@ export class Transfer {
 export async function usableFiles({ files }: VolumeAccess): Promise<VolumeFiles | undefined> {
   return (await files?.obstacle()) === undefined ? files : undefined;
 }
+
+/** `undefined` if the node cannot keep or fill stores. */
+export async function usableCopies(access: VolumeAccess): Promise<VolumeCopies | undefined> {
+  return access.copies && (await usableFiles(access)) && access.copies;
+}
+
+export function offersCopies({ description }: Node): boolean {
+  return description?.engine.features?.includes(VOLUME_COPIES_FEATURE) === true;
+}
+
+export const noVolumes: OpenVolumes = () => {
+  throw new TaskAccessError("unimplemented", "this manager cannot reach the volumes of nodes");
+};

@@ -5,9 +5,11 @@ import { hasPlatform, meetsConstraints } from "../../planner/placement.ts";
 import { isLive, mayStillRun } from "../../planner/task-facts.ts";
 import { doubtOf, offersVolumes } from "../../planner/volumes/filters.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
-import { allUsersOf } from "../../planner/volumes/users.ts";
+import { allUsersOf, companionsOf } from "../../planner/volumes/users.ts";
+import { requireObject } from "../../require.ts";
 import { placeOf, waysOut } from "../../rules/volume-advice.ts";
 import { namedNode } from "../../rules/words.ts";
+import { failed, type MovingVolume } from "./moving.ts";
 
 export function notPinned(name: string): ControlError {
   return new ControlError(
@@ -61,6 +63,14 @@ export function validateTarget(view: View, name: string, node: Node): void {
         "Choose another node.",
       );
   }
+}
+
+/** Tasks have started and services have changed since an early move began. A `ControlError` is worth a retry. */
+export function validateStop(view: View, { name, move }: MovingVolume): void {
+  const [other] = companionsOf(view, name, move.toNodeId);
+  if (other !== undefined)
+    throw failed(`a user of volume ${name} has got ${other.name} meanwhile. Move the volume again`);
+  validateTarget(view, name, requireObject(view, "node", move.toNodeId));
 }
 
 function requireSupport(view: View, node: Node): void {

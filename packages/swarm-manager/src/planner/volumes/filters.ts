@@ -5,7 +5,7 @@ import type { NodeFilter } from "../node-usage.ts";
 import { meetsConstraints } from "../placement.ts";
 import { isStopping, mayStillRun } from "../task-facts.ts";
 import { copiesOf, rivalCopies, wouldReport } from "./copies.ts";
-import type { VolumePins } from "./pins.ts";
+import { isBlocked, type VolumePins } from "./pins.ts";
 import { sharerFilters } from "./sharers.ts";
 
 /** Whether the node can copy volumes, and notices one that has vanished. Not while its Engine is down. */
@@ -51,7 +51,7 @@ export function doubtOf(
 /** Reads the home at each call: the first task of a plan chooses it for the others. */
 function atHome(pins: VolumePins, task: VolumeUser, name: string): NodeFilter {
   const home = pins.homeOf(name);
-  if (home.move !== undefined || home.partialImportId !== undefined) {
+  if (isBlocked(home) || home.partialImportId !== undefined) {
     const state =
       (home.move ? undefined : doubtOf(volumeNamed(pins.view, name) ?? home)) ?? "is moving";
     return onNoNode(`volume ${name} ${state}`);

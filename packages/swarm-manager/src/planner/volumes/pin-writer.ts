@@ -15,13 +15,13 @@ import type { ChangedIds } from "../planner.ts";
 import { isLive, wasAssigned } from "../task-facts.ts";
 import { keepsOwnData } from "./own-data.ts";
 import { ownershipOf } from "./ownership.ts";
-import { type Pin, ranAtMs, type VolumePins } from "./pins.ts";
+import { isBlocked, type Pin, ranAtMs, type VolumePins } from "./pins.ts";
 
 /** What the assignment of a task means for its volumes. */
 export interface Claim {
   /** The value of `Task.requiredVolumes`. */
   readonly required: readonly string[] | undefined;
-  /** Whether the pins that the assignment relies on are stored, and no move has begun. */
+  /** Whether the pins that the assignment relies on are stored, and no move keeps the task from starting. */
   holds(view: View): boolean;
   /** Adds the new pins to the task's group. Call it right after the task was added. */
   write(): void;
@@ -70,7 +70,7 @@ export class PinWriter {
       holds: (view) =>
         pinned.every((name) => {
           const volume = volumeNamed(view, name);
-          return volume?.nodeId === nodeId && volume.move === undefined;
+          return volume?.nodeId === nodeId && !isBlocked(volume);
         }),
       write: () => {
         for (const name of names)
@@ -90,7 +90,7 @@ export class PinWriter {
     for (const name of pins.namesOf(task, service)) {
       const { nodeIds, isPinned, isCreated, move } = pins.homeOf(name);
       const [nodeId] = nodeIds;
-      if (nodeId === undefined || move !== undefined || pins.isPlanned(name)) continue;
+      if (nodeId === undefined || isBlocked({ move }) || pins.isPlanned(name)) continue;
       const { sinceMs = this.#out.nowMs } = volumeNamed(pins.view, name) ?? {};
       const isNews = !isCreated && task.nodeId === nodeId && (ranAtMs(task) ?? -1) >= sinceMs;
       if (!isPinned || isNews)

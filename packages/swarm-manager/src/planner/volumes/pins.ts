@@ -62,6 +62,11 @@ export function ranAtMs({ runningSinceMs, status }: Task): number | undefined {
   return runningSinceMs ?? (hasRun ? status.appliedAtMs : undefined);
 }
 
+/** Whether a move keeps the volume's tasks from starting. */
+export function isBlocked({ move }: Pick<Volume, "move">): boolean {
+  return move !== undefined && move.isEarly !== true;
+}
+
 /** Where the data of a volume or path are. */
 export interface Home extends Pick<Volume, "isCreated" | "move" | "partialImportId"> {
   /** One node; none for a new volume; several if it has no pin, and its replicas have data of their own. */

@@ -33,7 +33,7 @@ function* unwrittenServices(view: View, name: string): Generator<Planned> {
 }
 
 /** Slots beyond the replicas count as long as they have volumes of their own. */
-export function* comingUsers(view: View, service: Planned): Generator<VolumeUser> {
+function* comingUsers(view: View, service: Planned): Generator<VolumeUser> {
   const { id: serviceId, spec } = service;
   if (!isPlacedByPins(spec)) return;
   const replicas = spec.mode.type === "replicated" ? spec.mode.replicas : 1;
@@ -68,5 +68,12 @@ export function companionsOf(view: View, name: string, nodeId: string): Volume[]
 export function groupOf(view: View, volume: Volume): Volume[] {
   return [volume, ...companionsOf(view, volume.name, "")].sort((a, b) =>
     a.name < b.name ? -1 : 1,
+  );
+}
+
+/** The names of the pinned volumes that the service's spec gives to its tasks, also if it has none now. */
+export function volumesOf(view: View, service: Planned): string[] {
+  return [...comingUsers(view, service)].flatMap((user) =>
+    pinnedVolumesOf(view, user).map(({ name }) => name),
   );
 }

@@ -161,7 +161,11 @@ test("a volume that becomes external no longer belongs to its stack", async () =
 test("a task that has waited long for a move gets time for the scheduler when the move ends", async () => {
   await staged.deploy(shop());
   const { api, store } = staged.swarm;
-  await api.moveVolume({ name: "rows", nodeId: idOf("b") });
+  const moving = await api.moveVolume({ name: "rows", nodeId: idOf("b") });
+  // Its first copy has ended.
+  await store.update((tx) =>
+    tx.update({ ...moving, move: { ...moving.move!, isEarly: undefined } }),
+  );
   await staged.submit(stack([app("db", "2", [named("rows")])]));
   await staged.pass(60_000);
   const [task] = staged.swarm.tasks("db").slice(-1);

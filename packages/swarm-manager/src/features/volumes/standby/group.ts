@@ -1,0 +1,88 @@
+import type { Node, StandbySettings, View, Volume, VolumeUser } from "@waggle/swarm-state";
+import { conditionsOf, pathOfPin } from "@waggle/swarm-state/internal";
+import { hasPlatform, meetsConstraints } from "../../../planner/placement.ts";
+import { doubtOf } from "../../../planner/volumes/filters.ts";
+import { allUsersOf, volumesOf } from "../../../planner/volumes/users.ts";
+import { standbySettingsOf, usableCopyOf } from "../../../rules/standby.ts";
+import { placeOf, waysOut } from "../../../rules/volume-advice.ts";
+import { nodeNames } from "../../../rules/words.ts";
+import { nodesWith } from "../views.ts";
+
+/** Volumes that are copied at one instant, and what their services ask for. */
+export interface Group {
+  readonly volumes: readonly Volume[];
+  /** The volumes that have data. */
+  readonly created: readonly Volume[];
+  readonly users: readonly VolumeUser[];
+  readonly settings: StandbySettings | undefined;
+  readonly askedBy: string | undefined;
+}
+
+export function readGroup(view: View, volumes: readonly Volume[]): Group {
+  const users = volumes.flatMap(({ name }) => allUsersOf(view, name));
+  const asking = [
+    ...new Set(users.map(({ serviceId }) => view.get("service", serviceId)?.spec)),
+  ].flatMap((spec) => {
+    const settings = spec && standbySettingsOf(spec);
+    return settings === undefined ? [] : { ...settings, name: spec?.name };
+  });
+  const least = (key: keyof StandbySettings): number =>
+    Math.min(...asking.map((each) => each[key]));
+  const [askedBy] = asking.map(({ name }) => name).sort();
+  const settings = { everyMs: least("everyMs"), maxPauseMs: least("maxPauseMs") };
+  const created = volumes.filter(({ isCreated }) => isCreated);
+  return {
+    volumes,
+    created,
+    users,
+    askedBy,
+    settings: askedBy === undefined ? undefined : settings,
+  };
+}
+
+/** Whether a move needs the volume, or the store of its standby. */
+export function isTaken({ move, standby }: Volume): boolean {
+  return move !== undefined && (move.isEarly !== true || move.toNodeId === standby?.target?.nodeId);
+}
+
+/**
+ * Whether a user has turned the standby off: the service that asked for it still mounts the volume, or one of its group.
+ * Call it only if no service asks. The copy stays while it may be the last one.
+ */
+export function isTurnedOff(view: View, { volumes }: Group, volume: Volume): boolean {
+  const service = view.byName("service", volume.standby?.askedBy ?? "");
+  if (service === undefined) return false;
+  const mounted = volumesOf(view, service);
+  if (!volumes.some(({ name }) => mounted.includes(name))) return false;
+  if (volume.standby?.copy === undefined) return true;
+  const home = nodesWith(view, volume.name).find(({ id }) => id === volume.nodeId);
+  return home?.status.state === "ready" && doubtOf(volume) === undefined;
+}
+
+/** Why the group cannot be copied now, with advice. */
+export function whyNoSource(view: View, { volumes }: Group): string | undefined {
+  for (const volume of volumes) {
+    const { name, nodeId } = volume;
+    if (pathOfPin(name) !== undefined)
+      return `A service also has data in a path of its node, which Waggle does not copy: ${name}. Put these data into a volume, or mount the path read-only.`;
+    const doubt = doubtOf(volume);
+    if (doubt !== undefined) return `Volume ${name} ${doubt}. ${waysOut(view, volume).join(" ")}`;
+    if ((view.get("node", nodeId)?.status.state ?? "down") === "down")
+      return `Volume ${name} is on ${placeOf(view, nodeId)}.${failoverAdvice(view, volume)}`;
+  }
+  const nodeIds = [...new Set(volumes.map(({ nodeId }) => nodeId))];
+  if (nodeIds.length === 1) return undefined;
+  return `The volumes of a service are on the nodes ${nodeNames(view, nodeIds)}. Bring them to one with \`swarm-node volume move\`.`;
+}
+
+export function failoverAdvice(view: View, volume: Volume): string {
+  if (usableCopyOf(view, volume) === undefined) return "";
+  return ` To start from the standby copy, run \`swarm-node volume failover ${volume.name}\`.`;
+}
+
+/** Whether the node has room, and all users of the group could run there after a failover. */
+export function suits(node: Node, { volumes, users }: Group): boolean {
+  if (node.id === volumes[0]?.nodeId || node.spec.availability === "drain") return false;
+  if (conditionsOf(node).some(({ kind }) => kind === "disk")) return false;
+  return users.every(({ spec }) => meetsConstraints(node, spec) && hasPlatform(node, spec));
+}
