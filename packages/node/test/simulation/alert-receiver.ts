@@ -50,7 +50,10 @@ export class AlertReceiver {
   #record(json: string): void {
     const message = JSON.parse(json) as Message;
     if (json.includes("SECRET")) this.#fail(`a message has a secret: ${json}`);
-    if (message.id === this.messages.at(-1)?.id) return void this.repetitions++;
+    if (message.id === this.messages.at(-1)?.id) {
+      this.repetitions++;
+      return;
+    }
     if (this.messages.some(({ id }) => id === message.id)) this.#fail(`out of order: ${json}`);
     this.messages.push(message);
     for (const { key } of message.ended)

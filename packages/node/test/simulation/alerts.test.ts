@@ -22,7 +22,7 @@ function createDatabase(run: Scenario, Name: string): Promise<unknown> {
   return run.call(1, ({ services }) => services.create({ Name, Labels, TaskTemplate }));
 }
 
-test("a dead leader with databases gives one message, and its return another", async () => {
+test("a dead leader with databases gives one message, a failover none, and its return another", async () => {
   const [run, { messages }] = await start(3, 0);
   expect(run.swarm.leader?.number).toBe(1);
   for (const host of [2, 3]) await run.changeNode(host, { availability: "pause" });
@@ -33,11 +33,15 @@ test("a dead leader with databases gives one message, and its return another", a
   run.host(1).crash("power");
   await run.advance(55_000);
   expect(messages).toEqual([]);
-  await run.advance(200_000);
+  await run.advance(120_000);
   expect(messages).toMatchObject([{ began: [{ subject: "node host-1", cause: "node-down" }] }]);
   const { text } = messages[0]!;
   expect(text).toMatch(/^Services that are down: (shop_db, blog_db|blog_db, shop_db)$/m);
   expect(text).toContain("2 of 3 managers answer. The swarm needs 2.");
+  expect(text).toMatch(/^swarm-node volume failover shop_db_data {2}# copy: .* old$/m);
+  await run.call(2, ({ volumes }) => volumes.failover("shop_db_data"));
+  await run.advance(120_000);
+  expect([run.processes().length, messages.length]).toEqual([1, 1]);
   await run.start(1);
   await run.advance(120_000);
   expect(messages.slice(1)).toMatchObject([{ began: [], ended: [{ subject: "node host-1" }] }]);
@@ -74,4 +78,20 @@ test("signs of life do not depend on the webhook, and end with the quorum", asyn
   run.kill(2);
   await run.advance(130_000);
   expect(receiver.heartbeats).toBe(heartbeats);
+});
+
+test("the loss of the node that has a standby copy gives one message", async () => {
+  const [run, { messages }] = await start(1, 1);
+  await run.changeNode(2, { availability: "pause" });
+  await createDatabase(run, "db");
+  await run.advance(5_000);
+  await run.changeNode(2, { availability: "active" });
+  await run.advance(20_000);
+  run.host(2).crash("power");
+  await run.advance(240_000);
+  expect(messages).toMatchObject([{ began: [{ subject: "node host-2" }] }]);
+  expect(messages[0]!.text).toContain("Also affected: db\n");
+  await run.start(2);
+  await run.advance(150_000);
+  expect(messages.slice(1)).toMatchObject([{ began: [], ended: [{ subject: "node host-2" }] }]);
 });

@@ -87,7 +87,7 @@ class AlertReconciler implements LeaderReconciler {
 
   /** The code of explanations is loaded only for a swarm with a webhook. */
   async #search(hasWebhook: boolean): Promise<number | undefined> {
-    const { load = (code) => code } = this.#context;
+    const { load = <T>(code: Promise<T>) => code } = this.#context;
     this.#reporter = hasWebhook
       ? (this.#reporter ?? new (await load(import("./reporter.ts"))).Reporter(this.#context))
       : undefined;
