@@ -46,11 +46,12 @@ export class EngineCopies {
       request: CopyRequest,
       changes: (own: AbortSignal) => AsyncIterable<Change>,
       progress: Progress,
+      startMs = performance.now(),
     ) =>
       this.#inTurn(request.storeId, signal, async (name, own) => {
         const labels = { [STORE_LABEL]: request.isTemporary ? "temporary" : "standby" };
         const volume = await createVolume(this.#parts.engine, name, labels);
-        return (await storeIn(volume, progress)).receive(changes(own), request);
+        return (await storeIn(volume, progress)).receive(changes(own), request, startMs);
       });
     return {
       inspect: (storeId) =>

@@ -43,7 +43,8 @@ export type Change =
   | {
       readonly type: "end";
       readonly isWhole: boolean;
-      readonly ageMs: number;
+      /** From the start of the sender until the instant of the copy. An age would miss the time that this record waits in queues. */
+      readonly afterMs: number;
       readonly pauseMs: number;
     };
 

@@ -40,7 +40,7 @@ interface Request {
 /** The records that change the copy `base` into one of the present. Their data are valid until the next record. */
 export async function* changesOf(source: Source, request: Request): AsyncGenerator<Change> {
   const { workFolder, volumes } = source;
-  const id = randomUUID();
+  const [id, startMs] = [randomUUID(), performance.now()];
   const scratch = join(workFolder, `${id}.work`);
   await mkdir(workFolder, { recursive: true, mode: 0o700 });
   let known: SentIndex | undefined;
@@ -59,7 +59,7 @@ export async function* changesOf(source: Source, request: Request): AsyncGenerat
     });
     const { isWhole, atMs, pauseMs } = yield* sender.run();
     await index.write(join(workFolder, id), join(scratch, "index"));
-    yield { type: "end", isWhole, pauseMs, ageMs: performance.now() - atMs };
+    yield { type: "end", isWhole, pauseMs, afterMs: atMs - startMs };
   } finally {
     await rm(scratch, { recursive: true, force: true });
   }

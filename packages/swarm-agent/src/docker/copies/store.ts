@@ -58,12 +58,14 @@ export class Store {
     return { names: summary.volumes.map(({ name }) => name), base, damage, summary, note };
   }
 
+  /** @param startMs - When the sender has started, or earlier. */
   async receive(
     changes: AsyncIterable<Change>,
     options: { readonly isTemporary: boolean; readonly isThorough: boolean },
+    startMs: number = performance.now(),
   ): Promise<CopyResult> {
     await mkdir(this.#path("incoming/data"), { recursive: true, mode: 0o700 });
-    const { summary, end, endMs } = await this.#write(changes, options.isTemporary).catch(
+    const { summary, end } = await this.#write(changes, options.isTemporary).catch(
       async (error: unknown) => {
         await this.#remove("incoming");
         throw error;
@@ -75,7 +77,7 @@ export class Store {
     await this.#apply();
     if (options.isThorough) await this.verify(summary);
     return {
-      ageMs: end.ageMs + performance.now() - endMs,
+      ageMs: performance.now() - startMs - end.afterMs,
       pauseMs: end.pauseMs,
       bytes: summary.bytes,
     };
@@ -129,14 +131,13 @@ export class Store {
     await writeRecords(this.#path("incoming/journal"), journal()).finally(() => writer.close());
     if (copy === undefined || last?.type !== "end")
       throw new TaskAccessError("unavailable", "the copy is incomplete");
-    const endMs = performance.now();
     if (!last.isWhole && !isTemporary)
       throw new TaskAccessError("failed", "the files changed during a copy without a pause");
     const summary = copy.manifest.summarize(copy.head, last.isWhole);
     await writeRecords(this.#path("incoming/manifest"), copy.manifest.records(summary), room);
     // The files may grow by as much as the journal has.
     await room((await stat(this.#path("incoming/journal"))).size);
-    return { summary, end: last, endMs };
+    return { summary, end: last };
   }
 
   async #begin(head: Head) {

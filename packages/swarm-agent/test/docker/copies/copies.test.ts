@@ -161,3 +161,18 @@ for line in sys.stdin: pages[0] = int(line); print(flush=True)`;
     await expect(copy()).rejects.toMatchObject({ code: "unimplemented" });
   });
 });
+
+test(
+  "the age of a copy includes the time that its records wait on their way",
+  { tags: ["root", "python3"] },
+  async () => {
+    const { copy } = await openCopies();
+    const now = performance.now.bind(performance);
+    const clock = vi.spyOn(performance, "now");
+    onTestFinished(() => clock.mockRestore());
+    const onRecord = ({ type }: { type: string }): void => {
+      if (type === "end") clock.mockImplementation(() => now() + 60_000);
+    };
+    expect((await copy({ onRecord })).ageMs).toBeGreaterThanOrEqual(60_000);
+  },
+);
