@@ -36,7 +36,7 @@ export const allowedImports: Readonly<Record<string, AllowedImports>> = {
       "swarm-state",
       "transport",
     ],
-    types: [],
+    types: ["client"],
   },
   simkit: { values: [], types: [] },
   machines: { values: ["client"], types: [] },

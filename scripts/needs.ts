@@ -54,6 +54,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   ps: "procps",
   python3: "python3",
   "redis-server": "redis-server",
+  restic: "restic",
   runc: "runc",
   script: "bsdutils",
   serf: "serf",
@@ -72,8 +73,8 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   zsh: "zsh",
 };
 
-/** Programs that Debian does not have. conda-forge has each under its name. */
-const CONDA_PROGRAMS: readonly string[] = ["docker-compose", "traefik"];
+/** Programs that Debian does not have, or has in too old a release. conda-forge has each under its name. */
+const CONDA_PROGRAMS: readonly string[] = ["docker-compose", "rclone", "traefik"];
 
 /** Where those are that the PATH does not have. */
 const FILES: Readonly<Record<string, string | undefined>> = {

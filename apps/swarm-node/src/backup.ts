@@ -2,10 +2,17 @@ import { randomBytes } from "node:crypto";
 import { createReadStream, existsSync } from "node:fs";
 import { open, stat, writeFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
-import type { Client, NodeSpecJson, RestoreJson } from "@waggle/client";
+import { addAbortSignal } from "node:stream";
+import type { Client, NodeSpecJson } from "@waggle/client";
 import { writeWhole } from "@waggle/client/internal";
 import { NodeError } from "@waggle/node/host";
 import { systemDisk } from "@waggle/node/internal";
+import {
+  backUpAll,
+  type BackUpAllOptions,
+  describeRestore,
+  restoreSwarm,
+} from "@waggle/node/internal/backups";
 import {
   type BackupHeader,
   checkBackup,
@@ -13,14 +20,17 @@ import {
   parseUnlockKey,
 } from "@waggle/node/maintenance";
 import { codeOf, messageOf, refusal, unavailable } from "./errors.ts";
-import { type CliIo, type Format, print } from "./io/cli-io.ts";
-import { ago } from "./io/output.ts";
+import { openArchive, saveArchive } from "./io/archives.ts";
+import { type CliIo, explainInterrupt, type Format, print, progressLines } from "./io/cli-io.ts";
+import { ago, useCliTerms } from "./io/output.ts";
 import { readKey, readText } from "./io/read-file.ts";
 
 const KEY_BYTES = 32;
 
 /** The options of `swarm-node backup`. */
-export interface SaveOptions {
+export interface SaveOptions extends Omit<BackUpAllOptions, "key" | "say"> {
+  readonly all?: boolean | undefined;
+  readonly maxPause?: number | undefined;
   readonly keyFile?: string | undefined;
   readonly withLayers?: boolean | undefined;
 }
@@ -31,17 +41,33 @@ export interface SaveOptions {
  */
 export async function saveBackup(
   client: Client,
-  { file, keyFile, withLayers }: SaveOptions & { readonly file: string },
+  { file, keyFile, withLayers, all, maxPause, ...options }: SaveOptions & { readonly file: string },
   io: CliIo,
 ): Promise<void> {
-  if (existsSync(file) || (keyFile !== undefined && resolve(keyFile) === resolve(file)))
+  if (
+    (file !== "-" && existsSync(file)) ||
+    (keyFile !== undefined && resolve(keyFile) === resolve(file))
+  )
     throw refusal(
       `${file} exists already, or is the key file. Nothing was written. Choose another name.`,
     );
   const isNewKey = keyFile !== undefined && !existsSync(keyFile);
   const key = keyFile === undefined ? "" : isNewKey ? createKey() : await readKeyFile(keyFile, io);
+  const { signal } = io;
+  const content =
+    all === true
+      ? backUpAll(client, { ...options, key, signal, maxPauseMs: maxPause, say: progressLines(io) })
+      : client.swarm.backup({ key, withLayers, signal });
+  if (file === "-") {
+    // Other commands exit with 0 when their reader has gone.
+    process.stdout.removeAllListeners("error");
+    await saveArchive(content).catch(
+      explainInterrupt(io, "interrupted. The backup is incomplete."),
+    );
+    return isNewKey ? writeKeyFile(keyFile, key, io) : undefined;
+  }
   await writeWhole(file, async (partial) => {
-    await writePrivate(partial, client.swarm.backup({ key, withLayers, signal: io.signal }), file);
+    await writePrivate(partial, content, file);
     await checkBackup(createReadStream(partial));
     if (isNewKey) await writeKeyFile(keyFile, key, io);
   }).catch((error: unknown) => {
@@ -107,6 +133,8 @@ export interface RestoreOptions {
   readonly availability?: NodeSpecJson["Availability"];
   readonly withoutNodes: boolean;
   readonly dryRun: boolean;
+  readonly node?: string;
+  readonly force?: boolean;
   readonly format: Format;
 }
 
@@ -117,14 +145,23 @@ export async function sendBackup(
   io: CliIo,
 ): Promise<void> {
   const { file, keyFile } = options;
-  const { usesUnlockKey } = await checkFile(file);
+  if (file === "-" && (keyFile ?? "-") === "-")
+    throw refusal(
+      "with the backup on standard input, --key-file must name a file. Nothing changed.",
+    );
+  const usesUnlockKey = file !== "-" && (await checkFile(file)).usesUnlockKey;
   const key =
     keyFile === undefined ? await askForKey(io, usesUnlockKey) : await readKeyFile(keyFile, io);
-  const { listenAddr, advertiseAddr, availability, withoutNodes, dryRun } = options;
-  const how = { key, listenAddr, advertiseAddr, availability, withoutNodes, dryRun };
-  const archive = createReadStream(file);
-  const restored = await client.swarm.restore(archive, { ...how, timeoutMs: RESTORE_TIMEOUT_MS });
-  print(restored, () => describeRestore(restored, options), options, io);
+  const how = { key, signal: io.signal, timeoutMs: RESTORE_TIMEOUT_MS, say: progressLines(io) };
+  const restored = await restoreSwarm(client, addAbortSignal(io.signal, await openArchive(file)), {
+    ...options,
+    ...how,
+  }).catch(explainInterrupt(io, "interrupted. Run the command again to continue."));
+  print(restored, () => useCliTerms(describeRestore(restored, { ...options, ago })), options, io);
+  if (restored.Volumes?.some(({ State }) => State === "waiting") === true)
+    throw unavailable(
+      "some volumes are not restored, so their tasks wait. Remove the cause, or add a machine for them. Then run this command again, if necessary with --node NODE.",
+    );
 }
 
 async function checkFile(file: string): Promise<BackupHeader> {
@@ -148,41 +185,4 @@ async function askForKey(io: CliIo, usesUnlockKey: boolean): Promise<string> {
     const message = `the input is not a key (SWMKEY-1-…). Nothing changed. ${needed}`;
     throw refusal(message, { cause });
   }
-}
-
-function artifactLines({ Artifacts: artifacts }: RestoreJson): string[] {
-  if (artifacts === undefined) return [];
-  const { Named: named, Saved: saved } = artifacts;
-  const advice = saved < named ? "; `swarm-node deploy` uploads the others again" : "";
-  return [`Layers:    complete for ${saved} of ${named} images and bundles${advice}`];
-}
-
-function describeRestore(restored: RestoreJson, options: RestoreOptions): string {
-  const { dryRun, withoutNodes } = options;
-  const { NodeID: id, Addr: address, CreatedAt: time, Workers: workers } = restored;
-  const removed = restored.RemovedManagers.map((name) => `manager ${name}`);
-  if (withoutNodes && workers > 0) removed.push(`workers: ${workers}`);
-  const lines = [
-    dryRun
-      ? `The backup is intact, and the key opens it. A restored node would become manager ${id}.`
-      : `Swarm restored: this node (${id}) is now its only manager, at ${address}.`,
-    "",
-    `Made:      ${time} (${ago(time)})`,
-    `Contains:  services: ${restored.Services}, secrets: ${restored.Secrets}, workers: ${workers}`,
-    ...artifactLines(restored),
-    `${dryRun ? "Removes:" : "Removed:"}   ${removed.join(", ") || "no nodes"}`,
-    "",
-  ];
-  if (dryRun)
-    return `${lines.join("\n")}\nNothing changed. To restore it, leave out --dry-run on a node that is in no swarm.\n`;
-  if (!withoutNodes && workers > 0)
-    lines.push(
-      `If this address is new to the workers, restart them once with \`--peer-addr ${address}\`.`,
-    );
-  if (restored.Autolock)
-    lines.push("Autolock is on, with the key of that time. `swarm-node unlock-key` prints it.");
-  lines.push(
-    "To add nodes, run `swarm-node join-token worker` or `swarm-node join-token manager` here.",
-  );
-  return `${lines.join("\n")}\n`;
 }

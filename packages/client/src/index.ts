@@ -51,5 +51,6 @@ export type {
   VolumeMoveOptions,
   VolumeRemoveOptions,
   Volumes,
+  VolumeSnapshotOptions,
   VolumeWaitOptions,
 } from "./volumes.ts";

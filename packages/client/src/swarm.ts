@@ -39,6 +39,8 @@ export interface RestoreOptions extends CallOptions {
   readonly availability?: NodeSpecJson["Availability"] | undefined;
   /** Removes the workers too, and contacts no former node. */
   readonly withoutNodes?: boolean | undefined;
+  /** Blocks the volumes of lost machines, until each gets its data by an import. */
+  readonly awaitVolumes?: boolean | undefined;
   readonly dryRun?: boolean | undefined;
 }
 

@@ -1,7 +1,8 @@
 import { type Connection, pathOf } from "./connection.ts";
-import { ClientError, mayPass } from "./errors.ts";
+import { ClientError, mayPass, parseJson } from "./errors.ts";
+import { readFrames } from "./frames.ts";
 import type { CallOptions } from "./options.ts";
-import type { PinnedVolumeJson } from "./types/volume.ts";
+import type { ExportNoteJson, PinnedVolumeJson } from "./types/volume.ts";
 
 const IMPORT_TIMEOUT_MS = 86_400_000;
 const REMOVAL_TIMEOUT_MS = 300_000;
@@ -41,6 +42,16 @@ export interface VolumeExportOptions extends CallOptions {
   readonly onWarning?: ((warning: string) => void) | undefined;
 }
 
+/** How to export volumes from one instant. */
+export interface VolumeSnapshotOptions extends CallOptions {
+  /** How long their containers may be paused. Default: as for their standby copies, or 5 seconds. */
+  readonly maxPauseMs?: number | undefined;
+  /** Makes no copy and no pause, and reads the files while containers write. */
+  readonly asIs?: boolean | undefined;
+  /** For one volume whose node is down: exports its standby copy, with a warning. */
+  readonly orStandby?: boolean | undefined;
+}
+
 /** How to wait for a move. The deadline is that of each request, and of a manager that does not answer. */
 export interface VolumeWaitOptions extends CallOptions {
   /** Called with each state of the volume while it moves. */
@@ -55,8 +66,16 @@ export interface Volumes {
   move(name: string, node: string, options?: VolumeMoveOptions): Promise<PinnedVolumeJson>;
   /** Begins a move to the standby copy of the volume, and of those that were copied with it. Their tasks lose all later writes. */
   failover(name: string, options?: CallOptions): Promise<PinnedVolumeJson>;
-  /** The content as a tar archive. Each part has the deadline. */
+  /** The files as they are, as a tar archive. Each part has the deadline. */
   export(name: string, options?: VolumeExportOptions): AsyncIterable<Uint8Array>;
+  /**
+   * Volumes of one node from one instant: for each, a note with its name, and then a tar archive. It leaves out a volume
+   * that no task has created yet. Each part has the deadline. Managers of earlier releases answer with status 404.
+   */
+  exportTogether(
+    names: readonly string[],
+    options?: VolumeSnapshotOptions,
+  ): AsyncIterable<ExportNoteJson | Uint8Array>;
   /** Uploads a tar archive, and begins a move that makes it the content of the volume. */
   import(
     name: string,
@@ -84,6 +103,12 @@ export function createVolumes(http: Connection): Volumes {
         const warning = headers["waggle-warning"];
         if (typeof warning === "string") onWarning?.(decodeURIComponent(warning));
       }),
+    async *exportTogether(names, { signal, timeoutMs, ...options } = {}) {
+      const request = { signal, timeoutMs, query: { ...options, names: names.join() } };
+      const frames = readFrames(http.download("POST", "/swarm/volumes/export", request));
+      for await (const { stream, data } of frames)
+        yield stream === "stdout" ? data : (parseJson(data.toString()) as ExportNoteJson);
+    },
     import: (name, content, { signal, timeoutMs = IMPORT_TIMEOUT_MS, ...query } = {}) =>
       http.json("POST", `${path(name)}/import`, { signal, timeoutMs, query, content }),
     waitForMove: (begun, options = {}) => waitForMove(http, begun, options),

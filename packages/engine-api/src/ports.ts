@@ -159,6 +159,8 @@ export interface SwarmRestoreRequest {
   readonly availability: "active" | "pause" | "drain" | undefined;
   /** Whether to remove the workers too. */
   readonly withoutNodes: boolean;
+  /** Whether to block the volumes of lost machines, until each gets its data by an import. Default: no. */
+  readonly awaitVolumes?: boolean | undefined;
   /** Whether to check only, and change nothing. */
   readonly dryRun: boolean;
 }

@@ -91,6 +91,7 @@ export { isScaledToZero, openRunOf } from "./objects/service.ts";
 export { targetPortsOf } from "./objects/target-ports.ts";
 export { annotationsOf, isPaused, PAUSED_MESSAGE, shownDesiredState } from "./objects/task.ts";
 export { STANDBYS_SINCE } from "./objects/standby.ts";
+export { awaitedBackupOf, awaitingBackup } from "./objects/volume.ts";
 export { OWN_DATA_SINCE, volumeId, VOLUME_GROUPS_SINCE, VOLUMES_SINCE } from "./objects/volume.ts";
 export { IDENTITY_IN_USE, CERTIFICATE_NOT_ACCEPTED, RESTART_RECORDED } from "./session/messages.ts";
 export { isSameTrust } from "./session/trust.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { isRoot } from "@waggle/node/internal";
 import { InvalidArgumentError } from "commander";
 import { SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
-import { renderJson, useCliTerms } from "./output.ts";
+import { oneLine, renderJson, useCliTerms } from "./output.ts";
 import type { TableOptions } from "./table.ts";
 
 /** Streams and environment of the command line. Tests pass their own. */
@@ -50,6 +50,16 @@ export function printCreated(
 
 export function printWarnings(warnings: readonly string[], io: CliIo): void {
   for (const warning of warnings) io.err(`${useCliTerms(warning)}\n`);
+}
+
+/** Returns a function that prints a line to standard error. It repeats the last line at most every ten seconds. */
+export function progressLines({ err }: Pick<CliIo, "err">): (line: string) => void {
+  let last = { line: "", atMs: 0 };
+  return (line) => {
+    if (line === last.line && Date.now() - last.atMs < 10_000) return;
+    last = { line, atMs: Date.now() };
+    err(`${oneLine(line)}\n`);
+  };
 }
 
 /** For `catch`: after Ctrl-C, replaces the error by a message about what goes on. */

@@ -92,8 +92,22 @@ export interface PinnedVolumeJson {
   readonly Failure?: string | undefined;
   /** Whether no task starts until a user has chosen the data. `Failure` says why. */
   readonly Blocked?: boolean | undefined;
+  /** After a restore, until the volume has its data: when that backup was made. */
+  readonly AwaitsBackup?: string | undefined;
   /** Up to ten of its tasks that should run and do not. */
   readonly Waiting?: readonly WaitingTaskJson[] | undefined;
   /** Only in the answer to a move or an import: what the copy does not keep. */
   readonly Warnings?: readonly string[] | undefined;
+}
+
+/** Stands between the archives of `volumes.exportTogether`. It has either `Progress` or `Name`. */
+export interface ExportNoteJson {
+  /** What the node does while no archive has begun. */
+  readonly Progress?: string | undefined;
+  /** The volume whose archive follows. */
+  readonly Name?: string | undefined;
+  /** Whether that archive shows one instant. If not, containers may have written while it was read. */
+  readonly Consistent?: boolean | undefined;
+  /** What the archive lacks. */
+  readonly Warning?: string | undefined;
 }

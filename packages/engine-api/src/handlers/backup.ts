@@ -18,7 +18,14 @@ const backupRequest = wrapped("BackupRequest", field("Key", text));
 /** Not part of Docker's API. */
 export function addBackupHandlers(router: Router): void {
   router.on("POST", "/swarm/backup", "admin", backup);
-  const known = ["listenAddr", "advertiseAddr", "availability", "withoutNodes", "dryRun"];
+  const known = [
+    "listenAddr",
+    "advertiseAddr",
+    "availability",
+    "withoutNodes",
+    "awaitVolumes",
+    "dryRun",
+  ];
   router.onStrict("/swarm/restore", "admin", known, restore);
 }
 
@@ -54,6 +61,7 @@ async function restore({ ports, request, query }: Exchange): Promise<Reply> {
     advertiseAddress: query.get("advertiseAddr") ?? "",
     availability,
     withoutNodes: strictBooleanParameter(query, "withoutNodes"),
+    awaitVolumes: strictBooleanParameter(query, "awaitVolumes"),
     dryRun: strictBooleanParameter(query, "dryRun"),
   });
   const { artifacts } = restored;

@@ -15,3 +15,6 @@ export const MANAGER_RETRY_MS = 5_000;
 
 /** One encrypted part of a backup. A part has one chunk of a snapshot. */
 export const BACKUP_FRAME_BYTES_MAX = 16_777_216;
+
+/** How often a restore checks whether its node is ready for the volumes. */
+export const RESTORED_CHECK_MS = 100;

@@ -1,5 +1,6 @@
 import { hasEnded } from "@waggle/swarm-state";
-import type { Availability, SwarmStore, Task, Transaction } from "@waggle/swarm-state";
+import type { Availability, SwarmStore, Task, Transaction, Volume } from "@waggle/swarm-state";
+import { awaitingBackup, pathOfPin } from "@waggle/swarm-state/internal";
 import { deleteNode } from "../authority/node-key.ts";
 import { writeHalved } from "../internal/write-halved.ts";
 import type { KnownManager } from "../membership/peer-directory.ts";
@@ -14,6 +15,8 @@ export interface RestoreClusterOptions {
   readonly withoutNodes?: boolean | undefined;
   /** Of this node. Default: as in the backup. */
   readonly availability?: Availability | undefined;
+  /** When the backup was made, if it has volumes. Those of lost machines are blocked until they are imported. */
+  readonly volumesOfMs?: number | undefined;
 }
 
 /**
@@ -24,7 +27,7 @@ export interface RestoreClusterOptions {
 export async function restoreCluster(
   store: SwarmStore,
   self: KnownManager,
-  { withoutNodes = false, availability }: RestoreClusterOptions = {},
+  { withoutNodes = false, availability, volumesOfMs }: RestoreClusterOptions = {},
 ): Promise<void> {
   await recoverCluster(store, self);
   const view = store.view();
@@ -41,11 +44,34 @@ export async function restoreCluster(
     // The original swarm may still run. The signs of life of a copy would hide its failure.
     await writeEach([...store.view().list("alerts")], (tx, { id }) => tx.delete("alerts", id));
   }
-  if (availability === undefined) return;
+  await writeEach([...store.view().list("volume")], (tx, volume) => {
+    restoreVolume(tx, volume, self.nodeId, volumesOfMs);
+  });
   await store.update((tx) => {
     const node = requireObject(tx, "node", self.nodeId);
-    tx.update({ ...node, spec: { ...node.spec, availability } });
+    tx.update({
+      ...node,
+      spec: { ...node.spec, availability: availability ?? node.spec.availability },
+      // The former machine may still run with this id. No call for a volume may reach it.
+      description: node.description && { ...node.description, address: self.address },
+      status: { ...node.status, state: "unknown" },
+    });
   });
+}
+
+/** The new machine has neither the volumes nor the standby copies of the one that it replaces. */
+function restoreVolume(tx: Transaction, stored: Volume, selfId: string, backupMs?: number): void {
+  const isLost = (id = ""): boolean => id === selfId || tx.get("node", id) === undefined;
+  const { name, nodeId, newerNodeId, isCreated, standby } = stored;
+  let volume = stored;
+  if (standby?.copy?.nodeId === selfId)
+    volume = { ...volume, standby: { ...standby, copy: { ...standby.copy, isLost: true } } };
+  const lacksData = isCreated && isLost(nodeId) && isLost(newerNodeId);
+  if (backupMs !== undefined && lacksData && pathOfPin(name) === undefined) {
+    const partialImportId = awaitingBackup(backupMs);
+    volume = { ...volume, partialImportId, newerNodeId: undefined, failure: undefined };
+  }
+  if (volume !== stored) tx.update(volume);
 }
 
 function endTask(tx: Transaction, task: Task): void {

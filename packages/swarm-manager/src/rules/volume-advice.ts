@@ -1,5 +1,5 @@
 import type { StandbyCopy, View, Volume } from "@waggle/swarm-state";
-import { pathOfPin } from "@waggle/swarm-state/internal";
+import { awaitedBackupOf, pathOfPin } from "@waggle/swarm-state/internal";
 import { NAMED_VOLUMES_MAX } from "./limits.ts";
 import { usableCopyOf } from "./standby.ts";
 import { durationText, firstFew, namedNode, nodeArgument, quoted } from "./words.ts";
@@ -9,6 +9,13 @@ export function waysOut(view: View, volume: Volume, nowMs?: number): string[] {
   const { name, nodeId, partialImportId, newerNodeId } = volume;
   if (pathOfPin(name) !== undefined) return [waysOfPath(name)];
   if (newerNodeId !== undefined) return choiceOfCopies(view, volume, newerNodeId);
+  const release = `Give up the data, and start with an empty volume: \`swarm-node volume release ${name}\`.`;
+  if (awaitedBackupOf(volume) !== undefined)
+    return [
+      ...failoverAdvice(view, volume, nowMs),
+      "Continue the restore: `swarm-node restore FILE --node NODE`.",
+      release,
+    ];
   if (partialImportId !== undefined)
     return [
       `Import it again: \`swarm-node volume import ${name} FILE --node NODE --replace\`.`,
@@ -26,7 +33,7 @@ export function waysOut(view: View, volume: Volume, nowMs?: number): string[] {
     ...failoverAdvice(view, volume, nowMs),
     first,
     `Restore an export on another node: \`swarm-node volume import ${name} FILE --node NODE\`.`,
-    `Give up the data, and start with an empty volume: \`swarm-node volume release ${name}\`.`,
+    release,
   ];
 }
 

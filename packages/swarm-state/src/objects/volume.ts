@@ -109,6 +109,17 @@ export const volumeSchema: Schema<Volume> = record<Volume>({
   standby: optional(standbySchema, { since: STANDBYS_SINCE }),
 });
 
+/** The `partialImportId` of a volume that waits for its data from the backup of this time. Every state version can store it. */
+export function awaitingBackup(createdAtMs: number): string {
+  return `backup${String(Math.floor(createdAtMs)).padStart(19, "0")}`;
+}
+
+/** The time of the backup whose data the volume waits for, if it does. */
+export function awaitedBackupOf(volume: Pick<Volume, "partialImportId">): number | undefined {
+  const [, digits] = /^backup(\d+)$/.exec(volume.partialImportId ?? "") ?? [];
+  return digits === undefined ? undefined : Number(digits);
+}
+
 const FNV_OFFSET = 0x6c62272e07bb014262b821756295c58dn;
 const FNV_PRIME = 0x1000000000000000000013bn;
 

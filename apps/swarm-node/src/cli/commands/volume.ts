@@ -5,6 +5,7 @@ import { byName, formatAge, oneLine, sizeText } from "../../io/output.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
 import type { CliCommand } from "../context.ts";
 import { NODE_NAME, removeEach, resolveSelf } from "../objects.ts";
+import { addExportCommand } from "./volume-export.ts";
 import { confirmFailover } from "./volume-failover.ts";
 import { removeVolume, untilUsersRun } from "./volume-tasks.ts";
 
@@ -91,23 +92,7 @@ function addFailoverCommand(volume: CliCommand, io: CliIo): void {
 }
 
 function addArchiveCommands(volume: CliCommand, io: CliIo): void {
-  const files = () => import("./volume-files.ts");
-  volume
-    .subcommand("export", "write the content of a volume as a tar archive")
-    .argument("<volume>", NAME)
-    .option("-o, --output <file>", "a new file (default: standard output)")
-    .clientAction(async (client, name: string, { output }: { readonly output?: string }) => {
-      const { saveArchive } = await files();
-      const onWarning = (warning: string): void => io.err(`Warning: ${oneLine(warning)}\n`);
-      await saveArchive(client.volumes.export(name, { onWarning }), output);
-      const { Services: services } = await client.volumes.inspect(name);
-      const filters = { service: services, "desired-state": "running" };
-      const tasks = services.length === 0 ? [] : await client.tasks.list({ filters });
-      if (tasks.some(({ Status }) => Status.State === "running"))
-        io.err(
-          `Tasks of ${services.join(", ")} ran during the export. A copy of a running database is no backup: stop it, or use its dump command.\n`,
-        );
-    });
+  addExportCommand(volume, NAME, io);
   volume
     .subcommand(
       "import",
@@ -122,7 +107,7 @@ function addArchiveCommands(volume: CliCommand, io: CliIo): void {
     )
     .flag("-d, --detach", DETACH)
     .clientAction(async (client, name: string, file: string | undefined, options: MoveOptions) => {
-      const { openArchive } = await files();
+      const { openArchive } = await import("../../io/archives.ts");
       const node = options.node && (await resolveSelf(client, options.node));
       const how = { node, replace: options.replace };
       const begun = await client.volumes.import(name, await openArchive(file), how);

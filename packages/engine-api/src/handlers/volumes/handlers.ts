@@ -1,22 +1,23 @@
-import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import type { PinnedVolumeJson } from "@waggle/client";
 import type { FullControlApi } from "@waggle/swarm-manager";
-import { hostnameOf, type Labels, type Node, type VolumeAccess } from "@waggle/swarm-state";
+import type { Labels } from "@waggle/swarm-state";
 import { isVolumeName, pathOfPin, uploadName, wholeArchive } from "@waggle/swarm-state/internal";
 import { requireAccess, requireOwnVolume } from "../../access/access.ts";
 import { requireControl } from "../../control/control.ts";
-import { EngineApiError, toApiError, unimplemented, withContext } from "../../errors.ts";
+import { EngineApiError, toApiError, withContext } from "../../errors.ts";
 import { limitIdleUpload, streamBody } from "../../http/body.ts";
 import { empty, type Exchange, json, type Reply } from "../../http/exchange.ts";
 import { strictBooleanParameter } from "../../http/query.ts";
-import { createStreamWriter, signalOf } from "../../http/stream-writer.ts";
+import { signalOf } from "../../http/stream-writer.ts";
 import { visibleText } from "../../json/visible-text.ts";
 import { VOLUME_UPLOAD_IDLE_MS_MAX, VOLUME_WAY_WAIT_MS } from "../../limits.ts";
-import { findById, findId } from "../../lookups/objects.ts";
+import { findId } from "../../lookups/objects.ts";
 import type { Router } from "../../server/router.ts";
+import { exportTogether, exportVolume } from "./export.ts";
 import { writeVolumes } from "./responses.ts";
-import { importable, throughEngine, wayOf } from "./ways.ts";
+import { newId } from "./snapshot.ts";
+import { copyable, open, wayOf } from "./ways.ts";
 
 /** Pinned volumes. Not part of Docker's API: `/volumes` has those of the node's own Engine. */
 export function addVolumeHandlers(router: Router): void {
@@ -39,7 +40,11 @@ export function addVolumeHandlers(router: Router): void {
   router.on("GET", "/swarm/volumes/:name", "read", async (exchange) =>
     json(await jsonOf(exchange)),
   );
-  router.on("GET", "/swarm/volumes/:name/export", "admin", exportVolume);
+  router.on("GET", "/swarm/volumes/:name/export", "admin", (exchange) =>
+    exportVolume(exchange, nameOf(exchange)),
+  );
+  const known = ["names", "maxPauseMs", "asIs", "orStandby"];
+  router.onStrict("/swarm/volumes/export", "admin", known, exportTogether);
   router.onStrict("/swarm/volumes/:name/import", "deploy", ["node", "replace"], importVolume);
   router.onStrict(
     "/swarm/volumes/:name/move",
@@ -61,7 +66,7 @@ export function addVolumeHandlers(router: Router): void {
     },
   );
   router.onStrict("/swarm/volumes/:name/failover", "admin", [], async (exchange) => {
-    await requireControl(exchange.ports).failoverVolume({ name: copyableNameOf(exchange) });
+    await requireControl(exchange.ports).failoverVolume({ name: copyable(nameOf(exchange)) });
     return json(await jsonOf(exchange));
   });
   router.onStrict("/swarm/volumes/:name/release", "admin", [], async (exchange) => {
@@ -74,15 +79,6 @@ function nameOf({ params }: Exchange): string {
   const { name = "" } = params;
   if (isVolumeName(name) || pathOfPin(name) !== undefined) return name;
   throw new EngineApiError(400, "a volume's name has 2 to 255 letters, digits and signs _.-");
-}
-
-function copyableNameOf(exchange: Exchange): string {
-  const path = pathOfPin(nameOf(exchange));
-  if (path === undefined) return nameOf(exchange);
-  throw new EngineApiError(
-    400,
-    `${path} is a path of the host, not a volume. Nothing changed. Copy its files on the node.`,
-  );
 }
 
 async function jsonOf(exchange: Exchange): Promise<PinnedVolumeJson | undefined> {
@@ -103,32 +99,11 @@ async function warningsOf(exchange: Exchange, nodeId: string): Promise<string[]>
   return Promise.race([ask(), late]).catch(() => unknown);
 }
 
-async function exportVolume(exchange: Exchange): Promise<Reply> {
-  const { ports, response } = exchange;
-  const { volume } = await requireControl(ports).getVolume(copyableNameOf(exchange));
-  const { name, nodeId, move } = volume;
-  if (nodeId === "" || move?.toNodeId === nodeId)
-    throw new EngineApiError(409, `volume ${name} was released, or is being imported`);
-  const { node, access } = await open(exchange, nodeId);
-  const { files, warning } =
-    (await access.inspect(name))?.isLocal === false
-      ? throughEngine(node, "a driver or a mount has the data")
-      : await wayOf(node, access);
-  if (warning !== undefined) response.setHeader("Waggle-Warning", encodeURIComponent(warning));
-  // `sendError` replaces it. After the first write, an error can only close the connection.
-  response.setHeader("Content-Type", "application/x-tar");
-  const writer = createStreamWriter(response);
-  for await (const data of files?.pack(name) ?? importable(access.read(name)))
-    await writer.write(data);
-  response.end();
-  return { type: "handled" };
-}
-
 /** The archive goes into a volume of its own first. So a broken upload stops no task, and replaces nothing. */
 async function importVolume(exchange: Exchange): Promise<Reply> {
   const { ports, request, query, caller } = exchange;
   const control = requireControl(ports);
-  const name = copyableNameOf(exchange);
+  const name = copyable(nameOf(exchange));
   const replace = strictBooleanParameter(query, "replace");
   if (replace) requireAccess(caller, "admin", "replace a volume");
   requireOwnVolume(caller, name);
@@ -140,7 +115,7 @@ async function importVolume(exchange: Exchange): Promise<Reply> {
       409,
       `the node has a volume ${name} already. Nothing changed. Add --replace to delete its data.`,
     );
-  const uploadId = randomBytes(13).toString("hex").slice(1);
+  const uploadId = newId();
   const labels = (await labelsOf(exchange, name)) ?? existing?.labels ?? {};
   const options = { moveId: uploadId, attempt: 0, labels };
   const { files, warning } = await wayOf(node, access);
@@ -185,22 +160,5 @@ async function targetOf(control: FullControlApi, name: string, node: string): Pr
   throw new EngineApiError(
     400,
     `volume ${name} has no node yet. Nothing changed. Choose one with --node.`,
-  );
-}
-
-/** The access ends when the client disconnects. */
-async function open(
-  { ports, response }: Exchange,
-  nodeId: string,
-): Promise<{ readonly node: Node; readonly access: VolumeAccess }> {
-  if (ports.volumes === undefined)
-    throw unimplemented("this node cannot reach the volumes of nodes");
-  const { node } = (await findById(nodeId, (id) => requireControl(ports).getNode(id))) ?? {};
-  if (node !== undefined && node.status.state !== "down")
-    return { node, access: await ports.volumes(node, signalOf(response)) };
-  const fate = node === undefined ? `${nodeId} was removed` : `${hostnameOf(node)} is down`;
-  throw new EngineApiError(
-    409,
-    `node ${fate}. Nothing changed. An import can go to another one, with --node.`,
   );
 }

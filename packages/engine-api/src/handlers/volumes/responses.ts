@@ -1,7 +1,8 @@
 import type { PinnedVolumeJson, VolumeNodeJson, VolumeStandbyJson } from "@waggle/client";
 import type { FullControlApi, StandbyStatus, VolumeView } from "@waggle/swarm-manager";
 import { hostnameOf } from "@waggle/swarm-state";
-import { toTime } from "../../json/times.ts";
+import { awaitedBackupOf } from "@waggle/swarm-state/internal";
+import { toOptionalTime, toTime } from "../../json/times.ts";
 import { visibleText } from "../../json/visible-text.ts";
 
 /** Converts volumes, with the names and states of their nodes. */
@@ -57,6 +58,7 @@ export async function writeVolumes(
       },
       Failure: failure && visibleText(failure),
       Blocked: (move === undefined && partialImportId !== undefined) || undefined,
+      AwaitsBackup: toOptionalTime(awaitedBackupOf({ partialImportId })),
       Waiting: waiting.map(({ service, state, problem }) => ({
         Service: service,
         State: state,

@@ -1,14 +1,46 @@
 import { posix } from "node:path";
 import { hostnameOf, TaskAccessError } from "@waggle/swarm-state";
 import type { Node, TarEntry, VolumeAccess, VolumeFiles } from "@waggle/swarm-state";
-import { wholeArchive } from "@waggle/swarm-state/internal";
+import { pathOfPin, wholeArchive } from "@waggle/swarm-state/internal";
+import { requireControl } from "../../control/control.ts";
+import { EngineApiError, unimplemented } from "../../errors.ts";
+import type { Exchange } from "../../http/exchange.ts";
+import { signalOf } from "../../http/stream-writer.ts";
 import { visibleText } from "../../json/visible-text.ts";
 import { VOLUME_EXPORT_HELD_BYTES } from "../../limits.ts";
+import { findById } from "../../lookups/objects.ts";
 
 /** How a node copies volumes: by their files, or else through its Engine, with a warning for the user. */
 export type Way =
   | { readonly files: VolumeFiles; readonly warning?: undefined }
   | { readonly files?: undefined; readonly warning: string };
+
+/** The access ends when the client disconnects. */
+export async function open(
+  { ports, response }: Exchange,
+  nodeId: string,
+): Promise<{ readonly node: Node; readonly access: VolumeAccess }> {
+  if (ports.volumes === undefined)
+    throw unimplemented("this node cannot reach the volumes of nodes");
+  const { node } = (await findById(nodeId, (id) => requireControl(ports).getNode(id))) ?? {};
+  if (node !== undefined && node.status.state !== "down")
+    return { node, access: await ports.volumes(node, signalOf(response)) };
+  const fate = node === undefined ? `${nodeId} was removed` : `${hostnameOf(node)} is down`;
+  throw new EngineApiError(
+    409,
+    `node ${fate}. Nothing changed. An import can go to another one, with --node.`,
+  );
+}
+
+/** Returns the name. @throws EngineApiError 400 for a path of the host. */
+export function copyable(name: string): string {
+  const path = pathOfPin(name);
+  if (path === undefined) return name;
+  throw new EngineApiError(
+    400,
+    `${path} is a path of the host, not a volume. Nothing changed. Copy its files on the node.`,
+  );
+}
 
 /** @throws TaskAccessError */
 export async function wayOf(node: Node, { files }: VolumeAccess): Promise<Way> {

@@ -1,4 +1,4 @@
-import { hkdfSync, randomBytes } from "node:crypto";
+import { createHash, hkdfSync, randomBytes } from "node:crypto";
 import * as z from "zod";
 import { decrypt, encrypt, NONCE_BYTES } from "../../base/cipher.ts";
 import { type Clock, nextTurn } from "../../base/clock.ts";
@@ -7,6 +7,15 @@ import { damaged, readFrames, writeFrames } from "./frames.ts";
 
 const KEY_BYTES = 32;
 
+/*
+ * Version 2 is a backup with volumes. Each frame after its header begins with one of these bytes. An encrypted frame also
+ * authenticates the SHA-256 of all plain frames before it.
+ */
+const [SEALED, PLAIN] = [0, 1];
+
+/** A part to encrypt or, only in version 2, to store as it is. */
+export type Part = Uint8Array | { readonly plain: Uint8Array };
+
 const headerSchema = z.object({
   createdAtMs: z.number(),
   /** The state version that a release needs to read the state. */
@@ -14,30 +23,39 @@ const headerSchema = z.object({
   /** Whether the key is the swarm's unlock key. */
   usesUnlockKey: z.boolean(),
   salt: z.string(),
+  /** Only in version 2. */
+  swarmId: z.string().optional(),
 });
 
 /** The first frame of a backup, which is not encrypted. */
 export type BackupHeader = z.output<typeof headerSchema>;
 
-/** Returns the bytes of a backup file. Each part is encrypted on its own. `key` is in base64. */
+/** Returns the bytes of a backup file. Each part is encrypted on its own. `key` is in base64. With a clock, other work runs between the parts. */
 export function sealBackup(
   header: Omit<BackupHeader, "salt">,
   key: string,
-  parts: AsyncIterable<Uint8Array>,
-  clock: Clock,
+  parts: AsyncIterable<Part>,
+  clock?: Clock,
 ): AsyncIterable<Uint8Array> {
   const salt = randomBytes(KEY_BYTES).toString("base64");
   const first = Buffer.from(JSON.stringify({ ...header, salt }));
   const fileKey = fileKeyOf(key, first);
+  const plain = header.swarmId === undefined ? undefined : createHash("sha256");
   async function* frames(): AsyncGenerator<Uint8Array> {
     yield first;
     let count = 0;
     for await (const part of parts) {
-      yield encrypt(part, fileKey, nonceOf(count++));
-      await nextTurn(clock);
+      if (part instanceof Uint8Array) {
+        const sealed = encrypt(part, fileKey, nonceOf(count++), plain?.copy().digest());
+        yield plain === undefined ? sealed : Buffer.concat([Buffer.of(SEALED), sealed]);
+      } else {
+        plain?.update(part.plain);
+        yield Buffer.concat([Buffer.of(PLAIN), part.plain]);
+      }
+      if (clock !== undefined) await nextTurn(clock);
     }
   }
-  return writeFrames(frames());
+  return writeFrames(frames(), plain === undefined ? 1 : 2);
 }
 
 /** Reads the whole file and checks its checksum. This needs no key. @throws NodeError `invalid-argument` */
@@ -48,7 +66,8 @@ export async function checkBackup(file: AsyncIterable<Uint8Array>): Promise<Back
 }
 
 /**
- * Opens a backup. Iterating over `parts` throws NodeError `wrong-key`, or `invalid-argument` if the file is damaged.
+ * Opens a backup. Iterating over `parts` throws NodeError `wrong-key`, or `invalid-argument` if the file is damaged. A
+ * plain part can be trusted only after the next encrypted one. An empty part is always an encrypted one.
  * @throws NodeError `invalid-argument`
  */
 export async function openBackup(
@@ -63,10 +82,17 @@ export async function openBackup(
   async function* parts(): AsyncGenerator<Buffer, void> {
     let count = 0;
     let isReadable = true;
-    for await (const frame of frames) {
+    const plain = header.swarmId === undefined ? undefined : createHash("sha256");
+    for await (const whole of frames) {
+      const frame = whole.subarray(plain === undefined ? 0 : 1);
+      if (plain !== undefined && whole[0] === PLAIN && frame.length > 0 && count > 0) {
+        plain.update(frame);
+        if (isReadable) yield frame;
+        continue;
+      }
       // After a failure the rest is still read, because a wrong checksum is the better explanation.
       const part: Buffer | undefined = isReadable
-        ? decrypt(frame, fileKey, nonceOf(count))
+        ? decrypt(frame, fileKey, nonceOf(count), plain?.copy().digest())
         : undefined;
       isReadable = part !== undefined;
       if (part === undefined) continue;

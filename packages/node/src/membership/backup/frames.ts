@@ -6,20 +6,23 @@ import { BACKUP_FRAME_BYTES_MAX } from "../limits.ts";
  * A backup file is MAGIC, then frames, then an empty frame, then the SHA-256 of all bytes before it. A frame is its length
  * in four bytes, big-endian, and its content. The checksum needs no key, so it tells a damaged file from a wrong key.
  */
-const MAGIC = Buffer.from("waggle-backup 1\n");
+const MAGIC = { 1: Buffer.from("waggle-backup 1\n"), 2: Buffer.from("waggle-backup 2\n") };
 const LENGTH_BYTES = 4;
 const CHECKSUM_BYTES = 32;
 
 /** Returns the bytes of a file with these frames. */
-export async function* writeFrames(frames: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  const hash = createHash("sha256").update(MAGIC);
+export async function* writeFrames(
+  frames: AsyncIterable<Uint8Array>,
+  version: 1 | 2 = 1,
+): AsyncGenerator<Uint8Array> {
+  const hash = createHash("sha256").update(MAGIC[version]);
   const framed = (content: Uint8Array): Buffer => {
     const bytes = Buffer.concat([Buffer.alloc(LENGTH_BYTES), content]);
     bytes.writeUInt32BE(content.length);
     hash.update(bytes);
     return bytes;
   };
-  yield MAGIC;
+  yield MAGIC[version];
   for await (const frame of frames) yield framed(frame);
   yield framed(new Uint8Array());
   yield hash.digest();
@@ -53,12 +56,13 @@ export async function* readFrames(file: AsyncIterable<Uint8Array>): AsyncGenerat
     return bytes;
   };
   try {
-    if (!(await take(MAGIC.length)).equals(MAGIC))
+    const magic = await take(MAGIC[1].length);
+    if (!Object.values(MAGIC).some((known) => known.equals(magic)))
       throw new NodeError(
         "invalid-argument",
         "this file is not a backup that this release can read. Nothing changed.",
       );
-    hash.update(MAGIC);
+    hash.update(magic);
     for (;;) {
       const length = (await takeHashed(LENGTH_BYTES)).readUInt32BE();
       if (length === 0) break;

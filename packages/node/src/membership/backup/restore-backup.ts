@@ -5,6 +5,7 @@ import { createRaftId } from "@waggle/swarm-identity";
 import { restoreCluster } from "@waggle/swarm-manager";
 import { otherManagers } from "@waggle/swarm-manager/internal";
 import { clusterOf, hostnameOf, isStoreError, STATE_VERSION, type View } from "@waggle/swarm-state";
+import { sleep } from "@waggle/swarm-state/internal";
 import { formatAddress, parseAddress } from "@waggle/transport";
 import * as z from "zod";
 import { NodeError } from "../../base/errors.ts";
@@ -24,6 +25,7 @@ import {
 import type { NodeContext } from "../../base/context.ts";
 import { BlobFiles } from "../../manager/artifacts/blob-files.ts";
 import { BLOB_FOLDER, deleteMemberData, logFolderOf, undoOnFailure } from "../../member-files.ts";
+import { RESTORED_CHECK_MS } from "../limits.ts";
 import { type Member, startMember } from "../member.ts";
 import { restoreBlobs, Sections } from "./backup-blobs.ts";
 import { openBackup } from "./backup-file.ts";
@@ -64,15 +66,26 @@ export async function restoreBackup(
     const self = { nodeId, raftId: manager.raftId, address };
     await deleteMemberData(disk, dataDirectory, [BLOB_FOLDER]);
     const log = { to: join(dataDirectory, logFolderOf(manager)), keys: manager, self };
-    const group = state.newGroup(log, () => restoreCluster(state.store, self, request));
+    const volumesOfMs = request.awaitVolumes === true ? backup.createdAtMs : undefined;
+    const options = { ...request, volumesOfMs };
+    const group = state.newGroup(log, () => restoreCluster(state.store, self, options));
     await restoreGroup({ ...group, last: backup.last });
     await writeIdentity(disk, dataDirectory, identity);
     return startMember(context, { network, identity, isFirst: false, availability: "active" });
   });
   // The restore is done. This only lets the next command find a leader.
   await member.manager?.hasQuorum(JOIN_TIMEOUT_MS).catch(() => false);
+  if (request.awaitVolumes === true) await untilReady(member, platform);
   logger.warn("restored the swarm from a backup", { createdAt: new Date(backup.createdAtMs) });
   return { member, result: { ...content, address: member.identity.advertiseAddress } };
+}
+
+/** An import needs the description of this machine, in place of the stored one. */
+async function untilReady({ manager, identity }: Member, { clock }: Platform): Promise<void> {
+  for (let waitedMs = 0; waitedMs < JOIN_TIMEOUT_MS; waitedMs += RESTORED_CHECK_MS) {
+    if (manager?.store.view().get("node", identity.nodeId)?.status.state === "ready") return;
+    await sleep(clock, RESTORED_CHECK_MS);
+  }
 }
 
 /** A dry run: checks only the file and the key, so it works on every node. @throws NodeError */
@@ -95,6 +108,10 @@ async function load(
     if (header.stateVersion > STATE_VERSION) {
       const message =
         "the backup was made with a later release. Nothing changed. Update this node.";
+      throw new NodeError("invalid-argument", message);
+    }
+    if (header.swarmId !== undefined) {
+      const message = "this backup has volumes. Nothing changed. Use `swarm-node restore`.";
       throw new NodeError("invalid-argument", message);
     }
     const { identity, ...last } = originSchema.parse(JSON.parse(first.toString()));

@@ -1,5 +1,6 @@
 import { PIN_VOLUMES_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { Node, View, Volume } from "@waggle/swarm-state";
+import { awaitedBackupOf } from "@waggle/swarm-state/internal";
 import { ControlError, precondition } from "../../errors.ts";
 import { hasPlatform, meetsConstraints } from "../../planner/placement.ts";
 import { isLive, mayStillRun } from "../../planner/task-facts.ts";
@@ -53,7 +54,9 @@ export function validateTarget(view: View, name: string, node: Node): void {
         "Wait until it has ended, or scale it to 0.",
       );
   }
-  if (volumeNamed(view, name)?.nodeId === node.id) return;
+  const volume = volumeNamed(view, name);
+  // A restored manager has the id of another machine.
+  if (volume?.nodeId === node.id && awaitedBackupOf(volume) === undefined) return;
   for (const { service, spec } of allUsersOf(view, name)) {
     if (!meetsConstraints(node, spec))
       throw refusal(`: it does not meet the constraints of ${service.name}`, "Change them first.");

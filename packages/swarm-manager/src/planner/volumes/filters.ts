@@ -1,6 +1,11 @@
 import { STACK_LABEL, volumeNamed, VOLUMES_FEATURE } from "@waggle/swarm-state";
 import type { Node, Service, Task, View, Volume, VolumeUser } from "@waggle/swarm-state";
-import { externalSourcesOf, hostPathsOf, pathOfPin } from "@waggle/swarm-state/internal";
+import {
+  awaitedBackupOf,
+  externalSourcesOf,
+  hostPathsOf,
+  pathOfPin,
+} from "@waggle/swarm-state/internal";
 import type { NodeFilter } from "../node-usage.ts";
 import { meetsConstraints } from "../placement.ts";
 import { isStopping, mayStillRun } from "../task-facts.ts";
@@ -45,6 +50,7 @@ export function doubtOf(
   volume: Pick<Volume, "partialImportId" | "newerNodeId">,
 ): string | undefined {
   if (volume.newerNodeId !== undefined) return "may have newer data on another node";
+  if (awaitedBackupOf(volume) !== undefined) return "waits for its data from a backup";
   return volume.partialImportId && "may be outdated, or have only a part of an import";
 }
 

@@ -1,14 +1,15 @@
 import { existsSync } from "node:fs";
 import { open, writeFile } from "node:fs/promises";
+import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { writeWhole } from "@waggle/client/internal";
-import { codeOf, refusal } from "../../errors.ts";
+import { codeOf, refusal } from "../errors.ts";
 
 /** Writes to standard output, or to a new file that gets its name only when it is complete and on disk. */
 export async function saveArchive(archive: AsyncIterable<Uint8Array>, file = "-"): Promise<void> {
   if (file === "-") {
     if (process.stdout.isTTY)
-      throw refusal("the archive would go to a terminal. Use -o FILE. Nothing changed.");
+      throw refusal("the archive would go to a terminal. Name a file. Nothing changed.");
     return pipeline(archive, process.stdout, { end: false });
   }
   if (existsSync(file))
@@ -17,7 +18,7 @@ export async function saveArchive(archive: AsyncIterable<Uint8Array>, file = "-"
 }
 
 /** The bytes of a file, or of standard input. */
-export async function openArchive(file = "-"): Promise<AsyncIterable<Uint8Array>> {
+export async function openArchive(file = "-"): Promise<Readable> {
   if (file === "-") {
     if (process.stdin.isTTY)
       throw refusal("name a file, or pass the archive on standard input. Nothing changed.");

@@ -1,0 +1,29 @@
+/*
+ * A backup with volumes has the parts of a backup with layers, then an empty part and VOLUMES. For each volume follow its
+ * name, the parts of its tar archive, and an empty part. Another empty part ends the backup.
+ */
+export const EMPTY: Uint8Array = new Uint8Array();
+export const VOLUMES = "volumes";
+
+const TAR_BLOCK_BYTES = 512;
+const PLAIN_PART_BLOCKS = 2_048;
+
+/**
+ * Cuts data that are not encrypted: before each file of a tar archive, and after each MiB of a file. So an unchanged file
+ * has the same frames in each backup, wherever it stands, and a program such as restic stores it once.
+ */
+export async function* plainParts(
+  chunks: AsyncIterable<Uint8Array>,
+): AsyncGenerator<{ plain: Buffer }> {
+  const blocks: Buffer[] = [];
+  let rest: Buffer = Buffer.alloc(0);
+  for await (const chunk of chunks)
+    for (rest = Buffer.concat([rest, chunk]); rest.length >= TAR_BLOCK_BYTES;) {
+      const isHeader = rest.toString("latin1", 257, 262) === "ustar";
+      if (blocks.length >= (isHeader ? 1 : PLAIN_PART_BLOCKS))
+        yield { plain: Buffer.concat(blocks.splice(0)) };
+      blocks.push(rest.subarray(0, TAR_BLOCK_BYTES));
+      rest = rest.subarray(TAR_BLOCK_BYTES);
+    }
+  if (blocks.length + rest.length > 0) yield { plain: Buffer.concat([...blocks, rest]) };
+}

@@ -1,0 +1,148 @@
+import type { Client, ExportNoteJson, PinnedVolumeJson } from "@waggle/client";
+import { pathOfPin, storedImageDigest } from "@waggle/swarm-state/internal";
+import { messageOf, NodeError } from "../base/errors.ts";
+import { parseUnlockKey } from "../base/identity/lock.ts";
+import { Sections } from "../membership/backup/backup-blobs.ts";
+import { openBackup, type Part, sealBackup } from "../membership/backup/backup-file.ts";
+import { EMPTY, plainParts, VOLUMES } from "./layout.ts";
+
+/** Options of {@link backUpAll}. */
+export interface BackUpAllOptions {
+  /** As users see it. Empty: the swarm's unlock key. */
+  readonly key: string;
+  /** Whether to encrypt images and volumes. The state is always encrypted. Default: yes. */
+  readonly encryptData?: boolean | undefined;
+  /** The volumes to leave out. */
+  readonly exclude?: readonly string[] | undefined;
+  /** The volumes that may be read while containers write to them. */
+  readonly asIs?: readonly string[] | undefined;
+  readonly maxPauseMs?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** Gets one line about the progress, or about what the backup lacks. */
+  readonly say: (line: string) => void;
+}
+
+/** The bytes of a backup with the state, the stored images and the pinned volumes. After an error, they lack their end. */
+export async function* backUpAll(
+  client: Client,
+  options: BackUpAllOptions,
+): AsyncGenerator<Uint8Array> {
+  const { signal, encryptData = true, say } = options;
+  // A missing node should end the backup before it has sent gigabytes.
+  groupsOf(await client.volumes.list({ signal }), options);
+  const { ID: swarmId } = await client.swarm.inspect({ signal });
+  const typed = options.key || (await client.swarm.unlockKey({ signal }));
+  // Without a key, the manager refuses.
+  const key = typed && parseUnlockKey(typed);
+  const state = client.swarm.backup({ key: options.key, withLayers: true, signal });
+  const { header, parts: stateParts } = await openBackup(state, key);
+  const stored = (data: AsyncIterable<Uint8Array>) => (encryptData ? data : plainParts(data));
+  async function* parts(): AsyncGenerator<Part> {
+    const sections = new Sections(stateParts);
+    yield* sections.next();
+    while (sections.hasNext) {
+      const blob = sections.next();
+      yield* [EMPTY, (await blob.next()).value ?? EMPTY];
+      yield* stored(blob);
+    }
+    yield* [EMPTY, Buffer.from(VOLUMES)];
+    // This list is later than the state, so it has all its volumes.
+    const volumes = await client.volumes.list({ all: true, signal });
+    for (const names of groupsOf(volumes, options))
+      for await (const { name, archive } of archivesOf(client, names, options)) {
+        yield Buffer.from(name);
+        yield* stored(archive);
+        yield EMPTY;
+      }
+    for (const line of await gapsOf(client, volumes, options)) say(`Not in the backup: ${line}`);
+    yield EMPTY;
+  }
+  yield* sealBackup({ ...header, swarmId }, key, parts());
+}
+
+function isPinned({ Name, Node }: PinnedVolumeJson): boolean {
+  return Node !== undefined && pathOfPin(Name) === undefined;
+}
+
+/** The volumes of one node that shared services connect. @throws NodeError if one cannot be read. */
+function groupsOf(
+  volumes: readonly PinnedVolumeJson[],
+  { exclude = [], asIs = [] }: BackUpAllOptions,
+): string[][] {
+  let groups: { names: string[]; users: string[] }[] = [];
+  for (const { Name: name, Node: node, Services, Blocked } of volumes.filter(isPinned)) {
+    if (exclude.includes(name)) continue;
+    if (Blocked === true) throw missing([name], "it is blocked; see `swarm-node volume ls`");
+    if (node?.State === "down" || node?.State === "removed")
+      throw missing([name], `its node ${node.Hostname || node.ID} is ${node.State}`);
+    const own = { names: [name], users: Services.map((service) => `${node?.ID} ${service}`) };
+    if (asIs.includes(name)) own.users = [];
+    const joined = [...groups.filter(({ users }) => own.users.some((u) => users.includes(u))), own];
+    groups = groups.filter((group) => !joined.includes(group));
+    groups.push({ names: joined.flatMap((g) => g.names), users: joined.flatMap((g) => g.users) });
+  }
+  return groups.map(({ names }) => names);
+}
+
+/** Each archive must be read before the next one. */
+async function* archivesOf(
+  { volumes }: Client,
+  names: readonly string[],
+  { maxPauseMs, signal, say, asIs: accepted = [] }: BackUpAllOptions,
+): AsyncGenerator<{ name: string; archive: AsyncIterable<Uint8Array> }> {
+  const asIs = names.every((name) => accepted.includes(name));
+  const stream = volumes
+    .exportTogether(names, { maxPauseMs, asIs, signal })
+    [Symbol.asyncIterator]();
+  let note: ExportNoteJson | undefined;
+  async function* untilNextVolume(): AsyncGenerator<Uint8Array> {
+    for (note = undefined; note === undefined;) {
+      const next = await stream.next().catch((cause: unknown) => {
+        throw missing(names, messageOf(cause), cause);
+      });
+      if (next.done === true) return;
+      if (next.value instanceof Uint8Array) yield next.value;
+      else if (next.value.Name !== undefined) note = next.value;
+      else say(`${names.join(", ")}: ${next.value.Progress}`);
+    }
+  }
+  try {
+    await untilNextVolume().next();
+    while (note?.Name !== undefined) {
+      const { Name: name, Consistent: isConsistent, Warning: warning } = note;
+      if (warning !== undefined) say(`Warning: ${warning}`);
+      if (isConsistent !== true && !asIs)
+        throw missing(
+          names,
+          `containers use it, and its node cannot make a consistent copy. --as-is ${name} takes the files as they are`,
+        );
+      say(`${name}: saving${isConsistent === true ? "" : " the files as they are"}`);
+      yield { name, archive: untilNextVolume() };
+    }
+  } finally {
+    await stream.return?.();
+  }
+}
+
+async function gapsOf(
+  client: Client,
+  volumes: readonly PinnedVolumeJson[],
+  { exclude = [], signal }: BackUpAllOptions,
+): Promise<string[]> {
+  const named = (keep: (volume: PinnedVolumeJson) => boolean): string[] =>
+    volumes.filter(keep).map(({ Name }) => Name);
+  const images = (await client.services.list({ signal }))
+    .map(({ Spec }) => Spec.TaskTemplate.ContainerSpec.Image)
+    .filter((image) => image !== "process" && storedImageDigest(image) === undefined);
+  return Object.entries({
+    "excluded volumes": named(({ Name }) => exclude.includes(Name)),
+    "paths of hosts": named(({ Name }) => pathOfPin(Name) !== undefined),
+    "volumes without a pin": named(({ Node, Services }) => !Node && Services.length > 0),
+    "images of registries": [...new Set(images.map((image) => image.replace(/@.*/, "")))],
+  }).flatMap(([kind, names]) => (names.length === 0 ? [] : [`${kind}: ${names.join(", ")}`]));
+}
+
+function missing(names: readonly string[], reason: string, cause?: unknown): NodeError {
+  const message = `cannot back up volume ${names.join(", ")}: ${reason.replace(/\.$/, "")}. The backup has failed. --exclude leaves a volume out.`;
+  return new NodeError("unavailable", message, { cause });
+}

@@ -1,0 +1,29 @@
+import { randomBytes } from "node:crypto";
+import { Readable } from "node:stream";
+import { expect, test } from "vitest";
+import { plainParts } from "../src/backups/layout.ts";
+
+function entry(blocks: number): Buffer {
+  const bytes = randomBytes(512 * (blocks + 1));
+  bytes.write("ustar", 257);
+  return bytes;
+}
+
+async function partsOf(data: Buffer, chunkBytes: number): Promise<string[]> {
+  const chunks = Array.from({ length: Math.ceil(data.length / chunkBytes) }, (_, at) =>
+    data.subarray(at * chunkBytes, (at + 1) * chunkBytes),
+  );
+  const parts: string[] = [];
+  for await (const { plain } of plainParts(Readable.from(chunks)))
+    parts.push(plain.toString("latin1"));
+  expect(parts.join("") === data.toString("latin1")).toBe(true);
+  return parts;
+}
+
+test("a file has the same plain parts wherever it stands, and however its bytes arrive", async () => {
+  const file = Buffer.concat([entry(5_000), Buffer.from("rest")]);
+  const alone = await partsOf(file, 65_536);
+  const moved = await partsOf(Buffer.concat([entry(3), file]), 10_007);
+  expect(alone.map(({ length }) => length)).toEqual([2 ** 20, 2 ** 20, file.length - 2 ** 21]);
+  expect(moved.slice(1).map((part, at) => part === alone[at])).toEqual([true, true, true]);
+});

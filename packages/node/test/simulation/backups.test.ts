@@ -1,0 +1,278 @@
+// Consistent exports, and backups with volumes.
+import { Readable } from "node:stream";
+import { buffer } from "node:stream/consumers";
+import type { Client, VolumeSnapshotOptions } from "@waggle/client";
+import { expect, test, vi } from "vitest";
+import { backUpAll, restoreSwarm } from "../../src/internal-backups.ts";
+import type { BackUpAllOptions, RestoreSwarmOptions } from "../../src/internal-backups.ts";
+import { formatUnlockKey } from "../../src/maintenance.ts";
+import { readFrames, writeFrames } from "../../src/membership/backup/frames.ts";
+import { type Scenario, startScenario } from "./scenario.ts";
+
+const key = formatUnlockKey(Buffer.alloc(32, 1).toString("base64"));
+const [MANAGER, WORKER, NEW] = [1, 2, 3];
+const DATA = { rows: "orders", log: "wal", files: "pictures" };
+
+const volumesOn = (run: Scenario, host: number) => run.host(host).tasks.volumes;
+const dataOn = (run: Scenario, host: number) => Object.fromEntries(volumesOn(run, host).contents);
+const traces = (run: Scenario) =>
+  run.swarm.hosts.flatMap(({ tasks: { volumes } }) => [
+    ...volumes.stores.copies.keys(),
+    ...volumes.staged.keys(),
+  ]);
+
+/** `db` has two volumes on the manager, and `web` has one on the worker. The third host is in no swarm. */
+async function startShop(webRule = "node.labels.no!=web"): Promise<Scenario> {
+  const run = await startScenario(1, 2);
+  await run.call(NEW, ({ swarm }) => swarm.leave());
+  await run.call(MANAGER, ({ nodes }) => nodes.remove("host-3", { force: true }));
+  const create = async (
+    Name: string,
+    sources: (keyof typeof DATA)[],
+    host: number,
+    rule: string,
+  ) => {
+    await run.changeNode(MANAGER + WORKER - host, { availability: "pause" });
+    const Mounts = sources.map(
+      (Source) => ({ Type: "volume", Source, Target: `/${Source}` }) as const,
+    );
+    const TaskTemplate = {
+      ContainerSpec: { Image: Name, Mounts },
+      Placement: { Constraints: [rule] },
+    };
+    const Labels = { "waggle.pin-volumes": "true" };
+    await run.call(MANAGER, ({ services }) => services.create({ Name, Labels, TaskTemplate }));
+    await run.advance(5_000);
+    await run.changeNode(MANAGER + WORKER - host, { availability: "active" });
+    for (const name of sources) volumesOn(run, host).contents.set(name, DATA[name]);
+  };
+  await create("db", ["rows", "log"], MANAGER, "node.labels.no!=db");
+  await create("web", ["files"], WORKER, webRule);
+  return run;
+}
+
+/** Managers load this code on demand, and virtual time must not pass meanwhile. */
+await Promise.all([
+  import("../../src/protocols/volumes/client.ts"),
+  import("../../src/membership/backup/make-backup.ts"),
+  import("../../src/membership/backup/restore-backup.ts"),
+]);
+
+async function exported(client: Client, name: string, options?: VolumeSnapshotOptions) {
+  let [text, notes] = ["", {}];
+  for await (const part of client.volumes.exportTogether([name], options))
+    if (part instanceof Uint8Array) text += Buffer.from(part).toString();
+    else notes = { ...notes, ...part };
+  return { text, ...notes };
+}
+
+function backUp(run: Scenario, options: Partial<BackUpAllOptions> = {}): Promise<Buffer> {
+  return run.call(MANAGER, (client) =>
+    buffer(backUpAll(client, { key, say: vi.fn(), ...options })),
+  );
+}
+
+async function restore(run: Scenario, file: Buffer, options: Partial<RestoreSwarmOptions> = {}) {
+  const { Volumes = [] } = await run.call(NEW, (client) =>
+    restoreSwarm(client, Readable.from([file]), { key, say: vi.fn(), ...options }),
+  );
+  return Object.fromEntries(
+    Volumes.map(({ Name, State, Detail }) => [Name, `${State}: ${Detail}`]),
+  );
+}
+
+test("an export reads a copy, on another node if its own is full, and leaves nothing", async () => {
+  const run = await startShop();
+  const rows = () => run.call(MANAGER, (client) => exported(client, "rows"));
+  const before = run.processes();
+  expect(await rows()).toMatchObject({
+    text: "orders",
+    Consistent: true,
+    Progress: expect.any(String) as string,
+  });
+  volumesOn(run, MANAGER).stores.isFull = true;
+  expect(await rows()).toMatchObject({ text: "orders", Consistent: true });
+  volumesOn(run, WORKER).stores.isFull = true;
+  await expect(rows()).rejects.toThrow(/no consistent copy of rows .* disk is full.*--as-is/);
+  expect([traces(run), run.processes()]).toEqual([[], before]);
+});
+
+test("an export keeps to its pause, and says when it is not consistent", async () => {
+  const run = await startShop();
+  const rows = (options = {}) => run.call(MANAGER, (client) => exported(client, "rows", options));
+  volumesOn(run, MANAGER).stores.pauseMs = 6_000;
+  await expect(rows()).rejects.toThrow("a pause of more than 5000 ms");
+  expect(await rows({ maxPauseMs: 7_000 })).toMatchObject({ Consistent: true });
+  expect(await rows({ asIs: true })).toMatchObject({ text: "orders", Consistent: false });
+  await expect(rows({ maxPauseMs: 0 })).rejects.toMatchObject({ status: 400 });
+});
+
+test("the copy of an export is deleted when its client goes away", async () => {
+  const run = await startShop();
+  await run.call(MANAGER, async ({ volumes }) => {
+    for await (const part of volumes.exportTogether(["files"]))
+      if (part instanceof Uint8Array) return;
+  });
+  expect(traces(run)).not.toEqual([]);
+  await run.timeUntil(() => traces(run).length === 0);
+});
+
+test("a preparation may take longer than the deadline of the client", async () => {
+  const run = await startShop();
+  volumesOn(run, MANAGER).contents.set("rows", "x".repeat(100));
+  const { text } = await run.call(MANAGER, (client) =>
+    exported(client, "rows", { timeoutMs: 3_000 }),
+  );
+  expect(text).toHaveLength(100);
+});
+
+test("a backup fails rather than lack a volume, unless the user has named that", async () => {
+  const run = await startShop();
+  volumesOn(run, WORKER).obstacle = "it does not run as root";
+  await expect(backUp(run)).rejects.toThrow("--as-is files");
+  volumesOn(run, WORKER).obstacle = undefined;
+  volumesOn(run, WORKER).stores.pauseMs = 6_000;
+  await expect(backUp(run)).rejects.toThrow("no consistent copy of files");
+  await backUp(run, { asIs: ["files"] });
+  volumesOn(run, WORKER).contents.delete("files");
+  await expect(backUp(run, { asIs: ["files"] })).rejects.toThrow("files has vanished");
+  run.kill(WORKER);
+  await run.advance(60_000);
+  await expect(backUp(run)).rejects.toThrow("volume files: its node host-2 is down");
+  const say = vi.fn<(line: string) => void>();
+  const file = await backUp(run, { exclude: ["files"], say });
+  expect(say.mock.calls.flat()).toEqual(
+    expect.arrayContaining([
+      "rows, log: making a copy on node host-1",
+      "Not in the backup: excluded volumes: files",
+    ]),
+  );
+  run.kill(MANAGER);
+  expect((await restore(run, file, { withoutNodes: true }))["files"]).toMatch(
+    /^missing: .*release files/,
+  );
+});
+
+test("a cut restore starts no task without its data, and the same call continues it", async () => {
+  const run = await startShop();
+  const file = await backUp(run, { encryptData: false });
+  const later = await backUp(run);
+  expect([file.includes("orders"), later.includes("orders")]).toEqual([true, false]);
+  for (const host of [MANAGER, WORKER]) run.host(host).crash("power");
+  expect(await restore(run, file, { dryRun: true })).toMatchObject({
+    rows: "intact: in the backup",
+  });
+
+  const cut = file.subarray(0, file.indexOf("orders") + 3);
+  await expect(restore(run, cut, { withoutNodes: true })).rejects.toThrow(
+    /ends too early\. The swarm runs/,
+  );
+  await run.advance(60_000);
+  expect(dataOn(run, NEW)).not.toHaveProperty("rows");
+  expect(run.tasks().filter(({ status }) => status.state === "rejected")).toEqual([]);
+  expect(run.processes().length).toBeLessThan(2);
+  expect((await restore(run, later))["rows"]).toMatch(/^waiting: it waits for the backup of/);
+
+  expect((await restore(run, file))["rows"]).toBe("restored: on node host-3");
+  await run.timeUntil(() => run.processes().length === 2);
+  expect(dataOn(run, NEW)).toEqual(DATA);
+  volumesOn(run, NEW).contents.set("rows", "newer");
+  await restore(run, file, { force: true });
+  expect(dataOn(run, NEW)["rows"]).toBe("newer");
+});
+
+test("a restore beside the running swarm does not touch its volumes", async () => {
+  const run = await startShop();
+  const file = await backUp(run);
+  volumesOn(run, MANAGER).contents.set("rows", "newer");
+  await restore(run, file, { withoutNodes: true, availability: "pause", force: true });
+  expect([dataOn(run, MANAGER), dataOn(run, NEW)]).toEqual([{ rows: "newer", log: "wal" }, DATA]);
+});
+
+test("a restore overwrites neither a worker's volume nor one that the new machine has", async () => {
+  const run = await startShop();
+  const file = await backUp(run);
+  run.host(MANAGER).crash("power");
+  volumesOn(run, NEW).contents.set("rows", "newer");
+  expect(await restore(run, file)).toEqual({
+    files: "kept: node host-2 keeps its own data",
+    log: "restored: on node host-3",
+    rows: expect.stringMatching(/^waiting: .* has a volume rows already.*--force/) as string,
+  });
+  expect(dataOn(run, NEW)).toEqual({ rows: "newer", log: "wal" });
+  await restore(run, file, { force: true });
+  expect(dataOn(run, NEW)).toEqual({ rows: "orders", log: "wal" });
+});
+
+test("a restore replaces an empty swarm, and a later node gets the volume that needs a worker", async () => {
+  const run = await startShop("node.role==worker");
+  const file = await backUp(run);
+  await run.call(WORKER, ({ swarm }) => swarm.leave());
+  volumesOn(run, WORKER).contents.clear();
+  run.host(MANAGER).crash("power");
+  const id = await run.call(NEW, ({ swarm }) => swarm.init());
+  const Labels = { "waggle.ssh": "ssh://root@new" };
+  await run.call(NEW, ({ nodes }) => nodes.update(id, (spec) => ({ ...spec, Labels })));
+  expect((await restore(run, file, { withoutNodes: true }))["files"]).toMatch(
+    /^waiting: .*constraints of web/,
+  );
+  const [node] = await run.call(NEW, ({ nodes }) => nodes.list());
+  expect(node?.Spec.Labels).toEqual(Labels);
+
+  const { JoinTokens } = await run.call(NEW, ({ swarm }) => swarm.inspect());
+  const request = { JoinToken: JoinTokens.Worker, RemoteAddrs: [node!.ManagerStatus!.Addr] };
+  await run.call(WORKER, ({ swarm }) => swarm.join(request));
+  await run.advance(10_000);
+  expect(volumesOn(run, WORKER).contents.size).toBe(0);
+  expect((await restore(run, file, { node: "host-2" }))["files"]).toBe("restored: on node host-2");
+  await run.timeUntil(() => run.processes().length === 2);
+  expect(dataOn(run, WORKER)).toEqual({ files: "pictures" });
+});
+
+test("changed data that are not encrypted never become a volume, although the checksum is right", async () => {
+  const run = await startShop();
+  const file = await backUp(run, { encryptData: false });
+  run.host(MANAGER).crash("power");
+  const frames: Buffer[] = [];
+  for await (const frame of readFrames(Readable.from([file]))) frames.push(frame);
+  const at = frames.findIndex((frame) => frame.includes("orders"));
+  frames[at]!.write("O", 1);
+  for (const [forged, reason] of [
+    [frames, "it was changed"],
+    [frames.slice(0, at + 1), "it ends too early"],
+  ] as const) {
+    const changed = await buffer(writeFrames(Readable.from(forged), 2));
+    await expect(restore(run, changed)).rejects.toThrow(reason);
+    await run.advance(10_000);
+    expect(dataOn(run, NEW)).not.toHaveProperty("rows");
+  }
+  await expect(
+    run.call(NEW, ({ swarm }) => swarm.restore(Readable.from([file]), { key, dryRun: true })),
+  ).rejects.toThrow("this backup has volumes");
+});
+
+test("a standby copy comes before the backup, unless it was on the lost manager", async () => {
+  const run = await startShop();
+  const Labels = { "waggle.pin-volumes": "true", "waggle.standby.every": "1m" };
+  for (const name of ["db", "web"])
+    await run.call(MANAGER, ({ services }) =>
+      services.update(name, (spec) => ({ ...spec, Labels })),
+    );
+  await run.advance(30_000);
+  const file = await backUp(run);
+  run.kill(WORKER);
+  await run.advance(60_000);
+  expect(
+    await run.call(MANAGER, (client) => exported(client, "files", { orStandby: true })),
+  ).toMatchObject({
+    text: "pictures",
+    Warning: expect.stringContaining("standby copy of") as string,
+  });
+  expect(volumesOn(run, MANAGER).stores.copies.size).toBe(1);
+
+  run.host(MANAGER).crash("power");
+  expect((await restore(run, file))["rows"]).toMatch(/^waiting: .* host-2 .*volume failover rows/);
+  await run.call(NEW, ({ nodes }) => nodes.remove("host-2", { force: true }));
+  await restore(run, file);
+  expect(dataOn(run, NEW)).toEqual(DATA);
+});
