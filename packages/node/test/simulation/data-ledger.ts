@@ -14,6 +14,8 @@ interface Account {
   readonly givenUp: Map<string, number>;
   /** The volume moved after the state that a recovery brought back. Tasks may get the old copy, but `text` must survive. */
   isAstray: boolean;
+  /** For each text that was confirmed: the numbers of the write that made it, and of the one that replaced it. */
+  readonly spans: Map<string, { readonly from: number; to: number }>;
   stored: Volume | undefined;
   /** The index of the entry that last gave it another node. */
   movedAt: number;
@@ -23,6 +25,8 @@ interface Account {
 
 /** Plays the programs that use volumes. Each must be the only writer, and must find all writes that were confirmed before. */
 export class DataLedger {
+  /** The hosts of the swarm, once it exists. */
+  hosts: readonly SimulatedHost[] = [];
   readonly #fail: (text: string) => void;
   readonly #accounts = new Map<string, Account>();
   readonly #running = new Map<string, { host: SimulatedHost; program: ProgramEvent }>();
@@ -116,6 +120,24 @@ export class DataLedger {
     return undefined;
   }
 
+  /** Whether the volumes had these texts at one instant. A text that no program has written fits every instant. */
+  isOneInstant(texts: readonly (readonly [name: string, text: string])[]): boolean {
+    const spans = texts.flatMap(([name, text]) => this.#accountOf(name).spans.get(text) ?? []);
+    return spans.every(({ from }) => spans.every(({ to }) => from < to));
+  }
+
+  /** A volume that programs on two hosts write to. */
+  findTwoWriters(): string | undefined {
+    const writers = new Map<string, SimulatedHost>();
+    for (const { host, program } of this.#running.values())
+      for (const { name } of program.volumes.filter(({ readOnly }) => !readOnly)) {
+        const other = writers.get(name) ?? host;
+        if (other !== host) return `${other.name} and ${host.name} write to volume ${name}`;
+        writers.set(name, host);
+      }
+    return undefined;
+  }
+
   #follow(volume: Volume, view: View): void {
     const account = this.#accountOf(volume.name);
     const { nodeId = "", move } = account.stored ?? {};
@@ -125,9 +147,16 @@ export class DataLedger {
     if (nodeId !== volume.nodeId) {
       account.movedAt = this.#index;
       const isLost = view.get("node", nodeId)?.status.state !== "ready";
-      if (isLost && move?.source?.nodeId !== nodeId) account.givenUp.set(nodeId, this.#index);
+      if (move?.failover ?? (isLost && move?.source?.nodeId !== nodeId))
+        account.givenUp.set(nodeId, this.#index);
     }
     const hasArrived = !volume.move && !volume.failure && volume.nodeId === move?.toNodeId;
+    if (hasArrived && move.failover !== undefined) {
+      // The user has given up the later writes. `StandbyChecker` checks the copy.
+      const host = this.hosts.find((each) => each.nodeId === volume.nodeId);
+      account.text = host?.tasks.volumes.contents.get(volume.name) ?? "";
+      account.spans.clear();
+    }
     const imported = hasArrived ? account.imports.get(move.id) : undefined;
     if (imported !== undefined && !account.isAstray) account.text = imported;
   }
@@ -160,7 +189,10 @@ export class DataLedger {
         continue;
       }
       if (readOnly) continue;
-      account.text = found + LETTERS.charAt(this.#writes++ % LETTERS.length);
+      const span = account.spans.get(found);
+      if (span !== undefined) span.to = this.#writes;
+      account.text = found + LETTERS.charAt(this.#writes % LETTERS.length);
+      account.spans.set(account.text, { from: this.#writes++, to: Infinity });
       tasks.volumes.contents.set(name, account.text);
     }
   }
@@ -176,6 +208,7 @@ export class DataLedger {
       text: "",
       imports: new Map(),
       givenUp: new Map(),
+      spans: new Map(),
       isAstray: false,
       stored: undefined,
       movedAt: 0,

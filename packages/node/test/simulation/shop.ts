@@ -9,6 +9,7 @@ import {
   PIN_VOLUMES_LABEL,
   SCHEDULE_LABEL,
   type StackService,
+  STANDBY_EVERY_LABEL,
 } from "@waggle/swarm-state";
 import { COMPOSE_LABEL, storedImageName } from "@waggle/swarm-state/internal";
 import { networkSpec } from "./service-specs.ts";
@@ -39,6 +40,8 @@ export interface Wish {
   readonly hasUploads: boolean;
   readonly hasRoute: boolean;
   readonly hasStoredImage: boolean;
+  /** Whether the database and the cache ask for standby copies. */
+  readonly hasStandby: boolean;
   /** What always fails in this revision. */
   readonly flaw: "migration" | "api" | undefined;
 }
@@ -62,11 +65,16 @@ export function specOf(wish: Wish): StackSpec {
   const env = [`VERSION=${wish.version}`];
   const image = wish.hasStoredImage ? storedImageName("api", IMAGE.digest) : "nginx";
   const file = { name: "password", uid: "0", gid: "0", mode: 0o444 };
-  const db = serviceOf(database, {
-    env: [`SIMULATED_STOP_MS=${stopMs}`],
-    mounts: [volume("shop_data")],
-    stopGracePeriodMs: 10_000,
-  });
+  const labels = wish.hasStandby ? { [STANDBY_EVERY_LABEL]: "5s" } : {};
+  const db = serviceOf(
+    database,
+    {
+      env: [`SIMULATED_STOP_MS=${stopMs}`],
+      mounts: [volume("shop_data")],
+      stopGracePeriodMs: 10_000,
+    },
+    { labels },
+  );
   const migration = serviceOf("shop_job", {
     image,
     env: [...env, `SIMULATED_RUN_MS=${wish.migrationMs}`, ...(flaw === "migration" ? [FAILS] : [])],
@@ -96,7 +104,7 @@ export function specOf(wish: Wish): StackSpec {
   const cache = serviceOf(
     CACHE,
     { image: "redis", env: [`PASSWORD=${password}`] },
-    { mode: { type: "replicated", replicas: 2 }, update: { ...UPDATE, order: wish.order } },
+    { mode: { type: "replicated", replicas: 2 }, update: { ...UPDATE, order: wish.order }, labels },
   );
   const seed = serviceOf(
     SEED,

@@ -26,6 +26,8 @@ export class StateChecker {
   readonly #fail: (text: string) => void;
   /** Changes of tasks and services so far. */
   workChanges = 0;
+  /** Changes so far, without the records of standby copies, which never rest. */
+  changes = 0;
   #index = 0;
 
   constructor(options: {
@@ -45,6 +47,7 @@ export class StateChecker {
     if (index <= this.#index) return;
     this.#index = index;
     if (restored) this.#restart(view);
+    if (changes.length === 0 || !changes.every(isOfStandby)) this.changes += 1;
     for (const change of changes) this.#take(change);
     for (const change of changes) this.#schedules.take(change, view);
     // An entry is one transaction, so rules between objects hold after all of its changes.
@@ -230,12 +233,19 @@ function keep<T extends { readonly id: string }>(
   else objects.set(object.id, object);
 }
 
+function isOfStandby(change: Change): boolean {
+  const previous = change.type === "update" ? change.previous : undefined;
+  const rest = (object?: object): string =>
+    JSON.stringify({ ...object, standby: 0, version: 0, updatedAtMs: 0 });
+  return previous?.kind === "volume" && rest(previous) === rest(change.object);
+}
+
 function detailsOf(object: Change["object"]): string {
   if (object.kind === "node") return `: ${describeNode(object)}`;
   if (object.kind === "stack") return `: ${JSON.stringify(object.deployment)}`;
   if (object.kind !== "volume") return "";
-  const { name, nodeId, move, failure } = object;
-  return `: ${name} on ${nodeId.slice(0, 6)} ${JSON.stringify({ move, failure })}`;
+  const { name, nodeId, move, failure, standby } = object;
+  return `: ${name} on ${nodeId.slice(0, 6)} ${JSON.stringify({ move, failure, standby })}`;
 }
 
 function describeNode({ spec, status }: Node): string {

@@ -12,6 +12,7 @@ import { NameChecker } from "./name-checker.ts";
 import { OneOffChecker, runOneOff } from "./one-off-user.ts";
 import { Operator } from "./operator.ts";
 import { runWithoutManagers } from "./outage.ts";
+import { StandbyChecker } from "./standby-checker.ts";
 import { StateChecker } from "./state-checker.ts";
 import { createSimulatedSwarm, type SimulatedSwarm } from "../../src/testing/index.ts";
 import { Troublemaker } from "./troublemaker.ts";
@@ -99,8 +100,8 @@ class Run {
         }),
       );
       this.#runOneOffs();
-      if (this.#random.chance(0.5))
-        void this.#repeat(6_000, () => this.#administrator.moveVolume());
+      if (this.#random.chance(0.6))
+        void this.#repeat(5_000, () => this.#administrator.moveVolume());
     }
     void this.#repeat(2_500, () => this.#troublemaker.act());
     void this.#repeat(4_000, () => this.#operator.act());
@@ -118,7 +119,8 @@ class Run {
       // Otherwise a slow change of the operator was the reason.
       if (this.#operator.ended === ended) throw new Violation("the state changes without a reason");
     }
-    const difference = findDifference(this.#swarm);
+    if (hasStack) await this.#checkStandbys();
+    const difference = findDifference(this.#swarm) ?? this.#state.ledger.findTwoWriters();
     if (difference !== undefined) throw new Violation(`no longer converged: ${difference}`);
     const surplus = await findSurplusSecret(this.#swarm);
     if (surplus !== undefined) throw new Violation(surplus);
@@ -170,11 +172,27 @@ class Run {
     if (this.#random.chance(0.3)) return;
     await this.#advance(500);
     await this.#swarm.settle(this.#deployer.runBackup(manager.control));
-    await this.#advance(2_500);
+    await this.#advance(3_500);
+  }
+
+  /** After the delays that follow failed copies, each copy stays as new as asked. */
+  async #checkStandbys(): Promise<void> {
+    const { standbys, ledger } = this.#state;
+    if (standbys.failovers > 0) this.#count("a failover has ended");
+    const endMs = this.#swarm.nowMs + CONVERGENCE_MS;
+    while (this.#swarm.nowMs < endMs && (await standbys.findLate(this.#swarm)) !== undefined)
+      await this.#advance(REPAIR_INTERVAL_MS);
+    for (let round = 0; round < 3; round++) {
+      const late = await standbys.findLate(this.#swarm);
+      if (late !== undefined) throw new Violation(late);
+      ledger.work();
+      await this.#advance(REPAIR_INTERVAL_MS);
+    }
   }
 
   async #checkDisaster(): Promise<void> {
-    const { ledger } = this.#state;
+    const { ledger, standbys } = this.#state;
+    standbys.isOutdated = true;
     const parts = { swarm: this.#swarm, administrator: this.#administrator, count: this.#count };
     await loseManagers({ ...parts, ledger, random: this.#random.fork("disaster") });
     await this.#converge();
@@ -209,10 +227,10 @@ class Run {
   async #becomesQuiet(): Promise<boolean> {
     const { workChanges } = this.#checker;
     for (let waitedMs = 0; waitedMs < NEW_KEYS_MS; waitedMs += QUIET_MS) {
-      const { index } = this.#checker;
+      const { changes } = this.#checker;
       await this.#advance(QUIET_MS);
       if (this.#checker.workChanges !== workChanges) break;
-      if (this.#checker.index === index) return true;
+      if (this.#checker.changes === changes) return true;
     }
     return false;
   }
@@ -227,6 +245,7 @@ class Run {
 
   async #advance(ms: number): Promise<void> {
     await this.#swarm.advance(ms);
+    this.#state.standbys.check();
     const [first] = this.#state.violations;
     if (first !== undefined) throw new Violation(first);
   }
@@ -265,6 +284,7 @@ interface RunState {
   isTroubled: boolean;
   readonly checker: StateChecker;
   readonly ledger: DataLedger;
+  readonly standbys: StandbyChecker;
   readonly oneOffs: OneOffChecker;
   readonly receiver: AlertReceiver;
   readonly unlockKeys: Set<string>;
@@ -288,6 +308,7 @@ export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
     isTroubled: false,
     checker,
     ledger,
+    standbys: new StandbyChecker(ledger, fail),
     oneOffs: new OneOffChecker(fail),
     receiver: new AlertReceiver(fail),
     unlockKeys: new Set(),
@@ -314,6 +335,7 @@ export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
     onApplied: (event, view) => {
       checker.onApplied(event, view);
       wiretap.onApplied(event);
+      state.standbys.onApplied(event);
       for (const each of [stacks, ledger, migrations, names]) each.onApplied(event, view);
       for (const { object } of event.changes) {
         if (object.kind === "cluster" && object.keys?.unlock !== undefined)
@@ -325,6 +347,7 @@ export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
       }
     },
   });
+  ledger.hosts = swarm.hosts;
   swarm.network.onFrame = (frame) => wiretap.onFrame(frame);
   record = (what) => swarm.record("state", what);
   const run = new Run(swarm, random, state);

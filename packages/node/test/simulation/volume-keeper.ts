@@ -16,7 +16,7 @@ export interface VolumeKeeperOptions {
   readonly count: (what: string) => void;
 }
 
-/** An administrator who moves and imports volumes. The argument `via` is the host of any manager. */
+/** An administrator who moves, imports and fails over volumes. The argument `via` is the host of any manager. */
 export class VolumeKeeper {
   readonly #options: VolumeKeeperOptions;
   /** The volumes for which a copy was chosen after a recovery. */
@@ -39,6 +39,12 @@ export class VolumeKeeper {
     const { control } = via.manager!;
     const volumes = await control.listVolumes();
     if (volumes.length === 0) return;
+    const copied = volumes.filter(({ standby }) => standby?.copy !== undefined);
+    if (mayImport && copied.length > 0 && random.chance(0.5)) {
+      count("fail over");
+      await control.failoverVolume!({ name: random.pick(copied).volume.name });
+      return;
+    }
     const { name, nodeId, move } = random.pick(volumes).volume;
     const nodes = (await control.listNodes()).map(({ node }) => node);
     const others = nodes.filter(({ id }) => id !== nodeId || move !== undefined);

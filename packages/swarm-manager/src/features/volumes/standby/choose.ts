@@ -56,7 +56,7 @@ export function presentTarget(
 }
 
 /**
- * The present target, unless its node is full or has been away for long, and another node can take its place.
+ * The present target, unless its node is full, lacks a program or has been away for long, and another node can take its place.
  * `avoided` collects such nodes. @throws Hindrance, TaskAccessError
  */
 export async function chooseTarget(
@@ -68,11 +68,11 @@ export async function chooseTarget(
   if (target === undefined) return newTarget(turn, volume, [...avoided]);
   const { message = "", sinceMs = Infinity } = volume.standby?.problem ?? {};
   const node = requireObject(turn.store.view(), "node", target.nodeId);
-  const isFull =
+  const isUnfit =
     message.includes(`node ${namedNode(turn.store.view(), node.id).name}: `) &&
-    /no space|is full/i.test(message);
+    /no space|is full|cannot copy changes/i.test(message);
   const mayBeAway = turn.clock.now() - sinceMs >= STANDBY_REPLACE_MS;
-  if (!isFull && !(mayBeAway && (await requireCopies(turn, node).then(() => false, Boolean))))
+  if (!isUnfit && !(mayBeAway && (await requireCopies(turn, node).then(() => false, Boolean))))
     return target;
   avoided.delete(node.id);
   const other = await newTarget(turn, volume, [...avoided.add(node.id)]).catch(() => target);
