@@ -7,7 +7,7 @@ import { namedNode, nodeArgument } from "../../rules/words.ts";
 import { Attempt, type MoveContext } from "./attempt.ts";
 import { MOVE_ERROR_CHARS_MAX, MOVE_GIVE_UP_MS, MOVE_RETRY_MS, MOVE_SILENCE_MS } from "./limits.ts";
 import { groupIdOf, type MovingVolume, movingVolumes, updateMoves } from "./moving.ts";
-import { noVolumes, usableFiles } from "./transfer.ts";
+import { noVolumes, usableCopies, usableFiles } from "./transfer.ts";
 import { isInPlace } from "./writes.ts";
 
 type Context = Pick<LeaderContext, "store" | "clock" | "logger" | "openVolumes">;
@@ -142,7 +142,7 @@ class VolumeReconciler implements LeaderReconciler {
         if (partialImportId !== move.id) await target.discard(uploadName(move.id), move.id);
         if (nodeId !== move.toNodeId || failure !== undefined) await target.discard(name, move.id);
         if (groupIdOf(move) === move.id && move.source?.name === name)
-          await target.copies?.remove(move.id);
+          await (await usableCopies(target))?.remove(move.id);
         // This finishes a swap that was interrupted.
         if (partialImportId === move.id) await target.inspect(name);
       });

@@ -59,7 +59,7 @@ export async function keepStandby(turn: Turn, memory: Memory): Promise<number> {
     await copyGroup(turn, first, settings.maxPauseMs, memory.avoided);
     memory.backoff = undefined;
   } catch (error) {
-    // A move has begun, or a pin has changed.
+    // A move has begun, a pin has changed, or a node is down.
     if (ended.signal.aborted && !(ended.signal.reason instanceof TaskAccessError))
       return clock.now();
     if (!(error instanceof Hindrance || error instanceof TaskAccessError)) throw error;

@@ -86,6 +86,8 @@ class StandbyReconciler implements LeaderReconciler {
       ...view.listBy("volume", "node", object.id),
       ...view.listBy("volume", "standby", object.id),
     ];
+    for (const { name, nodeId, standby } of object.status.state === "down" ? concerned : [])
+      if ([nodeId, standby?.target?.nodeId].includes(object.id)) this.#turns.get(name)?.abort();
     return concerned.flatMap(({ name, standby }) => (standby ? name : []));
   }
 

@@ -58,4 +58,7 @@ test("a user deploys on the volume that the own stack has left, and may not dele
   await expect(asUser(api, "removeVolume", { name: "shop_data" })).rejects.toThrow(
     "may not delete a volume",
   );
+  await expect(asUser(api, "failoverVolume", { name: "shop_data" })).rejects.toThrow(
+    "may not start a service from a standby copy",
+  );
 });
