@@ -24,6 +24,8 @@ const { metafile } = await build({
     main: "src/main.ts",
     relay: "src/relay-main.ts",
     names: "src/stand-in-main.ts",
+    // The agent looks for it beside its own code.
+    "copy-thread": join(packages, "swarm-agent/src/docker/copies/copy-thread.ts"),
   },
   outdir,
   bundle: true,

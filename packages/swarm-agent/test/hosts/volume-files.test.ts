@@ -2,12 +2,13 @@ import { mkdir, readdir, readFile, rename } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import { copyVolumes, uploadName } from "@waggle/swarm-state/internal";
+import { setTimeout as delay } from "node:timers/promises";
+import { uploadName } from "@waggle/swarm-state/internal";
 import { createHosts, type Host, type Hosts, loadTestImage } from "@waggle/test-hosts";
 import { type Header, pack } from "tar-stream";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { ATTRIBUTES, FILL, run, SHOW } from "../support/file-kinds.ts";
-import { testFolder } from "../support/folder.ts";
+import { collectAll, testFolder } from "../support/folder.ts";
 import { never } from "../support/processes.ts";
 import { openExecutor, openTask, startTask } from "../support/real-engine.ts";
 import { id } from "../support/tasks.ts";
@@ -195,7 +196,11 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
       isThorough: true,
     };
     const ignore = () => undefined;
-    await copyVolumes({ source: copies, target: copies }, request, ignore);
+    // The age includes the time that the changes wait on their way.
+    async function* delayed(): AsyncGenerator<Uint8Array> {
+      yield* await delay(500, await collectAll(copies.changes({ ...request, base: "" })));
+    }
+    expect((await copies.receive(request, delayed(), ignore)).ageMs).toBeGreaterThan(499);
     expect((await copies.copyHere(request, ignore)).pauseMs).toBeGreaterThan(0);
     await copies.unpack(storeId, [{ ...options, name: "kept" }], ignore);
     const aside = { moveId: options.moveId, as: "kept-aside" };

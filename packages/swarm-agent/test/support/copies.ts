@@ -6,7 +6,6 @@ import { Store } from "../../src/docker/copies/store.ts";
 import { unpackStore } from "../../src/docker/copies/unpack.ts";
 import { run } from "./file-kinds.ts";
 import { testFolder } from "./folder.ts";
-import { never } from "./processes.ts";
 
 export interface CopyOptions {
   readonly maxPauseMs?: number;
@@ -16,8 +15,9 @@ export interface CopyOptions {
   readonly identity?: string;
   /** Runs when a record leaves the sender. */
   readonly onRecord?: (change: Change) => void;
-  /** Runs when the pause begins. Aborting the controller ends its time. */
-  readonly onPause?: (timeUp: AbortController) => void;
+  readonly onPause?: () => void;
+  /** Whether the pause ends at its limit. */
+  readonly isLate?: boolean;
   /** Runs at each step of the store. */
   readonly onStep?: () => void;
 }
@@ -37,39 +37,32 @@ export async function openCopies(parent?: string) {
 
   async function copy(options: CopyOptions = {}) {
     const {
-      maxPauseMs = 5_000,
+      maxPauseMs = 60_000,
       isThorough = false,
       isTemporary = false,
       isRunning = true,
     } = options;
     const seen = { pauses: 0, blockBytes: 0, entries: 0 };
-    const pause = () => {
-      const timeUp = new AbortController();
-      seen.pauses++;
-      options.onPause?.(timeUp);
-      return Promise.resolve({
-        signal: timeUp.signal,
-        end: () => Promise.resolve({ pauseMs: 1, hasHeld: true }),
-      });
+    const containers = {
+      list: () => Promise.resolve(new Map([["container", isRunning]])),
+      pause: () => {
+        seen.pauses++;
+        options.onPause?.();
+        return Promise.resolve();
+      },
+      resume: () =>
+        Promise.resolve({ pauseMs: 1, hasHeld: true, wasLate: options.isLate ?? false }),
     };
-    const source = {
-      volumes: Object.entries({ a, b }).map(([name, folder]) => ({
-        name,
-        folder,
-        identity: options.identity ?? "",
-        labels: {},
-      })),
-      workFolder: join(root, "work"),
-      writers: () =>
-        Promise.resolve({ isAnyRunning: isRunning, areSame: () => Promise.resolve(true), pause }),
-    };
+    const { identity = "" } = options;
+    const volumes = Object.entries({ a, b }).map(([name, folder]) => ({
+      name,
+      folder,
+      identity,
+      labels: {},
+    }));
+    const request = { volumes, workFolder: join(root, "work"), maxPauseMs, isThorough };
     async function* watched(base: string): AsyncGenerator<Change> {
-      for await (const change of changesOf(source, {
-        base,
-        maxPauseMs,
-        isThorough,
-        signal: never,
-      })) {
+      for await (const change of changesOf({ ...request, base }, containers, () => undefined)) {
         if (change.type === "blocks") seen.blockBytes += change.data.length;
         if (change.type === "entry") seen.entries++;
         options.onRecord?.(change);
@@ -88,12 +81,8 @@ export async function openCopies(parent?: string) {
     await mkdir(out);
     const stages = ["a", "b"].map((name) => ({ name, moveId, attempt: 1 }));
     const opened = await Store.open(folder, () => undefined);
-    await unpackStore(
-      opened,
-      stages,
-      { signal: never, progress: () => undefined },
-      ({ name }, _volume, from) => rename(from, join(out, name)),
-    );
+    for (const { name, folder: from } of await unpackStore(opened, stages, () => undefined))
+      await rename(from, join(out, name));
     return out;
   }
 

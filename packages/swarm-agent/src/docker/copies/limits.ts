@@ -10,11 +10,14 @@ export const COPY_RECORD_BYTES_MAX: number = 8 * 1024 * 1024;
 /** Files, folders and links in the volumes of one copy. While it runs, each takes about 600 bytes of memory on both nodes. */
 export const COPY_ENTRIES_MAX = 500_000;
 
+/** The heap of the thread that copies. */
+export const COPY_HEAP_MB_MAX = 1_024;
+
 /** A file that is larger than this, and consists of holes to 95 %, is not copied. Node cannot skip holes while it reads. */
 export const COPY_SPARSE_BYTES_MAX = 16_000_000_000;
 
 /** Files that are open at the same time. */
-export const COPY_OPEN_FILES_MAX = 256;
+export const COPY_OPEN_FILES_MAX = 1_000;
 
 /** The times of a file that has changed within this time may not show its next change. */
 export const COPY_COARSE_TIME_MS = 2_000;
@@ -36,3 +39,6 @@ export const COPY_RESERVE_BYTES = 2_000_000_000;
 
 /** The node of a volume forgets what a store has after this time without a copy. The next copy then sends everything. */
 export const COPY_INDEX_KEPT_MS: number = 8 * 24 * 60 * 60 * 1000;
+
+/** Used buffers are freed after this many bytes. */
+export const COPY_COLLECT_BYTES: number = 4 * 1024 * 1024;

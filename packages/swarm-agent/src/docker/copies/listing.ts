@@ -48,9 +48,8 @@ export function readStamp(stamp: string): Stamp {
 export async function listFolder(
   folder: string,
   visit: (path: string, stamp: string) => void,
-  signal?: AbortSignal,
 ): Promise<string | undefined> {
-  const options = { env: { PATH: process.env["PATH"], LC_ALL: "C" }, signal };
+  const options = { env: { PATH: process.env["PATH"], LC_ALL: "C" } };
   const child = spawn(
     "find",
     ["-H", folder, "!", "-type", "s", "-printf", `%P\\0${STAMP}\\0`],
@@ -68,7 +67,6 @@ export async function listFolder(
       for (let at = 0; at < fields.length; at += 2) visit(fields[at] ?? "", fields[at + 1] ?? "");
     }
     if ((await code) === 0) return undefined;
-    signal?.throwIfAborted();
     return problem.slice(0, VOLUME_TAR_OUTPUT_MAX) || "find was killed";
   } finally {
     child.kill("SIGKILL");

@@ -1,5 +1,4 @@
-import { fstatSync, readlinkSync } from "node:fs";
-import { constants, type FileHandle, mkdir, open, rm } from "node:fs/promises";
+import { closeSync, constants, fstatSync, mkdirSync, openSync, readlinkSync } from "node:fs";
 import { basename, join } from "node:path";
 import { Readable } from "node:stream";
 import { finished } from "node:stream/promises";
@@ -20,46 +19,39 @@ const KINDS = " pc d b f l";
  * to the files of the host.
  * @param path - Without links, and with one character per byte.
  */
-export async function openEntry(
-  path: string,
-  { inode, entry }: Stamp,
-): Promise<FileHandle | undefined> {
-  const handle = await open(Buffer.from(path, "latin1"), O_PATH | constants.O_NOFOLLOW).catch(
-    (error: unknown) => {
-      if (!["ENOENT", "ENOTDIR", "ELOOP"].includes(systemCodeOf(error) ?? "")) throw error;
-    },
-  );
-  if (handle === undefined) return undefined;
-  // These two calls need no disk. An entry of another kind may have got the number of a deleted inode.
-  const { dev, ino, mode } = fstatSync(handle.fd, { bigint: true });
+export function openEntry(path: string, { inode, entry }: Stamp): number | undefined {
+  let fd: number;
+  try {
+    fd = openSync(Buffer.from(path, "latin1"), O_PATH | constants.O_NOFOLLOW);
+  } catch (error) {
+    if (["ENOENT", "ENOTDIR", "ELOOP"].includes(systemCodeOf(error) ?? "")) return undefined;
+    throw error;
+  }
+  // An entry of another kind may have got the number of a deleted inode.
+  const { dev, ino, mode } = fstatSync(fd, { bigint: true });
   const isSame = `${dev}:${ino}` === inode && KINDS[Number(mode >> 12n)] === entry.kind;
-  if (isSame && readlinkSync(pathOfHandle(handle), "latin1") === path) return handle;
-  await handle.close();
+  if (isSame && readlinkSync(pathOfHandle({ fd }), "latin1") === path) return fd;
+  closeSync(fd);
   return undefined;
 }
 
 /**
  * The extended attributes of open entries but links, by descriptor. Node cannot read them, and tar would read the contents
- * too. So cp first makes empty files with the same attributes, in the folder `scratch`.
+ * too. So cp first makes empty files with the same attributes, in the new folder `scratch`.
  */
 export async function attributesOf(
-  opened: readonly { readonly handle: FileHandle; readonly entry: Entry }[],
+  opened: readonly { readonly fd: number; readonly entry: Entry }[],
   scratch: string,
-  signal: AbortSignal,
 ): Promise<Map<number, Entry["attributes"]>> {
   const pathsOf = (kinds: string): string[] =>
-    opened.flatMap(({ handle, entry }) => (kinds.includes(entry.kind) ? pathOfHandle(handle) : []));
+    opened.filter(({ entry }) => kinds.includes(entry.kind)).map(pathOfHandle);
   const files = pathsOf("fpcb");
-  const members = [
-    ...files.map((path) => `${scratch}/${basename(path)}`),
-    ...pathsOf("d").map((path) => `${path}/.`),
-  ];
   const found = new Map<number, Entry["attributes"]>();
   const entry = ({ name, records }: TarEntry): void => {
     const attributes = [...records].filter(([key]) => key.startsWith("SCHILY.xattr."));
     if (attributes.length > 0) found.set(Number(basename(join(name))), attributes);
   };
-  await mkdir(scratch);
+  mkdirSync(scratch);
   if (files.length > 0)
     await runProgram("cp", [
       "-RH",
@@ -68,13 +60,17 @@ export async function attributesOf(
       ...files,
       scratch,
     ]);
-  const archive = packFolder("/", signal, [
+  const members = [
+    ".",
+    ...files.map((path) => basename(path)),
+    ...pathsOf("d").map((path) => `${path}/.`),
+  ];
+  const archive = packFolder(scratch, undefined, [
     "--no-recursion",
     "--absolute-names",
-    scratch,
     ...members,
   ]);
   await finished(Readable.from(wholeArchive(archive, { entry })).resume());
-  await rm(scratch, { recursive: true });
+  await runProgram("rm", ["-r", scratch]);
   return found;
 }

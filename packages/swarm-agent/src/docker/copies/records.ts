@@ -1,9 +1,8 @@
 // Copies are sequences of records, both between nodes and in files. A record is the lengths of its two parts, JSON, and data.
-import { createReadStream } from "node:fs";
-import { open } from "node:fs/promises";
-import { promisify } from "node:util";
-import { brotliCompress, brotliDecompress, constants } from "node:zlib";
+import { appendFileSync, createReadStream } from "node:fs";
+import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 import type { Labels } from "@waggle/swarm-state";
+import { collected } from "./collect.ts";
 import { COPY_RECORD_BYTES_MAX, COPY_SIGN_OF_LIFE_MS, COPY_STEP_BYTES } from "./limits.ts";
 
 /** A file, folder, link, pipe or device. Texts have one character per byte, because names need not be UTF-8. */
@@ -101,37 +100,32 @@ export async function writeRecords(
   records: Many<object>,
   onWrite?: (bytes: number) => Promise<void>,
 ): Promise<void> {
-  const handle = await open(path, "a", 0o600);
-  try {
-    for await (const part of encoded(records)) {
-      await onWrite?.(part.length);
-      await handle.appendFile(part);
-    }
-  } finally {
-    await handle.close();
+  for await (const part of encoded(records)) {
+    await onWrite?.(part.length);
+    appendFileSync(path, part, { mode: 0o600 });
   }
 }
 
 export async function* readRecords<T>(path: string): AsyncGenerator<T> {
-  yield* decoded<T>(createReadStream(path, { highWaterMark: COPY_STEP_BYTES / 4 }));
+  yield* decoded<T>(collected(createReadStream(path, { highWaterMark: COPY_STEP_BYTES / 4 })));
 }
 
 /** The form between nodes: records whose data are compressed records. */
 export async function* packed(changes: Many<Change>): AsyncGenerator<Uint8Array> {
-  const options = {
-    params: { [constants.BROTLI_PARAM_QUALITY]: 1 },
-    chunkSize: COPY_STEP_BYTES / 4,
-  };
-  for await (const part of encoded(changes)) {
-    const data = await promisify(brotliCompress)(part, options);
+  const params = { [constants.BROTLI_PARAM_QUALITY]: 1, [constants.BROTLI_PARAM_LGWIN]: 18 };
+  for await (const part of collected(encoded(changes))) {
+    const data = brotliCompressSync(part, { params, chunkSize: part.length + 1_024 });
     const start = Buffer.from("\0\0\0\x02\0\0\0\0{}");
     start.writeUInt32BE(data.length, 4);
     yield Buffer.concat([start, data]);
   }
 }
 
-export async function* unpacked(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Change> {
-  const options = { maxOutputLength: COPY_RECORD_BYTES_MAX, chunkSize: COPY_STEP_BYTES / 4 };
-  for await (const { data } of decoded<{ data: Buffer }>(stream, COPY_RECORD_BYTES_MAX))
-    yield* decoded<Change>([await promisify(brotliDecompress)(data, options)]);
+export function unpacked(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Change> {
+  const options = { maxOutputLength: COPY_RECORD_BYTES_MAX, chunkSize: 2 * COPY_STEP_BYTES };
+  async function* parts(): AsyncGenerator<Uint8Array> {
+    for await (const { data } of decoded<{ data: Buffer }>(stream, COPY_RECORD_BYTES_MAX))
+      yield brotliDecompressSync(data, options);
+  }
+  return decoded(collected(parts()), COPY_RECORD_BYTES_MAX);
 }

@@ -1,161 +1,176 @@
 import { randomUUID } from "node:crypto";
-import { mkdir, readdir, rm, statfs } from "node:fs/promises";
+import { mkdirSync, readdirSync, rmSync, statfsSync } from "node:fs";
 import { join } from "node:path";
-import { TaskAccessError } from "@waggle/swarm-state";
+import { type CopyRequest, TaskAccessError } from "@waggle/swarm-state";
+import type { Progress } from "@waggle/swarm-state/internal";
 import { syncFileSystem } from "../volumes/sync-folder.ts";
-import { BlockReader, type Content } from "./blocks.ts";
+import { changedBlocks, type Content } from "./blocks.ts";
 import { COPY_PASSES_MAX, COPY_SHORT_PASS_MS } from "./limits.ts";
 import { type Difference, Passes } from "./passes.ts";
-import type { Pause } from "./pause.ts";
 import { type Change, type Head, readRecords, writeRecords } from "./records.ts";
-import { roomIn } from "./room.ts";
+import { roomIn, withoutRoom } from "./room.ts";
 import { SentIndex } from "./sent-index.ts";
 
 /** Of Linux. Writes through `mmap` never change the times of its files. */
 const TMPFS = 0x01021994;
 
-/** The containers that mount the volumes, at one time. */
-export interface Writers {
-  readonly isAnyRunning: boolean;
-  /** Whether none has started or ended since. */
-  areSame(): Promise<boolean>;
-  pause(maxMs: number): Promise<Pause>;
+/** The containers that mount the volumes. */
+export interface Containers {
+  /** By id, whether each runs. Leaves out those that have never started. */
+  list: () => Promise<ReadonlyMap<string, boolean>>;
+  pause: (ids: readonly string[]) => Promise<void>;
+  /** Ends the pause, if there is one. */
+  resume: () => Promise<{ pauseMs: number; hasHeld: boolean; wasLate: boolean } | undefined>;
 }
 
 /** The volumes of one copy. */
 export interface Source {
+  /** `folder` has no link in its path. */
   readonly volumes: readonly (Head["volumes"][number] & { readonly folder: string })[];
   /** A folder for this store, on the file system of the volumes. It has the index of each copy that the store may have. */
   readonly workFolder: string;
-  writers(): Promise<Writers>;
 }
 
-interface Request {
-  readonly base: string;
-  readonly maxPauseMs: number;
-  readonly isThorough: boolean;
-  readonly signal: AbortSignal;
-}
+type Request = Source & Pick<CopyRequest, "maxPauseMs" | "isThorough"> & { readonly base: string };
 
-/** The records that change the copy `base` into one of the present. Their data are valid until the next record. */
-export async function* changesOf(source: Source, request: Request): AsyncGenerator<Change> {
-  const { workFolder, volumes } = source;
+/**
+ * The records that change the copy `base` into one of the present. Their data are valid until the next record. It sends what
+ * it can while the containers run, and pauses them only if the files have changed meanwhile.
+ */
+export async function* changesOf(
+  request: Request,
+  containers: Containers,
+  progress: Progress,
+): AsyncGenerator<Change> {
+  const { workFolder, volumes, base } = request;
   const [id, startMs] = [randomUUID(), performance.now()];
   const scratch = join(workFolder, `${id}.work`);
-  await mkdir(workFolder, { recursive: true, mode: 0o700 });
-  let known: SentIndex | undefined;
-  for (const name of await readdir(workFolder))
-    if (name === request.base) known = await SentIndex.read(join(workFolder, name));
-    else await rm(join(workFolder, name), { recursive: true, force: true });
-  const index = known ?? new SentIndex();
-  await mkdir(scratch);
   try {
+    mkdirSync(workFolder, { recursive: true, mode: 0o700 });
+    let known: SentIndex | undefined;
+    for (const name of readdirSync(workFolder))
+      if (name === base) known = await SentIndex.read(join(workFolder, name));
+      else rmSync(join(workFolder, name), { recursive: true, force: true });
+    mkdirSync(scratch);
+    const index = known ?? new SentIndex();
     const described = volumes.map(({ name, identity, labels }) => ({ name, identity, labels }));
-    yield { type: "head", id, base: known ? request.base : "", volumes: described };
-    const sender = new Sender(source, request, {
-      index,
+    yield { type: "head", id, base: known ? base : "", volumes: described };
+    const copy = {
+      request,
+      containers,
       scratch,
-      reader: await BlockReader.create(),
-    });
-    const { isWhole, atMs, pauseMs } = yield* sender.run();
+      progress,
+      passes: new Passes(volumes, index, scratch),
+    };
+    const { isWhole, atMs, pauseMs } = (yield* whileRunning(copy)) ?? (yield* inPause(copy));
     await index.write(join(workFolder, id), join(scratch, "index"));
     yield { type: "end", isWhole, pauseMs, afterMs: atMs - startMs };
+  } catch (error) {
+    throw withoutRoom(error);
   } finally {
-    await rm(scratch, { recursive: true, force: true });
+    rmSync(scratch, { recursive: true, force: true });
   }
+}
+
+interface Copy {
+  readonly request: Request;
+  readonly containers: Containers;
+  readonly passes: Passes;
+  readonly scratch: string;
+  readonly progress: Progress;
 }
 
 /** `atMs` is the instant of the copy. */
-type Sending = AsyncGenerator<Change, { isWhole: boolean; atMs: number; pauseMs: number }>;
-
-/** Sends what it can while the containers run, and pauses them only if the files have changed meanwhile. */
-class Sender {
-  readonly #source: Source;
-  readonly #request: Request;
-  readonly #passes: Passes;
-  readonly #reader: BlockReader;
-  readonly #scratch: string;
-
-  constructor(
-    source: Source,
-    request: Request,
-    { index, reader, scratch }: { index: SentIndex; reader: BlockReader; scratch: string },
-  ) {
-    this.#source = source;
-    this.#request = request;
-    this.#reader = reader;
-    this.#scratch = scratch;
-    const folders = new Map(source.volumes.map(({ name, folder }) => [name, folder]));
-    this.#passes = new Passes(folders, index, reader, scratch);
-  }
-
-  async *run(): Sending {
-    const { signal, isThorough, maxPauseMs } = this.#request;
-    const writers = await this.#source.writers();
-    const isStill = async () => !writers.isAnyRunning && (await writers.areSame());
-    const disks = await Promise.all(this.#source.volumes.map(({ folder }) => statfs(folder)));
-    const isSynced = disks.every(({ type }) => type !== TMPFS);
-    let atMs = performance.now();
-    let difference = await this.#passes.compare(isThorough ? "all" : "unsure", signal);
-    for (let pass = 1; !isEmpty(difference); pass++) {
-      if (!(await isStill())) await this.#sync();
-      yield* this.#passes.send(difference, { signal, isSynced });
-      const isLast = pass === COPY_PASSES_MAX || performance.now() - atMs < COPY_SHORT_PASS_MS;
-      atMs = performance.now();
-      difference = await this.#passes.compare((await isStill()) ? "none" : "unsure", signal);
-      if (isLast) break;
-    }
-    // Each file was the same from before it was read until the last listing.
-    if (isEmpty(difference)) return { isWhole: true, atMs, pauseMs: 0 };
-    if (maxPauseMs === 0) return { isWhole: false, atMs, pauseMs: 0 };
-    return yield* this.#inPause();
-  }
-
-  /** Nothing is sent in the pause, so the network cannot prolong it. */
-  async *#inPause(): Sending {
-    const { maxPauseMs } = this.#request;
-    const spool = join(this.#scratch, "spool");
-    const clones = new Map<string, Content>();
-    // A clone first waits for the dirty pages of its file.
-    await this.#sync();
-    const writers = await this.#source.writers();
-    const pause = await writers.pause(maxPauseMs);
-    const atMs = performance.now();
-    const [failure] = await Promise.allSettled([this.#putAside(spool, clones, pause.signal)]);
-    const wasLate = pause.signal.aborted;
-    const { pauseMs, hasHeld } = await pause.end();
-    if (wasLate)
-      throw new TaskAccessError(
-        "failed",
-        `the changed files could not be read in a pause of ${maxPauseMs / 1_000} s. The tasks run again. Allow a longer` +
-          " pause, keep Docker's volumes on XFS or btrfs, which clone files at once, or copy a scheduled dump instead",
-      );
-    if (failure.status === "rejected") throw failure.reason;
-    if (!hasHeld || !(await writers.areSame())) throw disturbed();
-    yield* readRecords<Change>(spool);
-    for (const [path, content] of clones) yield* this.#reader.changes(path, content);
-    return { isWhole: true, atMs, pauseMs };
-  }
-
-  async #putAside(spool: string, clones: Map<string, Content>, signal: AbortSignal): Promise<void> {
-    const difference = await this.#passes.compare("unsure", signal);
-    if (difference.problem !== undefined) throw new TaskAccessError("failed", difference.problem);
-    const changes = this.#passes.send(difference, { signal, isSynced: false, clones });
-    const room = roomIn(this.#scratch, { isTemporary: true });
-    await writeRecords(spool, untilAborted(changes, signal), room);
-    if (this.#passes.missed > 0) throw disturbed();
-  }
-
-  /** Makes the next write through `mmap` change the times of its file. */
-  async #sync(): Promise<void> {
-    for (const { folder } of this.#source.volumes) await syncFileSystem(folder);
-  }
+interface Sent {
+  readonly isWhole: boolean;
+  readonly atMs: number;
+  readonly pauseMs: number;
 }
 
-async function* untilAborted<T>(items: AsyncIterable<T>, signal: AbortSignal): AsyncGenerator<T> {
-  for await (const item of items) {
-    signal.throwIfAborted();
-    yield item;
+/** Returns `undefined` if the copy needs a pause. */
+async function* whileRunning({
+  request,
+  containers,
+  passes,
+  progress,
+}: Copy): AsyncGenerator<Change, Sent | undefined> {
+  const before = await containers.list();
+  const isStill = async () =>
+    ![...before.values()].includes(true) && (await areSame(containers, before));
+  const isSynced = request.volumes.every(({ folder }) => statfsSync(folder).type !== TMPFS);
+  let atMs = performance.now();
+  let difference = await passes.compare(request.isThorough ? "all" : "unsure");
+  for (let pass = 1; !isEmpty(difference); pass++) {
+    if (!(await isStill())) await sync(request);
+    yield* watched(passes.send(difference, { isSynced }), progress);
+    const isLast = pass === COPY_PASSES_MAX || performance.now() - atMs < COPY_SHORT_PASS_MS;
+    atMs = performance.now();
+    difference = await passes.compare((await isStill()) ? "none" : "unsure");
+    if (isLast) break;
+  }
+  // Without a difference, each file was the same from before it was read until the last listing.
+  const isWhole = isEmpty(difference);
+  return isWhole || request.maxPauseMs === 0 ? { isWhole, atMs, pauseMs: 0 } : undefined;
+}
+
+/** Nothing is sent in the pause, so the network cannot prolong it. */
+async function* inPause({
+  request,
+  containers,
+  passes,
+  scratch,
+  progress,
+}: Copy): AsyncGenerator<Change, Sent> {
+  const spool = join(scratch, "spool");
+  const clones = new Map<string, Content>();
+  // A clone first waits for the dirty pages of its file.
+  await sync(request);
+  const before = await containers.list();
+  await containers.pause([...before].flatMap(([id, isRunning]) => (isRunning ? id : [])));
+  const atMs = performance.now();
+  const putAside = async (): Promise<void> => {
+    const difference = await passes.compare("unsure");
+    if (difference.problem !== undefined) throw new TaskAccessError("failed", difference.problem);
+    const changes = watched(passes.send(difference, { isSynced: false, clones }), () => {
+      progress();
+      if (performance.now() - atMs > request.maxPauseMs) throw tooShort(request);
+    });
+    await writeRecords(spool, changes, roomIn(scratch, { isTemporary: true }));
+  };
+  const [outcome] = await Promise.allSettled([putAside()]);
+  const { pauseMs = 0, hasHeld = false, wasLate = false } = (await containers.resume()) ?? {};
+  if (wasLate) throw tooShort(request);
+  if (outcome.status === "rejected") throw outcome.reason;
+  if (!hasHeld || passes.missed > 0 || !(await areSame(containers, before)))
+    throw new TaskAccessError(
+      "unavailable",
+      "a container started or ended in the pause, or another program wrote",
+    );
+  yield* watched(readRecords<Change>(spool), progress);
+  for (const [path, content] of clones) yield* watched(changedBlocks(path, content), progress);
+  return { isWhole: true, atMs, pauseMs };
+}
+
+/** Makes the next write through `mmap` change the times of its file. */
+async function sync({ volumes }: Source): Promise<void> {
+  for (const { folder } of volumes) await syncFileSystem(folder);
+}
+
+/** Whether no container has started or ended since. */
+async function areSame(
+  containers: Containers,
+  before: ReadonlyMap<string, boolean>,
+): Promise<boolean> {
+  return [...(await containers.list())].every(([id, isRunning]) => isRunning === before.get(id));
+}
+
+async function* watched(
+  changes: Iterable<Change> | AsyncIterable<Change>,
+  check: () => void,
+): AsyncGenerator<Change> {
+  for await (const change of changes) {
+    check();
+    yield change;
   }
 }
 
@@ -163,9 +178,10 @@ function isEmpty({ changed, removed, problem }: Difference): boolean {
   return changed.length + removed.length === 0 && problem === undefined;
 }
 
-function disturbed(): TaskAccessError {
+function tooShort({ maxPauseMs }: Request): TaskAccessError {
   return new TaskAccessError(
-    "unavailable",
-    "a container started or ended in the pause, or another program wrote",
+    "failed",
+    `the changed files could not be read in a pause of ${maxPauseMs / 1_000} s. The tasks run again. Allow a longer` +
+      " pause, keep Docker's volumes on XFS or btrfs, which clone files at once, or copy a scheduled dump instead",
   );
 }

@@ -36,7 +36,7 @@ export class SentIndex {
         index.#byInode.set(readStamp(stamp).inode, {
           file,
           path: name,
-          hashes: Buffer.from(data ?? []),
+          hashes: data?.toString("latin1") ?? "",
         });
         index.#lastFile = Math.max(index.#lastFile, file);
       }
@@ -66,7 +66,7 @@ export class SentIndex {
       content = this.#byInode.get(former.inode);
       this.#byInode.delete(former.inode);
     }
-    content ??= { file: ++this.#lastFile, hashes: Buffer.alloc(0) };
+    content ??= { file: ++this.#lastFile, hashes: "" };
     content.path = path;
     this.#byInode.set(inode, content);
     return content;
@@ -75,7 +75,13 @@ export class SentIndex {
   *#records(): Generator<Stored> {
     for (const [path, { stamp, isSure }] of this.entries) {
       const content = stamp.startsWith("f") ? this.#byInode.get(readStamp(stamp).inode) : undefined;
-      yield { path, stamp, isSure, file: content?.file, data: content?.hashes };
+      yield {
+        path,
+        stamp,
+        isSure,
+        file: content?.file,
+        data: content && Buffer.from(content.hashes, "latin1"),
+      };
     }
     yield { path: "", stamp: "", isSure: false };
   }

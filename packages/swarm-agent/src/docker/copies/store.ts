@@ -1,17 +1,28 @@
-import { mkdir, opendir, rename, rm, stat, utimes } from "node:fs/promises";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+} from "node:fs";
 import { join } from "node:path";
 import { type CopyResult, type StoredCopy, TaskAccessError } from "@waggle/swarm-state";
 import type { Progress } from "@waggle/swarm-state/internal";
 import { textOf } from "../../errors.ts";
-import { isAccessible, readText, syncEntries, writeFileAtomically } from "../../internal/system.ts";
+import { readText, syncEntries, writeFileAtomically } from "../../internal/system.ts";
 import { syncFileSystem } from "../volumes/sync-folder.ts";
-import { BlockReader } from "./blocks.ts";
-import { FileWriter, type Write } from "./file-writer.ts";
+import { changedBlocks } from "./blocks.ts";
+import { type Write, writeInto } from "./file-writer.ts";
 import { COPY_BLOCK_BYTES, COPY_ENTRIES_MAX } from "./limits.ts";
 import { listFolder, readStamp } from "./listing.ts";
 import { Manifest, readSummary, type Summary } from "./manifest.ts";
 import { type Change, type Head, readRecords, writeRecords } from "./records.ts";
 import { roomIn } from "./room.ts";
+
+/** `afterMs` is the time from the start of the sender until the instant of the copy. */
+export type Received = Omit<CopyResult, "ageMs"> & { readonly afterMs: number };
 
 /** Why no changes may build on the copy `id`. */
 interface Note {
@@ -41,7 +52,7 @@ export class Store {
 
   static async open(folder: string, progress: Progress): Promise<Store> {
     const store = new Store(folder, progress);
-    await store.#remove("incoming");
+    store.#remove("incoming");
     await store.#apply();
     return store;
   }
@@ -58,26 +69,24 @@ export class Store {
     return { names: summary.volumes.map(({ name }) => name), base, damage, summary, note };
   }
 
-  /** @param startMs - When the sender has started, or earlier. */
   async receive(
     changes: AsyncIterable<Change>,
     options: { readonly isTemporary: boolean; readonly isThorough: boolean },
-    startMs: number = performance.now(),
-  ): Promise<CopyResult> {
-    await mkdir(this.#path("incoming/data"), { recursive: true, mode: 0o700 });
+  ): Promise<Received> {
+    mkdirSync(this.#path("incoming/data"), { recursive: true, mode: 0o700 });
     const { summary, end } = await this.#write(changes, options.isTemporary).catch(
-      async (error: unknown) => {
-        await this.#remove("incoming");
+      (error: unknown) => {
+        this.#remove("incoming");
         throw error;
       },
     );
     await syncFileSystem(this.folder);
-    await rename(this.#path("incoming"), this.#path("complete"));
+    renameSync(this.#path("incoming"), this.#path("complete"));
     await syncEntries(this.folder);
     await this.#apply();
     if (options.isThorough) await this.verify(summary);
     return {
-      ageMs: performance.now() - startMs - end.afterMs,
+      afterMs: end.afterMs,
       pauseMs: end.pauseMs,
       bytes: summary.bytes,
     };
@@ -86,13 +95,11 @@ export class Store {
   /** Reads all contents. @throws TaskAccessError `unavailable` if one differs: the next copy then sends everything. */
   async verify({ id }: Summary): Promise<void> {
     const manifest = await this.manifest(id);
-    const reader = await BlockReader.create();
     for (const { file, size, digest } of manifest.files.values()) {
       const path = this.#path(`data/${file}`);
       let last: Change | undefined;
-      if (await isAccessible(path))
-        for await (last of reader.changes(path, { file, hashes: Buffer.alloc(0) }))
-          this.#progress();
+      if (existsSync(path))
+        for (last of changedBlocks(path, { file, hashes: "" })) this.#progress();
       if (last?.type === "file" && last.size === size && last.digest === digest) continue;
       const [name = ""] = [...manifest.entries].find(([, entry]) => entry.file === file) ?? [];
       await this.#fail(id, `${Buffer.from(name, "latin1").toString()} differs from the original`);
@@ -112,12 +119,13 @@ export class Store {
 
   async #write(changes: AsyncIterable<Change>, isTemporary: boolean) {
     const room = roomIn(this.folder, { isTemporary }, () => syncFileSystem(this.folder));
-    const writer = new FileWriter(this.#path("incoming/data"));
+    const [fresh, progress] = [this.#path("incoming/data"), this.#progress];
     const begin = (head: Head) => this.#begin(head);
     let copy: { head: Head; manifest: Manifest; present: ReadonlySet<number> } | undefined;
     let last: Change | undefined;
     async function* journal(): AsyncGenerator<Write> {
       for await (last of changes) {
+        progress();
         if (last.type === "head") copy ??= await begin(last);
         copy?.manifest.apply(last);
         if ((copy?.manifest.entries.size ?? 0) > 2 * COPY_ENTRIES_MAX)
@@ -125,10 +133,10 @@ export class Store {
         if (last.type !== "blocks" && last.type !== "file") continue;
         await room(last.type === "file" ? COPY_BLOCK_BYTES / 2 : last.data.length);
         if (copy?.present.has(last.file) === true) yield last;
-        else await writer.write(last);
+        else writeInto(fresh, last);
       }
     }
-    await writeRecords(this.#path("incoming/journal"), journal()).finally(() => writer.close());
+    await writeRecords(this.#path("incoming/journal"), journal());
     if (copy === undefined || last?.type !== "end")
       throw new TaskAccessError("unavailable", "the copy is incomplete");
     if (!last.isWhole && !isTemporary)
@@ -136,7 +144,7 @@ export class Store {
     const summary = copy.manifest.summarize(copy.head, last.isWhole);
     await writeRecords(this.#path("incoming/manifest"), copy.manifest.records(summary), room);
     // The files may grow by as much as the journal has.
-    await room((await stat(this.#path("incoming/journal"))).size);
+    await room(statSync(this.#path("incoming/journal")).size);
     return { summary, end: last };
   }
 
@@ -156,36 +164,29 @@ export class Store {
 
   /** New contents replace present ones by a rename, so the files of an unpacked copy are never written to. */
   async #apply(): Promise<void> {
-    if (await isAccessible(this.#path("complete/manifest"))) {
-      await mkdir(this.#path("data"), { recursive: true });
+    if (existsSync(this.#path("complete/manifest"))) {
+      mkdirSync(this.#path("data"), { recursive: true });
       const { files } = await Manifest.read(this.#path("complete/manifest"));
-      const writer = new FileWriter(this.#path("data"));
-      try {
-        for await (const change of readRecords<Write>(this.#path("complete/journal"))) {
-          await writer.write(change);
-          this.#progress();
-        }
-      } finally {
-        await writer.close();
+      for await (const change of readRecords<Write>(this.#path("complete/journal"))) {
+        writeInto(this.#path("data"), change);
+        this.#progress();
       }
-      await this.#each("complete/data", (name) =>
-        rename(this.#path(`complete/data/${name}`), this.#path(`data/${name}`)),
-      );
-      await this.#each("data", (name) =>
-        files.has(Number(name)) ? undefined : this.#remove(`data/${name}`),
-      );
+      for (const name of readdirSync(this.#path("complete/data")))
+        renameSync(this.#path(`complete/data/${name}`), this.#path(`data/${name}`));
+      for (const name of readdirSync(this.#path("data")))
+        if (!files.has(Number(name))) this.#remove(`data/${name}`);
       // A content with a later time was changed by hand.
-      await utimes(this.#path("complete/manifest"), new Date(), new Date(Date.now() + 1));
+      utimesSync(this.#path("complete/manifest"), new Date(), new Date(Date.now() + 1));
       await syncFileSystem(this.folder);
-      await rename(this.#path("complete/manifest"), this.#path("manifest"));
+      renameSync(this.#path("complete/manifest"), this.#path("manifest"));
       await syncEntries(this.folder);
     }
-    await this.#remove("complete");
+    this.#remove("complete");
   }
 
   /** Reads no content. Unpacking sets the times of contents, so they say nothing after it. */
   async #damage({ files, bytes }: Summary, note: Note | undefined): Promise<string | undefined> {
-    const { mtimeMs } = await stat(this.#path("manifest"));
+    const { mtimeMs } = statSync(this.#path("manifest"));
     const found = { files: 0, bytes: 0, isNewer: false };
     await listFolder(this.#path("data"), (path, stamp) => {
       if (path === "") return;
@@ -203,15 +204,8 @@ export class Store {
     throw new TaskAccessError("unavailable", `the copy in ${this.folder} is damaged: ${damage}`);
   }
 
-  async #each(folder: string, visit: (name: string) => Promise<void> | undefined): Promise<void> {
-    for await (const { name } of await opendir(this.#path(folder), { bufferSize: 1_024 })) {
-      await visit(name);
-      this.#progress();
-    }
-  }
-
-  #remove(name: string): Promise<void> {
-    return rm(this.#path(name), { recursive: true, force: true });
+  #remove(name: string): void {
+    rmSync(this.#path(name), { recursive: true, force: true });
   }
 
   #path(name: string): string {

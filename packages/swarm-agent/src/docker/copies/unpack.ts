@@ -1,12 +1,12 @@
-import { lstat, rm } from "node:fs/promises";
+import { lstatSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { type CopyStage, TaskAccessError } from "@waggle/swarm-state";
+import { type CopyStage, type Labels, TaskAccessError } from "@waggle/swarm-state";
 import { type Progress, TAR_BLOCK_BYTES } from "@waggle/swarm-state/internal";
 import { runProgram } from "../../internal/system.ts";
 import { unpackFolder } from "../volumes/tar.ts";
 import type { Manifest } from "./manifest.ts";
-import type { Entry, Head } from "./records.ts";
+import type { Entry } from "./records.ts";
 import type { Store } from "./store.ts";
 
 /** The types of tar, by those of `find`. */
@@ -20,18 +20,21 @@ const TYPES: Readonly<Record<string, string>> = {
   p: "6",
 };
 
-type Volume = Head["volumes"][number];
+/** A folder that is ready to become a stage. */
+export interface Unpacked extends CopyStage {
+  readonly labels: Labels;
+  readonly folder: string;
+}
 
 /**
- * Builds the folders of a store's volumes, and lets `take` move each away. Their files are hard links to the store's.
+ * Builds the folders of a store's volumes, inside the store. Their files are hard links to the store's.
  * GNU tar and cp do the work, because Node can set no extended attributes or exact times, and can make no pipes or devices.
  */
 export async function unpackStore(
   store: Store,
   stages: readonly CopyStage[],
-  options: { readonly signal: AbortSignal; readonly progress: Progress },
-  take: (stage: CopyStage, volume: Volume, folder: string) => Promise<void>,
-): Promise<void> {
+  progress: Progress,
+): Promise<Unpacked[]> {
   const { summary, damage, note } = (await store.inspect()) ?? {};
   if (summary === undefined) throw new TaskAccessError("not-found", "it has no copy");
   if (!summary.isWhole)
@@ -44,9 +47,9 @@ export async function unpackStore(
   if (damage !== undefined || (note !== undefined && !isRepeated)) await store.verify(summary);
   await store.note({ id: summary.id, moveIds: stages.map(({ moveId }) => moveId) });
   const scratch = join(store.folder, "unpacked");
-  await rm(scratch, { recursive: true, force: true });
-  const archive = archiveOf(await store.manifest(summary.id), options.progress);
-  const [warning] = await unpackFolder(store.folder, Readable.from(archive), options.signal);
+  rmSync(scratch, { recursive: true, force: true });
+  const archive = archiveOf(await store.manifest(summary.id), progress);
+  const [warning] = await unpackFolder(store.folder, Readable.from(archive, { objectMode: false }));
   if (warning !== undefined)
     throw new TaskAccessError("failed", `the copy would differ from the original: ${warning}`);
   if (summary.files > 0) {
@@ -58,14 +61,14 @@ export async function unpackStore(
       ...folders,
     ]);
   }
-  for (const stage of stages) {
+  await runProgram("rm", ["-rf", `${scratch}/files`]);
+  return stages.map((stage) => {
     const volume = summary.volumes.find(({ name }) => name === stage.name);
     const folder = join(scratch, "volumes", stage.name);
-    if (volume === undefined || !(await lstat(folder)).isDirectory())
+    if (volume === undefined || !lstatSync(folder).isDirectory())
       throw new TaskAccessError("not-found", `its copy has no volume ${stage.name}`);
-    await take(stage, volume, folder);
-  }
-  await rm(scratch, { recursive: true });
+    return { ...stage, labels: volume.labels, folder };
+  });
 }
 
 /** Headers without data. Each content gets an empty file with its attributes, since tar sets none for a hard link. */

@@ -6,7 +6,7 @@ import { systemCodeOf } from "../../errors.ts";
 export const O_PATH = 0o10000000;
 
 /** A path that leads to the open file, also after its name was changed. */
-export function pathOfHandle({ fd }: FileHandle): string {
+export function pathOfHandle({ fd }: Pick<FileHandle, "fd">): string {
   return `/proc/${process.pid}/fd/${fd}`;
 }
 

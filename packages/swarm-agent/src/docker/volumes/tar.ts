@@ -43,7 +43,7 @@ export async function hasGnuTar(): Promise<boolean> {
 /** The folder as an archive. `members` are further arguments of tar. @throws TaskAccessError */
 export async function* packFolder(
   folder: string,
-  signal: AbortSignal,
+  signal: AbortSignal | undefined,
   members: readonly string[] = ["."],
 ): AsyncGenerator<Uint8Array> {
   const { child, ended } = startTar([...PACK, ...KEEP, "-f-", "-C", folder, ...members], signal);
@@ -64,7 +64,7 @@ export async function* packFolder(
 export async function unpackFolder(
   folder: string,
   archive: AsyncIterable<Uint8Array>,
-  signal: AbortSignal,
+  signal?: AbortSignal,
 ): Promise<string[]> {
   const { child, ended } = startTar([...UNPACK, ...KEEP, "-f-", "-C", folder], signal);
   child.stdout.resume();
@@ -106,8 +106,9 @@ function startTar(options: readonly string[], signal?: AbortSignal) {
   return { child, ended };
 }
 
-function failure(output: string, signal: AbortSignal): TaskAccessError {
-  if (signal.aborted) return new TaskAccessError("unavailable", "the copy was interrupted");
+function failure(output: string, signal?: AbortSignal): TaskAccessError {
+  if (signal?.aborted === true)
+    return new TaskAccessError("unavailable", "the copy was interrupted");
   const isFull = /No space left|Wrote only/.test(output);
   return new TaskAccessError("failed", isFull ? "its disk is full" : output || "tar was killed");
 }

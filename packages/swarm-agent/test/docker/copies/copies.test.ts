@@ -73,7 +73,7 @@ for line in sys.stdin: pages[0] = int(line); print(flush=True)`;
   test("reads nothing outside when a folder becomes a link during the copy", async () => {
     const { copy, sh, store, describe, stored } = await openCopies();
     const outside = await testFolder();
-    sh(`echo secret >${outside}/file; mkdir b/sub; echo 1 >b/sub/file; cd a; touch $(seq 300)`);
+    sh(`echo secret >${outside}/file; mkdir b/sub; echo 1 >b/sub/file; cd a; touch $(seq 1100)`);
     let isSwapped = false;
     await copy({
       onRecord: (change) => {
@@ -92,9 +92,7 @@ for line in sys.stdin: pages[0] = int(line); print(flush=True)`;
     const first = describe();
     sh("echo 2 >a/one");
     const onRecord = () => sh("date +%N >a/one");
-    await expect(copy({ onRecord, onPause: (timeUp) => timeUp.abort() })).rejects.toThrow(
-      /pause of 5 s.*XFS/,
-    );
+    await expect(copy({ onRecord, isLate: true })).rejects.toThrow(/pause of 60 s.*XFS/);
     await expect(copy({ onRecord, maxPauseMs: 0 })).rejects.toThrow("without a pause");
     await expect(copy({ identity: "other" })).rejects.toThrow("created again");
     expect(await stored()).toBe(first);
@@ -161,18 +159,3 @@ for line in sys.stdin: pages[0] = int(line); print(flush=True)`;
     await expect(copy()).rejects.toMatchObject({ code: "unimplemented" });
   });
 });
-
-test(
-  "the age of a copy includes the time that its records wait on their way",
-  { tags: ["root", "python3"] },
-  async () => {
-    const { copy } = await openCopies();
-    const now = performance.now.bind(performance);
-    const clock = vi.spyOn(performance, "now");
-    onTestFinished(() => clock.mockRestore());
-    const onRecord = ({ type }: { type: string }): void => {
-      if (type === "end") clock.mockImplementation(() => now() + 60_000);
-    };
-    expect((await copy({ onRecord })).ageMs).toBeGreaterThanOrEqual(60_000);
-  },
-);

@@ -57,7 +57,7 @@ test.for(Array.from({ length: SEEDS }, (_, at) => at + 1))(
   { tags: ["root"], timeout: 240_000 },
   async (seed) => {
     const random = createRandom(seed);
-    const { a, b, root, sh, copy, describe, stored } = await openCopies();
+    const { a, b, root, store, sh, copy, describe, stored } = await openCopies();
     const write = () => change(random, random.pick([a, b]));
     await copy();
     let last = describe();
@@ -74,13 +74,21 @@ test.for(Array.from({ length: SEEDS }, (_, at) => at + 1))(
         },
         // What a crash at this step would leave.
         onStep: () => {
-          if (crashes < 2 && random.chance(0.25)) sh(`cp -a store crash${crashes++}`);
+          if (crashes < 2 && random.chance(fs.existsSync(join(store, "complete")) ? 0.3 : 0.01))
+            sh(`cp -a store crash${crashes++}`);
         },
       });
-      if (await copying.then(Boolean, (error: Error) => void expect(error.message).toBe("cut")))
-        last = instant!;
+      const before = last;
+      await copying.then(
+        () => (last = instant!),
+        (error: Error) => expect(error.message).toBe("cut"),
+      );
       expect(await stored()).toBe(last);
-      while (crashes > 0) expect(await stored(join(root, `crash${--crashes}`))).toBe(last);
+      while (crashes > 0) {
+        const folder = join(root, `crash${--crashes}`);
+        const isCommitted = fs.existsSync(join(folder, "complete"));
+        expect(await stored(folder)).toBe(isCommitted ? last : before);
+      }
       sh("rm -rf crash?");
     }
   },

@@ -1,0 +1,64 @@
+// The entry point of a thread that does one job on the files of volumes or of a store. thread.ts starts it.
+import { once } from "node:events";
+import { type MessagePort, parentPort, workerData } from "node:worker_threads";
+import { TaskAccessError } from "@waggle/swarm-state";
+import { textOf } from "../../errors.ts";
+import { COPY_SIGN_OF_LIFE_MS } from "./limits.ts";
+import { packed, unpacked } from "./records.ts";
+import { changesOf, type Containers } from "./sender.ts";
+import { Store } from "./store.ts";
+import type { Jobs, Message, Start } from "./thread.ts";
+import { unpackStore } from "./unpack.ts";
+
+const JOBS: Jobs = {
+  inspect: async ({ folder }) => (await Store.open(folder, progress)).inspect(),
+  send: async (request) => {
+    for await (const data of packed(changesOf(request, containers, progress)))
+      await new Promise((resolve) => process.stdout.write(data, resolve));
+  },
+  receive: async (request) =>
+    (await Store.open(request.folder, progress)).receive(unpacked(process.stdin), request),
+  copyHere: async (request) => {
+    const store = await Store.open(request.folder, progress);
+    const { base = "" } = (await store.inspect()) ?? {};
+    return store.receive(changesOf({ ...request, base }, containers, progress), request);
+  },
+  unpack: async ({ folder, stages }) =>
+    unpackStore(await Store.open(folder, progress), stages, progress),
+};
+
+const { name, request, stop } = workerData as Start;
+const port = parentPort as MessagePort;
+const post = (message: Message): void => port.postMessage(message);
+let postedAtMs = performance.now();
+
+function progress(): void {
+  if (Atomics.load(stop, 0) === 1) throw new Error("interrupted");
+  if (performance.now() - postedAtMs < COPY_SIGN_OF_LIFE_MS) return;
+  postedAtMs = performance.now();
+  post({ type: "progress" });
+}
+
+async function call<T>(type: keyof Containers, ...args: unknown[]): Promise<T> {
+  post({ type, args });
+  const [answer] = (await once(port, "message")) as [T];
+  progress();
+  return answer;
+}
+
+const containers: Containers = {
+  list: () => call("list"),
+  pause: (ids) => call("pause", ids),
+  resume: () => call("resume"),
+};
+
+try {
+  post({ type: "result", value: await JOBS[name](request as never) });
+} catch (error) {
+  post({
+    type: "error",
+    code: error instanceof TaskAccessError ? error.code : "failed",
+    text: textOf(error),
+  });
+}
+process.exit();
