@@ -71,7 +71,7 @@ function findingLines({ subject, finding: { cause, text, details, advice } }: Pr
     .map((line) => (line.length > ALERT_LINE_MAX ? `${line.slice(0, ALERT_LINE_MAX)}…` : line));
 }
 
-/** Each line can be pasted into a shell as it is. */
+/** Each command begins its line, so it is easy to copy. */
 function* failovers(tx: Transaction, nodeIds: ReadonlySet<string>): Generator<string> {
   let heading = ["To start from a standby copy, and give up all later writes:"];
   for (const nodeId of nodeIds)
@@ -80,7 +80,8 @@ function* failovers(tx: Transaction, nodeIds: ReadonlySet<string>): Generator<st
       if (copy === undefined || isNodeLost(tx, copy.nodeId)) continue;
       yield* heading;
       heading = [];
-      yield `swarm-node volume failover ${volume.name}  # copy: ${durationText(tx.nowMs - copy.atMs)} old`;
+      const age = durationText(Math.round((tx.nowMs - copy.atMs) / 1_000) * 1_000);
+      yield `swarm-node volume failover ${volume.name}  # copy: ${age} old`;
     }
 }
 
