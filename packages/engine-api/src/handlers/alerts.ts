@@ -32,15 +32,18 @@ export function addAlertHandlers(router: Router): void {
     } satisfies AlertsJson);
   });
   router.onStrict("/alerts", "admin", [], async ({ ports, request }) => {
-    await requireControl(ports).setAlerts(urls.read(await readJson(request), ""));
+    await requireControl(ports).setAlerts({ urls: urls.read(await readJson(request), "") });
     return empty();
   });
   router.onStrict("/alerts/test", "admin", [], async ({ ports }) => {
-    const { webhook, heartbeat } = await requireControl(ports).testAlerts({});
+    const control = requireControl(ports);
+    const clusterId = (await control.getCluster()).id;
+    const { webhook, heartbeat } = await control.testAlerts({ clusterId });
     return json({ Webhook: webhook, Heartbeat: heartbeat } satisfies AlertUrlsJson<number>);
   });
   router.on("DELETE", "/alerts", "admin", async ({ ports }) => {
-    await requireControl(ports).removeAlerts({});
+    const control = requireControl(ports);
+    await control.removeAlerts({ clusterId: (await control.getCluster()).id });
     return empty();
   });
 }

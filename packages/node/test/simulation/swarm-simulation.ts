@@ -134,7 +134,7 @@ class Run {
 
   async #setAlerts(random: Random): Promise<void> {
     this.#state.receiver.answer = () => random.pick([200, 200, 503, "hang", "lose"] as const);
-    await this.#swarm.settle(this.#swarm.leader!.manager!.control.setAlerts!(ALERT_URLS));
+    await this.#swarm.settle(this.#swarm.leader!.manager!.control.setAlerts!({ urls: ALERT_URLS }));
   }
 
   /** It ends without alerts, because a disaster takes the state back to messages that were sent. */
@@ -142,7 +142,7 @@ class Run {
     const parts = { swarm: this.#swarm, receiver: this.#state.receiver, count: this.#count };
     const mistake = await checkLastingProblem({ ...parts, random });
     if (mistake !== undefined) throw new Violation(mistake);
-    await this.#swarm.settle(this.#swarm.leader!.manager!.control.removeAlerts!({}));
+    await this.#swarm.settle(this.#swarm.leader!.client.alerts.remove());
     await this.#converge();
   }
 

@@ -23,9 +23,9 @@ export interface AlertReads {
 /** Writes of alerts, for administrators. */
 export interface AlertWrites {
   /** An absent URL stays as it is. A new webhook is told of all present problems. */
-  setAlerts(urls: PerAlertUrl<string>): Promise<void>;
+  setAlerts(request: { readonly urls: PerAlertUrl<string> }): Promise<void>;
   /** Forgets both URLs, and the messages that wait. */
-  removeAlerts(request: object): Promise<void>;
+  removeAlerts(request: { readonly clusterId: string }): Promise<void>;
   /** The leader calls each URL once. Returns the HTTP statuses. @throws ControlError `failed-precondition` if a call fails. */
-  testAlerts(request: object): Promise<PerAlertUrl<number>>;
+  testAlerts(request: { readonly clusterId: string }): Promise<PerAlertUrl<number>>;
 }

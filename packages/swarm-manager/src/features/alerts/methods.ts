@@ -1,10 +1,11 @@
-import { type Alerts, clusterOf, type Transaction } from "@waggle/swarm-state";
+import type { Alerts, Transaction } from "@waggle/swarm-state";
 import { ALERTS_ID } from "@waggle/swarm-state/internal";
 import { number, optional, record } from "@waggle/swarm-state/schema";
 import { FORWARD_RETRY_FOR_MS } from "../../control/limits.ts";
 import type { ControlContext, ReadMethods, WriteMethods } from "../../control/method.ts";
 import { ControlError, invalid, precondition } from "../../errors.ts";
-import { anyText } from "../../requests.ts";
+import { anyText, requestId } from "../../requests.ts";
+import { requireObject } from "../../require.ts";
 import { isRestricted, refusal } from "../../rules/ownership.ts";
 import type { AlertReads, AlertWrites, PerAlertUrl } from "./api.ts";
 import { deliver } from "./deliver.ts";
@@ -33,21 +34,22 @@ export const alertReads: ReadMethods<AlertReads> = {
 
 export const alertWrites: WriteMethods<AlertWrites> = {
   setAlerts: {
-    request: record({ webhook: optional(anyText), heartbeat: optional(anyText) }),
-    run: ({ store }, urls) => store.update((tx) => setUrls(tx, urls)),
+    request: record({ urls: record({ webhook: optional(anyText), heartbeat: optional(anyText) }) }),
+    run: ({ store }, { urls }) => store.update((tx) => setUrls(tx, urls)),
   },
   removeAlerts: {
-    request: record({}),
-    run: ({ store }) =>
+    request: record({ clusterId: requestId }),
+    run: ({ store }, { clusterId }) =>
       store.update((tx) => {
+        requireObject(tx, "cluster", clusterId);
         if (tx.count("alerts") > 0) tx.delete("alerts", ALERTS_ID);
       }),
   },
   testAlerts: {
-    request: record({}),
+    request: record({ clusterId: requestId }),
     answer: record({ webhook: optional(number()), heartbeat: optional(number()) }),
     timeoutMs: 2 * WEBHOOK_ANSWER_MS + FORWARD_RETRY_FOR_MS,
-    run: testUrls,
+    run: (context, { clusterId }) => testUrls(context, clusterId),
   },
 };
 
@@ -74,7 +76,7 @@ function validUrl(url: string | undefined, subject: string): string | undefined 
   );
 }
 
-async function testUrls(context: ControlContext): Promise<PerAlertUrl<number>> {
+async function testUrls(context: ControlContext, clusterId: string): Promise<PerAlertUrl<number>> {
   const { store, caller, clock, callWebhook } = context;
   if (isRestricted(caller)) throw refusal(caller, "test alerts");
   if (clock === undefined || callWebhook === undefined)
@@ -83,7 +85,7 @@ async function testUrls(context: ControlContext): Promise<PerAlertUrl<number>> {
   const alerts = await store.update((tx) => tx.get("alerts", ALERTS_ID));
   if (alerts === undefined)
     throw precondition("no webhook is set. Set one with `swarm-node alert set URL`.");
-  const swarm = clusterOf(store.view())?.id ?? "";
+  const swarm = requireObject(store.view(), "cluster", clusterId).id;
   const text = `Waggle swarm ${swarm}: this is a test.`;
   const message = { text, id: context.newId(), swarm, status: "test", began: [], ended: [] };
   const failures: string[] = [];

@@ -44,7 +44,7 @@ export async function startAlertedSwarm(nodes?: string[]) {
     context,
   );
   const api = createControlApi(context);
-  await api.setAlerts!({ webhook: WEBHOOK });
+  await api.setAlerts!({ urls: { webhook: WEBHOOK } });
   await swarm.pass();
   await vi.dynamicImportSettled();
   return {

@@ -9,6 +9,7 @@ import { change, create } from "../../support/open-store.ts";
 import { idOf, node } from "../../support/samples.ts";
 import { startAlertedSwarm, WEBHOOK } from "./alerted-swarm.ts";
 
+const SWARM = { clusterId: idOf("cluster") };
 const DISK = { conditions: [{ kind: "disk", message: "the disk is full" }] } as const;
 const placed = (constraint: string) => ({
   placement: { ...defaultTaskSpec({ image: "" }).placement, constraints: [constraint] },
@@ -247,7 +248,7 @@ describe("the receiver", () => {
 
   it("gets no sign of life while the leader cannot store a message", async () => {
     const { swarm, api, wait, receiver } = await startAlertedSwarm();
-    await api.setAlerts!({ heartbeat: "https://monitor.example" });
+    await api.setAlerts!({ urls: { heartbeat: "https://monitor.example" } });
     await swarm.connect("b", DISK);
     await wait(50);
     const update = vi.spyOn(swarm.store, "update").mockRejectedValue(new Error("no room"));
@@ -266,9 +267,9 @@ describe("the URLs", () => {
     const { swarm, api, wait, told } = await startAlertedSwarm();
     await swarm.connect("b", DISK);
     await wait(70);
-    await api.setAlerts!({ heartbeat: "http://u:SECRET@monitor.example:81/SECRET" });
+    await api.setAlerts!({ urls: { heartbeat: "http://u:SECRET@monitor.example:81/SECRET" } });
     await wait(70);
-    await api.setAlerts!({ webhook: `${WEBHOOK}2` });
+    await api.setAlerts!({ urls: { webhook: `${WEBHOOK}2` } });
     await wait(70);
     expect(told()).toEqual(["+node b", "+node b"]);
     expect(await api.getAlerts!()).toMatchObject({
@@ -286,7 +287,9 @@ describe("the URLs", () => {
     `http://a/${"SECRET".repeat(999)}`,
   ])("refuses invalid URL %#, and does not quote it", async (webhook) => {
     const { api } = await StagedSwarm.start();
-    expect(await refused(api.setAlerts!({ webhook }))).toMatch(/^invalid-argument: (?!.*SECRET)/);
+    expect(await refused(api.setAlerts!({ urls: { webhook } }))).toMatch(
+      /^invalid-argument: (?!.*SECRET)/,
+    );
   });
 
   it.each(["setAlerts", "removeAlerts", "testAlerts"])(
@@ -294,7 +297,7 @@ describe("the URLs", () => {
     async (method) => {
       const { api, messages } = await startAlertedSwarm();
       const caller = { name: "ci", role: "deploy", stacks: ["shop"] } as const;
-      const request = method === "setAlerts" ? { webhook: WEBHOOK } : {};
+      const request = method === "setAlerts" ? { urls: { webhook: WEBHOOK } } : SWARM;
       expect(await refused(api.writeAs({ caller, method, request }))).toMatch(/^permission-denied/);
       expect(messages).toEqual([]);
     },
@@ -302,16 +305,16 @@ describe("the URLs", () => {
 
   it("refuses them while a manager has an earlier release", async () => {
     const { api } = await StagedSwarm.start(["a"], { stateVersion: 12 });
-    expect(await refused(api.setAlerts!({ webhook: WEBHOOK }))).toContain(
+    expect(await refused(api.setAlerts!({ urls: { webhook: WEBHOOK } }))).toContain(
       "alerts need a newer release",
     );
   });
 
   it("reports a redirect as the failure of a test", async () => {
     const { api, receiver } = await startAlertedSwarm();
-    expect(await api.testAlerts!({})).toEqual({ webhook: 200 });
+    expect(await api.testAlerts!(SWARM)).toEqual({ webhook: 200 });
     receiver.answer = () => 302;
-    expect(await refused(api.testAlerts!({}))).toMatch(/webhook failed: .* 302\. Set the URL/);
+    expect(await refused(api.testAlerts!(SWARM))).toMatch(/webhook failed: .* 302\. Set the URL/);
   });
 
   it.each([
