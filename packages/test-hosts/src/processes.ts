@@ -1,4 +1,4 @@
-import { readdir, readFile, stat } from "node:fs/promises";
+import { readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { runCommand } from "./command.ts";
@@ -88,10 +88,20 @@ export async function killProcesses(belongings: Belongings, timeoutMs: number): 
         // It has ended by itself.
       }
     }
+    await Promise.all(pids.map((pid) => thaw(pid, belongings.controlGroup)));
     return pids.length === 0;
   });
   // A node may have removed one before it was killed.
   for (const name of named) await runCommand(["ip", "netns", "delete", name]).catch(() => "");
+}
+
+/** With control groups of version 1, a frozen process ends only when its group is thawed. */
+async function thaw(pid: number, controlGroup: string): Promise<void> {
+  const groups = await unless(GONE, readFile(`/proc/${pid}/cgroup`, "utf8"));
+  const path = /^\d+:freezer:(.*)$/m.exec(groups ?? "")?.[1];
+  if (path?.includes(`/${controlGroup}/`) !== true) return;
+  // The group may be gone.
+  await writeFile(`/sys/fs/cgroup/freezer${path}/freezer.state`, "THAWED").catch(() => undefined);
 }
 
 async function namedNamespacesOf(pids: readonly number[]): Promise<string[]> {
