@@ -1,5 +1,5 @@
 // `npm run bench`: measures how fast swarms react, and how fast their containers communicate. See docs/BENCHMARKS.md.
-//   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,deaths,endpoints,networks,relay,routes,dashboard,deploy,idle,workers,memory] [--rounds 5] [--agents COUNT] [--quick] [--json]
+//   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,deaths,endpoints,networks,relay,routes,dashboard,deploy,volumes,idle,workers,memory] [--rounds 5] [--agents COUNT] [--megabytes SIZE] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
@@ -23,6 +23,7 @@ import { measureRoutes, missingForRoutes } from "./bench/routes.ts";
 import { measureStart } from "./bench/start.ts";
 import { measureTaskDeaths, missingForTaskDeaths } from "./bench/task-deaths.ts";
 import { measureTraffic, missingForTraffic } from "./bench/traffic.ts";
+import { measureVolumes, missingForVolumes } from "./bench/volumes.ts";
 import { measureWorkers, missingForWorkers } from "./bench/workers.ts";
 import { parseOrExit } from "./support/arguments.ts";
 
@@ -49,12 +50,13 @@ const parts = new Map<string, Part>([
   ["routes", { measure: measureRoutes, missing: missingForRoutes }],
   ["dashboard", { measure: measureDashboard, missing: missingForDashboard }],
   ["deploy", { measure: measureDeploy, missing: missingForDeploy }],
+  ["volumes", { measure: measureVolumes, missing: missingForVolumes }],
   ["containers", { measure: measureContainers, missing: missingForContainers }],
   ["idle", { measure: measureIdle, missing: missingForIdle, isLong: true }],
   ["workers", { measure: measureWorkers, missing: missingForWorkers, isLong: true }],
   ["memory", { measure: measureMemory, missing: missingForMemory, isLong: true }],
 ]);
-const USAGE = `usage: npm run bench [-- --only ${[...parts.keys()].join()}] [--rounds COUNT] [--agents COUNT] [--quick] [--json]`;
+const USAGE = `usage: npm run bench [-- --only ${[...parts.keys()].join()}] [--rounds COUNT] [--agents COUNT] [--megabytes SIZE] [--quick] [--json]`;
 const usualParts = [...parts].flatMap(([name, { isLong }]) => (isLong === true ? [] : [name]));
 
 function parse() {
@@ -63,6 +65,7 @@ function parse() {
       only: { type: "string", default: usualParts.join(",") },
       rounds: { type: "string", default: "5" },
       agents: { type: "string" },
+      megabytes: { type: "string" },
       quick: { type: "boolean", default: false },
       json: { type: "boolean", default: false },
     },
@@ -72,7 +75,9 @@ function parse() {
   if (unknown !== undefined) throw new RangeError(`--only does not know "${unknown}"`);
   const rounds = countOf("--rounds", values.rounds);
   const agents = values.agents === undefined ? undefined : countOf("--agents", values.agents);
-  return { only, rounds, agents, quick: values.quick, json: values.json };
+  const megabytes =
+    values.megabytes === undefined ? undefined : countOf("--megabytes", values.megabytes);
+  return { only, rounds, agents, megabytes, quick: values.quick, json: values.json };
 }
 
 function countOf(option: string, text: string): number {
@@ -81,7 +86,7 @@ function countOf(option: string, text: string): number {
   throw new RangeError(`${option} takes a whole number above 0`);
 }
 
-const { agents, json, only, quick, rounds } = parseOrExit(USAGE, parse);
+const { agents, json, megabytes, only, quick, rounds } = parseOrExit(USAGE, parse);
 const say = (text: string): void => {
   if (!json) console.log(text);
 };
@@ -89,7 +94,8 @@ const reports: Report[] = [];
 for (const [name, { measure, missing }] of parts) {
   if (!only.includes(name)) continue;
   const reason = missing?.();
-  if (reason === undefined) reports.push(await measure({ rounds, agents, isQuick: quick, say }));
+  if (reason === undefined)
+    reports.push(await measure({ rounds, agents, megabytes, isQuick: quick, say }));
   else console.error(`skipped ${name}: ${reason}`);
 }
 if (json) {

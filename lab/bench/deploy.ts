@@ -6,6 +6,7 @@ import { type Host, missingForHosts } from "@waggle/test-hosts";
 import { buildNode } from "./built-node.ts";
 import { openDocker, openEngineAlone, openWaggle, type Side } from "./deploy/sides.ts";
 import { median, type PartOptions, type Report, row } from "./figures.ts";
+import { watchMemory } from "./watch-memory.ts";
 
 const MB = 2 ** 20;
 
@@ -94,18 +95,12 @@ async function timeLarge(side: Side, megabytes: number): Promise<number> {
 async function watchNode({ directory }: Host) {
   const client = createClient({ socketPath: join(directory, "waggle/docker.sock") });
   const pid = await readFile(join(directory, "waggle/node.pid"), "utf8");
-  const read = async (field: string) => {
-    const status = await readFile(`/proc/${pid}/status`, "utf8");
-    const kilobytes = Number(new RegExp(`${field}:\\s*(\\d+)`).exec(status)?.[1]);
-    return { megabytes: kilobytes / 1024, term: (await client.info()).Swarm.Raft!.Term };
-  };
-  // Resets the peak.
-  await writeFile(`/proc/${pid}/clear_refs`, "5");
-  const before = await read("VmRSS");
+  const readMemory = await watchMemory(Number(pid));
+  const term = async () => (await client.info()).Swarm.Raft!.Term;
+  const before = await term();
   return async () => {
-    const after = await read("VmHWM");
+    const found = { elections: (await term()) - before, moreMb: await readMemory() };
     client.close();
-    const moreMb = Math.round(after.megabytes - before.megabytes);
-    return { elections: after.term - before.term, moreMb };
+    return found;
   };
 }

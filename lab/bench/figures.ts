@@ -38,6 +38,8 @@ export interface PartOptions {
   readonly rounds: number;
   /** The size of the swarm in `fleet` and `idle` (default: 5,000), and in `workers` (default: 200). */
   readonly agents?: number | undefined;
+  /** The size of the database in `volumes`. Default: 1,000, or 100 with `isQuick`. */
+  readonly megabytes?: number | undefined;
   /** Only checks that the benchmark works: `orchestration`, `fleet` and `dials` then use small swarms. */
   readonly isQuick: boolean;
   /** Reports progress. */

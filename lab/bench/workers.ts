@@ -1,6 +1,7 @@
 import { missingForHosts } from "@waggle/test-hosts";
 import { median, type PartOptions, type Report, seconds } from "./figures.ts";
 import { describeCost, type IdleCost, idleCosts } from "./idle/cost.ts";
+import { watchDowns } from "./watch-downs.ts";
 import { LargeSwarm, MANAGERS } from "./workers/swarm.ts";
 
 export function missingForWorkers(): string | undefined {
@@ -14,7 +15,7 @@ export async function measureWorkers({ agents, isQuick, say }: PartOptions): Pro
   await using opened = new AsyncDisposableStack();
   say(`starting ${MANAGERS} managers and ${count} workers`);
   const swarm = await LargeSwarm.start(count, opened);
-  const downs = watchDowns(swarm);
+  const downs = watchDowns(swarm.api);
 
   const figures: Record<string, string> = {};
   const rows: string[] = [];
@@ -60,22 +61,6 @@ export async function measureWorkers({ agents, isQuick, say }: PartOptions): Pro
   ]);
   await noteFaults("the end", killed);
   return { rows: [`${count} real workers:`, ...rows], json: { workers: figures } };
-}
-
-/** Counts how often the leader marks a node as down. The function throws if it may have missed events. */
-function watchDowns({ api }: LargeSwarm): () => number {
-  let downs = 0;
-  let end: unknown;
-  const watch = async (): Promise<never> => {
-    for await (const { Actor } of api.events({ filters: { type: "node" } }))
-      if (Actor.Attributes?.["state.new"] === "down") downs += 1;
-    throw new Error("the stream has ended");
-  };
-  watch().catch((error: unknown) => (end = error));
-  return () => {
-    if (end === undefined) return downs;
-    throw new Error("events of the nodes are missing", { cause: end });
-  };
 }
 
 function costBy(choose: (values: number[]) => number, costs: readonly IdleCost[]): IdleCost {

@@ -1,0 +1,158 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Machine, waitUntil } from "@waggle/local-swarm/testing";
+import { findPostgres, missingForHosts } from "@waggle/test-hosts";
+import { STORE_PREFIX, volumeFolder } from "../support/stores.ts";
+import { type PartOptions, type Report, row, seconds } from "./figures.ts";
+import { measureBytes, TRANSACTIONS } from "./volumes/bytes.ts";
+import { Postgres } from "./volumes/postgres.ts";
+import { Site, WAIT } from "./volumes/site.ts";
+import { watchDowns } from "./watch-downs.ts";
+
+const FILES = 50_000;
+/** Transactions run for this time between two copies. */
+const BETWEEN_COPIES_MS = 10_000;
+
+export function missingForVolumes(): string | undefined {
+  if (findPostgres() === undefined) return "it needs PostgreSQL: apt-get install postgresql";
+  return missingForHosts({
+    engines: true,
+    programs: { curl: "curl", "mkfs.xfs": "xfsprogs", rsync: "rsync" },
+  });
+}
+
+/** Measures standby copies and moves of PostgreSQL, beside rsync and the moves of an earlier release. */
+export async function measureVolumes(options: PartOptions): Promise<Report> {
+  const { isQuick, say, megabytes = isQuick ? 100 : 1_000 } = options;
+  await using opened = new AsyncDisposableStack();
+  say("starting three managers and four workers");
+  const site = await Site.start(opened, megabytes);
+  const term = async () => (await site.api.info()).Swarm.Raft!.Term;
+  const [firstTerm, downs] = [await term(), watchDowns(site.api)];
+
+  const xfs = await measurePauses(site, site.worker("xfs"), { ...options, megabytes });
+  await site.remove(xfs.postgres.name);
+  const plain = await measurePauses(site, site.worker("plain"), { ...options, megabytes });
+  say(`the changes of ${TRANSACTIONS} transactions`);
+  const bytes = await measureBytes(site, plain.postgres);
+  say("two moves");
+  const moves = await measureMoves(site, plain.postgres);
+  await site.remove(plain.postgres.name);
+  say(`${FILES} files`);
+  const files = await measureFiles(site, options);
+
+  const elections = (await term()) - firstTerm;
+  const verdicts = { down: downs(), dead: await countDead(site) };
+  const line = (what: string, text: string): string => `${`${what}:`.padEnd(44)} ${text}`;
+  const mb = (count: number): string => `${(count / 1e6).toFixed(1)} MB`;
+  const memory = (what: string, { sourceMb, standbyMb, leaderMb }: typeof files.memory): string =>
+    line(
+      `more memory, ${what}`,
+      `source ${sourceMb} MB, standby ${standbyMb} MB, leader ${leaderMb} MB`,
+    );
+  const databases = [xfs.figures, plain.figures];
+  return {
+    rows: [
+      ...databases.flatMap(({ fileSystem, size, firstMs, reportedMs, seenMs }) => [
+        line(`first copy of ${mb(size)} on ${fileSystem}`, seconds(firstMs)),
+        row(`pause on ${fileSystem}, as the node reports it`, reportedMs),
+        row(`pause on ${fileSystem}, as the container sees it`, seenMs),
+      ]),
+      row(`pause for ${FILES} unchanged files`, files.pausesMs),
+      line(
+        `bytes for ${TRANSACTIONS} transactions`,
+        `${mb(bytes.waggle)}; rsync ${mb(bytes.rsync)}; rsync -z ${mb(bytes.rsyncCompressed)}`,
+      ),
+      line(
+        "away during a move",
+        `${seconds(moves.awayMs)}; earlier release ${seconds(moves.earlierAwayMs)}; ${(moves.awayMs / moves.earlierAwayMs).toFixed(2)} of that`,
+      ),
+      ...databases.map((each) => memory(`copies on ${each.fileSystem}`, each.memory)),
+      memory("move", moves.memory),
+      memory(`${FILES} files`, files.memory),
+      line(
+        "elections and false verdicts",
+        `${elections} elections; ${verdicts.down} nodes down, ${verdicts.dead} dead in gossip`,
+      ),
+    ],
+    json: { volumes: { megabytes, databases, files, bytes, moves, elections, verdicts } },
+  };
+}
+
+async function measurePauses(
+  site: Site,
+  source: Machine,
+  { rounds, megabytes, say }: PartOptions & { readonly megabytes: number },
+) {
+  const type = [
+    "findmnt",
+    "--noheadings",
+    "--output=FSTYPE",
+    "--target",
+    volumeFolder(source.host),
+  ];
+  const fileSystem = (await source.host.run(type)).trim().split("\n").at(-1)!;
+  say(`PostgreSQL of ${megabytes} MB on ${fileSystem}`);
+  const postgres = await Postgres.start(site, source, megabytes);
+  const readMemory = await site.watchMemory(source);
+  const figures = await postgres.underLoad(async () => {
+    const startMs = performance.now();
+    const { Bytes: size } = await site.copy(postgres.name);
+    const firstMs = performance.now() - startMs;
+    const [reportedMs, seenMs] = [[] as number[], [] as number[]];
+    for (let round = 1; round <= rounds; round += 1) {
+      await sleep(BETWEEN_COPIES_MS);
+      postgres.takeLongestGapMs();
+      reportedMs.push((await site.copy(postgres.name)).PauseMs);
+      seenMs.push(postgres.takeLongestGapMs());
+      say(`round ${round}: paused for ${seconds(reportedMs.at(-1)!)}`);
+    }
+    return { fileSystem, size, firstMs, reportedMs, seenMs, memory: await readMemory() };
+  });
+  return { postgres, figures };
+}
+
+/** The first move finds no standby copy to build on. The second has a node of the earlier release as its target. */
+async function measureMoves(site: Site, postgres: Postgres) {
+  const { volumes } = site.api;
+  const { name } = postgres;
+  const [standby, earlier] = [site.worker("standby"), site.worker("earlier")];
+  await site.setEvery(name);
+  const hasNoStore = async () =>
+    !(await standby.host.docker(["volume", "ls"])).includes(STORE_PREFIX) || undefined;
+  await waitUntil("the standby copy to be deleted", hasNoStore, WAIT);
+  await site.allow(name, earlier);
+  const move = ({ host }: Machine): Promise<number> =>
+    postgres.underLoad(() =>
+      postgres.timeAway(async () => volumes.waitForMove(await volumes.move(name, host.name))),
+    );
+  const readMemory = await site.watchMemory(site.worker("plain"));
+  const awayMs = await move(standby);
+  const memory = await readMemory();
+  return { awayMs, memory, earlierAwayMs: await move(earlier) };
+}
+
+async function measureFiles(site: Site, { rounds }: PartOptions) {
+  const source = site.worker("plain");
+  await site.run("files", source, { Args: ["sleep", "86400"] });
+  for (let number = 0; number < FILES; number += 1) {
+    const folder = join(volumeFolder(source.host, "files"), String(number % 250));
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(join(folder, String(number)), `${number}\n`.repeat(200));
+  }
+  const readMemory = await site.watchMemory(source);
+  await site.copy("files");
+  const pausesMs: number[] = [];
+  while (pausesMs.length < rounds) pausesMs.push((await site.copy("files")).PauseMs);
+  return { pausesMs, memory: await readMemory() };
+}
+
+/** The most nodes that one manager has called dead in gossip. */
+async function countDead({ swarm }: Site): Promise<number> {
+  const urls = swarm.managers.map(({ host }) => `http://${host.address}:9377/metrics`);
+  const text = await swarm.managers[0]!.host.run(["curl", "-sSf", ...urls]);
+  return Math.max(
+    ...Array.from(text.matchAll(/^waggle_swim_failed_total (.*)$/gm), ([, count]) => Number(count)),
+  );
+}
