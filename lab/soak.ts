@@ -11,8 +11,9 @@
 //   npm run soak -- --only cluster [--seconds 60] [--first SEED]
 //   npm run soak -- --only gossip-fuzz [--seconds 600] [--first SEED]
 //
-// The campaign on five hosts with Docker Engines runs only by name, and has its own options:
+// The campaign on five hosts, and the recovery of real databases from standby copies, run only by name and have their own options:
 //   npm run soak -- --only hosts [--minutes 20] [--seed SEED] [--faults kill,reboot] [--without prune]
+//   npm run soak -- --only copies [--count 100] [--databases postgres,mariadb]
 import { spawn } from "node:child_process";
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
@@ -25,7 +26,6 @@ const ownNames = ["storage", "kill", "cluster", "gossip-fuzz"] as const;
 const storeSoak = new URL("../packages/raft-storage/test/soak.ts", import.meta.url).pathname;
 const clusterSoak = new URL("../packages/raft/test/soak.ts", import.meta.url).pathname;
 const fuzzSoak = new URL("../packages/gossip-swim/test/soak.ts", import.meta.url).pathname;
-const hostsSoak = new URL("./soak-hosts.ts", import.meta.url).pathname;
 const KILL_ROUNDS = "200";
 const CLUSTER_SECONDS = "60";
 const FUZZ_SECONDS = "600";
@@ -36,7 +36,8 @@ const usage = `usage: npm run soak -- [--seeds COUNT] [--first SEED] [--only ${o
                         [--swarm-seeds COUNT]     for swarm, if the others have another number
                         [--jobs COUNT] [--coverage] [--seconds SECONDS]     seconds are for cluster and gossip-fuzz
        npm run soak -- --only ${replayable} --replay SEED     prints every event of one seed
-       npm run soak -- --only hosts [--minutes MINUTES] [--seed SEED] [--faults NAME,…] [--without NAME,…] [--earlier COMMIT]`;
+       npm run soak -- --only hosts [--minutes MINUTES] [--seed SEED] [--faults NAME,…] [--without NAME,…] [--earlier COMMIT]
+       npm run soak -- --only copies [--count COUNT] [--databases NAME,…]`;
 
 /** Seeds that a worker gets at a time. They take a few seconds. */
 const SEEDS_PER_ORDER = 20;
@@ -193,8 +194,10 @@ function soakOwn(name: (typeof ownNames)[number], options: Options): Promise<num
   }
 }
 
-if (parseArgs({ options: { only: { type: "string" } }, strict: false }).values.only === "hosts") {
-  process.exit(await runOwn(hostsSoak, ...process.argv.slice(2)));
+const named = parseArgs({ options: { only: { type: "string" } }, strict: false }).values.only;
+if (named === "hosts" || named === "copies") {
+  const file = new URL(`./soak-${named}.ts`, import.meta.url).pathname;
+  process.exit(await runOwn(file, ...process.argv.slice(2)));
 }
 const options = parseOrExit(usage, parse);
 if (options.replay !== undefined) {

@@ -1,0 +1,114 @@
+import { type HostSwarm, waitUntil } from "@waggle/local-swarm/testing";
+import { messageOf } from "@waggle/node/internal";
+import { STANDBY_EVERY_LABEL } from "@waggle/swarm-state";
+import type { Host } from "@waggle/test-hosts";
+import { median } from "../bench/figures.ts";
+import { startOn } from "../bench/start-on.ts";
+import { takeCopy } from "../support/stores.ts";
+import { type Database, IMAGE, recover, writerOf } from "./databases.ts";
+
+export const CHECKER = "checker";
+
+const EVERY = "5s";
+/** The managers compute the time of a copy from its age, so they are late by the time that this number travels. */
+const TRAVEL_MS = 500;
+
+/** Runs a database with a standby, and recovers `count` different copies of it. Resolves to a summary. @throws at the first wrong copy. */
+export async function checkCopies(
+  swarm: HostSwarm,
+  database: Database,
+  { count, signal }: { readonly count: number; readonly signal: AbortSignal },
+): Promise<string> {
+  const { name, folders } = database;
+  const { client } = swarm.managers[0]!.node;
+  const names = folders.map((folder) => `${name}-${folder}`);
+  const Mounts = folders.map((folder, at) => ({
+    Type: "volume" as const,
+    Source: names[at]!,
+    Target: `/${folder}`,
+  }));
+  await client.services.create({
+    Name: name,
+    Labels: { "waggle.pin-volumes": "true" },
+    TaskTemplate: {
+      ContainerSpec: {
+        Image: IMAGE,
+        Command: ["sh", "-ec", writerOf(database)],
+        Mounts,
+        StopSignal: "SIGKILL",
+      },
+      RestartPolicy: { Condition: "none" },
+    },
+  });
+  const confirmedAt = await followWriter(swarm, name, signal);
+  await client.services.update(name, (spec) => ({
+    ...spec,
+    Labels: { ...spec.Labels, [STANDBY_EVERY_LABEL]: EVERY },
+  }));
+  const [pauses, counters] = [[] as number[], [0]];
+  let [late, takenMs] = [0, 0];
+  for (let number = 1; number <= count; number++) {
+    const standby = async () => (await client.volumes.inspect(names[0]!)).Standby;
+    const isNext = async () => {
+      const { Copy: copy, State: state } = (await standby()) ?? {};
+      return copy !== undefined && Date.parse(copy.Time) > takenMs ? { copy, state } : undefined;
+    };
+    const describe = async (): Promise<string> => JSON.stringify(await standby());
+    const { copy, state } = await waitUntil(`copy ${number} of ${name}`, isNext, {
+      signal,
+      describe,
+      timeoutMs: 300_000,
+    });
+    try {
+      const store = { host: swarm.hosts.get(copy.Node.Hostname), id: copy.ID };
+      await takeCopy(store, names, swarm.hosts.get(CHECKER));
+      takenMs = Date.now();
+      const counter = await recover(swarm.hosts.get(CHECKER), database);
+      const earlyMs = Date.parse(copy.Time) - (confirmedAt.get(counter + 1) ?? Infinity);
+      if (earlyMs > TRAVEL_MS)
+        throw new Error(`it lacks a write that was confirmed ${earlyMs} ms before its time`);
+      if (counter <= counters.at(-1)!)
+        throw new Error(`it has no more than the copy before: ${counter} writes`);
+      counters.push(counter);
+    } catch (cause) {
+      throw new Error(`copy ${number} of ${name}: ${messageOf(cause)}`, { cause });
+    }
+    pauses.push(copy.PauseMs);
+    if (state !== "fresh") late++;
+  }
+  await client.services.remove(name);
+  const pause = `pause: median ${median(pauses).toFixed()} ms, worst ${Math.max(...pauses).toFixed()} ms`;
+  return `${name}: ${count} copies recovered, the last with ${counters.at(-1)} writes; ${late} late; ${pause}`;
+}
+
+/** Resolves after the first write, to a growing map of the times at which the writes were confirmed. */
+async function followWriter(
+  { machines }: HostSwarm,
+  service: string,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<number, number>> {
+  const find = async (host: Host) => {
+    const filter = `--filter=label=com.docker.swarm.service.name=${service}`;
+    return { host, id: (await host.docker(["ps", "--all", "--quiet", filter])).trim() };
+  };
+  const { host, id } = await waitUntil(
+    `${service} to start`,
+    async () => {
+      const found = (await Promise.all(machines.map((each) => find(each.host)))).find(
+        (each) => each.id !== "",
+      );
+      return found && (await found.host.docker(["logs", "--tail=1", found.id])) !== ""
+        ? found
+        : undefined;
+    },
+    { signal },
+  );
+  const confirmedAt = new Map<number, number>();
+  const logs = `exec docker --host=unix://${host.engineSocket} logs --follow --timestamps ${id} 2>/dev/null`;
+  startOn(host, ["sh", "-c", logs]).output.on("line", (line) => {
+    const [time = "", counter] = line.split(" ");
+    confirmedAt.set(Number(counter), Date.parse(time));
+  });
+  await waitUntil(`${service} to write`, () => confirmedAt.get(1), { signal });
+  return confirmedAt;
+}
