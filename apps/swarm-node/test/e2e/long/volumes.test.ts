@@ -1,3 +1,4 @@
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { HostSwarm, type Machine, waitUntil } from "@waggle/local-swarm/testing";
 import { loadTestImage } from "@waggle/test-hosts";
@@ -7,6 +8,17 @@ import { swarmNode } from "../swarm-node-command.ts";
 const FILL =
   "echo 42 >orders; ln orders hard; ln -s orders soft; mkdir empty; chmod 640 orders; chown -R 3000000:1000 .; chmod 700 .";
 const SHOW = "stat -c '%n %a %u %h' . orders hard empty; cat soft";
+const SHOP = `name: shop
+services:
+  db:
+    image: waggle-test:1
+    command: sh -c 'while date >/data/time; do sleep 0.1; done'
+    stop_signal: SIGKILL
+    volumes: [orders:/data]
+volumes:
+  orders:
+    x-standby: { every: 1h }
+`;
 
 describe("a pinned volume on hosts with Engines", { tags: ["engines"] }, () => {
   let swarm: HostSwarm;
@@ -73,5 +85,43 @@ describe("a pinned volume on hosts with Engines", { tags: ["engines"] }, () => {
     await swarmNode(manager.node, "volume", "import", "data", archive);
     expect(await inTask(worker, SHOW)).toBe(files);
     await expect.poll(() => worker.host.docker(["volume", "ls", "-q"])).toBe("data\n");
+  });
+
+  test("survives its host with a standby, and that host keeps its later data when it returns", async () => {
+    const { nodes, services, volumes } = manager.node.client;
+    const setManager = (Availability: "active" | "drain") =>
+      nodes.update(manager.host.name, (spec) => ({ ...spec, Availability }));
+    const untilNoTask = ({ host }: Machine) =>
+      expect.poll(() => host.docker(["ps", "-q"])).toBe("");
+    await setManager("drain");
+    await services.remove("db");
+    await untilNoTask(worker);
+    const file = join(manager.host.directory, "compose.yaml");
+    await writeFile(file, SHOP);
+    await swarmNode(manager.node, "deploy", "--yes", "--file", file);
+    const files = await inTask(worker, `${FILL}; ${SHOW}`);
+    await setManager("active");
+    const standby = async () => (await volumes.inspect("shop_orders")).Standby?.Copy;
+    await expect.poll(standby).toMatchObject({ Node: { Hostname: manager.host.name } });
+    await inTask(worker, "echo 43 >later");
+
+    await swarm.crash(worker);
+    await swarmNode(manager.node, "volume", "failover", "shop_orders", "--yes");
+    expect(await inTask(manager, `${SHOW}; test ! -e later`)).toBe(files);
+
+    await swarm.restart(worker);
+    await expect.poll(standby).toMatchObject({ Node: { Hostname: worker.host.name } });
+    await untilNoTask(worker);
+    const readLater = [
+      "run",
+      "--rm",
+      "--network=none",
+      "-v",
+      "shop_orders:/data",
+      "waggle-test:1",
+      "cat",
+      "/data/later",
+    ];
+    expect(await worker.host.docker(readLater)).toBe("43\n");
   });
 });
