@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { type HostSwarm, removeWireGuardSockets } from "@waggle/local-swarm/testing";
 import { messageOf } from "@waggle/node/internal";
 import { createRandom, type Random } from "@waggle/simkit";
+import { Alerts } from "./alerts.ts";
 import { checkSwarm, checkWrites } from "./checks.ts";
 import { checkStack } from "./data/checks.ts";
 import { Stack } from "./data/stack.ts";
@@ -13,7 +14,8 @@ import { findNamespaces, recordHost } from "./leftovers.ts";
 import { leave } from "./operator.ts";
 import { playFaults } from "./round.ts";
 import { refuse, Run } from "./run.ts";
-import type { Fault, Scene } from "./scene.ts";
+import type { Cast, Fault } from "./scene.ts";
+import { Journal } from "./standby/journal.ts";
 import { createCampaignHosts, Swarm } from "./swarm.ts";
 import { watchTraffic } from "./traffic.ts";
 import { Users } from "./users.ts";
@@ -71,13 +73,17 @@ async function playRounds(
   const random = createRandom(seed);
   const users = new Users(swarm);
   const stack = new Stack(swarm);
+  const [journal, alerts] = [new Journal(swarm), new Alerts(swarm)];
   const records = await Promise.all(swarm.machines.map(recordHost));
   await run.all(swarm.machines.map((machine) => machine.start()));
   await servers.form();
   await users.deploy(random.fork("deploy"));
   await stack.create();
+  await journal.create();
+  await alerts.start();
   await checkSwarm(swarm, users);
   await checkStack(swarm, stack);
+  await journal.check();
   const { database, deployments } = stack;
   let [rounds, isOver] = [0, false];
   const playAll = async (): Promise<void> => {
@@ -85,7 +91,11 @@ async function playRounds(
       const { confirmed, unconfirmed } = users.ledger;
       const writes = `${confirmed} confirmed, ${unconfirmed} not; ${database.rows.confirmed} rows`;
       run.say(`round ${++rounds} (writes so far: ${writes})`);
-      await playRound({ swarm, users, stack }, faults, random.fork(`round ${rounds}`));
+      await playRound(
+        { swarm, users, stack, journal, alerts },
+        faults,
+        random.fork(`round ${rounds}`),
+      );
     } while (run.minutes < minutes);
     isOver = true;
   };
@@ -93,12 +103,15 @@ async function playRounds(
     playAll(),
     database.write(() => isOver),
     database.watch(() => isOver),
+    journal.watch(() => isOver),
     stack.watchMigrations(() => isOver),
   ]);
   await run.until("the rows", () => database.checkRows());
+  await alerts.checkAtRest();
 
   run.say("removing all objects, and leaving the swarm");
   await stack.remove();
+  await journal.remove();
   await run.until("all objects to be removed", async () => {
     await checkWrites(swarm, users);
     await users.removeAll();
@@ -113,23 +126,20 @@ async function playRounds(
   run.signal.throwIfAborted();
   run.say(
     `hosts seed ${seed}: ${rounds} rounds, ${users.ledger.confirmed} confirmed writes, ${database.rows.confirmed} rows,` +
-      ` ${deployments.count("deployed")} deployments and ${deployments.count("rolled back")} rollbacks, nothing found`,
+      ` ${deployments.count("deployed")} deployments and ${deployments.count("rolled back")} rollbacks, ${alerts.messages.size} messages, nothing found`,
   );
 }
 
-async function playRound(
-  parts: Pick<Scene, "swarm" | "users" | "stack">,
-  faults: readonly Fault[],
-  random: Random,
-): Promise<void> {
-  const { swarm, users, stack } = parts;
+async function playRound(cast: Cast, faults: readonly Fault[], random: Random): Promise<void> {
+  const { swarm, users, stack, journal } = cast;
   const { run } = swarm;
   let isChecked = false;
   const playAndCheck = async (): Promise<void> => {
-    await playFaults(parts, faults, random.fork("faults"));
+    await playFaults(cast, faults, random.fork("faults"));
     const healedAt = run.minutes;
     await checkSwarm(swarm, users);
     await checkStack(swarm, stack);
+    await journal.check();
     run.say(`  all checks passed ${Math.round((run.minutes - healedAt) * 60)} s after the faults`);
     isChecked = true;
   };

@@ -4,6 +4,7 @@ import { type Kind, KINDS } from "./ledger.ts";
 import { type Machine, RELAY_HOST } from "./machine.ts";
 import { findReplicas } from "./replicas.ts";
 import { refuse } from "./run.ts";
+import { JOURNAL } from "./standby/journal.ts";
 import type { Swarm } from "./swarm.ts";
 import { checkTraffic } from "./traffic.ts";
 import type { Users } from "./users.ts";
@@ -96,14 +97,16 @@ async function listRevisions({ node }: Machine, kind: Kind): Promise<Map<string,
 /** Compares the specs with the tasks, and the tasks with the servers on the hosts. */
 async function checkReplicas(swarm: Swarm, users: Users): Promise<void> {
   const all = await swarm.ask((client) => client.services.list());
-  const ofStack = new Set(
-    all.filter(({ Spec }) => Spec.Name.startsWith(`${STACK}_`)).map(({ ID }) => ID),
+  const withData = new Set(
+    all
+      .filter(({ Spec }) => Spec.Name.startsWith(`${STACK}_`) || Spec.Name === JOURNAL)
+      .map(({ ID }) => ID),
   );
-  const services = all.filter(({ ID }) => !ofStack.has(ID));
+  const services = all.filter(({ ID }) => !withData.has(ID));
   const allTasks = await swarm.ask((client) => client.tasks.list());
   for (const { ID: id } of allTasks) swarm.taskIds.add(id);
   const tasks = allTasks.filter(
-    ({ DesiredState: state, ServiceID: id }) => state === "running" && !ofStack.has(id),
+    ({ DesiredState: state, ServiceID: id }) => state === "running" && !withData.has(id),
   );
   const hostOf = ({ NodeID: id = "" }: TaskJson): string =>
     swarm.machines.find(({ nodeIds }) => nodeIds.has(id))?.name ?? "no node";

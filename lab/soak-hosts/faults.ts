@@ -12,6 +12,8 @@ import {
 } from "./operator.ts";
 import { playOutage } from "./outage.ts";
 import type { Fault, Scene } from "./scene.ts";
+import { STANDBY_FAULTS } from "./standby/faults.ts";
+import { JOURNAL } from "./standby/journal.ts";
 import { MANAGERS_MIN } from "./swarm.ts";
 
 /** A fault that begins, lasts and ends. */
@@ -91,7 +93,8 @@ const PROCESS_FAULTS: readonly Fault[] = [
       await docker("system", "prune", "--force");
       // With `--volumes`, the operator would delete the data of a database that is just being restarted.
       const unused = await docker("volume", "ls", "--quiet", "--filter=dangling=true");
-      for (const name of unused.split("\n").filter((each) => each !== "" && each !== VOLUME))
+      const isData = (name: string): boolean => name === VOLUME || name.startsWith(JOURNAL);
+      for (const name of unused.split("\n").filter((each) => each !== "" && !isData(each)))
         await docker("volume", "rm", name).catch(() => undefined);
       await hold();
     },
@@ -209,5 +212,6 @@ export const FAULTS: readonly Fault[] = [
   ...DISK_FAULTS,
   ...OPERATIONS,
   ...DATA_FAULTS,
+  ...STANDBY_FAULTS,
   { name: "outage", hasOwnRound: true, play: playOutage },
 ];

@@ -1,6 +1,6 @@
 import type { Random } from "@waggle/simkit";
 import type { Machine } from "./machine.ts";
-import type { Fault, Scene } from "./scene.ts";
+import type { Cast, Fault } from "./scene.ts";
 
 const FAULTS_MAX = 3;
 /** The faults of a round begin within this time. */
@@ -15,10 +15,11 @@ interface Drawn {
 
 /** Causes up to three faults that overlap, each on another machine, while users work. Resolves when all are healed. */
 export async function playFaults(
-  { swarm, users, stack }: Pick<Scene, "swarm" | "users" | "stack">,
+  cast: Cast,
   faults: readonly Fault[],
   random: Random,
 ): Promise<void> {
+  const { swarm, users, stack } = cast;
   const { run } = swarm;
   const leader = await swarm.leader();
   const nodeIds = new Map<Machine, string>();
@@ -33,9 +34,7 @@ export async function playFaults(
     const hold = (): Promise<void> => run.sleep(durationMs);
     const { role } = machine;
     const scene = {
-      swarm,
-      users,
-      stack,
+      ...cast,
       machine,
       nodeId: nodeIds.get(machine)!,
       role,
@@ -48,7 +47,7 @@ export async function playFaults(
       const target = fault.isOfStack
         ? "the stack"
         : `${machine.name} (${machine === leader ? "leader" : role})`;
-      run.say(`  ${fault.name}: ${fault.hasOwnRound ? "all managers" : target}`);
+      run.say(`  ${fault.name}: ${fault.hasOwnRound ? (fault.target ?? "all managers") : target}`);
       await play();
       run.note(`  ${fault.name}: ${machine.name} is done`);
     };

@@ -68,8 +68,8 @@ export class Run {
   }
 
   /** Repeats `attempt` until it resolves. @throws with its last error after the deadline. */
-  async until<T>(what: string, attempt: () => Promise<T>): Promise<T> {
-    const deadline = performance.now() + DEADLINE_MS;
+  async until<T>(what: string, attempt: () => Promise<T>, withinMs = DEADLINE_MS): Promise<T> {
+    const deadline = performance.now() + withinMs;
     for (let last = ""; ;) {
       this.signal.throwIfAborted();
       try {
@@ -77,7 +77,7 @@ export class Run {
       } catch (cause) {
         const seen = messageOf(cause);
         if (performance.now() > deadline) {
-          throw new Error(`waited ${DEADLINE_MS / 1000} s for ${what}: ${seen}`, { cause });
+          throw new Error(`waited ${withinMs / 1000} s for ${what}: ${seen}`, { cause });
         }
         if (seen !== last) this.note(`waiting for ${what}: ${seen}`);
         last = seen;

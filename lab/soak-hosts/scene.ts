@@ -1,13 +1,21 @@
 import type { Random } from "@waggle/simkit";
+import type { Alerts } from "./alerts.ts";
 import type { Stack } from "./data/stack.ts";
 import type { Machine } from "./machine.ts";
+import type { Journal } from "./standby/journal.ts";
 import type { Swarm } from "./swarm.ts";
 import type { Users } from "./users.ts";
 
-export interface Scene {
+/** What all rounds share. */
+export interface Cast {
   readonly swarm: Swarm;
   readonly users: Users;
   readonly stack: Stack;
+  readonly journal: Journal;
+  readonly alerts: Alerts;
+}
+
+export interface Scene extends Cast {
   /** No other fault of the round has this machine. */
   readonly machine: Machine;
   /** The id and the role of its node before the round. */
@@ -30,6 +38,8 @@ export type Fault = {
   readonly isFirst?: true;
   /** It concerns all machines. Its round has no other fault, and users change nothing. */
   readonly hasOwnRound?: true;
+  /** For the output, if it has its own round. Default: all managers. */
+  readonly target?: string;
   /** It concerns the stack, and not its machine. A round has it once at most. */
   readonly isOfStack?: true;
 } & (

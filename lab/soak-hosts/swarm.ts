@@ -1,9 +1,7 @@
-import { execFile } from "node:child_process";
-import { join, resolve } from "node:path";
-import { promisify } from "node:util";
 import type { Client, NodeJson } from "@waggle/client";
 import { HostSwarm, installProgram } from "@waggle/local-swarm/testing";
 import { loadPostgresImage, loadTestImage, mountDisk } from "@waggle/test-hosts";
+import { buildCommit } from "../support/build-commit.ts";
 import { Laptop } from "./data/laptop.ts";
 import { Machine, RELAY_HOST } from "./machine.ts";
 import type { Run } from "./run.ts";
@@ -25,7 +23,7 @@ export function createCampaignHosts(earlier: string | undefined): Promise<HostSw
     keepsTasks: true,
     nodeOptions: async ({ host }) => {
       if (host.name === EARLIER_HOST)
-        return { program: await buildCommit(earlier!, host.directory) };
+        return { program: [process.execPath, await buildCommit(earlier!, host.directory)] };
       const network = host.name === RELAY_HOST ? ["--no-overlay"] : [];
       return { flags: [...network, "--resume-tasks=safe", "--store-secrets"] };
     },
@@ -90,15 +88,4 @@ export class Swarm {
       return machine;
     });
   }
-}
-
-/** Needs the history of this repository, and npm's registry. */
-async function buildCommit(commit: string, parent: string): Promise<string[]> {
-  const folder = join(parent, "earlier");
-  const script =
-    'mkdir "$2" && git archive -o "$2.tar" "$3" && tar -xf "$2.tar" -C "$2" && "$1" "$2/apps/swarm-node/bundler/bundle.mjs"';
-  await promisify(execFile)("sh", ["-c", script, "sh", process.execPath, folder, commit], {
-    cwd: resolve(import.meta.dirname, "../.."),
-  });
-  return [process.execPath, join(folder, "apps/swarm-node/bin/swarm-node.cjs")];
 }

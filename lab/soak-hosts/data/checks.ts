@@ -37,9 +37,9 @@ export async function checkStack(swarm: Swarm, stack: Stack): Promise<void> {
 }
 
 /** Waits for the end of a move. Resolves to the machine of the volume's node, which may have been removed. */
-export function findVolume(swarm: Swarm): Promise<Machine> {
-  return swarm.run.until("the volume to be on a node", async () => {
-    const { Move: move, Node: node } = await swarm.ask(({ volumes }) => volumes.inspect(VOLUME));
+export function findVolume(swarm: Swarm, name = VOLUME): Promise<Machine> {
+  return swarm.run.until(`volume ${name} to be on a node`, async () => {
+    const { Move: move, Node: node } = await swarm.ask(({ volumes }) => volumes.inspect(name));
     refuse(move === undefined ? [] : [`its move is ${move.Phase} ${move.Problem ?? ""}`]);
     const machine = swarm.machines.find(({ nodeIds }) => nodeIds.has(node?.ID ?? ""));
     if (machine === undefined) throw new Error("it has no node");
@@ -48,13 +48,13 @@ export function findVolume(swarm: Swarm): Promise<Machine> {
 }
 
 /** Makes the copy on this machine the volume, as after the machine has joined again as a new node. */
-export async function pinVolume(swarm: Swarm, machine: Machine): Promise<void> {
-  await swarm.run.until(`the volume to be pinned to ${machine.name}`, async () => {
+export async function pinVolume(swarm: Swarm, machine: Machine, name = VOLUME): Promise<void> {
+  await swarm.run.until(`volume ${name} to be pinned to ${machine.name}`, async () => {
     const { NodeID: id } = await machine.info();
     await swarm.ask(async ({ volumes }) => {
-      const { Move: move, Node: node } = await volumes.inspect(VOLUME);
+      const { Move: move, Node: node } = await volumes.inspect(name);
       if (move === undefined && node?.ID === id) return;
-      if (move?.To.ID !== id) await volumes.move(VOLUME, id, { noCopy: true });
+      if (move?.To.ID !== id) await volumes.move(name, id, { noCopy: true });
       throw new Error("it moves");
     });
   });

@@ -65,6 +65,7 @@ async function playRecovery(scene: Scene, { keepState, recover }: Recovery): Pro
   await machine.end("SIGKILL");
   for (const each of lost) each.role = "worker";
   await recover(machine);
+  scene.alerts.forget();
   await hold();
   // One after the other: together, they could be a second swarm.
   for (const each of lost) await joinAgain(scene, each);

@@ -1,0 +1,203 @@
+import { readFileSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { PinnedVolumeJson, StandbyCopyJson } from "@waggle/client";
+import { STANDBY_EVERY_LABEL, STANDBY_MAX_PAUSE_LABEL } from "@waggle/swarm-state";
+import type { Host } from "@waggle/test-hosts";
+import { readProc } from "../../support/processes.ts";
+import { STORE_PREFIX, takeCopy, volumeFolder } from "../../support/stores.ts";
+import { findVolume, pinVolume } from "../data/checks.ts";
+import type { Machine } from "../machine.ts";
+import { findProcesses } from "../replicas.ts";
+import { refuse } from "../run.ts";
+import { MARK } from "../services.ts";
+import type { Swarm } from "../swarm.ts";
+
+export const JOURNAL = "journal";
+export const JOURNAL_VOLUMES = ["journal-first", "journal-second"] as const;
+
+const MAX_PAUSE_MS = 3_000;
+/** For this process, which may see the end of a pause late. */
+const WATCH_SLACK_MS = 1_000;
+const WATCH_PAUSE_MS = 100;
+/** The managers compute the time of a copy from its age. That travels to them, also over bad networks. */
+const TRAVEL_MS = 10_000;
+
+/** Appends the time to a log in each volume, one after the other. Its changes of a larger file make a pause long enough to hit. */
+const COMMAND = [
+  "sh",
+  "-ec",
+  `: ${MARK} journal; trap exit TERM
+[ -e /first/bulk ] || dd if=/dev/urandom of=/first/bulk bs=1M count=16
+touch /first/log; cp /first/log /second/next; mv /second/next /second/log
+while :; do
+  line="$(date +%s) $NODE"
+  echo "$line" >>/first/log
+  dd if=/dev/urandom of=/first/bulk bs=8k count=1 seek=$((RANDOM % 2048)) conv=notrunc status=none
+  echo "$line" >>/second/log
+  usleep 100000
+done`,
+];
+
+/** A process that writes the journal. */
+export interface Writer {
+  readonly pid: number;
+  readonly hostName: string;
+  isFrozen(): boolean;
+}
+
+/** A service that writes to two volumes all the time, and has a standby. */
+export class Journal {
+  /** The node that a failover has left may write until it has met the managers again. */
+  cutOff: Machine | undefined;
+  readonly #swarm: Swarm;
+
+  constructor(swarm: Swarm) {
+    this.#swarm = swarm;
+  }
+
+  async create(): Promise<void> {
+    const earlier = this.#swarm.machines.filter(({ isEarlier }) => isEarlier);
+    const Mounts = JOURNAL_VOLUMES.map((Source) => ({
+      Type: "volume" as const,
+      Source,
+      Target: Source.replace("journal-", "/"),
+    }));
+    await this.#swarm.ask(({ services }) =>
+      services.create({
+        Name: JOURNAL,
+        Labels: {
+          "waggle.pin-volumes": "true",
+          [STANDBY_EVERY_LABEL]: "6s",
+          [STANDBY_MAX_PAUSE_LABEL]: `${MAX_PAUSE_MS}ms`,
+        },
+        TaskTemplate: {
+          ContainerSpec: {
+            Image: "waggle-test:1",
+            Command: COMMAND,
+            Env: ["NODE={{.Node.Hostname}}"],
+            Mounts,
+          },
+          Placement: { Constraints: earlier.map(({ name }) => `node.hostname!=${name}`) },
+        },
+      }),
+    );
+  }
+
+  inspect(): Promise<PinnedVolumeJson> {
+    return this.#swarm.ask(({ volumes }) => volumes.inspect(JOURNAL_VOLUMES[0]));
+  }
+
+  /** Asks the kernel, not the nodes or their Engines. */
+  findWriters(): Writer[] {
+    return findProcesses(COMMAND).flatMap(({ pid, env }) => {
+      const hostName = env.get("NODE");
+      return hostName === undefined ? [] : [{ pid, hostName, isFrozen: freezerOf(pid) }];
+    });
+  }
+
+  /** Until `isOver`, a long pause and a second writer are findings. */
+  async watch(isOver: () => boolean): Promise<void> {
+    const { run } = this.#swarm;
+    let frozenSince = new Map<number, number>();
+    for (; !isOver(); await run.sleep(WATCH_PAUSE_MS)) {
+      // One may have ended and the next begun during the search.
+      const writers = this.findWriters().filter(({ pid }) => readProc(pid, "cmdline") !== "");
+      const hosts = writers
+        .map(({ hostName }) => hostName)
+        .filter((name) => name !== this.cutOff?.name);
+      if (hosts.length > 1) run.fail(`two writers: the journal runs on ${hosts.join(" and on ")}`);
+      const nowMs = performance.now();
+      const frozen = writers.filter((writer) => writer.isFrozen());
+      frozenSince = new Map(frozen.map(({ pid }) => [pid, frozenSince.get(pid) ?? nowMs]));
+      if (nowMs - Math.min(...frozenSince.values()) > MAX_PAUSE_MS + WATCH_SLACK_MS)
+        run.fail(`the journal is frozen for more than ${MAX_PAUSE_MS} ms`);
+    }
+  }
+
+  /** Waits until it runs, and has a new copy that is right. Does what the manual asks of an operator for that. */
+  async check() {
+    const swarm = this.#swarm;
+    for (const name of JOURNAL_VOLUMES) await pinVolume(swarm, await findVolume(swarm, name), name);
+    const source = await findVolume(swarm, JOURNAL_VOLUMES[0]);
+    const startMs = Date.now();
+    const copy = await swarm.run.until("a new standby copy of the journal", async () => {
+      const hosts = this.findWriters().map(({ hostName }) => hostName);
+      refuse(hosts.join() === source.name ? [] : [`it runs on ${hosts.join() || "no host"}`]);
+      const { Standby: standby } = await this.inspect();
+      if (standby?.State === "fresh" && Date.parse(standby.Copy!.Time) > startMs)
+        return standby.Copy!;
+      throw new Error(`its standby is ${standby?.State} ${standby?.Problem ?? ""}`);
+    });
+    await this.checkCopy(copy, source);
+    return { source, copy, standby: this.#holderOf(copy) };
+  }
+
+  /** The store must have both logs at one instant, which is no earlier than `copy` says. Resolves to the first log. */
+  async checkCopy(copy: StandbyCopyJson, source: Machine): Promise<string> {
+    const { host } = this.#swarm.laptop;
+    await takeCopy({ host: this.#holderOf(copy).host, id: copy.ID }, JOURNAL_VOLUMES, host);
+    const [first, second] = [await readLog(host), await readLog(host, JOURNAL_VOLUMES[1])];
+    const original = await readLog(source.host);
+    const lackedMs = 1_000 * Number.parseInt(original.slice(first.length));
+    const problems = [
+      !original.startsWith(first) && "is not a beginning of the original",
+      !(first.startsWith(second) && /^(?:.*\n)?$/.test(first.slice(second.length))) &&
+        "has its volumes at different instants",
+      lackedMs < Date.parse(copy.Time) - TRAVEL_MS &&
+        `lacks a write of ${new Date(lackedMs).toISOString()}`,
+    ];
+    refuse(
+      problems.flatMap((problem) =>
+        problem === false ? [] : `the journal's copy of ${copy.Time} ${problem}`,
+      ),
+    );
+    return first;
+  }
+
+  /** Also deletes its data. A node that has left the swarm keeps its stores, so the operator deletes those. */
+  async remove(): Promise<void> {
+    const { run, machines } = this.#swarm;
+    await this.#swarm.ask(({ services }) => services.remove(JOURNAL));
+    for (const name of JOURNAL_VOLUMES)
+      await run.until(`volume ${name} to be removed`, () =>
+        this.#swarm.ask(({ volumes }) => volumes.remove(name)),
+      );
+    for (const { host, nodeIds } of machines) {
+      if (nodeIds.size === 1) continue;
+      const stores = await host.docker([
+        "volume",
+        "ls",
+        "--quiet",
+        `--filter=name=${STORE_PREFIX}`,
+      ]);
+      for (const name of stores.split("\n").filter(Boolean))
+        await host.docker(["volume", "rm", "--force", name]);
+    }
+  }
+
+  #holderOf({ Node: node }: StandbyCopyJson): Machine {
+    return this.#swarm.machines.find(({ name }) => name === node.Hostname)!;
+  }
+}
+
+export function readLog(host: Host, volume: string = JOURNAL_VOLUMES[0]): Promise<string> {
+  return readFile(join(volumeFolder(host, volume), "log"), "utf8");
+}
+
+function freezerOf(pid: number): () => boolean {
+  const groups = readProc(pid, "cgroup");
+  const v1 = /^\d+:freezer:(.*)$/m.exec(groups)?.[1];
+  const file =
+    v1 === undefined
+      ? `${/^0::(.*)$/m.exec(groups)?.[1]}/cgroup.freeze`
+      : `/freezer${v1}/freezer.state`;
+  return () => {
+    try {
+      return /^(?:1|FR)/.test(readFileSync(`/sys/fs/cgroup${file}`, "utf8"));
+    } catch {
+      // The container has ended.
+      return false;
+    }
+  };
+}
