@@ -1,31 +1,18 @@
-import { randomBytes } from "node:crypto";
-import { createReadStream, existsSync } from "node:fs";
-import { open, stat, writeFile } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { stat } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { addAbortSignal } from "node:stream";
 import type { Client, NodeSpecJson } from "@waggle/client";
 import { writeWhole } from "@waggle/client/internal";
-import { NodeError } from "@waggle/node/host";
 import { systemDisk } from "@waggle/node/internal";
-import {
-  backUpAll,
-  type BackUpAllOptions,
-  describeRestore,
-  restoreSwarm,
-} from "@waggle/node/internal/backups";
-import {
-  type BackupHeader,
-  checkBackup,
-  formatUnlockKey,
-  parseUnlockKey,
-} from "@waggle/node/maintenance";
-import { codeOf, messageOf, refusal, unavailable } from "./errors.ts";
+import { backUpAll, checkFile, createKey, describeRestore } from "@waggle/node/internal/backups";
+import { type BackUpAllOptions, restoreSwarm, writePrivate } from "@waggle/node/internal/backups";
+import { formatUnlockKey, parseUnlockKey } from "@waggle/node/maintenance";
+import { messageOf, refusal, unavailable } from "./errors.ts";
 import { openArchive, saveArchive } from "./io/archives.ts";
 import { type CliIo, explainInterrupt, type Format, print, progressLines } from "./io/cli-io.ts";
 import { ago, useCliTerms } from "./io/output.ts";
 import { readKey, readText } from "./io/read-file.ts";
-
-const KEY_BYTES = 32;
 
 /** The options of `swarm-node backup`. */
 export interface SaveOptions extends Omit<BackUpAllOptions, "key" | "say"> {
@@ -68,7 +55,7 @@ export async function saveBackup(
   }
   await writeWhole(file, async (partial) => {
     await writePrivate(partial, content, file);
-    await checkBackup(createReadStream(partial));
+    await checkFile(partial);
     if (isNewKey) await writeKeyFile(keyFile, key, io);
   }).catch((error: unknown) => {
     if (!io.signal.aborted) throw error;
@@ -94,32 +81,10 @@ async function readKeyFile(path: string, io: CliIo): Promise<string> {
   }
 }
 
-function createKey(): string {
-  return formatUnlockKey(randomBytes(KEY_BYTES).toString("base64"));
-}
-
 async function writeKeyFile(path: string, key: string, io: CliIo): Promise<void> {
   await writePrivate(path, `${key}\n`);
   await systemDisk.sync(dirname(path));
   io.err(`Created the key file ${path}. Keep a copy on another machine, apart from the backups.\n`);
-}
-
-/** @param name - The path that the user knows, for errors. */
-async function writePrivate(
-  path: string,
-  content: string | AsyncIterable<Uint8Array>,
-  name = path,
-): Promise<void> {
-  const handle = await open(path, "wx", 0o600).catch((cause: unknown) => {
-    const message = `cannot create ${name} (${codeOf(cause)}). No backup was written. Choose a folder that exists and that you may write to.`;
-    throw refusal(message, { cause });
-  });
-  try {
-    await writeFile(handle, content);
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
 }
 
 /** A backup with layers can have many gigabytes. */
@@ -162,16 +127,6 @@ export async function sendBackup(
     throw unavailable(
       "some volumes are not restored, so their tasks wait. Remove the cause, or add a machine for them. Then run this command again, if necessary with --node NODE.",
     );
-}
-
-async function checkFile(file: string): Promise<BackupHeader> {
-  try {
-    return await checkBackup(createReadStream(file));
-  } catch (cause) {
-    if (cause instanceof NodeError) throw cause;
-    const message = `cannot read ${file} (${codeOf(cause)}). Nothing changed.`;
-    throw refusal(message, { cause });
-  }
 }
 
 async function askForKey(io: CliIo, usesUnlockKey: boolean): Promise<string> {

@@ -1,7 +1,10 @@
 /**
- * The client's side of `swarm-node backup` and `restore`. This entry point promises nothing: any release may change it.
+ * The client's side of `swarm-node backup`, `restore` and `volume export`. This entry point promises nothing: any release
+ * may change it.
  * @packageDocumentation
  */
 export { describeRestore } from "./backups/describe.ts";
-export { type Restored, restoreSwarm, type RestoreSwarmOptions } from "./backups/restore.ts";
+export { exportVolume } from "./backups/export.ts";
+export { checkFile, createKey, writePrivate } from "./backups/files.ts";
+export { restoreSwarm, type RestoreSwarmOptions } from "./backups/restore.ts";
 export { backUpAll, type BackUpAllOptions } from "./backups/save.ts";

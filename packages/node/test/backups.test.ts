@@ -1,6 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { Readable } from "node:stream";
-import { expect, test } from "vitest";
+import { text } from "node:stream/consumers";
+import { expect, test, vi } from "vitest";
+import { exportVolume } from "../src/backups/export.ts";
 import { plainParts } from "../src/backups/layout.ts";
 
 function entry(blocks: number): Buffer {
@@ -26,4 +28,16 @@ test("a file has the same plain parts wherever it stands, and however its bytes 
   const moved = await partsOf(Buffer.concat([entry(3), file]), 10_007);
   expect(alone.map(({ length }) => length)).toEqual([2 ** 20, 2 ** 20, file.length - 2 ** 21]);
   expect(moved.slice(1).map((part, at) => part === alone[at])).toEqual([true, true, true]);
+});
+
+test("an export from a manager of an earlier release takes the files as they are, with a warning", async () => {
+  const volumes = {
+    exportTogether: () => {
+      throw new Error("page not found");
+    },
+    export: () => Readable.from([Buffer.from("files")]),
+  };
+  const say = vi.fn<(line: string) => void>();
+  expect(await text(exportVolume({ volumes }, "data", {}, say))).toBe("files");
+  expect(say.mock.calls).toEqual([[expect.stringContaining("is no backup")]]);
 });

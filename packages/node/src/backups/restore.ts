@@ -98,7 +98,7 @@ async function restoreState(
   ) {
     labels = (await client.nodes.inspect(id)).Spec.Labels;
     if (listenAddr === undefined) advertiseAddr ??= address;
-    options.say(`The node at ${address} leaves its swarm, which is empty.`);
+    options.say(`The node leaves its empty swarm, in which it had --advertise-addr ${address}.`);
     await client.swarm.leave({ force: true });
   }
   const how = { key, listenAddr, advertiseAddr, availability, withoutNodes, dryRun };
@@ -170,16 +170,22 @@ async function restoreVolume(
     volume = await volumes.inspect(name);
   }
   if (volume?.Node === undefined) return { State: "kept", Detail: "removed or released since" };
-  if (!lacksData(volume))
-    return { State: "kept", Detail: `node ${volume.Node.Hostname} keeps its own data` };
+  const kept = `node ${volume.Node.Hostname} keeps its own data`;
+  if (!lacksData(volume)) return { State: dryRun === true ? "intact" : "kept", Detail: kept };
   const doubt = force ? undefined : doubtOf(volume, header);
   if (doubt !== undefined)
     return { State: "waiting", Detail: `${doubt}. --force uses this backup` };
   if (dryRun === true) return { State: "intact", Detail: "would be restored" };
   say(`${name}: restoring`);
   const how = { node: node ?? (await client.info()).Swarm.NodeID, replace: force, signal };
+  async function* whileLacking(): Parts {
+    for (let next = await data.next(); next.done !== true; next = await data.next())
+      yield next.value;
+    // An upload can take hours.
+    if (!lacksData(await volumes.inspect(name))) throw new Error("it has got other data meanwhile");
+  }
   try {
-    const begun = await feed(data, (source) => volumes.import(name, source, how));
+    const begun = await feed(whileLacking(), (source) => volumes.import(name, source, how));
     for (const warning of begun.Warnings ?? []) say(`Warning: ${warning}`);
     const { Node: target } = await volumes.waitForMove(begun, { signal });
     return { State: "restored", Detail: `on node ${target?.Hostname}` };

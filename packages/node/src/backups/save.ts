@@ -4,6 +4,7 @@ import { messageOf, NodeError } from "../base/errors.ts";
 import { parseUnlockKey } from "../base/identity/lock.ts";
 import { Sections } from "../membership/backup/backup-blobs.ts";
 import { openBackup, type Part, sealBackup } from "../membership/backup/backup-file.ts";
+import { isUnknownRoute } from "./export.ts";
 import { EMPTY, plainParts, VOLUMES } from "./layout.ts";
 
 /** Options of {@link backUpAll}. */
@@ -98,7 +99,10 @@ async function* archivesOf(
   async function* untilNextVolume(): AsyncGenerator<Uint8Array> {
     for (note = undefined; note === undefined;) {
       const next = await stream.next().catch((cause: unknown) => {
-        throw missing(names, messageOf(cause), cause);
+        const reason = isUnknownRoute(cause)
+          ? "this manager has an earlier release"
+          : messageOf(cause);
+        throw missing(names, reason, cause);
       });
       if (next.done === true) return;
       if (next.value instanceof Uint8Array) yield next.value;

@@ -276,3 +276,18 @@ test("a standby copy comes before the backup, unless it was on the lost manager"
   await restore(run, file);
   expect(dataOn(run, NEW)).toEqual(DATA);
 });
+
+test("a restore does not replace data that a volume has got during its upload", async () => {
+  const run = await startShop();
+  const file = await backUp(run, { encryptData: false });
+  run.host(MANAGER).crash("power");
+  const { client } = run.host(NEW);
+  async function* slowly(): AsyncGenerator<Uint8Array> {
+    yield file.subarray(0, file.indexOf("orders"));
+    volumesOn(run, NEW).contents.set("rows", "newer");
+    await client.volumes.waitForMove(await client.volumes.move("rows", "host-3", { noCopy: true }));
+    yield file.subarray(file.indexOf("orders"));
+  }
+  await run.settle(restoreSwarm(client, slowly(), { key, force: true, say: vi.fn() }));
+  expect(dataOn(run, NEW)).toEqual({ rows: "newer", log: "wal" });
+});

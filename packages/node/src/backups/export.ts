@@ -1,0 +1,37 @@
+import type { Client, VolumeSnapshotOptions } from "@waggle/client";
+import { messageOf } from "../base/errors.ts";
+
+const CHANGING =
+  "Warning: tasks may write during this export. A copy of a running database is no backup: stop it, or use its dump command.";
+
+/** Whether this is the answer of a manager of an earlier release to a new request. */
+export function isUnknownRoute(error: unknown): boolean {
+  return messageOf(error) === "page not found";
+}
+
+/** The archive of `swarm-node volume export`. `say` gets lines with the progress and the warnings. */
+export async function* exportVolume(
+  { volumes }: { readonly volumes: Pick<Client["volumes"], "export" | "exportTogether"> },
+  name: string,
+  options: VolumeSnapshotOptions,
+  say: (line: string) => void,
+): AsyncGenerator<Uint8Array> {
+  const onWarning = (warning: string): void => say(`Warning: ${warning}`);
+  let hasBegun = false;
+  try {
+    for await (const part of volumes.exportTogether([name], { ...options, orStandby: true })) {
+      hasBegun ||= part instanceof Uint8Array;
+      if (part instanceof Uint8Array) yield part;
+      else if (part.Progress !== undefined) say(`${name}: ${part.Progress}`);
+      else {
+        if (part.Warning !== undefined) onWarning(part.Warning);
+        if (part.Consistent !== true) say(CHANGING);
+      }
+    }
+  } catch (error) {
+    if (!isUnknownRoute(error)) throw error;
+    say(CHANGING);
+  }
+  // The manager is of an earlier release, or this request says why there are no data.
+  if (!hasBegun) yield* volumes.export(name, { onWarning, signal: options.signal });
+}
