@@ -72,6 +72,8 @@ services:
 
 volumes:
   data:
+    # Only a swarm reads this. Another node then keeps a copy that is at most five minutes old.
+    x-standby: { every: 5m }
 
 secrets:
   database-password:

@@ -3,7 +3,7 @@ import { localSourcesOf, localVolumesOf } from "@waggle/swarm-state/internal";
 import { NAMED_VOLUMES_MAX } from "../rules/limits.ts";
 import { standbyOf, standbySettingsOf, type StandbyStatus } from "../rules/standby.ts";
 import { copyText, isNodeLost } from "../rules/volume-advice.ts";
-import { bytesText, durationText, firstFew, namedNode } from "../rules/words.ts";
+import { durationText, firstFew, namedNode } from "../rules/words.ts";
 import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { FINDINGS_MAX } from "./limits.ts";
@@ -72,21 +72,18 @@ function findingOf(
   const [{ nodeId, standby }] = members;
   const names = firstFew(members, NAMED_VOLUMES_MAX, ({ name }) => name);
   const subject = members.length === 1 ? `Volume ${names} has` : `The volumes ${names} have`;
+  // The finding about the lost node is the problem then, and names the failover.
+  const isStranded = isNodeLost(view, nodeId);
+  const late = state === "late" && !isStranded ? "late " : "";
   const text = copy
-    ? `${subject} a ${state === "late" ? "late " : ""}standby copy ${copyText(view, copy, nowMs)}.`
+    ? `${subject} a ${late}standby copy ${copyText(view, copy, nowMs)}.`
     : `${subject} no standby copy${state === "starting" ? " yet" : ""}.`;
   const details = [
-    settings === undefined
-      ? "no service asks for new copies"
-      : `it should be at most ${durationText(settings.everyMs)} old`,
-    ...(copy
-      ? [`${bytesText(copy.bytes)}; the last pause took ${durationText(copy.pauseMs)}`]
-      : []),
+    settings ? `wanted: at most ${durationText(settings.everyMs)} old` : "no new copies are made",
+    ...(copy ? [`the last pause took ${Math.round(copy.pauseMs)} ms`] : []),
   ];
   const related = [copy?.nodeId ?? "", nodeId].map((id) => namedNode(view, id));
-  // The finding about the lost node is the problem then, and names the failover.
-  if (reason === undefined || isNodeLost(view, nodeId))
-    return info("standby", text, { details, related });
+  if (reason === undefined || isStranded) return info("standby", text, { details, related });
   const atMs = standby?.problem?.sinceMs;
   return problem("standby", text, { details, related, atMs, advice: [reason] });
 }

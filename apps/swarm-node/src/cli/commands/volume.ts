@@ -192,7 +192,7 @@ function nodeText(node: VolumeNodeJson | undefined): string {
 function statusOf(volume: PinnedVolumeJson): string {
   const { Node: node, Move: move, Failure: failure, Blocked, Waiting = [] } = volume;
   if (move !== undefined) {
-    const copied = move.CopiedBytes === 0 ? "" : `, ${(move.CopiedBytes / 1e6).toFixed(1)} MB`;
+    const copied = move.CopiedBytes === 0 ? "" : `, ${sizeText(move.CopiedBytes)}`;
     const problem =
       move.Problem === undefined || move.Phase !== "checking"
         ? ""

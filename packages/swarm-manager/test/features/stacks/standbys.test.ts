@@ -35,14 +35,11 @@ async function stackFindings() {
   return (await swarm.api.explainStack("shop")).findings.filter(({ cause }) => cause === "standby");
 }
 
-test("a plan names all volumes that are copied together, and warns of a path of the host", async () => {
-  await data.put("/srv/dumps", { b: 1 });
-  const dumps = [named("log"), { ...bound("/srv/dumps"), target: "/dumps" }];
+test("a plan names all volumes that are copied together", async () => {
   const plan = await data.plan(
     stack([
       app("cache", "1", [named("cache")]),
       app("db", "1", mounts, asking("1h")),
-      app("dump", "1", dumps),
       app("web", "1", [named("rows")], asking("1m")),
     ]),
   );
@@ -50,8 +47,24 @@ test("a plan names all volumes that are copied together, and warns of a path of 
     rows: 60_000,
     log: 60_000,
   });
-  expect(plan.warnings).toContainEqual(expect.stringContaining("does not include /srv/dumps"));
-  expect(plan.keepsStandbys).toBe(true);
+  expect(plan).toMatchObject({ keepsStandbys: true, warnings: [] });
+});
+
+test.each([
+  [
+    [{ ...bound("/srv/dumps"), target: "/dumps" }],
+    {},
+    "while dump has data in the path /srv/dumps",
+  ],
+  [[], on("b"), "until a second node meets the placement constraints"],
+])("a plan warns if a user of a volume prevents the copy: %#", async (paths, more, reason) => {
+  await data.put("/srv/dumps", { b: 1 });
+  const dump = app("dump", "1", [named("log"), ...paths], more);
+  const plan = await data.plan(stack([app("db", "1", mounts, asking("1h")), dump]));
+  expect(plan.data?.flatMap(({ standbyEveryMs }) => standbyEveryMs ?? [])).toEqual([]);
+  expect(plan.warnings).toContainEqual(
+    expect.stringContaining(`db gets no standby copy ${reason}`),
+  );
 });
 
 test("adding and removing a standby restarts no task", async () => {
