@@ -72,7 +72,7 @@ export function usableCopyOf(view: View, { nodeId, standby }: Volume): StandbyCo
 export function standbyOf(view: View, volume: Volume, nowMs: number): StandbyStatus | undefined {
   const { settings, problem: { message: problem } = {} } = volume.standby ?? {};
   const copy = usableCopyOf(view, volume);
-  const ageMs = copy && Math.max(0, nowMs - copy.atMs);
+  const ageMs = copy && Math.max(0, Math.round(nowMs - copy.atMs));
   if (settings === undefined) return copy && { state: "kept", copy, ageMs };
   if (copy === undefined) return { state: problem ? "missing" : "starting", settings, problem };
   const late = (reason: string): StandbyStatus => ({

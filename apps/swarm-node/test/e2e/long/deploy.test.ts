@@ -65,6 +65,7 @@ describe("examples/shop, from a laptop to three hosts", { tags: ["engines", ...p
       .poll(() => ask(laptop.servers[2]!, "/"))
       .toMatchObject({ packed: 1, catalogue: ["honey", "candles"] });
     expect(await run("deploy --yes")).toContain("No changes");
+    await expect.poll(() => run("volume ls")).toMatch(/^shop_data .* \w+, \d+ \w+ old/m);
   });
 
   test("new code and a new secret are deployed although the leader is killed", async () => {

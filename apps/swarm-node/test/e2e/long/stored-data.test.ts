@@ -15,3 +15,16 @@ test("a stored swarm keeps the pins and owners of a volume, a path and the volum
       { ...pinned, Name: "shop_rows", Services: ["shop_db"] },
     ]);
 });
+
+test("a stored swarm keeps its standby copy and its webhook", async () => {
+  const swarm = await openStoredSwarm("state-13", ["m1"], () => ["--no-overlay"]);
+  onTestFinished(() => swarm.close());
+  const { volumes, alerts } = swarm.nodes[0]!.client;
+  const Copy = { Node: { Hostname: "w1" }, Time: "2026-12-30T04:25:49.969Z" };
+  await expect
+    .poll(() => volumes.list())
+    .toMatchObject([
+      { Name: "shop_rows", Standby: { EveryMs: 3_600_000, MaxPauseMs: 2_000, Copy } },
+    ]);
+  expect(await alerts.inspect()).toMatchObject({ Webhook: "http://127.0.0.1:23939" });
+});

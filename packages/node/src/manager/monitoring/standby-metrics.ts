@@ -19,7 +19,7 @@ export function standbyMetrics(store: Pick<SwarmStore, "view">, now: () => numbe
     gauge(
       "standby_age_seconds",
       "Age of the standby copy of a volume; node has the copy",
-      perVolume(({ ageMs }) => seconds(ageMs && Math.round(ageMs)), true),
+      perVolume(({ ageMs }) => seconds(ageMs), true),
     ),
     gauge(
       "standby_wanted_age_seconds",
