@@ -16,7 +16,9 @@ async function start(managers: number, workers: number): Promise<[Scenario, Aler
 }
 
 function createDatabase(run: Scenario, Name: string): Promise<unknown> {
-  const Mounts = [{ Type: "volume", Source: `${Name}_data`, Target: "/data" }] as const;
+  const Mounts = ["data", "log"].map(
+    (key) => ({ Type: "volume", Source: `${Name}_${key}`, Target: `/${key}` }) as const,
+  );
   const Labels = { "waggle.pin-volumes": "true", "waggle.standby.every": "30s" };
   const TaskTemplate = { ContainerSpec: { Image: "postgres", Mounts } };
   return run.call(1, ({ services }) => services.create({ Name, Labels, TaskTemplate }));
@@ -38,7 +40,9 @@ test("a dead leader with databases gives one message, a failover none, and its r
   const { text } = messages[0]!;
   expect(text).toMatch(/^Services that are down: (shop_db, blog_db|blog_db, shop_db)$/m);
   expect(text).toContain("2 of 3 managers answer. The swarm needs 2.");
-  expect(text).toMatch(/^swarm-node volume failover shop_db_data {2}# copy: .* old$/m);
+  expect(text.match(/^swarm-node volume failover shop_db_\w+ {2}# copy: .* old$/gm)).toHaveLength(
+    1,
+  );
   await run.call(2, ({ volumes }) => volumes.failover("shop_db_data"));
   await run.advance(120_000);
   expect([run.processes().length, messages.length]).toEqual([1, 1]);

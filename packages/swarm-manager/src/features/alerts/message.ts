@@ -73,13 +73,14 @@ function findingLines({ subject, finding: { cause, text, details, advice } }: Pr
 
 /** Each command begins its line, so it is easy to copy. */
 function* failovers(tx: Transaction, nodeIds: ReadonlySet<string>): Generator<string> {
-  let heading = ["To start from a standby copy, and give up all later writes:"];
+  const named = new Set<string>();
   for (const nodeId of nodeIds)
     for (const volume of tx.listBy("volume", "node", nodeId)) {
       const copy = usableCopyOf(tx, volume);
-      if (copy === undefined || isNodeLost(tx, copy.nodeId)) continue;
-      yield* heading;
-      heading = [];
+      if (copy === undefined || isNodeLost(tx, copy.nodeId) || named.has(copy.storeId)) continue;
+      if (named.size === 0) yield "To start from a standby copy, and give up all later writes:";
+      // One failover takes all volumes of a copy.
+      named.add(copy.storeId);
       const age = durationText(Math.round((tx.nowMs - copy.atMs) / 1_000) * 1_000);
       yield `swarm-node volume failover ${volume.name}  # copy: ${age} old`;
     }
