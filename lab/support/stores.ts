@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { waitUntil } from "@waggle/local-swarm/testing";
 import { createDockerExecutor } from "@waggle/swarm-agent/docker";
-import { uploadName } from "@waggle/swarm-state";
+import { uploadName } from "@waggle/swarm-state/internal";
 import type { Host } from "@waggle/test-hosts";
 
 /** The names of the volumes that are stores begin with it. */

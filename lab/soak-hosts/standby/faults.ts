@@ -7,7 +7,7 @@ import { on } from "../data/laptop.ts";
 import type { Machine } from "../machine.ts";
 import { refuse } from "../run.ts";
 import type { Fault, Scene } from "../scene.ts";
-import { JOURNAL, JOURNAL_VOLUMES, readLog } from "./journal.ts";
+import { JOURNAL, JOURNAL_VOLUMES, readAllLogs, readLog } from "./journal.ts";
 
 const ROLES = ["source", "standby", "leader"] as const;
 /** The last two are folders of the store: it has one while it receives the changes, and the other while it applies them. */
@@ -47,7 +47,8 @@ async function interruptCopies(scene: Scene): Promise<void> {
       "store-1",
       moment,
     );
-    const isDue = () => (moment === "pause" ? writer?.isFrozen() : existsSync(folder)) || undefined;
+    const isDue = () =>
+      (moment === "pause" ? writer?.isFrozen() === true : existsSync(folder)) || undefined;
     await waitUntil(`the moment "${moment}" of a copy`, isDue, { pollMs: 1, signal: run.signal });
     if (moment === "incoming") await run.sleep(random.range(0, 300));
     const heal = await strike(scene, victim, `the ${role}, at the moment "${moment}"`);
@@ -62,6 +63,7 @@ async function failOver(scene: Scene): Promise<void> {
   const { swarm, journal, alerts, random } = scene;
   const { run } = swarm;
   const { source, standby, copy } = await journal.check();
+  const oldLogs = await readAllLogs(standby.host);
   const isCutOff = random.chance(0.5);
   run.say(`    ${isCutOff ? "cable" : "power"}: ${source.name}, whose standby is ${standby.name}`);
   const announced = alerts.expect(`swarm-node volume failover ${JOURNAL}`, source);
@@ -95,6 +97,10 @@ async function failOver(scene: Scene): Promise<void> {
     (await readLog(standby.host)).startsWith(copied)
       ? []
       : ["the failover has lost writes of the copy"],
+  );
+  const logs = await readAllLogs(standby.host);
+  refuse(
+    oldLogs.every((log) => logs.includes(log)) ? [] : ["the failover has deleted an old copy"],
   );
   await bringBack(scene, source);
 }

@@ -16,6 +16,8 @@ import type { Swarm } from "../swarm.ts";
 export const JOURNAL = "journal";
 export const JOURNAL_VOLUMES = ["journal-first", "journal-second"] as const;
 
+/** Is in the name of an old copy that a failover has found on its node. */
+const SET_ASIDE = "-before-failover-";
 const MAX_PAUSE_MS = 3_000;
 /** For this process, which may see the end of a pause late. */
 const WATCH_SLACK_MS = 1_000;
@@ -100,7 +102,8 @@ export class Journal {
   async watch(isOver: () => boolean): Promise<void> {
     const { run } = this.#swarm;
     let frozenSince = new Map<number, number>();
-    for (; !isOver(); await run.sleep(WATCH_PAUSE_MS)) {
+    while (!isOver()) {
+      await run.sleep(WATCH_PAUSE_MS);
       // One may have ended and the next begun during the search.
       const writers = this.findWriters().filter(({ pid }) => readProc(pid, "cmdline") !== "");
       const hosts = writers
@@ -155,7 +158,7 @@ export class Journal {
     return first;
   }
 
-  /** Also deletes its data. A node that has left the swarm keeps its stores, so the operator deletes those. */
+  /** Also deletes its data. The operator deletes what failovers have set aside, and the stores of nodes that have left the swarm. */
   async remove(): Promise<void> {
     const { run, machines } = this.#swarm;
     await this.#swarm.ask(({ services }) => services.remove(JOURNAL));
@@ -164,21 +167,26 @@ export class Journal {
         this.#swarm.ask(({ volumes }) => volumes.remove(name)),
       );
     for (const { host, nodeIds } of machines) {
-      if (nodeIds.size === 1) continue;
-      const stores = await host.docker([
-        "volume",
-        "ls",
-        "--quiet",
-        `--filter=name=${STORE_PREFIX}`,
-      ]);
-      for (const name of stores.split("\n").filter(Boolean))
-        await host.docker(["volume", "rm", "--force", name]);
+      const stores = nodeIds.size > 1 ? await listVolumes(host, STORE_PREFIX) : [];
+      for (const name of [...stores, ...(await listVolumes(host, SET_ASIDE))])
+        await host.docker(["volume", "rm", name]);
     }
   }
 
   #holderOf({ Node: node }: StandbyCopyJson): Machine {
     return this.#swarm.machines.find(({ name }) => name === node.Hostname)!;
   }
+}
+
+/** The first logs that the host has: in the volume, and in those that failovers have set aside. */
+export async function readAllLogs(host: Host): Promise<string[]> {
+  const names = await listVolumes(host, JOURNAL_VOLUMES[0]);
+  return Promise.all(names.map((name) => readLog(host, name)));
+}
+
+async function listVolumes(host: Host, part: string): Promise<string[]> {
+  const names = await host.docker(["volume", "ls", "--quiet", `--filter=name=${part}`]);
+  return names.split("\n").filter((name) => name !== "");
 }
 
 export function readLog(host: Host, volume: string = JOURNAL_VOLUMES[0]): Promise<string> {
