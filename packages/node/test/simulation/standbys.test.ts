@@ -214,6 +214,20 @@ test("a move to the node of the standby uses its store, unless the pause is too 
   }
 });
 
+test("a move fails if a container that it does not stop runs with the volume", async () => {
+  const db = await Database.start(1, 2);
+  const spec = { ...db.spec(), name: "other", labels: { "waggle.pin-volumes": "false" } };
+  const placement = { ...spec.task.placement, constraints: ["node.hostname==host-2"] };
+  await db.run.settle(
+    db.run.control.createService({ spec: { ...spec, task: { ...spec.task, placement } } }),
+  );
+  await db.run.timeUntil(() => db.home.tasks.running().length === 2);
+  await db.moveTo(db.run.host(3));
+  await db.run.timeUntil(() => db.volume()?.move === undefined);
+  expect(db.volume()?.failure).toMatch(/^container other\.1\.\w+ on node host-2 uses volume data/);
+  await db.run.timeUntil(() => db.stores.length === 0);
+});
+
 test("a move fails if its service has got another volume meanwhile", async () => {
   const db = await Database.start(1, 2);
   db.home.tasks.volumes.contents.set("data", "x".repeat(100));

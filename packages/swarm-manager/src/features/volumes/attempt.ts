@@ -76,11 +76,18 @@ export class Attempt {
       if (!(await store.copyEarly(uncopied()))) store = undefined;
     }
     await this.#stopTasks();
-    // A task may have created a volume since the check.
-    await Promise.all(Array.from(transfers.values(), (transfer) => transfer.check()));
+    const checked = inTurn(async (transfer) => {
+      await transfer.check();
+      if (transfer.needsCopy) transfer.requireUnused();
+    });
+    // A task may have created a volume since the first check. Otherwise the copy need not wait for this one.
+    if (uncopied().length < transfers.size) await checked;
     const rest = uncopied();
-    if (store !== undefined) for (const volume of rest) transfers.get(volume)?.requireUnused();
-    const [isStaged] = await Promise.all([store?.stage(rest), store && this.#enter("copying")]);
+    const [isStaged] = await Promise.all([
+      store?.stage(rest, checked),
+      checked,
+      store && this.#enter("copying"),
+    ]);
     if (isStaged === true) for (const volume of rest) transfers.get(volume)?.noteStaged();
     else await inTurn((transfer) => transfer.copy());
     await inTurn((transfer) => transfer.finish());

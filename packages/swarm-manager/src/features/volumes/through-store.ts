@@ -54,9 +54,10 @@ export class StoreTransfer {
     return true;
   }
 
-  /** Copies the rest, and makes the stages. Returns false if the volumes need archives. */
-  async stage(volumes: readonly MovingVolume[]): Promise<boolean> {
+  /** Copies the rest, and makes the stages once `checked` has resolved. Returns false if the volumes need archives. */
+  async stage(volumes: readonly MovingVolume[], checked: Promise<void>): Promise<boolean> {
     if (volumes.length === 0 || (await this.#copy(volumes)) === undefined) return false;
+    await checked;
     await this.#nodes.target.unpack(this.#comparedId, volumes.map(stageOf), () =>
       this.#context.progress(0),
     );

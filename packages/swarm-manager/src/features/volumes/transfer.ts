@@ -100,7 +100,6 @@ export class Transfer {
     const { nodeId, name: from } = move.source;
     if (this.#stage === "swapping" || (this.#stage === "complete" && from !== name)) return;
     const { labels } = this.#source;
-    this.requireUnused();
     const [source, target] = [this.#context.open(nodeId), this.#context.open(move.toNodeId)];
     const writer = from === name ? await usableFiles(target) : undefined;
     const reader = writer && (await usableFiles(source));
