@@ -27,7 +27,12 @@ export class StoreTransfer {
     context: Context,
     volumes: readonly MovingVolume[],
   ): Promise<StoreTransfer | undefined> {
-    const [{ nodeId = "", move: { toNodeId = "" } = {} } = {}] = volumes;
+    const [
+      {
+        nodeId,
+        move: { toNodeId },
+      },
+    ] = volumes as [MovingVolume];
     if (
       volumes.some(({ name, move }) => move.source?.name !== name || move.source.nodeId !== nodeId)
     )

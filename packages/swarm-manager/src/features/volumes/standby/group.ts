@@ -28,7 +28,7 @@ export function readGroup(view: View, volumes: readonly Volume[]): Group {
   });
   const least = (key: keyof StandbySettings): number =>
     Math.min(...asking.map((each) => each[key]));
-  const [askedBy] = asking.map(({ name }) => name).sort();
+  const [askedBy] = asking.flatMap(({ name }) => name ?? []).sort();
   const settings = { everyMs: least("everyMs"), maxPauseMs: least("maxPauseMs") };
   const created = volumes.filter(({ isCreated }) => isCreated);
   return {
