@@ -79,7 +79,7 @@ describe("what is told", () => {
       const copy = {
         ...sizes,
         nodeId: idOf("c"),
-        storeId: idOf("store"),
+        storeId: volumeId(name),
         atMs: swarm.clock.now() - 120_000,
       };
       const pin = {
