@@ -14,6 +14,7 @@ const USAGE = `usage: npm run soak -- --only copies [--count COUNT] [--databases
 const PROGRAMS = {
   mariadbd: "mariadb-server-core",
   mariadb: "mariadb-client-core",
+  rsync: "rsync",
   sqlite3: "sqlite3",
 };
 

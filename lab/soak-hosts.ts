@@ -18,6 +18,7 @@ const PROGRAMS = {
   flock: "util-linux",
   "mkfs.ext4": "e2fsprogs",
   nft: "nftables",
+  rsync: "rsync",
   wg: "wireguard-tools",
   "wireguard-go": "wireguard-go",
 };

@@ -8,12 +8,11 @@ import type { Host } from "@waggle/test-hosts";
 /** The names of the volumes that are stores begin with it. */
 export const STORE_PREFIX = "waggle-copy-";
 
-/** Fails if the store changes meanwhile. The folder `incoming` has the next copy while that is still incomplete. */
-const DUPLICATE = `set -eo pipefail
+/** Fails if the store changes meanwhile. A repetition copies only what has changed. The folder `incoming` has the next copy while that is still incomplete. */
+const DUPLICATE = `set -e
 list() { find "$1" -name incoming -prune -o -type f -printf '%p %s %C@\\n'; }
 before=$(list "$1")
-find "$2" -mindepth 1 -delete
-tar -C "$1" --exclude=incoming --format=posix --warning=no-file-changed -cf - . | tar -C "$2" -xf -
+rsync -a --whole-file --delete --modify-window=-1 --exclude=incoming "$1/" "$2"
 [ -n "$before" ] && [ "$before" = "$(list "$1")" ]`;
 
 let ids = 0;
@@ -39,7 +38,9 @@ export async function takeCopy(
     volumeFolder(store.host, STORE_PREFIX + store.id),
     volumeFolder(to, STORE_PREFIX + storeId),
   ];
-  await waitUntil("the store to rest", () => to.run(["bash", "-c", DUPLICATE, "bash", ...folders]));
+  await waitUntil("the store to rest", () => to.run(["sh", "-c", DUPLICATE, "sh", ...folders]), {
+    timeoutMs: 300_000,
+  });
   const executor = createDockerExecutor({ nodeId: newId(), socketPath: to.engineSocket });
   const { copies, files } = (await executor.volumes!({ signal: AbortSignal.timeout(120_000) }))!;
   const stages = names.map((name) => ({ name, moveId: newId(), attempt: 1 }));
