@@ -13,7 +13,8 @@ import { merge, serviceWith } from "../compare/objects.ts";
 import * as samples from "../compare/samples.ts";
 
 /** Docker Swarm has no such requests. */
-const NOT_OF_SWARM = /^(Exec|Recovery|Backup|Plan|Rebalance|Stack|Deploy|Acme|User|Invite|OneOff)/;
+const NOT_OF_SWARM =
+  /^(Exec|Recovery|Backup|Plan|Rebalance|Stack|Deploy|Acme|User|Invite|OneOff|Alert)/;
 
 /** Docker Swarm has no such fields. */
 const OWN_FIELDS =

@@ -17,7 +17,7 @@ services:
     volumes: [orders:/data]
 volumes:
   orders:
-    x-standby: { every: 1h }
+    x-standby: { every: 2s }
 `;
 
 describe("a pinned volume on hosts with Engines", { tags: ["engines"] }, () => {
@@ -103,6 +103,7 @@ describe("a pinned volume on hosts with Engines", { tags: ["engines"] }, () => {
     await setManager("active");
     const standby = async () => (await volumes.inspect("shop_orders")).Standby?.Copy;
     await expect.poll(standby).toMatchObject({ Node: { Hostname: manager.host.name } });
+    await worker.host.cutOff();
     await inTask(worker, "echo 43 >later");
 
     await swarm.crash(worker);
@@ -110,7 +111,8 @@ describe("a pinned volume on hosts with Engines", { tags: ["engines"] }, () => {
     expect(await inTask(manager, `${SHOW}; test ! -e later`)).toBe(files);
 
     await swarm.restart(worker);
-    await expect.poll(standby).toMatchObject({ Node: { Hostname: worker.host.name } });
+    const state = async () => (await nodes.inspect(worker.host.name)).Status.State;
+    await expect.poll(state).toBe("ready");
     await untilNoTask(worker);
     const readLater = [
       "run",
