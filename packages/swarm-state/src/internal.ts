@@ -102,7 +102,7 @@ export {
   findNetworkIn,
   hasNodeAddressIn,
 } from "./tables/subnet-lookups.ts";
-export { TAR_BLOCK_BYTES } from "./tar/header.ts";
+export { TAR_BLOCK_BYTES, tarChecksumOf } from "./tar/header.ts";
 export { wholeArchive } from "./tar/scanner.ts";
 export { USAGE_POINTS_MAX, USAGE_STEP_MS } from "./task-usage.ts";
 export { uploadName } from "./volume-access.ts";

@@ -26,12 +26,24 @@ export function refusal(reason: string): TaskAccessError {
 export function textOf(bytes: Uint8Array): string {
   let text = "";
   for (let at = 0; at < bytes.length; at += TAR_BLOCK_BYTES)
-    text += String.fromCharCode(...bytes.subarray(at, at + TAR_BLOCK_BYTES));
+    // Spreading the bytes takes ten times as long.
+    text += Reflect.apply(
+      String.fromCharCode,
+      null,
+      bytes.subarray(at, at + TAR_BLOCK_BYTES),
+    ) as string;
   return text;
 }
 
 export function untilZero(text: string): string {
   return text.split("\0", 1)[0] ?? "";
+}
+
+/** The checksum of a header counts its own field as spaces. */
+export function tarChecksumOf(block: Uint8Array): number {
+  let sum = 0;
+  for (let at = 0; at < TAR_BLOCK_BYTES; at++) sum += at >= 148 && at < 156 ? 32 : (block[at] ?? 0);
+  return sum;
 }
 
 /** `undefined` if the block is no header. `records` are those of the extended headers before it. */
@@ -40,9 +52,7 @@ export function readHeader(
   records: ReadonlyMap<string, string>,
 ): TarEntry | undefined {
   const field = (at: number, length: number) => untilZero(textOf(block.subarray(at, at + length)));
-  // The checksum counts its own field as spaces.
-  const sum = block.reduce((total, byte, at) => total + (at >= 148 && at < 156 ? 32 : byte), 0);
-  if (Number.parseInt(field(148, 8), 8) !== sum) return undefined;
+  if (Number.parseInt(field(148, 8), 8) !== tarChecksumOf(block)) return undefined;
   const type = field(156, 1) || "0";
   const prefix = field(257, 6) === "ustar" ? field(345, 155) : "";
   const name = prefix === "" ? field(0, 100) : `${prefix}/${field(0, 100)}`;

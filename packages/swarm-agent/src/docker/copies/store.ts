@@ -52,7 +52,7 @@ export class Store {
 
   static async open(folder: string, progress: Progress): Promise<Store> {
     const store = new Store(folder, progress);
-    store.#remove("incoming");
+    for (const name of ["incoming", "unpacked"]) store.#remove(name);
     await store.#apply();
     return store;
   }

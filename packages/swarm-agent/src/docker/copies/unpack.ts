@@ -1,8 +1,8 @@
-import { lstatSync, rmSync } from "node:fs";
+import { lstatSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { type CopyStage, type Labels, TaskAccessError } from "@waggle/swarm-state";
-import { type Progress, TAR_BLOCK_BYTES } from "@waggle/swarm-state/internal";
+import { type Progress, TAR_BLOCK_BYTES, tarChecksumOf } from "@waggle/swarm-state/internal";
 import { runProgram } from "../../internal/system.ts";
 import { unpackFolder } from "../volumes/tar.ts";
 import type { Manifest } from "./manifest.ts";
@@ -27,7 +27,7 @@ export interface Unpacked extends CopyStage {
 }
 
 /**
- * Builds the folders of a store's volumes, inside the store. Their files are hard links to the store's.
+ * Builds the folders of a store's volumes, inside the store, until its next use. Their files are hard links to the store's.
  * GNU tar and cp do the work, because Node can set no extended attributes or exact times, and can make no pipes or devices.
  */
 export async function unpackStore(
@@ -47,7 +47,6 @@ export async function unpackStore(
   if (damage !== undefined || (note !== undefined && !isRepeated)) await store.verify(summary);
   await store.note({ id: summary.id, moveIds: stages.map(({ moveId }) => moveId) });
   const scratch = join(store.folder, "unpacked");
-  rmSync(scratch, { recursive: true, force: true });
   const archive = archiveOf(await store.manifest(summary.id), progress);
   const [warning] = await unpackFolder(store.folder, Readable.from(archive, { objectMode: false }));
   if (warning !== undefined)
@@ -61,7 +60,6 @@ export async function unpackStore(
       ...folders,
     ]);
   }
-  await runProgram("rm", ["-rf", `${scratch}/files`]);
   return stages.map((stage) => {
     const volume = summary.volumes.find(({ name }) => name === stage.name);
     const folder = join(scratch, "volumes", stage.name);
@@ -73,18 +71,22 @@ export async function unpackStore(
 
 /** Headers without data. Each content gets an empty file with its attributes, since tar sets none for a hard link. */
 function* archiveOf({ entries }: Manifest, progress: Progress): Generator<Buffer> {
+  const headers: Buffer[] = [];
   const described = new Set<number>();
   for (const [path, entry] of entries) {
     const { file } = entry;
     if (file !== undefined && !described.has(file)) {
       described.add(file);
-      yield headerOf(`unpacked/files/${file.toFixed()}`, entry);
+      headers.push(headerOf(`unpacked/files/${file.toFixed()}`, entry));
     }
     const link = { kind: "hard", target: `data/${file?.toFixed()}`, attributes: [] };
-    yield headerOf(`unpacked/volumes/${path}`, file === undefined ? entry : { ...entry, ...link });
+    headers.push(
+      headerOf(`unpacked/volumes/${path}`, file === undefined ? entry : { ...entry, ...link }),
+    );
+    if (headers.length >= 64) yield Buffer.concat(headers.splice(0));
     progress();
   }
-  yield Buffer.alloc(2 * TAR_BLOCK_BYTES);
+  yield Buffer.concat([...headers, Buffer.alloc(2 * TAR_BLOCK_BYTES)]);
 }
 
 /** An extended header, and the header that it describes. `tar-stream` can write only UTF-8. */
@@ -106,25 +108,21 @@ function headerOf(path: string, entry: Entry): Buffer {
     "\0",
   );
   return Buffer.concat([
-    blockOf("x", { 124: records.length }),
+    blockOf("x", { size: records.length }),
     Buffer.from(padded, "latin1"),
-    blockOf(TYPES[kind] ?? "0", { 100: mode, 329: major, 337: minor }),
+    blockOf(TYPES[kind] ?? "0", { mode, major, minor }),
   ]);
 }
 
-/** @param numbers - By the offset of their field. */
-function blockOf(type: string, numbers: Readonly<Record<number, number>>): Buffer {
+function blockOf(type: string, { size = 0, mode = 0, major = 0, minor = 0 }): Buffer {
+  const octal = (number: number, length = 8) => `${number.toString(8).padStart(length - 1, "0")}\0`;
   const block = Buffer.alloc(TAR_BLOCK_BYTES);
-  const write = (at: number, number: number) =>
-    block.write(number.toString(8).padStart(7, "0"), at);
-  for (const [at, number] of Object.entries({ 100: 0, 108: 0, 116: 0, 124: 0, 136: 0, ...numbers }))
-    write(Number(at), number);
-  // The checksum counts its own field as spaces.
-  block.write(`        ${type}`, 148);
-  block.write("ustar\x0000", 257);
-  write(
-    148,
-    block.reduce((sum, byte) => sum + byte, 0),
+  block.write(
+    `${octal(mode)}${octal(0)}${octal(0)}${octal(size, 12)}${octal(0, 12)}${octal(0)}${type}`,
+    100,
   );
+  block.write("ustar\x0000", 257);
+  block.write(octal(major) + octal(minor), 329);
+  block.write(octal(tarChecksumOf(block)), 148);
   return block;
 }
