@@ -89,7 +89,7 @@ export class StandbyChecker {
       this.#shown.set(name, this.#filesOf(volume)[name]?.content ?? "");
     if (before.standby?.copy && !standby?.copy && standby?.settings && !hasArrived)
       this.#fail(`volume ${name} has lost the record of its standby copy`);
-    if (!hasArrived || before.move?.failover === undefined || !before.move.source) return;
+    if (!hasArrived || before.move.failover === undefined || !before.move.source) return;
     this.failovers += 1;
     const [found, shown = ""] = [
       this.#hostOf(nodeId)?.tasks.volumes.contents.get(name),

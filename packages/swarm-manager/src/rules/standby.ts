@@ -1,7 +1,12 @@
-import { STANDBY_EVERY_LABEL, STANDBY_MAX_PAUSE_LABEL } from "@waggle/swarm-state";
+import {
+  PIN_VOLUMES_LABEL,
+  STANDBY_EVERY_LABEL,
+  STANDBY_MAX_PAUSE_LABEL,
+} from "@waggle/swarm-state";
 import type {
   Annotations,
   Change,
+  ServiceSpec,
   StandbyCopy,
   StandbySettings,
   View,
@@ -50,10 +55,14 @@ export function standbySettingsOf({ labels }: Annotations): StandbySettings | un
 }
 
 /** @throws ControlError `invalid-argument` */
-export function validateStandby(spec: Annotations): void {
+export function validateStandby(spec: ServiceSpec): void {
   const names = Object.keys(spec.labels).filter((name) => name.startsWith("waggle.standby"));
   const known = [STANDBY_EVERY_LABEL, STANDBY_MAX_PAUSE_LABEL];
   if (names.length === 0) return;
+  if (spec.mode.type.startsWith("global") || spec.labels[PIN_VOLUMES_LABEL] === "false")
+    throw invalid(
+      `only pinned volumes can have a standby copy. A global service has none, nor has one with ${PIN_VOLUMES_LABEL}=false`,
+    );
   if (names.every((name) => known.includes(name)) && standbySettingsOf(spec) !== undefined) return;
   throw invalid(
     `a standby needs the label ${STANDBY_EVERY_LABEL}, with a duration from 2s to 7d, such as 5m.` +
@@ -66,6 +75,11 @@ export function usableCopyOf(view: View, { nodeId, standby }: Volume): StandbyCo
   const copy = standby?.copy;
   if (copy === undefined || copy.isLost === true || copy.nodeId === nodeId) return undefined;
   return view.get("node", copy.nodeId) && copy;
+}
+
+/** After a release, the next task would get an empty volume, and its copy would replace the standby copy. */
+export function isReleasable(view: View, volume: Volume): boolean {
+  return volume.standby?.settings === undefined || usableCopyOf(view, volume) === undefined;
 }
 
 /** `undefined` if the volume has no standby copy, and needs none. The index `state` finds the others by the key `standby`. */

@@ -1,7 +1,7 @@
 import type { StandbyCopy, View, Volume } from "@waggle/swarm-state";
 import { awaitedBackupOf, pathOfPin } from "@waggle/swarm-state/internal";
 import { NAMED_VOLUMES_MAX } from "./limits.ts";
-import { usableCopyOf } from "./standby.ts";
+import { isReleasable, usableCopyOf } from "./standby.ts";
 import { durationText, firstFew, namedNode, nodeArgument, quoted } from "./words.ts";
 
 /** What a user can do if tasks cannot run on the node of their volume. Each entry is an alternative. */
@@ -9,12 +9,14 @@ export function waysOut(view: View, volume: Volume, nowMs?: number): string[] {
   const { name, nodeId, partialImportId, newerNodeId } = volume;
   if (pathOfPin(name) !== undefined) return [waysOfPath(name)];
   if (newerNodeId !== undefined) return choiceOfCopies(view, volume, newerNodeId);
-  const release = `Give up the data, and start with an empty volume: \`swarm-node volume release ${name}\`.`;
+  const release = isReleasable(view, volume)
+    ? [`Give up the data, and start with an empty volume: \`swarm-node volume release ${name}\`.`]
+    : [];
   if (awaitedBackupOf(volume) !== undefined)
     return [
       ...failoverAdvice(view, volume, nowMs),
       "Continue the restore: `swarm-node restore FILE --node NODE`.",
-      release,
+      ...release,
     ];
   if (partialImportId !== undefined)
     return [
@@ -33,7 +35,7 @@ export function waysOut(view: View, volume: Volume, nowMs?: number): string[] {
     ...failoverAdvice(view, volume, nowMs),
     first,
     `Restore an export on another node: \`swarm-node volume import ${name} FILE --node NODE\`.`,
-    release,
+    ...release,
   ];
 }
 

@@ -20,7 +20,7 @@ import type {
   VolumeWrites,
 } from "./api.ts";
 import { isRestricted, refusal } from "../../rules/ownership.ts";
-import { usableCopyOf } from "../../rules/standby.ts";
+import { isReleasable } from "../../rules/standby.ts";
 import { beginFailover } from "./begin-failover.ts";
 import { beginMove } from "./begin-move.ts";
 
@@ -89,8 +89,7 @@ function release(tx: Transaction, volume: Volume): void {
       `a task of ${running.service.name} runs with volume ${name}. Nothing changed. To keep the data, use` +
         ` \`swarm-node volume move ${name} NODE\`. To give them up, scale the service to 0 first.`,
     );
-  // The next task would get an empty volume, and its copy would replace this one.
-  if (volume.standby?.settings !== undefined && usableCopyOf(tx, volume) !== undefined)
+  if (!isReleasable(tx, volume))
     throw precondition(
       `volume ${name} has a standby copy. Nothing changed. To start from it, run \`swarm-node volume failover ${name}\`.` +
         " To give up the data, turn the standby off first.",

@@ -76,6 +76,14 @@ test.each<Record<string, string>>([
   );
 });
 
+test("a standby is refused for a service whose volumes are not pinned", async () => {
+  const { swarm } = await start();
+  const db = service("db", ["data"], { [EVERY]: "5m" });
+  const unpinned = service("db", ["data"], { [EVERY]: "5m", "waggle.pin-volumes": "false" });
+  for (const spec of [{ ...db, mode: { type: "global" } as const }, unpinned])
+    await expect(swarm.deploy(spec)).rejects.toThrow("only pinned volumes");
+});
+
 test("a standby is refused while a manager runs an earlier release", async () => {
   const { swarm } = await start(12);
   await swarm.deploy(service("db", ["data"], {}));
