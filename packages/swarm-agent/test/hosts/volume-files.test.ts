@@ -205,7 +205,7 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
     await copies.unpack(storeId, [{ ...options, name: "kept" }], ignore);
     const aside = { moveId: options.moveId, as: "kept-aside" };
     await expect(copies.setAside("kept", aside)).rejects.toThrow("Remove it first");
-    await task.terminate({ signal: never });
+    await task.terminate();
     await copies.setAside("kept", aside);
     await files.swap(options.moveId, { replaces: false });
     await copies.setAside("kept", aside);

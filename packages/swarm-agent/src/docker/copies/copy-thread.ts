@@ -1,6 +1,6 @@
 // The entry point of a thread that does one job on the files of volumes or of a store. thread.ts starts it.
 import { once } from "node:events";
-import { type MessagePort, parentPort, workerData } from "node:worker_threads";
+import { parentPort, workerData } from "node:worker_threads";
 import { TaskAccessError } from "@waggle/swarm-state";
 import { textOf } from "../../errors.ts";
 import { COPY_SIGN_OF_LIFE_MS } from "./limits.ts";
@@ -28,7 +28,8 @@ const JOBS: Jobs = {
 };
 
 const { name, request, stop } = workerData as Start;
-const port = parentPort as MessagePort;
+if (parentPort === null) throw new Error("this file runs only as a thread");
+const port = parentPort;
 const post = (message: Message): void => port.postMessage(message);
 let postedAtMs = performance.now();
 

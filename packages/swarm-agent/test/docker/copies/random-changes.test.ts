@@ -81,7 +81,7 @@ test.for(Array.from({ length: SEEDS }, (_, at) => at + 1))(
       const before = last;
       await copying.then(
         () => (last = instant!),
-        (error: Error) => expect(error.message).toBe("cut"),
+        (error: unknown) => expect(error).toHaveProperty("message", "cut"),
       );
       expect(await stored()).toBe(last);
       while (crashes > 0) {
