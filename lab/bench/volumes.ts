@@ -85,14 +85,8 @@ async function measurePauses(
   source: Machine,
   { rounds, megabytes, say }: PartOptions & { readonly megabytes: number },
 ) {
-  const type = [
-    "findmnt",
-    "--noheadings",
-    "--output=FSTYPE",
-    "--target",
-    volumeFolder(source.host),
-  ];
-  const fileSystem = (await source.host.run(type)).trim().split("\n").at(-1)!;
+  const type = await source.host.run(["stat", "-f", "-c", "%T", volumeFolder(source.host)]);
+  const fileSystem = type.trim().replace("ext2/ext3", "ext4");
   say(`PostgreSQL of ${megabytes} MB on ${fileSystem}`);
   const postgres = await Postgres.start(site, source, megabytes);
   const readMemory = await site.watchMemory(source);

@@ -49,7 +49,8 @@ export class Site {
       "-d",
       `file,name=${file},size=${3 * megabytes + 4_000}m`,
     ]);
-    await host.run(["mount", "-o", "loop", file, volumeFolder(host)]);
+    // The Engine binds its whole folder onto itself, which would hide a mount below it.
+    await host.run(["mount", "-o", "loop", file, join(volumeFolder(host), "..")]);
     await host.startEngine();
     await Promise.all([swarm.start(), loadPostgresImage(swarm.workers.map((each) => each.host))]);
     return site;
