@@ -103,7 +103,7 @@ export interface Controller {
    * Sends the stop signal, and SIGKILL after the grace period. Resolves when no process of the task runs any more. If
    * it is cancelled, the task may continue to run.
    */
-  shutdown(options: StepOptions): Promise<void>;
+  shutdown(options: StepOptions & Pick<Task, "stopCause">): Promise<void>;
   /** Sends SIGKILL at once. */
   terminate(): Promise<void>;
   /** Kills the task if it still runs, and deletes all of its data on the node, including its logs. Anonymous volumes stay with `keepsVolumes`. */

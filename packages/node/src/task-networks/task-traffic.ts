@@ -60,6 +60,7 @@ export class TaskTraffic {
       localAddress: await localAddressOf(this.#identity.current, context.platform.network),
       dataPathPort: trust?.dataPathPort,
       storesSecrets,
+      isRouted: (task) => this.relay?.routing.isRouted(task) === true,
       finishRequests: async (task, options) => this.relay?.routing.finishRequests(task, options),
     }));
     this.#reportMissingWireGuard(networks);

@@ -215,10 +215,10 @@ export class SimulatedTasks {
         if (end !== "interrupted") return end;
         throw new ExecutorError("interrupted", "the machine was restarted");
       },
-      shutdown: async ({ signal }) => {
+      shutdown: async ({ signal, stopCause }) => {
         const process = this.#processes.get(id);
         if (process?.end !== undefined || process === undefined) return;
-        await networks?.leave(task, { signal });
+        await networks?.leave({ ...task, stopCause }, { signal });
         const { stopGracePeriodMs } = task.spec.container;
         const { stopMs } = process.fate;
         await work(Math.min(stopMs, stopGracePeriodMs), signal);

@@ -175,3 +175,27 @@ test.each([SOURCE, TARGET])(
     expect(hostsWithTask(run)).toEqual([chosen]);
   },
 );
+
+test.each([
+  ["at once", {}, false],
+  [
+    "when its route holds requests",
+    { "waggle.route.host": "db.example.com", "waggle.route.port": "80" },
+    true,
+  ],
+])("a move stops a task with a published port %s", async (_title, labels, waits) => {
+  const run = await startDatabase();
+  await run.call(1, ({ services }) =>
+    services.update("db", (spec) => ({
+      ...spec,
+      Labels: { ...spec.Labels, ...labels },
+      EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: 8080 }] },
+    })),
+  );
+  await run.advance(30_000);
+  await move(run, TARGET);
+  await untilPhase(run, "stopping");
+  await run.advance(1_500);
+  expect(hostsWithTask(run)).toEqual(waits ? [SOURCE] : []);
+  await untilMoved(run);
+});

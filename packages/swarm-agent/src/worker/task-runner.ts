@@ -253,7 +253,7 @@ export class TaskRunner {
       }
       case "shutdown":
         onServing?.(false);
-        await (await this.controller()).shutdown({ signal });
+        await (await this.controller()).shutdown({ signal, stopCause: this.#task.stopCause });
         return this.#reached("shutdown", "");
       case "none":
         return this.#status;

@@ -4,7 +4,7 @@ import type { HostNetwork, HostNetworkOptions } from "@waggle/host-network";
 import { ExecutorError, type NetworkUpdate } from "@waggle/swarm-agent";
 import type { TaskNetwork, TaskNetworks } from "@waggle/swarm-agent/docker";
 import type { NetworkAddress, NodeCondition, NodeDescription, Task } from "@waggle/swarm-state";
-import { directNetworkOf, orTimeout, sleep } from "@waggle/swarm-state/internal";
+import { directNetworkOf, localSourcesOf, orTimeout, sleep } from "@waggle/swarm-state/internal";
 import { isLoopback } from "../../base/addresses.ts";
 import type { NodeContext } from "../../base/context.ts";
 import { messageOf } from "../../base/errors.ts";
@@ -45,6 +45,8 @@ export interface NodeNetworksOptions extends Pick<
   readonly dataPathPort?: number | undefined;
   /** Called when a task has left load balancing. Its stop signal waits for the result. */
   readonly finishRequests?: TaskNetworks["leave"];
+  /** Whether routes send requests to the task. Default: yes. */
+  readonly isRouted?: (task: Task) => boolean;
 }
 
 interface HostContext {
@@ -332,6 +334,9 @@ class HostNodeNetworks implements NodeNetworks {
    */
   async leave(task: Task, { signal }: { readonly signal: AbortSignal }): Promise<void> {
     if (task.addresses === undefined) return;
+    // All replicas that share a moving volume stop. So only a route, which holds requests, gains from the wait.
+    const isShared = localSourcesOf(task.spec).some((source) => !source.includes("{{"));
+    if (task.stopCause === "volume" && isShared && this.#options.isRouted?.(task) === false) return;
     await sleep(this.#options.platform.clock, TRAFFIC_DRAIN_MS, signal);
     signal.throwIfAborted();
     await this.#options.finishRequests?.(task, { signal });

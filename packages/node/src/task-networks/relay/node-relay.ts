@@ -225,6 +225,10 @@ export class NodeRelay implements TaskRelay {
     await this.finishRequests(task, { signal });
   }
 
+  isRouted({ id }: Task): boolean {
+    return (this.#state?.routedAddressesOf(id).length ?? 0) > 0;
+  }
+
   /** Resolves when the task has answered the requests that routes have sent it, or has had its time for that. */
   async finishRequests(task: Task, { signal }: StepOptions): Promise<void> {
     const { tcpSockets, clock } = this.#options;

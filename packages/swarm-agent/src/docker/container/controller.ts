@@ -121,7 +121,11 @@ export class ContainerController implements Controller {
     throw socketLost();
   }
 
-  async shutdown({ signal, onServing }: StepOptions): Promise<void> {
+  async shutdown({
+    signal,
+    onServing,
+    stopCause,
+  }: Parameters<Controller["shutdown"]>[0]): Promise<void> {
     onServing?.(false);
     this.#wasStopping = true;
     const { task, parts } = this.#preparation;
@@ -130,7 +134,7 @@ export class ContainerController implements Controller {
     try {
       const container = await this.#look(signal);
       if (container?.isRunning === true) {
-        await leaveBalancing(this.#preparation, signal);
+        await leaveBalancing({ ...this.#preparation, task: { ...task, stopCause } }, signal);
         await parts.pauses.whileStopping(container.id, () =>
           stopContainer(parts.engine, this.#name, { signal, graceSeconds }),
         );
