@@ -43,7 +43,7 @@ export const EARLY_REST_BYTES = 1_048_576;
 /** Standby copies that one node sends at the same time. */
 export const STANDBY_COPIES_AT_ONCE_MAX = 4;
 
-/** A standby copy ends if a node makes no progress for this time. */
+/** A standby copy ends if a node makes no progress for this time, beyond the longest pause. */
 export const STANDBY_SILENCE_MS = 60_000;
 
 /** Time for a node to answer a question about a standby. */

@@ -117,8 +117,8 @@ test("standbys spread over the nodes with another Engine, and a slow one delays 
   expect(new Set([await nodeOf("one"), await nodeOf("two"), await nodeOf("three")])).toEqual(
     new Set("de"),
   );
-  await swarm.pass(70_000);
-  expect((await statusOf("slow"))?.problem).toBe("The last attempt failed: no progress for 60 s.");
+  await swarm.pass(75_000);
+  expect((await statusOf("slow"))?.problem).toBe("The last attempt failed: no progress for 65 s.");
 });
 
 test("a manager is preferred", async () => {

@@ -68,11 +68,10 @@ export async function copyGroup(
   const last = first.standby?.copy?.storeId === storeId ? first.standby.copy : undefined;
   const isThorough = last === undefined || last.atMs - last.comparedAtMs >= STANDBY_COMPARE_MS;
   const names = turn.group.created.map(({ name }) => name);
-  const silent = new TaskAccessError(
-    "unavailable",
-    `no progress for ${STANDBY_SILENCE_MS / 1_000} s`,
-  );
-  const watch = (): (() => void) => clock.setTimer(STANDBY_SILENCE_MS, () => ended.abort(silent));
+  // Nothing is sent in the pause.
+  const silenceMs = STANDBY_SILENCE_MS + maxPauseMs;
+  const silent = new TaskAccessError("unavailable", `no progress for ${silenceMs / 1_000} s`);
+  const watch = (): (() => void) => clock.setTimer(silenceMs, () => ended.abort(silent));
   let [sentBytes, unwatch] = [0, watch()];
   const { ageMs, pauseMs, bytes } = await copyVolumes(
     { source, target: receiver },
