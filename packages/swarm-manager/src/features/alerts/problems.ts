@@ -1,5 +1,5 @@
 import type { Change, Node, Service, Task, View } from "@waggle/swarm-state";
-import { volumeNamed } from "@waggle/swarm-state";
+import { STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
 import { isOneOff, isScaledToZero } from "@waggle/swarm-state/internal";
 import type { ManagerView } from "../../control/api.ts";
 import type { ControlContext } from "../../control/method.ts";
@@ -11,6 +11,7 @@ import { failingWorkFinding } from "../../explain/failing-work.ts";
 import { withFork } from "../../explain/fork.ts";
 import type { FailingWork, LeaderContext } from "../../loop/reconcilers.ts";
 import { isLive } from "../../planner/task-facts.ts";
+import { membersOf } from "../../rules/stack-members.ts";
 import { namedNode } from "../../rules/words.ts";
 import { explainCertificates } from "../routes/views.ts";
 import { explainFailures } from "../stacks/explain.ts";
@@ -160,10 +161,26 @@ async function ofService(context: ExplainContext, service: Service): Promise<Pro
         subject: `service ${service.spec.name}`,
         finding,
         // A task that fits on no node names all kinds of nodes, also lost ones that it never ran on.
-        lostNodeId: (cause === "no-suitable-node" ? move && lostIn(move) : lostIn(finding))?.id,
+        lostNodeId:
+          (cause === "no-suitable-node" ? move && lostIn(move) : lostIn(finding))?.id ??
+          (OF_TASKS.has(cause) ? lostNodeOfStack(view, service) : undefined),
         lastMs: cause === "restarted" && !waits ? atMs : undefined,
       };
     });
+}
+
+/** The lost node without which another service of the stack is down. A web server often fails without its database. */
+function lostNodeOfStack(view: View, { id, spec }: Service): string | undefined {
+  const stack = spec.labels[STACK_LABEL];
+  const isOnLost = ({ nodeId }: Task): boolean => isLost(view.get("node", nodeId));
+  for (const other of stack === undefined ? [] : membersOf(view, "service", stack)) {
+    if (other.id === id || other.jobStatus !== undefined) continue;
+    if (![...view.listBy("task", "running", other.id)].every(isOnLost)) continue;
+    const tasks = [...view.tasksOfService(other.id)];
+    const lost = tasks.some(isLive) ? tasks.find(isOnLost) : undefined;
+    if (lost !== undefined) return lost.nodeId;
+  }
+  return undefined;
 }
 
 function ofWork(view: View, work: FailingWork): Problem[] {

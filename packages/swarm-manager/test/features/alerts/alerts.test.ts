@@ -128,6 +128,21 @@ describe("what is told", () => {
     expect(told()).toEqual(["+node b +service web"]);
   });
 
+  it("counts a web server that fails without its database as a part of the lost node", async () => {
+    const { swarm, wait, told } = await startAlertedSwarm();
+    const labels = { "com.docker.stack.namespace": "shop" };
+    await swarm.deploy(spec(1, placed("node.hostname==b"), { name: "db", labels }));
+    await swarm.deploy(spec(1, placed("node.hostname==a"), { labels }));
+    await swarm.disconnect("b", "bye");
+    await wait(100);
+    swarm.behaviour = crashing("no database");
+    await wait(200);
+    expect(told()).toEqual(["+node b"]);
+    await swarm.api.removeService({ id: swarm.store.view().byName("service", "db")!.id });
+    await wait(150);
+    expect(told()).toEqual(["+node b", "+service web"]);
+  });
+
   it("does not end a node's condition because the node is down, and hides no other problem behind it", async () => {
     const { swarm, wait, told } = await startAlertedSwarm();
     await swarm.connect("b", DISK);

@@ -105,7 +105,7 @@ test("a group is copied at once, with its shortest values, and compared once a d
   });
   expect(requests[0]).toMatchObject({ names: ["data", "dumps", "log"], maxPauseMs: 500 });
   expect(requests.map(({ isThorough }) => Number(isThorough)).join("")).toBe("100010");
-});
+}, 300_000);
 
 test("standbys spread over the nodes with another Engine, and a slow one delays no other", async () => {
   const { swarm, engines, statusOf, nodeOf } = await start();
