@@ -1,4 +1,3 @@
-import { vi } from "vitest";
 import { createAlertReconciler } from "../../../src/features/alerts/reconciler.ts";
 import { type CallWebhook, createControlApi, type FailingWork } from "../../../src/index.ts";
 import { silentLogger } from "../../../src/logger.ts";
@@ -27,6 +26,7 @@ export async function startAlertedSwarm(nodes?: string[]) {
     return Promise.resolve(status);
   };
   let serial = 0;
+  const loading: Promise<unknown>[] = [];
   const context = {
     store,
     clock,
@@ -34,6 +34,10 @@ export async function startAlertedSwarm(nodes?: string[]) {
     systemClock: clock,
     logger: silentLogger,
     newId: () => `message${String(++serial).padStart(18, "0")}`,
+    load: <T>(code: Promise<T>) => {
+      loading.push(code);
+      return code;
+    },
     barrier: () => Promise.resolve(),
     managers: () => new Map(),
     membership: { canRemoveManager: () => true },
@@ -46,7 +50,8 @@ export async function startAlertedSwarm(nodes?: string[]) {
   const api = createControlApi(context);
   await api.setAlerts!({ urls: { webhook: WEBHOOK } });
   await swarm.pass();
-  await vi.dynamicImportSettled();
+  // Virtual time must not pass while the code of the alerts is loaded.
+  await Promise.all(loading);
   return {
     swarm,
     api,
