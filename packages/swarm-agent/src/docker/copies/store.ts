@@ -25,7 +25,7 @@ import { roomIn } from "./room.ts";
 export type Received = Omit<CopyResult, "ageMs"> & { readonly afterMs: number };
 
 /** Why no changes may build on the copy `id`. */
-interface Note {
+export interface Note {
   readonly id: string;
   readonly damage?: string | undefined;
   /** The moves that have unpacked it. Their volumes share its files. */
