@@ -42,9 +42,9 @@ test("Traefik, deployed over ssh, routes after restarts and updates", { tags }, 
       TRAEFIK: traefik.trim(),
       VERSION,
     });
-  /** Traefik asks the tasks in turn. */
+  /** Traefik asks each task once in a round, but the order changes. Five requests always contain a whole round of three. */
   const answers = async (): Promise<string[]> => {
-    const urls = ["blog", "blog", "blog", "wiki"].map((name) => `http://${name}.test/`);
+    const urls = [...Array<string>(5).fill("http://blog.test/"), "http://wiki.test/"];
     const text = await second.run([
       "curl",
       "-sm2",
@@ -52,7 +52,7 @@ test("Traefik, deployed over ssh, routes after restarts and updates", { tags }, 
       `::${second.address}:`,
       ...urls,
     ]);
-    return text.trim().split("\n").sort();
+    return [...new Set(text.trim().split("\n"))].sort();
   };
   const routes = (version: string): Promise<void> =>
     expect
