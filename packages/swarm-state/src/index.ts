@@ -262,6 +262,7 @@ export type { VolumeAccess, VolumeFacts, VolumeWriteOptions } from "./volume-acc
 export { type TaskUsage, type UsagePoint } from "./task-usage.ts";
 export * from "./deprecated.ts";
 export {
+  type CopiedVolume,
   type CopyRequest,
   type CopyResult,
   type CopyStage,

@@ -3,6 +3,12 @@ import type { VolumeCopy } from "./volume-files.ts";
 /** In `engine.features` of a node that answers the calls of {@link VolumeCopies}. */
 export const VOLUME_COPIES_FEATURE = "volume-copies";
 
+/** `identity` differs after the volume was deleted and created again. */
+export interface CopiedVolume {
+  readonly name: string;
+  readonly identity: string;
+}
+
 /** One copy of some volumes, into a store. */
 export interface CopyRequest {
   /** An id as objects have it. A store is for the volumes of one node: after a move, an import or a failover, use a new one. */
@@ -15,6 +21,8 @@ export interface CopyRequest {
   readonly isTemporary: boolean;
   /** Reads and compares all files on both nodes, also those that seem unchanged. */
   readonly isThorough: boolean;
+  /** Volumes of which another store may have the last copy. */
+  readonly known?: readonly CopiedVolume[] | undefined;
 }
 
 /** A copy that has arrived, and is on disk. */
@@ -24,6 +32,7 @@ export interface CopyResult {
   readonly pauseMs: number;
   /** The size of all files. */
   readonly bytes: number;
+  readonly volumes: readonly CopiedVolume[];
 }
 
 /** The whole copy in a store. */
@@ -55,7 +64,7 @@ export interface VolumeCopies {
   inspect(storeId: string): Promise<StoredCopy | undefined>;
   /** What has changed in the volumes of this node since the copy `base`. Yields at least every few seconds. */
   changes(request: CopyRequest & { readonly base: string }): AsyncIterable<Uint8Array>;
-  /** Applies all changes to the store, or none. Refuses those of a volume that was deleted and created again. */
+  /** Applies all changes to the store, or none. Refuses a volume with another identity than in the store, or in `known`. */
   receive(
     request: CopyRequest,
     changes: AsyncIterable<Uint8Array>,

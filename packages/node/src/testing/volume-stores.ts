@@ -4,7 +4,7 @@ import type { CopyRequest, CopyResult, CopyStage, VolumeCopies } from "@waggle/s
 /** Each step and each changed byte takes this long, so that a test can interrupt a small copy. */
 const STEP_MS = 100;
 
-type Files = Readonly<Record<string, { readonly content: string; readonly birth: number }>>;
+type Files = Readonly<Record<string, { readonly content: string; readonly identity: string }>>;
 
 /** What the stores need of their host. */
 export interface StoreHost {
@@ -103,7 +103,7 @@ export class SimulatedStores {
       const content = host.contents.get(name);
       if (content === undefined)
         throw new TaskAccessError("not-found", `there is no volume ${name}`);
-      return [name, { content, birth: host.birthOf(name) }];
+      return [name, { content, identity: String(host.birthOf(name)) }];
     };
     const early = [];
     for (const name of names) {
@@ -129,7 +129,7 @@ export class SimulatedStores {
 
   async #receive(
     host: StoreHost,
-    { storeId }: CopyRequest,
+    { storeId, known }: CopyRequest,
     changes: AsyncIterable<Uint8Array>,
     progress: () => void,
   ): Promise<CopyResult> {
@@ -151,12 +151,16 @@ export class SimulatedStores {
       pauseMs: number;
     };
     const before = this.copies.get(storeId)?.files;
-    for (const [name, { birth }] of Object.entries(files))
-      if ((before?.[name]?.birth ?? birth) !== birth)
-        throw new TaskAccessError("failed", `volume ${name} was deleted and created again`);
+    for (const { name, identity } of [...(known ?? []), ...volumesIn(before)])
+      if ((files[name]?.identity ?? identity) !== identity)
+        throw new TaskAccessError("not-found", `volume ${name} was deleted and created again`);
     this.copies.set(storeId, { files, base, linked: new Set() });
     await host.pause(STEP_MS);
     const bytes = Object.values(files).reduce((sum, { content }) => sum + content.length, 0);
-    return { ageMs: 2 * STEP_MS, pauseMs, bytes };
+    return { ageMs: 2 * STEP_MS, pauseMs, bytes, volumes: volumesIn(files) };
   }
+}
+
+function volumesIn(files: Files = {}): CopyResult["volumes"] {
+  return Object.entries(files).map(([name, { identity }]) => ({ name, identity }));
 }

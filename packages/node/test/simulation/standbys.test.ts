@@ -61,6 +61,25 @@ test("a vanished volume is not copied, and a failover replaces it", async () => 
   expect(db.numberOn(standby)).toBeGreaterThan(0);
 });
 
+test("a volume that was created again never replaces the copy, also not on another node", async () => {
+  const db = await Database.start(1, 3, "10s");
+  const { run, home, standby } = db;
+  for (const name of ["data", "log"]) {
+    home.tasks.volumes.contents.delete(name);
+    home.tasks.volumes.contents.set(name, "0");
+  }
+  await run.timeUntil(() => problemOf(db) !== "");
+  run.kill(standby.number);
+  await run.advance(400_000);
+  await run.start(standby.number);
+  await run.advance(70_000);
+  expect(db.standby).toBe(standby);
+  expect(problemOf(db)).toMatch(/deleted and created again.* volume failover data/);
+  await db.failOver();
+  await run.timeUntil(() => db.writers[0] === standby);
+  expect(db.numberOn(standby)).toBeGreaterThan(0);
+});
+
 test("a failover is refused without a copy, without its node, and for a volume that it lacks", async () => {
   const db = await Database.start(1, 2);
   await expect(db.failOver()).rejects.toThrow("volume data has no standby copy. Nothing changed.");

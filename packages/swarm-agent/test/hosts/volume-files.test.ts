@@ -201,7 +201,8 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
       yield* await delay(500, await collectAll(copies.changes({ ...request, base: "" })));
     }
     expect((await copies.receive(request, delayed(), ignore)).ageMs).toBeGreaterThan(499);
-    expect((await copies.copyHere(request, ignore)).pauseMs).toBeGreaterThan(0);
+    const { pauseMs, volumes: known } = await copies.copyHere(request, ignore);
+    expect(pauseMs).toBeGreaterThan(0);
     await copies.unpack(storeId, [{ ...options, name: "kept" }], ignore);
     const aside = { moveId: options.moveId, as: "kept-aside" };
     await expect(copies.setAside("kept", aside)).rejects.toThrow("Remove it first");
@@ -211,6 +212,8 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
     await copies.setAside("kept", aside);
     await access.discard(stage, options.moveId);
     await expect(copies.copyHere(request, ignore)).rejects.toThrow("created again");
+    await copies.remove(storeId);
+    await expect(copies.copyHere({ ...request, known }, ignore)).rejects.toThrow("created again");
     await copies.remove(storeId);
     const linesOf = async (name: string, file: string) =>
       (await readFile(join(await folderOf(name), file), "utf8")).split("\n").length;

@@ -30,6 +30,8 @@ export interface StandbyCopy extends VolumeStore {
   readonly bytes: number;
   /** When all files were last compared. */
   readonly comparedAtMs: number;
+  /** The pin that was copied, and the identity of its volume. No other volume of that pin may replace the copy. */
+  readonly source?: { readonly sinceMs: number; readonly identity: string } | undefined;
   /** Whether the store was missing at the last check. */
   readonly isLost?: boolean | undefined;
 }
@@ -74,6 +76,7 @@ export const standbySchema: Schema<VolumeStandby> = record<VolumeStandby>({
       sentBytes: count,
       bytes: count,
       comparedAtMs: number(),
+      source: optional(record({ sinceMs: number(), identity: shortText })),
       isLost: optional(flag),
     }),
   ),

@@ -38,12 +38,14 @@ export const filesRequestSchema = z.discriminatedUnion("type", [
   z.object({ type: z.literal("swap"), moveId, replaces: z.boolean() }),
 ]);
 
+const copied = z.array(z.object({ name, identity: z.string() })).readonly();
 const copy = {
   storeId: moveId,
   names: z.array(name).readonly(),
   maxPauseMs: z.number().nonnegative(),
   isTemporary: z.boolean(),
   isThorough: z.boolean(),
+  known: copied.optional(),
 };
 
 /** The requests of `volume-copies/1`. */
@@ -81,7 +83,9 @@ export const answerSchema = z.object({
   stored: z
     .object({ names: z.array(name).readonly(), base: z.string(), damage: z.string().optional() })
     .optional(),
-  result: z.object({ ageMs: z.number(), pauseMs: z.number(), bytes: z.number() }).optional(),
+  result: z
+    .object({ ageMs: z.number(), pauseMs: z.number(), bytes: z.number(), volumes: copied })
+    .optional(),
   error: z
     .object({
       // A later release may have more codes.

@@ -1,7 +1,7 @@
 // Copies are sequences of records, both between nodes and in files. A record is the lengths of its two parts, JSON, and data.
 import { appendFileSync, createReadStream } from "node:fs";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
-import type { Labels } from "@waggle/swarm-state";
+import type { CopiedVolume, Labels } from "@waggle/swarm-state";
 import { collected } from "./collect.ts";
 import { COPY_RECORD_BYTES_MAX, COPY_SIGN_OF_LIFE_MS, COPY_STEP_BYTES } from "./limits.ts";
 
@@ -28,8 +28,7 @@ export interface Head {
   readonly id: string;
   /** The copy that the records change. Empty if they have everything. */
   readonly base: string;
-  /** `identity` differs after a volume was deleted and created again. */
-  readonly volumes: readonly { name: string; identity: string; labels: Labels }[];
+  readonly volumes: readonly (CopiedVolume & { readonly labels: Labels })[];
 }
 
 /** The records that a sender makes. A path begins with the name of its volume. */

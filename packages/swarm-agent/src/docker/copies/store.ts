@@ -8,7 +8,12 @@ import {
   utimesSync,
 } from "node:fs";
 import { join } from "node:path";
-import { type CopyResult, type StoredCopy, TaskAccessError } from "@waggle/swarm-state";
+import {
+  type CopyRequest,
+  type CopyResult,
+  type StoredCopy,
+  TaskAccessError,
+} from "@waggle/swarm-state";
 import type { Progress } from "@waggle/swarm-state/internal";
 import { textOf } from "../../errors.ts";
 import { readText, syncEntries, writeFileAtomically } from "../../internal/system.ts";
@@ -23,6 +28,8 @@ import { roomIn } from "./room.ts";
 
 /** `afterMs` is the time from the start of the sender until the instant of the copy. */
 export type Received = Omit<CopyResult, "ageMs"> & { readonly afterMs: number };
+
+type Options = Pick<CopyRequest, "isTemporary" | "isThorough" | "known">;
 
 /** Why no changes may build on the copy `id`. */
 export interface Note {
@@ -69,27 +76,19 @@ export class Store {
     return { names: summary.volumes.map(({ name }) => name), base, damage, summary, note };
   }
 
-  async receive(
-    changes: AsyncIterable<Change>,
-    options: { readonly isTemporary: boolean; readonly isThorough: boolean },
-  ): Promise<Received> {
+  async receive(changes: AsyncIterable<Change>, options: Options): Promise<Received> {
     mkdirSync(this.#path("incoming/data"), { recursive: true, mode: 0o700 });
-    const { summary, end } = await this.#write(changes, options.isTemporary).catch(
-      (error: unknown) => {
-        this.#remove("incoming");
-        throw error;
-      },
-    );
+    const { summary, end } = await this.#write(changes, options).catch((error: unknown) => {
+      this.#remove("incoming");
+      throw error;
+    });
     await syncFileSystem(this.folder);
     renameSync(this.#path("incoming"), this.#path("complete"));
     await syncEntries(this.folder);
     await this.#apply();
     if (options.isThorough) await this.verify(summary);
-    return {
-      afterMs: end.afterMs,
-      pauseMs: end.pauseMs,
-      bytes: summary.bytes,
-    };
+    const { bytes, volumes } = summary;
+    return { afterMs: end.afterMs, pauseMs: end.pauseMs, bytes, volumes };
   }
 
   /** Reads all contents. @throws TaskAccessError `unavailable` if one differs: the next copy then sends everything. */
@@ -117,10 +116,10 @@ export class Store {
     return writeFileAtomically(this.#path("note"), JSON.stringify(note));
   }
 
-  async #write(changes: AsyncIterable<Change>, isTemporary: boolean) {
+  async #write(changes: AsyncIterable<Change>, { isTemporary, known }: Options) {
     const room = roomIn(this.folder, { isTemporary }, () => syncFileSystem(this.folder));
     const [fresh, progress] = [this.#path("incoming/data"), this.#progress];
-    const begin = (head: Head) => this.#begin(head);
+    const begin = (head: Head) => this.#begin(head, known);
     let copy: { head: Head; manifest: Manifest; present: ReadonlySet<number> } | undefined;
     let last: Change | undefined;
     async function* journal(): AsyncGenerator<Write> {
@@ -148,12 +147,12 @@ export class Store {
     return { summary, end: last };
   }
 
-  async #begin(head: Head) {
+  async #begin(head: Head, known: Options["known"] = []) {
     const stored = await this.inspect();
-    for (const { name, identity } of stored?.summary.volumes ?? [])
+    for (const { name, identity } of [...known, ...(stored?.summary.volumes ?? [])])
       if (head.volumes.some((each) => each.name === name && each.identity !== identity))
         throw new TaskAccessError(
-          "failed",
+          "not-found",
           `volume ${name} was deleted and created again, so it does not overwrite the copy of the earlier data`,
         );
     if (head.base !== "" && head.base !== stored?.base)

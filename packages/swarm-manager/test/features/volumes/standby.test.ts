@@ -44,7 +44,9 @@ async function start(stateVersion = STATE_VERSION) {
           new Promise((resolve, reject) => {
             requests.push(request);
             signal.addEventListener("abort", () => reject(new Error("aborted")));
-            if (!request.names.includes("slow")) resolve({ ageMs: 0, pauseMs: 0, bytes: 0 });
+            const volumes = request.names.map((name) => ({ name, identity: name }));
+            if (!request.names.includes("slow"))
+              resolve({ ageMs: 0, pauseMs: 0, bytes: 0, volumes });
           }),
       },
     }) as unknown as VolumeAccess;

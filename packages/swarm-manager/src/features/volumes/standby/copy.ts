@@ -68,14 +68,19 @@ export async function copyGroup(
   const last = first.standby?.copy?.storeId === storeId ? first.standby.copy : undefined;
   const isThorough = last === undefined || last.atMs - last.comparedAtMs >= STANDBY_COMPARE_MS;
   const names = turn.group.created.map(({ name }) => name);
+  const known = turn.group.created.flatMap(({ name, sinceMs, standby }) =>
+    standby?.copy?.source?.sinceMs === sinceMs
+      ? { name, identity: standby.copy.source.identity }
+      : [],
+  );
   // Nothing is sent in the pause.
   const silenceMs = STANDBY_SILENCE_MS + maxPauseMs;
   const silent = new TaskAccessError("unavailable", `no progress for ${silenceMs / 1_000} s`);
   const watch = (): (() => void) => clock.setTimer(silenceMs, () => ended.abort(silent));
   let [sentBytes, unwatch] = [0, watch()];
-  const { ageMs, pauseMs, bytes } = await copyVolumes(
+  const { ageMs, pauseMs, bytes, volumes } = await copyVolumes(
     { source, target: receiver },
-    { storeId, names, maxPauseMs, isTemporary: false, isThorough },
+    { storeId, names, maxPauseMs, isTemporary: false, isThorough, known },
     (sent) => {
       sentBytes += sent;
       unwatch();
@@ -94,8 +99,9 @@ export async function copyGroup(
     comparedAtMs: isThorough ? endMs : last.comparedAtMs,
   };
   const copy = { nodeId, storeId, sentBytes, bytes, ...times };
-  await writeStandbys(turn, ({ name }) => ({
-    problem: undefined,
-    ...(names.includes(name) && { copy }),
-  }));
+  await writeStandbys(turn, ({ name, sinceMs }) => {
+    const { identity } = volumes.find((each) => each.name === name) ?? {};
+    if (identity === undefined) return { problem: undefined };
+    return { problem: undefined, copy: { ...copy, source: { sinceMs, identity } } };
+  });
 }
