@@ -266,6 +266,7 @@ export {
   type CopyRequest,
   type CopyResult,
   type CopyStage,
+  type ImageRequest,
   type StoredCopy,
   VOLUME_COPIES_FEATURE,
   type VolumeCopies,

@@ -107,4 +107,4 @@ export { wholeArchive } from "./tar/scanner.ts";
 export { USAGE_POINTS_MAX, USAGE_STEP_MS } from "./task-usage.ts";
 export { uploadName } from "./volume-access.ts";
 export { IMAGE_COPY_SINCE } from "./objects/container-spec.ts";
-export { copyVolumes, type Progress } from "./volume-copies.ts";
+export { copyVolumes, imageRequestOf, type Progress } from "./volume-copies.ts";

@@ -1,3 +1,6 @@
+import { followsCompose } from "./objects/compose-rules.ts";
+import type { ContainerSpec } from "./objects/container-spec.ts";
+import type { Task } from "./objects/task.ts";
 import type { VolumeCopy } from "./volume-files.ts";
 
 /** In `engine.features` of a node that answers the calls of {@link VolumeCopies}. */
@@ -49,6 +52,12 @@ export interface CopyStage extends VolumeCopy {
   readonly name: string;
 }
 
+/** What a node needs to load the image of a task. */
+export interface ImageRequest extends Pick<ContainerSpec, "image" | "imageCopy" | "registryAuth"> {
+  /** Whether the service comes from a Compose file. */
+  readonly isCompose: boolean;
+}
+
 /** Called at least every few seconds while the work advances. */
 export type Progress = () => void;
 
@@ -74,10 +83,18 @@ export interface VolumeCopies {
   copyHere(request: CopyRequest, progress: Progress): Promise<CopyResult>;
   /** Makes a complete stage of each volume, for `VolumeFiles.swap` or `pack`. This needs no room, and the store stays whole. */
   unpack(storeId: string, stages: readonly CopyStage[], progress: Progress): Promise<void>;
+  /** Loads the image of a task that will follow its volumes to this node. */
+  loadImage(request: ImageRequest, progress: Progress): Promise<void>;
   /** Renames a volume that no running container mounts. Does nothing if it is missing, or if this move has brought it. */
   setAside(name: string, options: { readonly moveId: string; readonly as: string }): Promise<void>;
   /** Deletes a store. What was unpacked from it stays. */
   remove(storeId: string): Promise<void>;
+}
+
+/** The request for the image of a task. */
+export function imageRequestOf({ spec, service }: Pick<Task, "spec" | "service">): ImageRequest {
+  const { image, imageCopy, registryAuth } = spec.container;
+  return { image, imageCopy, registryAuth, isCompose: followsCompose(service) };
 }
 
 /** Brings a store of `target` up to date. `progress` gets the bytes that were sent since its last call. @throws TaskAccessError */

@@ -17,8 +17,9 @@ import {
   taskName,
   VOLUMES_FEATURE,
   type Task,
+  TaskAccessError,
 } from "@waggle/swarm-state";
-import { artifactsOf, onAbort, sleep } from "@waggle/swarm-state/internal";
+import { artifactsOf, onAbort, sleep, storedImageDigest } from "@waggle/swarm-state/internal";
 import { messageOf } from "../base/errors.ts";
 import {
   drawFate,
@@ -72,6 +73,13 @@ export class SimulatedTasks {
 
   constructor(options: TasksOptions) {
     this.#options = options;
+    this.volumes.loadImage = async ({ image }) => {
+      const digest = storedImageDigest(image);
+      if (digest === undefined) return;
+      await this.#download(digest, new AbortController().signal).catch((error: unknown) => {
+        throw new TaskAccessError("unavailable", messageOf(error));
+      });
+    };
   }
 
   /** Ids of the tasks that run now. */

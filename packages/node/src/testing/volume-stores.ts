@@ -16,6 +16,7 @@ export interface StoreHost {
   requireUsable(): void;
   /** `onSwap` is called when the stage becomes the volume. */
   stage(stage: CopyStage, content: string, onSwap: () => void): void;
+  loadImage: VolumeCopies["loadImage"];
   setAside: (...call: Parameters<VolumeCopies["setAside"]>) => void;
 }
 
@@ -79,6 +80,7 @@ export class SimulatedStores {
           await host.pause(STEP_MS);
         }
       },
+      loadImage: host.loadImage,
       setAside: async (name, options) => {
         await host.pause(STEP_MS);
         host.setAside(name, options);

@@ -1,5 +1,12 @@
 import { TaskAccessError } from "@waggle/swarm-state";
-import type { NodeVolumes, Task, VolumeAccess, VolumeCopy, VolumeFiles } from "@waggle/swarm-state";
+import type {
+  ImageRequest,
+  NodeVolumes,
+  Task,
+  VolumeAccess,
+  VolumeCopy,
+  VolumeFiles,
+} from "@waggle/swarm-state";
 import { isReportedVolume, uploadName } from "@waggle/swarm-state/internal";
 import { SimulatedStores, type StoreHost } from "./volume-stores.ts";
 
@@ -44,6 +51,8 @@ export class SimulatedVolumes {
   readonly stores: SimulatedStores = new SimulatedStores();
   /** Set it to simulate a node that copies through its Engine, and so writes straight into a volume. */
   obstacle: string | undefined = undefined;
+  /** Loads an image for a move to this host. */
+  loadImage: (request: ImageRequest) => Promise<void> = () => Promise.resolve();
   /** The volumes that `write` has created. One counts as used when its content is no longer `written`. */
   readonly #copies = new Map<string, VolumeCopy & { written: string }>();
   readonly #stages = new Map<string, Stage>();
@@ -113,6 +122,7 @@ export class SimulatedVolumes {
       birthOf: (name) => this.#contents.births.get(name) ?? 0,
       usersOf,
       pause,
+      loadImage: (request) => pause(BYTE_MS).then(() => this.loadImage(request)),
       requireUsable: () => {
         if (this.obstacle !== undefined) throw failed(this.obstacle);
       },

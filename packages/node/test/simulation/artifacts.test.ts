@@ -4,6 +4,7 @@ import { Readable } from "node:stream";
 import { storedImageName } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { DATA_DIRECTORY, type SimulatedHost } from "../../src/testing/host.ts";
+import { Database } from "./database.ts";
 import { type Scenario, startScenario } from "./scenario.ts";
 
 const BLOBS = `${DATA_DIRECTORY}/blobs`;
@@ -80,6 +81,25 @@ test("a service can name an image only when a majority of the managers has it", 
   await run.advance(15_000);
   expect(await run.settle(holds(run.host(3), image.layer))).toBe(true);
   expect(await explain(run, "/nodes/host-3")).not.toContain("no room");
+});
+
+test("the target of a move gets the image while the task still runs", async () => {
+  const db = await Database.start(1, 2);
+  const { run, home } = db;
+  const image = imageOf("abc", 600_000);
+  await upload(run, image);
+  const spec = db.spec();
+  const container = { ...spec.task.container, image: storedImageName("db", image.digest) };
+  await db.update({ ...spec, task: { ...spec.task, container } });
+  await run.advance(10_000);
+  let sent = 0;
+  run.swarm.network.onFrame = ({ protocol, bytes }) => {
+    if (protocol === "blobs/1") sent += bytes.length;
+  };
+  await db.moveTo(run.host(3));
+  await run.timeUntil(() => sent > image.layer.size, 1);
+  expect(db.writers).toEqual([home]);
+  await db.untilOn(run.host(3));
 });
 
 test("a late worker gets the blobs of its tasks and no others, also if managers hang", async () => {

@@ -56,7 +56,10 @@ export function storedImageDigest(image: string): string | undefined {
 }
 
 /** The managers' copy of the spec's image. A client that changes the image may leave the copy of the old one in the spec. */
-export function imageCopyOf({ image, imageCopy }: ContainerSpec): ImageCopy | undefined {
+export function imageCopyOf({
+  image,
+  imageCopy,
+}: Pick<ContainerSpec, "image" | "imageCopy">): ImageCopy | undefined {
   return imageCopy?.image === image ? imageCopy : undefined;
 }
 

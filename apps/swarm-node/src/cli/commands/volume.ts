@@ -198,8 +198,9 @@ function statusOf(volume: PinnedVolumeJson): string {
         ? ""
         : ` (last attempt: ${move.Problem})`;
     const verb = move.Failover === true ? "failing over" : "moving";
-    const early = move.TasksRun === true && move.Phase === "copying" ? " while its tasks run" : "";
-    return `${verb} to ${nodeText(move.To)}: ${move.Phase}${early}${copied}${problem}`;
+    const early =
+      move.Phase === "copying" ? " while its tasks run" : " the nodes, and loading images";
+    return `${verb} to ${nodeText(move.To)}: ${move.Phase}${move.TasksRun === true ? early : ""}${copied}${problem}`;
   }
   const state =
     node === undefined

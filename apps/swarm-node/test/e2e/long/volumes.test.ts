@@ -64,6 +64,15 @@ describe("a pinned volume on hosts with Engines", { tags: ["engines"] }, () => {
     expect(files).toContain(". 700 3000000");
 
     await setAvailability(manager, "active");
+    await manager.host.docker(["tag", "waggle-test:1", "aside"]);
+    await manager.host.docker(["rmi", "waggle-test:1"]);
+    const container = await worker.host.docker(["ps", "-q"]);
+    await expect(swarmNode(manager.node, "volume", "move", "data", "self")).rejects.toThrow(
+      "pulling waggle-test:1 failed",
+    );
+    expect(await worker.host.docker(["ps", "-q"])).toBe(container);
+    await manager.host.docker(["tag", "aside", "waggle-test:1"]);
+
     await setAvailability(worker, "drain");
     await untilExplained("swarm-node volume move data NODE");
     await swarmNode(manager.node, "volume", "move", "data", "self");

@@ -1,6 +1,6 @@
 import { isKeyOfNode } from "@waggle/swarm-manager/internal";
 import { findArtifact, hasEnded } from "@waggle/swarm-state";
-import type { BlobReference, SwarmStore, View } from "@waggle/swarm-state";
+import type { BlobReference, SwarmStore, Task, View } from "@waggle/swarm-state";
 import { artifactsOf } from "@waggle/swarm-state/internal";
 import type { Connection } from "@waggle/transport";
 import type { Clock } from "../../base/clock.ts";
@@ -88,12 +88,19 @@ function whileBusy<T>(connection: Connection, clock: Clock, work: Promise<T>): P
   return work.finally(() => cancel());
 }
 
+/** The tasks of a node, and those whose volumes are moving there. */
+function* tasksFor(view: View, nodeId: string): Generator<Task> {
+  yield* view.tasksOfNode(nodeId);
+  for (const { name, move } of view.listBy("volume", "state", "moving"))
+    if (move?.toNodeId === nodeId) yield* view.listBy("task", "volume", name);
+}
+
 /** A worker gets only the blobs of its tasks. */
 function assertNeeded(view: View, worker: Peer, request: BlobRequest): void {
   if (request.type !== "copy" && isKeyOfNode(view, worker)) {
     const { artifact = "", digest } = request;
     const isPart = findArtifact(view, artifact)?.blobs.some((blob) => blob.digest === digest);
-    for (const task of isPart === true ? view.tasksOfNode(worker.nodeId) : [])
+    for (const task of isPart === true ? tasksFor(view, worker.nodeId) : [])
       if (!hasEnded(task) && artifactsOf(task.spec.container).includes(artifact)) return;
   }
   throw new NodeError("unavailable", "no task of this node needs it");

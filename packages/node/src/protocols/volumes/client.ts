@@ -91,6 +91,9 @@ function copiesOf({ ask, download, send }: Calls<CopiesRequest>): VolumeCopies {
     unpack: async (storeId, stages, progress) => {
       await ask({ type: "unpack", storeId, stages }, progress);
     },
+    loadImage: async (request, progress) => {
+      await ask({ ...request, type: "loadImage" }, progress);
+    },
     setAside: async (name, options) => {
       await ask({ type: "setAside", name, ...options });
     },

@@ -58,6 +58,15 @@ export const copiesRequestSchema = z.discriminatedUnion("type", [
     storeId: moveId,
     stages: z.array(z.object({ name, moveId, attempt: z.number().int() })).readonly(),
   }),
+  z.object({
+    type: z.literal("loadImage"),
+    image: z.string(),
+    imageCopy: z
+      .object({ image: z.string(), digest: z.string(), architecture: z.string() })
+      .optional(),
+    registryAuth: z.string().optional(),
+    isCompose: z.boolean(),
+  }),
   z.object({ type: z.literal("setAside"), name, moveId, as: name }),
 ]);
 

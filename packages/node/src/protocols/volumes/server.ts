@@ -134,6 +134,9 @@ async function serveCopies(
     case "unpack":
       await copies.unpack(request.storeId, request.stages, progress);
       break;
+    case "loadImage":
+      await copies.loadImage(request, progress);
+      break;
     case "setAside":
       await copies.setAside(request.name, request);
       break;

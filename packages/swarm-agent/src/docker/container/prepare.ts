@@ -1,4 +1,5 @@
 import type { Mount, Task } from "@waggle/swarm-state";
+import { imageRequestOf } from "@waggle/swarm-state/internal";
 import { unsupported, withoutOverlay, withoutRelay } from "../../errors.ts";
 import type { StepOptions, TaskContext } from "../../executor.ts";
 import type { LocalPort, TaskNetwork } from "../../task-networks.ts";
@@ -67,7 +68,7 @@ export async function planContainer(
   const { task, parts } = preparation;
   const apiMinor = await parts.engine.apiMinor();
   checkEngineVersion(task, apiMinor);
-  if (!options.hasImage) await parts.images.provide(task, options);
+  if (!options.hasImage) await parts.images.provide(imageRequestOf(task), options);
   const local = await parts.images.withLocalImage(task, options.signal);
   const limited = await parts.logLimits.apply(local);
   await checkRequiredVolumes(parts.engine, task, options.signal);

@@ -2,6 +2,7 @@ import { rename } from "node:fs/promises";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { type CopyRequest, TaskAccessError, type VolumeCopies } from "@waggle/swarm-state";
+import { isExecutorError, textOf } from "../../errors.ts";
 import { runProgram } from "../../internal/system.ts";
 import { listAt, textAt } from "../engine/json.ts";
 import { VOLUME_STAGE_KEPT_MS } from "../limits.ts";
@@ -33,7 +34,7 @@ export class EngineCopies {
   }
 
   access(signal: AbortSignal): VolumeCopies {
-    const { engine } = this.#parts;
+    const { engine, images } = this.#parts;
     const receive = async (
       request: CopyRequest,
       job: (folder: string, own: AbortSignal) => Promise<Received>,
@@ -80,6 +81,11 @@ export class EngineCopies {
             const fill = (empty: string) => rename(stage.folder, empty).then(() => []);
             await this.#folders.stage(stage.name, { ...stage, signal: own }, fill);
           }
+        }),
+      loadImage: (request, onProgress) =>
+        images.provide(request, { signal, onProgress }).catch((error: unknown) => {
+          const isFinal = isExecutorError(error) && error.code !== "temporary";
+          throw new TaskAccessError(isFinal ? "failed" : "unavailable", textOf(error));
         }),
       setAside: (name, options) => setAside(engine, name, options).catch(rethrow),
       remove: (storeId) => this.#inTurn(storeId, signal, (name) => this.#remove(name)),

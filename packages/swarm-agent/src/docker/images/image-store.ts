@@ -1,6 +1,5 @@
-import type { ContainerSpec, Task } from "@waggle/swarm-state";
+import type { ImageRequest, Task } from "@waggle/swarm-state";
 import {
-  followsCompose,
   IMAGE_MARKS,
   imageCopyOf,
   orAborted,
@@ -46,23 +45,19 @@ export class ImageStore {
   }
 
   /**
-   * Resolves when the task's image, or the managers' copy of it, is on this node. A tag is pulled each time, since it may
+   * Resolves when the image, or the managers' copy of it, is on this node. A tag is pulled each time, since it may
    * have moved; if that fails, the existing image is used. Tasks with the same image share one pull, which continues if
    * they are stopped.
    * @throws ExecutorError `temporary`, `image-unavailable`.
    */
-  async provide(task: Task, options: StepOptions): Promise<void> {
-    const { container } = task.spec;
-    const { image, registryAuth = "" } = container;
-    const copy = await this.#copyFor(container, options.signal);
+  async provide(request: ImageRequest, options: StepOptions): Promise<void> {
+    const { image, registryAuth = "", isCompose } = request;
+    const copy = await this.#copyFor(request, options.signal);
     if (copy !== undefined) this.stored.use(copy);
     if (copy !== undefined && (await this.#isHere(copy, options.signal))) return;
     const mark = IMAGE_MARKS[copy === undefined ? "pulled" : "copied"];
     try {
-      await this.#provide(
-        { image, registryAuth, ...(followsCompose(task.service) && { mark }) },
-        options,
-      );
+      await this.#provide({ image, registryAuth, ...(isCompose && { mark }) }, options);
     } catch (error) {
       if (copy === undefined || options.signal.aborted) throw error;
       const details = { image, error: textOf(error) };
@@ -103,7 +98,10 @@ export class ImageStore {
   }
 
   /** The name of the managers' copy, if this Engine can run it. */
-  async #copyFor(container: ContainerSpec, signal: AbortSignal): Promise<string | undefined> {
+  async #copyFor(
+    container: Omit<ImageRequest, "isCompose">,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
     const copy = imageCopyOf(container);
     if (copy === undefined) return undefined;
     const version = await this.#options.engine.call("GET", "/version", { signal });

@@ -1,5 +1,5 @@
 import { TaskAccessError } from "@waggle/swarm-state";
-import type { SwarmStore, VolumeAccess, VolumeMove } from "@waggle/swarm-state";
+import type { SwarmStore, Task, VolumeAccess, VolumeMove } from "@waggle/swarm-state";
 import { forwardAbort, sleep } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../clock.ts";
 import { mayStillRun } from "../../planner/task-facts.ts";
@@ -72,6 +72,7 @@ export class Attempt {
         ? await StoreTransfer.open(this.#contextOf(), this.#volumes)
         : undefined;
     if (store !== undefined && this.#volumes.some(({ move }) => move.isEarly)) {
+      await store.loadImages(this.#users());
       await this.#enter("copying");
       if (!(await store.copyEarly(uncopied()))) store = undefined;
     }
@@ -136,6 +137,13 @@ export class Attempt {
     return new Transfer({ ...this.#contextOf(id), setOverwriting }, moving);
   }
 
+  /** The tasks that may run with the volumes. */
+  #users(): Task[] {
+    const view = this.#context.store.view();
+    const tasks = this.#volumes.flatMap(({ name }) => usersOf(view, name));
+    return tasks.filter((task) => mayStillRun(view, task));
+  }
+
   /** Does not wait for a node that is down. The grace period counts as progress. */
   async #stopTasks(): Promise<void> {
     const { store, clock } = this.#context;
@@ -144,10 +152,7 @@ export class Attempt {
     const sinceMs = clock.now();
     for (;;) {
       signal.throwIfAborted();
-      const view = store.view();
-      const running = this.#volumes
-        .flatMap(({ name }) => usersOf(view, name))
-        .filter((task) => mayStillRun(view, task));
+      const running = this.#users();
       if (running.length === 0) return;
       if (running.some(({ spec }) => clock.now() < sinceMs + spec.container.stopGracePeriodMs))
         this.#progressAtMs = clock.now();

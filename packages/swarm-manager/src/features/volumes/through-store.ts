@@ -1,10 +1,11 @@
 import {
   type CopyRequest,
   type CopyStage,
+  type Task,
   TaskAccessError,
   type VolumeCopies,
 } from "@waggle/swarm-state";
-import { copyVolumes } from "@waggle/swarm-state/internal";
+import { copyVolumes, imageRequestOf } from "@waggle/swarm-state/internal";
 import { EARLY_COPIES_MAX, EARLY_REST_BYTES } from "./limits.ts";
 import { groupIdOf, type MovingVolume } from "./moving.ts";
 import { pinsOf } from "./standby/fields.ts";
@@ -46,6 +47,13 @@ export class StoreTransfer {
   private constructor(context: Context, nodes: Nodes) {
     this.#context = context;
     this.#nodes = nodes;
+  }
+
+  /** Loads the images of running tasks on the target. So they are not away for that, and do not stop if one is missing. */
+  async loadImages(tasks: readonly Task[]): Promise<void> {
+    const requests = tasks.filter(({ status }) => status.state === "running").map(imageRequestOf);
+    for (const request of new Map(requests.map((each) => [each.image, each])).values())
+      await this.#nodes.target.loadImage(request, () => this.#context.progress(0));
   }
 
   /** Copies while the tasks run, as long as that shrinks the rest. Returns false if the volumes need archives. */
