@@ -123,7 +123,7 @@ export const TAR_HEADER_BYTES_MAX: number = 2 * 1024 * 1024;
 /** Longest time for which a route holds requests while its service has no ready task. A longer one is refused. */
 export const ROUTE_HOLD_MS_MAX = 600_000;
 
-/** Problems that the webhook was told of, and that have not ended. Further problems wait until there is room. */
+/** Problems that were posted to the webhook, and have not ended. Further problems wait until there is room. */
 export const OPEN_ALERTS_MAX = 1_000;
 
 /** Messages that wait for a failing webhook. After that, one later message has all changes. */

@@ -90,7 +90,7 @@ export async function checkLastingProblem(options: Options): Promise<string | un
   const key = `service/${id}/tasks`;
   let faults = random.integer(3);
   receiver.answer = () => (faults-- > 0 ? random.pick([500, "hang", "lose"] as const) : 200);
-  if (!(await until(() => receiver.open.has(key)))) return "a lasting problem is not told";
+  if (!(await until(() => receiver.open.has(key)))) return "a lasting problem is not posted";
   const isLocked = [...view()!.list("cluster")][0]?.spec.autolock === true;
   if (!isLocked && random.chance(0.7)) {
     count("the leader crashes during an alert");
@@ -108,6 +108,6 @@ export async function checkLastingProblem(options: Options): Promise<string | un
   const stored = alerts()!.open.map((each) => each.key);
   if (stored.join() !== [...receiver.open.keys()].join())
     return `the receiver does not have the open alerts ${stored.join()}`;
-  const told = receiver.messages.filter(({ began }) => began.some((each) => each.key === key));
-  return told.length === 1 ? undefined : `a problem is told ${told.length} times`;
+  const posts = receiver.messages.filter(({ began }) => began.some((each) => each.key === key));
+  return posts.length === 1 ? undefined : `a problem is posted ${posts.length} times`;
 }

@@ -1,26 +1,20 @@
-import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { once } from "node:events";
-import { readFile, stat } from "node:fs/promises";
-import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { stat } from "node:fs/promises";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { defaultTaskSpec } from "@waggle/swarm-state";
 import type { ContainerSpec } from "@waggle/swarm-state";
 import { createHosts, loadTestImage, startRegistry } from "@waggle/test-hosts";
 import type { Host, Hosts } from "@waggle/test-hosts";
-import { pauseContainers } from "../../src/docker/copies/pause.ts";
 import { EngineClient } from "../../src/docker/engine/client.ts";
 import { StoredImages } from "../../src/docker/images/stored-images.ts";
 import { endAbandonedContainers, type TaskNetwork } from "../../src/docker/index.ts";
 import { STORED_IMAGE_KEEP_MS } from "../../src/docker/limits.ts";
 import type { Controller } from "../../src/index.ts";
-import { findFreezer, freezerState } from "../../src/process/groups/freezer.ts";
 import { AS_DOCKER_CP, archiveOf, contentsOfArchive, run } from "../support/access.ts";
 import { setup, untilState } from "../support/agent.ts";
 import { createManualClock } from "../support/clock.ts";
 import { contentsOf, front, networksOf } from "../support/docker.ts";
 import { testFolder } from "../support/folder.ts";
-import { pauseParts } from "../support/pauses.ts";
 import { isAlive, logTexts, never, untilLine } from "../support/processes.ts";
 import { openExecutor, openTask, startTask } from "../support/real-engine.ts";
 import { assignedStatus, id, testTask } from "../support/tasks.ts";
@@ -436,48 +430,6 @@ describe("a real Engine", { tags: ["registry"] }, () => {
     await task.start(step);
     await task.wait(step);
     expect(await logTexts(task)).toEqual(["stdout pulled"]);
-  });
-
-  test("a pause ends when asked, at its limit, and when the node is killed or hangs", async () => {
-    const task = await startTask(await openExecutor(host), { container: shell("sleep 1000") });
-    const { containerId, pid } = task.status()!;
-    const file = await findFreezer(await readFile(`/proc/${pid}/cgroup`, "utf8"), containerId);
-    const state = () => freezerState(file!);
-    const directory = await testFolder();
-    const parts = pauseParts(host.engineSocket, directory);
-    const pause = (maxMs = 600_000) => pauseContainers(parts, [containerId], maxMs);
-
-    const asked = await pause();
-    expect(await state()).toBe("frozen");
-    expect(await asked.end()).toMatchObject({ hasHeld: true });
-    expect([await state(), asked.signal.aborted]).toEqual(["thawed", false]);
-
-    const program = join(import.meta.dirname, "../support/pausing-process.ts");
-    for (const [signal, maxMs] of [
-      ["SIGKILL", 600_000],
-      ["SIGSTOP", 2_000],
-    ] as const) {
-      const args = [program, host.engineSocket, directory, containerId, `${maxMs}`];
-      const node = spawn(process.execPath, ["--conditions=@waggle/source", ...args], {
-        stdio: ["ignore", "pipe", "inherit"],
-      });
-      onTestFinished(() => void node.kill("SIGKILL"));
-      await once(node.stdout, "data");
-      node.kill(signal);
-      await expect.poll(state, { timeout: 30_000 }).toBe("thawed");
-    }
-
-    const late = await pause(2_000);
-    await once(late.signal, "abort");
-    await expect.poll(state, { timeout: 30_000 }).toBe("thawed");
-    expect(await late.end()).toMatchObject({ hasHeld: false });
-
-    await host.docker(["pause", containerId]);
-    expect(await (await pause()).end()).toMatchObject({ hasHeld: true });
-    expect(await state()).toBe("frozen");
-    await host.docker(["unpause", containerId]);
-    await task.terminate();
-    await expect(pause()).rejects.toMatchObject({ code: "unavailable" });
   });
 
   test("a Compose service gets a limit for its log, and its image is removed when it is old", async () => {

@@ -1,3 +1,5 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdir, readdir, readFile, rename } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
@@ -6,9 +8,12 @@ import { setTimeout as delay } from "node:timers/promises";
 import { uploadName } from "@waggle/swarm-state/internal";
 import { createHosts, type Host, type Hosts, loadTestImage } from "@waggle/test-hosts";
 import { type Header, pack } from "tar-stream";
-import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { pauseContainers } from "../../src/docker/copies/pause.ts";
+import { findFreezer, freezerState } from "../../src/process/groups/freezer.ts";
 import { ATTRIBUTES, FILL, run, SHOW } from "../support/file-kinds.ts";
 import { collectAll, testFolder } from "../support/folder.ts";
+import { pauseParts } from "../support/pauses.ts";
 import { never } from "../support/processes.ts";
 import { openExecutor, openTask, startTask } from "../support/real-engine.ts";
 import { id } from "../support/tasks.ts";
@@ -177,6 +182,49 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
     };
     await expect(prepare(1)).rejects.toThrow("swarm-node volume move left h2 --no-copy");
     await expect(prepare(10)).resolves.toBeUndefined();
+  });
+
+  test("a pause ends when asked, at its limit, and when the node is killed or hangs", async () => {
+    const container = { image: await loadTestImage(host), command: ["sleep", "1000"] };
+    const task = await startTask(await openExecutor(host), { container });
+    const { containerId, pid } = task.status()!;
+    const file = await findFreezer(await readFile(`/proc/${pid}/cgroup`, "utf8"), containerId);
+    const state = () => freezerState(file!);
+    const directory = await testFolder();
+    const parts = pauseParts(host.engineSocket, directory);
+    const pause = (maxMs = 600_000) => pauseContainers(parts, [containerId], maxMs);
+
+    const asked = await pause();
+    expect(await state()).toBe("frozen");
+    expect(await asked.end()).toMatchObject({ hasHeld: true });
+    expect([await state(), asked.signal.aborted]).toEqual(["thawed", false]);
+
+    const program = join(import.meta.dirname, "../support/pausing-process.ts");
+    for (const [signal, maxMs] of [
+      ["SIGKILL", 600_000],
+      ["SIGSTOP", 2_000],
+    ] as const) {
+      const args = [program, host.engineSocket, directory, containerId, `${maxMs}`];
+      const node = spawn(process.execPath, ["--conditions=@waggle/source", ...args], {
+        stdio: ["ignore", "pipe", "inherit"],
+      });
+      onTestFinished(() => void node.kill("SIGKILL"));
+      await once(node.stdout, "data");
+      node.kill(signal);
+      await expect.poll(state, { timeout: 30_000 }).toBe("thawed");
+    }
+
+    const late = await pause(2_000);
+    await once(late.signal, "abort");
+    await expect.poll(state, { timeout: 30_000 }).toBe("thawed");
+    expect(await late.end()).toMatchObject({ hasHeld: false });
+
+    await host.docker(["pause", containerId]);
+    expect(await (await pause()).end()).toMatchObject({ hasHeld: true });
+    expect(await state()).toBe("frozen");
+    await host.docker(["unpause", containerId]);
+    await task.terminate();
+    await expect(pause()).rejects.toMatchObject({ code: "unavailable" });
   });
 
   test("a copy of a running task's volume replaces a volume that is set aside", async () => {

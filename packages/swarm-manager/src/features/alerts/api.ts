@@ -22,7 +22,7 @@ export interface AlertReads {
 
 /** Writes of alerts, for administrators. */
 export interface AlertWrites {
-  /** An absent URL stays as it is. A new webhook is told of all present problems. */
+  /** An absent URL stays as it is. A new webhook gets a message about all present problems. */
   setAlerts(request: { readonly urls: PerAlertUrl<string> }): Promise<void>;
   /** Forgets both URLs, and the messages that wait. */
   removeAlerts(request: { readonly clusterId: string }): Promise<void>;

@@ -1,6 +1,6 @@
 import type { BackoffRange } from "@waggle/swarm-state/internal";
 
-/** Time for which a problem, or its end, must last before the webhook is told. */
+/** Time for which a problem, or its end, must last before it is posted. */
 export const ALERT_AFTER_MS = 60_000;
 
 /** A message also has the changes that have lasted this long. It waits for younger ones, at most for twice this time. */

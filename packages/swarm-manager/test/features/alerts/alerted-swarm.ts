@@ -61,7 +61,7 @@ export async function startAlertedSwarm(nodes?: string[]) {
     /** Lets this many seconds pass. */
     wait: (seconds: number) => swarm.pass(seconds * 1_000, Math.ceil(seconds / 2.5)),
     /** For each message, `+SUBJECT` for what began and `-SUBJECT` for what ended. */
-    told: () =>
+    posted: () =>
       messages.map(({ began = [], ended = [] }) =>
         [
           ...began.map(({ subject }) => `+${subject}`),

@@ -21,39 +21,39 @@ const crashing = (error: string) => (task: Task) =>
     ? ({ state: "failed", error } as const)
     : ({ state: "running" } as const);
 
-describe("what is told", () => {
-  it("tells a problem after a minute, and its end; a shorter one is not told", async () => {
-    const { swarm, wait, told } = await startAlertedSwarm();
+describe("what is posted", () => {
+  it("posts a problem after a minute, and its end; a shorter one is not posted", async () => {
+    const { swarm, wait, posted } = await startAlertedSwarm();
     await swarm.connect("b", DISK);
     await swarm.connect("c", DISK);
     await wait(50);
     await swarm.connect("c");
     await wait(8);
-    expect(told()).toEqual([]);
+    expect(posted()).toEqual([]);
     await wait(200);
     await swarm.connect("b");
     await wait(70);
-    expect(told()).toEqual(["+node b", "-node b"]);
+    expect(posted()).toEqual(["+node b", "-node b"]);
   });
 
-  it("tells a crash loop once, and a single crash not at all", async () => {
-    const { swarm, wait, told } = await startAlertedSwarm();
+  it("posts a crash loop once, and a single crash not at all", async () => {
+    const { swarm, wait, posted } = await startAlertedSwarm();
     await swarm.deploy(spec(1));
     swarm.behaviour = crashing("exit 1");
     await swarm.pass(100, 1);
     swarm.behaviour = () => ({ state: "running" });
     await wait(400);
-    expect([swarm.tasks().length, told()]).toEqual([2, []]);
+    expect([swarm.tasks().length, posted()]).toEqual([2, []]);
     swarm.behaviour = crashing("exit 1");
     await wait(300);
-    expect(told()).toEqual(["+service web"]);
+    expect(posted()).toEqual(["+service web"]);
     swarm.behaviour = () => ({ state: "running" });
     await wait(450);
-    expect(told()).toEqual(["+service web", "-service web"]);
+    expect(posted()).toEqual(["+service web", "-service web"]);
   });
 
   it("is silent about a slow update, a scale to 0, and a drained worker that is switched off", async () => {
-    const { swarm, wait, told } = await startAlertedSwarm();
+    const { swarm, wait, posted } = await startAlertedSwarm();
     const update = {
       parallelism: 1,
       delayMs: 60_000,
@@ -68,11 +68,11 @@ describe("what is told", () => {
     await swarm.updateNode("c", { availability: "drain" });
     await swarm.disconnect("c", "bye");
     await wait(200);
-    expect([swarm.node("c").status.state, told()]).toEqual(["down", []]);
+    expect([swarm.node("c").status.state, posted()]).toEqual(["down", []]);
   });
 
   it("gives one message for a dead node with forty databases, with each command", async () => {
-    const { swarm, wait, told, messages, failing } = await startAlertedSwarm();
+    const { swarm, wait, posted, messages, failing } = await startAlertedSwarm();
     const names = Array.from({ length: 40 }, (_, at) => `customer_${at}_postgres`);
     const sizes = { pauseMs: 0, tookMs: 0, sentBytes: 0, bytes: 0, comparedAtMs: 0 };
     for (const name of names) {
@@ -109,7 +109,7 @@ describe("what is told", () => {
     const work = { work: "copy", code: "", message: "", count: 1, atMs: 0 };
     failing.push({ ...work, reconciler: "volumes", key: volumeId("customer_1_postgres_data") });
     await wait(100);
-    expect(told()).toEqual(["+node b"]);
+    expect(posted()).toEqual(["+node b"]);
     const lines = messages[0]!.text.split("\n");
     expect(
       lines.find((line) => line.startsWith("Services that are down: "))?.split(", "),
@@ -119,17 +119,17 @@ describe("what is told", () => {
   });
 
   it("adds the problems that follow some seconds later to the same message", async () => {
-    const { swarm, wait, told } = await startAlertedSwarm();
+    const { swarm, wait, posted } = await startAlertedSwarm();
     await swarm.deploy(spec(1, placed("node.hostname==a")));
     await swarm.disconnect("b", "bye");
     await wait(50);
     swarm.behaviour = crashing("no database");
     await wait(150);
-    expect(told()).toEqual(["+node b +service web"]);
+    expect(posted()).toEqual(["+node b +service web"]);
   });
 
   it("counts a web server that fails without its database as a part of the lost node", async () => {
-    const { swarm, wait, told } = await startAlertedSwarm();
+    const { swarm, wait, posted } = await startAlertedSwarm();
     const labels = { "com.docker.stack.namespace": "shop" };
     await swarm.deploy(spec(1, placed("node.hostname==b"), { name: "db", labels }));
     await swarm.deploy(spec(1, placed("node.hostname==a"), { labels }));
@@ -137,21 +137,21 @@ describe("what is told", () => {
     await wait(100);
     swarm.behaviour = crashing("no database");
     await wait(200);
-    expect(told()).toEqual(["+node b"]);
+    expect(posted()).toEqual(["+node b"]);
     await swarm.api.removeService({ id: swarm.store.view().byName("service", "db")!.id });
     await wait(150);
-    expect(told()).toEqual(["+node b", "+service web"]);
+    expect(posted()).toEqual(["+node b", "+service web"]);
   });
 
   it("does not end a node's condition because the node is down, and hides no other problem behind it", async () => {
-    const { swarm, wait, told } = await startAlertedSwarm();
+    const { swarm, wait, posted } = await startAlertedSwarm();
     await swarm.connect("b", DISK);
     await wait(70);
     await swarm.disconnect("b", "bye");
     await wait(150);
     await swarm.deploy(spec(1, placed("node.labels.gpu==yes")));
     await wait(70);
-    expect(told()).toEqual(["+node b", "+node b", "+service web"]);
+    expect(posted()).toEqual(["+node b", "+node b", "+service web"]);
   });
 
   it("gives one short message for more dead nodes than the state keeps alerts", async () => {
@@ -187,14 +187,14 @@ describe("what is told", () => {
 
 describe("floods", () => {
   it("keeps the alert of a flapping problem open", async () => {
-    const { swarm, wait, told } = await startAlertedSwarm();
+    const { swarm, wait, posted } = await startAlertedSwarm();
     for (let round = 0; round < 10; round++) {
       await swarm.connect("b", round % 2 === 0 ? DISK : {});
       await wait(90);
     }
-    expect(told()).toEqual(["+node b", "-node b", "+node b"]);
+    expect(posted()).toEqual(["+node b", "-node b", "+node b"]);
     await wait(900);
-    expect(told().slice(3)).toEqual(["-node b"]);
+    expect(posted().slice(3)).toEqual(["-node b"]);
   });
 
   it("limits the rate of messages, and loses no problem", async () => {
@@ -236,7 +236,7 @@ describe("the receiver", () => {
   });
 
   it("gets what happened during its failure, in order", async () => {
-    const { swarm, wait, told, receiver } = await startAlertedSwarm();
+    const { swarm, wait, posted, receiver } = await startAlertedSwarm();
     receiver.answer = () => 503;
     await swarm.connect("b", DISK);
     await wait(100);
@@ -244,7 +244,7 @@ describe("the receiver", () => {
     await wait(100);
     receiver.answer = () => 200;
     await wait(70);
-    expect(told()).toEqual(["+node b", "-node b"]);
+    expect(posted()).toEqual(["+node b", "-node b"]);
   });
 
   it("gets only a short text if it refuses more", async () => {
@@ -278,15 +278,15 @@ describe("the receiver", () => {
 });
 
 describe("the URLs", () => {
-  it("tells a new webhook of the present problems, and keeps the URL that is not named", async () => {
-    const { swarm, api, wait, told } = await startAlertedSwarm();
+  it("posts the present problems to a new webhook, and keeps the URL that is not named", async () => {
+    const { swarm, api, wait, posted } = await startAlertedSwarm();
     await swarm.connect("b", DISK);
     await wait(70);
     await api.setAlerts!({ urls: { heartbeat: "http://u:SECRET@monitor.example:81/SECRET" } });
     await wait(70);
     await api.setAlerts!({ urls: { webhook: `${WEBHOOK}2` } });
     await wait(70);
-    expect(told()).toEqual(["+node b", "+node b"]);
+    expect(posted()).toEqual(["+node b", "+node b"]);
     expect(await api.getAlerts!()).toMatchObject({
       webhook: "https://chat.example",
       heartbeat: "http://monitor.example:81",
