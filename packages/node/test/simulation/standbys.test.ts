@@ -61,7 +61,7 @@ test("a vanished volume is not copied, and a failover replaces it", async () => 
   expect(db.numberOn(standby)).toBeGreaterThan(0);
 });
 
-test("a volume that was created again never replaces the copy, also not on another node", async () => {
+test("a volume that was created again never replaces the copy, also not on another node or by a move", async () => {
   const db = await Database.start(1, 3, "10s");
   const { run, home, standby } = db;
   for (const name of ["data", "log"]) {
@@ -75,6 +75,9 @@ test("a volume that was created again never replaces the copy, also not on anoth
   await run.advance(70_000);
   expect(db.standby).toBe(standby);
   expect(problemOf(db)).toMatch(/deleted and created again.* volume failover data/);
+  await db.moveTo(standby);
+  await run.timeUntil(() => db.volume()?.move === undefined);
+  expect(db.volume()?.failure).toContain("deleted and created again");
   await db.failOver();
   await run.timeUntil(() => db.writers[0] === standby);
   expect(db.numberOn(standby)).toBeGreaterThan(0);

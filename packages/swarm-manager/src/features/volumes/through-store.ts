@@ -8,7 +8,7 @@ import {
 import { copyVolumes, imageRequestOf } from "@waggle/swarm-state/internal";
 import { EARLY_COPIES_MAX, EARLY_REST_BYTES } from "./limits.ts";
 import { groupIdOf, type MovingVolume } from "./moving.ts";
-import { pinsOf } from "./standby/fields.ts";
+import { copiedOf, pinsOf } from "./standby/fields.ts";
 import { type TransferContext, usableCopies } from "./transfer.ts";
 
 type Context = Pick<TransferContext, "open" | "nameOf" | "progress">;
@@ -85,7 +85,12 @@ export class StoreTransfer {
     try {
       await copyVolumes(
         this.#nodes,
-        { ...store, names, isThorough: this.#comparedId !== store.storeId },
+        {
+          ...store,
+          names,
+          known: copiedOf(volumes),
+          isThorough: this.#comparedId !== store.storeId,
+        },
         (bytes) => {
           sent += bytes;
           this.#context.progress(bytes);

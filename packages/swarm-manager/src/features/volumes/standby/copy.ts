@@ -5,7 +5,7 @@ import { requireObject } from "../../../require.ts";
 import { STANDBY_COMPARE_MS, STANDBY_SILENCE_MS } from "../limits.ts";
 import { failed } from "../moving.ts";
 import { ask, chooseTarget, requireCopies, type Turn } from "./choose.ts";
-import { pinsOf, withStandby } from "./fields.ts";
+import { copiedOf, pinsOf, withStandby } from "./fields.ts";
 import { isTaken } from "./group.ts";
 
 /** Changes the standby of all volumes in one write. Returns false if a pin has changed, or a move has begun. */
@@ -68,11 +68,7 @@ export async function copyGroup(
   const last = first.standby?.copy?.storeId === storeId ? first.standby.copy : undefined;
   const isThorough = last === undefined || last.atMs - last.comparedAtMs >= STANDBY_COMPARE_MS;
   const names = turn.group.created.map(({ name }) => name);
-  const known = turn.group.created.flatMap(({ name, sinceMs, standby }) =>
-    standby?.copy?.source?.sinceMs === sinceMs
-      ? { name, identity: standby.copy.source.identity }
-      : [],
-  );
+  const known = copiedOf(turn.group.created);
   // Nothing is sent in the pause.
   const silenceMs = STANDBY_SILENCE_MS + maxPauseMs;
   const silent = new TaskAccessError("unavailable", `no progress for ${silenceMs / 1_000} s`);

@@ -1,4 +1,4 @@
-import type { Volume, VolumeStandby } from "@waggle/swarm-state";
+import type { CopiedVolume, Volume, VolumeStandby } from "@waggle/swarm-state";
 import { volumeId } from "@waggle/swarm-state/internal";
 import { STANDBY_LEFTOVERS_MAX } from "../limits.ts";
 
@@ -18,6 +18,13 @@ export function pinsOf(volumes: readonly Volume[]): string {
       .map(({ name, nodeId, sinceMs }) => `${name} ${nodeId} ${sinceMs}`)
       .sort()
       .join(),
+  );
+}
+
+/** The volumes whose present pin has a standby copy, as they were when it was made. */
+export function copiedOf(volumes: readonly Volume[]): CopiedVolume[] {
+  return volumes.flatMap(({ name, sinceMs, standby: { copy } = {} }) =>
+    copy?.source?.sinceMs === sinceMs ? { name, identity: copy.source.identity } : [],
   );
 }
 
