@@ -71,9 +71,15 @@ function isDelayed(task: Task, nowMs: number): boolean {
 function promote({ view, service, out }: ServiceContext, replica: Replica, task: Task): void {
   if (!isPrepared(task) && startsInTwoSteps(view, service)) return;
   if (predecessorOf(view, task) !== undefined) return;
+  // A node that is away has not stopped the old task. It would start this one beside it, with the same volumes.
+  const isBeside = (old: Task) => old !== task && old.nodeId === task.nodeId && !hasEnded(old);
+  const shared = replica.tasks.some(isBeside) ? view.get("node", task.nodeId) : undefined;
+  if (shared?.status.state === "down" || shared?.status.state === "disconnected") return;
   const stopping = replica.tasks.filter((other) => isStopping(view, other));
   // A successor may have fetched its image for minutes before the old task was told to stop.
   const stopsMs = preparesFirst(view, service) ? stopping.map((old) => old.updatedAtMs) : [];
+  // The node may have just returned.
+  if (shared !== undefined) stopsMs.push(shared.updatedAtMs);
   const dueAtMs = Math.max(
     task.startAfterMs ?? 0,
     stopping.length > 0 ? Math.max(task.createdAtMs, ...stopsMs) + stopWaitMs(view, replica) : 0,

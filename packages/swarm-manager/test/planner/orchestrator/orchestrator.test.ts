@@ -334,6 +334,27 @@ describe("lost and drained nodes", () => {
     expect(stuck.task("t000001").desiredState).toBe("running");
   });
 
+  it.each(["down", "disconnected"] as const)(
+    "starts no task beside the old one on a node that is %s, and waits again when it returns",
+    (nodeState) => {
+      const outage = { atMs: 0, message: "", isHeld: true };
+      const state = new FakeState(
+        makeNode("n1", { status: { ...down.status, state: nodeState }, outage }),
+        makeService("web", 1),
+        makeTask("a", 1, { desiredState: "shutdown" }),
+        makeTask("b", 1, { desiredState: "ready", state: "ready" }),
+      );
+      state.nowMs += 600_000;
+      expect(state.run(orchestrator()).changes).toEqual([]);
+      state.put(makeNode("n1", { updatedAtMs: state.nowMs }));
+      const plan = state.run(orchestrator(), { ...nothing, nodes: new Set(["n1"]) });
+      expect([plan.changes, plan.wakeAtMs]).toEqual([[], state.nowMs + 70_000]);
+      state.setState("a", "shutdown");
+      state.run(orchestrator());
+      expect(state.task("b").desiredState).toBe("running");
+    },
+  );
+
   it("runs a task of condition `none` at most once, unless it was not yet starting", () => {
     const spec = restart({ condition: "none" });
     for (const [taskState, tasks] of [
