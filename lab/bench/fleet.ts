@@ -1,5 +1,11 @@
 import { type PartOptions, type Report, seconds } from "./figures.ts";
-import { type FleetFigures, measureFleetOf } from "./orchestration/fleet-figures.ts";
+import {
+  type FleetFigures,
+  type GrowthCost,
+  measureFleetOf,
+  measureGrowth,
+} from "./orchestration/fleet-figures.ts";
+import { buildEarlier, EARLIER_COMMIT } from "./orchestration/managers.ts";
 import type { StepCost } from "./orchestration/steps.ts";
 
 const AGENTS = 5_000;
@@ -9,7 +15,7 @@ export function missingForFleet(): string | undefined {
   return process.platform === "linux" ? undefined : "it needs Linux";
 }
 
-/** Measures three managers with many agents and tasks. Ignores `rounds`. */
+/** Measures three managers with many agents and tasks, and the joins and tasks of an earlier commit too. Ignores `rounds`. */
 export async function measureFleet({ say, isQuick, agents }: PartOptions): Promise<Report> {
   agents ??= isQuick ? 20 : AGENTS;
   const tasks = agents * TASKS_PER_AGENT;
@@ -18,10 +24,33 @@ export async function measureFleet({ say, isQuick, agents }: PartOptions): Promi
     ? { writes: 20, watchMs: 1_000 }
     : { writes: 12_000, watchMs: Math.max(10_000, (60_000 * agents) / AGENTS) };
   const fleet = await measureFleetOf(agents, { tasks, ...load, say });
-  return { rows: rowsOf(fleet), json: { fleet } };
+  say(`the same with managers of ${EARLIER_COMMIT}`);
+  await using opened = new AsyncDisposableStack();
+  const earlier = await measureGrowth(await buildEarlier(opened), agents, { tasks, say });
+  return {
+    rows: [...rowsOf(fleet, earlier), "", ...ratioRows(fleet.steps, earlier)],
+    json: { fleet, earlierFleet: earlier },
+  };
 }
 
-function rowsOf({ agents, tasks, steps, ...fleet }: FleetFigures): readonly string[] {
+function ratioRows(present: GrowthCost, earlier: GrowthCost): readonly string[] {
+  const line = (name: string, step: keyof GrowthCost): string => {
+    const [now, before] = [present, earlier].map((cost) =>
+      cost[step].cpuMs.managers.reduce((sum, ms) => sum + ms),
+    ) as [number, number];
+    return columns(name, [seconds(now), seconds(before), (now / before).toFixed(2)]);
+  };
+  return [
+    columns("CPU of all managers", ["present", EARLIER_COMMIT, "ratio"]),
+    line("joins", "joining"),
+    line("tasks", "starting"),
+  ];
+}
+
+function rowsOf(
+  { agents, tasks, steps, ...fleet }: FleetFigures,
+  earlier: GrowthCost,
+): readonly string[] {
   const step = (name: string, { elapsedMs, pauseMs, cpuMs }: StepCost): string =>
     columns(name, [
       seconds(elapsedMs),
@@ -35,6 +64,8 @@ function rowsOf({ agents, tasks, steps, ...fleet }: FleetFigures): readonly stri
     step("all tasks are created and run", steps.starting),
     step("writes, with a snapshot", steps.writing),
     step("the leader is killed; the time after", steps.takingOver),
+    step(`${EARLIER_COMMIT}: all agents join`, earlier.joining),
+    step(`${EARLIER_COMMIT}: all tasks`, earlier.starting),
     columns("slowest of the writes", [seconds(fleet.slowestWriteMs)]),
     columns("elections before the kill", [String(fleet.elections)]),
     columns("leader killed → next write", [seconds(fleet.nextWriteMs)]),

@@ -3,7 +3,14 @@ import {
   type PlanningFigures,
 } from "../../packages/swarm-manager/benchmarks/measure-planning.ts";
 import type { PartOptions, Report } from "./figures.ts";
-import { type ApiFigures, CROWD, measureApi } from "./orchestration/api-figures.ts";
+import {
+  type ApiFigures,
+  compareLabels,
+  CROWD,
+  type LabelRates,
+  measureApi,
+} from "./orchestration/api-figures.ts";
+import { EARLIER_COMMIT } from "./orchestration/managers.ts";
 
 const TASK_COUNTS = [1_000, 10_000, 100_000];
 const TASKS_PER_SERVICE = 100;
@@ -25,7 +32,25 @@ export async function measureOrchestration({ say, isQuick }: PartOptions): Promi
   planning.push(await measurePlanning(most, { tasksPerService: most }));
   const load = { clients: CLIENTS, forMs: isQuick ? 100 : REQUESTS_FOR_MS, say };
   const api = await measureApi(services, load);
-  return { rows: [...planningRows(planning), "", ...apiRows(api)], json: { planning, api } };
+  say(`label changes, in turns with managers of ${EARLIER_COMMIT}`);
+  const labels = await compareLabels(Math.max(...services), load);
+  const rows = [...planningRows(planning), "", ...apiRows(api), "", ...labelRows(labels)];
+  return { rows, json: { planning, api, labels } };
+}
+
+function labelRows({ services, present, earlier }: LabelRates): readonly string[] {
+  return [
+    columns(`beside ${services.toLocaleString("en")} services`, [
+      "present",
+      EARLIER_COMMIT,
+      "ratio",
+    ]),
+    columns("service read and label changed, per second", [
+      present.toFixed(0),
+      earlier.toFixed(0),
+      (present / earlier).toFixed(2),
+    ]),
+  ];
 }
 
 function planningRows(all: readonly PlanningFigures[]): readonly string[] {

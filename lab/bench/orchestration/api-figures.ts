@@ -1,6 +1,8 @@
 import { type LocalNode, processSpec } from "@waggle/local-swarm/testing";
+import { buildNode } from "../built-node.ts";
+import { median } from "../figures.ts";
 import { startFleet } from "./fleet-figures.ts";
-import { longestPause, startManagers, termOf } from "./managers.ts";
+import { buildEarlier, longestPause, startManagers, termOf } from "./managers.ts";
 import { type Connection, openConnection, perSecond } from "./requests.ts";
 
 /** Requests per second. */
@@ -33,6 +35,7 @@ interface Versioned {
 /** Clients that overload the leader. */
 export const CROWD = 500;
 const CREATING_CLIENTS = 32;
+const LABEL_ROUNDS = 5;
 
 /**
  * Measures small requests to a leader of three managers, beside the given numbers of services. There must be a service
@@ -53,6 +56,36 @@ export async function measureApi(
     figures.push(await measureBeside(leader, ids, load));
   }
   return figures;
+}
+
+/** Label changes of services per second. */
+export interface LabelRates {
+  readonly services: number;
+  readonly present: number;
+  readonly earlier: number;
+}
+
+/** Measures the present managers and those of an earlier commit in turns, so that both get the same machine. */
+export async function compareLabels(services: number, load: ApiLoad): Promise<LabelRates> {
+  await using opened = new AsyncDisposableStack();
+  let count = 0;
+  const prepare = async (file: string): Promise<() => Promise<number>> => {
+    const { socketPath } = await opened.use(await startManagers(file)).leader();
+    const ids: string[] = [];
+    await createServices(socketPath, services, ids);
+    const measure = () =>
+      perSecond(socketPath, load, (client, number) =>
+        relabel(client, `/services/${ids[number]}`, String(count++)),
+      );
+    // The first run lets the JIT compiler optimise the code.
+    await measure();
+    return measure;
+  };
+  const sides = [await prepare(buildNode()), await prepare(await buildEarlier(opened))];
+  const rates: [number[], number[]] = [[], []];
+  for (let round = 0; round < LABEL_ROUNDS; round++)
+    for (const [at, measure] of sides.entries()) rates[at]!.push(await measure());
+  return { services, present: median(rates[0]), earlier: median(rates[1]) };
 }
 
 /** Services without replicas: only the number of objects counts. */

@@ -34,6 +34,11 @@ export interface FleetLoad {
   readonly say: (text: string) => void;
 }
 
+type Growth = Pick<FleetLoad, "tasks" | "say">;
+
+/** The steps that make the swarm large. */
+export type GrowthCost = Pick<FleetFigures["steps"], "joining" | "starting">;
+
 /** The process of the agents. */
 export interface Fleet extends Disposable {
   readonly pid: number;
@@ -64,10 +69,7 @@ export async function measureFleetOf(
   using fleet = await prepareFleet(swarm, agents);
   const others = (than: LocalNode) => swarm.managers.filter((manager) => manager !== than);
   const all = { managers: [leader, ...others(leader)], agentsPid: fleet.pid };
-  const joining = await costOf(all, () => fleet.join());
-  say(`all agents joined after ${seconds(joining.elapsedMs)}`);
-  const starting = await costOf(all, () => runTasks(leader.socketPath, tasks));
-  say(`all tasks run after ${seconds(starting.elapsedMs)}`);
+  const { joining, starting } = await grow(swarm, fleet, { tasks, say });
   let slowestWriteMs = 0;
   const writing = await costOf(all, async () => {
     slowestWriteMs = await slowestWrite(leader.socketPath, writes);
@@ -93,6 +95,28 @@ export async function measureFleetOf(
   return { agents, tasks, steps, slowestWriteMs, nextWriteMs, newTasks, newSessions, elections };
 }
 
+/** Measures only the joins and the start of the tasks, with managers of the program in `file`. */
+export async function measureGrowth(
+  file: string,
+  agents: number,
+  load: Growth,
+): Promise<GrowthCost> {
+  await using swarm = await startManagers(file);
+  using fleet = await prepareFleet(swarm, agents);
+  return await grow(swarm, fleet, load);
+}
+
+async function grow(swarm: TestSwarm, fleet: Fleet, { tasks, say }: Growth): Promise<GrowthCost> {
+  const leader = await swarm.leader();
+  const followers = swarm.managers.filter((manager) => manager !== leader);
+  const all = { managers: [leader, ...followers], agentsPid: fleet.pid };
+  const joining = await costOf(all, () => fleet.join());
+  say(`all agents joined after ${seconds(joining.elapsedMs)}`);
+  const starting = await costOf(all, () => runTasks(leader.socketPath, tasks));
+  say(`all tasks run after ${seconds(starting.elapsedMs)}`);
+  return { joining, starting };
+}
+
 /** Resolves when all agents have joined. */
 export async function startFleet(swarm: TestSwarm, agents: number): Promise<Fleet> {
   const fleet = await prepareFleet(swarm, agents);
@@ -116,10 +140,7 @@ async function prepareFleet(swarm: TestSwarm, agents: number): Promise<Fleet> {
     "--external-memory-accounted-in-global-limit",
   ];
   const options = [...flags, program, tokens.Worker, address, String(agents)];
-  // Managers go first, as they would on their own machines.
-  const fleet = spawn("nice", [process.execPath, ...options], {
-    stdio: ["pipe", "pipe", "inherit"],
-  });
+  const fleet = spawn(process.execPath, options, { stdio: ["pipe", "pipe", "inherit"] });
   const lines = createInterface({ input: fleet.stdout })[Symbol.asyncIterator]();
   const nextLine = async (): Promise<string> => {
     const line = await lines.next();

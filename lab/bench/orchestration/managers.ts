@@ -1,15 +1,25 @@
 import { readFile } from "node:fs/promises";
 import { type LocalNode, startSwarm, type TestSwarm, waitUntil } from "@waggle/local-swarm/testing";
+import { buildCommit } from "../../support/build-commit.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { buildNode, USERS_NODE } from "../built-node.ts";
 
-/** Starts three managers of the built program, on the Node that runs npm. They measure the pauses of their event loops. */
-export async function startManagers(): Promise<TestSwarm> {
+/** The commit whose managers the present ones are compared with. */
+export const EARLIER_COMMIT = "15d8c81";
+
+/** Builds the program of {@link EARLIER_COMMIT}, and returns its file. It is deleted with `opened`. */
+export async function buildEarlier(opened: AsyncDisposableStack): Promise<string> {
+  return buildCommit(EARLIER_COMMIT, await temporaryFolder(opened));
+}
+
+/** Starts three managers of a built program, on the Node that runs npm. They measure the pauses of their event loops. */
+export async function startManagers(file: string = buildNode()): Promise<TestSwarm> {
   const watcher = new URL("watch-event-loop.mjs", import.meta.url);
   const launcher = [
     "env",
     `NODE_OPTIONS=--import=${watcher.href} ${process.env["NODE_OPTIONS"] ?? ""}`,
   ];
-  const program = [USERS_NODE, buildNode()];
+  const program = [USERS_NODE, file];
   return startSwarm({ managers: 3, workers: 0, logLevel: "warn", launcher, program });
 }
 

@@ -15,11 +15,14 @@ function threadMs() {
 
 let longestMs = 0;
 let lastMs = threadMs();
-setInterval(() => {
+function onTurn() {
   const nowMs = threadMs();
   longestMs = Math.max(longestMs, nowMs - lastMs);
   lastMs = nowMs;
-}, 2).unref();
+  // Without a reference, it does not wake the event loop. So an idle manager spends no CPU time on it.
+  setImmediate(onTurn).unref();
+}
+onTurn();
 process.on("SIGUSR2", () => {
   console.error(`longest pause: ${longestMs.toFixed(0)} ms`);
   longestMs = 0;
