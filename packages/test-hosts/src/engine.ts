@@ -3,6 +3,7 @@ import { get } from "node:http";
 import { join } from "node:path";
 import { Daemon } from "./daemon.ts";
 import { ENGINE_START_TIMEOUT_MS, REMOVAL_TIMEOUT_MS } from "./limits.ts";
+import { hasVersion1 } from "./memory.ts";
 import { enter, type HostNamespaces, SUBNET } from "./network.ts";
 import { isAlive, poll } from "./processes.ts";
 
@@ -86,7 +87,9 @@ export class Engine {
   }
 
   #flags(): string[] {
-    const { controlGroup, directory, flags, runDirectory, socketPath } = this.#options;
+    const { controlGroup, directory, flags, host, runDirectory, socketPath } = this.#options;
+    // A relative parent is below the groups of the Engine, so the containers share the memory of the host.
+    const root = host.memory !== undefined && hasVersion1() ? "" : "/";
     return [
       `--config-file=${join(directory, "daemon.json")}`,
       `--data-root=${join(directory, "data")}`,
@@ -95,7 +98,7 @@ export class Engine {
       `--host=unix://${socketPath}`,
       // Not through systemd, which may not run, and whose groups have other names.
       "--exec-opt=native.cgroupdriver=cgroupfs",
-      `--cgroup-parent=/${controlGroup}`,
+      `--cgroup-parent=${root}${controlGroup}`,
       // Registries on the hosts serve without TLS.
       `--insecure-registry=${SUBNET}.0/24`,
       "--log-level=warn",

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { type CommandOptions, runCommand } from "./command.ts";
 import { Engine } from "./engine.ts";
 import { REMOVAL_TIMEOUT_MS } from "./limits.ts";
+import { usedMemoryOf } from "./memory.ts";
 import { dropPackets, enter, type HostNamespaces, plug, resetNetwork } from "./network.ts";
 import { findProcesses, killProcesses } from "./processes.ts";
 
@@ -51,6 +52,8 @@ export interface Host {
 
   /** The pids of all that runs on the host, containers included. */
   processes(): Promise<number[]>;
+  /** Bytes that all of them use, without the cache of files. @throws unless the option `memoryBytes` names the host. */
+  usedMemory(): Promise<number>;
 
   /**
    * Ends the host as a power failure does: cuts it off, then kills whatever runs on it, containers included. Its network is
@@ -109,6 +112,11 @@ export function createHost(parts: HostParts): Host {
     freezeEngine: () => engine.signal("SIGSTOP"),
     thawEngine: () => engine.signal("SIGCONT"),
     processes: () => findProcesses(belongings),
+    usedMemory: async () => {
+      if (namespaces.memory === undefined)
+        throw new Error(`${namespaces.name} has no memory limit`);
+      return usedMemoryOf(namespaces.memory.group);
+    },
     crash: async () => {
       await cutOff();
       await killProcesses(belongings, REMOVAL_TIMEOUT_MS);

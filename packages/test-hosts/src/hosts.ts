@@ -1,10 +1,11 @@
-import { mkdir } from "node:fs/promises";
+import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createHost, type Host } from "./host.ts";
 import { HOSTS_MAX } from "./limits.ts";
+import { limitMemory, memoryGroupOf } from "./memory.ts";
 import { addressOf, createNetwork } from "./network.ts";
 import { createOwnFiles } from "./own-files.ts";
-import { removeSet } from "./removal.ts";
+import { MEMORY_GROUP_FILE, removeSet } from "./removal.ts";
 import { missingForHosts } from "./requirements.ts";
 import { claimSetDirectories, createSetDirectory, type SetDirectory } from "./set-directory.ts";
 
@@ -22,6 +23,8 @@ export interface HostsOptions {
    * installed. Their Engine is at the usual socket too, and their commands start in `/`. Default: none.
    */
   readonly ownFiles?: readonly string[];
+  /** The memory of hosts, by their names. Engine, containers and all other programs of a host share it. Default: no limits. */
+  readonly memoryBytes?: Readonly<Record<string, number>> | undefined;
   /** Leaves the hosts when this process ends, until `removeKeptHosts()`. Default: false. */
   readonly keep?: boolean;
 }
@@ -85,7 +88,7 @@ function checkNames({ count, names }: HostsOptions): readonly string[] {
 async function createAll(
   { path, controlGroup }: SetDirectory,
   names: readonly string[],
-  { engineFlags = [], ownFiles = [] }: HostsOptions,
+  { engineFlags = [], ownFiles = [], memoryBytes = {} }: HostsOptions,
 ): Promise<Host[]> {
   const switchFile = join(path, ".switch");
   const parts = names.map((name, index) => {
@@ -104,8 +107,18 @@ async function createAll(
     switchFile,
     parts.map(({ namespaces }) => namespaces),
   );
-  return parts.map((part, index) =>
-    createHost({ ...part, namespaces: { ...part.namespaces, mounts: mounts[index] } }),
+  // Another process may remove the hosts, and be in another group.
+  await writeFile(join(path, MEMORY_GROUP_FILE), memoryGroupOf(controlGroup));
+  return Promise.all(
+    parts.map(async (part, index) => {
+      const [group, bytes] = [memoryGroupOf(part.controlGroup), memoryBytes[part.namespaces.name]];
+      const memory =
+        bytes === undefined ? undefined : { group, entry: await limitMemory(group, bytes) };
+      return createHost({
+        ...part,
+        namespaces: { ...part.namespaces, mounts: mounts[index], memory },
+      });
+    }),
   );
 }
 

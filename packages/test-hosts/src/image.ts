@@ -7,6 +7,7 @@ import { pipeline } from "node:stream/promises";
 import { runCommand } from "./command.ts";
 import { findProgram } from "./find-program.ts";
 import type { Host } from "./host.ts";
+import { LOAD_TIMEOUT_MS } from "./limits.ts";
 import { writeRootFileSystem } from "./root-file-system.ts";
 
 /** Part of an image's configuration, with the names of the Engine API. */
@@ -59,7 +60,8 @@ export async function loadTestImage(
   try {
     const { archive, id, reference } = await buildImage(folder, options);
     const targets: readonly Host[] = "name" in hosts ? [hosts] : hosts;
-    await Promise.all(targets.map((host) => host.docker(["load", "--quiet", "--input", archive])));
+    const load = ["load", "--quiet", "--input", archive];
+    await Promise.all(targets.map((host) => host.docker(load, { timeoutMs: LOAD_TIMEOUT_MS })));
     // The image store of containerd gives it another id.
     const seen = await targets[0]?.docker(["image", "inspect", "--format={{.Id}}", reference]);
     return seen?.trim() ?? id;

@@ -24,3 +24,6 @@ export const PEBBLE_START_TIMEOUT_MS = 60_000;
 
 /** Time for processes to end and for control groups to be empty after `SIGKILL`. Then removing the hosts fails. */
 export const REMOVAL_TIMEOUT_MS = 15_000;
+
+/** Time for an Engine to load a test image, which may contain Node. Then the loading fails. */
+export const LOAD_TIMEOUT_MS = 120_000;

@@ -17,6 +17,8 @@ export interface HostNamespaces {
   readonly uts: string;
   /** Only of a host with own system folders. */
   readonly mounts?: string | undefined;
+  /** Only of a host with limited memory: its control group, and the file through which a process enters it. */
+  readonly memory?: { readonly group: string; readonly entry: string } | undefined;
 }
 
 export function addressOf(index: number): string {
@@ -25,11 +27,13 @@ export function addressOf(index: number): string {
 
 /** Argv that runs a program on a host. It replaces `nsenter`, so pid and signals are the program's own. */
 export function enter(
-  { net, uts, mounts }: Pick<HostNamespaces, "net" | "uts" | "mounts">,
+  { net, uts, mounts, memory }: Pick<HostNamespaces, "net" | "uts" | "mounts" | "memory">,
   argv: readonly string[],
 ): [string, ...string[]] {
   const own = mounts === undefined ? [] : [`--mount=${mounts}`];
-  return ["nsenter", `--net=${net}`, `--uts=${uts}`, ...own, ...argv];
+  const line = ["nsenter", `--net=${net}`, `--uts=${uts}`, ...own, ...argv] as const;
+  if (memory === undefined) return [...line];
+  return ["sh", "-c", 'echo $$ >"$0" && exec "$@"', memory.entry, ...line];
 }
 
 /**

@@ -6,6 +6,9 @@ import { REMOVAL_TIMEOUT_MS } from "./limits.ts";
 import { killProcesses, poll } from "./processes.ts";
 import type { SetDirectory } from "./set-directory.ts";
 
+/** The file in the folder of a set that names the control group with the memory limits of its hosts. */
+export const MEMORY_GROUP_FILE = ".memory-group";
+
 /**
  * Removes a set of hosts, whole or half made, whether its Engines run or not: processes, mounts, control groups, files.
  * The network goes with the last process and mount that hold it. Can be done again after a failure.
@@ -22,7 +25,8 @@ export async function removeSet({ path, controlGroup }: SetDirectory): Promise<v
   );
   await Promise.all(hosts.map(removeShimSockets));
   await unmountBelow(path);
-  await removeControlGroups(controlGroup);
+  const memoryGroup = await readFile(join(path, MEMORY_GROUP_FILE), "utf8").catch(() => "");
+  await removeControlGroups(controlGroup, memoryGroup);
   await rm(path, { recursive: true, force: true });
 }
 
@@ -84,13 +88,15 @@ async function mountsBelow(path: string): Promise<string[]> {
   return mounts.map(({ point }) => point).filter((point) => point.startsWith(`${path}/`));
 }
 
-async function removeControlGroups(name: string): Promise<void> {
+async function removeControlGroups(name: string, memoryGroup: string): Promise<void> {
   const hierarchies = (await readMounts()).filter(({ type }) => /^cgroup2?$/.test(type));
+  const groups = new Set(hierarchies.map(({ point }) => join(point, name)));
+  if (memoryGroup.endsWith(`/${name}`)) groups.add(memoryGroup);
   await Promise.all(
-    hierarchies.map(({ point }) =>
+    [...groups].map((group) =>
       // Busy until the kernel is through with the processes that were killed.
       poll(`the control group ${name} to be empty`, REMOVAL_TIMEOUT_MS, () =>
-        removeControlGroup(join(point, name)),
+        removeControlGroup(group),
       ),
     ),
   );

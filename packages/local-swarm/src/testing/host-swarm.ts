@@ -24,6 +24,8 @@ export interface HostSwarmOptions<Node extends SwarmNode = LocalNode> extends Pi
   readonly engines?: readonly string[];
   /** Flags of `dockerd`. */
   readonly engineFlags?: readonly string[];
+  /** The memory of hosts, by their names. Default: no limits. */
+  readonly memoryBytes?: Readonly<Record<string, number>>;
   /**
    * Returns the command of `swarm-node`. It may install the program in `folder`, which is removed with the hosts.
    * Default: the program of this repository.
@@ -69,13 +71,20 @@ export class HostSwarm<Node extends SwarmNode = LocalNode> implements AsyncDispo
     orchestrator = WAGGLE as Orchestrator<SwarmNode> as Orchestrator<Node>,
     engines,
     engineFlags = [],
+    memoryBytes,
     program: install = swarmNodeProgram,
     nodeOptions,
     ...common
   }: HostSwarmOptions<Node>): Promise<HostSwarm<Node>> {
     const members = Array.from({ length: managers + workers }, (_, index) => `h${index + 1}`);
     const names = [...members, ...clients];
-    const hosts = await createHosts({ count: names.length, names, engines: !engines, engineFlags });
+    const hosts = await createHosts({
+      count: names.length,
+      names,
+      engines: !engines,
+      engineFlags,
+      memoryBytes,
+    });
     try {
       await Promise.all((engines ?? []).map((name) => hosts.get(name).startEngine()));
       const program = await install(join(hosts.get("h1").directory, "program"));
