@@ -182,6 +182,7 @@ function createParts(options: DockerExecutorOptions): ExecutorParts {
     taskNetworks: options.networks,
     node,
     pruneImages: options.pruneImages === true,
+    oomScoreBase: options.oomScoreBase,
     clock,
     logger,
     bootedAtMs: clock.now() - uptime() * 1000,

@@ -3,6 +3,7 @@ import type { ArtifactSource } from "../artifacts.ts";
 import type { AgentClock } from "../clock.ts";
 import { AgentError } from "../errors.ts";
 import type { AgentLogger } from "../events.ts";
+import { validateOomScoreBase } from "../internal/oom-score.ts";
 import type { TaskNetworks, TaskRelay } from "../task-networks.ts";
 
 /** Options of {@link createDockerExecutor}. */
@@ -36,6 +37,11 @@ export interface DockerExecutorOptions {
   readonly directory?: string;
   /** Whether to remove unused images that are older than a day when the disk is full. Default: false. */
   readonly pruneImages?: boolean;
+  /**
+   * The `oom_score_adj` of tasks whose spec has none, from 0 to 1000. Positive scores of specs are mapped to the range above
+   * it. Default: 0.
+   */
+  readonly oomScoreBase?: number | undefined;
   /** Default: the system clock. */
   readonly clock?: AgentClock;
   /** Default: no logging. */
@@ -47,6 +53,7 @@ export const SOCKET_PATH_DEFAULT = "/var/run/docker.sock";
 /** @throws AgentError `options-invalid`. */
 export function validateDockerOptions(options: DockerExecutorOptions): void {
   if (options.nodeId === "") throw invalid("nodeId is empty");
+  validateOomScoreBase(options.oomScoreBase);
   for (const name of ["socketPath", "memoryFolder"] as const) {
     const path = options[name];
     if (path !== undefined && !isAbsolute(path)) throw invalid(`${name} must be an absolute path`);

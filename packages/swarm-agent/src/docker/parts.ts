@@ -33,6 +33,7 @@ export interface ExecutorParts {
   readonly node: TemplateNode;
   /** Whether to remove unused images when the disk is full. */
   readonly pruneImages: boolean;
+  readonly oomScoreBase: number | undefined;
   readonly clock: AgentClock;
   readonly logger: AgentLogger;
   /** When this machine was booted. */

@@ -25,7 +25,7 @@ import { type ControlGroups, createControlGroups } from "./groups/control-groups
 import type { LimitedResource } from "./groups/hierarchies.ts";
 import { createProcessLimits } from "./groups/process-limits.ts";
 import { createProcessTable } from "./identity.ts";
-import { applyHostname, applyKernelSettings, HOSTNAME_FILE } from "./kernel-settings.ts";
+import { applyHostname, applyOomScore, applyUlimits, HOSTNAME_FILE } from "./kernel-settings.ts";
 import type { Launch } from "./launch.ts";
 import { logSettings } from "./logs/log-options.ts";
 import { createProcessMounts } from "./mounts/process-mounts.ts";
@@ -266,13 +266,14 @@ async function planLaunch(
   const program = await resolveTaskCommand(argv[0] ?? "", { cwd, path, targets });
   const enterMounts = await mounts.enter(cwd);
   const setHostname = await applyHostname(ownName, pathOf(options));
-  const settings = await applyKernelSettings(task.spec.container, pathOf(options));
+  const setScore = applyOomScore(task.spec.container, options.oomScoreBase);
+  const setUlimits = await applyUlimits(task.spec.container, pathOf(options));
   return {
     argv: [program, ...argv.slice(1)],
     environment,
     // The node may not have the folder. The prefix enters it.
     cwd: enterMounts.length === 0 ? cwd : "/",
-    enter: [...setHostname, ...enterMounts, ...settings, ...become],
+    enter: [...setScore, ...setHostname, ...enterMounts, ...setUlimits, ...become],
     uid,
     keepsOutput: logSettings(task.spec.logDriver).keepsOutput,
   };

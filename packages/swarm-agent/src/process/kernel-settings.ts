@@ -1,9 +1,12 @@
 import type { ContainerSpec, ResourceLimit } from "@waggle/swarm-state";
 import { unsupported } from "../errors.ts";
+import { oomScoreOf } from "../internal/oom-score.ts";
 import { resolveCommand } from "./command.ts";
 
 /** Arguments: the adjustment, the command. */
 const OOM_SCORE_SCRIPT = 'echo "$1" >/proc/self/oom_score_adj || exit 125; shift; exec "$@"';
+/** A task that asks for no score also runs where `/proc` is read-only. */
+const USUAL_OOM_SCORE_SCRIPT = 'echo "$1" 2>/dev/null >/proc/self/oom_score_adj; shift; exec "$@"';
 
 export const HOSTNAME_FILE = "/proc/sys/kernel/hostname";
 
@@ -16,22 +19,26 @@ const ULIMITS: ReadonlySet<string> = new Set([
   ...["nproc", "rss", "rtprio", "rttime", "sigpending", "stack"],
 ]);
 
+/** Returns a command prefix that sets the OOM score of a task. It must come before the change of the user. */
+export function applyOomScore(
+  { oomScoreAdjust }: ContainerSpec,
+  base: number | undefined,
+): readonly string[] {
+  if (oomScoreAdjust === undefined && base === undefined) return [];
+  const script = oomScoreAdjust === undefined ? USUAL_OOM_SCORE_SCRIPT : OOM_SCORE_SCRIPT;
+  return ["/bin/sh", "-c", script, "waggle-oom-score", String(oomScoreOf(oomScoreAdjust, base))];
+}
+
 /**
- * Returns a command prefix that sets the OOM score and the ulimits of a task. It must come before the change of the user.
+ * Returns a command prefix that sets the ulimits of a task. It must come before the change of the user.
  * @throws ExecutorError `spec-unsupported`.
  */
-export async function applyKernelSettings(
-  { oomScoreAdjust, ulimits = [] }: ContainerSpec,
+export async function applyUlimits(
+  { ulimits = [] }: ContainerSpec,
   path: string,
 ): Promise<readonly string[]> {
-  const prefix: string[] = [];
-  if (oomScoreAdjust !== undefined) {
-    prefix.push("/bin/sh", "-c", OOM_SCORE_SCRIPT, "waggle-oom-score", String(oomScoreAdjust));
-  }
-  if (ulimits.length > 0) {
-    prefix.push(await resolveCommand("prlimit", "/", path), ...ulimits.map(optionOf), "--");
-  }
-  return prefix;
+  if (ulimits.length === 0) return [];
+  return [await resolveCommand("prlimit", "/", path), ...ulimits.map(optionOf), "--"];
 }
 
 /** Returns a command prefix that sets the host name in a new UTS namespace. It must come before the change of the user. */

@@ -1,6 +1,7 @@
 import type { ArtifactSource } from "../artifacts.ts";
 import type { AgentClock } from "../clock.ts";
 import { AgentError } from "../errors.ts";
+import { validateOomScoreBase } from "../internal/oom-score.ts";
 import { GRACE_PERIOD_MS_MAX } from "../limits.ts";
 import type { TaskNetworks, TaskRelay } from "../task-networks.ts";
 
@@ -30,6 +31,11 @@ export interface ProcessExecutorOptions {
    * elsewhere, for `endAbandonedProcesses`.
    */
   readonly onHeld?: (() => Promise<void>) | undefined;
+  /**
+   * The `oom_score_adj` of tasks whose spec has none, from 0 to 1000. Positive scores of specs are mapped to the range above
+   * it. Needs Linux. Default: such tasks inherit the agent's score.
+   */
+  readonly oomScoreBase?: number | undefined;
   /** Default: the system clock. */
   readonly clock?: AgentClock;
 }
@@ -40,6 +46,7 @@ export const STOP_GRACE_PERIOD_MS_DEFAULT = 10_000;
 /** @throws AgentError `options-invalid`. */
 export function validateProcessOptions(options: ProcessExecutorOptions): void {
   if (options.directory === "") throw invalid("directory is empty");
+  validateOomScoreBase(options.oomScoreBase);
   const { stopGracePeriodMs = STOP_GRACE_PERIOD_MS_DEFAULT } = options;
   if (!(stopGracePeriodMs >= 0 && stopGracePeriodMs <= GRACE_PERIOD_MS_MAX)) {
     throw invalid(`stopGracePeriodMs must be from 0 to ${GRACE_PERIOD_MS_MAX}`);

@@ -188,6 +188,23 @@ test("a task with a health check runs when it is healthy, and is stopped when it
   expect(isAlive(pid)).toBe(false);
 });
 
+test.runIf(process.platform === "linux").each([
+  [undefined, 800],
+  [500, 900],
+])(
+  "with the base 800, a task that asks for the OOM score %s and its health check have %i",
+  async (oomScoreAdjust, score) => {
+    const executor = await testExecutor({ oomScoreBase: 800 });
+    const check = `const score = Number(fs.readFileSync("/proc/self/oom_score_adj", "utf8"));
+      process.exitCode = score === ${score} && process.env["a.b"] === "c" ? 0 : 1`;
+    const times = { intervalMs: 20, timeoutMs: 20_000, startPeriodMs: 0, startIntervalMs: 0 };
+    const healthCheck = { ...times, test: ["CMD", process.execPath, "-e", check], retries: 1 };
+    const container = { command: ["sleep", "1000"], env: ["a.b=c"], healthCheck, oomScoreAdjust };
+    const { pid } = (await startTask(executor, container)).status()!;
+    expect(Number(await readFile(`/proc/${pid}/oom_score_adj`, "utf8"))).toBe(score);
+  },
+);
+
 test("a process of a Compose service may be unhealthy until its start is over", async () => {
   const folder = await testFolder();
   const executor = await testExecutor({ defaultWorkingDirectory: folder });

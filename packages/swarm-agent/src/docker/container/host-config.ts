@@ -1,5 +1,6 @@
 import type { Mount, PortConfig, Privileges, Task } from "@waggle/swarm-state";
 import { firstTerminalSize, followsCompose } from "@waggle/swarm-state/internal";
+import { oomScoreOf } from "../../internal/oom-score.ts";
 import type { TemplateNode } from "../../internal/templates.ts";
 import { inOrder, type LocalPort, type TaskNetwork } from "../../task-networks.ts";
 import type { Container } from "../engine/container.ts";
@@ -20,6 +21,7 @@ export interface ContainerPlan {
   readonly files: readonly MountedFile[];
   /** Minor version of the Engine's API: 41 means 1.41. */
   readonly apiMinor: number;
+  readonly oomScoreBase?: number | undefined;
 }
 
 /** The `HostConfig` of a new container. `expand` replaces placeholders. */
@@ -53,7 +55,7 @@ export function hostConfigOf(plan: ContainerPlan, expand: (text: string) => stri
     NanoCpus: limits.nanoCpus,
     // In Podman, 0 would allow no process at all.
     ...(limits.pids === undefined || limits.pids === 0 ? {} : { PidsLimit: limits.pids }),
-    OomScoreAdj: container.oomScoreAdjust ?? 0,
+    OomScoreAdj: oomScoreOf(container.oomScoreAdjust, plan.oomScoreBase),
     Ulimits: (container.ulimits ?? []).map(({ name, soft, hard }) => ({
       Name: name,
       Soft: soft,

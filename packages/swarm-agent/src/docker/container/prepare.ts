@@ -81,7 +81,8 @@ export async function planContainer(
       parts.bundles.withLocalMounts(await provideSubpaths(parts, withVolumeOwner(kept))),
     ),
   );
-  return { task: forEngine, node: parts.node, networks, localPorts, files, apiMinor };
+  const { node, oomScoreBase } = parts;
+  return { task: forEngine, node, networks, localPorts, files, apiMinor, oomScoreBase };
 }
 
 /** Writes the task's bundles, secrets, configs and `resolv.conf`. Called again before the start, because a reboot deletes them. */

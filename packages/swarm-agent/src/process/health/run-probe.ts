@@ -4,6 +4,7 @@ import { onAbort } from "@waggle/swarm-state/internal";
 import { textOf } from "../../errors.ts";
 import { tryKill } from "../../internal/system.ts";
 import { HEALTH_OUTPUT_CHARS_MAX } from "../../limits.ts";
+import { splitForShell } from "../environment.ts";
 import type { Launch } from "../launch.ts";
 import type { Probe, ProbeResult } from "./health-monitor.ts";
 
@@ -26,11 +27,13 @@ function probeArguments([kind, ...rest]: readonly string[]): readonly string[] {
 
 /** Runs the command. Kills it, with all that it started, when `signal` is aborted. Exit code 0 means healthy. */
 function runProbe(command: Launch, signal: AbortSignal): Promise<ProbeResult> {
-  const [program = "", ...args] = [...command.enter, ...command.argv];
+  // The prefix has shells, which drop variables with unusual names.
+  const { shell, prefix } = splitForShell(command.environment);
+  const [program = "", ...args] = [...command.enter, ...prefix, ...command.argv];
   return new Promise((resolve) => {
     const child = spawn(program, args, {
       cwd: command.cwd,
-      env: command.environment,
+      env: shell,
       detached: true,
       stdio: ["ignore", "pipe", "pipe"],
     });

@@ -290,3 +290,13 @@ test.each([
     soft,
   );
 });
+
+test.each([
+  [undefined, 500],
+  [1, 501],
+  [1_000, 1_000],
+  [-200, -200],
+])("with the base 500, the OOM score %s becomes %i", (oomScoreAdjust, OomScoreAdj) => {
+  const body = createBodyOf(planOf({ oomScoreAdjust }, { oomScoreBase: 500 }));
+  expect(body).toMatchObject({ HostConfig: { OomScoreAdj } });
+});
