@@ -52,6 +52,10 @@ export const FILE_CHARACTERS_PER_MESSAGE_MAX = 1_000_000;
  */
 export const NETWORK_CHANGES_KEPT_MAX = 20_000;
 
+/** A small network keeps fewer changes: this many, and some more for each item that it had at its largest. */
+export const NETWORK_CHANGES_KEPT_MIN = 2_500;
+export const NETWORK_CHANGES_PER_ITEM = 20;
+
 /**
  * Combinations of networks whose contents are cached as messages until something changes. A network with 5,000 members
  * takes 2 MB.

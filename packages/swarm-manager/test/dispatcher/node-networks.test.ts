@@ -1,7 +1,9 @@
 import { expect, test } from "vitest";
-import { NETWORK_CHANGES_KEPT_MAX } from "../../src/dispatcher/limits.ts";
+import { NETWORK_CHANGES_KEPT_MAX, NETWORK_CHANGES_KEPT_MIN } from "../../src/dispatcher/limits.ts";
 import { NetworkDirectory } from "../../src/dispatcher/networks/network-directory.ts";
+import { NetworkFeed } from "../../src/dispatcher/networks/network-feed.ts";
 import { NodeNetworks } from "../../src/dispatcher/networks/node-networks.ts";
+import type { Participant } from "../../src/dispatcher/networks/participant.ts";
 import { openStore } from "../support/open-store.ts";
 import { idOf } from "../support/samples.ts";
 
@@ -20,4 +22,13 @@ test("a node that is too far behind gets a complete set; one that reads in time 
   expect([slow!.catchUp(), quick!.catchUp()]).toEqual([false, true]);
   slow!.restart(networkIds);
   expect(slow!.catchUp()).toBe(true);
+});
+
+test("a small network keeps few changes, and a large one keeps those of all its items", () => {
+  const [small, large] = [new NetworkFeed("small"), new NetworkFeed("large")];
+  for (let at = 0; at <= NETWORK_CHANGES_KEPT_MIN; at++) small.change(`member/${at}`, undefined);
+  expect(small.changesSince(0)).toBeUndefined();
+  for (const participant of [{} as Participant, undefined])
+    for (let at = 0; at < 5_000; at++) large.change(`member/${at}`, participant);
+  expect(large.changesSince(0)).toHaveLength(10_000);
 });

@@ -1,4 +1,8 @@
-import { NETWORK_CHANGES_KEPT_MAX } from "../limits.ts";
+import {
+  NETWORK_CHANGES_KEPT_MAX,
+  NETWORK_CHANGES_KEPT_MIN,
+  NETWORK_CHANGES_PER_ITEM,
+} from "../limits.ts";
 import type { Participant } from "./participant.ts";
 
 /** A session that follows a network. */
@@ -19,6 +23,7 @@ export class NetworkFeed {
   /** Keys of changed items, oldest first. Old ones are dropped. */
   #changes: string[] = [];
   #forgotten = 0;
+  #capacity = 0;
 
   constructor(networkId: string) {
     this.networkId = networkId;
@@ -33,8 +38,10 @@ export class NetworkFeed {
   change(key: string, participant: Participant | undefined): void {
     if (participant === undefined) this.participants.delete(key);
     else this.participants.set(key, participant);
-    if (this.#changes.length >= NETWORK_CHANGES_KEPT_MAX) {
-      const removed = this.#changes.splice(0, NETWORK_CHANGES_KEPT_MAX / 2);
+    const wanted = NETWORK_CHANGES_KEPT_MIN + NETWORK_CHANGES_PER_ITEM * this.participants.size;
+    this.#capacity = Math.min(Math.max(this.#capacity, wanted), NETWORK_CHANGES_KEPT_MAX);
+    if (this.#changes.length >= this.#capacity) {
+      const removed = this.#changes.splice(0, this.#capacity / 2);
       this.#forgotten += removed.length;
     }
     this.#changes.push(key);
