@@ -197,7 +197,7 @@ export const serviceCreate: Trials = {
   "--network": inContainer(["--network", "host"], "HostConfig.NetworkMode", "host"),
   "--no-healthcheck": inContainer(["--no-healthcheck"], "Config.Healthcheck.Test", ["NONE"]),
   "--no-resolve-image": inService(["--no-resolve-image"], `${TASK}.ContainerSpec.Image`, IMAGE),
-  "--oom-score-adj": inContainer(["--oom-score-adj", "9"], "HostConfig.OomScoreAdj", 9),
+  "--oom-score-adj": inContainer(["--oom-score-adj", "1000"], "HostConfig.OomScoreAdj", 1_000),
   "--placement-pref": inService(
     ["--placement-pref", "spread=node.labels.zone"],
     `${TASK}.Placement.Preferences`,

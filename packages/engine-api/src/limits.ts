@@ -76,6 +76,8 @@ export const CONTAINER_NETWORKS_MAX = 64;
 export const TASK_EVENTS_MAX = 30_000;
 /** The same for events of services, nodes, networks, secrets and configs. */
 export const OBJECT_EVENTS_MAX = 10_000;
+/** With less memory than this, a manager keeps fewer events in proportion. */
+export const EVENTS_MEMORY_BYTES = 4_000_000_000;
 /** Characters of a task's error in an event. Longer ones are cut. */
 export const EVENT_ERROR_LENGTH_MAX = 512;
 /** Events that are read for one write to the client. */

@@ -1,5 +1,5 @@
 import type { ChangeEvent, SwarmStore } from "@waggle/swarm-state";
-import { OBJECT_EVENTS_MAX, TASK_EVENTS_MAX } from "../limits.ts";
+import { EVENTS_MEMORY_BYTES, OBJECT_EVENTS_MAX, TASK_EVENTS_MAX } from "../limits.ts";
 import { eventOf, eventOfAction, type SwarmEvent } from "./swarm-event.ts";
 
 /** Which part of the history to read. Tasks have their own limit, so that their many events do not displace the others. */
@@ -23,20 +23,28 @@ export interface EventHistory {
   close(): void;
 }
 
-/** Records the events of a store. Create it before the store applies its log: then the history survives a restart. */
-export function createEventHistory(store: Pick<SwarmStore, "subscribe">): EventHistory {
-  return new History(store);
+/**
+ * Records the events of a store. Create it before the store applies its log: then the history survives a restart.
+ * @param options `memoryBytes` is the memory of the machine. With less than 4 GB, the history is shorter in proportion.
+ */
+export function createEventHistory(
+  store: Pick<SwarmStore, "subscribe">,
+  { memoryBytes = Infinity }: { readonly memoryBytes?: number | undefined } = {},
+): EventHistory {
+  return new History(store, Math.min(1, memoryBytes / EVENTS_MEMORY_BYTES));
 }
 
 class History implements EventHistory {
   latestUs = 0;
   isClosed = false;
-  readonly #tasks = new EventRing(TASK_EVENTS_MAX);
-  readonly #others = new EventRing(OBJECT_EVENTS_MAX);
+  readonly #tasks: EventRing;
+  readonly #others: EventRing;
   readonly #listeners = new Set<() => void>();
   readonly #unsubscribe: () => void;
 
-  constructor(store: Pick<SwarmStore, "subscribe">) {
+  constructor(store: Pick<SwarmStore, "subscribe">, share: number) {
+    this.#tasks = new EventRing(Math.ceil(TASK_EVENTS_MAX * share));
+    this.#others = new EventRing(Math.ceil(OBJECT_EVENTS_MAX * share));
     this.#unsubscribe = store.subscribe((event) => this.#record(event));
   }
 

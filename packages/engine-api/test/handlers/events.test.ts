@@ -207,6 +207,13 @@ test("a stream begins with the next event, and fails when the manager stops", as
   expect(answer.complete).toBe(false);
 });
 
+test("a manager with little memory keeps fewer events", async () => {
+  const short = createEventHistory(engine.swarm.store, { memoryBytes: 100_000_000 });
+  await createTasks(await createService("web"), 1_000);
+  const kinds = { tasks: true, others: false };
+  expect([short, history].map((each) => each.after(0, kinds, 2_000).length)).toEqual([750, 1_000]);
+});
+
 test("clients that are too slow or too late are told, and still get the events of services", async () => {
   const slow = await open();
   await createTasks(await createService("web"), TASK_EVENTS_MAX + 8_000);

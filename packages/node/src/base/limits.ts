@@ -24,3 +24,22 @@ export const ENGINE_PROBE_MS = 2_000;
 
 /** Time for the disks to report their free space. Then the node reports its load without it. */
 export const LOAD_DISK_WAIT_MS = 200;
+
+/** Memory of a machine or control group up to which the node always keeps its heap tight, and compiles less code. */
+export const SMALL_MACHINE_BYTES = 1_610_612_736;
+
+/** Interval at which a node on a larger machine decides whether its heap is tight or roomy. */
+export const HEAP_CHECK_MS = 2_000;
+
+/** The heap is roomy when the node has used this much CPU time above this share of a core. */
+export const HEAP_BUSY_MS = 1_000;
+export const HEAP_BUSY_CPU_SHARE = 0.1;
+
+/** Size from which the heap is always roomy on a larger machine, because its full collections take long. */
+export const HEAP_LARGE_BYTES = 100_000_000;
+
+/** The node's `oom_score_adj`. With -1000, the kernel could not even end a node that has taken all memory. */
+export const OOM_SCORE_OF_NODE = -900;
+
+/** Least distance between the OOM scores of the node and its tasks. 500 counts as half of the memory. */
+export const OOM_SCORE_GAP = 500;

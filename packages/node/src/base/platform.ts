@@ -132,6 +132,8 @@ export interface Machine {
   load(folders?: readonly string[]): Promise<MachineLoad>;
   /** Whether the machine shuts down, so that no task will survive. Never rejects. */
   isStopping(): Promise<boolean>;
+  /** The memory that the node may use, by which it sizes its buffers. Default: plenty. */
+  readonly usableMemoryBytes?: () => number;
   /** An id that changes with each boot. Default: that of the system. */
   readonly bootId?: () => Promise<string>;
   /** Absent: nothing of earlier nodes is removed. */

@@ -16,6 +16,9 @@ export const SNAPSHOT_INTERVAL_BYTES = 8 * 1024 * 1024;
 /** Bytes of entries that a manager keeps before its snapshot, for managers that are slightly behind. */
 export const LOG_TRAILING_BYTES = 2 * 1024 * 1024;
 
+/** These entries are also in memory. With less memory than this, the last two limits are lower in proportion. */
+export const LOG_MEMORY_BYTES = 4_000_000_000;
+
 /** Bytes of entries that are copied at a time when the log of an earlier release is encrypted. */
 export const LOG_COPY_BYTES = 4 * 1024 * 1024;
 

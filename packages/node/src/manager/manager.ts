@@ -34,6 +34,7 @@ import { type Identity, type ManagerKeys, toBase64 } from "../base/identity/iden
 import {
   APPLY_TURN_MS,
   GOSSIP_SEEDS_MAX,
+  LOG_MEMORY_BYTES,
   LOG_TRAILING_BYTES,
   SNAPSHOT_INTERVAL_BYTES,
 } from "./limits.ts";
@@ -151,7 +152,7 @@ export async function startManager(options: StartManagerOptions): Promise<Runnin
   const { storage, room } = await openStorage(options, () => raft.transferLeadership());
   const dialForCalls = (raftId: number) => dialer.dial(raftId, PROTOCOLS.managerCalls.name);
   const { nodeId } = identity;
-  const prepared = prepareMonitor({ nodeId, store, peers, gossip, clock, dial: dialForCalls });
+  const prepared = prepareMonitor({ nodeId, store, peers, gossip, platform, dial: dialForCalls });
   const { raftMetrics: metrics, onPlannerRun } = prepared;
   const raft: RaftNode = await startRaft(options, { store, storage, dialer, metrics });
   logRaftEvents(raft, logger);
@@ -267,6 +268,8 @@ async function startRaft(
   const { raftId, formerRaftIds = [] } = identity.manager;
   const { clock, random } = platform;
   const id = toRaftNodeId(raftId);
+  const memoryBytes = platform.machine.usableMemoryBytes?.() ?? Infinity;
+  const logShare = Math.min(1, memoryBytes / LOG_MEMORY_BYTES);
   // The manager's own log is applied at once, so that nothing reads an older state than before the restart.
   let applyTurnMs = Infinity;
   const raft = await createRaftNode({
@@ -284,8 +287,8 @@ async function startRaft(
     snapshots: {
       intervalEntries: () => clusterSpec(store).raftSnapshotIntervalEntries,
       trailingEntries: () => clusterSpec(store).raftTrailingEntries,
-      intervalBytes: SNAPSHOT_INTERVAL_BYTES,
-      trailingBytes: LOG_TRAILING_BYTES,
+      intervalBytes: Math.ceil(SNAPSHOT_INTERVAL_BYTES * logShare),
+      trailingBytes: Math.ceil(LOG_TRAILING_BYTES * logShare),
     },
     metrics,
     clock: { ...clock, now: clock.awake },

@@ -5,6 +5,7 @@ import { createProcessExecutor } from "@waggle/swarm-agent/process";
 import { messageOf, NodeError } from "../base/errors.ts";
 import type { ExecutorPort } from "../base/platform.ts";
 import { engineSocketOf } from "../base/setup.ts";
+import { oomScoreOfTasks } from "./own-memory.ts";
 
 /**
  * Stands for the executor of containers on a node whose Docker Engine may start later. Until then it supports no task,
@@ -49,7 +50,8 @@ export function lateExecutor(
 export const systemExecutors: ExecutorPort = {
   create: (context, { nodeId, networks, relay, artifacts, onDocker }) => {
     const { dataDirectory, hostname, lateEngine, apiSockets, logger } = context;
-    const common = { nodeHostname: hostname, networks, relay, artifacts };
+    const oomScoreBase = oomScoreOfTasks();
+    const common = { nodeHostname: hostname, networks, relay, artifacts, oomScoreBase };
     const dockerAt = (socketPath: string): Executor => {
       const directory = join(dataDirectory, "agent");
       const options = { ...common, nodeId, socketPath, apiSockets, directory, logger };

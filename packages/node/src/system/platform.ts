@@ -21,6 +21,7 @@ import { systemDisk } from "./disk.ts";
 import { systemExecutors } from "./executors.ts";
 import { systemHostNetwork } from "./host-network.ts";
 import { systemNetwork } from "./network.ts";
+import { usableMemoryBytes } from "./own-memory.ts";
 import { MachineTenancy } from "./predecessor/tenancy.ts";
 import { systemWeb } from "./web.ts";
 
@@ -98,6 +99,7 @@ export const systemPlatform: Platform = {
       memoryBytes: totalmem(),
     }),
     load: createLoadMeter(),
+    usableMemoryBytes,
     isStopping: () => isMachineStopping(process.env),
     openTenancy: (context) => MachineTenancy.open(context),
   },

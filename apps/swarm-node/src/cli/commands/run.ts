@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { hostname } from "node:os";
 import { delimiter, dirname } from "node:path";
-import { forwardAbort, isRoot } from "@waggle/node/internal";
+import { fitProcessToMemory, forwardAbort, isRoot } from "@waggle/node/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import {
   openDataDirectory,
@@ -210,6 +210,7 @@ function routePortOption(scheme: string, standard: number): Option {
 async function runNode(options: RunOptions, io: CliIo): Promise<void> {
   const files = { dataDirectory: dataDirectory(options, io), socketPath: socketPath(options, io) };
   const started = killIfStartHangs(io);
+  await fitProcessToMemory();
   addNodeToPath();
   // First, so that client commands see that a node is starting.
   const { socketGroup } = options;
@@ -220,9 +221,6 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
     // Loaded only here, because they would double the start time of other commands.
     const { createLogger } = await import("../../logger.ts");
     const { startNode } = await import("@waggle/node");
-    const { setFlagsFromString } = await import("node:v8");
-    // V8 counts dead buffers as used until its background thread frees them. Copying an image would cause a full GC per 32 MB.
-    setFlagsFromString("--no-concurrent-array-buffer-sweeping");
     const logger = createLogger(options.logLevel);
     if (options.takeDockerSocket)
       giveBack = await takeDockerSocket({ ...files, socketGroup, logger });

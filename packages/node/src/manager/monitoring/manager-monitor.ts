@@ -8,7 +8,7 @@ import {
 import type { RaftNode } from "@waggle/raft";
 import type { Manager, PeerDirectory, PlannerRun } from "@waggle/swarm-manager";
 import type { SwarmStore } from "@waggle/swarm-state";
-import type { Clock } from "../../base/clock.ts";
+import type { Platform } from "../../base/platform.ts";
 import { type Family, gauge, type Registry } from "../../base/registry.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
 import type { RpcConnection } from "../../peer/rpc/client.ts";
@@ -53,7 +53,7 @@ export interface ManagerMonitorOptions {
   readonly nodeId: string;
   readonly store: Pick<SwarmStore, "view" | "subscribe">;
   readonly peers: PeerDirectory;
-  readonly clock: Clock;
+  readonly platform: Pick<Platform, "clock" | "machine">;
   readonly gossip: Pick<GossipNetwork, "summary" | "suspicions" | "loads">;
   /** Opens a connection for calls to another manager. */
   readonly dial: (raftId: number) => Promise<RpcConnection>;
@@ -79,16 +79,17 @@ export interface PreparedMonitor {
 /** Call it before Raft starts: the entries that Raft applies from its log restore the history of events. */
 export function prepareMonitor(options: ManagerMonitorOptions): PreparedMonitor {
   const { nodeId, store, peers, gossip } = options;
-  const history = createEventHistory(store);
-  const recorder = new RaftRecorder(store, options.clock.now);
+  const { clock, machine } = options.platform;
+  const history = createEventHistory(store, { memoryBytes: machine.usableMemoryBytes?.() });
+  const recorder = new RaftRecorder(store, clock.now);
   const planners = new PlannerMetrics();
-  const reports = new RaftReports(options.dial, options.clock);
+  const reports = new RaftReports(options.dial, clock);
   const nodeIdOf = (raftId: number | undefined): string =>
     peers.all().find((peer) => peer.raftId === raftId)?.nodeId ?? "";
   let isLeader = (): boolean => false;
   const stateMetrics = [
     ...storeMetrics(store),
-    ...swarmMetrics(store, () => isLeader(), options.clock.now),
+    ...swarmMetrics(store, () => isLeader(), clock.now),
   ];
   const start: PreparedMonitor["start"] = (raft, manager) => {
     isLeader = () => raft.status().state === "running" && raft.status().leader === raft.id;

@@ -1,0 +1,81 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { totalmem } from "node:os";
+import type * as V8 from "node:v8";
+import {
+  HEAP_BUSY_CPU_SHARE,
+  HEAP_BUSY_MS,
+  HEAP_CHECK_MS,
+  HEAP_LARGE_BYTES,
+  OOM_SCORE_GAP,
+  OOM_SCORE_OF_NODE,
+  SMALL_MACHINE_BYTES,
+} from "../base/limits.ts";
+
+const OOM_SCORE_FILE = "/proc/self/oom_score_adj";
+
+// V8 reads these flags at each decision, so they also work after the start. None of them limits the heap.
+/** The young generation keeps its size, and a full collection comes when the heap has grown by a third. */
+const TIGHT_HEAP = "--semi-space-growth-factor=1 --optimize-for-size";
+const ROOMY_HEAP = "--semi-space-growth-factor=2 --no-optimize-for-size";
+/** Only code that runs very often is compiled. Node 20 lacks these flags. */
+const LATE_COMPILERS = "--invocation-count-for-maglev=5000 --invocation-count-for-turbofan=20000";
+
+/** The memory of the machine, or the limit of this process's control group if that is lower. */
+export function usableMemoryBytes(): number {
+  return Math.min(totalmem(), process.constrainedMemory() || Infinity);
+}
+
+/** Sizes the heap of a process that runs only a node, and protects the process from the kernel's OOM killer. */
+export async function fitProcessToMemory(memoryBytes: number = usableMemoryBytes()): Promise<void> {
+  lowerOomScore();
+  // Client commands load this file too, and must start fast.
+  const v8 = await import("node:v8");
+  // V8 counts dead buffers as used until its background thread frees them. Copying an image would cause a full GC per 32 MB.
+  v8.setFlagsFromString(`--no-concurrent-array-buffer-sweeping ${TIGHT_HEAP}`);
+  if (memoryBytes > SMALL_MACHINE_BYTES) followWork(v8);
+  else {
+    v8.setFlagsFromString("--no-sparkplug");
+    if (Number.parseInt(process.versions.node) >= 22) v8.setFlagsFromString(LATE_COMPILERS);
+  }
+}
+
+/** A tight heap needs more collections. So the heap is roomy while the process is busy, or has a large state. */
+export function followWork(v8: Pick<typeof V8, "getHeapStatistics" | "setFlagsFromString">): void {
+  let flags = TIGHT_HEAP;
+  let cpuMs: number | undefined;
+  let busyMs = 0;
+  setInterval(() => {
+    const { user, system } = process.cpuUsage();
+    const nowMs = (user + system) / 1_000;
+    const extraMs = nowMs - (cpuMs ?? nowMs) - HEAP_CHECK_MS * HEAP_BUSY_CPU_SHARE;
+    cpuMs = nowMs;
+    busyMs = Math.min(Math.max(0, busyMs + extraMs), 2 * HEAP_BUSY_MS);
+    const isBusy = busyMs > (flags === TIGHT_HEAP ? HEAP_BUSY_MS : 0);
+    const isLarge = v8.getHeapStatistics().used_heap_size > HEAP_LARGE_BYTES;
+    const wanted = isBusy || isLarge ? ROOMY_HEAP : TIGHT_HEAP;
+    if (wanted !== flags) v8.setFlagsFromString((flags = wanted));
+  }, HEAP_CHECK_MS).unref();
+}
+
+/** The relay and the other helpers inherit the score. A score that the operator has set stays. */
+export function lowerOomScore(file: string = OOM_SCORE_FILE): void {
+  try {
+    if (readOomScore(file) === 0) writeFileSync(file, String(OOM_SCORE_OF_NODE));
+  } catch {
+    // It needs CAP_SYS_RESOURCE. Without that, the scores of the tasks are raised.
+  }
+}
+
+/** The OOM score at which the kernel ends a task before this process. `undefined` if the system has no such scores. */
+export function oomScoreOfTasks(file: string = OOM_SCORE_FILE): number | undefined {
+  const own = readOomScore(file);
+  return own === undefined ? undefined : Math.min(Math.max(0, own + OOM_SCORE_GAP), 1_000);
+}
+
+function readOomScore(file: string): number | undefined {
+  try {
+    return Number(readFileSync(file, "utf8"));
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,79 @@
+import { execFile } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { getHeapStatistics } from "node:v8";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { HEAP_CHECK_MS, HEAP_LARGE_BYTES } from "../../src/base/limits.ts";
+import { followWork, lowerOomScore, oomScoreOfTasks } from "../../src/system/own-memory.ts";
+
+function scoreFile(score: number): string {
+  const folder = mkdtempSync(join(tmpdir(), "waggle-score-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, "score"), `${score}\n`);
+  return join(folder, "score");
+}
+
+test.each([
+  { before: 0, node: -900, tasks: 0 },
+  { before: -1_000, node: -1_000, tasks: 0 },
+  { before: -100, node: -100, tasks: 400 },
+  { before: 200, node: 200, tasks: 700 },
+  { before: 900, node: 900, tasks: 1_000 },
+])("a node that starts with the OOM score $before has $node, and its tasks $tasks", (scores) => {
+  const file = scoreFile(scores.before);
+  lowerOomScore(file);
+  expect(Number(readFileSync(file, "utf8"))).toBe(scores.node);
+  expect(oomScoreOfTasks(file)).toBe(scores.tasks);
+});
+
+test("a node that could not lower its score raises that of its tasks; without scores, it does neither", () => {
+  const file = scoreFile(0);
+  expect(oomScoreOfTasks(file)).toBe(500);
+  lowerOomScore(join(file, "absent"));
+  expect(oomScoreOfTasks(join(file, "absent"))).toBeUndefined();
+});
+
+test("the heap is roomy while the node is busy or has a large state, and tight again afterwards", () => {
+  vi.useFakeTimers();
+  const usage = { user: 5e6, system: 0 };
+  const spy = vi.spyOn(process, "cpuUsage").mockReturnValue(usage);
+  onTestFinished(() => {
+    spy.mockRestore();
+    vi.useRealTimers();
+  });
+  const heap = { ...getHeapStatistics(), used_heap_size: 30e6 };
+  let flags = "";
+  followWork({ getHeapStatistics: () => heap, setFlagsFromString: (text) => void (flags = text) });
+  const isRoomyAfter = (checks: number, cpuShare: number): boolean => {
+    for (let check = 0; check < checks; check++) {
+      usage.user += HEAP_CHECK_MS * 1_000 * cpuShare;
+      vi.advanceTimersByTime(HEAP_CHECK_MS);
+    }
+    return flags.includes("--no-optimize-for-size");
+  };
+  expect(isRoomyAfter(100, 0.05)).toBe(false);
+  expect(isRoomyAfter(1, 0.9)).toBe(true);
+  expect(isRoomyAfter(100, 0.9)).toBe(true);
+  expect(isRoomyAfter(3, 0)).toBe(true);
+  expect(isRoomyAfter(10, 0)).toBe(false);
+  heap.used_heap_size = HEAP_LARGE_BYTES + 1;
+  expect(isRoomyAfter(1, 0)).toBe(true);
+});
+
+test("on a small machine, V8 knows all flags, and keeps the young generation small", async () => {
+  const file = new URL("../../src/system/own-memory.ts", import.meta.url).href;
+  const script = `import { getHeapSpaceStatistics } from "node:v8";
+    import { fitProcessToMemory } from "${file}";
+    const young = () => getHeapSpaceStatistics().find((space) => space.space_name === "new_space").space_size;
+    await fitProcessToMemory(1e9);
+    globalThis.kept = Array.from({ length: 50_000 }, (_, at) => ({ at }));
+    const before = young();
+    globalThis.kept = Array.from({ length: 1_000_000 }, (_, at) => ({ at }));
+    console.log(young() / before);`;
+  const args = ["--input-type=module", "--eval", script];
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, args);
+  expect(stderr).toBe("");
+  expect(Number(stdout)).toBeLessThanOrEqual(2);
+});
