@@ -1,5 +1,5 @@
 // `npm run bench`: measures how fast swarms react, and how fast their containers communicate. See docs/BENCHMARKS.md.
-//   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,deaths,endpoints,networks,relay,routes,dashboard,deploy,volumes,idle,workers,memory] [--rounds 5] [--agents COUNT] [--megabytes SIZE] [--quick] [--json]
+//   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,deaths,endpoints,networks,relay,routes,dashboard,deploy,volumes,small,idle,workers,memory] [--rounds 5] [--agents COUNT] [--megabytes SIZE] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
@@ -20,6 +20,7 @@ import { measureOrchestration } from "./bench/orchestration.ts";
 import { measureRelay, missingForRelay } from "./bench/relay.ts";
 import { measureReplace } from "./bench/replace.ts";
 import { measureRoutes, missingForRoutes } from "./bench/routes.ts";
+import { measureSmall, missingForSmall } from "./bench/small.ts";
 import { measureStart } from "./bench/start.ts";
 import { measureTaskDeaths, missingForTaskDeaths } from "./bench/task-deaths.ts";
 import { measureTraffic, missingForTraffic } from "./bench/traffic.ts";
@@ -51,6 +52,7 @@ const parts = new Map<string, Part>([
   ["dashboard", { measure: measureDashboard, missing: missingForDashboard }],
   ["deploy", { measure: measureDeploy, missing: missingForDeploy }],
   ["volumes", { measure: measureVolumes, missing: missingForVolumes }],
+  ["small", { measure: measureSmall, missing: missingForSmall }],
   ["containers", { measure: measureContainers, missing: missingForContainers }],
   ["idle", { measure: measureIdle, missing: missingForIdle, isLong: true }],
   ["workers", { measure: measureWorkers, missing: missingForWorkers, isLong: true }],

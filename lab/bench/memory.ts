@@ -1,22 +1,22 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { HostSwarm } from "@waggle/local-swarm/testing";
 import { missingForHosts } from "@waggle/test-hosts";
+import { mapLimited } from "../support/map-limited.ts";
 import { installNode } from "./built-node.ts";
 import { median, type PartOptions, type Report } from "./figures.ts";
 import { Churn } from "./memory/churn.ts";
 import { liveSizes, residentSizes, type Sizes, withLiveHeap } from "./memory/sizes.ts";
 
-/** A round begins this often, or when the one before has ended. */
-const ROUND_MS = 12_000;
+/** The work of an hour in a busy swarm. The benchmark does it without pauses, several rounds at once. */
+const ROUNDS_PER_HOUR = 250;
+const ROUNDS_AT_ONCE = 5;
 
 export function missingForMemory(): string | undefined {
   const programs = { curl: "curl", nft: "nftables", busybox: "busybox-static" };
   return missingForHosts({ engines: false, programs });
 }
 
-/** Measures the memory of the processes of a manager and a worker, during an hour of changes and traffic. */
+/** Measures the memory of the processes of a manager and a worker, during the changes and the traffic of three hours. */
 export async function measureMemory({ isQuick, say }: PartOptions): Promise<Report> {
-  const periodMinutes = isQuick ? 0.5 : 20;
   await using swarm = await HostSwarm.create({
     ...{ managers: 1, workers: 1, clients: ["visitor"], engines: [], keepsTasks: true },
     program: installNode,
@@ -32,39 +32,35 @@ export async function measureMemory({ isQuick, say }: PartOptions): Promise<Repo
   await churn.start();
 
   const startedMs = performance.now();
-  const minute = (): number => (performance.now() - startedMs) / 60_000;
   const counts = { rounds: 0, failed: 0 };
-  const marks: { minute: number; resident: Sizes; live: Sizes }[] = [];
-  for (const end of [1, 2, 3].map((periods) => periods * periodMinutes)) {
-    const samples: Sizes[] = [];
-    do {
-      const pause = sleep(ROUND_MS);
-      await churn.round((counts.rounds += 1)).catch((error: unknown) => {
-        counts.failed += 1;
-        console.error(`round ${counts.rounds} failed: ${String(error)}`);
-      });
-      await pause;
-      // V8 grows and shrinks its heap all the time. So a figure is the median of the second half of a period.
-      if (minute() > end - periodMinutes / 2) samples.push(await residentSizes(machines));
-    } while (samples.length === 0 || minute() < end);
-    const live = await liveSizes(machines);
-    marks.push({ minute: end, resident: medianOf(samples), live });
-    say(JSON.stringify(marks.at(-1)));
+  const round = (): Promise<void> =>
+    churn.round((counts.rounds += 1)).catch((error: unknown) => {
+      counts.failed += 1;
+      console.error(`a round failed: ${String(error)}`);
+    });
+  const [batches, batchSize] = isQuick ? [1, ROUNDS_AT_ONCE] : [10, ROUNDS_PER_HOUR / 10];
+  const hours: { resident: Sizes; live: Sizes }[][] = [[], [], []];
+  for (const samples of hours) {
+    for (let batch = 0; batch < batches; batch++) {
+      await mapLimited(Array.from({ length: batchSize }), ROUNDS_AT_ONCE, round);
+      samples.push({ resident: await residentSizes(machines), live: await liveSizes(machines) });
+      say(`after ${counts.rounds} rounds: ${JSON.stringify(samples.at(-1)!.live)}`);
+    }
   }
 
-  const rows = Object.keys(marks[0]!.resident)
+  // The live heap of a manager rises between two snapshots of its log. So each period has a range.
+  const rows = Object.keys(hours[0]![0]!.live)
     .sort()
     .map((name) => {
-      const of = (kind: "resident" | "live"): string =>
-        marks.map((mark) => mark[kind][name]?.toFixed(1) ?? "-").join(", ");
-      return `  ${`${name}:`.padEnd(20)} resident ${of("resident")}; live heap ${of("live")}`;
+      const of = (kind: "resident" | "live"): number[][] =>
+        hours.map((samples) => samples.map((sample) => sample[kind][name] ?? 0));
+      const resident = of("resident").map((sizes) => median(sizes).toFixed(0));
+      const live = of("live").map(
+        (sizes) => `${Math.min(...sizes).toFixed(1)} to ${Math.max(...sizes).toFixed(1)}`,
+      );
+      return `  ${`${name}:`.padEnd(20)} resident ${resident.join(", ")}; live heap ${live.join(", ")}`;
     });
-  const minutes = marks.map((mark) => mark.minute).join(", ");
-  const title = `MB after ${minutes} minutes (${counts.rounds} rounds, ${counts.failed} failed):`;
-  return { rows: [title, ...rows], json: { memory: { ...counts, marks } } };
-}
-
-function medianOf(samples: readonly Sizes[]): Sizes {
-  const of = (name: string): number => median(samples.map((sizes) => sizes[name] ?? 0));
-  return Object.fromEntries(Object.keys(samples[0]!).map((name) => [name, of(name)]));
+  const minutes = Math.round((performance.now() - startedMs) / 60_000);
+  const title = `MB in each third of ${counts.rounds} rounds (${counts.failed} failed, ${minutes} minutes):`;
+  return { rows: [title, ...rows], json: { memory: { ...counts, hours } } };
 }

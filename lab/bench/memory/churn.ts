@@ -22,7 +22,7 @@ export class Churn {
     this.#addresses = addresses;
   }
 
-  /** Creates the services that stay: a site with a route and a published port, and a task that crashes every 3 s. */
+  /** Creates the services that stay: a site with a route and a published port, and a task that crashes all the time. */
   async start(): Promise<void> {
     const { networks, services } = this.#api;
     await networks.create({ Name: "back", Driver: "overlay" });
@@ -32,7 +32,7 @@ export class Churn {
       Mode: { Global: {} },
       EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: PORT }] },
     });
-    await services.create(specOf("crashing", "echo started; sleep 2; exit 1"));
+    await services.create(specOf("crashing", "echo started; sleep 0.2; exit 1"));
     await services.wait("web", WAIT);
   }
 
@@ -71,7 +71,7 @@ export class Churn {
     await Readable.from(services.logs("crashing")).toArray();
     for (let change = 0; change < LABEL_CHANGES; change++) {
       const label = { change: `${name}.${change}` };
-      await services.update("web", (spec) => ({ ...spec, Labels: { ...spec.Labels, ...label } }));
+      await services.update(name, (spec) => ({ ...spec, Labels: { ...spec.Labels, ...label } }));
     }
     await this.#visit();
   }
@@ -113,7 +113,7 @@ function specOf(name: string, script: string, container: object = {}): ServiceSp
         Env: ["PORT=80"],
         ...container,
       },
-      RestartPolicy: { Delay: 1e9 },
+      RestartPolicy: { Delay: 1e8 },
       Networks: [{ Target: "back" }],
     },
     UpdateConfig: { Monitor: 1e8 },
