@@ -1,5 +1,5 @@
 // `npm run bench`: measures how fast swarms react, and how fast their containers communicate. See docs/BENCHMARKS.md.
-//   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,deaths,endpoints,networks,relay,routes,dashboard,deploy,volumes,small,idle,workers,memory] [--rounds 5] [--agents COUNT] [--megabytes SIZE] [--quick] [--json]
+//   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,deaths,endpoints,networks,relay,routes,dashboard,deploy,volumes,small,idle,workers,thousand,memory] [--rounds 5] [--agents COUNT] [--megabytes SIZE] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
@@ -23,6 +23,7 @@ import { measureRoutes, missingForRoutes } from "./bench/routes.ts";
 import { measureSmall, missingForSmall } from "./bench/small.ts";
 import { measureStart } from "./bench/start.ts";
 import { measureTaskDeaths, missingForTaskDeaths } from "./bench/task-deaths.ts";
+import { measureThousand, missingForThousand } from "./bench/thousand.ts";
 import { measureTraffic, missingForTraffic } from "./bench/traffic.ts";
 import { measureVolumes, missingForVolumes } from "./bench/volumes.ts";
 import { measureWorkers, missingForWorkers } from "./bench/workers.ts";
@@ -56,6 +57,7 @@ const parts = new Map<string, Part>([
   ["containers", { measure: measureContainers, missing: missingForContainers }],
   ["idle", { measure: measureIdle, missing: missingForIdle, isLong: true }],
   ["workers", { measure: measureWorkers, missing: missingForWorkers, isLong: true }],
+  ["thousand", { measure: measureThousand, missing: missingForThousand, isLong: true }],
   ["memory", { measure: measureMemory, missing: missingForMemory, isLong: true }],
 ]);
 const USAGE = `usage: npm run bench [-- --only ${[...parts.keys()].join()}] [--rounds COUNT] [--agents COUNT] [--megabytes SIZE] [--quick] [--json]`;

@@ -36,7 +36,7 @@ export interface Report {
 
 export interface PartOptions {
   readonly rounds: number;
-  /** The size of the swarm in `fleet` and `idle` (default: 5,000), and in `workers` (default: 200). */
+  /** The size of the swarm in `fleet` and `idle` (default: 5,000), in `workers` (default: 200), and in `thousand` (default: 1,000). */
   readonly agents?: number | undefined;
   /** The size of the database in `volumes`. Default: 1,000, or 100 with `isQuick`. */
   readonly megabytes?: number | undefined;

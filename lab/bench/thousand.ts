@@ -1,0 +1,83 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { missingForHosts } from "@waggle/test-hosts";
+import { residentKib, statusOf } from "../support/processes.ts";
+import { type PartOptions, type Report, seconds } from "./figures.ts";
+import { CrowdedSwarm, MANAGERS } from "./thousand/swarm.ts";
+import { watchDowns } from "./watch-downs.ts";
+
+export function missingForThousand(): string | undefined {
+  return missingForHosts({ engines: false, programs: { curl: "curl" } });
+}
+
+/** Whole nodes, many in each process, join, run a service, rest for 10 minutes, and lose a tenth of their number. */
+export async function measureThousand({ agents, isQuick, say }: PartOptions): Promise<Report> {
+  const count = agents ?? (isQuick ? 20 : 1_000);
+  const minutes = isQuick ? 1 : 10;
+  await using opened = new AsyncDisposableStack();
+  say(`starting ${MANAGERS} managers and ${count} workers`);
+  const swarm = await CrowdedSwarm.start(count, opened);
+  const downs = watchDowns(swarm.api);
+
+  const figures: Record<string, string> = {};
+  const rows: string[] = [];
+  const note = (what: string, figure: string): void => {
+    figures[what] = figure;
+    rows.push(`  ${`${what}:`.padEnd(50)} ${figure}`);
+    say(rows.at(-1)!);
+  };
+  /** Notes when each wait ends, then the cost of the whole step and the false verdicts so far. */
+  const step = async (name: string, waits: Record<string, Promise<unknown>>, killed = 0) => {
+    const startedMs = performance.now();
+    const cost = watchCost(swarm);
+    await Promise.all(
+      Object.entries(waits).map(async ([what, wait]) => {
+        await wait;
+        note(`${name}: ${what}`, seconds(performance.now() - startedMs));
+      }),
+    );
+    for (const [who, figure] of Object.entries(cost())) note(`${name}: ${who}`, figure);
+    const metric = await swarm.metrics();
+    const dead = Math.max(...metric("swim_failed_total")) - killed;
+    const verdicts = `${dead} dead in gossip, ${downs() - killed} down`;
+    const accused = sum(metric("swim_accused_total"));
+    note(`${name}: false verdicts so far`, `${verdicts}; ${accused} accusations`);
+  };
+
+  const joined = swarm.join();
+  await step("join", {
+    "all are ready": joined,
+    "all know each other": joined.then(() => swarm.untilKnown("alive", MANAGERS + count)),
+  });
+  await step("service", { "a replica runs on each": swarm.runService() });
+  await step("rest", { time: sleep(minutes * 60_000) });
+  const killed = await swarm.kill();
+  const afterKill = {
+    "all are down": swarm.untilReady(),
+    "all nodes know it": swarm.untilKnown("dead", killed),
+    "all replicas run again": swarm.untilRunning(count),
+  };
+  await step(`${killed} are killed`, afterKill, killed);
+  return { rows: [`${count} whole nodes:`, ...rows], json: { thousand: figures } };
+}
+
+/** The function describes the CPU time since this call, and the resident memory now. */
+function watchCost({ pids, workers }: CrowdedSwarm): () => Record<string, string> {
+  const startedMs = performance.now();
+  const watch = (all: readonly number[], nodes: number): (() => string) => {
+    const cpuMs = (): number => sum(all.map((pid) => statusOf(pid)!.cpuMs));
+    const beforeMs = cpuMs();
+    return () => {
+      const usedMs = (cpuMs() - beforeMs) / nodes;
+      const percent = (100 * usedMs) / (performance.now() - startedMs);
+      const megabytes = (sum(all.map((pid) => residentKib(pid)!)) * 1024) / 1e6 / nodes;
+      return `${usedMs.toFixed(0)} ms of CPU, ${percent.toFixed(3)} % of a core, ${megabytes.toFixed(1)} MB`;
+    };
+  };
+  const worker = watch(pids.workers, workers.length);
+  const manager = watch(pids.managers, MANAGERS);
+  return () => ({ "each worker": worker(), "each manager": manager() });
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}
