@@ -54,6 +54,6 @@ export {
   SECRET_BYTES,
   TOKEN_LENGTH_MAX,
 } from "./limits.ts";
-export { issueCertificate, readCertificate } from "./node-certificate.ts";
+export { issueCertificate, readCertificate, signRequest } from "./node-certificate.ts";
 export { renewalTime } from "./renewal.ts";
 export { createSwarmSecret, deriveKey, equalSecrets, swarmFingerprint } from "./secret.ts";

@@ -76,24 +76,41 @@ export function issueCertificate(
   request: string,
   options: IssueOptions,
 ): string {
+  return signRequest(authority, request, options).certificate;
+}
+
+/** As {@link issueCertificate}, and also returns the key and the dates. To read them from the certificate costs as much as to sign it. */
+export function signRequest(
+  authority: Authority,
+  request: string,
+  options: IssueOptions,
+): Pick<NodeCertificate, "keyHash" | "notBeforeMs" | "notAfterMs"> & {
+  readonly certificate: string;
+} {
   const { organization, role, nodeId, validityMs = NODE_VALIDITY_MS, nowMs = Date.now() } = options;
   checkOptions(options, validityMs);
-  const publicKey = Buffer.from(readCertificateRequest(request).publicKey);
+  const { publicKey, keyHash } = readCertificateRequest(request);
   const signer = openAuthority(authority);
   checkTime("the authority", signer.certificate, nowMs);
   const names = [role, nodeId, ...(role === MANAGER_ROLE ? [AUTHORITY_NAME] : [])];
+  // Certificates have whole seconds.
+  const whole = (ms: number): number => Math.floor(ms / 1_000) * 1_000;
+  const dates = {
+    notBeforeMs: whole(nowMs - NODE_BACKDATING_MS),
+    notAfterMs: whole(Math.min(nowMs + validityMs, signer.certificate.notAfterMs)),
+  };
   const draft = {
-    notBeforeMs: nowMs - NODE_BACKDATING_MS,
-    notAfterMs: Math.min(nowMs + validityMs, signer.certificate.notAfterMs),
+    ...dates,
     subject: encodeName([
       ["organization", organization],
       ["organizationalUnit", role],
       ["commonName", nodeId],
     ]),
-    publicKey,
+    publicKey: Buffer.from(publicKey),
     extensions: nodeExtensions(names),
   };
-  return signCertificate(draft, signer, options.entropy ?? systemEntropy);
+  const certificate = signCertificate(draft, signer, options.entropy ?? systemEntropy);
+  return { certificate, keyHash, ...dates };
 }
 
 /**

@@ -2,7 +2,7 @@ import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import { expect, test } from "vitest";
 import { createAuthority } from "../src/authority.ts";
 import { createCertificateRequest, readCertificateRequest } from "../src/certificate-request.ts";
-import { issueCertificate, readCertificate } from "../src/node-certificate.ts";
+import { issueCertificate, readCertificate, signRequest } from "../src/node-certificate.ts";
 
 const HOUR_MS = 3_600_000;
 const nowMs = Date.UTC(2026, 11, 23, 10);
@@ -23,6 +23,25 @@ test("a certificate has the identity that the authority gave, and the key of the
   });
   expect(readCertificate(new X509Certificate(certificate))).toEqual(readCertificate(certificate));
   expect(new X509Certificate(certificate).subjectAltName).toBe("DNS:swarm-worker, DNS:node-1");
+});
+
+test("signing returns the key and the dates that the certificate has", () => {
+  const options = { ...node, nowMs: nowMs + 1_999, validityMs: HOUR_MS + 0.5 };
+  const { certificate, ...content } = signRequest(authority, request, options);
+  const { keyHash, notBeforeMs, notAfterMs } = readCertificate(certificate);
+  expect(content).toEqual({ keyHash, notBeforeMs, notAfterMs });
+});
+
+test("an authority that is changed in place signs with its new key", () => {
+  const changing = { ...authority };
+  issueCertificate(changing, request, { ...node, nowMs });
+  const next = createAuthority(nowMs);
+  changing.certificate = next.certificate;
+  const issue = () => issueCertificate(changing, request, { ...node, nowMs });
+  expect(issue).toThrow(/the key does not belong/);
+  changing.key = next.key;
+  const { publicKey } = new X509Certificate(next.certificate);
+  expect(new X509Certificate(issue()).verify(publicKey)).toBe(true);
 });
 
 test("every request has a new key, unless one is given", () => {

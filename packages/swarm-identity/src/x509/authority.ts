@@ -1,3 +1,4 @@
+import type { KeyObject } from "node:crypto";
 import { IdentityError } from "../errors.ts";
 import { type Issuer, parseCertificates, type ParsedCertificate } from "./certificate.ts";
 import { parsePrivateKey } from "./private-key.ts";
@@ -15,12 +16,17 @@ export interface Authority {
 const recent = new Map<string, ParsedCertificate>();
 const RECENT_MAX = 16;
 
+/** Reading a key costs more than signing with it. It is kept only as long as the caller keeps the authority. */
+const keys = new WeakMap<Authority, { readonly pem: string; readonly key: KeyObject | string }>();
+
 /** Reads certificate and key, to sign with them. */
 export function openAuthority(
   authority: Authority,
 ): Issuer & { readonly certificate: ParsedCertificate } {
   const certificate = parseAuthority(authority.certificate);
-  const key = parsePrivateKey(authority.key);
+  const known = keys.get(authority);
+  const key = known?.pem === authority.key ? known.key : parsePrivateKey(authority.key);
+  keys.set(authority, { pem: authority.key, key });
   if (typeof key === "string") throw badAuthority(key);
   if (!certificate.x509.checkPrivateKey(key)) {
     throw badAuthority("the key does not belong to the certificate");

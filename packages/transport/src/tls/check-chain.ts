@@ -33,7 +33,8 @@ export function checkChain(
   return "untrusted";
 }
 
-function isIssuer(issuer: X509Certificate, certificate: X509Certificate): boolean {
+/** Whether the authority `issuer` has signed the certificate. */
+export function isIssuer(issuer: X509Certificate, certificate: X509Certificate): boolean {
   return issuer.ca && certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
 }
 

@@ -2,6 +2,7 @@ import { constants, X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
 import { TransportError } from "../errors.ts";
 import { invalid } from "../internal/failures.ts";
+import { isIssuer } from "./check-chain.ts";
 import { ROOTS_MAX } from "./limits.ts";
 
 /** What a node shows to its peers, and whom it trusts. */
@@ -33,20 +34,33 @@ export function resolveCredentials(credentials: TlsCredentials): ResolvedCredent
   if ((certificate === undefined) !== (key === undefined)) {
     throw invalid("a certificate and its key are needed together");
   }
+  const roots = resolveRoots(credentials.roots);
   const contextOptions: SecureContextOptions = {
-    ...(certificate === undefined ? {} : { cert: certificate, key }),
+    ...(certificate === undefined ? {} : { cert: withRoot(certificate, roots), key }),
     // Without `ca`, Node trusts the public authorities of the web.
     ca: [...credentials.roots],
     minVersion: "TLSv1.3",
     // A resumed session would skip the check of the certificate.
     secureOptions: constants.SSL_OP_NO_TICKET,
   };
-  const roots = resolveRoots(credentials.roots);
   try {
     const context = createSecureContext(contextOptions);
     return { contextOptions, context, roots, hasCertificate: certificate !== undefined };
   } catch (error) {
     throw invalid("the certificate or its key cannot be read, or they do not match", error);
+  }
+}
+
+/** For a single certificate, OpenSSL would find and verify its root in each handshake, and then send the same two. */
+function withRoot(pem: string, roots: readonly X509Certificate[]): string {
+  if (pem.split("-----BEGIN").length !== 2) return pem;
+  try {
+    const own = new X509Certificate(pem);
+    const root = roots.find((each) => !each.raw.equals(own.raw) && isIssuer(each, own));
+    return root === undefined ? pem : `${pem}\n${root.toString()}`;
+  } catch {
+    // `createSecureContext` reports it.
+    return pem;
   }
 }
 

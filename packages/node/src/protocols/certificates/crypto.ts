@@ -4,10 +4,9 @@ import {
   crossSignAuthority,
   importAuthority,
   isIdentityError,
-  issueCertificate,
   readAuthority,
-  readCertificate,
   SECRET_BYTES,
+  signRequest,
 } from "@waggle/swarm-identity";
 import { ControlError, type CryptoPort, type RootAndKey } from "@waggle/swarm-manager";
 import { toBase64 } from "../../base/identity/identity.ts";
@@ -16,22 +15,19 @@ import { CERTIFICATE_ROLES } from "../../peer/network/peer.ts";
 
 /** The cryptography of a manager's authority. */
 export function authorityCrypto({ clock, random }: Pick<Platform, "clock" | "random">): CryptoPort {
+  /** The key of the same object is read only once. */
+  let last: Authority | undefined;
   return {
     createRoot: () => rootOf(createAuthority(clock.now(), random)),
     importRoot: (given) => explained(() => rootOf(importAuthority(given, clock.now()))),
     crossSign: (present, next) => explained(() => crossSignAuthority(present, next, random)),
     sign: (signer, request, { clusterId, nodeId, role, validityMs }) =>
       explained(() => {
+        if (last?.key !== signer.key || last.certificate !== signer.certificate) last = signer;
         // This clock may have been set to a time before the root was created.
         const nowMs = Math.max(clock.now(), readAuthority(signer.certificate).notBeforeMs);
         const subject = { organization: clusterId, nodeId, role: CERTIFICATE_ROLES[role] };
-        const certificate = issueCertificate(signer, request, {
-          ...subject,
-          validityMs,
-          nowMs,
-          entropy: random,
-        });
-        return { certificate, ...readCertificate(certificate) };
+        return signRequest(last, request, { ...subject, validityMs, nowMs, entropy: random });
       }),
     createSecret: () => toBase64(random.bytes(SECRET_BYTES)),
   };
