@@ -8,6 +8,7 @@ import { createLeaderService } from "../dispatcher/leader-service.ts";
 import { ControlError, noLeader } from "../errors.ts";
 import { dropExposedIssuers } from "../features/https/writes.ts";
 import { createFeatureReconcilers } from "../features/index.ts";
+import { createGathering } from "../internal/gather.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import { createNodeMonitor } from "../liveness/node-monitor.ts";
 import { silentLogger } from "../logger.ts";
@@ -85,8 +86,14 @@ export function createServices(
     getFailingWork: (selection: WorkSelection) => leadership.failingWork(selection),
   };
   const server = createServer(MANAGER_CALLS, handlers, ControlError);
+  const gatherSessions = createGathering(clock);
   const dispatcher = createDispatcher({
     ...shared,
+    // Sessions that pass the barrier together are also stored together.
+    barrier: async () => {
+      await gatherSessions();
+      await barrier();
+    },
     managerId: self.nodeId,
     leader: leader.port,
     managers: () => managerPeers(store),

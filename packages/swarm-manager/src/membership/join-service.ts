@@ -1,8 +1,12 @@
-import type { ManagerMembership, Node, SwarmStore } from "@waggle/swarm-state";
+import type { ManagerMembership, Node, SwarmStore, Transaction } from "@waggle/swarm-state";
 import { withDeadline } from "@waggle/swarm-state/internal";
+import { issueCertificate, type NodeChain } from "../authority/issue.ts";
+import { securedCluster } from "../authority/secured-cluster.ts";
 import type { Clock } from "../clock.ts";
 import { ControlError, invalid, isControlError } from "../errors.ts";
+import { createGathering } from "../internal/gather.ts";
 import type { Logger } from "../logger.ts";
+import type { CryptoPort } from "../ports/crypto.ts";
 import type { ManagerChannels } from "../ports/manager-channels.ts";
 import type { RaftPort } from "../ports/raft.ts";
 import { addNode, type JoinRequest, setManagerMembership, withdrawNode } from "./joining.ts";
@@ -18,6 +22,8 @@ export interface Joiner {
   /** Its id in the Raft group; only for managers. */
   readonly raftId: number | undefined;
   readonly stateVersion: number;
+  /** Its first certificate, if it has requested one and the swarm has an authority. */
+  readonly certificate?: NodeChain | undefined;
 }
 
 /** Adds machines to the swarm. Runs on the leader. The caller has already checked the join token. */
@@ -28,8 +34,8 @@ export interface JoinService {
    */
   leaderElsewhere(): string | undefined;
   /**
-   * Creates the node object. @throws ControlError as every write; `invalid-argument` if the release is too old for a
-   * manager.
+   * Creates the node object, and its certificate in the same write. @throws ControlError as every write;
+   * `invalid-argument` if the release is too old for a manager, or the request for the certificate is invalid.
    */
   register(request: JoinRequest): Promise<Joiner>;
   /**
@@ -49,6 +55,7 @@ export interface JoinServiceOptions {
   readonly peers: PeerDirectory;
   readonly versions: Pick<StateVersionReconciler, "whileJoining">;
   readonly channels: Pick<ManagerChannels, "probe">;
+  readonly crypto?: CryptoPort | undefined;
   readonly newId: () => string;
   readonly newRaftId: () => number;
   readonly clock: Clock;
@@ -56,7 +63,8 @@ export interface JoinServiceOptions {
 }
 
 export function createJoinService(options: JoinServiceOptions): JoinService {
-  const { raft, store, peers, versions, channels, newId, newRaftId, logger } = options;
+  const { raft, store, peers, versions, channels, newId, newRaftId, crypto, logger } = options;
+  const gather = createGathering(options.clock);
   return {
     leaderElsewhere: () => {
       const { leader, id } = raft.status();
@@ -69,12 +77,19 @@ export function createJoinService(options: JoinServiceOptions): JoinService {
     },
 
     register: async (request) => {
-      const { role, address, stateVersion = 1 } = request;
-      const add = (): Promise<Node> => addNode(store, request, { newId });
+      const { role, address, stateVersion = 1, certificateRequest } = request;
+      let certificate: NodeChain | undefined;
+      const onCreated = (tx: Transaction, nodeId: string): void => {
+        if (!crypto || certificateRequest === undefined || !securedCluster(tx)) return;
+        const applicant = { type: "new", nodeId } as const;
+        certificate = issueCertificate(tx, { applicant, request: certificateRequest }, crypto);
+      };
+      const add = (): Promise<Node> => addNode(store, request, { newId, onCreated });
+      await gather();
       const isManager = role === "manager";
       const node = await (isManager ? versions.whileJoining(stateVersion, add) : add());
       const raftId = isManager ? newRaftId() : undefined;
-      return { nodeId: node.id, raftId, address, stateVersion };
+      return { nodeId: node.id, raftId, address, stateVersion, certificate };
     },
 
     activate: async ({ nodeId, raftId, address, stateVersion }) => {

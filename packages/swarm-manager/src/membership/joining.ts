@@ -1,5 +1,11 @@
 import { clusterOf } from "@waggle/swarm-state";
-import type { Availability, ManagerMembership, Node, SwarmStore } from "@waggle/swarm-state";
+import type {
+  Availability,
+  ManagerMembership,
+  Node,
+  SwarmStore,
+  Transaction,
+} from "@waggle/swarm-state";
 import { deleteNode, revokeManagerKeys } from "../authority/node-key.ts";
 import { precondition, throwAsControlError } from "../errors.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
@@ -14,6 +20,8 @@ export interface JoinRequest {
   readonly address: string;
   /** The `STATE_VERSION` of the joining machine's release. Default 1. */
   readonly stateVersion?: number | undefined;
+  /** PKCS#10 as PEM, for which `JoinService.register` issues the node's first certificate. Default: it issues none. */
+  readonly certificateRequest?: string | undefined;
 }
 
 /**
@@ -24,7 +32,11 @@ export interface JoinRequest {
 export async function addNode(
   store: SwarmStore,
   request: JoinRequest,
-  options: { readonly newId: () => string },
+  options: {
+    readonly newId: () => string;
+    /** Makes further changes in the transaction that has created the node. */
+    readonly onCreated?: ((tx: Transaction, nodeId: string) => void) | undefined;
+  },
 ): Promise<Node> {
   const cluster = clusterOf(store.view());
   if (cluster?.dataPathPort !== undefined && (request.stateVersion ?? 1) < 5) {
@@ -34,7 +46,7 @@ export async function addNode(
   }
   const id = options.newId();
   await store
-    .update((tx) =>
+    .update((tx) => {
       tx.create<Node>({
         kind: "node",
         id,
@@ -44,8 +56,9 @@ export async function addNode(
         hostname: stateVersionOf(tx) < 3 ? undefined : request.hostname,
         status: { state: "unknown", message: "", address: request.address },
         manager: undefined,
-      }),
-    )
+      });
+      options.onCreated?.(tx, id);
+    })
     .catch(throwAsControlError);
   return requireObject(store.view(), "node", id);
 }

@@ -85,7 +85,7 @@ async function handleJoin(
   let isMember = false;
   try {
     const proof = tokenProof(connection, "listener", joinSecrets[role]);
-    await reply({ ...(await acceptance(joiner, request, options)), proof });
+    await reply({ ...acceptance(joiner, options), proof });
     if (role === "manager") {
       expectType(await nextMessage(inbox), "ready");
       const outcome = await joins.activate(joiner);
@@ -129,19 +129,16 @@ function roleOf(
 }
 
 /** The id, the certificate and the keys of the new node. */
-async function acceptance(
-  { nodeId, raftId }: Joiner,
-  { certificateRequest }: JoinMessageOf<"join">,
+function acceptance(
+  { nodeId, raftId, certificate }: Joiner,
   options: JoinServerOptions,
-): Promise<JoinMessageOf<"accepted">> {
+): JoinMessageOf<"accepted"> {
   const { manager } = options;
   const { authority } = requireCluster(options);
   const usesSharedKeys = authority === undefined || authority.upgrade?.stage === "issuing";
   const secret = usesSharedKeys ? sharedSecret(options) : undefined;
-  const grant =
-    authority === undefined || certificateRequest === undefined
-      ? undefined
-      : await manager.certificates.issue({ type: "new", nodeId }, certificateRequest);
+  const trust = certificate && manager.certificates.trustOf(nodeId);
+  const grant = trust && { trust, certificate };
   if (secret === undefined && grant === undefined) {
     throw new NodeError(
       "invalid-argument",

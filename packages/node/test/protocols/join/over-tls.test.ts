@@ -1,4 +1,8 @@
-import { authorityFingerprint, createCertificateRequest } from "@waggle/swarm-identity";
+import {
+  authorityFingerprint,
+  createCertificateRequest,
+  readCertificate,
+} from "@waggle/swarm-identity";
 import type { Address, Connection } from "@waggle/transport";
 import { expect, it, onTestFinished } from "vitest";
 import type { Credentials } from "../../../src/base/identity/identity.ts";
@@ -98,6 +102,17 @@ it("the token decides the role, and a wrong one adds no node", async () => {
   for (const [role, secret] of Object.entries(swarm.cluster.joinSecrets)) {
     expect((await join(address, secret)).answer.grant?.trust.role).toBe(role);
   }
+});
+
+it("one write stores the node and its key, and an invalid request stores nothing", async () => {
+  const { swarm, join, address } = await setup();
+  const writes: unknown[] = [];
+  swarm.store.subscribe(({ changes }) => writes.push(changes));
+  const invalid = { ...JOIN, role: "worker", certificateRequest: "x" } as const;
+  await expect(swarm.manager.joins.register(invalid)).rejects.toThrow(/request cannot be used/);
+  const { nodeId: id, grant } = (await join(address)).answer;
+  const { keyHash } = readCertificate(grant!.certificate!.chain);
+  expect(writes).toMatchObject([[{ type: "create", object: { id, certificate: { keyHash } } }]]);
 });
 
 it("a joiner tells a man in the middle nothing", async () => {

@@ -1,0 +1,29 @@
+import type { Clock } from "../clock.ts";
+import { GATHERED_CALLS_MAX, GATHER_MS, UNGATHERED_CALLS_PER_SECOND } from "../limits.ts";
+
+/**
+ * Returns a function that lets frequent callers continue in groups. A round of Raft costs the same messages and disk syncs
+ * for a group as for one caller. Rare callers do not wait.
+ */
+export function createGathering(clock: Clock): () => Promise<void> | undefined {
+  const waiting: (() => void)[] = [];
+  let cancelTimer: (() => void) | undefined;
+  let recentCalls = 0;
+  let lastCallMs = clock.now();
+  const release = (): void => {
+    cancelTimer?.();
+    cancelTimer = undefined;
+    for (const resolve of waiting.splice(0)) resolve();
+  };
+  return () => {
+    const nowMs = clock.now();
+    // Each call counts less with its age. At a steady rate, the sum is the number of calls per second.
+    recentCalls = 1 + recentCalls * Math.exp(-Math.max(0, nowMs - lastCallMs) / 1_000);
+    lastCallMs = nowMs;
+    if (recentCalls <= UNGATHERED_CALLS_PER_SECOND) return undefined;
+    return new Promise((resolve) => {
+      cancelTimer ??= clock.setTimer(GATHER_MS, release);
+      if (waiting.push(resolve) >= GATHERED_CALLS_MAX) release();
+    });
+  };
+}
