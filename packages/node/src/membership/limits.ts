@@ -18,3 +18,6 @@ export const BACKUP_FRAME_BYTES_MAX = 16_777_216;
 
 /** How often a restore checks whether its node is ready for the volumes. */
 export const RESTORED_CHECK_MS = 100;
+
+/** Up to this size of the swarm, a new node enters the gossip through all managers at once. Above it, through one. */
+export const SMALL_SWARM_NODES_MAX = 8;

@@ -29,6 +29,7 @@ import type { NodeNetwork } from "../peer/network/node-network.ts";
 import { secretsOnDisk, startAgent } from "../worker/worker.ts";
 import type { NodeContext } from "../base/context.ts";
 import { leaveGossip } from "./leave-gossip.ts";
+import { SMALL_SWARM_NODES_MAX } from "./limits.ts";
 import { ManagerRole } from "./manager-role.ts";
 import { PeerAddresses } from "./peer-addresses.ts";
 
@@ -89,7 +90,9 @@ export class Member {
       logger,
       platform.clock,
     );
+    const isLarge = (options.identity.trust?.swarmSize ?? 0) > SMALL_SWARM_NODES_MAX;
     this.#peers = new PeerAddresses({
+      firstSeed: isLarge && options.isResumed !== true ? platform.random.next() : undefined,
       nodeId: options.identity.nodeId,
       given: context.peerAddresses ?? [],
       managers: () => this.knownManagers(),

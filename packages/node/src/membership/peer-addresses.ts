@@ -10,6 +10,8 @@ interface Sources {
   readonly managers: () => readonly ManagerPeer[];
   /** Only managers know them. */
   readonly nodes: () => readonly { readonly id: string; readonly address: string }[];
+  /** For a node that has just joined a large swarm: a number from 0 to less than 1, which chooses its first seed. */
+  readonly firstSeed?: number | undefined;
   /** By gossip. */
   readonly announcedBy: (nodeId: string) => Address | undefined;
 }
@@ -17,9 +19,11 @@ interface Sources {
 /** Where a member looks for other nodes. */
 export class PeerAddresses {
   readonly #sources: Sources;
+  #firstSeed: number | undefined;
 
   constructor(sources: Sources) {
     this.#sources = sources;
+    this.#firstSeed = sources.firstSeed;
   }
 
   /** The other managers. */
@@ -44,6 +48,8 @@ export class PeerAddresses {
   /**
    * Where to look for the gossip network. If all managers have new addresses, they find each other through a worker, or
    * through the addresses that the user gave. Without managers, a worker needs the `stored` ones.
+   *
+   * Each seed costs both sides a TLS handshake and the list of all members. So a new node of a large swarm tries one first.
    */
   seeds(stored: readonly Address[]): readonly Address[] {
     const { nodeId: ownId, given, managers, nodes } = this.#sources;
@@ -56,6 +62,10 @@ export class PeerAddresses {
       ...others.map(({ address }) => address),
       ...stored.map(formatAddress),
     ]);
-    return Array.from(addresses, parseAddress);
+    const all = Array.from(addresses, parseAddress);
+    if (this.#firstSeed === undefined) return all;
+    const at = Math.floor(this.#firstSeed * all.length);
+    this.#firstSeed = undefined;
+    return all.slice(at, at + 1);
   }
 }
