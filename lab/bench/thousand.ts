@@ -48,6 +48,7 @@ export async function measureThousand({ agents, isQuick, say }: PartOptions): Pr
     "all are ready": joined,
     "all know each other": joined.then(() => swarm.untilKnown("alive", MANAGERS + count)),
   });
+  note("join: failed attempts", String(swarm.joinAttempts - count));
   await step("service", { "a replica runs on each": swarm.runService() });
   await step("rest", { time: sleep(minutes * 60_000) });
   const killed = await swarm.kill();

@@ -1,5 +1,6 @@
+import { rm } from "node:fs/promises";
 import type { Client } from "@waggle/client";
-import { HostSwarm, processSpec, waitUntil } from "@waggle/local-swarm/testing";
+import { foldersInMemory, HostSwarm, processSpec, waitUntil } from "@waggle/local-swarm/testing";
 import { mapLimited } from "../../support/map-limited.ts";
 import { installNode } from "../built-node.ts";
 import { type Crowd, type CrowdNode, startCrowd } from "./crowd.ts";
@@ -16,9 +17,13 @@ export class CrowdedSwarm {
   readonly api: Client;
   /** The processes of workers that were not killed. */
   crowds: readonly Crowd[];
+  /** A join that fails is repeated. */
+  joinAttempts = 0;
   readonly #swarm: HostSwarm;
+  readonly #nodeIds: Set<string>;
 
-  private constructor(swarm: HostSwarm, crowds: readonly Crowd[]) {
+  private constructor(swarm: HostSwarm, crowds: readonly Crowd[], nodeIds: Set<string>) {
+    this.#nodeIds = nodeIds;
     this.#swarm = swarm;
     this.crowds = crowds;
     this.api = swarm.managers[0]!.node.client;
@@ -30,15 +35,22 @@ export class CrowdedSwarm {
       ...{ managers: MANAGERS, workers: 0, clients: CROWDS, engines: [], program: installNode },
       nodeOptions: ({ host }) => ({ flags: ["--no-overlay", `--metrics-addr=${host.address}`] }),
     });
+    const nodeIds = new Set<string>();
+    // A killed node leaves its files in memory.
+    opened.defer(async () => {
+      for (const id of nodeIds)
+        for (const path of await foldersInMemory(id)) await rm(path, { recursive: true });
+    });
     opened.use(swarm);
     const staying = workers - Math.ceil(workers / 10);
     const others = CROWDS.length - 1;
-    const crowds = await mapLimited([...CROWDS.entries()], 2, ([at, name]) => {
+    const starting = CROWDS.map((name, at) => {
       const count = at === others ? workers - staying : Math.floor((staying + at) / others);
       return startCrowd(swarm.hosts.get(name), count);
     });
+    const crowds = await Promise.all(starting);
     await swarm.start();
-    return new CrowdedSwarm(swarm, crowds);
+    return new CrowdedSwarm(swarm, crowds, nodeIds);
   }
 
   get workers(): readonly CrowdNode[] {
@@ -56,7 +68,14 @@ export class CrowdedSwarm {
     const { JoinTokens: tokens } = await this.api.swarm.inspect();
     const RemoteAddrs = this.#swarm.managers.map(({ host }) => host.address);
     const request = { ListenAddr: "", RemoteAddrs, JoinToken: tokens.Worker };
-    await mapLimited(this.workers, JOINING, ({ client }) => client.swarm.join(request, WAIT));
+    await mapLimited(this.workers, JOINING, async ({ client }) => {
+      const attempt = async (): Promise<string> => {
+        this.joinAttempts += 1;
+        await client.swarm.join(request, WAIT);
+        return (await client.info()).Swarm.NodeID;
+      };
+      this.#nodeIds.add(await waitUntil("a join", attempt, WAIT));
+    });
     await this.untilReady();
   }
 
