@@ -240,7 +240,7 @@ importers:
   packages/node:
     dependencies:
       '@waggle/client':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../client
       '@waggle/engine-api':
         specifier: workspace:*

@@ -23,6 +23,7 @@ export const allowedImports: Readonly<Record<string, AllowedImports>> = {
   relay: { values: [], types: [] },
   node: {
     values: [
+      "client",
       "engine-api",
       "gossip-swim",
       "host-network",
@@ -36,7 +37,7 @@ export const allowedImports: Readonly<Record<string, AllowedImports>> = {
       "swarm-state",
       "transport",
     ],
-    types: ["client"],
+    types: [],
   },
   simkit: { values: [], types: [] },
   machines: { values: ["client"], types: [] },
@@ -47,7 +48,7 @@ export const allowedImports: Readonly<Record<string, AllowedImports>> = {
 /** Additional imports of the entry point `/testing` of a package, which contains a simulation. */
 export const testingImports: Readonly<Record<string, readonly string[]>> = {
   raft: ["raft-storage", "simkit"],
-  node: ["client", "simkit"],
+  node: ["simkit"],
   "local-swarm": ["test-hosts"],
 };
 

@@ -52,6 +52,7 @@ export type {
   TasksPort,
   WantedEndpoint,
   UsersPort,
+  UploadBases,
 } from "./ports.ts";
 export type {
   AcmeJson,

@@ -153,3 +153,6 @@ export const EXPORT_CLEANUP_WAIT_MS = 20_000;
 
 /** How long the manager tries to delete that copy. */
 export const EXPORT_CLEANUP_MS_MAX = 600_000;
+
+/** Images and bundles from which one upload can take unchanged pieces. */
+export const UPLOAD_BASES_MAX = 16;

@@ -320,6 +320,16 @@ export interface ArtifactsPort {
   create(digest: string): Promise<void>;
   /** Whether a majority has the artifact. It is kept for another day. */
   has(digest: string): Promise<boolean>;
+  /** The artifacts with these digests, for an upload of what differs from them. Default: clients send whole blobs. */
+  basesOf?(digests: readonly string[]): UploadBases;
+}
+
+/** Both ends of a packed upload know its formats; the API only passes the bytes on. */
+export interface UploadBases {
+  /** Lists the pieces of their blobs, except those with these digests. */
+  index(except: readonly string[]): AsyncIterable<Uint8Array>;
+  /** The content of a packed upload. It is not checked yet. */
+  unpack(packed: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array>;
 }
 
 /** Everything that the API needs from the node. `control` returns `undefined` on workers. */

@@ -1,3 +1,4 @@
+import { pipeline } from "node:stream/promises";
 import { IMAGE_COPY_SINCE, isDigest } from "@waggle/swarm-state/internal";
 import { isRestricted, requireAccess } from "../access/access.ts";
 import { recordRequest } from "../control/audit.ts";
@@ -6,8 +7,8 @@ import { requireEngine } from "../engine/forward.ts";
 import { EngineApiError, unimplemented } from "../errors.ts";
 import { limitIdleUpload, readJson } from "../http/body.ts";
 import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
-import { REMEMBERED_UPLOADS_MAX, UPLOAD_IDLE_MS_MAX } from "../limits.ts";
-import type { ArtifactsPort } from "../ports.ts";
+import { REMEMBERED_UPLOADS_MAX, UPLOAD_BASES_MAX, UPLOAD_IDLE_MS_MAX } from "../limits.ts";
+import type { ArtifactsPort, UploadBases } from "../ports.ts";
 import type { Router } from "../server/router.ts";
 
 /** Such a name cannot lead to another path of the Engine's API. */
@@ -16,10 +17,19 @@ const PINNED_IMAGE = /^\w[\w.:-]*(?:\/\w[\w.:-]*)*@sha256:[\da-f]{64}$/;
 /** The managers' store of images and bundles. Not part of Docker's API. */
 export function addArtifactHandlers(router: Router): void {
   router.on("POST", "/blobs/missing", "deploy", async (exchange) => {
-    const digests = await readJson(exchange.request);
-    if (!Array.isArray(digests))
-      throw new EngineApiError(400, "the body must be a list of digests");
-    return json(await storeOf(exchange).missing(digests.map(digestOf)));
+    const digests = await readDigests(exchange);
+    return json(await storeOf(exchange).missing(digests));
+  });
+  router.on("POST", "/blobs/pieces", "deploy", async (exchange) => {
+    const except = await readDigests(exchange);
+    const index = (await basesOf(exchange)).index(except);
+    exchange.response.writeHead(200, { "content-type": "application/octet-stream" });
+    await pipeline(index, exchange.response).catch(() => undefined);
+    return { type: "handled" };
+  });
+  router.on("PUT", "/blobs/:digest/packed", "deploy", async (exchange) => {
+    await upload(exchange, await basesOf(exchange));
+    return empty(201);
   });
   // Each user can read the digest of a running image. Only the upload of its manifest shows that a user has the image.
   const uploads = new Set<string>();
@@ -72,7 +82,22 @@ async function copy(exchange: Exchange): Promise<Reply> {
   return json({ Image: made.image, Digest: made.digest, Architecture: made.architecture });
 }
 
-async function upload(exchange: Exchange): Promise<void> {
+/** An upload can copy from its bases, and so could find out their content. A user gets only those that the user may run. */
+async function basesOf(exchange: Exchange): Promise<UploadBases> {
+  const { caller, ports, query } = exchange;
+  const named = (query.get("bases") ?? "").split(",").filter(Boolean).map(digestOf);
+  if (named.length > UPLOAD_BASES_MAX)
+    throw new EngineApiError(400, `an upload can have at most ${UPLOAD_BASES_MAX} bases`);
+  const allowed = [];
+  for (const digest of named)
+    if (!isRestricted(caller) || (await requireControl(ports).keepArtifact({ digest })))
+      allowed.push(digest);
+  const bases = storeOf(exchange).basesOf?.(allowed);
+  if (bases === undefined) throw unimplemented("this node takes no packed uploads");
+  return bases;
+}
+
+async function upload(exchange: Exchange, bases?: UploadBases): Promise<void> {
   const { request, params, query } = exchange;
   const { socket } = request;
   const store = storeOf(exchange);
@@ -81,9 +106,14 @@ async function upload(exchange: Exchange): Promise<void> {
   const blob = { digest: digestOf(params["digest"]), size: Number(size) };
   // The space stays claimed meanwhile.
   limitIdleUpload(request, UPLOAD_IDLE_MS_MAX);
-  await store
-    .upload(blob, request.iterator({ destroyOnReturn: false }))
-    .finally(() => socket.setTimeout(0));
+  const body = request.iterator({ destroyOnReturn: false });
+  await store.upload(blob, bases?.unpack(body) ?? body).finally(() => socket.setTimeout(0));
+}
+
+async function readDigests({ request }: Exchange): Promise<string[]> {
+  const digests = await readJson(request);
+  if (Array.isArray(digests)) return digests.map(digestOf);
+  throw new EngineApiError(400, "the body must be a list of digests");
 }
 
 function storeOf({ ports }: Exchange): ArtifactsPort {

@@ -61,7 +61,9 @@ const ABOUT_SHOP: Readonly<Record<string, readonly [path: string, body?: object]
   "GET /exec/:id/json": null,
   "GET /distribution/*": null,
   "POST /blobs/missing": null,
+  "POST /blobs/pieces": null,
   "PUT /blobs/:digest": null,
+  "PUT /blobs/:digest/packed": null,
   "PUT /artifacts/:digest": null,
   "POST /artifacts/:digest/keep": null,
 };

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { Readable } from "node:stream";
 import { artifactIdOf, storedImageName } from "@waggle/swarm-state/internal";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { RECORDED_REFUSALS_MAX } from "../../src/limits.ts";
@@ -8,8 +9,10 @@ import { QUEEN } from "../support/swarm.ts";
 import { inStack, openUsers, type Users } from "./users.ts";
 
 let users: Users;
+let bases: (readonly string[])[];
 
 beforeEach(async () => {
+  bases = [];
   const create = (digest: string) =>
     users.engine.swarm.control.createArtifact({ blobs: [{ digest, size: 1 }], holders: [QUEEN] });
   const store = {
@@ -17,6 +20,13 @@ beforeEach(async () => {
     upload: () => Promise.resolve(),
     create,
     has: () => Promise.resolve(true),
+    basesOf: (digests: readonly string[]) => {
+      bases.push(digests);
+      return {
+        index: () => Readable.from([]),
+        unpack: (packed: AsyncIterable<Uint8Array>) => packed,
+      };
+    },
   };
   users = await openUsers({ artifacts: () => store });
 });
@@ -140,4 +150,17 @@ test("stored credentials do not follow a user to another repository", async () =
     "b.test/shop:2 undefined",
     "b.test/shop:3 undefined",
   ]);
+});
+
+test("an upload can neither list nor copy from the image of another stack", async () => {
+  const digest = `sha256:${createHash("sha256").update("m").digest("hex")}`;
+  await users.call("deploy", `PUT /blobs/${digest}?size=1`, "m");
+  await users.call("deploy", `PUT /artifacts/${digest}`);
+  for (const user of ["deploy", "other"] as const) {
+    await users.call(user, `POST /blobs/pieces?bases=${digest}`, []);
+    await users.call(user, `PUT /blobs/${digest}/packed?size=1&bases=${digest}`, "m");
+  }
+  expect(bases).toEqual([[digest], [digest], [], []]);
+  // A packed manifest does not show that the user has it.
+  expect((await users.call("other", `PUT /artifacts/${digest}`)).status).toBe(403);
 });

@@ -25,7 +25,7 @@ export interface Platform {
   readonly machine: Machine;
   /** Default: the leader reaches no ACME authority, and sends no alerts. */
   readonly web?: WebPort;
-  /** Waits for an `import()`. A simulation stops its clock meanwhile. */
+  /** Waits for an `import()`, or for work in another thread. A simulation stops its clock meanwhile. */
   readonly load: <T>(code: Promise<T>) => Promise<T>;
 }
 

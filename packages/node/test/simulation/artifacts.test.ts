@@ -1,10 +1,12 @@
 // Images and bundles: from an upload to the managers' disks, and from there to the nodes.
 import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
+import { buffer } from "node:stream/consumers";
 import { storedImageName } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { DATA_DIRECTORY, type SimulatedHost } from "../../src/testing/host.ts";
 import { Database } from "./database.ts";
+import { pack } from "./pack.ts";
 import { type Scenario, startScenario } from "./scenario.ts";
 
 const BLOBS = `${DATA_DIRECTORY}/blobs`;
@@ -142,6 +144,68 @@ test("a manager replaces files that are damaged or gone", async () => {
   run.cutOff(3);
   expect(image.layer.bytes.equals(await read())).toBe(true);
   expect(await run.settle(host.disk.list(BLOBS))).toHaveLength(3);
+});
+
+test("a packed upload copies from an earlier image, and stores nothing wrong if that has changed", async () => {
+  const run = await startScenario(1, 0);
+  const image = imageOf("abc", 600_000);
+  await upload(run, image);
+  const next = blobOf(Buffer.concat([image.layer.bytes, Buffer.from("one more line")]));
+  const query = { bases: image.digest, size: next.size };
+  const packNext = () =>
+    run.call(1, (client) =>
+      buffer(pack(next.bytes, client.stream("POST", "/blobs/pieces", { query, body: [] }))),
+    );
+  const sendPacked = (packed: Buffer) =>
+    run.call(1, (client) =>
+      client.request("PUT", `/blobs/${next.digest}/packed`, {
+        query,
+        content: Readable.from([packed]),
+      }),
+    );
+  const small = await packNext();
+  expect(small.length).toBeLessThan(next.size / 8);
+  await expect(sendPacked(small.subarray(0, -1))).rejects.toThrow("cannot be unpacked");
+
+  const path = `${BLOBS}/${image.layer.name}`;
+  const byHand = async (
+    change: (files: ReturnType<SimulatedHost["disk"]["byHand"]>) => unknown,
+  ) => {
+    await run.settle(run.host(1).stop());
+    await change(run.host(1).disk.byHand());
+    await run.settle(run.host(1).start());
+    await run.advance(5_000);
+  };
+  await byHand((files) => files.remove(path));
+  await expect(sendPacked(small)).rejects.toThrow("lacks a layer that the upload builds on");
+  expect((await packNext()).length).toBeGreaterThan(next.size);
+  await byHand((files) => files.replace(path, `${"abc".repeat(100_000)}${"x".repeat(300_000)}`));
+  await expect(sendPacked(small)).rejects.toThrow("the content is not the blob");
+  expect(await run.settle(holds(run.host(1), next))).toBe(false);
+  // The next attempt takes only the pieces that are still right.
+  await sendPacked(await packNext());
+  expect(await run.settle(holds(run.host(1), next))).toBe(true);
+});
+
+test("a manager compresses blobs only for a node behind a slow link", async () => {
+  const run = await startScenario(1, 1);
+  const image = imageOf("abc", 8_000_000);
+  await upload(run, image);
+  let sent = 0;
+  run.swarm.network.onFrame = ({ protocol, bytes }) => {
+    if (protocol === "blobs/1") sent += bytes.length;
+  };
+  const read = async () => {
+    sent = 0;
+    const bytes = await run.settle(run.host(2).tasks.readBlob(image.digest, image.layer.digest));
+    expect(image.layer.bytes.equals(bytes)).toBe(true);
+    return sent;
+  };
+  await serve(run, image);
+  await run.timeUntil(() => run.host(2).tasks.running().length === 1);
+  expect(await read()).toBeGreaterThan(image.layer.size);
+  run.swarm.network.slow(run.host(1), run.host(2), [200, 200]);
+  expect(await read()).toBeLessThan(image.layer.size * 0.7);
 });
 
 test("a demoted manager stays until its successor has the blobs", async () => {

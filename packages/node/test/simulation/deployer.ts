@@ -1,10 +1,20 @@
-import { Readable } from "node:stream";
 import type { Random } from "@waggle/simkit";
 import type { DeployRequest, FullControlApi } from "@waggle/swarm-manager";
 import { type Caller, type Deployment, STACK_LABEL, type View } from "@waggle/swarm-state";
 import type { RunningManager } from "../../src/manager/manager.ts";
 import type { SimulatedSwarm } from "../../src/testing/index.ts";
-import { BACKUP, CACHE, IMAGE, MIGRATION, SEED, SHOP as name, specOf, type Wish } from "./shop.ts";
+import { pack } from "./pack.ts";
+import {
+  BACKUP,
+  CACHE,
+  EARLIER_IMAGE,
+  IMAGE,
+  MIGRATION,
+  SEED,
+  SHOP as name,
+  specOf,
+  type Wish,
+} from "./shop.ts";
 
 const TIMEOUT_MS = 30_000;
 const ADA: Caller = { name: "ada", role: "deploy", stacks: [name] };
@@ -129,8 +139,12 @@ export class Deployer {
     this.#wish = wish;
     if (wish.hasStoredImage && !(await artifacts.has(IMAGE.digest))) {
       this.#count("store an image");
-      for (const blob of IMAGE.blobs) await artifacts.upload(blob, Readable.from([blob.bytes]));
-      await artifacts.create(IMAGE.digest);
+      for (const { digest, blobs } of [EARLIER_IMAGE, IMAGE]) {
+        const bases = artifacts.basesOf([EARLIER_IMAGE.digest]);
+        for (const blob of blobs)
+          await artifacts.upload(blob, bases.unpack(pack(blob.bytes, bases.index([]))));
+        await artifacts.create(digest);
+      }
     }
     const request = { digest: IMAGE.digest };
     if (wish.hasStoredImage && this.#isAda)

@@ -52,13 +52,20 @@ function blobOf(text: string) {
   return { digest, size: bytes.length, bytes };
 }
 
-const [config, layer] = [blobOf("{}"), blobOf("the program")];
-const manifest = blobOf(
-  JSON.stringify({ config, layers: [layer] }, ["config", "layers", "digest", "size"]),
-);
+function imageOf(program: string) {
+  const library = Array.from({ length: 8_000 }, (_, line) => line).join("\n");
+  const [config, layer] = [blobOf("{}"), blobOf(`${library}\n${program}`)];
+  const manifest = blobOf(
+    JSON.stringify({ config, layers: [layer] }, ["config", "layers", "digest", "size"]),
+  );
+  return { digest: manifest.digest, blobs: [config, layer, manifest] };
+}
 
 /** The image of the API, if the managers store it. */
-export const IMAGE = { digest: manifest.digest, blobs: [config, layer, manifest] };
+export const IMAGE = imageOf("the program");
+
+/** The upload of {@link IMAGE} sends only what differs from this one. */
+export const EARLIER_IMAGE = imageOf("an earlier program");
 
 export function specOf(wish: Wish): StackSpec {
   const { database, flaw, password, stopMs } = wish;

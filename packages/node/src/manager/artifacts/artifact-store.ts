@@ -10,6 +10,7 @@ import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { type BlobDialer, type RemoteHolder, remoteHolder } from "../../protocols/blobs/client.ts";
 import { fetchBlob } from "../../protocols/blobs/fetch.ts";
 import { createBlobServer } from "../../protocols/blobs/server.ts";
+import { Bases } from "./bases.ts";
 import { BlobFiles } from "./blob-files.ts";
 import { ArtifactKeeper } from "./keeper.ts";
 import { EARLY_COPY_BYTES_MIN, STORE_COPY_TIMEOUT_MS } from "./limits.ts";
@@ -55,7 +56,7 @@ export class ArtifactStore implements ArtifactsPort {
           others().filter((other) => other.nodeId === from),
         ),
       );
-    network.serve(PROTOCOLS.blobs.name, createBlobServer({ store, own, copy, clock }));
+    network.serve(PROTOCOLS.blobs.name, createBlobServer({ store, own, copy, platform }));
   }
 
   async missing(digests: readonly string[]): Promise<string[]> {
@@ -74,6 +75,10 @@ export class ArtifactStore implements ArtifactsPort {
     // They copy it while the client sends the next one. `create` reports failures.
     for (const other of this.#others())
       other.copy([blob], this.own.nodeId, this.#stopped.signal).catch(() => undefined);
+  }
+
+  basesOf(digests: readonly string[]): Bases {
+    return new Bases(this.#files, this.#options.store.view(), digests);
   }
 
   async create(digest: string): Promise<void> {

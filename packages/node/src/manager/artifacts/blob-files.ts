@@ -57,6 +57,14 @@ export class BlobFiles {
     return { size, chunks: this.#chunks(digest, offset, size) };
   }
 
+  /** The chunk of a blob from this byte on. Undefined if it cannot be read. */
+  async chunkAt({ digest, size }: BlobReference, offset: number): Promise<Uint8Array | undefined> {
+    const chunks = this.#chunks(digest, offset, size);
+    const first = await chunks.next().catch(() => undefined);
+    await chunks.return();
+    return first?.done === false ? first.value : undefined;
+  }
+
   /** Deletes the file if it does not match its digest, or cannot be read. Resolves to whether it did. */
   async removeIfDamaged(digest: string): Promise<boolean> {
     const hash = createHash("sha256");
@@ -130,7 +138,7 @@ export class BlobFiles {
     await this.#inTurn(() => file.sync());
   }
 
-  async *#chunks(digest: string, offset: number, size: number): AsyncGenerator<Uint8Array> {
+  async *#chunks(digest: string, offset: number, size: number): AsyncGenerator<Uint8Array, void> {
     const file = await this.#vfs.open(this.#pathOf(digest), "read");
     try {
       for (let at = offset; at < size;) {

@@ -7,6 +7,9 @@ export const BLOB_SYNC_BYTES: number = 16 * 1024 * 1024;
 /** Bytes from which other managers copy a blob right after its upload. For smaller ones, asking them costs more than it saves. */
 export const EARLY_COPY_BYTES_MIN: number = 1024 * 1024;
 
+/** Chunks of earlier layers that a packed upload keeps in memory. */
+export const BASE_CHUNKS_MAX = 8;
+
 /** Bytes of a manifest, as in registries. */
 export const MANIFEST_BYTES_MAX: number = 4 * 1024 * 1024;
 

@@ -1,3 +1,4 @@
+import { blockIn } from "@waggle/client/internal/packing";
 import type { BlobReference, ManagerPeer } from "@waggle/swarm-state";
 import { parseAddress } from "@waggle/transport";
 import { NodeError } from "../../base/errors.ts";
@@ -27,14 +28,14 @@ export function remoteHolder(dialer: BlobDialer, manager: ManagerPeer): RemoteHo
   return {
     nodeId: manager.nodeId,
     read: async (blob, offset, signal) => {
-      const request = { type: "read", ...blob, offset } as const;
-      const { size, next, close } = await ask(dialer, manager, request, signal);
+      const request = { type: "read", ...blob, offset, isPacked: true } as const;
+      const { size, isPacked, next, close } = await ask(dialer, manager, request, signal);
       async function* chunks(): AsyncGenerator<Uint8Array> {
         try {
           for (let at = offset; at < size;) {
-            const frame = await next();
-            at += frame.length;
-            yield frame;
+            const chunk = isPacked === true ? blockIn(await next()) : await next();
+            at += chunk.length;
+            yield chunk;
           }
         } finally {
           close();
@@ -49,6 +50,7 @@ export function remoteHolder(dialer: BlobDialer, manager: ManagerPeer): RemoteHo
 
 interface Answered {
   readonly size: number;
+  readonly isPacked?: boolean | undefined;
   /** The next frame. */
   readonly next: () => Promise<Uint8Array>;
   readonly close: () => void;
@@ -85,7 +87,7 @@ async function ask(
     await connection.send(encode(request));
     for (;;) {
       const answer = decodeJson(await next(), answerSchema, "answer");
-      if (answer.type === "done") return { size: answer.size, next, close };
+      if (answer.type === "done") return { ...answer, next, close };
       if (answer.type === "failed") throw new NodeError("unavailable", answer.message);
     }
   } catch (error) {

@@ -4,16 +4,18 @@ import * as z from "zod";
 /*
  * `blobs/1` has one request for each connection, in JSON. The manager answers in JSON, too: any number of times `busy`, and
  * then `done` or `failed`. For `read`, frames with the bytes follow. The dialer closes the connection.
+ * If both sides say `isPacked`, each of these frames is one of `compressForLink`. Earlier releases ignore that field.
  */
 
 const digest = z.string().refine(isDigest);
 const size = z.int().min(0);
+const isPacked = z.boolean().optional();
 
 /** `artifact`: the reason why a worker may have the blob. Managers need none. */
 const wanted = { digest, artifact: digest.optional() };
 
 export const requestSchema = z.discriminatedUnion("type", [
-  z.object({ type: z.literal("read"), ...wanted, offset: size }),
+  z.object({ type: z.literal("read"), ...wanted, offset: size, isPacked }),
   /** The bytes did not match the digest: check the file, and replace it if it is damaged. */
   z.object({ type: z.literal("verify"), ...wanted }),
   /** Fetch these blobs from the manager with this id. Only managers may ask. */
@@ -27,7 +29,7 @@ export const requestSchema = z.discriminatedUnion("type", [
 export const answerSchema = z.discriminatedUnion("type", [
   z.object({ type: z.literal("busy") }),
   /** `size`: that of the whole blob, for `read`. */
-  z.object({ type: z.literal("done"), size }),
+  z.object({ type: z.literal("done"), size, isPacked }),
   z.object({ type: z.literal("failed"), message: z.string() }),
 ]);
 

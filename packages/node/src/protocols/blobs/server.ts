@@ -1,10 +1,12 @@
+import { compressForLink, type Compressing } from "@waggle/client/internal/packing";
 import { isKeyOfNode } from "@waggle/swarm-manager/internal";
 import { findArtifact, hasEnded } from "@waggle/swarm-state";
 import type { BlobReference, SwarmStore, Task, View } from "@waggle/swarm-state";
-import { artifactsOf } from "@waggle/swarm-state/internal";
+import { artifactsOf, oneAtATime } from "@waggle/swarm-state/internal";
 import type { Connection } from "@waggle/transport";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf, NodeError } from "../../base/errors.ts";
+import type { Platform } from "../../base/platform.ts";
 import { decodeJson } from "../../peer/json.ts";
 import type { ConnectionHandler } from "../../peer/network/node-network.ts";
 import type { Peer } from "../../peer/network/peer.ts";
@@ -20,12 +22,23 @@ export interface BlobServerOptions {
   readonly own: BlobHolder;
   /** Fetches blobs from the manager with this id. */
   readonly copy: (blobs: readonly BlobReference[], from: string) => Promise<void>;
-  readonly clock: Clock;
+  readonly platform: Pick<Platform, "clock" | "load">;
 }
+
+/** Brotli's. A fast link gets no compression. */
+const QUALITIES = [undefined, 1, 2];
 
 /** Serves `blobs/1`. Without a peer, the connection has the shared key of managers. */
 export function createBlobServer(options: BlobServerOptions): ConnectionHandler {
   const open = new Map<string, number>();
+  const { clock, load } = options.platform;
+  // The Raft log needs the other threads.
+  const inTurn = oneAtATime();
+  const compressing: Compressing = {
+    qualities: QUALITIES,
+    now: () => clock.monotonic(),
+    run: (work) => inTurn(() => load(work())),
+  };
   return (connection, peer) => {
     const worker = peer?.role === "worker" ? peer : undefined;
     if (worker !== undefined) {
@@ -42,14 +55,15 @@ export function createBlobServer(options: BlobServerOptions): ConnectionHandler 
         else open.set(nodeId, left);
       });
     }
-    serve(connection, worker, options).catch(() => connection.destroy());
+    serve(connection, worker, options, compressing).catch(() => connection.destroy());
   };
 }
 
 async function serve(
   connection: Connection,
   worker: Peer | undefined,
-  { store, own, copy, clock }: BlobServerOptions,
+  { store, own, copy, platform: { clock } }: BlobServerOptions,
+  compressing: Compressing,
 ): Promise<void> {
   const ended = new AbortController();
   void connection.closed.then(() => ended.abort());
@@ -64,14 +78,17 @@ async function serve(
     if (request.type === "read") return own.read(request, request.offset, ended.signal);
     if (request.type === "verify") await own.verify(request, ended.signal);
     else await copy(request.blobs, request.from);
-    return { size: 0, chunks: [] };
+    return undefined;
   };
   const result = await whileBusy(connection, clock, work()).catch(messageOf);
   if (typeof result === "string") {
     await inTime(connection.send(encode({ type: "failed", message: result })));
   } else {
-    await inTime(connection.send(encode({ type: "done", size: result.size })));
-    for await (const chunk of result.chunks) await inTime(connection.send(chunk));
+    const isPacked = request.type === "read" ? request.isPacked : undefined;
+    await inTime(connection.send(encode({ type: "done", size: result?.size ?? 0, isPacked })));
+    const chunks =
+      result && (isPacked ? compressForLink(result.chunks, compressing) : result.chunks);
+    for await (const chunk of chunks ?? []) await inTime(connection.send(chunk));
   }
   // The dialer closes the connection when it has read everything.
   await inTime(frames.next());

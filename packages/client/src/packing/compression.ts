@@ -1,0 +1,89 @@
+// A frame has one block: its length in 3 bytes, a byte that says whether it is compressed with Brotli, and its bytes.
+import { promisify } from "node:util";
+import { brotliCompress, brotliDecompressSync, constants } from "node:zlib";
+import {
+  BLOCK_BYTES_MAX,
+  FAST_LINK_BYTES_PER_MS,
+  LINK_SAMPLE_BYTES,
+  OUTPUT_CHUNK_BYTES,
+} from "./limits.ts";
+
+const HEAD_BYTES = 4;
+
+export interface Compressing {
+  /** Brotli's qualities, the fastest first. `undefined` stands for no compression. */
+  readonly qualities: readonly (number | undefined)[];
+  /** Monotonic, in milliseconds. */
+  readonly now: () => number;
+  /** Runs each compression, which uses a thread of Node's pool. Default: at once. */
+  readonly run?: (work: () => Promise<Buffer>) => Promise<Buffer>;
+}
+
+/** A frame for each block. It compresses better while the reader of the frames is slow, and faster while it is not. */
+export async function* compressForLink(
+  blocks: AsyncIterable<Uint8Array>,
+  { qualities, now, run = (work) => work() }: Compressing,
+): AsyncGenerator<Buffer> {
+  let level = 0;
+  /** `lateMs`: how much longer the reader has taken than a fast link. */
+  let sample = { bytes: 0, lateMs: 0 };
+  for await (const block of blocks) {
+    const quality = qualities[level];
+    const small = quality === undefined ? block : await run(() => compress(block, quality));
+    const frame = small.length < block.length ? frameOf(small, true) : frameOf(block, false);
+    const startMs = now();
+    yield frame;
+    sample.lateMs += now() - startMs - frame.length / FAST_LINK_BYTES_PER_MS;
+    sample.bytes += block.length;
+    if (sample.bytes < LINK_SAMPLE_BYTES) continue;
+    level = sample.lateMs > 0 ? Math.min(level + 1, qualities.length - 1) : Math.max(level - 1, 0);
+    sample = { bytes: 0, lateMs: 0 };
+  }
+}
+
+function compress(block: Uint8Array, quality: number): Promise<Buffer> {
+  const params = {
+    [constants.BROTLI_PARAM_QUALITY]: quality,
+    [constants.BROTLI_PARAM_SIZE_HINT]: block.length,
+  };
+  return promisify(brotliCompress)(block, { params, chunkSize: OUTPUT_CHUNK_BYTES });
+}
+
+function frameOf(bytes: Uint8Array, isCompressed: boolean): Buffer {
+  const head = Buffer.alloc(HEAD_BYTES);
+  head.writeUInt8(Number(isCompressed), head.writeUIntBE(bytes.length, 0, 3));
+  return Buffer.concat([head, bytes]);
+}
+
+/** The block in one whole frame. @throws RangeError if it is damaged, or too large. */
+export function blockIn(frame: Uint8Array): Buffer {
+  const bytes = Buffer.from(frame.buffer, frame.byteOffset, frame.length).subarray(HEAD_BYTES);
+  if (frame[HEAD_BYTES - 1] === 0) return bytes;
+  try {
+    const options = { maxOutputLength: BLOCK_BYTES_MAX, chunkSize: OUTPUT_CHUNK_BYTES };
+    return brotliDecompressSync(bytes, options);
+  } catch (cause) {
+    throw new RangeError("a block is damaged or too large", { cause });
+  }
+}
+
+/** The blocks in a stream of frames. @throws RangeError */
+export async function* blocksIn(content: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
+  let parts: Uint8Array[] = [];
+  let [have, need] = [0, HEAD_BYTES];
+  for await (const chunk of content) {
+    parts.push(chunk);
+    have += chunk.length;
+    if (have < need) continue;
+    let rest = Buffer.concat(parts);
+    for (;;) {
+      need = HEAD_BYTES + (rest.length < HEAD_BYTES ? 0 : rest.readUIntBE(0, 3));
+      if (need > HEAD_BYTES + BLOCK_BYTES_MAX) throw new RangeError("a block is too large");
+      if (rest.length < need) break;
+      yield blockIn(rest.subarray(0, need));
+      rest = rest.subarray(need);
+    }
+    [parts, have] = [[rest], rest.length];
+  }
+  if (have > 0) throw new RangeError("a block is cut off");
+}

@@ -1,0 +1,86 @@
+// A delta is a list of blocks, and a block is a list of steps. A step has a length of 4 bytes and a position of 6 bytes.
+// It copies from that position of the bases. With the position NEW, its bytes follow.
+import { BLOCK_BYTES, OUTPUT_CHUNK_BYTES } from "./limits.ts";
+import { keyOf, type PieceIndex, piecesOf } from "./pieces.ts";
+
+const STEP_BYTES = 10;
+const NEW = 2 ** 48 - 1;
+
+interface Step {
+  readonly position: number;
+  length: number;
+  readonly parts: Uint8Array[];
+}
+
+/** The blocks that turn the bases of `index` into `content`. */
+export async function* deltaOf(
+  content: AsyncIterable<Uint8Array>,
+  index: PieceIndex,
+): AsyncGenerator<Buffer> {
+  const steps: Step[] = [];
+  let covered = 0;
+  for await (const pieces of piecesOf(content)) {
+    for (const piece of pieces) {
+      const position = index.size === 0 ? NEW : (index.get(keyOf(piece)) ?? NEW);
+      let step = steps.at(-1);
+      if (step === undefined || position !== nextPositionOf(step))
+        steps.push((step = { position, length: 0, parts: [] }));
+      step.length += piece.length;
+      if (position === NEW) step.parts.push(piece);
+      covered += piece.length;
+      if (covered < BLOCK_BYTES) continue;
+      covered = 0;
+      yield blockOf(steps.splice(0));
+    }
+  }
+  if (steps.length > 0) yield blockOf(steps);
+}
+
+function nextPositionOf({ position, length }: Step): number {
+  return position === NEW ? NEW : position + length;
+}
+
+function blockOf(steps: readonly Step[]): Buffer {
+  return Buffer.concat(
+    steps.flatMap(({ position, length, parts }) => {
+      const head = Buffer.alloc(STEP_BYTES);
+      head.writeUIntBE(position, head.writeUInt32BE(length), 6);
+      return [head, ...parts];
+    }),
+  );
+}
+
+/**
+ * The content that the blocks describe. The caller must check it.
+ * @param readBases - Resolves to at least one and at most `bytesMax` bytes.
+ * @throws RangeError if a block ends within a step.
+ */
+export async function* applyDelta(
+  blocks: AsyncIterable<Buffer>,
+  readBases: (position: number, bytesMax: number) => Promise<Uint8Array>,
+): AsyncGenerator<Buffer> {
+  // Otherwise each small file would be a write to the disk.
+  let [output, filled] = [Buffer.allocUnsafe(OUTPUT_CHUNK_BYTES), 0];
+  for await (const block of blocks) {
+    for (let at = 0; at < block.length;) {
+      if (at + STEP_BYTES > block.length) throw new RangeError("a step is cut off");
+      const [length, position] = [block.readUInt32BE(at), block.readUIntBE(at + 4, 6)];
+      at += STEP_BYTES;
+      if (position === NEW && at + length > block.length) throw new RangeError("a step is cut off");
+      for (let done = 0; done < length;) {
+        const wanted = Math.min(length - done, output.length - filled);
+        const part =
+          position === NEW
+            ? block.subarray(at, (at += wanted))
+            : await readBases(position + done, wanted);
+        output.set(part, filled);
+        done += part.length;
+        filled += part.length;
+        if (filled < output.length) continue;
+        yield output;
+        [output, filled] = [Buffer.allocUnsafe(OUTPUT_CHUNK_BYTES), 0];
+      }
+    }
+  }
+  yield output.subarray(0, filled);
+}

@@ -1,0 +1,25 @@
+// A sender and a manager find common pieces only if they cut alike. So the sizes of pieces must not change.
+
+/** The shortest piece within a file. The average piece is twice as long. */
+export const PIECE_BYTES_MIN: number = 8 * 1024;
+
+/** The longest piece. */
+export const PIECE_BYTES_MAX: number = 64 * 1024;
+
+/** Pieces that a manager lists, and that a sender remembers. They cover about 200,000 files, or 8 GB. */
+export const INDEX_PIECES_MAX = 500_000;
+
+/** Bytes of a blob after which a block of its delta ends. A manager unpacks a block in about 5 ms. */
+export const BLOCK_BYTES: number = 1024 * 1024;
+
+/** Bytes of a block that a receiver accepts, before and after it is unpacked. */
+export const BLOCK_BYTES_MAX: number = 2 * BLOCK_BYTES;
+
+/** Bytes that are unpacked into one buffer. */
+export const OUTPUT_CHUNK_BYTES: number = 256 * 1024;
+
+/** Bytes after which a sender chooses again how well it compresses. */
+export const LINK_SAMPLE_BYTES: number = 2 * 1024 * 1024;
+
+/** The speed of a link from which compression takes longer than it saves: 320 Mbit/s. */
+export const FAST_LINK_BYTES_PER_MS = 40_000;

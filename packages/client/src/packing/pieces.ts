@@ -1,0 +1,113 @@
+// Cuts a layer into pieces that stay the same when other parts of the layer change.
+import { createHash } from "node:crypto";
+import { INDEX_PIECES_MAX, PIECE_BYTES_MAX, PIECE_BYTES_MIN } from "./limits.ts";
+
+const TAR_BLOCK_BYTES = 512;
+const KEY_BYTES = 10;
+const POSITION_BYTES = 6;
+const ENTRY_BYTES = KEY_BYTES + POSITION_BYTES;
+
+/** A random number for each value of a byte, as in FastCDC. */
+const GEAR = Int32Array.from({ length: 256 }, (_, byte) =>
+  hashOf(Buffer.from([byte])).readInt32BE(),
+);
+
+/** A piece ends where 13 bits of the rolling hash are 0. */
+const CUT_SHIFT = 32 - 13;
+
+/** Where each piece is in the bases of an upload, by its key. */
+export type PieceIndex = ReadonlyMap<string, number>;
+
+/**
+ * The pieces of a tar archive, in groups. Each header is a piece of its own, so a file stays the same piece when its time
+ * changes. Large files, and all that is no archive, are cut where their content says.
+ */
+export async function* piecesOf(content: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer[]> {
+  let rest = Buffer.alloc(0);
+  let leftInFile = 0;
+  const cutUntil = (restBytes: number): Buffer[] => {
+    const pieces = [];
+    while (rest.length > restBytes) {
+      const isHeader = leftInFile === 0;
+      const end = isHeader ? TAR_BLOCK_BYTES : cutOf(rest, Math.min(leftInFile, PIECE_BYTES_MAX));
+      const piece = rest.subarray(0, end);
+      leftInFile = isHeader ? bytesAfter(piece) : leftInFile - piece.length;
+      rest = rest.subarray(end);
+      pieces.push(piece);
+    }
+    return pieces;
+  };
+  for await (const chunk of content) {
+    rest = Buffer.concat([rest, chunk]);
+    yield cutUntil(PIECE_BYTES_MAX);
+  }
+  yield cutUntil(0);
+}
+
+/** The bytes until the next header. Without a header, all the rest counts as one file. */
+function bytesAfter(header: Buffer): number {
+  const size = Number.parseInt(header.toString("latin1", 124, 136), 8);
+  if (header.toString("latin1", 257, 262) !== "ustar" || !(size >= 0)) return Infinity;
+  return Math.ceil(size / TAR_BLOCK_BYTES) * TAR_BLOCK_BYTES;
+}
+
+function cutOf(bytes: Buffer, bytesMax: number): number {
+  const end = Math.min(bytes.length, bytesMax);
+  let hash = 0;
+  for (let at = PIECE_BYTES_MIN; at < end; at++) {
+    hash = ((hash << 1) + GEAR[bytes[at]!]!) | 0;
+    if (hash >>> CUT_SHIFT === 0) return at + 1;
+  }
+  return end;
+}
+
+/**
+ * Two pieces with one key would only make an upload fail, because the manager checks the SHA-256 of the whole blob. SHA-1 is up
+ * to three times as fast. The prefix separates the published pairs of files that have the same SHA-1.
+ */
+function hashOf(piece: Buffer): Buffer {
+  return createHash("sha1").update("piece").update(piece).digest();
+}
+
+export function keyOf(piece: Buffer): string {
+  return hashOf(piece).toString("latin1", 0, KEY_BYTES);
+}
+
+/** A blob, and the position of its first byte among the bases. */
+export interface IndexedBlob {
+  readonly position: number;
+  readonly content: AsyncIterable<Uint8Array>;
+}
+
+/** Lists the key and the position of each piece of these blobs. */
+export async function* writeIndex(blobs: Iterable<IndexedBlob>): AsyncGenerator<Buffer> {
+  let count = 0;
+  for (const { position: start, content } of blobs) {
+    let position = start;
+    for await (const pieces of piecesOf(content)) {
+      count += pieces.length;
+      if (count > INDEX_PIECES_MAX) return;
+      const entries = Buffer.alloc(pieces.length * ENTRY_BYTES);
+      for (const [at, piece] of pieces.entries()) {
+        entries.write(keyOf(piece), at * ENTRY_BYTES, "latin1");
+        entries.writeUIntBE(position, at * ENTRY_BYTES + KEY_BYTES, POSITION_BYTES);
+        position += piece.length;
+      }
+      yield entries;
+    }
+  }
+}
+
+/** Adds the result of {@link writeIndex} to `index`. A part of it is useful too. */
+export async function readIndex(
+  content: AsyncIterable<Uint8Array>,
+  index: Map<string, number>,
+): Promise<void> {
+  let rest = Buffer.alloc(0);
+  for await (const chunk of content) {
+    rest = Buffer.concat([rest, chunk]);
+    for (; rest.length >= ENTRY_BYTES; rest = rest.subarray(ENTRY_BYTES))
+      index.set(rest.toString("latin1", 0, KEY_BYTES), rest.readUIntBE(KEY_BYTES, POSITION_BYTES));
+    if (index.size >= INDEX_PIECES_MAX) return;
+  }
+}

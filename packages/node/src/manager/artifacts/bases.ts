@@ -1,0 +1,85 @@
+// The bases of a packed upload are artifacts. A position counts through their blobs, in the order of the state.
+import {
+  applyDelta,
+  blocksIn,
+  type IndexedBlob,
+  writeIndex,
+} from "@waggle/client/internal/packing";
+import { type BlobReference, findArtifact, type View } from "@waggle/swarm-state";
+import { NodeError } from "../../base/errors.ts";
+import type { BlobFiles } from "./blob-files.ts";
+import { BASE_CHUNKS_MAX } from "./limits.ts";
+
+interface PlacedBlob extends BlobReference {
+  readonly position: number;
+}
+
+interface Chunk {
+  readonly start: number;
+  readonly bytes: Uint8Array;
+}
+
+/** The images and bundles from which an upload takes the pieces that have not changed. */
+export class Bases {
+  readonly #files: BlobFiles;
+  readonly #blobs: PlacedBlob[] = [];
+  /** The latest first. Most pieces follow each other, but a file that exists twice leads elsewhere and back. */
+  #chunks: Chunk[] = [];
+
+  constructor(files: BlobFiles, view: View, artifacts: readonly string[]) {
+    this.#files = files;
+    let position = 0;
+    for (const blob of artifacts.flatMap((digest) => findArtifact(view, digest)?.blobs ?? [])) {
+      this.#blobs.push({ ...blob, position });
+      position += blob.size;
+    }
+  }
+
+  /** The pieces as they are on the disk now, so a damaged file only has fewer useful ones. */
+  index(except: readonly string[]): AsyncIterable<Uint8Array> {
+    return writeIndex(this.#open(new Set(except)));
+  }
+
+  /** The content of a packed upload. @throws NodeError `invalid-argument`, `unavailable` */
+  async *unpack(packed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    try {
+      yield* applyDelta(blocksIn(packed), (position, bytesMax) => this.#at(position, bytesMax));
+    } catch (cause) {
+      if (!(cause instanceof RangeError)) throw cause;
+      const message = `the upload cannot be unpacked: ${cause.message}. Nothing was stored.`;
+      throw new NodeError("invalid-argument", message, { cause });
+    }
+  }
+
+  *#open(skipped: Set<string>): Generator<IndexedBlob> {
+    for (const blob of this.#blobs) {
+      if (!skipped.has(blob.digest)) yield { ...blob, content: this.#readable(blob) };
+      skipped.add(blob.digest);
+    }
+  }
+
+  /** It ends early if the file is missing, or cannot be read. */
+  async *#readable(blob: BlobReference): AsyncGenerator<Uint8Array> {
+    for (let at = 0, chunk; (chunk = await this.#files.chunkAt(blob, at)); at += chunk.length)
+      yield chunk;
+  }
+
+  async #at(position: number, bytesMax: number): Promise<Uint8Array> {
+    const chunk =
+      this.#chunks.find(
+        ({ start, bytes }) => position >= start && position < start + bytes.length,
+      ) ?? (await this.#readFrom(position));
+    this.#chunks = [...new Set([chunk, ...this.#chunks])].slice(0, BASE_CHUNKS_MAX);
+    return chunk.bytes.subarray(position - chunk.start, position - chunk.start + bytesMax);
+  }
+
+  async #readFrom(start: number): Promise<Chunk> {
+    const blob = this.#blobs.find(({ position, size }) => start < position + size);
+    const bytes = blob && (await this.#files.chunkAt(blob, start - blob.position));
+    if (bytes !== undefined) return { start, bytes };
+    throw new NodeError(
+      "unavailable",
+      "this manager lacks a layer that the upload builds on. Nothing was stored. Deploy again.",
+    );
+  }
+}
