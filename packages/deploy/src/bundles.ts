@@ -31,17 +31,19 @@ interface BundleLayer {
 
 /** Stores a folder as a bundle, and returns its digest. */
 export async function shipFolder(shipment: Shipment, source: FolderSource): Promise<string> {
-  const upload = new ArtifactUpload(shipment, source.name);
   const listedAtMs = Date.now();
   const { entries, notices } = await contentOf(source, shipment.leaveOut ?? []);
   for (const notice of notices) shipment.notify(source.name, notice);
   const layers = [];
-  for (const layer of layersOf(entries, listedAtMs)) {
-    const blob = await blobOf(shipment, layer);
-    const missing = await upload.missing([blob.digest]);
-    if (missing.size > 0) await upload.sendLayer(blob, archiveOf(layer.entries));
-    layers.push({ mediaType: LAYER_TYPE, ...blob });
-  }
+  for (const layer of layersOf(entries, listedAtMs))
+    layers.push({ ...layer, ...(await blobOf(shipment, layer)), mediaType: LAYER_TYPE });
+  const digests = layers.map(({ digest }) => digest);
+  const { name } = source;
+  const running = shipment.running?.get(name)?.bundles ?? [];
+  const upload = new ArtifactUpload(shipment, { kind: "bundle", name, layers: digests, running });
+  const missing = await upload.missing(digests);
+  for (const { digest, size, entries } of layers)
+    if (missing.has(digest)) await upload.sendLayer({ digest, size }, archiveOf(entries));
   const config = { mediaType: BUNDLE_MEDIA_TYPE, content: Buffer.from("{}") };
   return (await upload.finish(config, layers)).digest;
 }

@@ -1,8 +1,15 @@
-import { type Client, ClientError, isClientError, type StackSpecJson } from "@waggle/client";
+import {
+  type Client,
+  ClientError,
+  isClientError,
+  type ContainerSpecJson,
+  type StackSpecJson,
+} from "@waggle/client";
 import { isNotFound } from "@waggle/client/internal";
 import { formatNotice, type Project } from "@waggle/compose";
 import { translateProject, type Translation } from "@waggle/compose/stack";
 import { applyToStack, type DeployResult } from "./apply.ts";
+import { isDigest } from "./artifacts/names.ts";
 import type { ShipOptions } from "./artifacts/shipment.ts";
 import {
   deployedServices,
@@ -88,7 +95,11 @@ export async function shipProject(
     running: new Map(
       running.map(({ Spec: { Name, Labels, TaskTemplate } }) => [
         Name,
-        { image: TaskTemplate.ContainerSpec.Image, given: Labels["com.docker.stack.image"] },
+        {
+          image: TaskTemplate.ContainerSpec.Image,
+          given: Labels["com.docker.stack.image"],
+          bundles: bundlesOf(TaskTemplate.ContainerSpec),
+        },
       ]),
     ),
     // They can hold secrets, and a change of them must not restart other services.
@@ -109,6 +120,11 @@ export async function shipProject(
     RegistryAuth: images.logins.get(Spec.TaskTemplate.ContainerSpec.Image),
   }));
   return { ...spec, Services: services };
+}
+
+function bundlesOf({ Bundle, Mounts = [] }: ContainerSpecJson): string[] {
+  const mounted = Mounts.filter(({ Type }) => Type === "bundle").map(({ Source }) => Source);
+  return [Bundle, ...mounted].flatMap((digest) => digest ?? []).filter(isDigest);
 }
 
 /** A manager of an earlier release would ignore the schedules of a stack, and run its jobs at once. */

@@ -39,6 +39,13 @@ export type DeployEvent =
   | { readonly type: "build-failed"; readonly source: string; readonly output: string }
   /** The upload of a layer has begun. */
   | { readonly type: "uploading"; readonly source: string; readonly bytes: number }
+  /** How many bytes of that layer are done, at most every 2 s. Fewer have crossed the network. */
+  | {
+      readonly type: "upload-progress";
+      readonly source: string;
+      readonly bytes: number;
+      readonly doneBytes: number;
+    }
   /** The managers have begun to copy an image that needs a login from its registry. */
   | { readonly type: "copying"; readonly image: string }
   /** A fact about a source or a folder that the user should know, such as files that are left out. */

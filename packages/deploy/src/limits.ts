@@ -22,8 +22,20 @@ export const NOTICE_PATHS_MAX = 20;
 /** How many entries of a folder are compared, to notice that it has changed since it filled its volume. */
 export const FOLDER_COMPARED_ENTRIES_MAX = 20_000;
 
-/** How often the filling of a volume reports its progress. */
-export const FILL_PROGRESS_MS = 2_000;
+/** How often the upload of a layer or of a volume reports its progress. */
+export const UPLOAD_PROGRESS_MS = 2_000;
+
+/** The deadline of the upload of a layer. Managers end one that stands still. */
+export const UPLOAD_TIMEOUT_MS = 3_600_000;
+
+/** Bytes from which a layer is packed. A link of 20 Mbit/s takes 26 ms for these, which is less than one more request. */
+export const PACK_FROM_BYTES: number = 64 * 1024;
+
+/** Images and bundles from which one upload takes unchanged pieces. Managers refuse more. */
+export const UPLOAD_BASES_MAX = 16;
+
+/** Time for which a manager lists the pieces of earlier layers. The upload then uses those that have arrived. */
+export const INDEX_TIMEOUT_MS = 60_000;
 
 /** Characters at the end of a build's output that are reported if it fails. */
 export const BUILD_OUTPUT_CHARS_MAX = 16_384;

@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import { chmod, symlink, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { ClientError } from "@waggle/client";
@@ -146,4 +147,30 @@ test("Ctrl-C ends the reading of a folder", async () => {
     shipFolder(await folderWith(FILES), { signal: interrupt.signal }),
   ).rejects.toMatchObject({ code: "aborted", message: "interrupted. No service was changed." });
   expect(missing).toHaveBeenCalledOnce();
+});
+
+test.each(["running", "last"])(
+  "a change sends only what differs from the %s bundle",
+  async (base) => {
+    const { shipFolder, link, client, manifestOf } = await setup();
+    const folder = await folderWith({ ...FILES, "large.js": randomBytes(200_000).toString("hex") });
+    const first = await shipFolder(folder);
+    expect(link.packedBytes).toBeGreaterThan(200_000);
+    expect(link.packedBytes).toBeLessThan(220_000);
+    await writeFile(join(folder, "server.js"), "two");
+    const running = new Map([["shop_api", { image: "", given: undefined, bundles: [first] }]]);
+    const source = { kind: "folder", name: "shop_api", path: folder } as const;
+    // Another machine knows only what runs.
+    if (base === "running") await (await createLaptop(client)).ship(source, { running });
+    else await shipFolder(folder);
+    expect(link.packedBytes).toBeLessThan(500);
+    expect(link.indexed).toEqual([manifestOf(first).layers[1]!.digest]);
+  },
+);
+
+test("a manager of an earlier release gets whole layers", async () => {
+  const { shipFolder, link, uploads } = await setup();
+  link.knowsPacking = false;
+  await shipFolder(await folderWith(FILES));
+  expect([uploads.length, link.packedBytes]).toEqual([4, 0]);
 });

@@ -2,8 +2,10 @@ import { createHash } from "node:crypto";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import type { Client } from "@waggle/client";
+import { type Client, ClientError, type RequestOptions } from "@waggle/client";
+import { applyDelta, blocksIn, writeIndex } from "@waggle/client/internal/packing";
 import type { Source } from "@waggle/compose/stack";
 import { onTestFinished } from "vitest";
 import { deploymentOf } from "../src/deployment.ts";
@@ -81,12 +83,43 @@ export function createManager(request?: Client["request"]) {
       return Promise.resolve();
     },
   };
+  const link = { knowsPacking: true, packedBytes: 0, indexed: [] as string[] };
+  const basesOf = ({ query }: RequestOptions) =>
+    String(query?.["bases"])
+      .split(",")
+      .filter((digest) => created.has(digest))
+      .flatMap((digest) => manifestOf(digest).layers);
+  const listPieces = (_method: string, _path: string, options: RequestOptions) => {
+    if (!link.knowsPacking) throw new ClientError("refused", "page not found", { status: 404 });
+    let end = 0;
+    const placed = basesOf(options).map((blob) => ({
+      ...blob,
+      position: (end += blob.size) - blob.size,
+    }));
+    const listed = placed.filter(({ digest }) => !(options.body as string[]).includes(digest));
+    link.indexed = listed.map(({ digest }) => digest);
+    return writeIndex(
+      listed.map((blob) => ({ ...blob, content: Readable.from([blobs.get(blob.digest)]) })),
+    );
+  };
+  const answer: Client["request"] = async (method, path, options = {}) => {
+    const [, digest] = /^\/blobs\/(.*)\/packed$/.exec(path) ?? [];
+    if (digest === undefined) return request!(method, path, options);
+    const packed = await buffer(options.content!);
+    link.packedBytes = packed.length;
+    const base = Buffer.concat(basesOf(options).map((blob) => blobs.get(blob.digest)!));
+    const content = applyDelta(blocksIn(Readable.from([packed])), (position, bytesMax) =>
+      Promise.resolve(base.subarray(position, position + bytesMax)),
+    );
+    return artifacts.upload({ digest, size: Number(options.query?.["size"]), content });
+  };
   const node = { Description: { Platform: { OS: "linux", Architecture: "x86_64" } } };
   const client = {
     artifacts,
-    request,
+    request: answer,
+    stream: listPieces,
     nodes: { list: () => Promise.resolve([node]) },
     version: () => Promise.resolve({ Os: "linux", Arch: "amd64", Platform: { Name: "Waggle" } }),
   } as unknown as Client;
-  return { client, blobs, uploads, manifestOf };
+  return { client, blobs, uploads, manifestOf, link };
 }

@@ -36,6 +36,8 @@ function renderEvent(stack: string, event: DeployEvent): string {
       return `${event.output.trimEnd()}\n`;
     case "uploading":
       return `${event.source}: uploading ${sizeText(event.bytes)}\n`;
+    case "upload-progress":
+      return `${event.source}: ${sizeText(event.doneBytes)} of ${sizeText(event.bytes)}\n`;
     case "copying":
       return renderLine(event.image, "needs a login, so the managers keep a copy");
     case "notice":

@@ -1,6 +1,7 @@
 // `@waggle/deploy` does not depend on the state, so it has copies of a few formats.
 import * as state from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
+import { UPLOAD_BASES_MAX } from "../../../../packages/engine-api/src/limits.ts";
 import * as names from "../../../../packages/deploy/src/artifacts/names.ts";
 import * as limits from "../../../../packages/deploy/src/limits.ts";
 
@@ -15,7 +16,8 @@ test("a deployment names stored images as the managers do", () => {
   }
 });
 
-test("a deployment has the nodes' limits for bundles", () => {
+test("a deployment has the nodes' limits for uploads and bundles", () => {
+  expect(limits.UPLOAD_BASES_MAX).toBe(UPLOAD_BASES_MAX);
   expect(limits.BUNDLE_FILES_MAX).toBe(state.BUNDLE_FILES_MAX);
   expect(limits.BUNDLE_BYTES_MAX).toBe(state.BUNDLE_BYTES_MAX);
 });

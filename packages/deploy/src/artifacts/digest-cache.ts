@@ -4,7 +4,7 @@ import type { Environment } from "@waggle/client/internal";
 import { DIGEST_CACHE_ENTRIES_MAX } from "../limits.ts";
 import { type BlobReference, isDigest } from "./names.ts";
 
-/** Remembers between runs which blob something became. A key must name content that cannot change. */
+/** Remembers between runs which blob something became. Unless the blob is only a hint, its key must name content that cannot change. */
 export interface DigestCache {
   get(key: string): BlobReference | undefined;
   set(key: string, blob: BlobReference): void;

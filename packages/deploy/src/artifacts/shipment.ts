@@ -11,6 +11,8 @@ export interface Platform {
 export interface RunningImage {
   readonly image: string;
   readonly given: string | undefined;
+  /** The digests of the service's bundles. */
+  readonly bundles?: readonly string[] | undefined;
 }
 
 /** Options of `shipSources`. */

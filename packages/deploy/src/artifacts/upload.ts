@@ -1,6 +1,9 @@
 import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
+import { PACK_FROM_BYTES } from "../limits.ts";
 import type { BlobReference } from "./names.ts";
+import type { Packer } from "./packing.ts";
+import { withProgress } from "./progress.ts";
 import type { Shipment } from "./shipment.ts";
 
 const MANIFEST_TYPE = "application/vnd.oci.image.manifest.v1+json";
@@ -28,14 +31,32 @@ export async function measure(
   return { digest: `sha256:${hash.digest("hex")}`, size };
 }
 
+/** An image or a bundle. */
+interface UploadSubject {
+  readonly kind: "image" | "bundle";
+  /** That of its source. */
+  readonly name: string;
+  /** The digests of all its layers. */
+  readonly layers: readonly string[];
+  /** The digests of the artifacts that it will replace. The upload sends only what differs from them. */
+  readonly running: readonly string[];
+}
+
 /** Brings one image or bundle to the managers' store. In a dry run, the store seems to have everything. */
 export class ArtifactUpload {
   readonly #shipment: Shipment;
-  readonly #name: string;
+  readonly #subject: UploadSubject;
+  #packer: Promise<Packer | undefined> | undefined;
 
-  constructor(shipment: Shipment, name: string) {
+  constructor(shipment: Shipment, subject: UploadSubject) {
     this.#shipment = shipment;
-    this.#name = name;
+    this.#subject = subject;
+  }
+
+  /** Lets the manager prepare for layers of this size, while the caller gets them. */
+  expect(bytes: number): void {
+    // `sendLayer` reports a failure.
+    this.#packerFor(bytes)?.catch(() => undefined);
   }
 
   async missing(digests: readonly string[]): Promise<Set<string>> {
@@ -45,8 +66,14 @@ export class ArtifactUpload {
 
   async sendLayer(blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void> {
     const { client, signal, emit } = this.#shipment;
-    emit({ type: "uploading", source: this.#name, bytes: blob.size });
-    await client.artifacts.upload({ ...blob, content }, { signal });
+    const layer = { source: this.#subject.name, bytes: blob.size };
+    emit({ type: "uploading", ...layer });
+    const packer = await this.#packerFor(blob.size);
+    const counted = withProgress(content, (doneBytes) =>
+      emit({ type: "upload-progress", ...layer, doneBytes }),
+    );
+    if (packer !== undefined) await packer.send(blob, counted);
+    else await client.artifacts.upload({ ...blob, content: counted }, { signal });
   }
 
   /** Makes the manifest, and stores the artifact. Call it when the manager has the layers. */
@@ -71,6 +98,23 @@ export class ArtifactUpload {
     await send(config.content);
     await send(Buffer.from(text));
     await client.artifacts.create(manifest.digest, { signal });
+    this.#shipment.cache.set(this.#lastKey(), manifest);
     return manifest;
+  }
+
+  #packerFor(bytes: number): Promise<Packer | undefined> | undefined {
+    const shipment = this.#shipment;
+    if (shipment.dryRun || bytes < PACK_FROM_BYTES) return undefined;
+    const { layers, running } = this.#subject;
+    // After a first deployment that has failed, nothing runs. But the managers keep its upload for a day.
+    const last = shipment.cache.get(this.#lastKey());
+    const bases = running.length > 0 || last === undefined ? running : [last.digest];
+    return (this.#packer ??= import("./packing.ts").then(({ openPacker }) =>
+      openPacker(shipment, bases, layers),
+    ));
+  }
+
+  #lastKey(): string {
+    return `last ${this.#subject.kind} ${this.#subject.name}`;
   }
 }

@@ -1,6 +1,8 @@
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
+import { pipeline } from "node:stream";
+import { createGzip } from "node:zlib";
 import type { Build } from "@waggle/compose";
 import { archiveEntryOf, archiveOf, listFolder, readIgnoreFile } from "../artifacts/archive.ts";
 import { STORED_IMAGE_HOST } from "../artifacts/names.ts";
@@ -60,7 +62,10 @@ export async function buildWithEngine(
     "x-registry-config": await loginsHeader(shipment, engine, images),
   };
   const path = `/build?${queryOf({ ...plan, build }, name, needsBuildKit)}`;
-  const options = { headers, content, signal, timeoutMs: ENGINE_WORK_TIMEOUT_MS };
+  // The Engine of a manager is behind the user's uplink. Engines recognise gzip by the content.
+  const isRemoteEngine = content !== undefined && engine.host === undefined;
+  const sent = isRemoteEngine ? pipeline(content, createGzip(), () => undefined) : content;
+  const options = { headers, content: sent, signal, timeoutMs: ENGINE_WORK_TIMEOUT_MS };
   const readTrace = createTraceReader();
   /** The image of each stage. */
   const ids: string[] = [];

@@ -42,6 +42,11 @@ export class ImageLayers {
     return this.#stored.has(id);
   }
 
+  /** Whether a layer must be uploaded. */
+  isLacking(): boolean {
+    return this.#missing.size > 0;
+  }
+
   isComplete(): boolean {
     return this.ids.every((id) => this.#stored.has(id));
   }

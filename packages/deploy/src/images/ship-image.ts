@@ -46,10 +46,15 @@ export async function shipImage(
   engine: Engine,
   image: EngineImage,
 ): Promise<string> {
-  const upload = new ArtifactUpload(shipment, name);
-  const layers = new ImageLayers(image.RootFS.Layers ?? [], upload, shipment.cache);
+  const ids = image.RootFS.Layers ?? [];
+  const running = [...new Set(shipment.currentImages)]
+    .filter((each) => each.startsWith(storedImageName(repositoryOf(name), "")))
+    .flatMap((each) => storedImageDigest(each) ?? []);
+  const upload = new ArtifactUpload(shipment, { kind: "image", name, layers: ids, running });
+  const layers = new ImageLayers(ids, upload, shipment.cache);
   await layers.findStored();
   const storedBytes = layers.storedBytes();
+  if (layers.isLacking()) upload.expect(image.Size - storedBytes);
   const isSmallChange =
     storedBytes > Math.max(PUSH_FROM_BYTES, (image.Size - storedBytes) * PUSH_COST);
   // Removing the tag of the push would delete an image that has no other.

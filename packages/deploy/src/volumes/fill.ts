@@ -1,9 +1,9 @@
 import type { PinnedVolumeJson } from "@waggle/client";
 import { messageOf } from "@waggle/client/internal";
+import { withProgress } from "../artifacts/progress.ts";
 import type { Deployment } from "../deployment.ts";
 import { DeployError } from "../errors.ts";
 import type { VolumeFill } from "../events.ts";
-import { FILL_PROGRESS_MS } from "../limits.ts";
 
 /** Imports the archive of a folder, and waits until the volume has it. The import replaces nothing, and a failed one leaves no volume. */
 export async function fillVolume(
@@ -16,15 +16,10 @@ export async function fillVolume(
   // The client reports it only as a lost connection.
   let unreadable: unknown;
   async function* counted(): AsyncGenerator<Uint8Array> {
-    let [sent, reportedAtMs] = [0, performance.now()];
     try {
-      for await (const part of archive) {
-        yield part;
-        sent += part.length;
-        if (performance.now() - reportedAtMs < FILL_PROGRESS_MS) continue;
-        reportedAtMs = performance.now();
-        emit({ type: "fill-progress", fill, sentBytes: Math.min(sent, fill.bytes) });
-      }
+      yield* withProgress(archive, (sent) =>
+        emit({ type: "fill-progress", fill, sentBytes: Math.min(sent, fill.bytes) }),
+      );
     } catch (error) {
       unreadable = error;
       throw error;

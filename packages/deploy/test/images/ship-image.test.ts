@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
@@ -103,6 +104,17 @@ test("a new layer in the old layout needs no temporary file, unless another one 
   engine.layers[1] = Buffer.from("new code");
   await ship(LOCAL);
   expect(manager.uploads).toContain(digestOf(engine.layers[1]));
+});
+
+test("a changed layer sends only what differs from the running image", async () => {
+  const [engine, { client, link }] = [await startEngine("old"), createManager()];
+  const code = randomBytes(500_000);
+  engine.layers[1] = code;
+  const image = await (await createLaptop(client, engine.env)).ship(LOCAL);
+  engine.layers[1] = Buffer.concat([code, Buffer.from("one more line")]);
+  await (await createLaptop(client, engine.env)).ship(LOCAL, { currentImages: [image] });
+  expect(link.packedBytes).toBeLessThan(70_000);
+  expect(link.indexed).toEqual([digestOf(code)]);
 });
 
 test("layers with zstd are stored as they are", async () => {

@@ -1,0 +1,16 @@
+import { UPLOAD_PROGRESS_MS } from "../limits.ts";
+
+/** Passes `content` on, and reports now and then how many of its bytes were taken. */
+export async function* withProgress(
+  content: AsyncIterable<Uint8Array>,
+  report: (bytes: number) => void,
+): AsyncGenerator<Uint8Array> {
+  let [taken, reportedAtMs] = [0, performance.now()];
+  for await (const part of content) {
+    yield part;
+    taken += part.length;
+    if (performance.now() - reportedAtMs < UPLOAD_PROGRESS_MS) continue;
+    reportedAtMs = performance.now();
+    report(taken);
+  }
+}
