@@ -55,7 +55,7 @@ function cutOf(bytes: Buffer, bytesMax: number): number {
   const end = Math.min(bytes.length, bytesMax);
   let hash = 0;
   for (let at = PIECE_BYTES_MIN; at < end; at++) {
-    hash = ((hash << 1) + GEAR[bytes[at]!]!) | 0;
+    hash = ((hash << 1) + (GEAR[bytes[at] ?? 0] ?? 0)) | 0;
     if (hash >>> CUT_SHIFT === 0) return at + 1;
   }
   return end;

@@ -7,6 +7,9 @@ export const BLOB_SYNC_BYTES: number = 16 * 1024 * 1024;
 /** Bytes from which other managers copy a blob right after its upload. For smaller ones, asking them costs more than it saves. */
 export const EARLY_COPY_BYTES_MIN: number = 1024 * 1024;
 
+/** Blobs of one artifact that a manager fetches at the same time. A small change has three: manifest, configuration and layer. */
+export const BLOB_FETCHES_AT_ONCE = 3;
+
 /** Chunks of earlier layers that a packed upload keeps in memory. */
 export const BASE_CHUNKS_MAX = 8;
 

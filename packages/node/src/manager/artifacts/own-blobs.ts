@@ -4,7 +4,7 @@ import type { Logger } from "../../base/logger.ts";
 import { fetchBlob } from "../../protocols/blobs/fetch.ts";
 import type { BlobHolder, OpenBlob, WantedBlob } from "../../protocols/blobs/messages.ts";
 import type { BlobFiles } from "./blob-files.ts";
-import { BLOB_KEEP_MS, BLOB_VERIFY_MS } from "./limits.ts";
+import { BLOB_FETCHES_AT_ONCE, BLOB_KEEP_MS, BLOB_VERIFY_MS } from "./limits.ts";
 
 export interface OwnBlobsOptions {
   readonly nodeId: string;
@@ -69,14 +69,20 @@ export class OwnBlobs implements BlobHolder {
   /** Fetches those of the blobs that are missing. */
   async fetch(blobs: readonly BlobReference[], holders: readonly BlobHolder[]): Promise<void> {
     const { files, clock, signal } = this.#options;
-    for (const blob of blobs) {
+    const waiting = [...blobs];
+    const work = async (): Promise<void> => {
+      for (let blob; (blob = waiting.shift());) await fetchOne(blob);
+    };
+    const fetchOne = (blob: BlobReference): Promise<void> => {
       const { digest } = blob;
       this.want(digest);
-      await shared(this.#fetches, digest, async () => {
+      return shared(this.#fetches, digest, async () => {
         if (await files.has(blob)) return;
         await files.writeChecked(blob, fetchBlob({ digest }, { holders, clock, signal }));
       });
-    }
+    };
+    const results = await Promise.allSettled(Array.from({ length: BLOB_FETCHES_AT_ONCE }, work));
+    for (const result of results) if (result.status === "rejected") throw result.reason;
   }
 
   /** Deletes the blobs that are neither used nor wanted, and checks those whose check is due. */
