@@ -19,6 +19,7 @@ import {
   repeatWhileDown,
 } from "./deployment.ts";
 import { DeployError } from "./errors.ts";
+import type { BegunBuilds } from "./images/engines.ts";
 import { ImageDetails } from "./images/image-details.ts";
 import type { DeployOptions } from "./options.ts";
 import { readRevisionSource } from "./revision-source.ts";
@@ -39,10 +40,10 @@ export async function deployProject(
 ): Promise<DeployResult> {
   const { onFailure, timeoutMs, message } = options;
   const deployment = deploymentOf(client, project.model.name, options);
-  const translated = await translate(deployment, project);
-  // Before the builds: the user may edit or commit while they run.
-  const source = await readRevisionSource(deployment, { directory: project.directory, message });
-  const spec = await shipProject(deployment, translated);
+  // At once: the user may edit or commit while the builds run.
+  const reading = readRevisionSource(deployment, { directory: project.directory, message });
+  const { translated, spec } = await translateAndShip(deployment, project);
+  const source = await reading;
   await repeatWhileDown(deployment, () => requireSchedules(client, spec));
   const timeout = timeoutMs === undefined ? undefined : Math.round(timeoutMs * 1e6);
   const request = { Spec: spec, OnFailure: onFailure, Timeout: timeout };
@@ -54,6 +55,20 @@ export async function deployProject(
     throw withPlace(error, translated.translation);
   } finally {
     await data.close();
+  }
+}
+
+async function translateAndShip(deployment: Deployment, project: Project) {
+  const hasBuilds = Object.values(project.model.services).some(({ build }) => build !== undefined);
+  const translating = translate(deployment, project);
+  const early = hasBuilds
+    ? import("./images/early-builds.ts").then((code) => new code.EarlyBuilds(deployment, project))
+    : undefined;
+  try {
+    const translated = await translating;
+    return { translated, spec: await shipProject(deployment, translated, await early) };
+  } finally {
+    await (await early)?.end();
   }
 }
 
@@ -84,6 +99,7 @@ export async function translate(
 export async function shipProject(
   deployment: Deployment,
   { model, files, translation }: TranslatedProject,
+  early?: BegunBuilds,
 ): Promise<StackSpecJson> {
   // Also finds a node that is no manager, before anything is built.
   const running = await deployedServices(deployment.client, deployment.stack);
@@ -111,7 +127,7 @@ export async function shipProject(
   // If the manager dies, the next one of the context gets the layers that it lacks.
   const { sources, toSpec } = translation;
   const spec = toSpec(
-    await repeatWhileDown(deployment, () => shipSources(sources, shipping, images)),
+    await repeatWhileDown(deployment, () => shipSources(sources, shipping, images, early)),
   );
   const services = spec.Services.map(({ Spec, PreStart, ...service }) => ({
     ...service,

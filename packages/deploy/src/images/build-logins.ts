@@ -1,15 +1,14 @@
 import { messageOf } from "@waggle/client/internal";
-import type { Shipment } from "../artifacts/shipment.ts";
 import type { BuildPlan } from "./build-plan.ts";
 import { allCredentials, credentialsFor, encodeHeader } from "./credentials.ts";
-import { type Engine, inspectImage, pullImage } from "./engines.ts";
+import { type BuildShipment, type Engine, inspectImage, pullImage } from "./engines.ts";
 
 /**
  * The header `X-Registry-Config` of a build. The user's own Engine gets all accounts, as from `docker build`. Other people
  * administer a manager too, so it gets only the accounts for the `images` of the build.
  */
 export async function loginsHeader(
-  { env }: Shipment,
+  { env }: BuildShipment,
   { host }: Engine,
   images: readonly string[],
 ): Promise<string> {
@@ -25,7 +24,7 @@ export async function loginsHeader(
  * first. Returns false, and pulls nothing, if the user has an account for none of them.
  */
 export async function pullForBuildKit(
-  { env, signal }: Shipment,
+  { env, signal }: BuildShipment,
   engine: Engine,
   { build, platform = "", onOutput }: BuildPlan,
   images: readonly string[],

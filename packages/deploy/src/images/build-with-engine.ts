@@ -6,14 +6,13 @@ import { createGzip } from "node:zlib";
 import type { Build } from "@waggle/compose";
 import { archiveEntryOf, archiveOf, listFolder, readIgnoreFile } from "../artifacts/archive.ts";
 import { STORED_IMAGE_HOST } from "../artifacts/names.ts";
-import type { Shipment } from "../artifacts/shipment.ts";
 import { ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
 import { loginsHeader, pullForBuildKit } from "./build-logins.ts";
 import { argumentsOf, type BuildPlan, extraHostsOf, isRemote, ulimitsOf } from "./build-plan.ts";
 import { createTraceReader } from "./buildkit-trace.ts";
 import { proxyArguments } from "./docker-program.ts";
 import { imagesOf } from "./dockerfile-images.ts";
-import { type Engine, inspectImage, messagesOf } from "./engines.ts";
+import { type BuildShipment, type Engine, inspectImage, messagesOf } from "./engines.ts";
 
 /** Keys that an Engine cannot carry out without the program. */
 const ONLY_WITH_BUILDX = [
@@ -46,7 +45,7 @@ export function keyForBuildx(build: Build): string | undefined {
 
 /** Builds with the API of an Engine. Returns the id of the image. */
 export async function buildWithEngine(
-  shipment: Shipment,
+  shipment: BuildShipment,
   engine: Engine,
   plan: BuildPlan,
 ): Promise<string> {

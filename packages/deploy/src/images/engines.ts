@@ -5,6 +5,7 @@ import { Duplex, Readable } from "node:stream";
 import { finished } from "node:stream/promises";
 import { type Client, type ClientOptions, createClient } from "@waggle/client";
 import type { Environment } from "@waggle/client/internal";
+import type { Source } from "@waggle/compose/stack";
 import type { Shipment } from "../artifacts/shipment.ts";
 import type { Deployment } from "../deployment.ts";
 import { DOCKER_ANSWER_TIMEOUT_MS, ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
@@ -164,8 +165,29 @@ export interface Builders {
   close(): Promise<void>;
 }
 
+export type BuildSource = Extract<Source, { kind: "build" }>;
+
+/** Where a source is built, and for which platform. */
+export interface BuildOrder {
+  readonly source: BuildSource;
+  readonly engine: Engine;
+  readonly platform: string | undefined;
+}
+
+/** Builds that have begun before the shipment. */
+export interface BegunBuilds {
+  /** Resolves to a name of the image, if one of them is this build. `signal` ends them all. */
+  take(order: BuildOrder, signal: AbortSignal): Promise<string | undefined>;
+}
+
 /** A shipment with the Engines that its images need. */
-export type ImageShipment = Shipment & { readonly builders: Builders };
+export interface ImageShipment extends Shipment {
+  readonly builders: Builders;
+  readonly early?: BegunBuilds | undefined;
+}
+
+/** What a build needs of it. */
+export type BuildShipment = Omit<ImageShipment, "cache">;
 
 export function createBuilders({ client, env }: Deployment): Builders {
   let local: Promise<Engine | undefined> | undefined;

@@ -1,25 +1,35 @@
 import { messageOf } from "@waggle/client/internal";
-import type { Source } from "@waggle/compose/stack";
-import type { Shipment } from "../artifacts/shipment.ts";
 import { BUILD_OUTPUT_CHARS_MAX, BUILD_PROGRESS_INTERVAL_MS } from "../limits.ts";
 import type { BuildPlan } from "./build-plan.ts";
 import { buildWithBuildx } from "./build-with-buildx.ts";
 import { buildWithEngine, keyForBuildx } from "./build-with-engine.ts";
-import { type Engine, type ImageShipment, inspectImage, isSamePlatform } from "./engines.ts";
+import {
+  type BuildOrder,
+  type BuildShipment,
+  type BuildSource,
+  type Engine,
+  type ImageShipment,
+  inspectImage,
+  isSamePlatform,
+} from "./engines.ts";
 import { repositoryOf, shipImage } from "./ship-image.ts";
-
-type BuildSource = Extract<Source, { kind: "build" }>;
 
 /** Builds an image, stores it on the managers, and returns its name there. */
 export async function shipBuild(shipment: ImageShipment, source: BuildSource): Promise<string> {
+  const order = await orderFor(shipment, source);
+  const built =
+    (await shipment.early?.take(order, shipment.signal)) ?? (await carryOut(shipment, order));
+  return shipImage(shipment, source.name, order.engine, await inspectImage(order.engine, built));
+}
+
+export async function orderFor(shipment: BuildShipment, source: BuildSource): Promise<BuildOrder> {
   const { builders } = shipment;
-  const { name, build, image } = source;
   const [platform, local, hasBuildx] = await Promise.all([
     platformFor(shipment, source),
     builders.local(),
     builders.hasBuildx(),
   ]);
-  const key = keyForBuildx(build);
+  const key = keyForBuildx(source.build);
   if (key !== undefined && (local === undefined || !hasBuildx))
     throw new Error(
       `build.${key} needs a Docker Engine and the docker command with buildx on this machine. Install them, or remove the key`,
@@ -33,21 +43,27 @@ export async function shipBuild(shipment: ImageShipment, source: BuildSource): P
     throw new Error(
       "neither this machine nor the manager has a Docker Engine that could build it, and only administrators may use that of a manager. Start Docker, or set DOCKER_HOST",
     );
-  shipment.emit({ type: "building", source: name, onManager: engine !== local });
+  return { source, engine, platform };
+}
+
+/** Resolves to a name of the image in the Engine. */
+export async function carryOut(shipment: BuildShipment, order: BuildOrder): Promise<string> {
+  const { source, engine, platform } = order;
+  const { name, build, image } = source;
+  const onManager = engine.host === undefined;
+  const usesBuildx = !onManager && (await shipment.builders.hasBuildx());
+  shipment.emit({ type: "building", source: name, onManager });
   const tags = [repositoryOf(name), ...(image ? [image] : []), ...(build.tags ?? [])] as const;
-  const built = await withOutput(shipment, name, (onOutput) => {
+  return withOutput(shipment, name, (onOutput) => {
     const isNative = platform === engine.platform;
     const plan: BuildPlan = { build, tags, platform: isNative ? undefined : platform, onOutput };
-    return engine === local && hasBuildx
-      ? buildWithBuildx(shipment, plan)
-      : buildWithEngine(shipment, engine, plan);
+    return usesBuildx ? buildWithBuildx(shipment, plan) : buildWithEngine(shipment, engine, plan);
   });
-  return shipImage(shipment, name, engine, await inspectImage(engine, built));
 }
 
 /** A stored image has one platform. */
 async function platformFor(
-  { notify, builders }: ImageShipment,
+  { notify, builders }: BuildShipment,
   { name, platform, build: { platforms: offered = [] } }: BuildSource,
 ): Promise<string | undefined> {
   if (platform !== undefined) return platform;
@@ -70,7 +86,7 @@ async function platformFor(
 
 /** Reports the latest line of a long build now and then, and the end of the output if it fails. */
 async function withOutput(
-  { emit, signal }: Shipment,
+  { emit, signal }: BuildShipment,
   source: string,
   build: (onOutput: (text: string) => void) => Promise<string>,
 ): Promise<string> {

@@ -1,9 +1,9 @@
 import { Readable } from "node:stream";
 import type { Client } from "@waggle/client";
 import { expect, test } from "vitest";
-import type { Shipment } from "../../src/artifacts/shipment.ts";
 import { buildWithEngine } from "../../src/images/build-with-engine.ts";
 import { imagesOf } from "../../src/images/dockerfile-images.ts";
+import type { BuildShipment } from "../../src/images/engines.ts";
 import { folderWith } from "../shipping.ts";
 
 const account = { auth: btoa("ada:secret") };
@@ -39,7 +39,7 @@ async function build(dockerfile_inline: string, host?: string, lines: object[] =
   };
   const api = { stream, request } as Client;
   await buildWithEngine(
-    { env: { DOCKER_CONFIG: context } } as unknown as Shipment,
+    { env: { DOCKER_CONFIG: context } } as unknown as BuildShipment,
     { api, platform: "linux/amd64", mayShareLoopback: false, ...(host && { host }) },
     {
       build: { context, dockerfile_inline, args: { no_proxy: "mine" } },

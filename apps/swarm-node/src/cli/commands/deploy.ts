@@ -20,8 +20,6 @@ export function addDeployCommand(program: CliCommand, io: CliIo): void {
     .option("--no-rollback", "leave a failed deployment as it is, to look into it")
     .option("--timeout <duration>", "how long each service may take to become ready", duration)
     .clientAction(async (client, flags: DeployFlags) => {
-      // Connecting over ssh takes as long as reading the project. A failure shows in the next request.
-      client.swarm.inspect().catch(() => undefined);
       const { runDeploy } = await import("../../deploy/run.ts");
       await runDeploy(client, await readProject(deploy, io), flags, io);
     });
