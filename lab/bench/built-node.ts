@@ -1,5 +1,6 @@
-import { execFileSync } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { join, resolve } from "node:path";
+import { promisify } from "node:util";
 import { installProgram } from "@waggle/local-swarm/testing";
 
 const app = resolve(import.meta.dirname, "../../apps/swarm-node");
@@ -18,4 +19,12 @@ export function buildNode(): string {
 /** The option `program` of a `HostSwarm`: a copy of the built program, on the Node that runs npm. */
 export async function installNode(folder: string): Promise<readonly string[]> {
   return [USERS_NODE, await installProgram(folder)];
+}
+
+/** Packs the Node that runs npm for `machine add --node-archive`, and resolves to the file. */
+export async function packUsersNode(folder: string): Promise<string> {
+  const script =
+    'name=node-$("$1" --version)-linux-$("$1" -p process.arch); install -D "$1" "$name/bin/node"; tar -c "$name" | gzip -1 >node.tgz';
+  await promisify(execFile)("sh", ["-ec", script, "sh", USERS_NODE], { cwd: folder });
+  return join(folder, "node.tgz");
 }

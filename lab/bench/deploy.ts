@@ -1,10 +1,18 @@
 import { randomBytes } from "node:crypto";
-import { readFile, writeFile } from "node:fs/promises";
+import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createClient } from "@waggle/client";
 import { type Host, missingForHosts } from "@waggle/test-hosts";
 import { buildNode } from "./built-node.ts";
-import { openDocker, openEngineAlone, openWaggle, type Side } from "./deploy/sides.ts";
+import {
+  openDocker,
+  openEngineAlone,
+  openWaggle,
+  type Side,
+  timeChange,
+  timeOf,
+} from "./deploy/sides.ts";
+import { measureUplink } from "./deploy/uplink.ts";
 import { median, type PartOptions, type Report, row } from "./figures.ts";
 import { watchMemory } from "./watch-memory.ts";
 
@@ -16,7 +24,8 @@ export function missingForDeploy(): string | undefined {
 }
 
 /** Measures `swarm-node deploy` beside `docker build`, `push` and `stack deploy`, each from a laptop to three hosts. */
-export async function measureDeploy({ rounds, isQuick, say }: PartOptions): Promise<Report> {
+export async function measureDeploy(options: PartOptions): Promise<Report> {
+  const { rounds, isQuick, say } = options;
   process.env["WAGGLE_BUILT_PROGRAM"] = buildNode();
   await using opened = new AsyncDisposableStack();
   say("starting both swarms");
@@ -42,12 +51,16 @@ export async function measureDeploy({ rounds, isQuick, say }: PartOptions): Prom
     small.unchanged.push((await timeOf(() => waggle.deploy())) - buildMs);
   }
   const failed = waggle.failures() - failedBefore;
-  const megabytes = isQuick ? 20 : 500;
+  const megabytes = options.megabytes ?? (isQuick ? 20 : 500);
   say(`an image of ${megabytes} MB`);
   const stopWatching = await Promise.all(waggle.laptop.servers.map(watchNode));
   const large = { waggle: await timeLarge(waggle, megabytes), docker: 0 };
   const nodes = await Promise.all(stopWatching.map((stop) => stop()));
   large.docker = await timeLarge(docker, megabytes);
+  const uplink = await measureUplink({
+    ...{ waggle, registry: docker, alone, rounds: Math.min(rounds, 3), say },
+    megabytes: isQuick ? 20 : 200,
+  });
   const elections = Math.max(...nodes.map((node) => node.elections));
   const moreMb = Math.max(...nodes.map((node) => node.moreMb));
   const beside = (what: string, times: readonly number[]): string =>
@@ -61,22 +74,10 @@ export async function measureDeploy({ rounds, isQuick, say }: PartOptions): Prom
       row("no change, beyond the build", small.unchanged),
       `${row(`${megabytes} MB to three nodes, Waggle`, [large.waggle])}; ${elections} elections, ${moreMb} MB more memory`,
       row(`${megabytes} MB to three nodes, registry`, [large.docker]),
+      ...uplink.rows,
     ],
-    json: { deploy: { small, failed, large, elections, moreMb } },
+    json: { deploy: { small, failed, large, elections, moreMb, uplink: uplink.json } },
   };
-}
-
-async function timeOf(work: () => Promise<unknown>): Promise<number> {
-  const startMs = performance.now();
-  await work();
-  return performance.now() - startMs;
-}
-
-/** The time until `times` tasks have started with the version. Resolves when the deployment has ended. */
-async function timeChange(side: Side, version: string, times = 1): Promise<number> {
-  await writeFile(join(side.folder, "www/index.html"), version);
-  const seen = timeOf(() => side.seen(`started ${version}`, times));
-  return (await Promise.all([seen, side.deploy()]))[0];
 }
 
 /** The image is built before. Its new layer compresses to about half, as programs do. */
@@ -84,11 +85,8 @@ async function timeLarge(side: Side, megabytes: number): Promise<number> {
   const content = Array.from({ length: megabytes }, () => randomBytes(MB / 2).toString("hex"));
   await writeFile(join(side.folder, "www/large"), content);
   await writeFile(join(side.folder, "www/index.html"), "large");
-  const file = join(side.folder, "compose.yaml");
-  const atOnce = (await readFile(file, "utf8")).replace('"order"', '"parallelism":0,"order"');
-  await writeFile(file, atOnce);
   await side.build();
-  return timeChange(side, "large", 3);
+  return timeChange(side, "large", 3).finally(() => rm(join(side.folder, "www/large")));
 }
 
 /** Returns a function for the node's elections and its greatest growth in memory since this call. */

@@ -1,9 +1,10 @@
 import { EventEmitter, on } from "node:events";
-import { appendFile, mkdir, writeFile } from "node:fs/promises";
+import { appendFile, mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createLaptop, type Laptop } from "@waggle/local-swarm/testing";
 import { loadTestImage, startRegistry } from "@waggle/test-hosts";
 import { formDockerSwarm } from "../../support/docker-swarm.ts";
+import { packUsersNode } from "../built-node.ts";
 import { startOn } from "../start-on.ts";
 
 const TIMEOUT_MS = 600_000;
@@ -20,11 +21,15 @@ export interface Side {
   seen(line: string, times?: number): Promise<void>;
   /** The number of requests that have failed. */
   failures(): number;
+  /** Ends those requests, which would share the laptop's uplink. */
+  endRequests(): void;
 }
 
 export async function openWaggle(opened: AsyncDisposableStack): Promise<Side> {
   const laptop = opened.use(await createLaptop({ servers: 3, engines: true }));
-  for (const { name } of laptop.servers) await laptop.run(["machine", "add", `deploy@${name}`]);
+  const archive = await packUsersNode(laptop.host.directory);
+  for (const { name } of laptop.servers)
+    await laptop.run(["machine", "add", `deploy@${name}`, "--node-archive", archive]);
   const side = await prepare(laptop, { build: "." }, `http://${laptop.servers[0]!.address}:8080/`);
   return {
     ...side,
@@ -75,13 +80,29 @@ export async function openEngineAlone(side: Side): Promise<Side> {
   return { ...side, deploy };
 }
 
+export async function timeOf(work: () => Promise<unknown>): Promise<number> {
+  const startMs = performance.now();
+  await work();
+  return performance.now() - startMs;
+}
+
+/** The time until `times` tasks have started with the version; several are updated at once. Resolves when the deployment has ended. */
+export async function timeChange(side: Side, version: string, times = 1): Promise<number> {
+  await writeFile(join(side.folder, "www/index.html"), version);
+  const file = join(side.folder, "compose.yaml");
+  const atOnce = `"parallelism":${times === 1 ? 1 : 0}`;
+  await writeFile(file, (await readFile(file, "utf8")).replace(/"parallelism":\d/, atOnce));
+  const seen = timeOf(() => side.seen(`started ${version}`, times));
+  return (await Promise.all([seen, side.deploy()]))[0];
+}
+
 /** A script that starts the web server, and tells the visitor its version. It has no `$`, which Compose would read. */
 function startOf({ host }: Laptop): string {
   return `httpd -h /www; wget -qO- http://${host.address}:9000/\`cat /www/index.html\``;
 }
 
 /** Runs in the laptop's network, so that ssh reaches the test hosts. */
-function docker({ host, env }: Laptop, ...args: string[]): Promise<string> {
+export function docker({ host, env }: Laptop, ...args: string[]): Promise<string> {
   return host.run(["docker", ...args], { env, timeoutMs: TIMEOUT_MS });
 }
 
@@ -94,7 +115,7 @@ async function prepare(laptop: Laptop, source: object, url?: string) {
     ...source,
     ports: ["8080:80"],
     command: ["sh", "-c", `trap exit TERM; ${startOf(laptop)}; sleep 9999 & wait`],
-    deploy: { mode: "global", update_config: { order: "start-first" } },
+    deploy: { mode: "global", update_config: { parallelism: 1, order: "start-first" } },
   };
   await mkdir(folder);
   await writeFile(join(folder, "compose.yaml"), JSON.stringify({ services: { web } }));
@@ -104,11 +125,12 @@ async function prepare(laptop: Laptop, source: object, url?: string) {
   const lines = new EventEmitter();
   let failures = 0;
   lines.on("failed", () => (failures += 1));
-  startOn(host, url ? [...visitor, url] : visitor).output.on("line", (line) => lines.emit(line));
+  const { input, output } = startOn(host, url ? [...visitor, url] : visitor);
+  output.on("line", (line) => lines.emit(line));
   const seen = async (line: string, times = 1): Promise<void> => {
     const events = on(lines, line, { signal: AbortSignal.timeout(TIMEOUT_MS) });
     for (let count = 0; count < times; count += 1) await events.next();
     await events.return?.();
   };
-  return { laptop, folder, seen, failures: () => failures };
+  return { laptop, folder, seen, failures: () => failures, endRequests: () => void input.end() };
 }

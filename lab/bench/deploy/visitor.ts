@@ -1,5 +1,5 @@
 // visitor.ts [URL]: prints `started VERSION` for each task that reports at port 9000. With a URL, it also sends requests there, and
-// prints `answers VERSION` or `failed` for each.
+// prints `answers VERSION` or `failed` for each, until its input ends.
 import { createServer, get } from "node:http";
 import { text } from "node:stream/consumers";
 
@@ -12,6 +12,7 @@ createServer((request, response) => {
 }).listen(9000);
 
 function visit(url: string): void {
+  if (process.stdin.readableEnded) return;
   new Promise<string>((resolve, reject) => {
     const options = { agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) };
     get(url, options, (response) => resolve(text(response))).on("error", reject);
@@ -23,4 +24,5 @@ function visit(url: string): void {
     .finally(() => setTimeout(visit, PAUSE_MS, url));
 }
 
+process.stdin.resume();
 if (process.argv[2] !== undefined) visit(process.argv[2]);

@@ -37,7 +37,12 @@ export interface Version {
 export async function writeProject(folder: string, version: Version): Promise<void> {
   await mkdir(join(folder, "web"), { recursive: true });
   await writeFile(join(folder, "web/index.html"), String(version.number));
-  await writeFile(join(folder, "web/Dockerfile"), "FROM waggle-test:1\nCOPY index.html /www/\n");
+  // With it, the layer is large enough that an upload copies from the earlier one.
+  await writeFile(
+    join(folder, "web/library"),
+    Array.from({ length: 50_000 }, (_, at) => at).join(),
+  );
+  await writeFile(join(folder, "web/Dockerfile"), "FROM waggle-test:1\nCOPY . /www/\n");
   // JSON is YAML. In Compose, a dollar sign is written twice.
   const text = JSON.stringify(projectOf(version), undefined, 2).replaceAll("$", () => "$$");
   await writeFile(join(folder, "compose.yaml"), text);
