@@ -1,25 +1,40 @@
-import type { Socket } from "node:net";
 import { findProgram } from "@waggle/test-hosts";
 import { temporaryFolder } from "../support/temporary-folder.ts";
 import { median, type PartOptions, type Report } from "./figures.ts";
 import { missingForRelay } from "./relay.ts";
 import { startNginx } from "./relay/nginx.ts";
-import type { PathOptions } from "./relay/paths.ts";
-import { type Figures, LOADS, openIdle, runLoad, usageOf } from "./routes/load.ts";
+import {
+  type Figures,
+  LOADS,
+  openVisitor,
+  runLoad,
+  usageOf,
+  type Version,
+  type Visitor,
+} from "./routes/load.ts";
 import {
   hostOf,
+  installRelay,
   type Proxy,
+  type ProxyOptions,
   startCaddy,
   startRelay,
   startTraefik,
-  writeCertificate,
+  writeCertificates,
 } from "./routes/proxies.ts";
 import { site, writeSiteFiles } from "./web-load.ts";
 
+const VERSIONS = ["HTTP/1.1", "HTTP/2"] as const;
+const CONNECTIONS_PER_ROUTE = 10;
+/** Addresses from which the idle connections come. */
+const CLIENTS = 20;
+
+type Setup = Omit<ProxyOptions, "opened">;
+
 export function missingForRoutes(): string | undefined {
-  if (["caddy", "traefik", "h2load", "openssl"].every((name) => findProgram(name) !== undefined))
+  if (["caddy", "traefik", "h2load"].every((name) => findProgram(name) !== undefined))
     return missingForRelay();
-  return "it needs traefik from conda-forge, and: apt-get install caddy nghttp2-client openssl";
+  return "it needs traefik from conda-forge, and: apt-get install caddy nghttp2-client";
 }
 
 /** Compares the relay's HTTPS proxy with Caddy and Traefik. They take turns in front of the same web server. */
@@ -27,79 +42,99 @@ export async function measureRoutes(options: PartOptions): Promise<Report> {
   await using opened = new AsyncDisposableStack();
   const directory = await temporaryFolder(opened);
   await writeSiteFiles(directory);
-  writeCertificate(directory);
+  const routes = options.isQuick ? 10 : 1_000;
+  await writeCertificates(directory, routes);
   const page = "x".repeat(1_024);
   const server = await startNginx(directory, 1, (listen) => site(listen, directory, page));
   opened.defer(server.stop);
-  const paths = { directory, serverPort: server.port, opened };
-  const relay = await startRelay(paths, 1);
-  const rivals = await compare(
-    [relay, await startCaddy(paths), await startTraefik(paths)],
-    options,
-  );
-  const many = await compareWithMany(relay, paths, options);
+  const setup = { directory, serverPort: server.port, command: await installRelay(directory) };
+  const rivals = await compareRivals({ ...setup, routes: 1 }, options);
+  const many: Report[] = [];
+  for (const version of VERSIONS)
+    for (const start of [startRelay, startCaddy])
+      many.push(await measureCrowded(start, { ...setup, routes }, version, options));
   return {
-    rows: [...rivals.rows, ...many.rows],
-    json: { routes: { rivals: rivals.json, many: many.json } },
+    rows: [
+      ...rivals.flatMap(({ rows }) => rows),
+      `with ${routes} routes and ${routes * CONNECTIONS_PER_ROUTE} idle connections:`,
+      ...many.flatMap(({ rows }) => rows),
+    ],
+    json: { routes: { rivals: jsonOf(rivals), many: jsonOf(many) } },
   };
 }
 
-/** Compares `relay` with one that has many routes and idle connections. */
-async function compareWithMany(
-  relay: Proxy,
-  paths: PathOptions,
+function jsonOf(reports: readonly Report[]): unknown {
+  return Object.fromEntries(reports.flatMap(({ json }) => Object.entries(json)));
+}
+
+async function compareRivals(setup: Setup, options: PartOptions): Promise<Report[]> {
+  await using opened = new AsyncDisposableStack();
+  const proxies: Proxy[] = [];
+  for (const start of [startRelay, startCaddy, startTraefik])
+    proxies.push(await start({ ...setup, opened }));
+  const reports: Report[] = [];
+  for (const version of VERSIONS) reports.push(await compare(proxies, version, options));
+  return reports;
+}
+
+/** One proxy at a time: the benchmark has no file descriptors for the connections of two. */
+async function measureCrowded(
+  start: (options: ProxyOptions) => Promise<Proxy>,
+  setup: Setup,
+  version: Version,
   options: PartOptions,
 ): Promise<Report> {
-  const [routes, connections] = options.isQuick ? [10, 40] : [1_000, 10_000];
-  const clients = 20;
-  options.say(`opening ${connections} connections to ${routes} routes`);
-  const crowded = await startRelay(paths, routes);
-  const sockets: Socket[] = [];
-  try {
-    await Promise.all(
-      Array.from({ length: clients }, async (_, client) => {
-        for (let at = client; at < connections; at += clients)
-          sockets.push(await openIdle(crowded.port, hostOf(at % routes), `127.0.1.${client + 1}`));
+  await using opened = new AsyncDisposableStack();
+  const proxy = await start({ ...setup, opened });
+  const connections = setup.routes * CONNECTIONS_PER_ROUTE;
+  options.say(`opening ${connections} connections with ${proxy.name}`);
+  const visitors: Visitor[] = [];
+  const askAll = (): Promise<unknown> =>
+    Promise.all(
+      Array.from({ length: CLIENTS }, async (_, client) => {
+        for (let at = client; at < connections; at += CLIENTS) {
+          const where = { host: hostOf(at % setup.routes), localAddress: `127.0.1.${client + 1}` };
+          await (visitors[at] ??= opened.use(openVisitor(proxy.port, { ...where, version }))).ask();
+        }
       }),
     );
-    // The relay closes idle connections after two minutes.
-    const report = await compare([relay, crowded], {
-      ...options,
-      rounds: Math.min(options.rounds, 5),
-    });
-    const idle = sockets.filter(({ destroyed }) => !destroyed).length;
-    return {
-      rows: [`with ${idle} idle connections:`, ...report.rows],
-      json: { ...report.json, idle },
-    };
-  } finally {
-    for (const socket of sockets) socket.destroy();
-  }
+  await askAll();
+  const idleMegabytes = Math.round(usageOf(proxy.folder).megabytes);
+  // The relay closes idle connections after two minutes.
+  const rounds = Math.min(options.rounds, 3);
+  const { rows, json } = await compare([proxy], version, { ...options, rounds });
+  // Each connection must still work.
+  await askAll();
+  return {
+    rows: rows.map((row) => `${row}; ${idleMegabytes} MB before the load`),
+    json: { ...json, [`${version}, ${proxy.name}, before the load`]: { megabytes: idleMegabytes } },
+  };
 }
 
 async function compare(
   proxies: readonly Proxy[],
+  version: Version,
   { rounds, isQuick, say }: PartOptions,
 ): Promise<Report> {
   const rows: string[] = [];
   const json: Record<string, unknown> = {};
   // With a duration below a second, h2load may never end.
   const size = isQuick ? "--requests=128" : "--duration=2";
-  for (const [version, args] of Object.entries(LOADS)) {
-    say(`measuring ${version}`);
-    const runs = new Map(proxies.map((proxy) => [proxy, [] as Figures[]]));
-    // V8 needs about six seconds of load to compile the relay.
-    if (!isQuick) for (const proxy of proxies) await runLoad(proxy, [...args, "--duration=8"]);
-    for (let round = 0; round < (isQuick ? 1 : rounds); round++)
-      for (const [proxy, all] of runs) all.push(await runLoad(proxy, [...args, size]));
-    for (const [{ name, folder }, all] of runs) {
-      const middle = (key: keyof Figures): number => median(all.map((figures) => figures[key]));
-      const megabytes = Math.round(usageOf(folder).megabytes);
-      const speed = `${Math.round(middle("perSecond"))}/s, p99 ${middle("p99Ms").toFixed(1)} ms`;
-      const cost = `${Math.round(middle("cpuMicroseconds"))} µs of CPU each, ${megabytes} MB`;
-      rows.push(`${`${version}, ${name}:`.padEnd(44)} ${speed}, ${cost}`);
-      json[`${version}, ${name}`] = { runs: all, megabytes };
-    }
+  const args = LOADS[version];
+  say(`measuring ${version}`);
+  const runs = new Map(proxies.map((proxy) => [proxy, [] as Figures[]]));
+  // V8 needs about six seconds of load to compile the relay.
+  if (!isQuick) for (const proxy of proxies) await runLoad(proxy, [...args, "--duration=8"]);
+  for (let round = 0; round < (isQuick ? 1 : rounds); round++)
+    for (const [proxy, all] of runs) all.push(await runLoad(proxy, [...args, size]));
+  for (const [{ name }, all] of runs) {
+    const middle = (key: keyof Figures): number => median(all.map((figures) => figures[key]));
+    const whole = (key: keyof Figures): number => Math.round(middle(key));
+    const speed = `${whole("perSecond")}/s, p99 ${middle("p99Ms").toFixed(1)} ms`;
+    const memory = `${whole("megabytes")} MB (program: ${whole("fileMegabytes")})`;
+    const cost = `${whole("cpuMicroseconds")} µs of CPU each, ${memory}`;
+    rows.push(`${`${version}, ${name}:`.padEnd(44)} ${speed}, ${cost}`);
+    json[`${version}, ${name}`] = { runs: all, megabytes: whole("megabytes") };
   }
   return { rows, json };
 }
