@@ -16,6 +16,31 @@ export const SINGLE_ADDRESSES_MAX = 64;
 /** Open TCP connections of one process, from clients and peers. Further ones are reset. */
 export const CONNECTIONS_MAX = 100_000;
 
+/**
+ * The relay's own limit, as a share of the memory of the machine or its control group. A process that grows beyond its part
+ * lowers its limit of connections, but not below this number.
+ */
+export const OWN_MEMORY_SHARE = 0.4;
+export const CONNECTIONS_MIN = 100;
+
+/** A process that could not return its memory after a flood may use it again, up to this share. Backlogs get less room near it. */
+export const OWN_MEMORY_SHARE_MAX = 0.7;
+
+/** The limit of V8's heap, as a share of that memory, and its range. The relay reaches its own limit first. */
+export const HEAP_MEMORY_SHARE = 0.75;
+export const HEAP_MIB_MIN = 128;
+export const HEAP_MIB_MAX = 4_096;
+
+/** Beyond this share of a limit of connections, a process closes the HTTP connections that have been idle longest. */
+export const FULL_SHARE = 0.9;
+
+/** While connections arrive, a process checks its memory at this interval. One check closes at most this many. */
+export const MEMORY_CHECK_MS = 50;
+export const CLOSED_AT_ONCE_MAX = 200;
+
+/** A relay counts as full for this time after it has closed or refused a connection at one of these limits. */
+export const FULL_MS = 60_000;
+
 /** UDP flows of a relay. A further one ends the flow whose client has been silent longest. */
 export const FLOWS_MAX = 10_000;
 
@@ -52,8 +77,10 @@ export const IDLE_TUNNELS_MAX = 512;
 /** An unused TLS connection is closed after this time. */
 export const TUNNEL_IDLE_MS = 30_000;
 
-/** Most processes of a relay by default, if the machine has as many cores. */
+/** Most processes of a relay by default. Each needs this many cores and this much memory: the targets need their part. */
 export const PROCESSES_MAX_DEFAULT = 8;
+export const CORES_PER_PROCESS = 2;
+export const MEMORY_BYTES_PER_PROCESS: number = 1024 * 1024 * 1024;
 
 /** A relay starts another process when all of its processes were busy for this share of the time, in this many half seconds in a row. */
 export const BUSY_SHARE = 0.7;
@@ -87,18 +114,19 @@ export const HTTP_REQUESTS_MAX = 50_000;
 
 /**
  * The processes of a relay share the memory of the machine, or of their control group. A process has at most one HTTP connection, and one
- * request, for each such part of its share. Without a backlog, the two take about a third of it.
+ * request, for each such part of its share. Without a backlog, they take less than a third of it.
  */
-export const MEMORY_BYTES_PER_CONNECTION: number = 256 * 1024;
+export const MEMORY_BYTES_PER_CONNECTION: number = 128 * 1024;
+export const MEMORY_BYTES_PER_REQUEST: number = 256 * 1024;
 
-/** Share of that memory for backlogs: the full buffers of uploads, answers and WebSockets whose receiver is slow. Beyond it, the longest stalled one is aborted. */
+/** Share of that memory for backlogs: the full buffers of uploads, answers, WebSockets and TCP connections whose receiver is slow. Beyond it, the longest stalled one is aborted. */
 export const BACKLOGS_MEMORY_SHARE = 0.25;
 
 /** A backlog counts as this much, or as three times its body if that is less. An upload over HTTP/2 adds its window of 256 KiB. */
 export const BACKLOG_BYTES: number = 448 * 1024;
 
-/** Bytes that are read from an HTTP target at a time. A slow client keeps one such piece in memory. */
-export const HTTP_READ_BYTES: number = 64 * 1024;
+/** Bytes that are read from an HTTP target at a time. A slow client keeps one such piece in memory. From 32 KiB, each would cost a small relay two system calls. */
+export const HTTP_READ_BYTES: number = 31 * 1024;
 
 /** Failed requests that get a log line in this time. One route with one cause gets half of what others leave. Further ones are only counted. */
 export const FAILURE_LINES_MAX = 400;

@@ -3,7 +3,8 @@ import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { checkInteger } from "./check-values.ts";
 import { RelayError } from "./errors.ts";
-import { PROCESSES_MAX_DEFAULT } from "./limits.ts";
+import { CORES_PER_PROCESS, MEMORY_BYTES_PER_PROCESS, PROCESSES_MAX_DEFAULT } from "./limits.ts";
+import { memoryBytes } from "./memory.ts";
 import type { Address } from "./types.ts";
 
 /** Receives log messages. */
@@ -23,7 +24,7 @@ export interface RelayOptions {
   readonly peerAddress?: Address | undefined;
   /** Processes from the start. Default: 1. */
   readonly processesMin?: number | undefined;
-  /** The relay adds processes when it is busy, up to this number. Default: the number of cores, at most 8. */
+  /** The relay adds processes when it is busy, up to this number. Default: one for each two cores and each GiB of memory, at most 8. */
   readonly processesMax?: number | undefined;
   /** Whether the relay ends with this process, also if that is killed. Default: false. */
   readonly endsWithController?: boolean | undefined;
@@ -65,8 +66,12 @@ const PROCESSES: readonly [number, number] = [1, 256];
 /** @throws RelayError `invalid-argument` that names the option. */
 export function resolveOptions(options: RelayOptions): RelaySettings {
   const { peerAddress, processesMin = 1, version = "", command = ownCommand() } = options;
-  const cores = Math.min(availableParallelism(), PROCESSES_MAX_DEFAULT);
-  const { processesMax = Math.max(processesMin, cores) } = options;
+  const fitting = Math.min(
+    availableParallelism() / CORES_PER_PROCESS,
+    memoryBytes() / MEMORY_BYTES_PER_PROCESS,
+    PROCESSES_MAX_DEFAULT,
+  );
+  const { processesMax = Math.max(processesMin, Math.floor(fitting)) } = options;
   checkInteger("processesMin", processesMin, PROCESSES);
   checkInteger("processesMax", processesMax, [processesMin, PROCESSES[1]]);
   if (peerAddress !== undefined) checkInteger("peerAddress.port", peerAddress.port, [0, 65_535]);

@@ -14,6 +14,8 @@ export interface Relay {
   /** The TCP port on which peers reach this relay. `undefined` while it does not run, or has no credentials. */
   readonly peerPort: number | undefined;
   readonly problems: readonly RelayProblem[];
+  /** Whether the relay has closed or refused connections in the last minute, because it lacks memory or open files. */
+  readonly isFull?: boolean;
   /** The port of a listener. `undefined` while it is not open. */
   portOf(listenerId: string): number | undefined;
   /**
@@ -32,7 +34,7 @@ export interface Relay {
    * @throws RelayError `invalid-argument`, `unavailable`, `closed`.
    */
   setCredentials(credentials: RelayCredentials): Promise<void>;
-  /** Calls `listener` when `peerPort`, `problems` or a result of `portOf` has changed. Returns an unsubscribe function. */
+  /** Calls `listener` when `peerPort`, `problems`, `isFull` or a result of `portOf` has changed. Returns an unsubscribe function. */
   subscribe(listener: () => void): () => void;
   /** All zero while the relay does not run. */
   stats(): Promise<RelayStats>;

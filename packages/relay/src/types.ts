@@ -125,6 +125,10 @@ export interface RelayStats {
   readonly connectionsFailedTotal: number;
   /** Of these, the ones that are open now. */
   readonly connectionsOpen: number;
+  /** Connections that were reset at a limit of the relay, or of their client. They do not count as accepted. */
+  readonly connectionsRefusedTotal?: number | undefined;
+  /** Idle HTTP connections that were closed early, because the relay was near a limit. */
+  readonly idleClosedTotal?: number | undefined;
   /** Failed attempts to reach a target. */
   readonly targetFailuresTotal: number;
   /** Requests for the health check. */

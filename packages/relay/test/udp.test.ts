@@ -4,6 +4,7 @@ import { describe, expect, test } from "vitest";
 import { Balancer } from "../src/forward/balancer.ts";
 import { Flows, serveUdp } from "../src/forward/udp-listener.ts";
 import type { Target } from "../src/index.ts";
+import { Backlogs } from "../src/http/targets/backlogs.ts";
 import { Model } from "../src/model.ts";
 import { HOST, openRoute, target, UDP, udpSocket } from "./support.ts";
 
@@ -63,7 +64,7 @@ describe.each([1, 2] as const)("UDP through %i relays", (hops) => {
 });
 
 test("with too many flows, a new client replaces the one that has been silent longest", async () => {
-  const balancer = new Balancer(new Model());
+  const balancer = new Balancer(new Model(), new Backlogs(() => Infinity));
   balancer.apply({ targets: { put: [await answering("echo", (data) => data)] } });
   const [socket, flows] = [await udpSocket(), new Flows(2)];
   serveUdp(socket, { listener: () => UDP, balancer, flows });

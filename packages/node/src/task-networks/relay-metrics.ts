@@ -31,6 +31,16 @@ export async function relayMetrics(
       () => stats?.connectionsFailedTotal,
     ),
     counter(
+      "relay_refused_connections_total",
+      "Connections that were reset at a limit of the relay, or of one client",
+      () => stats?.connectionsRefusedTotal,
+    ),
+    counter(
+      "relay_closed_idle_connections_total",
+      "Idle connections that were closed early, because the relay was near a limit",
+      () => stats?.idleClosedTotal,
+    ),
+    counter(
       "relay_target_failures_total",
       "Failed attempts to reach a task",
       () => stats?.targetFailuresTotal,

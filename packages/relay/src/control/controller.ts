@@ -13,6 +13,7 @@ import {
   resolveOptions,
 } from "../options.ts";
 import type { Relay } from "../relay.ts";
+import { environmentOf } from "../tuning.ts";
 import type {
   RelayChange,
   RelayCredentials,
@@ -87,6 +88,10 @@ class Controller implements Relay {
 
   get problems(): readonly RelayProblem[] {
     return this.#ports.problems;
+  }
+
+  get isFull(): boolean {
+    return this.#ports.isFull;
   }
 
   portOf(listenerId: string): number | undefined {
@@ -228,7 +233,8 @@ class Controller implements Relay {
   #use(link: Link): void {
     this.#link = link;
     link.onPorts = (ports) => this.#ports.update(ports);
-    link.onFailures = ({ failures, leftOut }) => {
+    link.onFailures = ({ failures, leftOut, isFull = false }) => {
+      this.#ports.noteRoom(isFull);
       for (const failure of failures) this.#logger?.warn("a request failed", { ...failure });
       if (Object.keys(leftOut).length > 0)
         this.#logger?.warn("further requests failed; their lines are left out", {
@@ -272,6 +278,7 @@ async function startRelay(settings: RelaySettings): Promise<Link> {
   const child = spawn(command[0], command.slice(1), {
     cwd: directory,
     detached: true,
+    env: environmentOf(settings),
     stdio: ["ignore", log.fd, log.fd, "ipc"],
   });
   const timer = setTimeout(() => child.kill("SIGKILL"), ANSWER_TIMEOUT_MS);

@@ -1,10 +1,13 @@
+import { FULL_MS } from "../limits.ts";
 import type { RelayLogger } from "../options.ts";
 import type { RelayProblem } from "../types.ts";
 import type { ListenerReport, PortsReport } from "./messages.ts";
 
-/** What the relay has reported about its ports. */
+/** What the relay has reported about its ports, and whether they have room. */
 export class KnownPorts {
   peerPort: number | undefined;
+  isFull = false;
+  #fullUntilMs = 0;
   readonly #logger: RelayLogger | undefined;
   readonly #ports = new Map<string, number>();
   readonly #problems = new Map<string, RelayProblem>();
@@ -36,7 +39,18 @@ export class KnownPorts {
   update({ peerPort, listeners }: PortsReport): void {
     this.peerPort = peerPort;
     for (const listener of listeners) this.#take(listener);
-    for (const subscriber of [...this.#subscribers]) subscriber();
+    this.#notify();
+  }
+
+  /** Call it with each report of the relay. */
+  noteRoom(isFull: boolean): void {
+    if (isFull) this.#fullUntilMs = performance.now() + FULL_MS;
+    if (this.isFull === performance.now() < this.#fullUntilMs) return;
+    this.isFull = !this.isFull;
+    if (this.isFull)
+      this.#logger?.warn("the relay is full; it closes idle connections, and may refuse new ones");
+    else this.#logger?.info("the relay has room again");
+    this.#notify();
   }
 
   /** Forgets the listeners that the report does not have. */
@@ -45,6 +59,10 @@ export class KnownPorts {
     const known = [...this.#ports.keys(), ...this.#problems.keys()];
     const gone = known.filter((id) => !reported.has(id)).map((id) => ({ id }));
     this.update({ peerPort, listeners: [...gone, ...listeners] });
+  }
+
+  #notify(): void {
+    for (const subscriber of [...this.#subscribers]) subscriber();
   }
 
   #take({ id, port, problem }: ListenerReport): void {

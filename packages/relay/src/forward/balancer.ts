@@ -1,3 +1,4 @@
+import type { Backlogs } from "../http/targets/backlogs.ts";
 import { ATTEMPT_TIMEOUT_MS, ATTEMPTS_MAX, LAST_ATTEMPT_TIMEOUT_MS } from "../limits.ts";
 import { changedIds, type Model } from "../model.ts";
 import type { Listener, RelayChange, Target } from "../types.ts";
@@ -14,10 +15,12 @@ type Upstream = SocketStream | TargetFlow | TunnelStream;
 export class Balancer {
   readonly pools: Pools;
   readonly tunnels: Tunnels;
+  readonly backlogs: Backlogs;
   readonly counts = { connectionsTotal: 0, connectionsFailedTotal: 0, targetFailuresTotal: 0 };
   readonly #model: Model;
 
-  constructor(model: Model) {
+  constructor(model: Model, backlogs: Backlogs) {
+    this.backlogs = backlogs;
     this.#model = model;
     this.pools = new Pools(model.peers);
     this.tunnels = new Tunnels(model.peers, (tunnel, id) => void this.#servePeer(tunnel, id));
@@ -51,7 +54,7 @@ export class Balancer {
       const upstream = await this.attempt(target, tried.push(target.id));
       if (typeof upstream !== "string") {
         if (header !== undefined) upstream.write(header);
-        Stream.join(client, upstream);
+        Stream.join(client, upstream, this.backlogs);
         return target;
       }
       if (client.isBroken) break;
@@ -84,7 +87,7 @@ export class Balancer {
     const target = this.#model.targets.get(targetId);
     const upstream = target && (await reach(target, LAST_ATTEMPT_TIMEOUT_MS));
     if (target && typeof upstream === "object")
-      Stream.join(tunnel.accept(target.protocol), upstream);
+      Stream.join(tunnel.accept(target.protocol), upstream, this.backlogs);
     else tunnel.refuse();
   }
 

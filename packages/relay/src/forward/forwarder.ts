@@ -3,7 +3,16 @@ import type { AddressInfo, Server, Socket } from "node:net";
 import { Capacity } from "../http/capacity.ts";
 import { FailureLog } from "../http/failure-log.ts";
 import { HttpProxy } from "../http/http-proxy.ts";
-import { CONNECTIONS_MAX, FLOWS_MAX, KEEP_ALIVE_MS } from "../limits.ts";
+import { Backlogs } from "../http/targets/backlogs.ts";
+import {
+  CLOSED_AT_ONCE_MAX,
+  CONNECTIONS_MAX,
+  FLOWS_MAX,
+  FULL_SHARE,
+  KEEP_ALIVE_MS,
+  MEMORY_CHECK_MS,
+} from "../limits.ts";
+import { usedBytes } from "../memory.ts";
 import { changedIds, Model } from "../model.ts";
 import type { RelayChange, RelayCredentials, RelayStats } from "../types.ts";
 import { Balancer } from "./balancer.ts";
@@ -19,7 +28,7 @@ export class Forwarder {
   readonly model: Model = new Model();
   readonly capacity: Capacity = new Capacity();
   readonly failures: FailureLog = new FailureLog();
-  readonly #balancer = new Balancer(this.model);
+  readonly #balancer = new Balancer(this.model, new Backlogs(this.capacity.backlogBytes));
   #clients = 0;
   #peers = 0;
   readonly #flows = new Flows(FLOWS_MAX);
@@ -30,6 +39,8 @@ export class Forwarder {
   /** Created for the first HTTP client. */
   #http: HttpProxy | undefined;
   #httpClients = 0;
+  readonly #counts = { connectionsRefusedTotal: 0, idleClosedTotal: 0 };
+  #checkedMs = -Infinity;
 
   /** `command` starts a process of the relay. */
   constructor(command: readonly [string, ...string[]]) {
@@ -38,7 +49,29 @@ export class Forwarder {
 
   get stats(): RelayStats {
     const connectionsOpen = this.#clients + this.#httpClients + this.#flows.size;
-    return { processes: 1, ...this.#balancer.counts, connectionsOpen, ...this.#http?.stats };
+    const counts = { ...this.#balancer.counts, ...this.#counts };
+    return { processes: 1, ...counts, connectionsOpen, ...this.#http?.stats };
+  }
+
+  get #open(): number {
+    return this.#clients + this.#peers + this.#httpClients;
+  }
+
+  /** Closes idle connections if the process is near a limit. Call it regularly. */
+  makeRoom(): void {
+    if (performance.now() - this.#checkedMs < MEMORY_CHECK_MS) return;
+    this.#checkedMs = performance.now();
+    const { capacity } = this;
+    if (this.#open > 0 || capacity.sockets < CONNECTIONS_MAX)
+      capacity.measure(usedBytes(), this.#open);
+    const excess = Math.max(
+      this.#open - capacity.sockets * FULL_SHARE,
+      this.#httpClients - capacity.connections() * FULL_SHARE,
+    );
+    if (excess < 1) return;
+    const closed = this.#http?.closeIdle(Math.min(excess, CLOSED_AT_ONCE_MAX)) ?? 0;
+    this.#counts.idleClosedTotal += closed;
+    this.failures.isFull ||= closed > 0 || this.#httpClients > capacity.connections() * FULL_SHARE;
   }
 
   apply(change: RelayChange): void {
@@ -61,8 +94,11 @@ export class Forwarder {
     this.#ports.set(id, (server.address() as AddressInfo).port);
     server.on("connection", (socket) => {
       const scheme = this.model.listeners.get(id)?.serves;
-      if (scheme !== undefined) this.#acceptHttp(socket, scheme);
-      else if (this.#clients + this.#peers >= CONNECTIONS_MAX) reset(socket);
+      this.makeRoom();
+      if (this.#open >= this.capacity.sockets) {
+        this.failures.isFull = true;
+        this.#refuse(socket);
+      } else if (scheme !== undefined) this.#acceptHttp(socket, scheme);
       else if (id === PEER_PORT_ID) this.#acceptPeer(socket);
       else this.#acceptClient(id, socket);
     });
@@ -99,12 +135,17 @@ export class Forwarder {
       },
     });
     if (!this.#http.accept(socket, scheme)) {
-      reset(socket);
+      this.#refuse(socket);
       return;
     }
     this.#balancer.counts.connectionsTotal++;
     this.#httpClients++;
     socket.on("close", () => this.#httpClients--);
+  }
+
+  #refuse(socket: Socket): void {
+    this.#counts.connectionsRefusedTotal++;
+    reset(socket);
   }
 
   #acceptPeer(socket: Socket): void {

@@ -1,4 +1,5 @@
-import { BUFFER_BYTES_MAX } from "../limits.ts";
+import type { Backlogs, Flow } from "../http/targets/backlogs.ts";
+import { BACKLOG_BYTES, BUFFER_BYTES_MAX } from "../limits.ts";
 
 /**
  * One side of a relayed connection or UDP flow. Node's `pipe` does not pass on resets, and does not keep the boundaries
@@ -11,9 +12,13 @@ export abstract class Stream {
   #earlyBytes = 0;
   #hasEnded = false;
   #isBroken = false;
+  #backlogs: Backlogs | undefined;
+  /** Stands for what this side has sent, and the other has not taken. */
+  #flow: Flow | undefined;
 
-  /** Forwards data, the end and resets in both directions. */
-  static join(a: Stream, b: Stream): void {
+  /** Forwards data, the end and resets in both directions. `backlogs` counts the full buffers, and may abort both sides. */
+  static join(a: Stream, b: Stream, backlogs?: Backlogs): void {
+    a.#backlogs = b.#backlogs = backlogs;
     a.#other = b;
     b.#other = a;
     a.#catchUp(b);
@@ -42,22 +47,38 @@ export abstract class Stream {
       this.#early.push(Buffer.from(chunk));
       this.#earlyBytes += chunk.length;
       if (this.#earlyBytes >= BUFFER_BYTES_MAX) this.pause();
-    } else if (!this.#other.write(chunk)) this.pause();
+    } else if (!this.#other.write(chunk)) {
+      this.pause();
+      this.#backlogs?.add((this.#flow ??= { client: "", drop: () => this.#drop() }), BACKLOG_BYTES);
+    }
   }
 
   protected onDrain(): void {
+    if (this.#other !== undefined) this.#other.#endBacklog();
     this.#other?.resume();
   }
 
   protected onEnd(): void {
     this.#hasEnded = true;
+    this.#endBacklog();
     this.#other?.end();
   }
 
   protected onBroken(): void {
     if (this.#isBroken) return;
     this.#isBroken = true;
+    this.#endBacklog();
+    if (this.#other !== undefined) this.#other.#endBacklog();
     this.#other?.abort();
+  }
+
+  #endBacklog(): void {
+    if (this.#flow !== undefined) this.#backlogs?.remove(this.#flow);
+  }
+
+  #drop(): void {
+    this.abort();
+    this.onBroken();
   }
 
   #catchUp(other: Stream): void {

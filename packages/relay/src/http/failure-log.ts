@@ -18,10 +18,13 @@ export interface FailureReport {
   readonly failures: readonly Failure[];
   /** The number of further failures, by status. */
   readonly leftOut: Readonly<Record<string, number>>;
+  /** Present if a process has closed or refused connections at its limit. */
+  readonly isFull?: true;
 }
 
 /** Keeps the failures of one process until they are fetched. A flood with one route and cause leaves room for others. */
 export class FailureLog {
+  isFull = false;
   #failures: Failure[] = [];
   #leftOut: Record<string, number> = {};
   #lines = new Shares(FAILURE_LINES_MAX);
@@ -38,15 +41,17 @@ export class FailureLog {
   }
 
   /** Adds the report of another process. */
-  merge({ failures, leftOut }: FailureReport): void {
+  merge({ failures, leftOut, isFull }: FailureReport): void {
+    this.isFull ||= isFull ?? false;
     for (const failure of failures) this.add(failure);
     for (const [status, count] of Object.entries(leftOut)) this.#leaveOut(status, count);
   }
 
   /** Returns the failures since the last call. Only this makes room for further ones. */
   take(): FailureReport {
-    const report = { failures: this.#failures, leftOut: this.#leftOut };
-    [this.#failures, this.#leftOut] = [[], {}];
+    const { isFull } = this;
+    const report = { failures: this.#failures, leftOut: this.#leftOut, ...(isFull && { isFull }) };
+    [this.#failures, this.#leftOut, this.isFull] = [[], {}, false];
     if (performance.now() - this.#sinceMs >= FAILURE_LINES_MS)
       [this.#lines, this.#sinceMs] = [new Shares(FAILURE_LINES_MAX), performance.now()];
     return report;

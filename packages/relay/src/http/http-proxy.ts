@@ -1,6 +1,6 @@
 import { constants, randomBytes } from "node:crypto";
 import type { Socket } from "node:net";
-import { createServer, type Server } from "node:tls";
+import { createServer, type Server, type TLSSocket } from "node:tls";
 import { readProxyHeader } from "../forward/read-proxy-header.ts";
 import { HEAD_TIMEOUT_MS, KEEP_ALIVE_MS, SLOW_READERS_MAX } from "../limits.ts";
 import type { Model } from "../model.ts";
@@ -15,6 +15,7 @@ import {
 } from "./clients/client.ts";
 import { createHttp1 } from "./clients/http1.ts";
 import { createHttp2 } from "./clients/http2.ts";
+import { startTls } from "./clients/start-tls.ts";
 import { isProxy } from "./routing/origin.ts";
 import { Router, type RouterOptions } from "./routing/router.ts";
 import { Shares } from "./shares.ts";
@@ -29,8 +30,8 @@ export class HttpProxy {
   readonly #router: Router;
   readonly #places: Shares;
   readonly #clients = new Set<Client>();
-  /** By the ends of the connection, which a TLS socket has in common with the socket under it. */
-  readonly #remotes = new Map<string, Remote>();
+  /** What follows each TLS handshake. By the ends of the connection, which a TLS socket has in common with the socket under it. */
+  readonly #handshakes = new Map<string, (secure: TLSSocket) => void>();
   readonly #http1 = createHttp1((exchange, request) => this.#router.handle(exchange, request));
   readonly #http2 = createHttp2((exchange, request) => this.#router.handle(exchange, request));
   readonly #tls: Server;
@@ -51,15 +52,13 @@ export class HttpProxy {
       ciphers:
         "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:ECDHE+AESGCM:ECDHE+CHACHA20",
       secureOptions: constants.SSL_OP_NO_RENEGOTIATION,
-      handshakeTimeout: HEAD_TIMEOUT_MS,
       SNICallback: (name, done) => done(null, this.#router.certificates.contextOf(nameOf(name))),
     })
       .on("tlsClientError", (_error, socket) => socket.destroy())
       .on("secureConnection", (socket) => {
-        const remote = this.#remotes.get(endsOf(socket));
-        if (remote === undefined) socket.destroy();
-        else
-          (socket.alpnProtocol === "h2" ? this.#http2 : this.#http1)(this.#track(socket, remote));
+        const finish = this.#handshakes.get(endsOf(socket));
+        if (finish === undefined) socket.destroy();
+        else finish(socket);
       });
     setInterval(() => this.#tick(), TICK_MS).unref();
     setInterval(() => this.#tls.setTicketKeys(randomBytes(48)), TICKET_KEYS_MS).unref();
@@ -100,6 +99,16 @@ export class HttpProxy {
     return true;
   }
 
+  /** Closes at most `count` connections, those that have been idle longest. Returns their number. */
+  closeIdle(count: number): number {
+    const idle = [...this.#clients].filter(({ idleMs }) => idleMs > TICK_MS);
+    const longest = idle.sort((a, b) => b.idleMs - a.idleMs).slice(0, count);
+    // The others are about to end.
+    const open = longest.filter(({ isClosing }) => !isClosing);
+    for (const client of open) client.closeIdle();
+    return open.length;
+  }
+
   /** Asks all clients to use another connection for their next request. */
   retire(): void {
     this.#isRetired = true;
@@ -131,10 +140,19 @@ export class HttpProxy {
       return;
     }
     const ends = endsOf(socket);
-    this.#remotes.set(ends, remote);
-    // The next connection with the same ends may come before this event.
-    socket.on("close", () => this.#remotes.get(ends) === remote && this.#remotes.delete(ends));
-    this.#tls.emit("connection", socket);
+    const timer = setTimeout(() => socket.destroy(), HEAD_TIMEOUT_MS).unref();
+    const forget = (): void => {
+      clearTimeout(timer);
+      socket.off("close", forget);
+      // The next connection with the same ends may come before the event `close`.
+      if (this.#handshakes.get(ends) === finish) this.#handshakes.delete(ends);
+    };
+    const finish = (secure: TLSSocket): void => {
+      forget();
+      (secure.alpnProtocol === "h2" ? this.#http2 : this.#http1)(this.#track(secure, remote));
+    };
+    this.#handshakes.set(ends, finish);
+    startTls(this.#tls, socket.on("close", forget));
   }
 
   /** Without TLS, only the first bytes tell the version. Clients of gRPC start with HTTP/2. */

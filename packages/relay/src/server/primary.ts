@@ -16,6 +16,7 @@ import { Forwarder } from "../forward/forwarder.ts";
 import { BUSY_ROUNDS, BUSY_SHARE, DRAIN_MS, RETRY_MS } from "../limits.ts";
 import { changedIds, Model } from "../model.ts";
 import type { RelaySettings } from "../options.ts";
+import { tuneProcess } from "../tuning.ts";
 import type { RelayChange, RelayCredentials } from "../types.ts";
 import { createLoadMeter } from "./load-meter.ts";
 import { Ports } from "./ports.ts";
@@ -23,6 +24,7 @@ import { Workers } from "./workers.ts";
 
 /** The first process of a relay. It talks to the controller, opens the ports, starts workers, and forwards traffic. */
 export function runPrimary(settings: RelaySettings): void {
+  tuneProcess(settings);
   new Primary(settings).start();
 }
 
@@ -158,6 +160,7 @@ class Primary {
   async #gatherReports(): Promise<void> {
     const { capacity, failures } = this.#forwarder;
     const processes = (capacity.processes = this.#workers.size + 1);
+    this.#forwarder.makeRoom();
     for (const { report } of await this.#workers.tell({ type: "report", processes }))
       if (report !== undefined) failures.merge(report);
   }

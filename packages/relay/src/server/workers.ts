@@ -107,6 +107,8 @@ function sumStats(all: readonly RelayStats[]): RelayStats {
     processes: sum("processes"),
     connectionsTotal: sum("connectionsTotal"),
     connectionsFailedTotal: sum("connectionsFailedTotal"),
+    connectionsRefusedTotal: sum("connectionsRefusedTotal"),
+    idleClosedTotal: sum("idleClosedTotal"),
     connectionsOpen: sum("connectionsOpen"),
     targetFailuresTotal: sum("targetFailuresTotal"),
     healthChecksTotal: sum("healthChecksTotal"),

@@ -1,9 +1,10 @@
+import { once } from "node:events";
 import { totalmem } from "node:os";
 import { afterEach, expect, test, vi } from "vitest";
 import { Capacity } from "../../src/http/capacity.ts";
 import { Backlogs, type Flow } from "../../src/http/targets/backlogs.ts";
 import { BACKLOG_BYTES, BACKLOGS_MEMORY_SHARE } from "../../src/limits.ts";
-import { dial, serve } from "../support.ts";
+import { dial, serve, WEB } from "../support.ts";
 import { ask, openProxy, openSession, PLAIN, serveHttp, UPGRADE } from "./support.ts";
 
 const MIB = 2 ** 20;
@@ -21,9 +22,9 @@ test("the limits follow the control group's memory, and the processes share it",
   const capacity = new Capacity();
   const { connections, requests, heldBytes, backlogBytes } = capacity;
   const all = (): number[] => [connections(), requests(), heldBytes(), backlogBytes()];
-  expect(all()).toEqual([128, 128, 4 * MIB, 8 * MIB]);
+  expect(all()).toEqual([256, 128, 4 * MIB, 8 * MIB]);
   capacity.processes = 2;
-  expect(all()).toEqual([64, 64, 2 * MIB, 4 * MIB]);
+  expect(all()).toEqual([128, 64, 2 * MIB, 4 * MIB]);
 });
 
 test.for([0, 2 ** 64])("the machine's memory counts if the group's limit is %i", (bytes) => {
@@ -75,6 +76,32 @@ test.for([
   await expect
     .poll(() => (causes.push(...failures.take().failures.map(({ cause }) => cause)), causes[0]))
     .toMatch(/stalled for the memory/);
+});
+
+test("resets stalled TCP connections that exceed the memory", async () => {
+  limitMemory(BACKLOG_BYTES / BACKLOGS_MEMORY_SHARE);
+  const proxy = await openProxy([], await serve((socket) => socket.pause()));
+  proxy.apply({ listeners: { put: [{ ...WEB, id: "http" }] } });
+  for (let count = 0; count < 3; count++) (await dial(proxy.http)).write(LARGE);
+  await expect
+    .poll(() => proxy.forwarder.stats)
+    .toMatchObject({ connectionsTotal: 3, connectionsOpen: 1 });
+});
+
+test("a TCP connection that flows again takes no room", async () => {
+  limitMemory(BACKLOG_BYTES / BACKLOGS_MEMORY_SHARE);
+  const body = LARGE.subarray(0, 8 * MIB);
+  const server = await serve((socket) =>
+    socket.on("data", () => socket.bytesRead === body.length && socket.write("done")),
+  );
+  const proxy = await openProxy([], server);
+  proxy.apply({ listeners: { put: [{ ...WEB, id: "http" }] } });
+  for (let count = 0; count < 3; count++) {
+    const client = await dial(proxy.http);
+    client.write(body);
+    await once(client, "data");
+  }
+  expect(proxy.forwarder.stats.connectionsOpen).toBe(3);
 });
 
 test("a transfer that has ended takes no room", async () => {

@@ -18,7 +18,7 @@ import type { Logger } from "../../base/logger.ts";
 import type { HostNetworkPort } from "../../base/platform.ts";
 import { untilRequestsEnd } from "./drain.ts";
 import { type Destination, keyOf, type LocalPorts, type Reservation } from "./local-ports.ts";
-import { PortConditions } from "./port-conditions.ts";
+import { PortConditions, RELAY_IS_FULL } from "./port-conditions.ts";
 import { type LocalTask, RelayState, type RelayStateOptions } from "./relay-state.ts";
 import { routeListenerId } from "./sites.ts";
 import { type Locate, numbersOf, portVariables, serviceVariables } from "./variables.ts";
@@ -27,7 +27,10 @@ export interface NodeRelayOptions extends Pick<
   RelayStateOptions,
   "nodeId" | "hasOverlay" | "host" | "routePorts"
 > {
-  readonly relay: Pick<Relay, "apply" | "replaceAll" | "problems" | "portOf" | "subscribe">;
+  readonly relay: Pick<
+    Relay,
+    "apply" | "replaceAll" | "problems" | "isFull" | "portOf" | "subscribe"
+  >;
   readonly conditions: Pick<Conditions, "set">;
   readonly ports: LocalPorts;
   /** Whether other nodes run on this machine, so that only one of them can open each port. */
@@ -310,6 +313,7 @@ export class NodeRelay implements TaskRelay {
   }
 
   #report(): void {
-    this.#options.conditions.set("relay", this.#conditions.list());
+    const full = this.#options.relay.isFull === true ? [RELAY_IS_FULL] : [];
+    this.#options.conditions.set("relay", [...full, ...this.#conditions.list()]);
   }
 }

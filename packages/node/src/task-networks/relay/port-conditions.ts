@@ -1,6 +1,13 @@
 import type { Changes, Listener, Relay } from "@waggle/relay";
 import type { NodeCondition } from "@waggle/swarm-state";
 
+export const RELAY_IS_FULL: NodeCondition = {
+  kind: "host",
+  subject: "relay",
+  message:
+    "the relay is near its limit of memory or open files, so it closes idle connections and may refuse new ones. Add memory, or spread the clients over more nodes",
+};
+
 /** Finds the ports that the relay should have opened, but has not. */
 export class PortConditions {
   readonly #relay: Pick<Relay, "problems" | "portOf">;

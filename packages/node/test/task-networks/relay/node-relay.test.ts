@@ -15,6 +15,7 @@ function setup(failure?: Error) {
   const result = (): Promise<void> => (failure ? Promise.reject(failure) : Promise.resolve());
   const relay = {
     problems: [] as RelayProblem[],
+    isFull: false,
     port: undefined as number | undefined,
     notify: (): void => undefined,
     portOf: () => relay.port,
@@ -94,6 +95,16 @@ test("a port that the relay cannot open is a condition until it can", () => {
   relay.notify();
   expect(conditions()).toEqual([{ kind: "port", subject: "8080/tcp", message: "taken" }]);
   relay.problems = [];
+  relay.notify();
+  expect(conditions()).toEqual([]);
+});
+
+test("a full relay is a condition until it has room", () => {
+  const { relay, conditions } = setup();
+  relay.isFull = true;
+  relay.notify();
+  expect(conditions()).toMatchObject([{ kind: "host", subject: "relay" }]);
+  relay.isFull = false;
   relay.notify();
   expect(conditions()).toEqual([]);
 });

@@ -55,6 +55,7 @@ export class Client implements Origin, Remote {
   /** The bytes that had arrived at the end of the last request. */
   #bytesRead = 0;
   #cancelsLeft = CANCELS_MAX;
+  #quietMs = 0;
 
   constructor(socket: Socket | TLSSocket, { address, isUnknown }: Remote) {
     this.socket = socket;
@@ -71,8 +72,19 @@ export class Client implements Origin, Remote {
     });
   }
 
+  /** Time since the last request has ended. 0 while one is under way, or if a head has begun. */
+  get idleMs(): number {
+    const hasHead = this.#bytesRead === Infinity || this.#hasNewHead;
+    return this.exchanges.size > 0 || hasHead ? 0 : this.#quietMs;
+  }
+
+  get #hasNewHead(): boolean {
+    return this.goAway === undefined && this.socket.bytesRead > this.#bytesRead;
+  }
+
   remove(exchange: OpenExchange): void {
     this.exchanges.delete(exchange);
+    this.#quietMs = 0;
     this.#leftMs = this.isClosing ? LINGER_MS : CLIENT_IDLE_MS;
     if (this.goAway === undefined) this.#bytesRead = this.socket.bytesRead;
     // `close` may have come before the version was known.
@@ -91,11 +103,18 @@ export class Client implements Origin, Remote {
     this.goAway?.();
   }
 
+  /** Closes a connection without a request. HTTP/2 has until the next tick to send its last frame. */
+  closeIdle(): void {
+    this.close();
+    this.#leftMs = 0;
+    if (this.goAway === undefined) this.socket.destroy();
+  }
+
   tick(): void {
     this.#cancelsLeft = Math.min(CANCELS_MAX, this.#cancelsLeft + CANCELS_PER_SECOND);
     if (this.exchanges.size > 0) return;
-    if (this.goAway === undefined && this.socket.bytesRead > this.#bytesRead) {
-      // The head of a request has begun.
+    this.#quietMs += TICK_MS;
+    if (this.#hasNewHead) {
       this.#bytesRead = Infinity;
       this.#leftMs = HEAD_TIMEOUT_MS;
     }

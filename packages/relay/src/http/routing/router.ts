@@ -10,7 +10,6 @@ import { type RawRequest, readRequest, type Request } from "../clients/request.t
 import type { FailureLog } from "../failure-log.ts";
 import { RouteCounters } from "../route-counters.ts";
 import { Quota } from "../shares.ts";
-import { Backlogs } from "../targets/backlogs.ts";
 import { Call } from "../targets/call.ts";
 import { Connections } from "../targets/connections.ts";
 import { HeldRequests } from "../targets/held-requests.ts";
@@ -46,7 +45,6 @@ export class Router {
   readonly certificates: Certificates;
   healthChecksTotal = 0;
   readonly #held: HeldRequests;
-  readonly #backlogs: Backlogs;
   readonly #options: RouterOptions;
   readonly #table = new RouteTable();
   readonly #counters = new Map<string, RouteCounters>();
@@ -62,7 +60,6 @@ export class Router {
       options.balancer.pools,
       options.capacity.heldBytes,
     );
-    this.#backlogs = new Backlogs(options.capacity.backlogBytes);
     this.#passwords = new Passwords(new PasswordProcess(options.command));
     this.#requests = new Quota(options.capacity.requests, 2);
   }
@@ -157,7 +154,7 @@ export class Router {
           route,
           connections,
           held: this.#held,
-          backlogs: this.#backlogs,
+          backlogs: connections.balancer.backlogs,
           counters,
           onClose,
         }).start();

@@ -1,0 +1,37 @@
+import { setFlagsFromString } from "node:v8";
+import { HEAP_MEMORY_SHARE, HEAP_MIB_MAX, HEAP_MIB_MIN } from "./limits.ts";
+import { memoryBytes } from "./memory.ts";
+import type { RelaySettings } from "./options.ts";
+
+/** A relay that cannot have a second process is on a small machine. It trades some speed for memory. */
+function isSmall({ processesMax }: Pick<RelaySettings, "processesMax">): boolean {
+  return processesMax === 1;
+}
+
+/** The variables for the relay's processes. They have no flags, because `command` may be any program. Settings of the user win. */
+export function environmentOf(
+  settings: Pick<RelaySettings, "processesMax">,
+  inherited: NodeJS.ProcessEnv = process.env,
+): NodeJS.ProcessEnv {
+  const heapMib = Math.round((memoryBytes() * HEAP_MEMORY_SHARE) / 2 ** 20);
+  const flags = [
+    `--max-old-space-size=${Math.min(Math.max(heapMib, HEAP_MIB_MIN), HEAP_MIB_MAX)}`,
+    ...(isSmall(settings) ? ["--max-semi-space-size=2", "--v8-pool-size=1"] : []),
+    inherited["NODE_OPTIONS"] ?? "",
+  ];
+  return {
+    // V8's compilers need 12 MB for a moment, in blocks of this size. Below the threshold, glibc would keep them.
+    ...(isSmall(settings) && { MALLOC_MMAP_THRESHOLD_: String(32 * 1024) }),
+    ...inherited,
+    NODE_OPTIONS: flags.join(" "),
+  };
+}
+
+/** Applies in the relay's own process what no variable can set. */
+export function tuneProcess(settings: RelaySettings): void {
+  if (!isSmall(settings)) return;
+  // A pool below the threshold needs no system call.
+  Buffer.poolSize = 8 * 1024;
+  // V8 then collects garbage before the heap has grown much.
+  setFlagsFromString("--optimize-for-size");
+}
