@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { copyFile, mkdtemp, writeFile } from "node:fs/promises";
@@ -27,6 +27,14 @@ export interface ProxyOptions extends PathOptions {
   readonly routes: number;
   /** Starts the relay's program. */
   readonly command: readonly [string, ...string[]];
+}
+
+/** Writes `chain.pem` and `key.pem` for `localhost`, with the alternative name that a swarm demands. */
+export function writeCertificate(directory: string): void {
+  const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2";
+  const name = "-subj /CN=localhost -addext subjectAltName=DNS:localhost";
+  const args = `${request} ${name} -keyout key.pem -out chain.pem`.split(" ");
+  execFileSync("openssl", args, { cwd: directory, stdio: "ignore" });
 }
 
 /** Writes a certificate and its key for each route. */
