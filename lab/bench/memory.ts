@@ -1,24 +1,55 @@
+import { spawn } from "node:child_process";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
 import { HostSwarm } from "@waggle/local-swarm/testing";
 import { missingForHosts } from "@waggle/test-hosts";
-import { mapLimited } from "../support/map-limited.ts";
 import { installNode } from "./built-node.ts";
 import { median, type PartOptions, type Report } from "./figures.ts";
-import { Churn } from "./memory/churn.ts";
+import { Churn, specOf } from "./memory/churn.ts";
+import { realUsers } from "./memory/real-use.ts";
 import { liveSizes, residentSizes, type Sizes, withLiveHeap } from "./memory/sizes.ts";
 
-/** The work of an hour in a busy swarm. The benchmark does it without pauses, several rounds at once. */
+/** The work of an hour in a busy swarm. */
 const ROUNDS_PER_HOUR = 250;
-const ROUNDS_AT_ONCE = 5;
+const SAMPLES_PER_HOUR = 25;
+/** Real nodes are slower. With little memory, their buffers are full within the first third of this time. */
+const REAL_MINUTES = 12;
+const REAL_MEMORY_BYTES = 384_000_000;
 
 export function missingForMemory(): string | undefined {
   const programs = { curl: "curl", nft: "nftables", busybox: "busybox-static" };
   return missingForHosts({ engines: false, programs });
 }
 
-/** Measures the memory of the processes of a manager and a worker, during the changes and the traffic of three hours. */
-export async function measureMemory({ isQuick, say }: PartOptions): Promise<Report> {
+/** Measures whether the live heap grows: for three hours of changes in virtual time, and meanwhile with real nodes. */
+export async function measureMemory(options: PartOptions): Promise<Report> {
+  const [simulated, real] = await Promise.all([measureSimulated(options), measureReal(options)]);
+  return {
+    rows: [...simulated.rows, ...real.rows],
+    json: { memory: { simulated: simulated.json, real: real.json } },
+  };
+}
+
+async function measureSimulated({ isQuick, say }: PartOptions): Promise<Report> {
+  const [samples, rounds] = isQuick ? [1, 1] : [SAMPLES_PER_HOUR, ROUNDS_PER_HOUR];
+  const script = join(import.meta.dirname, "memory/simulated.ts");
+  const args = ["--expose-gc", script, String(3 * samples), String(rounds / samples)];
+  const child = spawn(process.execPath, [...process.execArgv, ...args], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
+  const sizes: number[] = [];
+  for await (const line of createInterface({ input: child.stdout }))
+    say(`simulated, after ${(sizes.push(Number(line)) * rounds) / samples} rounds: ${line} MB`);
+  if (sizes.length < 3 * samples) throw new Error("the simulation has failed");
+  const hours = [0, 1, 2].map((hour) => sizes.slice(hour * samples, (hour + 1) * samples));
+  const title = `live heap of two simulated nodes, without buffers, in each third of ${3 * rounds} rounds:`;
+  return { rows: [`${title} ${rangesOf(hours)} MB`], json: { hours } };
+}
+
+async function measureReal({ isQuick, say }: PartOptions): Promise<Report> {
   await using swarm = await HostSwarm.create({
     ...{ managers: 1, workers: 1, clients: ["visitor"], engines: [], keepsTasks: true },
+    memoryBytes: { h1: REAL_MEMORY_BYTES, h2: REAL_MEMORY_BYTES },
     program: installNode,
     nodeOptions: ({ host, isManager }, program) => ({
       name: isManager ? "manager" : "worker",
@@ -27,40 +58,40 @@ export async function measureMemory({ isQuick, say }: PartOptions): Promise<Repo
   });
   await swarm.start();
   const { machines, hosts } = swarm;
+  const api = machines[0]!.node.client;
   const addresses = machines.map(({ host }) => host.address);
-  const churn = new Churn(machines[0]!.node.client, hosts.get("visitor"), addresses);
-  await churn.start();
+  const churn = new Churn(api, realUsers(api, hosts.get("visitor"), addresses));
+  await churn.start(specOf("crashing", "echo started; sleep 2; exit 1"));
 
-  const startedMs = performance.now();
   const counts = { rounds: 0, failed: 0 };
-  const round = (): Promise<void> =>
-    churn.round((counts.rounds += 1)).catch((error: unknown) => {
-      counts.failed += 1;
-      console.error(`a round failed: ${String(error)}`);
-    });
-  const [batches, batchSize] = isQuick ? [1, ROUNDS_AT_ONCE] : [10, ROUNDS_PER_HOUR / 10];
-  const hours: { resident: Sizes; live: Sizes }[][] = [[], [], []];
-  for (const samples of hours) {
-    for (let batch = 0; batch < batches; batch++) {
-      await mapLimited(Array.from({ length: batchSize }), ROUNDS_AT_ONCE, round);
+  const thirds: { resident: Sizes; live: Sizes }[][] = [[], [], []];
+  for (const samples of thirds) {
+    const endMs = performance.now() + (isQuick ? 0 : (REAL_MINUTES * 60_000) / 3);
+    do {
+      await churn.round((counts.rounds += 1)).catch((error: unknown) => {
+        counts.failed += 1;
+        console.error(`round ${counts.rounds} failed: ${String(error)}`);
+      });
       samples.push({ resident: await residentSizes(machines), live: await liveSizes(machines) });
-      say(`after ${counts.rounds} rounds: ${JSON.stringify(samples.at(-1)!.live)}`);
-    }
+      say(`real, after ${counts.rounds} rounds: ${JSON.stringify(samples.at(-1)!.live)}`);
+    } while (performance.now() < endMs);
   }
 
-  // The live heap of a manager rises between two snapshots of its log. So each period has a range.
-  const rows = Object.keys(hours[0]![0]!.live)
+  const rows = Object.keys(thirds[0]![0]!.live)
     .sort()
     .map((name) => {
       const of = (kind: "resident" | "live"): number[][] =>
-        hours.map((samples) => samples.map((sample) => sample[kind][name] ?? 0));
+        thirds.map((samples) => samples.map((sample) => sample[kind][name] ?? 0));
       const resident = of("resident").map((sizes) => median(sizes).toFixed(0));
-      const live = of("live").map(
-        (sizes) => `${Math.min(...sizes).toFixed(1)} to ${Math.max(...sizes).toFixed(1)}`,
-      );
-      return `  ${`${name}:`.padEnd(20)} resident ${resident.join(", ")}; live heap ${live.join(", ")}`;
+      return `  ${`${name}:`.padEnd(20)} resident ${resident.join(", ")}; live heap ${rangesOf(of("live"))}`;
     });
-  const minutes = Math.round((performance.now() - startedMs) / 60_000);
-  const title = `MB in each third of ${counts.rounds} rounds (${counts.failed} failed, ${minutes} minutes):`;
-  return { rows: [title, ...rows], json: { memory: { ...counts, hours } } };
+  const title = `MB of real nodes, in each third of ${counts.rounds} rounds (${counts.failed} failed):`;
+  return { rows: [title, ...rows], json: { ...counts, thirds } };
+}
+
+/** The live heap of a manager rises between two snapshots of its log. So each period has a range. */
+function rangesOf(periods: readonly (readonly number[])[]): string {
+  return periods
+    .map((sizes) => `${Math.min(...sizes).toFixed(1)} to ${Math.max(...sizes).toFixed(1)}`)
+    .join(", ");
 }

@@ -1,29 +1,30 @@
-import { Readable } from "node:stream";
 import type { Client, ServiceSpecJson } from "@waggle/client";
-import type { Host } from "@waggle/test-hosts";
 
-const SITE = "web.test";
-const PORT = 8080;
-/** Enough for several snapshots of the Raft log in an hour. */
-const LABEL_CHANGES = 120;
-const WAIT = { stableMs: 0, timeoutMs: 60_000 };
+export const SITE = "web.test";
+export const PORT = 8080;
+const ROUND_TIMEOUT_MS = 300_000;
 const SERVER = "echo started; exec busybox httpd -f -p $PORT -h /etc";
+
+/** What differs between real and simulated nodes. */
+export interface Users {
+  /** Changes of a label in each round. */
+  readonly labelChanges: number;
+  untilRunning(service: string): Promise<unknown>;
+  use(service: string): Promise<void>;
+}
 
 /** Work that repeats, and leaves the swarm as it found it. Each round uses new names. */
 export class Churn {
   readonly #api: Client;
-  readonly #visitor: Host;
-  readonly #addresses: readonly string[];
+  readonly #users: Users;
 
-  /** @param visitor - Sends requests to the nodes at `addresses`. */
-  constructor(api: Client, visitor: Host, addresses: readonly string[]) {
+  constructor(api: Client, users: Users) {
     this.#api = api;
-    this.#visitor = visitor;
-    this.#addresses = addresses;
+    this.#users = users;
   }
 
-  /** Creates the services that stay: a site with a route and a published port, and a task that crashes all the time. */
-  async start(): Promise<void> {
+  /** Creates the services that stay: a site with a route and a published port, and one whose task crashes. */
+  async start(crashing: ServiceSpecJson): Promise<void> {
     const { networks, services } = this.#api;
     await networks.create({ Name: "back", Driver: "overlay" });
     await services.create({
@@ -32,8 +33,8 @@ export class Churn {
       Mode: { Global: {} },
       EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: PORT }] },
     });
-    await services.create(specOf("crashing", "echo started; sleep 0.2; exit 1"));
-    await services.wait("web", WAIT);
+    await services.create(crashing);
+    await this.#users.untilRunning("web");
   }
 
   /** The whole life of a service with a secret and a route, while a client follows the events. */
@@ -59,43 +60,25 @@ export class Churn {
       ...specOf(name, SERVER, { Secrets }),
       Labels: { ...routeLabels(`${name}.test`), "waggle.route.tls": "false" },
     });
-    await services.wait(name, WAIT);
+    await this.#users.untilRunning(name);
     await services.update(name, (spec) => ({
       ...spec,
       TaskTemplate: { ...spec.TaskTemplate, ForceUpdate: 1 },
     }));
-    await services.wait(name, WAIT);
+    await this.#users.untilRunning(name);
     await services.scale(name, 3);
-    for (const task of await services.wait(name, WAIT)) await this.#exec(task.ID);
-    await Readable.from(services.logs(name)).toArray();
-    await Readable.from(services.logs("crashing")).toArray();
-    for (let change = 0; change < LABEL_CHANGES; change++) {
+    await this.#users.untilRunning(name);
+    await this.#users.use(name);
+    for (let change = 0; change < this.#users.labelChanges; change++) {
       const label = { change: `${name}.${change}` };
-      await services.update(name, (spec) => ({ ...spec, Labels: { ...spec.Labels, ...label } }));
+      await services.update("web", (spec) => ({ ...spec, Labels: { ...spec.Labels, ...label } }));
     }
-    await this.#visit();
   }
 
   async #untilRemoved(name: string): Promise<void> {
-    const signal = AbortSignal.timeout(5 * WAIT.timeoutMs);
+    const signal = AbortSignal.timeout(ROUND_TIMEOUT_MS);
     for await (const { Action, Actor } of this.#api.events({ signal }))
       if (Action === "remove" && Actor.Attributes?.["name"] === name) return;
-  }
-
-  async #exec(taskId: string): Promise<void> {
-    const command = await this.#api.exec(taskId, { Cmd: ["cat", "/etc/passwd"] });
-    await Readable.from(command.output).toArray();
-    if ((await command.exitCode()) !== 0) throw new Error(`a command in task ${taskId} failed`);
-  }
-
-  /** On each node: 5 TLS connections with 20 requests each, and 20 connections to the published port. */
-  async #visit(): Promise<void> {
-    const curl = ["curl", "--silent", "--show-error", "--fail", "--insecure"];
-    for (const address of this.#addresses) {
-      const route = ["--resolve", `${SITE}:443:${address}`, `https://${SITE}/passwd?[1-20]`];
-      for (let count = 0; count < 5; count++) await this.#visitor.run([...curl, ...route]);
-      await this.#visitor.run([...curl, `http://${address}:${PORT}/passwd?[1-20]`]);
-    }
   }
 }
 
@@ -103,7 +86,7 @@ function routeLabels(host: string): Record<string, string> {
   return { "waggle.route.host": host, "waggle.route.port": "80" };
 }
 
-function specOf(name: string, script: string, container: object = {}): ServiceSpecJson {
+export function specOf(name: string, script: string, container: object = {}): ServiceSpecJson {
   return {
     Name: name,
     TaskTemplate: {
@@ -113,7 +96,7 @@ function specOf(name: string, script: string, container: object = {}): ServiceSp
         Env: ["PORT=80"],
         ...container,
       },
-      RestartPolicy: { Delay: 1e8 },
+      RestartPolicy: { Delay: 1e9 },
       Networks: [{ Target: "back" }],
     },
     UpdateConfig: { Monitor: 1e8 },

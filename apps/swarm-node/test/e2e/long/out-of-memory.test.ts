@@ -38,7 +38,9 @@ test(
       await services.create(specOf(name, image, EAT));
       await expect
         .poll(
-          async () => (await tasks.list({ service: name }))[0]?.Status.ContainerStatus?.ExitCode,
+          async () =>
+            (await tasks.list({ filters: { service: [name] } }))[0]?.Status.ContainerStatus
+              ?.ExitCode,
         )
         .toBe(9);
     }
