@@ -7,8 +7,8 @@ import type { Host } from "@waggle/test-hosts";
 export function startOn(
   host: Host,
   argv: readonly string[],
-): { input: Writable; output: Interface } {
+): { pid: number; input: Writable; output: Interface } {
   const [file, ...args] = host.command(argv);
-  const { stdin, stdout } = spawn(file, args, { stdio: ["pipe", "pipe", "inherit"] });
-  return { input: stdin, output: createInterface({ input: stdout }) };
+  const { pid, stdin, stdout } = spawn(file, args, { stdio: ["pipe", "pipe", "inherit"] });
+  return { pid: pid!, input: stdin, output: createInterface({ input: stdout }) };
 }

@@ -2,35 +2,35 @@ import type { Client } from "@waggle/client";
 import { HostSwarm, type Machine, waitUntil } from "@waggle/local-swarm/testing";
 import { mapLimited } from "../../support/map-limited.ts";
 import { installNode } from "../built-node.ts";
+import { SerfCluster } from "./serf.ts";
 
 export const MANAGERS = 3;
-/** Nodes that start or join at the same time. With more, the others wait so long for the CPU that they seem dead. */
+/** Nodes that start or join at the same time. */
 const AT_ONCE = 2;
 /** The same for tasks. */
 const TASKS_AT_ONCE = 10;
-/** Otherwise a manager would get no more CPU time than each of the workers. */
-const WITH_PRIORITY = ["nice", "-n", "-10"];
 const WAIT = { timeoutMs: 600_000, pollMs: 500 };
 
-/** Three managers and many workers, each on its own host. */
+/** Three managers and many workers, each on its own host. A Serf agent beside each node shares its fate, and the CPU. */
 export class LargeSwarm {
   readonly managers: readonly Machine[];
   /** The workers that were not killed. */
   workers: readonly Machine[];
   readonly api: Client;
+  readonly serf: SerfCluster;
 
   private constructor({ managers, workers }: HostSwarm) {
     this.managers = managers;
     this.workers = workers;
     this.api = managers[0]!.node.client;
+    this.serf = new SerfCluster(managers.map(({ host }) => host));
   }
 
   /** Starts all nodes. Only the managers are in the swarm afterwards. The hosts are removed with `opened`. */
   static async start(workers: number, opened: AsyncDisposableStack): Promise<LargeSwarm> {
     const swarm = await HostSwarm.create({
       ...{ managers: MANAGERS, workers, engines: [], program: installNode, keepsTasks: true },
-      nodeOptions: ({ host, isManager }, program) => ({
-        program: isManager ? [...WITH_PRIORITY, ...program] : program,
+      nodeOptions: ({ host }) => ({
         // One kernel cannot follow the overlay networks of hundreds of hosts.
         flags: ["--no-overlay", `--metrics-addr=${host.address}`],
       }),
@@ -49,7 +49,10 @@ export class LargeSwarm {
     const { JoinTokens: tokens } = await this.api.swarm.inspect();
     const RemoteAddrs = this.managers.map(({ host }) => host.address);
     const request = { ListenAddr: "0.0.0.0:2377", RemoteAddrs, JoinToken: tokens.Worker };
-    await mapLimited(this.workers, AT_ONCE, ({ node }) => node.client.swarm.join(request, WAIT));
+    await mapLimited(this.workers, AT_ONCE, ({ host, node }) => {
+      this.serf.start(host);
+      return node.client.swarm.join(request, WAIT);
+    });
     await this.untilReady();
   }
 
@@ -70,12 +73,15 @@ export class LargeSwarm {
     }
   }
 
-  /** Cuts the last workers off, and kills their nodes. */
+  /** Cuts the last workers off, and kills their nodes and Serf agents. */
   async kill(count: number): Promise<void> {
     const killed = this.workers.slice(-count);
     this.workers = this.workers.slice(0, -count);
     await Promise.all(killed.map(({ host }) => host.cutOff()));
-    for (const { node } of killed) node.signal("SIGKILL");
+    for (const { host, node } of killed) {
+      node.signal("SIGKILL");
+      this.serf.kill(host);
+    }
   }
 
   /** Waits until the leader has exactly the living nodes as ready. */
