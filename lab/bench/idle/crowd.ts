@@ -41,13 +41,18 @@ const announce = (name: string, incarnation: number): Announcement => ({
   ...{ name, incarnation, meta: NONE, versions: defaultVersions, extensions: 1 },
 });
 
+/** The digest of the node's view, from its last ack. */
+let payload: Uint8Array = NONE;
+
 network.onDatagram((from, data) => {
   const send = (message: PacketMessage): void => network.sendDatagram(from, encodeMessage(message));
   for (const message of decodePacket(data).messages) {
     if (message.type === "ping") {
-      send({ type: "ack", sequence: message.sequence, payload: NONE });
+      send({ type: "ack", sequence: message.sequence, payload });
       const source = { ...place, name: message.target };
       send({ ...message, target: message.source!.name, source });
+    } else if (message.type === "ack") {
+      payload = message.payload;
     } else if (message.type === "suspect" || message.type === "dead") {
       // This process was too slow.
       send({ type: "alive", announcement: announce(message.name, message.incarnation + 1) });

@@ -13,13 +13,21 @@ export interface SwimConfig {
    * in each interval; with random probes, a member can go unprobed for several.
    */
   readonly neighbourProbe: boolean;
+  /**
+   * While no member is suspect, only one in this many intervals probes a member in turn. The others probe only the
+   * successor, so it needs `neighbourProbe`. Default 1.
+   */
+  readonly restingProbeRounds?: number;
   /** Whether to start a probe while others are in flight. memberlist skips the interval instead. */
   readonly parallelProbes: boolean;
   /** A relay sends a nack after this time without an ack. It must arrive before the requester gives its verdict. */
   readonly nackAfterMs: number;
   /** How long after its verdict a node still accepts nacks, before it counts missing nacks against its own health. */
   readonly lateNacksMs: number;
-  /** An unhealthy node waits up to this many times longer for acks (Lifeguard's local health). 1 disables it. */
+  /**
+   * An unhealthy node waits up to this many times longer for acks (Lifeguard's local health). Also the largest slowdown
+   * when the CPU is short. 1 disables both.
+   */
   readonly healthFactorMax: number;
   /** Minimum time for a suspect to refute: `multiplier × max(scaleMin, log10 n) × probeIntervalMs`. */
   readonly suspicionMultiplier: number;
@@ -80,7 +88,10 @@ export interface SwimConfig {
   readonly streamTimeoutMs: number;
   /** Maximum time that the driver's `leave` waits. */
   readonly leaveTimeoutMs: number;
-  /** A timer that fires this late shows that this process was stalled. `Infinity` disables the detection. */
+  /**
+   * A timer that fires this late shows that this process was stalled, and a quarter of it that the CPU is short.
+   * `Infinity` disables the detection, and the slowdown.
+   */
   readonly stallMs: number;
   /** Bytes of an outgoing packet, without checksum (5 bytes) and encryption. */
   readonly packetBytesMax: number;

@@ -25,4 +25,6 @@ export interface Member {
    * Six numbers: minimum, maximum and current version of the memberlist protocol, then of the application's protocol.
    */
   readonly versions: Uint8Array;
+  /** Present while the member announces that it is short of CPU. It then gets fewer packets, and more time to answer. */
+  readonly isSlow?: true;
 }

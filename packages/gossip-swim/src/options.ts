@@ -177,6 +177,7 @@ function validateConfig(config: SwimConfig): void {
   require(config.gossipIntervalMs <=
     config.probeIntervalMs, "gossipIntervalMs must not exceed probeIntervalMs");
   requireInteger(config.indirectProbes, "indirectProbes", [0, 16]);
+  requireInteger(config.restingProbeRounds ?? 1, "restingProbeRounds", [1, 64]);
   requireInteger(config.gossipFanout, "gossipFanout", [1, 16]);
   requireInteger(config.retransmitMultiplier, "retransmitMultiplier", [1, 16]);
   requireInteger(config.suspicionConfirmations, "suspicionConfirmations", [0, 16]);

@@ -17,6 +17,8 @@ export interface SwimCounts {
   readonly suspects: number;
   /** Local health: 0 is healthy. The higher, the longer this node waits before it suspects others. */
   readonly health: number;
+  /** Intervals and deadlines are this many times longer, because the CPU is short. 1 is normal. */
+  readonly slowdown?: number;
 }
 
 /** How to broadcast an application message. */

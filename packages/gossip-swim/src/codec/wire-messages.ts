@@ -18,7 +18,7 @@ export interface Announcement {
   /** Protocol versions, six bytes: minimum, maximum and current version of memberlist, then of the application. */
   readonly versions: Uint8Array;
   /**
-   * Extensions beyond memberlist: 1 or more for nodes of this package, 0 for others. Sent as an additional key, which
+   * Extensions beyond memberlist: 1 or more for nodes of this package, 0 for others. 2 is a node that is short of CPU. Sent as an additional key, which
    * other implementations ignore, and drop when they forward the announcement.
    */
   readonly extensions: number;

@@ -3,17 +3,18 @@ import type { SwimConfig } from "../config.ts";
 import type { CoreEvent, MemberEvent } from "../events.ts";
 import type { SwimHooks } from "../hooks.ts";
 import type { RandomSource, ResolvedSwimOptions } from "../options.ts";
-import type { Effect, Purpose } from "./effects.ts";
+import type { Effect, Purpose, Timer } from "./effects.ts";
 import { encodeMessage } from "../codec/message/encode-message.ts";
 import { assert } from "../internal/assert.ts";
 import { ipBytes } from "../ip.ts";
 import { BroadcastQueue } from "./dissemination/queue.ts";
 import { UserMessages } from "./dissemination/user-messages.ts";
 import { announcedMeta } from "./members/announcement.ts";
-import { Directory } from "./members/directory.ts";
+import { Directory, type Slot } from "./members/directory.ts";
 import { LargeMeta } from "./members/large-meta.ts";
 import { MemberOrder } from "./members/order.ts";
 import { Roster } from "./members/roster.ts";
+import { Pace, SLOW } from "./pace.ts";
 import { Health } from "./probe/health.ts";
 
 /** State that all parts of a core share. */
@@ -29,11 +30,14 @@ export class Context {
     this.notify({ type: "message-spread", key });
   });
   readonly health: Health;
+  readonly pace: Pace;
   readonly largeMeta: LargeMeta = new LargeMeta();
   /** The current time, set with every input. */
   nowMs = 0;
   /** Packets, parts of packets, and parts of states that could not be decoded. */
   malformed = 0;
+  /** Whether the member that was last probed in turn has the same view. Each state exchange resets it. */
+  isViewShared = false;
   #effects: Effect[] = [];
 
   constructor(options: ResolvedSwimOptions) {
@@ -45,6 +49,7 @@ export class Context {
     this.order = new MemberOrder(options.random);
     this.rumours = new BroadcastQueue(options.name);
     this.health = new Health(options.config.healthFactorMax);
+    this.pace = new Pace(options.config);
   }
 
   get localName(): string {
@@ -56,6 +61,24 @@ export class Context {
     return !this.roster.isActive(this.roster.self);
   }
 
+  /** See {@link Pace.slowdown}. */
+  get slowdown(): number {
+    return this.pace.slowdown(this.nowMs);
+  }
+
+  /** The slowdown for all that concerns one member. It is the largest if the member announces that it is slow. */
+  slowdownWith(slot: Slot): number {
+    const isSlow = this.roster.announcementOf(slot).extensions === SLOW;
+    return isSlow ? this.config.healthFactorMax : this.slowdown;
+  }
+
+  /** Draws whether a member gets a packet or a stream. A slow one gets them as often as if all members were as slow. */
+  mayBother(slot: Slot): boolean {
+    const { slowdown } = this;
+    const theirs = this.slowdownWith(slot);
+    return theirs <= slowdown || this.jitter(theirs) < slowdown;
+  }
+
   emit(effect: Effect): void {
     this.#effects.push(effect);
   }
@@ -65,7 +88,7 @@ export class Context {
   }
 
   /** Schedules a timer. An infinite delay schedules none. */
-  schedule(purpose: Purpose, delayMs: number): void {
+  schedule(purpose: Purpose | Timer, delayMs: number): void {
     if (delayMs === Infinity) return;
     const inMs = Math.max(0, delayMs);
     this.emit({

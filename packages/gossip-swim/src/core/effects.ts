@@ -14,8 +14,8 @@ export type Purpose =
     }
   | { readonly kind: "suspicion"; readonly slot: number; readonly turn: number };
 
-/** A timer and its due time. A late timer shows that the process was stalled. */
-export type Timer = Purpose & { readonly dueMs: number };
+/** A timer and its due time. A late timer shows that the process was stalled. It may be repeated once. */
+export type Timer = Purpose & { readonly dueMs: number; readonly isRepeated?: boolean };
 
 /**
  * An instruction for the driver, as plain data. Execute effects in order. The core copes with effects that are late or

@@ -25,10 +25,12 @@ import { sendPacket } from "./dissemination/packets.ts";
 import { Membership } from "./members/membership.ts";
 import { Self } from "./members/self.ts";
 import { Prober } from "./probe/prober.ts";
-import { Stalls } from "./stalls.ts";
 import { Suspicions } from "./suspicion/suspicions.ts";
 import { Streams } from "./sync/streams.ts";
 import { Sync } from "./sync/sync.ts";
+
+/** All other timers decide that an answer is missing. */
+const ROUNDS = new Set<Timer["kind"]>(["gossip", "probe-round", "sync", "reconnect"]);
 
 /**
  * Creates a core. Call {@link SwimCore.start} to start it.
@@ -47,14 +49,12 @@ class Swim implements SwimCore {
   readonly #streams: Streams;
   readonly #sync: Sync;
   readonly #gossip: Gossip;
-  readonly #stalls: Stalls;
   #isStarted = false;
 
   constructor(options: ResolvedSwimOptions) {
     const ctx = new Context(options);
     this.#ctx = ctx;
     this.#gossip = new Gossip(ctx);
-    this.#stalls = new Stalls(ctx);
     this.#suspicions = new Suspicions(ctx);
     this.#self = new Self(ctx);
     this.#membership = new Membership(ctx, this.#suspicions, this.#self, {
@@ -155,8 +155,17 @@ class Swim implements SwimCore {
   handleTimer(timer: Timer, nowMs: number): void {
     const silentMs = nowMs - this.#ctx.nowMs;
     this.#enter(nowMs);
-    const lateMs = this.#stalls.notice(timer, silentMs);
-    if (lateMs !== undefined) this.#onStall(lateMs);
+    const { pace, config } = this.#ctx;
+    if (pace.isLate(timer, nowMs)) {
+      const lateMs = nowMs - timer.dueMs;
+      // Packets that were queued during a stall may be handled before the timer. Then `silentMs` is too short.
+      if (pace.noticeLate(timer, nowMs)) this.#onStall(Math.max(silentMs, lateMs));
+      // An event loop runs timers before it reads packets, so the answer may wait in the socket.
+      if (!ROUNDS.has(timer.kind) && timer.isRepeated !== true) {
+        this.#ctx.schedule({ ...timer, isRepeated: true }, Math.min(lateMs, config.stallMs));
+        return;
+      }
+    }
     this.#fire(timer);
   }
 
@@ -260,7 +269,8 @@ class Swim implements SwimCore {
     const { rumours, userMessages, health } = this.#ctx;
     return {
       malformed: this.#ctx.malformed,
-      stalls: this.#stalls.count,
+      stalls: this.#ctx.pace.stalls,
+      slowdown: this.#ctx.slowdown,
       queued: rumours.size + userMessages.size,
       suspects: this.#suspicions.size,
       health: health.score,
@@ -312,6 +322,7 @@ class Swim implements SwimCore {
         this.#gossip.onTimer(timer.turn);
         return;
       case "probe-round":
+        if (this.#ctx.pace.isCalm(this.#ctx.nowMs)) this.#self.setSlow(false);
         this.#prober.round(timer.turn);
         return;
       case "probe-timeout":
@@ -365,6 +376,7 @@ class Swim implements SwimCore {
       this.#prober.stop();
       this.#prober.start();
     }
+    if (this.#ctx.slowdown > 1) this.#self.setSlow(true);
     this.#suspicions.prolong(lateMs);
     this.#ctx.notify({ type: "stalled", lateMs });
   }

@@ -19,9 +19,9 @@ export function guardHooks(
     mergeUserState: (state, isJoin) => {
       guard(() => mergeUserState?.(state, isJoin));
     },
-    ackPayload: () => guard(() => ackPayload?.()) ?? noBytes,
-    onRoundTrip: (...measured) => {
-      guard(() => onRoundTrip?.(...measured));
-    },
+    ...(ackPayload && { ackPayload: () => guard(ackPayload) ?? noBytes }),
+    ...(onRoundTrip && {
+      onRoundTrip: (...measured) => guard(() => onRoundTrip(...measured)),
+    }),
   };
 }

@@ -6,6 +6,7 @@ import { assert } from "./assert.ts";
  */
 export class PartsDigest {
   readonly #marks: Uint32Array;
+  #total = 0;
 
   constructor(parts: number) {
     assert(parts % 8 === 0, "there is a bit per part in whole bytes");
@@ -16,6 +17,12 @@ export class PartsDigest {
   toggle(hash: number, mark: number): void {
     const part = hash % this.#marks.length;
     this.#marks[part] = ((this.#marks[part] ?? 0) ^ mark) >>> 0;
+    this.#total ^= mark;
+  }
+
+  /** One number for all groups. */
+  get total(): number {
+    return this.#total >>> 0;
   }
 
   /** Encodes the digest for another node: a u32 per group. */

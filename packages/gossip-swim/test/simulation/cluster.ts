@@ -21,6 +21,7 @@ import {
   type SwimProfile,
   type Timer,
 } from "../../src/index.ts";
+import { COSTS_MS, Cpu, Process } from "./cpu.ts";
 
 export interface ClusterOptions {
   readonly seed: number;
@@ -46,6 +47,9 @@ interface SimulatedNode {
   life: number;
   /** Inputs held back while the node stands still; when it goes on, timers or arrivals come first, as an event loop has it. */
   held: { readonly timers: (() => void)[]; readonly arrivals: (() => void)[] } | undefined;
+  /** Without a CPU, the node's work takes no time. */
+  cpu?: Cpu | undefined;
+  process: Process;
 }
 
 export type Cluster = ReturnType<typeof createCluster>;
@@ -73,20 +77,37 @@ export function createCluster(options: ClusterOptions) {
   let packetBytesLargest = 0;
 
   /** Gives an input to a node, unless it died meanwhile; later if it stands still. */
-  function input(node: SimulatedNode, life: number, run: (core: SwimCore) => void): void {
+  function input(
+    node: SimulatedNode,
+    life: number,
+    run: (core: SwimCore) => void,
+    { costMs = 0, isTimer = false } = {},
+  ): void {
     if (node.core === undefined || node.life !== life) return;
-    if (node.held !== undefined) {
-      node.held.arrivals.push(() => input(node, life, run));
+    const { core, cpu, held, process } = node;
+    const kind = isTimer ? "timers" : "arrivals";
+    if (held !== undefined) {
+      held[kind].push(() => input(node, life, run, { costMs, isTimer }));
       return;
     }
-    run(node.core);
-    pump(node, node.core);
+    const handle = (): void => {
+      if (node.life !== life) return;
+      charge(node, costMs);
+      run(core);
+      pump(node, core);
+    };
+    if (cpu === undefined) handle();
+    else process[kind].push(handle);
+    cpu?.wake(process);
+  }
+
+  function charge({ cpu, process }: SimulatedNode, costMs: number): void {
+    if (cpu !== undefined) process.debtMs += costMs;
   }
 
   function fire(node: SimulatedNode, life: number, timer: Timer): void {
-    if (node.life === life && node.held !== undefined)
-      node.held.timers.push(() => fire(node, life, timer));
-    else input(node, life, (core) => core.handleTimer(timer, scheduler.now()));
+    const cost = { costMs: COSTS_MS.timer, isTimer: true };
+    input(node, life, (core) => core.handleTimer(timer, scheduler.now()), cost);
   }
 
   function pump(node: SimulatedNode, core: SwimCore): void {
@@ -98,12 +119,14 @@ export function createCluster(options: ClusterOptions) {
     switch (effect.type) {
       case "send-packet":
         packetBytesLargest = Math.max(packetBytesLargest, effect.bytes.length);
+        charge(node, costOf(effect.bytes));
         packets.send(name, nameAt(effect.to), effect.bytes);
         return;
       case "schedule":
         scheduler.schedule(effect.delayMs, () => fire(node, life, effect.timer));
         return;
       case "open-stream":
+        charge(node, COSTS_MS.stream);
         exchange(node, effect);
         return;
       case "notify":
@@ -138,7 +161,9 @@ export function createCluster(options: ClusterOptions) {
 
   function attach(node: SimulatedNode): void {
     packets.attach(node.name, (bytes, from) => {
-      input(node, node.life, (core) => core.handlePacket(addressOf(from), bytes, scheduler.now()));
+      const handle = (core: SwimCore): void =>
+        core.handlePacket(addressOf(from), bytes, scheduler.now());
+      if (!node.process.isFull) input(node, node.life, handle, { costMs: costOf(bytes) });
     });
     streams.attach(node.name, (frame, from) => {
       if (frame.kind === "reply") {
@@ -146,6 +171,7 @@ export function createCluster(options: ClusterOptions) {
         return;
       }
       input(node, node.life, (core) => {
+        charge(node, COSTS_MS.stream);
         const message = core.handleStream(frame.message, scheduler.now());
         if (message === undefined) return;
         streams.send(node.name, from, { kind: "reply", exchange: frame.exchange, message });
@@ -155,10 +181,17 @@ export function createCluster(options: ClusterOptions) {
 
   /** Starts a node at the address of `name`; `as` is what it calls itself. */
   function start(name: string, meta = new Uint8Array(0), as = name): void {
-    const node = nodes.get(name) ?? { name, core: undefined, life: 0, held: undefined };
+    const node = nodes.get(name) ?? {
+      name,
+      core: undefined,
+      life: 0,
+      held: undefined,
+      process: new Process(),
+    };
     nodes.set(name, node);
     node.life += 1;
     node.held = undefined;
+    node.process = new Process();
     node.core = createSwim({
       name: as,
       address: addressOf(name),
@@ -223,6 +256,13 @@ export function createCluster(options: ClusterOptions) {
         if (!timersFirst) runAll(held.timers);
       });
     },
+    /** From now on, these nodes share a CPU of this speed. */
+    starve: (names: readonly string[], cores: number): Cpu => {
+      history.record(scheduler.now(), "cpu", `${cores.toFixed(4)} for ${names.join(",")}`);
+      const cpu = new Cpu(scheduler, cores);
+      for (const name of names) nodeOf(name).cpu = cpu;
+      return cpu;
+    },
     partition: (first: readonly string[], second: readonly string[], way?: "one-way") => {
       history.record(scheduler.now(), "net", `cut ${first.join(",")} | ${second.join(",")}`);
       packets.partition(first, second, way ?? "two-way");
@@ -253,6 +293,10 @@ export function createCluster(options: ClusterOptions) {
       return true;
     },
   };
+}
+
+function costOf(packet: Uint8Array): number {
+  return COSTS_MS.packet + (COSTS_MS.kilobyte * packet.length) / 1000;
 }
 
 function textOf(event: MemberEvent | CoreEvent): string {

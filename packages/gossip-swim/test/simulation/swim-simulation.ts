@@ -14,6 +14,7 @@ interface Scenario {
   readonly plan: FaultPlan;
   readonly streamProbe: boolean;
   readonly chaosMs: number;
+  readonly isCpuShort: boolean;
 }
 
 /** A second is one probe interval: the `lan` profile. */
@@ -26,6 +27,7 @@ function drawScenario(random: Random): Scenario {
     plan: drawFaultPlan(random.fork("plan"), { periodMs: 10_000, delayMsMeanMax: 60 }),
     streamProbe: random.chance(0.7),
     chaosMs: random.range(10_000, 40_000),
+    isCpuShort: random.chance(0.3),
   };
 }
 
@@ -87,6 +89,7 @@ class Simulation {
     const { names, chaosMs } = this.#scenario;
     for (const name of names) this.#start(name);
     this.#mustConverge("after the start", 60_000);
+    if (this.#scenario.isCpuShort) this.#starve();
     this.#scheduleChaos(this.cluster.scheduler.now() + chaosMs);
     this.cluster.scheduler.runUntil(this.cluster.scheduler.now() + chaosMs);
     this.#calm();
@@ -110,6 +113,16 @@ class Simulation {
     // The first one is always asked too: seeds that form islands would rightly never meet.
     const first = this.#scenario.names[0] ?? name;
     this.cluster.join(name, name === first ? others : [...new Set([first, ...seeds])]);
+  }
+
+  /** One node or all get little CPU while the faults last. They stay sound, so none may be declared dead for that. */
+  #starve(): void {
+    const { names, chaosMs } = this.#scenario;
+    const isAll = this.#random.chance(0.5);
+    const starved = isAll ? names : [this.#random.pick(names)];
+    const cores = this.#random.range(0.004, 0.02) * (isAll ? names.length : 2);
+    const cpu = this.cluster.starve(starved, cores);
+    this.cluster.scheduler.schedule(chaosMs, () => (cpu.cores = names.length));
   }
 
   #scheduleChaos(endMs: number): void {

@@ -39,9 +39,10 @@ export class Gossip {
   sendRound(): void {
     const { config, roster, order, nowMs } = this.#ctx;
     const mayHear = (slot: Slot): boolean =>
-      roster.isActive(slot) ||
-      (roster.stateOf(slot) === "dead" &&
-        nowMs - roster.changedMsOf(slot) <= config.gossipToTheDeadMs);
+      (roster.isActive(slot) ||
+        (roster.stateOf(slot) === "dead" &&
+          nowMs - roster.changedMsOf(slot) <= config.gossipToTheDeadMs)) &&
+      this.#ctx.mayBother(slot);
     const listeners = config.gossipInTurn
       ? order.take(config.gossipFanout, mayHear)
       : order.sample(config.gossipFanout, mayHear);
@@ -49,9 +50,9 @@ export class Gossip {
   }
 
   #schedule(): void {
-    const { config, nowMs } = this.#ctx;
+    const { config, nowMs, slowdown } = this.#ctx;
     const { gossipIntervalMs: intervalMs } = config;
     const sinceMs = (nowMs - this.#phaseMs + intervalMs) % intervalMs;
-    this.#round.set(intervalMs - sinceMs);
+    this.#round.set(slowdown * intervalMs - sinceMs);
   }
 }

@@ -246,6 +246,7 @@ export class Membership {
       type: "refuted",
       incarnation: received.incarnation,
     });
+    if (suspectedMs !== undefined) this.#ctx.pace.noticeRefutation(nowMs);
     if (previous !== "alive") roster.setState(slot, "alive", nowMs);
     this.#spreadAnnouncement(slot);
     const member = this.memberAt(slot);

@@ -5,6 +5,7 @@ import type { Directory, Slot } from "./directory.ts";
 import { assert } from "../../internal/assert.ts";
 import { mix32 } from "../../internal/hash.ts";
 import { PartsDigest } from "../../internal/parts-digest.ts";
+import { SLOW } from "../pace.ts";
 
 const STATES = ["none", "alive", "suspect", "dead", "left"] as const;
 const NUMBERS = { alive: 1, suspect: 2, dead: 3, left: 4 } as const;
@@ -175,6 +176,7 @@ export class Roster {
       state: this.stateOf(slot),
       incarnation: this.incarnationOf(slot),
       versions: announcement.versions,
+      ...(announcement.extensions === SLOW && { isSlow: true as const }),
     });
   }
 

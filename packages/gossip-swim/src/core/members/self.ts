@@ -3,6 +3,8 @@ import type { Announcement, DeadMessage, SuspectMessage } from "../../codec/wire
 import type { Context } from "../context.ts";
 import { ipBytes } from "../../ip.ts";
 import { incarnationMax } from "../../limits.ts";
+import { sendGossip } from "../dissemination/packets.ts";
+import { SLOW } from "../pace.ts";
 import { isAtSameAddress, isSameMeta, toAddress } from "./announcement.ts";
 
 /** The local node's own announcement. Its incarnation increases only here. */
@@ -44,9 +46,20 @@ export class Self {
       if (!this.#ctx.rumours.has(own.name)) this.announce();
       return;
     }
-    this.#raise(incarnation);
+    const { roster, slowdown } = this.#ctx;
+    const accuser = roster.find(from);
+    this.#raise(incarnation, slowdown > 1 ? SLOW : own.extensions);
+    // The next round of gossip may be too late for an accuser that is not slowed down. The packet carries the refutation.
+    if (slowdown > 1 && accuser !== undefined) sendGossip(this.#ctx, roster.addressOf(accuser));
     this.#ctx.health.worsen();
     this.#ctx.notify({ type: "accused", by: from, incarnation: this.announcement.incarnation });
+  }
+
+  /** Announces whether this node is slow, if that is news. */
+  setSlow(isSlow: boolean): void {
+    const extensions = isSlow ? SLOW : 1;
+    if (extensions !== this.announcement.extensions && !this.#ctx.hasLeft)
+      this.#raise(0, extensions);
   }
 
   /** Changes meta or address and broadcasts the new announcement. */
@@ -68,10 +81,10 @@ export class Self {
     this.#ctx.broadcast(name, { type: "dead", name, incarnation, from: name });
   }
 
-  #raise(received: number): void {
+  #raise(received: number, extensions = this.announcement.extensions): void {
     const own = this.announcement;
     const incarnation = Math.min(Math.max(own.incarnation, received) + 1, incarnationMax);
-    this.#replaceAnnouncement({ ...own, incarnation });
+    this.#replaceAnnouncement({ ...own, incarnation, extensions });
   }
 
   #replaceAnnouncement(announcement: Announcement): void {

@@ -14,11 +14,13 @@ import type { Membership } from "../members/membership.ts";
 import type { Suspicions } from "../suspicion/suspicions.ts";
 import type { Streams } from "../sync/streams.ts";
 import { noBytes } from "../../codec/bytes.ts";
+import { isSameBytes } from "../../internal/bytes.ts";
 import { ipText } from "../../ip.ts";
 import { probesMax, relaysMax } from "../../limits.ts";
 import { sendPacket } from "../dissemination/packets.ts";
 import { toAddress } from "../members/announcement.ts";
 import { Round } from "../round.ts";
+import { shortDigest } from "../sync/digest.ts";
 import { Neighbour } from "./neighbour.ts";
 
 /** Index of the highest protocol version that a member understands. */
@@ -62,6 +64,8 @@ export class Prober {
   readonly #probed = new Set<Slot>();
   readonly neighbour: Neighbour;
   #sequence: number;
+  /** The member that was last probed in turn. */
+  #inTurn: Slot | undefined;
 
   constructor(ctx: Context, parts: ProberParts) {
     this.#ctx = ctx;
@@ -73,7 +77,7 @@ export class Prober {
 
   /** Starts or restarts the rounds after a random part of the interval. */
   start(): void {
-    this.#round.set(this.#ctx.jitter(this.#ctx.config.probeIntervalMs));
+    this.#round.set(this.#ctx.jitter(this.#ctx.slowdown * this.#ctx.config.probeIntervalMs));
   }
 
   /** Ends the rounds and drops all probes without a verdict. */
@@ -85,14 +89,17 @@ export class Prober {
 
   round(turn: number): void {
     if (!this.#round.isDue(turn)) return;
-    const { config, order, roster } = this.#ctx;
-    this.#round.set(config.probeIntervalMs);
+    const { config, order, roster, slowdown } = this.#ctx;
+    this.#round.set(slowdown * config.probeIntervalMs);
     if (!config.parallelProbes && this.#probed.size > 0) return;
     const onLap = (): void => {
       this.#parts.membership.reap();
     };
-    const target = order.next((slot) => roster.isActive(slot), onLap);
-    if (target !== undefined) this.#begin(target);
+    const isResting = config.neighbourProbe && (this.#parts.suspicions.size === 0 || slowdown > 1);
+    if (!isResting || turn % (config.restingProbeRounds ?? 1) === 0) {
+      this.#inTurn = order.next((slot) => roster.isActive(slot), onLap);
+      if (this.#inTurn !== undefined) this.#begin(this.#inTurn);
+    }
     const next = config.neighbourProbe ? this.neighbour.get() : undefined;
     if (next !== undefined) this.#begin(next);
   }
@@ -110,15 +117,17 @@ export class Prober {
     const { roster, config, random, hasLeft } = this.#ctx;
     if (!config.confirmAtOnce || hasLeft || !roster.isActive(slot)) return;
     const wanted = 2 * (config.suspicionConfirmations + 1);
-    if (random.next() < wanted / roster.activeCount) this.probe(slot);
+    if (random.next() < wanted / roster.activeCount / this.#ctx.slowdownWith(slot))
+      this.probe(slot);
   }
 
   #begin(slot: Slot): boolean {
     if (this.#probed.has(slot)) return true;
     const { config, roster, health, nowMs } = this.#ctx;
     if (!roster.isActive(slot)) return false;
+    const slowdown = this.#ctx.slowdownWith(slot);
     const sequence = this.#nextSequence();
-    const allowedMs = config.probeIntervalMs * health.factor;
+    const allowedMs = config.probeIntervalMs * Math.max(health.factor, slowdown);
     this.#probes.set(sequence, {
       slot,
       incarnation: roster.incarnationOf(slot),
@@ -129,7 +138,7 @@ export class Prober {
       isOver: false,
     });
     this.#probed.add(slot);
-    this.#ctx.schedule({ kind: "probe-timeout", sequence }, config.probeTimeoutMs);
+    this.#ctx.schedule({ kind: "probe-timeout", sequence }, slowdown * config.probeTimeoutMs);
     this.#ping(slot, sequence);
     return true;
   }
@@ -153,9 +162,12 @@ export class Prober {
   timeout(sequence: number): void {
     const probe = this.#probes.get(sequence);
     if (probe === undefined) return;
-    const { config, roster, order, nowMs } = this.#ctx;
+    const { config, roster, order, nowMs, slowdown } = this.#ctx;
     const { slot } = probe;
-    const leftMs = Math.max(0, probe.deadlineMs - nowMs);
+    const leftMs = Math.max(
+      slowdown > 1 ? slowdown * (config.probeIntervalMs - config.probeTimeoutMs) : 0,
+      probe.deadlineMs - nowMs,
+    );
     this.#ctx.schedule({ kind: "probe-deadline", sequence }, leftMs);
     const { ip, port, name: target, versions } = roster.announcementOf(slot);
     const helpers = order.sample(
@@ -172,6 +184,8 @@ export class Prober {
       };
       sendPacket(this.#ctx, roster.addressOf(helper), [request]);
     }
+    // Several members probe a suspect at once. If it is only slow, their streams would silence it.
+    if (!roster.isAlive(slot)) return;
     if (!config.streamProbe || !understands(versions, UNDERSTANDS_STREAM_PING)) return;
     const ping: PingMessage = { type: "ping", sequence, target, source: this.#ownSource() };
     const onAnswer = (answer: StreamMessage | undefined): boolean => {
@@ -189,7 +203,7 @@ export class Prober {
     probe.isOver = true;
     this.#probed.delete(probe.slot);
     if (probe.nacksExpected === 0) health.worsen();
-    this.#ctx.schedule({ kind: "nacks-due", sequence }, config.lateNacksMs);
+    this.#ctx.schedule({ kind: "nacks-due", sequence }, this.#ctx.slowdown * config.lateNacksMs);
     this.#parts.membership.suspect(probe.slot, probe.incarnation, "no-answer");
   }
 
@@ -217,6 +231,8 @@ export class Prober {
       if (probe.isOver) return;
       this.#probed.delete(probe.slot);
       health.improve();
+      if (probe.slot === this.#inTurn)
+        this.#ctx.isViewShared = payload.length > 0 && isSameBytes(payload, shortDigest(this.#ctx));
       const isDirect = nowMs - probe.startedMs <= this.#ctx.config.probeTimeoutMs;
       if (isDirect && hooks.onRoundTrip !== undefined) {
         hooks.onRoundTrip(roster.nameOf(probe.slot), nowMs - probe.startedMs, payload);
@@ -236,9 +252,10 @@ export class Prober {
   answer(from: Address, ping: PingMessage): void {
     const { localName, hooks, roster } = this.#ctx;
     if (ping.target !== "" && ping.target !== localName) return;
-    const payload = hooks.ackPayload?.() ?? noBytes;
-    const messages: PacketMessage[] = [{ type: "ack", sequence: ping.sequence, payload }];
     const sender = ping.source === undefined ? undefined : roster.find(ping.source.name);
+    const isKin = sender !== undefined && roster.announcementOf(sender).extensions > 0;
+    const payload = hooks.ackPayload?.() ?? (isKin ? shortDigest(this.#ctx) : noBytes);
+    const messages: PacketMessage[] = [{ type: "ack", sequence: ping.sequence, payload }];
     if (sender !== undefined && this.#ctx.config.lastPing)
       messages.push(...this.#accusation(sender));
     sendPacket(this.#ctx, sourceAddress(ping.source, from), messages);
@@ -251,7 +268,10 @@ export class Prober {
     const sequence = this.#nextSequence();
     const requester = sourceAddress(request.source, from);
     this.#relays.set(sequence, { requester, requesterSequence, wantsNack });
-    this.#ctx.schedule({ kind: "relay-timeout", sequence }, config.nackAfterMs);
+    this.#ctx.schedule(
+      { kind: "relay-timeout", sequence },
+      this.#ctx.slowdown * config.nackAfterMs,
+    );
     // Uses the known address if the target is a member, so that a request cannot direct these pings elsewhere.
     const slot = roster.find(target);
     const to =

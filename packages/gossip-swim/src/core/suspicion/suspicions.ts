@@ -9,6 +9,8 @@ interface Suspicion {
   readonly startedMs: number;
   /** Extra time because this node was stalled. */
   graceMs: number;
+  /** Multiplies all times of this suspicion. It only rises. */
+  slowdown: number;
   confirmations: number;
   /** The suspect answered a ping, or this node was stalled. It is not declared dead before this time. */
   notBeforeMs: number;
@@ -42,6 +44,7 @@ export class Suspicions {
       accusers: new Set(by === "" ? [] : [by]),
       startedMs: nowMs,
       graceMs: 0,
+      slowdown: this.#ctx.slowdownWith(slot),
       confirmations: 0,
       notBeforeMs: 0,
       pingedMs: undefined,
@@ -70,7 +73,7 @@ export class Suspicions {
   answered(slot: Slot): void {
     const suspicion = this.#bySlot.get(slot);
     if (suspicion === undefined || !this.#ctx.config.lastPing) return;
-    suspicion.notBeforeMs = this.#ctx.nowMs + this.#ctx.config.probeIntervalMs;
+    suspicion.notBeforeMs = this.#ctx.nowMs + suspicion.slowdown * this.#ctx.config.probeIntervalMs;
     suspicion.pingedMs = undefined;
     this.#schedule(slot);
   }
@@ -86,6 +89,11 @@ export class Suspicions {
   fire(slot: Slot, turn: number): Due {
     const suspicion = this.#bySlot.get(slot);
     if (suspicion?.turn !== turn) return "nothing";
+    if (this.#ctx.slowdown > suspicion.slowdown) {
+      suspicion.slowdown = this.#ctx.slowdown;
+      this.#schedule(slot);
+      return "nothing";
+    }
     if (!this.#ctx.config.lastPing || suspicion.pingedMs !== undefined) return "declare";
     suspicion.pingedMs = this.#ctx.nowMs;
     this.#schedule(slot);
@@ -114,14 +122,17 @@ export class Suspicions {
     const suspicion = this.#bySlot.get(slot);
     if (suspicion === undefined) return;
     const { config, localName, nowMs } = this.#ctx;
-    const { bounds, notBeforeMs, accusers, confirmations, pingedMs } = suspicion;
+    const { bounds, notBeforeMs, accusers, confirmations, pingedMs, slowdown } = suspicion;
     const begunMs = suspicion.startedMs + suspicion.graceMs;
-    let dueMs = Math.max(begunMs + suspicionTimeoutMs(bounds, confirmations), notBeforeMs);
+    let dueMs = Math.max(
+      begunMs + slowdown * suspicionTimeoutMs(bounds, confirmations),
+      notBeforeMs,
+    );
     if (config.lastPing) {
       // A node without an observation of its own leaves the decision to the accusers, unless they are silent.
-      if (!accusers.has(localName)) dueMs += config.probeIntervalMs;
-      if (pingedMs === undefined) dueMs -= config.probeTimeoutMs;
-      else dueMs = Math.max(dueMs, pingedMs + config.probeTimeoutMs);
+      if (!accusers.has(localName)) dueMs += slowdown * config.probeIntervalMs;
+      if (pingedMs === undefined) dueMs -= slowdown * config.probeTimeoutMs;
+      else dueMs = Math.max(dueMs, pingedMs + slowdown * config.probeTimeoutMs);
     }
     suspicion.turn = this.#turns += 1;
     this.#ctx.schedule({ kind: "suspicion", slot, turn: suspicion.turn }, dueMs - nowMs);

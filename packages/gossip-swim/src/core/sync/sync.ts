@@ -59,11 +59,14 @@ export class Sync {
   /** Compares digests with a random member, or exchanges the whole state: the latter less often in larger clusters. */
   syncRound(turn: number): void {
     if (!this.#syncRound.isDue(turn)) return;
-    const { config, hooks, roster, order, random } = this.#ctx;
-    this.#syncRound.set(this.#spread(config.syncIntervalMs));
+    const { config, hooks, roster, order, random, slowdown, isViewShared } = this.#ctx;
+    this.#syncRound.set(this.#spread(slowdown * config.syncIntervalMs));
     this.metaFetches.retry();
+    this.#ctx.isViewShared = false;
+    // A stream costs as much as a hundred packets, if it has a TLS handshake.
+    if (isViewShared) return;
     const [peer] = order.sample(1, (slot) => roster.isAlive(slot));
-    if (peer === undefined) return;
+    if (peer === undefined || !this.#ctx.mayBother(peer)) return;
     const isKin = roster.announcementOf(peer).extensions > 0;
     // Only whole states carry the application's data.
     const mayCompare = config.syncDigests && isKin && hooks.userState === undefined;

@@ -1,0 +1,70 @@
+import type { SwimConfig } from "../config.ts";
+import type { Timer } from "./effects.ts";
+
+/** The pressure falls by half in this many probe intervals. */
+const HALF_LIFE_INTERVALS = 10;
+/** The most that one late timer adds. So a single stall slows nothing down. */
+const LATE_TIMER_MAX = 1.5;
+/** What refutations add, at most once in a probe interval. */
+const REFUTATION = 1 / 3;
+
+/** The `extensions` of a member that was stalled or suspected while it was slowed down. */
+export const SLOW = 2;
+
+/**
+ * Notices that the CPU is short: here, from late timers, and elsewhere, from suspicions that turn out false. Both raise
+ * a pressure that falls with time.
+ */
+export class Pace {
+  /** How often this process was stalled. */
+  stalls = 0;
+  readonly #config: SwimConfig;
+  #pressure = 0;
+  #pressureAtMs = 0;
+  /** Timers that were due before this time are late for a reason that is counted already. */
+  #noticedMs = -Infinity;
+  #refutedMs = -Infinity;
+
+  constructor(config: SwimConfig) {
+    this.#config = config;
+  }
+
+  /** The whole number by which intervals and deadlines are multiplied. It is 1 while the CPU suffices. */
+  slowdown(nowMs: number): number {
+    return this.#pressure < 2 ? 1 : Math.max(1, Math.floor(this.#add(0, nowMs)));
+  }
+
+  /** Whether the last shortage is long over: about 40 probe intervals after a severe one. */
+  isCalm(nowMs: number): boolean {
+    return this.#add(0, nowMs) < 0.5;
+  }
+
+  isLate(timer: Timer, nowMs: number): boolean {
+    return nowMs - timer.dueMs > this.#config.stallMs / 4;
+  }
+
+  /** Counts a late timer. Returns true if it is the first to show a stall. */
+  noticeLate({ dueMs }: Timer, nowMs: number): boolean {
+    if (dueMs <= this.#noticedMs) return false;
+    const share = (nowMs - dueMs) / this.#config.stallMs;
+    this.#noticedMs = nowMs;
+    this.#add(Math.min(share, LATE_TIMER_MAX), nowMs);
+    if (share > 1) this.stalls += 1;
+    return share > 1;
+  }
+
+  noticeRefutation(nowMs: number): void {
+    const { stallMs, probeIntervalMs } = this.#config;
+    if (stallMs === Infinity || nowMs - this.#refutedMs < probeIntervalMs) return;
+    this.#refutedMs = nowMs;
+    this.#add(REFUTATION, nowMs);
+  }
+
+  #add(amount: number, nowMs: number): number {
+    const { probeIntervalMs, healthFactorMax } = this.#config;
+    const halvings = (nowMs - this.#pressureAtMs) / (HALF_LIFE_INTERVALS * probeIntervalMs);
+    this.#pressure = Math.min(this.#pressure / 2 ** halvings + amount, healthFactorMax + 0.99);
+    this.#pressureAtMs = nowMs;
+    return this.#pressure;
+  }
+}
