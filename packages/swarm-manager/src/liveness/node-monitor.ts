@@ -14,7 +14,12 @@ import type { GossipPort, Suspicion } from "../ports/gossip.ts";
 import { NODES_PER_TURN_MAX, NODES_PER_TRANSACTION_MAX, WRITE_RETRY_DELAY_MS } from "./limits.ts";
 import { NodeRecord } from "./node-record.ts";
 import { accusersOf } from "./outage.ts";
-import { resolveLivenessOptions, withSwarmSettings, type LivenessOptions } from "./options.ts";
+import {
+  resolveLivenessOptions,
+  slowedDown,
+  withSwarmSettings,
+  type LivenessOptions,
+} from "./options.ts";
 import { OwnTrouble } from "./own-trouble.ts";
 
 /** Options of {@link createNodeMonitor}. */
@@ -61,6 +66,8 @@ class Monitor implements NodeMonitor {
   readonly #records = new Map<string, NodeRecord>();
   /** Managers that have or had sessions. Lets a failed worker skip the search for its sessions as a manager. */
   readonly #managerIds = new Set<string>();
+  /** For each manager that is dead in gossip, the sessions that it had: their nodes by session id. */
+  readonly #sessionsOfDead = new Map<string, Map<string, string>>();
   /** Nodes that are down or restart, but are not stored as such yet. */
   readonly #downIds = new Set<string>();
   /** Nodes that wait for their check, because there were too many for one turn of the event loop. */
@@ -104,6 +111,7 @@ class Monitor implements NodeMonitor {
     this.#brake.stop();
     this.#records.clear();
     this.#managerIds.clear();
+    this.#sessionsOfDead.clear();
     this.#downIds.clear();
     this.#uncheckedIds.clear();
   }
@@ -116,6 +124,7 @@ class Monitor implements NodeMonitor {
 
   sessionClosed({ nodeId, sessionId, reason }: SessionClosed): void {
     this.#requireLeading();
+    for (const sessions of this.#sessionsOfDead.values()) sessions.delete(sessionId);
     if (this.#store.view().get("node", nodeId) === undefined) return;
     this.#recordOf(nodeId).closed(sessionId, reason, this.#clock.now());
     if (reason === "lost") this.#gossip.probeNow(nodeId);
@@ -150,13 +159,27 @@ class Monitor implements NodeMonitor {
     throw new ControlError("unavailable", `node ${nodeId} is not a manager`);
   }
 
-  #closeAllAt(managerId: string, still: ReadonlySet<string>): void {
+  /** With `mayReturn`, {@link #reopenAt} can undo it. */
+  #closeAllAt(managerId: string, still: ReadonlySet<string>, mayReturn = false): void {
     if (!this.#managerIds.has(managerId)) return;
     const nowMs = this.#clock.now();
-    const closedIds: string[] = [];
+    const closed = new Map<string, string>();
     for (const [nodeId, record] of this.#records)
-      if (record.closedAt(managerId, still, nowMs)) closedIds.push(nodeId);
-    void this.#checkInTurns(closedIds);
+      for (const id of record.closedAt(managerId, still, nowMs)) closed.set(id, nodeId);
+    if (mayReturn) this.#sessionsOfDead.set(managerId, closed);
+    else this.#sessionsOfDead.delete(managerId);
+    void this.#checkInTurns([...closed.values()]);
+  }
+
+  /** A manager that was only slow still has its sessions. It does not report them again, unless it was marked as down. */
+  #reopenAt(managerId: string): void {
+    const sessions = [...(this.#sessionsOfDead.get(managerId) ?? [])];
+    this.#sessionsOfDead.delete(managerId);
+    const living = sessions.filter(([, id]) =>
+      ["alive", "suspect"].includes(this.#gossip.stateOf(id)),
+    );
+    for (const [sessionId, nodeId] of living) this.#open(managerId, { nodeId, sessionId });
+    void this.#checkInTurns(living.map(([, nodeId]) => nodeId));
   }
 
   /**
@@ -177,7 +200,8 @@ class Monitor implements NodeMonitor {
     if (node === undefined) return;
     this.#recordOf(nodeId).heard(state, this.#clock.now());
     // A dead manager cannot report the end of its sessions.
-    if (state === "dead" || state === "left") this.#closeAllAt(nodeId, NONE);
+    if (state === "dead" || state === "left") this.#closeAllAt(nodeId, NONE, state === "dead");
+    else if (this.#sessionsOfDead.has(nodeId)) this.#reopenAt(nodeId);
     this.#check(nodeId);
     // A node is usually down before gossip declares it dead. Then its outage is completed.
     if (state !== "dead" || node.status.state !== "down") return;
@@ -244,7 +268,8 @@ class Monitor implements NodeMonitor {
 
   #decide(node: Node): Verdict {
     const facts = this.#factsOf(node);
-    const verdict = decideNodeLiveness(facts, this.#clock.now(), this.#times);
+    const times = slowedDown(this.#times, this.#gossip.slowdown?.(node.id) ?? 1);
+    const verdict = decideNodeLiveness(facts, this.#clock.now(), times);
     if (verdict.type === "keep" || verdict.message === DOWN_MESSAGES.shutDown) return verdict;
     const wakeAtMs = this.#trouble.doubtsUntilMs(facts);
     return wakeAtMs > this.#clock.now() ? { type: "keep", wakeAtMs } : verdict;

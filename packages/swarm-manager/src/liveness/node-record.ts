@@ -41,11 +41,11 @@ export class NodeRecord {
     if (known || reason === "bye") this.#lostAtMs ??= nowMs;
   }
 
-  /** Closes the sessions of one manager, except those in `still`. Returns whether there were any. */
-  closedAt(managerId: string, still: ReadonlySet<string>, nowMs: number): boolean {
+  /** Closes the sessions of one manager, except those in `still`. Returns their ids. */
+  closedAt(managerId: string, still: ReadonlySet<string>, nowMs: number): string[] {
     const gone = [...this.#sessions].filter(([id, at]) => at === managerId && !still.has(id));
     for (const [id] of gone) this.closed(id, "lost", nowMs);
-    return gone.length > 0;
+    return gone.map(([id]) => id);
   }
 
   heard(gossip: GossipState, nowMs: number): void {

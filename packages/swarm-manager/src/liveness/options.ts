@@ -54,3 +54,14 @@ export function withSwarmSettings(options: LivenessOptions, view: View): Livenes
     restartGraceMs: Math.max(nodeDownMs, nodeRestartMs),
   };
 }
+
+/** Multiplies the default times by `factor`. Longer settings of the swarm stay as they are. */
+export function slowedDown(options: LivenessOptions, factor: number): LivenessOptions {
+  if (factor === 1) return options;
+  const { sessionLossGraceMs, sessionAbsenceMs } = LIVENESS_DEFAULTS;
+  return {
+    ...options,
+    sessionLossGraceMs: Math.max(options.sessionLossGraceMs, factor * sessionLossGraceMs),
+    sessionAbsenceMs: Math.max(options.sessionAbsenceMs, factor * sessionAbsenceMs),
+  };
+}

@@ -38,6 +38,8 @@ export interface GossipPort {
   probeNow(nodeId: string): void;
   /** The open or last suspicion of the node. Default: none is known. */
   suspicionOf?(nodeId: string): Suspicion | undefined;
+  /** How many times longer than usual the node may need to answer, because it or this node is short of CPU. Default 1. */
+  slowdown?(nodeId: string): number;
   /** Default: this node is never cut off. */
   silence?(): Silence;
 }

@@ -171,6 +171,34 @@ test("a dead manager's sessions are lost, and their nodes get time to reconnect"
   expect(statusOf(N1)).toMatch(/^down/);
 });
 
+test("a manager that was dead only in gossip keeps its sessions", async () => {
+  await settled();
+  gossip.say(M1, "dead");
+  gossip.say(M1, "alive");
+  await clock.advance(60_000);
+  expect(statusOf(N1)).toBe("ready");
+});
+
+test("a session that ended while its manager seemed dead stays lost", async () => {
+  await settled();
+  gossip.say(M1, "dead");
+  close("lost");
+  gossip.say(M1, "alive");
+  await clock.advance(15_000);
+  expect(statusOf(N1)).toMatch(/^down/);
+});
+
+test("while gossip is slowed down, a node gets that much longer to return", async () => {
+  await settled();
+  Object.assign(gossip, { slowdown: () => 4 });
+  close("lost");
+  gossip.say(N1, "suspect");
+  await clock.advance(9_999);
+  expect(statusOf(N1)).toBe("ready");
+  await clock.advance(1);
+  expect(statusOf(N1)).toMatch(/^down/);
+});
+
 describe("a manager that could not report the end of its sessions", () => {
   const demote = () =>
     change(store, ["node", M1], (found) => ({
