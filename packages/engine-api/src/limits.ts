@@ -16,7 +16,7 @@ export const CONNECTIONS_MAX = 1_024;
 /** Time for a client to send the headers of a request, from the start of its connection. Then the connection is closed. */
 export const HEADERS_TIMEOUT_MS = 30_000;
 /** How often `HEADERS_TIMEOUT_MS` is checked. */
-export const CONNECTIONS_CHECK_INTERVAL_MS = 2_000;
+export const CONNECTIONS_CHECK_INTERVAL_MS = 10_000;
 /** Time for a client to send a whole request. Requests that are forwarded to the Docker Engine have no limit. */
 export const REQUEST_TIMEOUT_MS = 60_000;
 /**

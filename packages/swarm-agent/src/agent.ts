@@ -115,6 +115,7 @@ class NodeAgent implements Agent {
       onContact: () => this.#contact.heard(),
       onTrust: options.onTrust,
       swarmSize: options.swarmSize,
+      slowdown: options.slowdown,
       onAssignments: (assignments) => {
         this.#dependencies.apply(assignments);
         this.#worker?.apply(assignments);

@@ -76,7 +76,10 @@ export const RESTART_DELAY_MS_MAX = 2_147_483_647;
 /** Time until the next try, if a task could not be prepared for its restart. */
 export const RESTART_RETRY_MS = 5_000;
 
-/** How often the agent checks whether it is alone. */
+/** Time from a contact until the agent first checks whether it is alone. Usually the next heartbeat comes earlier. */
+export const FIRST_CONTACT_CHECK_MS = 7_000;
+
+/** Time between the further checks. */
 export const CONTACT_CHECK_MS = 2_000;
 
 /** Additional time of silence per node of the swarm, in milliseconds. Without a quorum, all agents ask other managers. */
@@ -134,6 +137,9 @@ export const LEFTOVERS_INTERVAL_MS = 30_000;
 
 /** Interval at which the disks of the agent and of a local Docker Engine are checked. */
 export const DISK_CHECK_INTERVAL_MS = 5_000;
+
+/** The same for the agent's disk while it has no problem. A write that fails causes a check at once. */
+export const SOUND_DISK_CHECK_INTERVAL_MS = 30_000;
 
 /** A disk with less free space is full. It counts as full until it has twice as much. */
 export const DISK_FREE_BYTES_MIN: number = 1024 * 1024;

@@ -42,6 +42,8 @@ export interface AgentOptions {
    * once, and wait longer for a connection. Default: 0.
    */
   readonly swarmSize?: () => number;
+  /** How many times longer than usual a manager may need to answer, because the CPU is short. Default: 1. */
+  readonly slowdown?: (managerId: string) => number;
   /** Which tasks start again after a reboot, while no manager can be reached. Default: `none`. */
   readonly resumeTasks?: ResumeTasks | undefined;
   /** Whether the node reaches no other node. It then restarts no task that must not run twice. Default: never. */

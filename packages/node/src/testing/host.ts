@@ -223,6 +223,11 @@ export class SimulatedHost {
     this.tables.routes.clear();
   }
 
+  /** Makes the node's timers late by this time, as a shortage of CPU does. 0 or a restart ends it. */
+  starve(lagMs: number): void {
+    if (this.#process !== undefined) this.#process.lagMs = lagMs;
+  }
+
   /** Halts the node for this time, as SIGSTOP does. Its tasks continue. */
   freeze(durationMs: number): void {
     const { time, network } = this.#parts;

@@ -67,6 +67,24 @@ test("a worker that is frozen for 2 s is never down, and no task moves", async (
   expect(run.processes()).toEqual(before);
 });
 
+test("workers that get less and less CPU are never down, and no task moves", async () => {
+  const run = await startScenario(1, 4);
+  const before = await run.serve({ mode: { type: "replicated", replicas: 5 } });
+  const { hosts, network } = run.swarm;
+  for (const lagMs of [250, 500, 1_000, 2_000, 3_000, 3_000, 3_000]) {
+    for (const worker of hosts.slice(-2)) {
+      worker.starve(lagMs);
+      // Packets wait for the CPU too.
+      for (const other of hosts) network.slow(other, worker, [lagMs, 2 * lagMs]);
+    }
+    await run.advance(10_000);
+  }
+  for (const host of hosts) host.starve(0);
+  await run.heal();
+  expect(run.everDown.size).toBe(0);
+  expect(run.processes()).toEqual(before);
+});
+
 // The seed decides which manager leads, and which the workers reach first.
 test.each([1, 2, 3, 4])(
   "a restarted manager stays ready if the leader hears late that it had left (seed %d)",

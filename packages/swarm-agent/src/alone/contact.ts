@@ -1,11 +1,11 @@
 import { join } from "node:path";
+import { onAbort } from "@waggle/swarm-state/internal";
 import { number, optional, record, text } from "@waggle/swarm-state/schema";
-import type { AgentClock } from "../clock.ts";
+import type { AgentClock, AgentTimer } from "../clock.ts";
 import { textOf } from "../errors.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
 import { ignoreMissing } from "../internal/system.ts";
-import { repeat } from "../internal/waits.ts";
-import { ALONE_AFTER_MS, CONTACT_CHECK_MS } from "../limits.ts";
+import { ALONE_AFTER_MS, CONTACT_CHECK_MS, FIRST_CONTACT_CHECK_MS } from "../limits.ts";
 import type { RecordFiles } from "../worker/record-files.ts";
 
 const FORMAT = { format: "waggle-contact", version: 1 };
@@ -42,8 +42,9 @@ export class Contact {
   #last: LastContact = { bootId: "" };
   /** `undefined` until this agent has had contact. */
   #heardAtMs: number | undefined;
-  /** Counted in checks, so that time in which this process was frozen does not count. */
-  #silentMs = 0;
+  #startedAtMs = 0;
+  #stopped: AbortSignal | undefined;
+  #timer: AgentTimer | undefined;
   #aloneSinceMs: number | undefined;
   #saved = Promise.resolve();
 
@@ -65,17 +66,19 @@ export class Contact {
   /** Reads the record of the last contact, and watches until `signal` is aborted. */
   async open(signal: AbortSignal): Promise<void> {
     const { clock, bootId } = this.#options;
-    const startedAtMs = clock.now();
+    this.#startedAtMs = clock.now();
     this.#bootId = await bootId();
     await this.#load();
-    void repeat({ clock, intervalMs: CONTACT_CHECK_MS, signal }, () => this.#check(startedAtMs));
+    this.#stopped = signal;
+    onAbort(signal, () => this.#timer?.cancel());
+    this.#checkAfter(FIRST_CONTACT_CHECK_MS, 0);
   }
 
   /** Call it with each message that only a manager with a quorum sends. */
   heard(): void {
     const sinceMs = this.#aloneSinceMs;
     this.#heardAtMs = this.#options.clock.now();
-    this.#silentMs = 0;
+    this.#checkAfter(FIRST_CONTACT_CHECK_MS, 0);
     this.#aloneSinceMs = undefined;
     this.#save({ bootId: this.#bootId });
     if (sinceMs === undefined) return;
@@ -83,12 +86,19 @@ export class Contact {
     this.#options.emit({ type: "managers:returned", sinceMs });
   }
 
-  #check(startedAtMs: number): void {
-    if (this.#aloneSinceMs !== undefined) return;
-    if (this.#options.expectsNothing()) this.heard();
-    else this.#silentMs += CONTACT_CHECK_MS;
-    if (this.#silentMs <= ALONE_AFTER_MS) return;
-    const sinceMs = this.#heardAtMs ?? this.#last.aloneSinceMs ?? startedAtMs;
+  /** The silence is counted in checks, so that a long freeze of this process does not make it alone. */
+  #checkAfter(delayMs: number, silentMs: number): void {
+    this.#timer?.cancel();
+    if (this.#stopped?.aborted !== false) return;
+    this.#timer = this.#options.clock.setTimer(delayMs, () => {
+      if (this.#options.expectsNothing()) this.heard();
+      else if (silentMs + delayMs > ALONE_AFTER_MS) this.#becomeAlone();
+      else this.#checkAfter(CONTACT_CHECK_MS, silentMs + delayMs);
+    });
+  }
+
+  #becomeAlone(): void {
+    const sinceMs = this.#heardAtMs ?? this.#last.aloneSinceMs ?? this.#startedAtMs;
     this.#aloneSinceMs = sinceMs;
     this.#save({ ...this.#last, aloneSinceMs: sinceMs });
     this.#options.logger.warn("no manager with a quorum can be reached; this node runs alone");

@@ -1,4 +1,5 @@
 import { execFile } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { access, open, readFile, rename } from "node:fs/promises";
 import { constants } from "node:os";
 import { dirname } from "node:path";
@@ -13,6 +14,19 @@ export function ignoreMissing(error: unknown): undefined {
 /** Reads a file of a process in `/proc`. Empty if there is no such process. */
 export async function readProc(pid: number, name: string): Promise<string> {
   return (await readFile(`/proc/${pid}/${name}`, "utf8").catch(ignoreMissing)) ?? "";
+}
+
+/**
+ * The same without the thread pool, which costs ten times more than the read. Only for `stat` and `status`: other files
+ * may wait for the memory of their process.
+ */
+export function readProcNow(pid: number, name: "stat" | "status"): string {
+  try {
+    return readFileSync(`/proc/${pid}/${name}`, "utf8");
+  } catch (error) {
+    ignoreMissing(error);
+    return "";
+  }
 }
 
 /** Whether this process runs as root. */

@@ -9,5 +9,5 @@ const eventLoop: TurnClock = {
   },
 };
 
-/** The turns of all logs that this process reads. */
+/** The turns of all logs that this process reads, and of its reads in `/proc`. */
 export const logTurns: Turns = new Turns(eventLoop, TURN_MS);

@@ -119,7 +119,11 @@ class ProcessController implements Controller {
         await this.#files.putLaunch(await this.#files.table.bootId());
         this.#follow();
         const enter = [...enterGroups, ...enterNetwork, ...planned.enter];
-        await launch(this.#files, { ...planned, enter, namespaceFd }, () => this.#watch?.poke());
+        this.#watch?.setPolling(false);
+        await launch(this.#files, { ...planned, enter, namespaceFd }, () => {
+          this.#watch?.setPolling(true);
+          this.#watch?.poke();
+        });
       });
       state = await this.#untilLaunched(signal);
     }

@@ -10,6 +10,8 @@ export interface FolderWatch {
   subscribe(listener: () => void): () => void;
   /** Calls all listeners now. */
   poke(): void;
+  /** The poll is needless while the task's shell is a child of this process, because its end is an event. */
+  setPolling(isOn: boolean): void;
   close(): void;
 }
 
@@ -34,6 +36,10 @@ export function watchFolder(files: TaskFiles, clock: AgentClock): FolderWatch {
       return () => void listeners.delete(listener);
     },
     poke,
+    setPolling: (isOn) => {
+      timer?.cancel();
+      if (isOn || watcher === undefined) schedule();
+    },
     close: () => {
       timer?.cancel();
       watcher?.close();

@@ -1,7 +1,7 @@
 import { execFile, type ExecFileException } from "node:child_process";
 import { existsSync } from "node:fs";
 import { promisify } from "node:util";
-import { readBootId, readProc } from "../internal/system.ts";
+import { readBootId, readProcNow } from "../internal/system.ts";
 
 /** Identifies a process by pid and start time. The system reuses pids, but not this pair, until the next boot. */
 export interface ProcessIdentity {
@@ -38,10 +38,11 @@ export function createProcessTable(
 }
 
 const procTable: ProcessTable = {
-  isAlive: async ({ pid, startedAt }) => {
-    const found = parseStat(await readProc(pid, "stat"));
-    return found?.startedAt === startedAt && found.state !== "Z" && found.state !== "X";
-  },
+  isAlive: ({ pid, startedAt }) =>
+    new Promise((resolve) => {
+      const found = parseStat(readProcNow(pid, "stat"));
+      resolve(found?.startedAt === startedAt && found.state !== "Z" && found.state !== "X");
+    }),
   parseIdentity: (line) => {
     const parsed = splitLine(line);
     const stat = parsed === undefined ? undefined : parseStat(parsed.rest);

@@ -42,11 +42,11 @@ export const LOG_TEXT_BYTES_MAX: number = 64 * 1024;
 /** Longest record in the log file. Longer ones count as damaged. */
 export const LOG_RECORD_BYTES_MAX: number = 2 * LOG_LINE_BYTES_MAX;
 
-/** Interval at which the process is checked, in case a file system event was lost. */
+/** Interval at which the process is checked, unless its shell is a child of this process. */
 export const LIVENESS_POLL_MS = 2_000;
 
 /** The same for its output, while file system events are available. */
-export const OUTPUT_POLL_MS = 20_000;
+export const OUTPUT_POLL_MS = 60_000;
 
 /** After this time without a measurement of tasks, any pid may belong to a new process, so all are read again. */
 export const SESSION_INDEX_FRESH_MS = 60_000;

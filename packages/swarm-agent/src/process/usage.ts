@@ -1,6 +1,8 @@
-import { readdir, readFile } from "node:fs/promises";
+import { readFileSync } from "node:fs";
+import { readdir } from "node:fs/promises";
 import type { UsageReading } from "../executor.ts";
-import { readProc } from "../internal/system.ts";
+import { readProcNow } from "../internal/system.ts";
+import { logTurns } from "../internal/turns.ts";
 import { statFields } from "./identity.ts";
 import { SESSION_INDEX_FRESH_MS } from "./limits.ts";
 
@@ -29,6 +31,10 @@ export function createSessionIndex(source: ProcessSource): (id: number) => Promi
     const atMs = source.now();
     const lastPid = await source.lastPid();
     const isFresh = atMs - known.atMs < SESSION_INDEX_FRESH_MS;
+    if (isFresh && lastPid === known.lastPid) {
+      known.atMs = atMs;
+      return;
+    }
     const sessions = new Map<number, number>();
     for (const pid of await source.list()) {
       const isSame = isFresh && !isAssignedBetween(pid, known.lastPid, lastPid);
@@ -56,7 +62,7 @@ const TICK_MS = 10;
 
 const membersOf = createSessionIndex({
   list: async () => (await readdir("/proc")).map(Number).filter(Number.isInteger),
-  lastPid: async () => Number((await readFile("/proc/loadavg", "utf8")).split(" ").at(-1)),
+  lastPid: () => Promise.resolve(Number(readFileSync("/proc/loadavg", "utf8").split(" ").at(-1))),
   sessionOf: async (pid) => Number(statFields(await read(pid, "stat"))[3]),
   now: () => performance.now(),
 });
@@ -82,6 +88,11 @@ export async function usageOfSession(sessionId: number): Promise<UsageReading | 
 }
 
 /** The processes of other users may be hidden. */
-function read(pid: number, name: string): Promise<string> {
-  return readProc(pid, name).catch(() => "");
+async function read(pid: number, name: "stat" | "status"): Promise<string> {
+  await logTurns.pause();
+  try {
+    return readProcNow(pid, name);
+  } catch {
+    return "";
+  }
 }

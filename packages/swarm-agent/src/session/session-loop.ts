@@ -46,6 +46,7 @@ export interface SessionLoopOptions {
   readonly onContact?: () => void;
   readonly onTrust?: AgentOptions["onTrust"];
   readonly swarmSize?: AgentOptions["swarmSize"];
+  readonly slowdown?: AgentOptions["slowdown"];
 }
 
 interface PartialSet {
@@ -206,7 +207,7 @@ export class SessionLoop {
   }
 
   #begin(manager: ManagerPeer): Attempt {
-    const { nodeId, dial, clock, describe } = this.#options;
+    const { nodeId, dial, clock, describe, slowdown } = this.#options;
     const description = describe();
     const abandon = new AbortController();
     const release = forwardAbort(this.#stopped.signal, abandon);
@@ -215,7 +216,9 @@ export class SessionLoop {
       nodeId,
       description,
       dial,
-      dialTimeoutMs: SESSION_OPEN_TIMEOUT_MS + this.#swarmSize() * DIAL_TIMEOUT_MS_PER_NODE,
+      dialTimeoutMs:
+        SESSION_OPEN_TIMEOUT_MS * (slowdown?.(manager.nodeId) ?? 1) +
+        this.#swarmSize() * DIAL_TIMEOUT_MS_PER_NODE,
       clock,
       signal: abandon.signal,
       onOpened: (session, accepted) => this.#opened(attempt, session, accepted),

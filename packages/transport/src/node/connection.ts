@@ -162,7 +162,8 @@ export class NodeConnection implements Connection, FramedSocketHandler {
     if (silentMs >= idleTimeoutMs) {
       // This process may have been suspended: first handle data that has arrived meanwhile.
       setImmediate(() => this.#cutIfSilent());
-    } else if (silentMs >= idlePingMs / 2) {
+    } else if (silentMs >= (idleTimeoutMs >= 3 * idlePingMs ? idlePingMs : idlePingMs / 2)) {
+      // After a whole interval, if two more remain for the answer. Then heartbeats at that interval need no pings.
       // Also behind queued frames: a peer that receives them regularly has no reason to send anything.
       this.#socket.write(FrameKind.ping, empty);
     }

@@ -1,8 +1,13 @@
 import type { LoadJson } from "@waggle/engine-api";
-import type { Member, MemberEvent, MemberState } from "@waggle/gossip-swim";
+import {
+  type Member,
+  type MemberEvent,
+  type MemberState,
+  profileConfig,
+} from "@waggle/gossip-swim";
 import { createSwimDriver, type SwimDriver } from "@waggle/gossip-swim/driver";
 import type { GossipPort, Silence, Suspicion } from "@waggle/swarm-manager";
-import { sleep } from "@waggle/swarm-state/internal";
+import { onAbort, sleep } from "@waggle/swarm-state/internal";
 import type { Address } from "@waggle/transport";
 import { messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
@@ -17,6 +22,12 @@ import { recordSuspicions } from "./suspicion-log.ts";
 /** As `Silence.endedAgoMs` defines it. */
 const SILENCE_MS = 2_000;
 
+/** Gossip that is slowed down sends fewer packets, so a silence is shorter by this factor. */
+function slowdownOf(driver: SwimDriver, nodeId = driver.name): number {
+  const isSlow = nodeId !== driver.name && driver.member(nodeId)?.isSlow === true;
+  return isSlow ? profileConfig("lan").healthFactorMax : (driver.counts().slowdown ?? 1);
+}
+
 /** Passes the packets of gossip to the driver, and notes their times. Returns `GossipPort.silence`. */
 function receivePackets(network: NodeNetwork, driver: SwimDriver): () => Silence {
   // This clock includes the time while the machine is suspended.
@@ -25,14 +36,18 @@ function receivePackets(network: NodeNetwork, driver: SwimDriver): () => Silence
   let endedAtMs = -Infinity;
   network.onDatagram((from, data) => {
     const nowMs = now();
-    if (nowMs - heardAtMs >= SILENCE_MS) endedAtMs = nowMs;
+    const silentMs = nowMs - heardAtMs;
+    if (silentMs >= SILENCE_MS && silentMs >= SILENCE_MS * slowdownOf(driver)) endedAtMs = nowMs;
     heardAtMs = nowMs;
     driver.handleDatagram(from, data);
   });
-  return () => ({ currentMs: now() - heardAtMs, endedAgoMs: now() - endedAtMs });
+  return () => ({
+    currentMs: (now() - heardAtMs) / slowdownOf(driver),
+    endedAgoMs: now() - endedAtMs,
+  });
 }
 
-/** How often this node checks whether it has lost contact to all others. */
+/** Time between attempts of a node that has lost contact to all others. */
 const REJOIN_INTERVAL_MS = 2_000;
 
 /**
@@ -52,6 +67,10 @@ async function keepJoined(
     companion = members.find(({ name, state }) => name !== driver.name && state === "alive")?.name;
     return companion === undefined;
   };
+  let wake = (): void => undefined;
+  driver.subscribe(() => wake());
+  onAbort(signal, () => wake());
+  const isIdle = (): boolean => !signal.aborted && !isAlone();
   while (!signal.aborted) {
     try {
       const known = isAlone() ? seeds() : [];
@@ -60,14 +79,15 @@ async function keepJoined(
       logger.debug("gossip: no other node reached yet", { error: messageOf(error) });
     }
     await sleep(platform.clock, REJOIN_INTERVAL_MS, signal);
+    while (isIdle()) await new Promise<void>((resolve) => (wake = resolve));
   }
 }
 
 /**
  * Settings of the swarm's gossip. It detects failures faster than the default: the swarm replaces a node's tasks only
- * after this, and is usually small.
+ * after this, and is usually small. At rest, a node probes its successor each second, and another member every 5 s.
  */
-const SWARM_GOSSIP = { suspicionScaleMin: 2 };
+const SWARM_GOSSIP = { suspicionScaleMin: 2, restingProbeRounds: 5 };
 
 /** How often the advertised host name is resolved. */
 const LOOKUP_INTERVAL_MS = 5_000;
@@ -168,6 +188,7 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
     probeNow: (id) => void driver.probeNow(id),
     ...suspicions,
     silence,
+    slowdown: (id) => slowdownOf(driver, id),
     metrics: metrics.families,
     summary: () => {
       const members = { alive: 0, suspect: 0, dead: 0, left: 0 };
