@@ -20,6 +20,8 @@ export interface NodeFacts {
   readonly gossip: GossipState;
   /** Since when gossip reports this state, or since when this manager is the leader. */
   readonly gossipSinceMs: number;
+  /** For a dead node, when the suspicion began that led to this. Default: `gossipSinceMs`. */
+  readonly suspectedAtMs?: number | undefined;
   readonly leadingSinceMs: number;
   /** Whether the node restarts if it is missed. Default: no. */
   readonly isRestartExpected?: boolean;
@@ -87,9 +89,10 @@ function decideBySources(facts: NodeFacts, nowMs: number, options: LivenessOptio
     : downAt(sessionLostAtMs + options.sessionLossGraceMs, nowMs, DOWN_MESSAGES.unreachable);
 }
 
-/** If the session was opened after gossip declared the node dead, the node is alive; only gossip does not reach it. */
+/** If the session was opened after gossip began to miss the node, the node is alive; only gossip does not reach it. */
 function isGossipNewerThanSession(facts: NodeFacts): boolean {
-  return facts.sessionOpenedAtMs === undefined || facts.gossipSinceMs > facts.sessionOpenedAtMs;
+  const { sessionOpenedAtMs, suspectedAtMs = facts.gossipSinceMs } = facts;
+  return sessionOpenedAtMs === undefined || suspectedAtMs > sessionOpenedAtMs;
 }
 
 function decideDeadInGossip(facts: NodeFacts, nowMs: number, options: LivenessOptions): Verdict {

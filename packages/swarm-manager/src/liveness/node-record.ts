@@ -11,8 +11,10 @@ export class NodeRecord {
   #openedAtMs: number | undefined;
   #lostAtMs: number | undefined;
   #bye = false;
+  #hasHeard = false;
   #gossip: GossipState;
   #gossipSinceMs: number;
+  #suspectedAtMs: number | undefined;
   #restartingSinceMs: number | undefined;
   /** Cancels the timer for the next decision. */
   cancelTimer: () => void = () => undefined;
@@ -50,6 +52,10 @@ export class NodeRecord {
 
   heard(gossip: GossipState, nowMs: number): void {
     if (gossip === this.#gossip) return;
+    // Not for a suspicion that a new leader has inherited: the sessions that managers announce to it only seem newer.
+    const isSeen = this.#gossip === "suspect" && gossip === "dead" && this.#hasHeard;
+    this.#suspectedAtMs = isSeen ? this.#gossipSinceMs : undefined;
+    this.#hasHeard = true;
     this.#gossip = gossip;
     this.#gossipSinceMs = nowMs;
   }
@@ -70,6 +76,7 @@ export class NodeRecord {
       bye: this.#bye,
       gossip: this.#gossip,
       gossipSinceMs: this.#gossipSinceMs,
+      suspectedAtMs: this.#suspectedAtMs,
       leadingSinceMs,
       isRestartExpected: isRestartExpected(node),
       restartingSinceMs:

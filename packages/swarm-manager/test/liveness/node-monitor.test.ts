@@ -188,6 +188,17 @@ test("a session that ended while its manager seemed dead stays lost", async () =
   expect(statusOf(N1)).toMatch(/^down/);
 });
 
+test("a session that opens during a suspicion outweighs its verdict", async () => {
+  await settled();
+  gossip.say(N1, "suspect");
+  await clock.advance(1_000);
+  open("s2", N1, M2);
+  await clock.advance(1_000);
+  gossip.say(N1, "dead");
+  await clock.advance(60_000);
+  expect(statusOf(N1)).toBe("ready");
+});
+
 test("while gossip is slowed down, a node gets that much longer to return", async () => {
   await settled();
   Object.assign(gossip, { slowdown: () => 4 });
