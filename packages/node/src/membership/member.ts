@@ -92,7 +92,7 @@ export class Member {
     );
     const isLarge = (options.identity.trust?.swarmSize ?? 0) > SMALL_SWARM_NODES_MAX;
     this.#peers = new PeerAddresses({
-      firstSeed: isLarge && options.isResumed !== true ? platform.random.next() : undefined,
+      isNewcomer: isLarge && options.isResumed !== true,
       nodeId: options.identity.nodeId,
       given: context.peerAddresses ?? [],
       managers: () => this.knownManagers(),

@@ -10,8 +10,8 @@ interface Sources {
   readonly managers: () => readonly ManagerPeer[];
   /** Only managers know them. */
   readonly nodes: () => readonly { readonly id: string; readonly address: string }[];
-  /** For a node that has just joined a large swarm: a number from 0 to less than 1, which chooses its first seed. */
-  readonly firstSeed?: number | undefined;
+  /** Whether this node has just joined a large swarm. */
+  readonly isNewcomer: boolean;
   /** By gossip. */
   readonly announcedBy: (nodeId: string) => Address | undefined;
 }
@@ -19,11 +19,11 @@ interface Sources {
 /** Where a member looks for other nodes. */
 export class PeerAddresses {
   readonly #sources: Sources;
-  #firstSeed: number | undefined;
+  #triesOneSeed: boolean;
 
   constructor(sources: Sources) {
     this.#sources = sources;
-    this.#firstSeed = sources.firstSeed;
+    this.#triesOneSeed = sources.isNewcomer;
   }
 
   /** The other managers. */
@@ -50,6 +50,7 @@ export class PeerAddresses {
    * through the addresses that the user gave. Without managers, a worker needs the `stored` ones.
    *
    * Each seed costs both sides a TLS handshake and the list of all members. So a new node of a large swarm tries one first.
+   * All try the same one, which then knows each node that has joined just before.
    */
   seeds(stored: readonly Address[]): readonly Address[] {
     const { nodeId: ownId, given, managers, nodes } = this.#sources;
@@ -62,10 +63,8 @@ export class PeerAddresses {
       ...others.map(({ address }) => address),
       ...stored.map(formatAddress),
     ]);
-    const all = Array.from(addresses, parseAddress);
-    if (this.#firstSeed === undefined) return all;
-    const at = Math.floor(this.#firstSeed * all.length);
-    this.#firstSeed = undefined;
-    return all.slice(at, at + 1);
+    const count = this.#triesOneSeed ? 1 : addresses.size;
+    this.#triesOneSeed = false;
+    return Array.from(addresses, parseAddress).slice(0, count);
   }
 }

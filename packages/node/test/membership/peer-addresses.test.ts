@@ -3,25 +3,24 @@ import { PeerAddresses } from "../../src/membership/peer-addresses.ts";
 
 const HOSTS = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
 
-function seedsOf(firstSeed: number | undefined): () => string[] {
+function seedsOf(isNewcomer: boolean): () => string[] {
   const peers = new PeerAddresses({
     nodeId: "worker",
     given: [],
     managers: () => HOSTS.map((host) => ({ nodeId: host, address: `${host}:2377` })),
     nodes: () => [],
     announcedBy: () => undefined,
-    firstSeed,
+    isNewcomer,
   });
   return () => peers.seeds([]).map(({ host }) => host);
 }
 
 it("a new node of a large swarm asks one manager for the members, and all if that fails", () => {
-  const seeds = seedsOf(0.99);
-  expect(seeds()).toEqual(["10.0.0.3"]);
+  const seeds = seedsOf(true);
+  expect(seeds()).toEqual(["10.0.0.1"]);
   expect(seeds()).toEqual(HOSTS);
-  expect(seedsOf(0)()).toEqual(["10.0.0.1"]);
 });
 
 it("other nodes ask all managers at once", () => {
-  expect(seedsOf(undefined)()).toEqual(HOSTS);
+  expect(seedsOf(false)()).toEqual(HOSTS);
 });
