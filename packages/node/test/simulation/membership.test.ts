@@ -28,6 +28,22 @@ test("a worker that is promoted votes, and loses its log when it is demoted agai
   expect(await filesOf(run, 3)).not.toContain("raft");
 });
 
+test("many workers that join at once become ready, and find each other by gossip", async () => {
+  const run = await startScenario(2, 0);
+  const { swarm } = run;
+  const workers = Array.from({ length: 14 }, () => swarm.addHost());
+  await run.settle(Promise.all(workers.map((host) => swarm.join(host, "worker"))));
+  await run.advance(3_000);
+  const nodes = [...swarm.leader!.manager!.store.view().list("node")];
+  expect(nodes.map(({ status }) => status.state)).toEqual(swarm.hosts.map(() => "ready"));
+  for (const { member } of swarm.hosts) {
+    const alive = (await run.settle(member!.metrics())).find(
+      ({ name }) => name === "swim_members_alive",
+    );
+    expect([...alive!.samples()]).toMatchObject([{ value: swarm.hosts.length }]);
+  }
+});
+
 describe("certificates", () => {
   test("are renewed while the nodes run, and no task moves", async () => {
     const run = await startScenario(3, 1);

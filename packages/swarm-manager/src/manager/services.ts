@@ -8,7 +8,7 @@ import { createLeaderService } from "../dispatcher/leader-service.ts";
 import { ControlError, noLeader } from "../errors.ts";
 import { dropExposedIssuers } from "../features/https/writes.ts";
 import { createFeatureReconcilers } from "../features/index.ts";
-import { createGathering } from "../internal/gather.ts";
+import { createGathering } from "../loop/gather.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import { createNodeMonitor } from "../liveness/node-monitor.ts";
 import { silentLogger } from "../logger.ts";

@@ -4,7 +4,7 @@ import { issueCertificate, type NodeChain } from "../authority/issue.ts";
 import { securedCluster } from "../authority/secured-cluster.ts";
 import type { Clock } from "../clock.ts";
 import { ControlError, invalid, isControlError } from "../errors.ts";
-import { createGathering } from "../internal/gather.ts";
+import { createGathering } from "../loop/gather.ts";
 import type { Logger } from "../logger.ts";
 import type { CryptoPort } from "../ports/crypto.ts";
 import type { ManagerChannels } from "../ports/manager-channels.ts";

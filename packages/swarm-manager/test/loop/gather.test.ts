@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { createGathering } from "../../src/internal/gather.ts";
+import { createGathering } from "../../src/loop/gather.ts";
 import { GATHERED_CALLS_MAX, GATHER_MS, UNGATHERED_CALLS_PER_SECOND } from "../../src/limits.ts";
 import { createManualClock } from "../support/manual-clock.ts";
 
