@@ -7,6 +7,7 @@ import { type FleetNode, joinFleetNode } from "./fleet-node.ts";
 
 /** Agents that join at the same time. */
 const JOINING = 32;
+const JOIN_ATTEMPTS = 5;
 
 /** Agents encode their records as usual. They never restart here, so nothing is kept. */
 const NO_DISK: NonNullable<AgentOptions["recordFiles"]> = {
@@ -30,12 +31,26 @@ export async function startAgents(args: readonly string[], overrides: Overrides)
   const sessions: Promise<Agent>[] = [];
   const numbers = Array.from({ length: Number(count) }, (_, at) => at + 1);
   await mapLimited(numbers, JOINING, async (number) => {
-    const node = await joinFleetNode(token, parseAddress(manager), `agent-${number}`);
+    const node = await retried(() =>
+      joinFleetNode(token, parseAddress(manager), `agent-${number}`),
+    );
     const agent = createAgent({ ...optionsOf(node, number), ...overrides(node) });
     sessions.push(untilSession(agent));
     await agent.start();
   });
   return Promise.all(sessions);
+}
+
+/** On a busy machine, this process may answer the manager's check too late, or the leader may change. */
+async function retried<T>(join: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await join();
+    } catch (error) {
+      if (attempt === JOIN_ATTEMPTS) throw error;
+      console.error(`an agent joins again: ${String(error)}`);
+    }
+  }
 }
 
 function untilSession(agent: Agent): Promise<Agent> {
