@@ -1,7 +1,8 @@
 import type { LogEntry } from "./codec/entry.ts";
 import { changedObject } from "./codec/logged-change.ts";
 import { StoreError } from "./errors.ts";
-import type { ObjectKind, SwarmObject } from "./objects/object.ts";
+import { metaFields } from "./objects/meta.ts";
+import { objectKey, type ObjectKind, type SwarmObject } from "./objects/object.ts";
 import { validateObject } from "./objects/validate-object.ts";
 import { ShapeError } from "./schema/schema.ts";
 import type { Change } from "./store.ts";
@@ -22,8 +23,8 @@ export function changesOf(entry: LogEntry, context: EntryContext): readonly Chan
   const { tables, index, isOwn } = context;
   const seen = new Set<string>();
   const storedBefore = (kind: ObjectKind, id: string): SwarmObject | undefined => {
-    const key = `${kind}/${id}`;
-    if (seen.has(key)) throw new ShapeError(`${key}: changed twice`);
+    const key = objectKey(kind, id);
+    if (seen.has(key)) throw new ShapeError(`${kind}/${id}: changed twice`);
     seen.add(key);
     return tables[kind].get(id);
   };
@@ -34,13 +35,17 @@ export function changesOf(entry: LogEntry, context: EntryContext): readonly Chan
         if (object === undefined) throw new ShapeError(`${change.kind}/${change.id}: not found`);
         return Object.freeze({ type: "delete", object });
       }
-      const object = changedObject(change, tables) as unknown as SwarmObject;
-      if (!isOwn) checkLogged(object);
+      const fields = changedObject(change, tables);
+      metaFields.version.check(fields["version"], "version");
+      fields["version"] = index;
+      const object = fields as unknown as SwarmObject;
+      if (isOwn) Object.freeze(object);
+      else checkLogged(object);
       const type = change.type === "create" ? "create" : "update";
       const stored = storedBefore(object.kind, object.id);
       if ((stored === undefined) !== (type === "create"))
         throw new ShapeError(`${object.kind}/${object.id}: cannot ${type} it in this state`);
-      return Object.freeze({ type, object: stamped(object, index, stored), previous: stored });
+      return Object.freeze({ type, object: withSpecIndex(object, stored), previous: stored });
     });
   } catch (cause) {
     throw new StoreError("damaged", `log entry ${index} does not fit the state`, { cause });
@@ -53,10 +58,9 @@ function checkLogged(object: unknown): void {
     throw new ShapeError("change: the object has no createdAtMs or updatedAtMs");
 }
 
-/** Sets version and `specIndex`. A shallow copy is enough, since everything below is frozen. */
-function stamped(object: SwarmObject, version: number, before?: SwarmObject): SwarmObject {
-  if (object.specIndex === undefined || before === undefined)
-    return Object.freeze({ ...object, version });
+/** A shallow copy is enough, since everything below is frozen. */
+function withSpecIndex(object: SwarmObject, before?: SwarmObject): SwarmObject {
+  if (object.specIndex === undefined || before === undefined) return object;
   // The entry did not change the spec. Its own specIndex may be provisional, so take the stored one.
-  return Object.freeze({ ...object, version, specIndex: before.specIndex ?? before.version });
+  return Object.freeze({ ...object, specIndex: before.specIndex ?? before.version });
 }

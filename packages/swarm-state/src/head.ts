@@ -1,3 +1,4 @@
+import { objectKey } from "./objects/object.ts";
 import type { Change } from "./store.ts";
 import type { Overlay } from "./tables/overlay.ts";
 import { overlayTables, type TablesOf } from "./tables/tables.ts";
@@ -54,5 +55,5 @@ export class Head {
 }
 
 function keyOf(change: Change): string {
-  return `${change.object.kind}/${change.object.id}`;
+  return objectKey(change.object.kind, change.object.id);
 }

@@ -4,7 +4,7 @@ import { jsonBytes, type PlainSize } from "./internal/plain.ts";
 import { OBJECT_BYTES_MAX } from "./limits.ts";
 import { understoodVersion } from "./lookups.ts";
 import { addressesOf, holdsAddresses } from "./objects/address-holders.ts";
-import { isObjectKind, KINDS } from "./objects/object.ts";
+import { isObjectKind, KINDS, objectKey } from "./objects/object.ts";
 import type { ObjectDraft, ObjectKind, SwarmObject } from "./objects/object.ts";
 import { newContentOf, STATE_VERSION } from "./objects/state-version.ts";
 import { validateAndMeasure } from "./objects/validate-object.ts";
@@ -41,6 +41,8 @@ export class OpenTransaction extends TablesView implements Transaction {
   /** The net change per object, in the order of the first write. An object that was created and deleted is left out. */
   readonly #changes = new Map<string, Change>();
   #open = true;
+  /** Known until the cluster is written. */
+  #understood: number | undefined;
   attribution: Attribution = {};
 
   constructor(setup: TransactionSetup) {
@@ -79,13 +81,14 @@ export class OpenTransaction extends TablesView implements Transaction {
         "out-of-sequence",
         `${object.kind} ${object.id} has version ${stored.version}, not ${object.version}: read it again`,
       );
-    const meta = {
+    const updated = {
+      ...object,
       version: provisionalVersion,
       specIndex: this.#specIndexOf(object, stored),
       createdAtMs: stored.createdAtMs,
       updatedAtMs: nowMs,
     };
-    this.#write("update", Object.freeze({ ...object, ...meta }));
+    this.#write("update", Object.freeze(updated));
   }
 
   /** Undefined if this transaction changes the spec. To keep the spec, pass the same `spec` object that was read. */
@@ -105,7 +108,8 @@ export class OpenTransaction extends TablesView implements Transaction {
     const stored = isObjectKind(kind) ? this.#tables[kind].get(id) : undefined;
     if (stored === undefined) throw notFound(kind, id);
     this.#tables[kind].remove(id);
-    const key = `${kind}/${id}`;
+    if (kind === "cluster") this.#understood = undefined;
+    const key = objectKey(kind, id);
     if (this.#changes.get(key)?.type === "create") this.#changes.delete(key);
     else this.#changes.set(key, { type: "delete", object: stored });
   }
@@ -141,7 +145,8 @@ export class OpenTransaction extends TablesView implements Transaction {
     this.#checkName(object);
     this.#checkAddresses(object);
     this.#tables[object.kind].put(object);
-    const key = `${object.kind}/${object.id}`;
+    if (object.kind === "cluster") this.#understood = undefined;
+    const key = objectKey(object.kind, object.id);
     const before = this.#changes.get(key)?.type;
     this.#changes.set(key, { type: NET_CHANGE[before ?? type][type], object });
   }
@@ -157,9 +162,9 @@ export class OpenTransaction extends TablesView implements Transaction {
 
   #checkAddresses(object: SwarmObject): void {
     const addresses = addressesOf(object);
+    if (addresses.length === 0) return;
     const before = this.#tables[object.kind].get(object.id);
-    if (addresses.length === 0 || (before !== undefined && addressesOf(before) === addresses))
-      return;
+    if (before !== undefined && addressesOf(before) === addresses) return;
     for (const address of addresses)
       for (const kind of ADDRESS_HOLDERS)
         for (const other of this.listBy(kind, "address", addressKey(address)))
@@ -172,7 +177,7 @@ export class OpenTransaction extends TablesView implements Transaction {
 
   /** Refuses content that some managers do not understand: they would stop at the log entry. */
   #checkUnderstood(object: SwarmObject): void {
-    const understood = understoodVersion(this);
+    const understood = (this.#understood ??= understoodVersion(this));
     if (understood >= STATE_VERSION) return;
     const content = newContentOf(object);
     if (content === undefined) return;

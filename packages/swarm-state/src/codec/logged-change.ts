@@ -55,27 +55,32 @@ export function compactChange(change: Change, tables: TablesOf<TableReader>): Lo
       : { type: "change", kind, id, ...difference(fieldsOf(stored), fieldsOf(object)) };
   }
   if (type !== "create" || kind !== "task") return wholeChange(change);
-  const { spec, service, ...rest } = object;
-  const current = specOf(rest, tables);
-  if (current?.task !== spec) return wholeChange(change);
-  const own = service === annotationsOf(current) ? rest : { ...rest, service };
-  return { type, object: withoutVersion(own), sharesSpec: true };
+  const current = specOf(fieldsOf(object), tables);
+  if (current?.task !== object.spec) return wholeChange(change);
+  const service = object.service === annotationsOf(current) ? undefined : object.service;
+  // JSON leaves out what is undefined.
+  return {
+    type,
+    object: { ...object, version: undefined, spec: undefined, service },
+    sharesSpec: true,
+  };
 }
 
-/** Returns the whole object after the change. @throws ShapeError if the change does not fit the state */
+/** Returns the whole object after the change, as a new one. @throws ShapeError if the change does not fit the state */
 export function changedObject(
   change: Exclude<LoggedChange, { readonly type: "delete" }>,
   tables: TablesOf<TableReader>,
-): Values {
+): Record<string, unknown> {
   if (change.type === "change") {
     const { kind, id, set, unset = [] } = change;
     const stored = tables[kind].get(id);
     if (stored === undefined) throw new ShapeError(`change: no ${kind} ${id}`);
-    const changed: Record<string, unknown> = { ...stored, ...set, kind, id };
+    // The stored id is in memory already, and its hash is known.
+    const changed: Record<string, unknown> = { ...stored, ...set, kind, id: stored.id };
     for (const field of unset) changed[field] = undefined;
     return changed;
   }
-  if (change.type === "update" || change.sharesSpec !== true) return change.object;
+  if (change.type === "update" || change.sharesSpec !== true) return { ...change.object };
   const spec = specOf(change.object, tables);
   const service = change.object["service"] ?? (spec && annotationsOf(spec));
   return { ...change.object, service, spec: spec?.task };
@@ -93,12 +98,13 @@ function difference(
   object: Values,
 ): { readonly set: Values; readonly unset?: readonly string[] } {
   const set: Record<string, unknown> = {};
-  for (const key of Object.keys(object))
+  for (const key in object)
     if (key !== "version" && object[key] !== undefined && object[key] !== stored[key])
       set[key] = object[key];
-  const unset = Object.keys(stored).filter(
-    (key) => key !== "version" && stored[key] !== undefined && object[key] === undefined,
-  );
+  const unset: string[] = [];
+  for (const key in stored)
+    if (key !== "version" && stored[key] !== undefined && object[key] === undefined)
+      unset.push(key);
   return unset.length === 0 ? { set } : { set, unset };
 }
 

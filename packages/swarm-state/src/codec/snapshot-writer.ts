@@ -1,7 +1,8 @@
 import { Crc32 } from "../internal/crc32.ts";
-import { encodeUtf8, writeAscii } from "../internal/utf8.ts";
+import { encodeUtf8, writeUtf8 } from "../internal/utf8.ts";
 import { SNAPSHOT_CHUNK_BYTES_MAX } from "../limits.ts";
 import type { SwarmObject } from "../objects/object.ts";
+import type { Task } from "../objects/task.ts";
 import { SNAPSHOT_MAGIC, SNAPSHOT_VERSION, type SnapshotHeader } from "./snapshot-format.ts";
 
 type Chunks = Generator<Uint8Array, void, undefined>;
@@ -11,10 +12,25 @@ export function* encodeSnapshot(header: SnapshotHeader, objects: Iterable<SwarmO
   const writer = new ChunkWriter();
   yield* writer.write(Uint8Array.from([...SNAPSHOT_MAGIC, SNAPSHOT_VERSION]));
   yield* writer.writeRecord(JSON.stringify(header));
-  for (const object of objects) yield* writer.writeRecord(JSON.stringify(object));
+  const parts = new Map<object, string>();
+  for (const object of objects) {
+    const text = object.kind === "task" ? jsonOfTask(object, parts) : JSON.stringify(object);
+    if (!writer.writeIfItFits(text)) yield* writer.writeRecord(text);
+  }
   yield* writer.write(uint32(0));
   yield* writer.write(uint32(writer.checksum()));
   yield* writer.end();
+}
+
+/** The spec and the labels are most of a task. Tasks share them, so `parts` keeps their JSON. */
+function jsonOfTask(task: Task, parts: Map<object, string>): string {
+  const jsonOf = (part: object): string => {
+    let text = parts.get(part);
+    if (text === undefined) parts.set(part, (text = JSON.stringify(part)));
+    return text;
+  };
+  const own = JSON.stringify({ ...task, service: undefined, spec: undefined });
+  return `${own.slice(0, -1)},"service":${jsonOf(task.service)},"spec":${jsonOf(task.spec)}}`;
 }
 
 function uint32(value: number): Uint8Array {
@@ -28,16 +44,18 @@ class ChunkWriter {
   /** Bytes of the chunk that are in the checksum. */
   #summed = 0;
 
+  /** As `writeRecord`. Most records fit into the chunk, so they need no buffer of their own. */
+  writeIfItFits(text: string): boolean {
+    const start = this.#length + 4;
+    const length = writeUtf8(text, this.#chunk.subarray(start));
+    if (length === undefined) return false;
+    this.#chunk.set(uint32(length), this.#length);
+    this.#length = start + length;
+    return true;
+  }
+
   /** Writes the length of the text, then the text. */
   *writeRecord(text: string): Chunks {
-    const start = this.#length + 4;
-    const end = start + text.length;
-    // Most records are ASCII and fit into the chunk, so they need no buffer of their own.
-    if (end <= this.#chunk.length && writeAscii(text, this.#chunk, start)) {
-      this.#chunk.set(uint32(text.length), this.#length);
-      this.#length = end;
-      return;
-    }
     const bytes = encodeUtf8(text);
     yield* this.write(uint32(bytes.length));
     yield* this.write(bytes);

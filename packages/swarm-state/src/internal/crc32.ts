@@ -7,13 +7,12 @@ export class Crc32 {
     let state = this.#state;
     const table = this.#table;
     let at = 0;
-    // Slicing-by-4: the four look-ups do not wait for each other.
-    for (; at + 4 <= bytes.length; at += 4)
+    const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    // Slicing-by-8: the eight look-ups do not wait for each other.
+    for (; at + 8 <= bytes.length; at += 8)
       state =
-        (table[768 + ((state ^ (bytes[at] ?? 0)) & 0xff)] ?? 0) ^
-        (table[512 + (((state >>> 8) ^ (bytes[at + 1] ?? 0)) & 0xff)] ?? 0) ^
-        (table[256 + (((state >>> 16) ^ (bytes[at + 2] ?? 0)) & 0xff)] ?? 0) ^
-        (table[(state >>> 24) ^ (bytes[at + 3] ?? 0)] ?? 0);
+        sumOfWord(table, 1_024, state ^ words.getInt32(at, true)) ^
+        sumOfWord(table, 0, words.getInt32(at + 4, true));
     for (; at < bytes.length; at++)
       state = (state >>> 8) ^ (table[(state ^ (bytes[at] ?? 0)) & 0xff] ?? 0);
     this.#state = state;
@@ -25,9 +24,19 @@ export class Crc32 {
   }
 }
 
-/** Four tables of 256 entries. Table `n` has the sum of a byte that is followed by `n` zero bytes. */
+/** Looks up the bytes of a word in the four tables from `start` on. */
+function sumOfWord(table: Int32Array, start: number, word: number): number {
+  return (
+    (table[start + 768 + (word & 0xff)] ?? 0) ^
+    (table[start + 512 + ((word >>> 8) & 0xff)] ?? 0) ^
+    (table[start + 256 + ((word >>> 16) & 0xff)] ?? 0) ^
+    (table[start + (word >>> 24)] ?? 0)
+  );
+}
+
+/** Eight tables of 256 entries. Table `n` has the sum of a byte that is followed by `n` zero bytes. */
 function crcTables(): Int32Array {
-  const table = new Int32Array(4 * 256);
+  const table = new Int32Array(8 * 256);
   for (let byte = 0; byte < 256; byte++) {
     let sum = byte;
     for (let at = byte; at < table.length; at += 256) {

@@ -108,7 +108,7 @@ class Walk implements PlainSize {
     }
     if (Array.isArray(item)) this.#visitItems(item, depth);
     else
-      for (const key of Object.keys(item)) {
+      for (const key in item) {
         this.bytesMax += UNIT_BYTES_MAX * key.length;
         this.visit((item as Record<string, unknown>)[key], depth + 1);
       }

@@ -1,6 +1,6 @@
 // Every JavaScript runtime has these two, but this package is compiled without the types of any runtime.
 declare const TextEncoder: new () => {
-  encodeInto(text: string, bytes: Uint8Array): { read: number };
+  encodeInto(text: string, bytes: Uint8Array): { read: number; written: number };
 };
 declare const TextDecoder: new (
   label: string,
@@ -35,14 +35,10 @@ export function encodeUtf8(text: string, offset = 0): Uint8Array {
   return longer;
 }
 
-/** Writes `text` into `bytes`, which must have room for it. Stops and returns false if it is not ASCII. */
-export function writeAscii(text: string, bytes: Uint8Array, offset: number): boolean {
-  for (let i = 0; i < text.length; i++) {
-    const unit = text.charCodeAt(i);
-    if (unit >= 0x80) return false;
-    bytes[offset + i] = unit;
-  }
-  return true;
+/** Writes `text` into `bytes`, and returns its length there. Returns undefined if it does not fit. */
+export function writeUtf8(text: string, bytes: Uint8Array): number | undefined {
+  const { read, written } = encoder.encodeInto(text, bytes);
+  return read === text.length ? written : undefined;
 }
 
 /** Decodes the bytes from `start` on. Returns undefined if they are not valid UTF-8. */

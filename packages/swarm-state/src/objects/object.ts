@@ -74,3 +74,8 @@ export const OBJECT_KINDS: readonly ObjectKind[] = Object.keys(KINDS) as ObjectK
 export function isObjectKind(kind: unknown): kind is ObjectKind {
   return typeof kind === "string" && Object.hasOwn(KINDS, kind);
 }
+
+/** Identifies an object among those of all kinds. Tasks change most often, so their key needs no new string. */
+export function objectKey(kind: ObjectKind, id: string): string {
+  return kind === "task" ? id : `${kind}/${id}`;
+}

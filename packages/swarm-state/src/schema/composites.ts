@@ -3,14 +3,32 @@ import { PLAIN_VALUES_MAX } from "../limits.ts";
 import { fail, type Fields, isPlain, type NewContent, type Schema } from "./schema.ts";
 import { text } from "./scalars.ts";
 
+/** The results of {@link optional}. */
+const optionals = new WeakSet<object>();
+
 /** An object with the given fields. */
 export function record<T>(fields: Fields<T>): Schema<T> {
   const entries = Object.entries<Schema<unknown>>(fields);
   const versioned = entries.filter(([, field]) => field.newest !== undefined);
+  const byKey = new Map(
+    entries.map(([key, field]) => [key, { field, isRequired: !optionals.has(field) }]),
+  );
+  const required = [...byKey.values()].filter(({ isRequired }) => isRequired).length;
   return {
     check: (value, path) => {
       if (!isPlain(value)) return fail(path, "an object");
-      for (const [key, field] of entries) field.check(value[key], pathOf(path, key));
+      // Most optional fields are absent, and the search for an absent field takes longest. So it follows the value's keys.
+      let missing = required;
+      for (const key in value) {
+        const known = byKey.get(key);
+        if (known === undefined) continue;
+        const item = value[key];
+        if (known.isRequired) missing -= 1;
+        else if (item === undefined) continue;
+        known.field.check(item, pathOf(path, key));
+      }
+      if (missing > 0)
+        for (const [key, field] of entries) field.check(value[key], pathOf(path, key));
     },
     read: (value, path) => {
       if (!isPlain(value)) return fail(path, "an object");
@@ -58,7 +76,7 @@ export function optional<T>(
 ): Schema<T | undefined> {
   const isVersioned = since > 1 || schema.newest !== undefined;
   const whole = since > 1 ? { stateVersion: since, path: "" } : undefined;
-  return {
+  const result: Schema<T | undefined> = {
     check: (value, path) => {
       if (value !== undefined) schema.check(value, path);
     },
@@ -72,6 +90,8 @@ export function optional<T>(
         value === undefined ? undefined : newerOf(whole, schema.newest?.(value)),
     }),
   };
+  optionals.add(result);
+  return result;
 }
 
 function isEmpty(value: unknown): boolean {

@@ -169,9 +169,9 @@ function entriesOfTask(task: Task): string[] {
   return entries;
 }
 
-/** The entries that change while a task is assigned and started. */
-function entriesOfProgress({ nodeId, serviceId, status: { state } }: Task): string[] {
-  const entries = nodeId === "" ? [] : [indexEntry("node", nodeId)];
+/** The entries that change while a task is assigned and started. Leaves out the node if `other` has it too. */
+function entriesOfProgress({ nodeId, serviceId, status: { state } }: Task, other?: Task): string[] {
+  const entries = nodeId === "" || nodeId === other?.nodeId ? [] : [indexEntry("node", nodeId)];
   if (isWaiting(state)) entries.push(indexEntry("state", state));
   if (state === "running") entries.push(indexEntry("running", serviceId));
   return entries;
@@ -264,7 +264,7 @@ export function entriesToCompare(
   after: SwarmObject,
 ): readonly [before: readonly string[], after: readonly string[]] {
   if (before.kind === "task" && after.kind === "task" && differInProgressOnly(before, after))
-    return [entriesOfProgress(before), entriesOfProgress(after)];
+    return [entriesOfProgress(before, after), entriesOfProgress(after, before)];
   if (before.kind === "node" && after.kind === "node" && hasSameEntries(before, after))
     return [[], []];
   return [indexEntries(before), indexEntries(after)];

@@ -3,29 +3,43 @@ import { type IdCursor, NO_IDS, SortedIds } from "./sorted-ids.ts";
 
 /** Maps a key to the sorted ids of the objects that have it. */
 export class KeyIndex {
-  readonly #ids = new Map<string, SortedIds>();
+  /** Most keys have one id, which needs no set. */
+  readonly #ids = new Map<string, SortedIds | string>();
 
   add(key: string, id: string): void {
-    let ids = this.#ids.get(key);
-    if (ids === undefined) {
-      ids = new SortedIds();
+    const before = this.#ids.get(key);
+    if (before === undefined) this.#ids.set(key, id);
+    else if (typeof before !== "string") before.add(id);
+    else {
+      const ids = new SortedIds();
+      ids.add(before);
+      ids.add(id);
       this.#ids.set(key, ids);
     }
-    ids.add(id);
   }
 
   delete(key: string, id: string): void {
     const ids = this.#ids.get(key);
-    assert(ids !== undefined, "a deleted key exists in the index");
-    ids.delete(id);
-    if (ids.size === 0) this.#ids.delete(key);
+    assert(ids === id || typeof ids === "object", "a deleted key exists in the index");
+    if (typeof ids === "object") ids.delete(id);
+    if (typeof ids !== "object" || ids.size === 0) this.#ids.delete(key);
   }
 
   count(key: string): number {
-    return this.#ids.get(key)?.size ?? 0;
+    const ids = this.#ids.get(key);
+    return typeof ids === "string" ? 1 : (ids?.size ?? 0);
   }
 
   cursor(key: string): IdCursor {
-    return this.#ids.get(key)?.cursor() ?? NO_IDS;
+    const ids = this.#ids.get(key);
+    if (typeof ids !== "string") return ids?.cursor() ?? NO_IDS;
+    // Further ids may be added during the iteration.
+    return {
+      after: (last) => {
+        const present = this.#ids.get(key);
+        if (typeof present !== "string") return present?.cursor().after(last);
+        return present > last ? present : undefined;
+      },
+    };
   }
 }

@@ -9,20 +9,22 @@ export class Overlay implements TableReader {
   readonly #written = new Map<string, SwarmObject>();
   /** `#written` with its indexes. Created when a reader needs them: most transactions only read objects by id. */
   #indexed: Table | undefined;
-  /** Ids that were written or deleted here: the object in the table below is hidden. */
-  readonly #hidden = new Set<string>();
+  /** Ids that were deleted here. They hide the object in the table below, as written ones do. */
+  #deleted: Set<string> | undefined;
 
   constructor(below: TableReader) {
     this.#below = below;
   }
 
   get(id: string): SwarmObject | undefined {
-    return this.#hidden.has(id) ? this.#written.get(id) : this.#below.get(id);
+    return (
+      this.#written.get(id) ?? (this.#deleted?.has(id) === true ? undefined : this.#below.get(id))
+    );
   }
 
   count(): number {
     let count = this.#below.count() + this.#written.size;
-    for (const id of this.#hidden) if (this.#below.get(id) !== undefined) count -= 1;
+    for (const id of this.#hidden()) if (this.#below.get(id) !== undefined) count -= 1;
     return count;
   }
 
@@ -50,7 +52,7 @@ export class Overlay implements TableReader {
     const written = this.#written.size === 0 ? 0 : this.#indexes().countKeyed(index, key);
     let count = this.#below.countKeyed(index, key) + written;
     const entry = indexEntry(index, key);
-    for (const id of this.#hidden) {
+    for (const id of this.#hidden()) {
       const hidden = this.#below.get(id);
       if (hidden !== undefined && indexEntries(hidden).includes(entry)) count -= 1;
     }
@@ -58,20 +60,28 @@ export class Overlay implements TableReader {
   }
 
   put(object: SwarmObject): void {
-    this.#hidden.add(object.id);
+    this.#deleted?.delete(object.id);
     this.#written.set(object.id, object);
     this.#indexed?.put(object);
   }
 
   remove(id: string): void {
-    this.#hidden.add(id);
+    (this.#deleted ??= new Set()).add(id);
     this.#forget(id);
   }
 
   /** Discards the writes to `id`, so that reads see the table below again. */
   clear(id: string): void {
-    this.#hidden.delete(id);
+    this.#deleted?.delete(id);
     this.#forget(id);
+  }
+
+  #hidden(): readonly string[] {
+    return [...this.#written.keys(), ...(this.#deleted ?? [])];
+  }
+
+  #hides(id: string): boolean {
+    return this.#written.has(id) || this.#deleted?.has(id) === true;
   }
 
   #forget(id: string): void {
@@ -99,7 +109,7 @@ export class Overlay implements TableReader {
     return {
       after: (last) => {
         let low = below.after(last > skipped ? last : skipped);
-        for (; low !== undefined && this.#hidden.has(low); low = below.after(low)) skipped = low;
+        for (; low !== undefined && this.#hides(low); low = below.after(low)) skipped = low;
         // Objects may be written during the iteration, so the cursor is created at each step.
         const high = this.#written.size === 0 ? undefined : cursorOf(this.#indexes()).after(last);
         return lower(low, high);

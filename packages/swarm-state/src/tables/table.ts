@@ -80,6 +80,7 @@ export class Table implements TableReader {
       return;
     }
     const [old, entries] = entriesToCompare(before, object);
+    if (old.length + entries.length === 0) return;
     const outdated = new Set(old);
     for (const entry of entries) if (!outdated.delete(entry)) this.#keys.add(entry, object.id);
     for (const entry of outdated) this.#keys.delete(entry, object.id);

@@ -6,7 +6,10 @@ import { Table, type TableReader } from "./table.ts";
 export type TablesOf<T extends TableReader> = Readonly<Record<ObjectKind, T>>;
 
 function perKind<T extends TableReader>(make: (kind: ObjectKind) => T): TablesOf<T> {
-  return Object.fromEntries(OBJECT_KINDS.map((kind) => [kind, make(kind)])) as TablesOf<T>;
+  // Each transaction calls this, and `Object.fromEntries` takes several times as long.
+  const tables: Partial<Record<ObjectKind, T>> = {};
+  for (const kind of OBJECT_KINDS) tables[kind] = make(kind);
+  return tables as TablesOf<T>;
 }
 
 export function createTables(): TablesOf<Table> {

@@ -81,6 +81,15 @@ test("an entry that does not decode or does not fit the state is damaged, and no
         { type: "create", object: other },
       ]),
     ],
+    ...[{ set: { version: "1" } }, { set: { status: {} } }, { set: {}, unset: ["spec"] }].map(
+      (fields): [string, Uint8Array] => {
+        const change = { type: "change", kind: "node", id: node.id, ...fields };
+        return [
+          JSON.stringify(fields),
+          text(JSON.stringify({ token: 2, after: 1, changes: [change] })),
+        ];
+      },
+    ),
     [
       "an unknown kind",
       text(`{"token":2,"after":1,"changes":[{"type":"create","object":{"kind":"hive"}}]}`),

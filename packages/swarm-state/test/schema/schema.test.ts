@@ -90,3 +90,10 @@ test("the newest part of a value says which state version it needs, and where it
   expect(newest({ title: "", shapes: [circle, square] })).toEqual(square3);
   expect(newest({ title: "", shapes: [square], notes })).toEqual(square3);
 });
+
+test("optional and unknown fields do not make up for a required one", () => {
+  const value = { shapes: [], framed: true, notes: undefined, later: 1 };
+  expect(() => drawing.check(value, "")).toThrow("title: expected text");
+  expect(() => drawing.check({ ...value, title: undefined }, "")).toThrow("title: expected text");
+  expect(() => drawing.check({ ...value, title: "" }, "")).not.toThrow();
+});

@@ -31,3 +31,15 @@ test("a task that is assigned and started is found by exactly its present keys",
     }),
   );
 });
+
+test("the cursor of a key with one id finds ids that are added later", () => {
+  const table = new Table();
+  const put = (word: string) =>
+    table.put({ ...taskDraft(word), version: 1, createdAtMs: 0, updatedAtMs: 0 });
+  put("a");
+  const cursor = table.keyed("service", idOf("s1"));
+  expect(cursor.after("")).toBe(idOf("a"));
+  expect(cursor.after(idOf("a"))).toBeUndefined();
+  put("b");
+  expect(cursor.after(idOf("a"))).toBe(idOf("b"));
+});
