@@ -14,11 +14,12 @@ import type {
   RaftPort,
   SessionChannel,
 } from "@waggle/swarm-manager";
-import type { LogLine, ManagerPeer, Proposer, SwarmStore } from "@waggle/swarm-state";
+import type { LogLine, ManagerPeer, Proposer, SwarmStore, Task } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import { describe, expect, it } from "vitest";
 import type { Clock } from "../src/base/clock.ts";
 import type { GossipNetwork } from "../src/peer/gossip/gossip-network.ts";
+import { TASK_BYTES_MIN } from "../src/manager/limits.ts";
 import { createStoreStateMachine } from "../src/manager/raft/state-machine.ts";
 import type { ClosableManagerChannels } from "../src/peer/rpc/manager-channels.ts";
 import { systemClock } from "../src/system/clock.ts";
@@ -29,6 +30,7 @@ import {
   nodeId,
 } from "./support/local-store.ts";
 import { createMemoryPair } from "./support/memory-pair.ts";
+import { task } from "./task-networks/relay/samples.ts";
 
 /*
  * The packages do not import each other. Each declares the interfaces that it needs. The compiler checks here that they
@@ -114,6 +116,19 @@ describe("the swarm's store as Raft's state machine", () => {
     await machine.apply(entries.slice(0, 2));
     await machine.apply(entries.slice(2));
     expect(happened).toEqual(["entry", "other work", "entry", "other work", "entry"]);
+  });
+
+  it("counts a new task as growth, which postpones the snapshot, and a deleted one as released", async () => {
+    const store = createLocalStore();
+    const machine = createStoreStateMachine(store, systemClock);
+    const id = nodeId(1);
+    await store.update((tx) =>
+      tx.create<Task>(task([], { id, addresses: undefined, relayNetworkIds: undefined })),
+    );
+    await store.update((tx) => tx.update({ ...tx.get("task", id)!, desiredState: "remove" }));
+    expect(machine.releasedBytes?.()).toBe(-TASK_BYTES_MIN);
+    await store.update((tx) => tx.delete("task", id));
+    expect(machine.releasedBytes?.()).toBe(0);
   });
 
   it("stops at a damaged entry", async () => {

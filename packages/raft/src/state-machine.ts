@@ -21,7 +21,8 @@ export interface StateMachine<R = unknown> {
   restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void>;
   /**
    * Estimates by how many bytes all entries so far have made the state smaller. With it, small entries that delete much
-   * data lead to a snapshot, which frees the disk. Default: 0.
+   * data lead to a snapshot, which frees the disk. A negative number means that the state has grown. That postpones the
+   * snapshot, which would be as large as the entries that it replaces. Default: 0.
    */
   releasedBytes?(): number;
 }

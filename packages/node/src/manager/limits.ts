@@ -13,6 +13,9 @@ export const LOG_SEGMENT_BYTES = 4 * 1024 * 1024;
 /** Bytes of entries after which a manager takes a snapshot. A larger state waits for its own size. */
 export const SNAPSHOT_INTERVAL_BYTES = 8 * 1024 * 1024;
 
+/** Bytes of a task in a snapshot, at least. A state that grows needs its next snapshot later, and one that shrinks earlier. */
+export const TASK_BYTES_MIN = 500;
+
 /** Bytes of entries that a manager keeps before its snapshot, for managers that are slightly behind. */
 export const LOG_TRAILING_BYTES = 2 * 1024 * 1024;
 

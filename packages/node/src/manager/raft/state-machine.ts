@@ -1,6 +1,7 @@
 import type { StateMachine } from "@waggle/raft";
 import type { SwarmStore } from "@waggle/swarm-state";
 import { type Clock, nextTurn } from "../../base/clock.ts";
+import { TASK_BYTES_MIN } from "../limits.ts";
 
 /**
  * Makes the store the state machine of a Raft node.
@@ -13,12 +14,13 @@ export function createStoreStateMachine(
 ): StateMachine {
   // Counts across calls, because Raft makes several in one turn.
   let spentMs = 0;
-  // Only secrets and configs are large enough to matter.
   let releasedBytes = 0;
   store.subscribe(({ changes }) => {
     for (const { type, object } of changes) {
-      if (type !== "delete" || (object.kind !== "secret" && object.kind !== "config")) continue;
-      releasedBytes += object.spec.data.length;
+      if (object.kind === "task" && type !== "update")
+        releasedBytes += type === "delete" ? TASK_BYTES_MIN : -TASK_BYTES_MIN;
+      else if (type === "delete" && (object.kind === "secret" || object.kind === "config"))
+        releasedBytes += object.spec.data.length;
     }
   });
   return {
