@@ -7,9 +7,15 @@ import { type MethodName, METHODS } from "./methods.ts";
 
 const NAMES = Object.keys(METHODS) as MethodName[];
 
+/** APIs with all methods. Each request asks several times. */
+const complete = new WeakSet<ControlApi>();
+
 /** Adds the optional methods that a user's control API lacks. Such an API may ignore selections, so they are applied here. */
 export function completeControlApi(api: ControlApi): Required<FullControlApi> {
-  if (NAMES.every((name) => api[name] !== undefined)) return api as Required<FullControlApi>;
+  if (complete.has(api) || NAMES.every((name) => api[name] !== undefined)) {
+    complete.add(api);
+    return api as Required<FullControlApi>;
+  }
   const methods = NAMES.map((name) => {
     const method = METHODS[name];
     return [name, api[name]?.bind(api) ?? ("fallback" in method ? method.fallback : undefined)];
