@@ -145,14 +145,16 @@ export class PlanningSwarm {
   }
 
   #timed(planner: Planner): Planner {
+    const timed = <T>(call: () => T): T => {
+      const startedAt = processorMs();
+      const result = call();
+      this.#calls.push(processorMs() - startedAt);
+      return result;
+    };
     return {
       ...planner,
-      plan: (...request) => {
-        const startedAt = processorMs();
-        const plan = planner.plan(...request);
-        this.#calls.push(processorMs() - startedAt);
-        return plan;
-      },
+      plan: (...request) => timed(() => planner.plan(...request)),
+      ...(planner.amend && { amend: (...request) => timed(() => planner.amend!(...request)) }),
     };
   }
 

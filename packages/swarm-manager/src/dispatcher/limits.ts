@@ -68,6 +68,25 @@ export const NETWORK_CONTENTS_KEPT_MAX = 8;
  */
 export const STATUS_BATCH_DELAY_MS = 20;
 
+/**
+ * After a batch, the next one waits this long for each of its statuses, up to the maximum. A batch costs all managers as much
+ * as about twenty statuses, so many reports need fewer and larger ones. The end of a task never waits longer than the minimum.
+ */
+export const STATUS_BATCH_DELAY_MS_PER_ITEM = 5;
+export const STATUS_BATCH_DELAY_MS_MAX = 250;
+
+/**
+ * After a batch with this many reports, acknowledgements wait for the next message to their agent, such as a heartbeat. That saves
+ * a packet for each report.
+ */
+export const BUSY_BATCH_REPORTS_MIN = 20;
+
+/** Longest wait of an acknowledgement. An agent closes its session after 30 s without one. */
+export const ACKNOWLEDGEMENT_DELAY_MS_MAX = 5_000;
+
+/** Reports whose acknowledgement may wait. An agent stops reporting when four are open. */
+export const DELAYED_ACKNOWLEDGEMENTS_MAX = 2;
+
 /** Statuses in one batch to the leader. A full batch is sent at once. The leader refuses larger ones. */
 export const STATUS_BATCH_ITEMS_MAX = 1_000;
 

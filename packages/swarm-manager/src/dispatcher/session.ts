@@ -2,6 +2,7 @@ import {
   type AgentMessage,
   decodeAgentMessage,
   type DispatcherMessage,
+  hasEnded,
   type ManagerPeer,
   type NodeDescription,
   type SessionAccepted,
@@ -15,7 +16,9 @@ import type { Logger } from "../logger.ts";
 import type { AssignmentSet } from "./assignment-set.ts";
 import { framesOf } from "./frames.ts";
 import {
+  ACKNOWLEDGEMENT_DELAY_MS_MAX,
   ASSIGNMENTS_BATCH_MS,
+  DELAYED_ACKNOWLEDGEMENTS_MAX,
   HELLO_TIMEOUT_MS,
   SEND_TIMEOUT_MS,
   URGENT_ASSIGNMENTS_BATCH_MS,
@@ -55,6 +58,7 @@ export class Session {
   #opening: DispatcherMessage | undefined;
   #acknowledged = 0;
   #acknowledgedSent = 0;
+  #cancelAcknowledgementTimer: (() => void) | undefined;
   #isHeartbeatDue = false;
   #managers: readonly ManagerPeer[] | undefined;
   #trustSent: Trust | undefined;
@@ -163,7 +167,8 @@ export class Session {
       const { sequence, statuses } = message;
       await this.#hooks.report({
         statuses: statuses.map((status) => ({ nodeId: this.#nodeId, ...status })),
-        written: () => this.#acknowledge(sequence),
+        // An agent that loses its managers gives up a session in which the end of a task is not acknowledged.
+        written: (isBusy) => this.#acknowledge(sequence, isBusy && !statuses.some(hasEnded)),
         isOutdated: () => this.#isLost,
       });
     }
@@ -195,9 +200,18 @@ export class Session {
     this.flush();
   }
 
-  #acknowledge(sequence: number): void {
+  #acknowledge(sequence: number, mayWait: boolean): void {
     this.#acknowledged = Math.max(this.#acknowledged, sequence);
-    this.flush();
+    const open = this.#acknowledged - this.#acknowledgedSent;
+    if (mayWait && open <= DELAYED_ACKNOWLEDGEMENTS_MAX && this.#state === "open")
+      this.#cancelAcknowledgementTimer ??= this.#hooks.clock.setTimer(
+        ACKNOWLEDGEMENT_DELAY_MS_MAX,
+        () => {
+          this.#cancelAcknowledgementTimer = undefined;
+          this.flush();
+        },
+      );
+    else this.flush();
   }
 
   async #pump(): Promise<void> {
@@ -232,21 +246,24 @@ export class Session {
       this.#opening = undefined;
       return opening;
     }
-    if (this.#acknowledged > this.#acknowledgedSent) {
-      this.#acknowledgedSent = this.#acknowledged;
-      return { type: "status-acknowledged", sequence: this.#acknowledged };
-    }
-    if (this.#isHeartbeatDue) {
-      this.#isHeartbeatDue = false;
-      // Not a message of its own: agents of earlier releases end the session at an unknown one.
-      return { type: "status-acknowledged", sequence: this.#acknowledged, heartbeat: true };
-    }
+    if (this.#acknowledged > this.#acknowledgedSent || this.#isHeartbeatDue)
+      return this.#takeAcknowledgement();
     if (this.#managers !== undefined) {
       const managers = this.#managers;
       this.#managers = undefined;
       return { type: "managers", managers };
     }
     return this.#nextTrust() ?? this.#nextAssignments();
+  }
+
+  /** A heartbeat is not a message of its own: agents of earlier releases end the session at an unknown one. */
+  #takeAcknowledgement(): DispatcherMessage {
+    const heartbeat = this.#isHeartbeatDue && { heartbeat: true };
+    this.#isHeartbeatDue = false;
+    this.#acknowledgedSent = this.#acknowledged;
+    this.#cancelAcknowledgementTimer?.();
+    this.#cancelAcknowledgementTimer = undefined;
+    return { type: "status-acknowledged", sequence: this.#acknowledged, ...heartbeat };
   }
 
   #nextTrust(): DispatcherMessage | undefined {
@@ -315,6 +332,7 @@ export class Session {
     this.#isLost = reason === "lost";
     this.#cancelHelloTimer();
     this.#batchTimer?.cancel();
+    this.#cancelAcknowledgementTimer?.();
     this.#assignments?.close();
     this.#hooks.ended(this, wasOpen ? reason : "lost");
   }

@@ -1,8 +1,12 @@
+import { hasEnded } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
 import type { Logger } from "../logger.ts";
 import type { LeaderPort, ReportedStatus } from "./leader-port.ts";
 import {
+  BUSY_BATCH_REPORTS_MIN,
   STATUS_BATCH_DELAY_MS,
+  STATUS_BATCH_DELAY_MS_MAX,
+  STATUS_BATCH_DELAY_MS_PER_ITEM,
   STATUS_BATCH_ITEMS_MAX,
   STATUS_ITEMS_PENDING_MAX,
 } from "./limits.ts";
@@ -11,8 +15,8 @@ import { Retries } from "./retries.ts";
 /** A session's report that the leader has not stored yet. */
 export interface PendingReport {
   readonly statuses: readonly ReportedStatus[];
-  /** Called when these statuses and all earlier ones are stored in the replicated state. */
-  readonly written: () => void;
+  /** Called when these statuses and all earlier ones are stored in the replicated state. `isBusy`: many agents report. */
+  readonly written: (isBusy: boolean) => void;
   /** Whether its session was lost. Its agent then reports again, and may have restarted a failed task meanwhile. */
   readonly isOutdated: () => boolean;
 }
@@ -38,8 +42,12 @@ export class StatusBatcher {
   #pendingItems = 0;
   #sending = false;
   #sentMs = -Infinity;
+  /** Statuses in the last batch. */
+  #sentItems = 0;
+  /** Whether the end of a task waits. */
+  #isUrgent = false;
   #stopped = false;
-  #cancelTimer: (() => void) | undefined;
+  #timer: { readonly dueMs: number; readonly cancel: () => void } | undefined;
   readonly #waitingForRoom: (() => void)[] = [];
 
   constructor(leader: Pick<LeaderPort, "reportStatuses">, clock: Clock, logger: Logger) {
@@ -54,8 +62,8 @@ export class StatusBatcher {
     if (this.#stopped) return Promise.resolve();
     this.#queue.push(report);
     this.#pendingItems += report.statuses.length;
-    if (this.#pendingItems >= STATUS_BATCH_ITEMS_MAX) void this.#send();
-    else this.#cancelTimer ??= this.#clock.setTimer(this.#delayMs(), () => void this.#send());
+    this.#isUrgent ||= report.statuses.some(hasEnded);
+    this.#schedule();
     if (this.#pendingItems < STATUS_ITEMS_PENDING_MAX) return Promise.resolve();
     return new Promise((resolve) => this.#waitingForRoom.push(resolve));
   }
@@ -63,31 +71,44 @@ export class StatusBatcher {
   /** Drops waiting reports. Agents send them again, since they were not acknowledged. */
   stop(): void {
     this.#stopped = true;
-    this.#cancelTimer?.();
+    this.#timer?.cancel();
     this.#queue = [];
     this.#retries.stop();
     for (const resolve of this.#waitingForRoom.splice(0)) resolve();
   }
 
   /** After a pause the first batch is sent at once, so that other nodes quickly see that a task has ended. */
-  #delayMs(): number {
-    return Math.max(0, this.#sentMs + STATUS_BATCH_DELAY_MS - this.#clock.now());
+  #schedule(): void {
+    if (this.#sending || this.#queue.length === 0) return;
+    if (this.#pendingItems >= STATUS_BATCH_ITEMS_MAX || this.#taken > 0) {
+      void this.#send();
+      return;
+    }
+    const busyMs = this.#isUrgent ? 0 : this.#sentItems * STATUS_BATCH_DELAY_MS_PER_ITEM;
+    const spacingMs = Math.max(STATUS_BATCH_DELAY_MS, Math.min(busyMs, STATUS_BATCH_DELAY_MS_MAX));
+    const nowMs = this.#clock.now();
+    // The clock may have been set back.
+    const dueMs = Math.max(nowMs, Math.min(this.#sentMs, nowMs) + spacingMs);
+    if (this.#timer !== undefined && this.#timer.dueMs <= dueMs) return;
+    this.#timer?.cancel();
+    this.#timer = { dueMs, cancel: this.#clock.setTimer(dueMs - nowMs, () => void this.#send()) };
   }
 
   async #send(): Promise<void> {
-    this.#cancelTimer?.();
-    this.#cancelTimer = undefined;
-    if (this.#sending) return;
+    this.#timer?.cancel();
+    this.#timer = undefined;
     this.#sending = true;
-    while (!this.#stopped && this.#queue.length > 0) {
-      const batch = this.#take();
-      this.#sentMs = this.#clock.now();
-      if (await this.#deliver(batch.parts)) for (const { written } of batch.finished) written();
-      this.#pendingItems -= batch.size;
-      if (this.#pendingItems < STATUS_ITEMS_PENDING_MAX)
-        for (const resolve of this.#waitingForRoom.splice(0)) resolve();
-    }
+    const { parts, size, finished } = this.#take();
+    this.#isUrgent &&= this.#queue.length > 0;
+    this.#sentMs = this.#clock.now();
+    this.#sentItems = size;
+    if (await this.#deliver(parts))
+      for (const { written } of finished) written(finished.length >= BUSY_BATCH_REPORTS_MIN);
+    this.#pendingItems -= size;
+    if (this.#pendingItems < STATUS_ITEMS_PENDING_MAX)
+      for (const resolve of this.#waitingForRoom.splice(0)) resolve();
     this.#sending = false;
+    this.#schedule();
   }
 
   #take(): Batch {

@@ -185,8 +185,12 @@ class Loop implements PlannerLoop {
     for (const reason of plan.reasons) this.#reasons.add(reason);
     if (plan.changes.length === 0) return;
     if (this.#isTurnOver()) await this.#pause();
+    let { changes } = plan;
+    for (const other of this.#queues.includes(queue) ? this.#queues : [])
+      if (other !== queue) changes = other.amend(store.view(), clock.now(), changes);
+    if (changes !== plan.changes && this.#isTurnOver()) await this.#pause();
     if (!this.#queues.includes(queue)) return;
-    const dropped = await writePlan(store, plan.changes);
+    const dropped = await writePlan(store, changes);
     // Usually the conflicting change arrives as an event. This is for the case that it is never committed.
     queue.lookAgainAt(nowMs + OVERTAKEN_RETRY_MS, dropped);
   }

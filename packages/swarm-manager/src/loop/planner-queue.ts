@@ -69,6 +69,12 @@ export class PlannerQueue {
     return changed;
   }
 
+  /** Lets the planner amend the changes of another one, unless it has to read the whole state first. */
+  amend(view: View, nowMs: number, changes: readonly PlannedChange[]): readonly PlannedChange[] {
+    if (this.#all || this.#survey !== undefined) return changes;
+    return this.planner.amend?.(view, nowMs, this.#changed, changes) ?? changes;
+  }
+
   /** Records when the planner wants to run again. `changed` is what it was called with. */
   planned({ wakeAtMs = Infinity, wakes }: Plan, changed: ChangedIds | undefined): void {
     if (wakes !== undefined) {

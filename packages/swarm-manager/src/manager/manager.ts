@@ -77,7 +77,7 @@ export function createManager(options: ManagerOptions): Manager {
   return {
     control: createForwardingControlApi({
       local,
-      isLeader: () => raft.status().core.role === "leader",
+      isLeader: watchRole(raft),
       call: forwardTo(leader, others),
       clock,
       isOver: () => end !== undefined,
@@ -116,6 +116,13 @@ function forwardTo(
     const versions = await askStateVersions(managers);
     throw managersTooOld(managers.store.view(), content, versions);
   };
+}
+
+/** Returns a function that tells whether this manager leads. Each write asks, and the whole status is costly. */
+function watchRole(raft: RaftPort): () => boolean {
+  let isLeader: boolean | undefined;
+  raft.subscribe(() => (isLeader = undefined));
+  return () => (isLeader ??= raft.status().core.role === "leader");
 }
 
 /** Calls `changed` when there is a new leader, and when this manager can write as leader. */

@@ -93,4 +93,15 @@ export interface Planner {
    */
   readonly readsTasksOfNodes?: boolean;
   plan(view: View, nowMs: number, changed?: ChangedIds): Plan;
+  /**
+   * Gets the changes of another planner before they are written, and returns them with what this planner would change in
+   * the new objects. That saves a write for each of them. `changed` has what changed since the last call of `plan`, and
+   * the next call gets it again. A loop need not call this.
+   */
+  amend?(
+    view: View,
+    nowMs: number,
+    changed: ChangedIds,
+    changes: readonly PlannedChange[],
+  ): readonly PlannedChange[];
 }

@@ -96,6 +96,66 @@ describe("statuses", () => {
     expect(channel.take()).toEqual([{ type: "status-acknowledged", sequence: 1 }]);
   });
 
+  describe("after a large batch", () => {
+    let sequences = 0;
+    /** Another agent sends many reports. */
+    const crowd = (channel: Parameters<typeof report>[0]): void => {
+      for (let count = 0; count < 100; count++) report(channel, ++sequences, ["x", "starting"]);
+    };
+    const acknowledged = (sequence: number) => ({ type: "status-acknowledged", sequence });
+    const afterLargeBatch = async () => {
+      const channel = await rig.connected();
+      const other = await rig.connected(idOf("n2"));
+      report(channel, 1, ["a", "starting"]);
+      crowd(other);
+      await settle();
+      await rig.clock.advance(0);
+      return { channel, other };
+    };
+
+    test("wait for 250 ms", async () => {
+      report((await afterLargeBatch()).channel, 2, ["a", "running"]);
+      await rig.clock.advance(249);
+      expect(stateOf("a")).toBe("starting");
+      await rig.clock.advance(1);
+      expect(stateOf("a")).toBe("running");
+    });
+
+    test("wait for only 20 ms with the end of a task, which is acknowledged at once", async () => {
+      const { channel, other } = await afterLargeBatch();
+      crowd(other);
+      report(channel, 2, ["b", "failed"]);
+      await rig.clock.advance(20);
+      expect(stateOf("b")).toBe("failed");
+      expect(channel.take()).toEqual([acknowledged(2)]);
+    });
+
+    test("are acknowledged with the next heartbeat", async () => {
+      const { channel } = await afterLargeBatch();
+      expect(channel.take()).toEqual([]);
+      rig.dispatcher.heartbeat();
+      await rig.clock.advance(5_000);
+      expect(channel.take()).toEqual([{ ...acknowledged(1), heartbeat: true }]);
+    });
+
+    test("are acknowledged after 5 s without a heartbeat", async () => {
+      const { channel } = await afterLargeBatch();
+      await rig.clock.advance(5_000);
+      expect(channel.take()).toEqual([acknowledged(1)]);
+    });
+
+    test("are acknowledged before the agent has to wait for that", async () => {
+      const { channel, other } = await afterLargeBatch();
+      for (const sequence of [2, 3]) {
+        expect(channel.take()).toEqual([]);
+        crowd(other);
+        report(channel, sequence, ["a", "running"]);
+        await rig.clock.advance(250);
+      }
+      expect(channel.take()).toEqual([acknowledged(3)]);
+    });
+  });
+
   test("that the leader refuses permanently do not block the others", async () => {
     const channel = await rig.connected();
     rig.gate = () => Promise.reject(new ControlError("invalid-argument", "x"));

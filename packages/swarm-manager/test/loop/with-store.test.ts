@@ -118,6 +118,55 @@ describe("planner loop over the real store", () => {
     await second.stop();
   });
 
+  describe("a new service", () => {
+    /** Returns how its tasks were created, after all have started that fit. */
+    async function create(service: Service, before = makeService(id("old", 1), 1)) {
+      const { store, newLoop, rest } = setup();
+      await seed(store, before, 2);
+      const loop = newLoop();
+      loop.start();
+      await rest();
+      const created: string[] = [];
+      store.subscribe(({ changes }) => {
+        for (const { type, object } of changes)
+          if (type === "create" && object.kind === "task")
+            created.push(`${object.status.state} ${object.nodeId.slice(-1)}`.trim());
+      });
+      await store.update((tx) => tx.create<Service>(draft(service)));
+      await rest();
+      await loop.stop();
+      return {
+        created,
+        states: Array.from(store.view().tasksOfService(serviceId), (task) => task.status.state),
+      };
+    }
+    const reserving = (memoryBytes: number) => ({
+      task: { ...taskSpec, reservations: { nanoCpus: 0, memoryBytes } },
+    });
+
+    it("gets its tasks with their nodes in one write, on the least loaded node first", async () => {
+      expect(await create(makeService(serviceId, 3))).toEqual({
+        created: ["assigned 2", "assigned 1", "assigned 2"],
+        states: ["running", "running", "running"],
+      });
+    });
+
+    it("gets no more room than the nodes have", async () => {
+      expect(await create(makeService(serviceId, 3, reserving(3e9)))).toEqual({
+        created: ["assigned 2", "assigned 1", "new"],
+        states: ["running", "running", "pending"],
+      });
+    });
+
+    it("does not overtake tasks that wait", async () => {
+      const waiting = makeService(id("old", 1), 1, reserving(5e9));
+      expect(await create(makeService(serviceId, 1), waiting)).toEqual({
+        created: ["new"],
+        states: ["running"],
+      });
+    });
+  });
+
   it("updates, replaces the tasks of a lost node, and removes the service", async () => {
     const { clock, store, newLoop, rest, warnings } = setup();
     await seed(store, makeService(serviceId, 4), 3);

@@ -24,7 +24,7 @@ export function validateService(spec: ServiceSpec): void {
   validateMode(spec);
   parseSchedule(spec);
   validateStandby(spec);
-  const bytes = new TextEncoder().encode(JSON.stringify(spec)).length;
+  const bytes = Buffer.byteLength(JSON.stringify(spec));
   if (bytes > SERVICE_SPEC_BYTES_MAX) {
     throw invalid(`the service has ${bytes} bytes, more than ${SERVICE_SPEC_BYTES_MAX}`);
   }

@@ -21,6 +21,7 @@ import { PinWriter, requiredFieldsOf } from "../volumes/pin-writer.ts";
 import { VolumePins } from "../volumes/pins.ts";
 import { DueGroups } from "./due-groups.ts";
 import { evictTasks } from "./evict-tasks.ts";
+import { groupsOfNewTasks, withAssignments } from "./new-tasks.ts";
 import { createPlacementTree, type NodeChooser } from "./placement-tree.ts";
 import { PlanRoom } from "./plan-room.ts";
 import { RecentFailures } from "./recent-failures.ts";
@@ -41,6 +42,8 @@ import { WaitingTasks } from "./waiting-tasks.ts";
  * A task that fits on no node stays `pending`, with the reasons in `status.error`. It is tried again whenever a node,
  * its load or a service changes. The oldest services come first, unless so many wait that they take turns; see
  * {@link DueGroups}. A task that is stopped before it got a node becomes `shutdown`.
+ *
+ * While no task waits, new tasks get their node before they are written; see {@link groupsOfNewTasks}.
  *
  * If a node has fewer resources than before, tasks that no longer fit are stopped, and the orchestrator replaces them.
  *
@@ -85,6 +88,24 @@ export function createScheduler(): Planner {
       for (const node of book.joinedNodes()) out.updateFirst(node.id, node);
       usage.endPlan();
       return out.build();
+    },
+    amend(given, nowMs, changed, changes) {
+      const view = indexedView(given);
+      const groups = usage.isComplete ? groupsOfNewTasks(view, nowMs, changes) : [];
+      if (groups.length === 0) return changes;
+      plannedAtMs = nowMs;
+      usage.update(view, changed);
+      const out = createPlanBuilder(name, nowMs);
+      const pins = new VolumePins(view);
+      const book = new AddressBook(view, nowMs, recent);
+      const pinWriter = new PinWriter(pins, out);
+      try {
+        placeGroups({ view, out, usage, book, failures, pins, pinWriter }, groups);
+      } finally {
+        usage.endPlan();
+      }
+      for (const node of book.joinedNodes()) out.updateFirst(node.id, node);
+      return withAssignments(changes, out.build().changes);
     },
   };
 }
