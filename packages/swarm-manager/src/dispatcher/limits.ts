@@ -69,8 +69,8 @@ export const NETWORK_CONTENTS_KEPT_MAX = 8;
 export const STATUS_BATCH_DELAY_MS = 20;
 
 /**
- * After a batch, the next one waits this long for each of its statuses, up to the maximum. A batch costs all managers as much
- * as about twenty statuses, so many reports need fewer and larger ones. The end of a task never waits longer than the minimum.
+ * After a batch, the next one waits this long for each of its statuses, up to the maximum. Each batch needs a disk sync on
+ * all managers, so many reports need fewer and larger ones. The end of a task never waits longer than the minimum.
  */
 export const STATUS_BATCH_DELAY_MS_PER_ITEM = 5;
 export const STATUS_BATCH_DELAY_MS_MAX = 250;
