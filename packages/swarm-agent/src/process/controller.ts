@@ -119,11 +119,8 @@ class ProcessController implements Controller {
         await this.#files.putLaunch(await this.#files.table.bootId());
         this.#follow();
         const enter = [...enterGroups, ...enterNetwork, ...planned.enter];
-        this.#watch?.setPolling(false);
-        await launch(this.#files, { ...planned, enter, namespaceFd }, () => {
-          this.#watch?.setPolling(true);
-          this.#watch?.poke();
-        });
+        const onExit = this.#watch?.awaitChild() ?? (() => undefined);
+        await launch(this.#files, { ...planned, enter, namespaceFd }, onExit);
       });
       state = await this.#untilLaunched(signal);
     }

@@ -10,8 +10,8 @@ export interface FolderWatch {
   subscribe(listener: () => void): () => void;
   /** Calls all listeners now. */
   poke(): void;
-  /** The poll is needless while the task's shell is a child of this process, because its end is an event. */
-  setPolling(isOn: boolean): void;
+  /** Pauses the poll while the task's shell is a child of this process. Call the result when that child has ended. */
+  awaitChild(): () => void;
   close(): void;
 }
 
@@ -22,6 +22,7 @@ export function watchFolder(files: TaskFiles, clock: AgentClock): FolderWatch {
   };
   const watcher = openWatcher(files.directory, poke);
   let timer: AgentTimer | undefined;
+  let isClosed = false;
   const schedule = (): void => {
     timer = clock.setTimer(LIVENESS_POLL_MS, () => {
       // The listeners read much more, and would find nothing new while the command runs.
@@ -36,11 +37,16 @@ export function watchFolder(files: TaskFiles, clock: AgentClock): FolderWatch {
       return () => void listeners.delete(listener);
     },
     poke,
-    setPolling: (isOn) => {
-      timer?.cancel();
-      if (isOn || watcher === undefined) schedule();
+    awaitChild: () => {
+      if (watcher !== undefined) timer?.cancel();
+      return () => {
+        timer?.cancel();
+        if (!isClosed) schedule();
+        poke();
+      };
     },
     close: () => {
+      isClosed = true;
       timer?.cancel();
       watcher?.close();
       listeners.clear();
