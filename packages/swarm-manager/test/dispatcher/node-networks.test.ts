@@ -3,7 +3,7 @@ import { NETWORK_CHANGES_KEPT_MAX, NETWORK_CHANGES_KEPT_MIN } from "../../src/di
 import { NetworkDirectory } from "../../src/dispatcher/networks/network-directory.ts";
 import { NetworkFeed } from "../../src/dispatcher/networks/network-feed.ts";
 import { NodeNetworks } from "../../src/dispatcher/networks/node-networks.ts";
-import type { Participant } from "../../src/dispatcher/networks/participant.ts";
+import { Participant } from "../../src/dispatcher/networks/participant.ts";
 import { openStore } from "../support/open-store.ts";
 import { idOf } from "../support/samples.ts";
 
@@ -28,7 +28,12 @@ test("a small network keeps few changes, and a large one keeps those of all its 
   const [small, large] = [new NetworkFeed("small"), new NetworkFeed("large")];
   for (let at = 0; at <= NETWORK_CHANGES_KEPT_MIN; at++) small.change(`member/${at}`, undefined);
   expect(small.changesSince(0)).toBeUndefined();
-  for (const participant of [{} as Participant, undefined])
+  const member = new Participant({
+    kind: "member",
+    ...{ id: "a", nodeId: "n", host: "10.0.0.1", serviceId: "s" },
+    ...{ addresses: [], names: [], ready: true },
+  });
+  for (const participant of [member, undefined])
     for (let at = 0; at < 5_000; at++) large.change(`member/${at}`, participant);
   expect(large.changesSince(0)).toHaveLength(10_000);
 });
