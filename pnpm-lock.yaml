@@ -261,7 +261,7 @@ importers:
         specifier: workspace:^
         version: link:../raft-storage
       '@waggle/relay':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../relay
       '@waggle/simkit':
         specifier: workspace:^

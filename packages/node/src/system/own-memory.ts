@@ -1,5 +1,4 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { totalmem } from "node:os";
 import type * as V8 from "node:v8";
 import {
   HEAP_BUSY_CPU_SHARE,
@@ -20,16 +19,12 @@ const ROOMY_HEAP = "--semi-space-growth-factor=2 --no-optimize-for-size";
 /** Only code that runs very often is compiled. Node 20 lacks these flags. */
 const LATE_COMPILERS = "--invocation-count-for-maglev=5000 --invocation-count-for-turbofan=20000";
 
-/** The memory of the machine, or the limit of this process's control group if that is lower. */
-export function usableMemoryBytes(): number {
-  return Math.min(totalmem(), process.constrainedMemory() || Infinity);
-}
-
 /** Sizes the heap of a process that runs only a node, and protects the process from the kernel's OOM killer. */
-export async function fitProcessToMemory(memoryBytes: number = usableMemoryBytes()): Promise<void> {
+export async function fitProcessToMemory(memoryBytes?: number): Promise<void> {
   lowerOomScore();
   // Client commands load this file too, and must start fast.
   const v8 = await import("node:v8");
+  memoryBytes ??= (await import("@waggle/relay/internal")).memoryBytes();
   // V8 counts dead buffers as used until its background thread frees them. Copying an image would cause a full GC per 32 MB.
   v8.setFlagsFromString(`--no-concurrent-array-buffer-sweeping ${TIGHT_HEAP}`);
   if (memoryBytes > SMALL_MACHINE_BYTES) followWork(v8);

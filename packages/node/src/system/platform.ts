@@ -12,6 +12,7 @@ import {
   totalmem,
   type,
 } from "node:os";
+import { memoryBytes } from "@waggle/relay/internal";
 import { systemEntropy } from "@waggle/swarm-identity";
 import { LOAD_DISK_WAIT_MS, LOAD_SAMPLE_MS } from "../base/limits.ts";
 import type { Machine, MachineLoad, Platform } from "../base/platform.ts";
@@ -21,7 +22,6 @@ import { systemDisk } from "./disk.ts";
 import { systemExecutors } from "./executors.ts";
 import { systemHostNetwork } from "./host-network.ts";
 import { systemNetwork } from "./network.ts";
-import { usableMemoryBytes } from "./own-memory.ts";
 import { MachineTenancy } from "./predecessor/tenancy.ts";
 import { systemWeb } from "./web.ts";
 
@@ -99,7 +99,7 @@ export const systemPlatform: Platform = {
       memoryBytes: totalmem(),
     }),
     load: createLoadMeter(),
-    usableMemoryBytes,
+    usableMemoryBytes: memoryBytes,
     isStopping: () => isMachineStopping(process.env),
     openTenancy: (context) => MachineTenancy.open(context),
   },

@@ -1,0 +1,5 @@
+/**
+ * For `@waggle/node` only. Any release may change it.
+ * @packageDocumentation
+ */
+export { memoryBytes } from "./memory.ts";
