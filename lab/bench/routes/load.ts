@@ -34,7 +34,13 @@ export async function runLoad(
   const { stdout } = await promisify(execFile)(
     "h2load",
     // Some machines prefer a curve whose handshakes take several times as long.
-    [...args, "--groups=X25519", `--log-file=${log}`, `--connect-to=${HOST}:${port}`, `https://localhost:${port}/`],
+    [
+      ...args,
+      "--groups=X25519",
+      `--log-file=${log}`,
+      `--connect-to=${HOST}:${port}`,
+      `https://localhost:${port}/`,
+    ],
     { timeout: 60_000 },
   );
   const { cpuMs, ...memory } = usageOf(folder);

@@ -4,8 +4,8 @@ import type { VirtualTime } from "./time.ts";
 /** One run of a node. After its end, none of its timers fires, and no call to its machine has an effect or returns. */
 export class SimulatedProcess {
   readonly clock: Clock;
-  /** Its timers are late by this time, unless they have no delay. */
-  lagMs = 0;
+  /** Its timers are late by this time, unless they have no delay. Default: 0. */
+  lagMs?: number;
   readonly #time: VirtualTime;
   readonly #ended = new AbortController();
   #frozenUntilMs = 0;
@@ -52,7 +52,7 @@ export class SimulatedProcess {
       if (frozenMs > 0) cancel = this.#time.setTimer(frozenMs, fire);
       else call();
     };
-    let cancel = this.#time.setTimer(delayMs > 0 ? delayMs + this.lagMs : delayMs, fire);
+    let cancel = this.#time.setTimer(delayMs > 0 ? delayMs + (this.lagMs ?? 0) : delayMs, fire);
     return () => cancel();
   }
 }
