@@ -4,11 +4,7 @@ import { expect, test } from "vitest";
 import type { AgentMessage, NodeCondition } from "@waggle/swarm-state";
 import type { Executor, RecordFiles } from "../src/index.ts";
 import { diskProblemOf } from "../src/internal/disk-problem.ts";
-import {
-  SOUND_DISK_CHECK_INTERVAL_MS,
-  DISK_TIMEOUT_MS,
-  LEFTOVERS_INTERVAL_MS,
-} from "../src/limits.ts";
+import { DISK_CHECK_INTERVAL_MS, DISK_TIMEOUT_MS, LEFTOVERS_INTERVAL_MS } from "../src/limits.ts";
 import { nodeRecordFiles } from "../src/worker/record-files.ts";
 import { setup, untilState } from "./support/agent.ts";
 import { settle } from "./support/clock.ts";
@@ -54,7 +50,7 @@ test("on a full disk, the agent has a condition, reports and stops tasks, and wr
   await untilState(agent, task.id, "shutdown");
 
   isFull = false;
-  await clock.advance(SOUND_DISK_CHECK_INTERVAL_MS);
+  await clock.advance(DISK_CHECK_INTERVAL_MS);
   expect(lastConditions(manager.received)).toEqual([]);
   const read = (name: string) => () => readFile(join(directory, "tasks", task.id, name), "utf8");
   await expect.poll(read("status.json")).toContain('"state":"shutdown"');

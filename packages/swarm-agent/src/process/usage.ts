@@ -31,10 +31,6 @@ export function createSessionIndex(source: ProcessSource): (id: number) => Promi
     const atMs = source.now();
     const lastPid = await source.lastPid();
     const isFresh = atMs - known.atMs < SESSION_INDEX_FRESH_MS;
-    if (isFresh && lastPid === known.lastPid) {
-      known.atMs = atMs;
-      return;
-    }
     const sessions = new Map<number, number>();
     for (const pid of await source.list()) {
       const isSame = isFresh && !isAssignedBetween(pid, known.lastPid, lastPid);

@@ -2,11 +2,7 @@ import type { NodeCondition } from "@waggle/swarm-state";
 import { forwardAbort, orTimeout, sleep } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
-import {
-  DISK_CHECK_INTERVAL_MS,
-  DISK_TIMEOUT_MS,
-  SOUND_DISK_CHECK_INTERVAL_MS,
-} from "../limits.ts";
+import { DISK_CHECK_INTERVAL_MS, DISK_TIMEOUT_MS } from "../limits.ts";
 import type { RecordFiles } from "./record-files.ts";
 
 export interface DiskWatchOptions {
@@ -36,9 +32,7 @@ export class DiskWatch {
       this.#pause = new AbortController();
       const release = forwardAbort(signal, this.#pause);
       await this.#check(signal);
-      const pauseMs =
-        this.#problem === undefined ? SOUND_DISK_CHECK_INTERVAL_MS : DISK_CHECK_INTERVAL_MS;
-      await sleep(clock, pauseMs, this.#pause.signal);
+      await sleep(clock, DISK_CHECK_INTERVAL_MS, this.#pause.signal);
       release();
     }
   }
