@@ -138,9 +138,6 @@ export const LEFTOVERS_INTERVAL_MS = 30_000;
 /** Interval at which the disks of the agent and of a local Docker Engine are checked. */
 export const DISK_CHECK_INTERVAL_MS = 5_000;
 
-/** The same for the agent's disk while it has no problem. A write that fails causes a check at once. */
-export const SOUND_DISK_CHECK_INTERVAL_MS = 30_000;
-
 /** A disk with less free space is full. It counts as full until it has twice as much. */
 export const DISK_FREE_BYTES_MIN: number = 1024 * 1024;
 
