@@ -1,7 +1,7 @@
 import type { ChangeEvent, SwarmStore } from "@waggle/swarm-state";
 import { type Clock, nextTurn } from "../clock.ts";
 import { type Logger, silentLogger } from "../logger.ts";
-import type { Planner, Reason } from "../planner/planner.ts";
+import type { Plan, Planner, Reason } from "../planner/planner.ts";
 import { OVERTAKEN_RETRY_MS, PLANNING_TURN_MS, RUN_SPACING_MS, TIMER_MS_MAX } from "./limits.ts";
 import { writePlan } from "./plan-writer.ts";
 import { PlannerQueue } from "./planner-queue.ts";
@@ -187,11 +187,23 @@ class Loop implements PlannerLoop {
     if (this.#isTurnOver()) await this.#pause();
     let { changes } = plan;
     for (const other of this.#queues.includes(queue) ? this.#queues : [])
-      if (other !== queue) changes = other.amend(store.view(), clock.now(), changes);
+      if (other !== queue) changes = this.#amend(other, changes);
     if (changes !== plan.changes && this.#isTurnOver()) await this.#pause();
     if (!this.#queues.includes(queue)) return;
     const dropped = await writePlan(store, changes);
     // Usually the conflicting change arrives as an event. This is for the case that it is never committed.
     queue.lookAgainAt(nowMs + OVERTAKEN_RETRY_MS, dropped);
+  }
+
+  /** An amendment counts as a run of the planner that makes it. */
+  #amend(queue: PlannerQueue, given: Plan["changes"]): Plan["changes"] {
+    const { store, clock, onRun } = this.#options;
+    const startMs = clock.now();
+    const amended = queue.amend(store.view(), startMs, given);
+    if (amended === given) return given;
+    const [durationMs, unchanged] = [clock.now() - startMs, new Set(given)];
+    const changes = amended.filter((change) => !unchanged.has(change)).length;
+    onRun?.({ planner: queue.planner.name, durationMs, changes, hasFailed: false });
+    return amended;
   }
 }
