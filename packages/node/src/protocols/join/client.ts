@@ -160,7 +160,16 @@ async function dialWithToken(remote: Address, options: JoinOptions): Promise<Con
         { cause },
       );
     }
-    if (isHandshakeRefused(cause)) {
+    // A handshake of TLS does not check the token. An overloaded manager closes it at its deadline.
+    if (options.token.pinsAuthority === true && isCutOff(cause)) {
+      throw new NodeError(
+        "unavailable",
+        `${where} closed the connection before it had checked the token. Nothing changed. If it is a busy manager, try` +
+          " again. If it is not a manager of a Waggle swarm, name one instead.",
+        { cause },
+      );
+    }
+    if (isCutOff(cause) || ["unauthenticated", "protocol"].includes(codeOf(cause))) {
       throw new NodeError(
         "bad-token",
         `invalid join token: ${where} did not accept it. ${TOKEN_ADVICE} If ${where} is not a manager of a Waggle swarm,` +
@@ -176,10 +185,10 @@ async function dialWithToken(remote: Address, options: JoinOptions): Promise<Con
   }
 }
 
-/** Whether something listens there, but does not accept the handshake that belongs to the token. */
-function isHandshakeRefused(error: unknown): boolean {
+/** Whether something listens there, but has closed the connection in the handshake. */
+function isCutOff(error: unknown): boolean {
   if (codeOf(error) === "refused") return messageOf(error).includes("during the handshake");
-  return ["unauthenticated", "protocol", "broken"].includes(codeOf(error));
+  return codeOf(error) === "broken";
 }
 
 function whyNoAnswer({ host, port }: Address, cause: unknown): string {

@@ -153,6 +153,16 @@ describe("requestJoin", () => {
     });
   });
 
+  it("does not blame the token for a handshake of TLS that breaks off", async () => {
+    const given = (await setup({})).options("a");
+    const dial = (): Promise<never> => Promise.reject(new TransportError("broken", "reset"));
+    const token = { ...given.token, pinsAuthority: true };
+    await expect(requestJoin({ ...given, token, dial })).rejects.toMatchObject({
+      code: "unavailable",
+      message: expect.stringContaining("try again") as string,
+    });
+  });
+
   it("sends nothing about this machine to another swarm than that of the token", async () => {
     const { options, heard, connectionEnds } = await setup({ a: accept }, () => ({
       type: "identity",
