@@ -36,7 +36,7 @@ test("a node that could not lower its score raises that of its tasks; without sc
 });
 
 test("the heap is roomy while the node is busy or has a large state, and tight again afterwards", () => {
-  vi.useFakeTimers();
+  vi.useFakeTimers({ toFake: ["setInterval"] });
   const usage = { user: 5e6, system: 0 };
   const spy = vi.spyOn(process, "cpuUsage").mockReturnValue(usage);
   onTestFinished(() => {
@@ -63,7 +63,11 @@ test("the heap is roomy while the node is busy or has a large state, and tight a
 });
 
 test("on a small machine, V8 knows all flags, and keeps the young generation small", async () => {
-  const file = new URL("../../src/system/own-memory.ts", import.meta.url).href;
+  // Node 20 runs this test only after a build, and cannot load the source.
+  const path = process.versions.node.startsWith("20.")
+    ? "dist/system/own-memory.js"
+    : "src/system/own-memory.ts";
+  const file = new URL(`../../${path}`, import.meta.url).href;
   const script = `import { getHeapSpaceStatistics } from "node:v8";
     import { fitProcessToMemory } from "${file}";
     const young = () => getHeapSpaceStatistics().find((space) => space.space_name === "new_space").space_size;
