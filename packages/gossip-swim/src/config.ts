@@ -45,6 +45,11 @@ export interface SwimConfig {
   /** Whether a suspect in a state exchange counts as a confirmation by this node, as in memberlist. */
   readonly confirmBySync: boolean;
   readonly gossipIntervalMs: number;
+  /**
+   * Among more than 32 members, only one in this many intervals has a round of gossip while all news are joins. Many joins
+   * then share a packet. Default 1.
+   */
+  readonly joinGossipRounds?: number;
   /** Number of members per gossip round. */
   readonly gossipFanout: number;
   /** Whether gossip rounds visit all members in turn instead of choosing them at random. */

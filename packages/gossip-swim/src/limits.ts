@@ -76,6 +76,9 @@ export const streamBytesRange: readonly [number, number] = [4096, 64 * 1024 * 10
  */
 export const membersMaxDefault = 100_000;
 
+/** Up to this number of members, each interval exchanges the whole state, and joins spread as fast as other news. */
+export const smallClusterMembersMax = 32;
+
 /**
  * Maximum incarnation. It is a 32-bit number on the wire; the last value stays free, so that a node can always refute.
  */

@@ -178,6 +178,7 @@ function validateConfig(config: SwimConfig): void {
     config.probeIntervalMs, "gossipIntervalMs must not exceed probeIntervalMs");
   requireInteger(config.indirectProbes, "indirectProbes", [0, 16]);
   requireInteger(config.restingProbeRounds ?? 1, "restingProbeRounds", [1, 64]);
+  requireInteger(config.joinGossipRounds ?? 1, "joinGossipRounds", [1, 64]);
   requireInteger(config.gossipFanout, "gossipFanout", [1, 16]);
   requireInteger(config.retransmitMultiplier, "retransmitMultiplier", [1, 16]);
   requireInteger(config.suspicionConfirmations, "suspicionConfirmations", [0, 16]);

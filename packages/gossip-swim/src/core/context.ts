@@ -105,8 +105,8 @@ export class Context {
   }
 
   /** Queues a message about a member for gossip. It replaces an older one about the same member. */
-  broadcast(name: string, rumour: RumourMessage): void {
-    this.rumours.put(name, encodeMessage(rumour));
+  broadcast(name: string, rumour: RumourMessage, isPatient = false): void {
+    this.rumours.put(name, encodeMessage(rumour), isPatient);
   }
 
   /** A random number in [0, below), for delays. */

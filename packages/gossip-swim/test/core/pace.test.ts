@@ -62,3 +62,15 @@ test("at rest, most rounds probe only the successor", () => {
   // Of the five members in turn, one is the successor.
   expect(pings).toBe(25 + 4);
 });
+
+test("in a large cluster, joins cause few rounds of gossip, and delay no other news", () => {
+  const node = setup({ joinGossipRounds: 8, gossipFanout: 1, probeIntervalMs: 600_000 });
+  for (let at = 0; at < 40; at += 1) node.receive("b", alive(`m${at}`));
+  node.pass(60_000);
+  const roundsIn = (ms: number, name: string): number =>
+    sent(node.pass(ms)).filter((line) => line.includes(`alive ${name} `)).length;
+  node.receive("b", alive("new"));
+  expect(roundsIn(3_200, "new")).toBe(2);
+  node.receive("b", alive("m1", 2));
+  expect(roundsIn(600, "m1")).toBe(3);
+});

@@ -12,7 +12,8 @@ export class Gossip {
   readonly #round: Round;
   /** Rounds start at this offset in every interval, whichever event triggered them. */
   readonly #phaseMs: number;
-  #isOn = false;
+  /** The intervals between rounds with which the next one was scheduled. */
+  #intervals = Infinity;
 
   constructor(ctx: Context) {
     this.#ctx = ctx;
@@ -22,16 +23,18 @@ export class Gossip {
 
   /** Called after every input. */
   wake(): void {
-    const { rumours, userMessages, roster } = this.#ctx;
-    if (this.#isOn || rumours.size + userMessages.size === 0 || roster.size === 1) return;
-    this.#isOn = true;
+    const { config, rumours, userMessages, roster } = this.#ctx;
+    const queued = rumours.size + userMessages.size;
+    const intervals = queued > rumours.patientSize ? 1 : (config.joinGossipRounds ?? 1);
+    if (intervals >= this.#intervals || queued === 0 || roster.size === 1) return;
+    this.#intervals = intervals;
     this.#schedule();
   }
 
   onTimer(turn: number): void {
     if (!this.#round.isDue(turn)) return;
     this.sendRound();
-    this.#isOn = false;
+    this.#intervals = Infinity;
     this.wake();
   }
 
@@ -53,6 +56,6 @@ export class Gossip {
     const { config, nowMs, slowdown } = this.#ctx;
     const { gossipIntervalMs: intervalMs } = config;
     const sinceMs = (nowMs - this.#phaseMs + intervalMs) % intervalMs;
-    this.#round.set(slowdown * intervalMs - sinceMs);
+    this.#round.set(Math.max(slowdown, this.#intervals) * intervalMs - sinceMs);
   }
 }

@@ -34,6 +34,7 @@ export class BroadcastQueue {
    */
   readonly #tiers: Map<string, Broadcast>[] = [];
   readonly #byKey = new Map<string, Broadcast>();
+  readonly #patient = new Set<string>();
   readonly #firstKey: string | undefined;
   /** Called with the key when a message was sent for the last time. Not called when it is replaced. */
   onFinished: (key: string) => void = () => undefined;
@@ -50,12 +51,18 @@ export class BroadcastQueue {
     return this.#byKey.size;
   }
 
+  /** The number of messages that need not spread fast. */
+  get patientSize(): number {
+    return this.#patient.size;
+  }
+
   has(key: string): boolean {
     return this.#byKey.has(key);
   }
 
-  put(key: string, part: Uint8Array): void {
+  put(key: string, part: Uint8Array, isPatient = false): void {
     this.remove(key);
+    if (isPatient) this.#patient.add(key);
     const broadcast = { key, part, sent: 0 };
     this.#byKey.set(key, broadcast);
     this.#tierOf(broadcast).set(key, broadcast);
@@ -66,6 +73,7 @@ export class BroadcastQueue {
     if (broadcast === undefined) return;
     this.#tierOf(broadcast).delete(key);
     this.#byKey.delete(key);
+    this.#patient.delete(key);
   }
 
   /** Drops the message that was sent most often; among equals, the oldest. */
@@ -107,14 +115,14 @@ export class BroadcastQueue {
 
   #advance(broadcast: Broadcast, limit: number): void {
     const { key } = broadcast;
-    this.#tierOf(broadcast).delete(key);
-    broadcast.sent += 1;
-    if (broadcast.sent < limit) {
-      this.#tierOf(broadcast).set(key, broadcast);
+    if (broadcast.sent + 1 >= limit) {
+      this.remove(key);
+      this.onFinished(key);
       return;
     }
-    this.#byKey.delete(key);
-    this.onFinished(key);
+    this.#tierOf(broadcast).delete(key);
+    broadcast.sent += 1;
+    this.#tierOf(broadcast).set(key, broadcast);
   }
 
   #tierOf({ key, sent }: Broadcast): Map<string, Broadcast> {

@@ -11,7 +11,7 @@ import type { Context } from "../context.ts";
 import type { Suspicions } from "../suspicion/suspicions.ts";
 import type { Slot } from "./directory.ts";
 import type { Self } from "./self.ts";
-import { incarnationMax, storiesMax } from "../../limits.ts";
+import { incarnationMax, smallClusterMembersMax, storiesMax } from "../../limits.ts";
 import { sendPacket } from "../dissemination/packets.ts";
 import { isAtSameAddress, isMarker, isSameMeta, toAddress, toMember } from "./announcement.ts";
 import { judgeAccusation } from "./precedence.ts";
@@ -230,7 +230,8 @@ export class Membership {
     if (roster.size >= config.membersMax) return;
     if (hooks.mayJoin?.(toMember(received)) === false) return;
     const slot = roster.add(received);
-    this.#spreadAnnouncement(slot);
+    const isPatient = (config.joinGossipRounds ?? 1) > 1 && roster.size > smallClusterMembersMax;
+    this.#spreadAnnouncement(slot, isPatient);
     this.#ctx.notify({ type: "join", member: this.memberAt(slot), previous: undefined });
   }
 
@@ -257,9 +258,9 @@ export class Membership {
   }
 
   /** Passes a member's new announcement on, and fetches its meta if that is large. */
-  #spreadAnnouncement(slot: Slot): void {
+  #spreadAnnouncement(slot: Slot, isPatient = false): void {
     const announcement = this.#ctx.roster.announcementOf(slot);
-    this.#ctx.broadcast(announcement.name, { type: "alive", announcement });
+    this.#ctx.broadcast(announcement.name, { type: "alive", announcement }, isPatient);
     if (!isMarker(announcement.meta)) this.#ctx.largeMeta.forget(slot);
     else if (this.isMetaMissing(slot)) this.#hooks.onMetaMissing(announcement.name);
   }

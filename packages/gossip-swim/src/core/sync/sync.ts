@@ -12,13 +12,14 @@ import { noBytes } from "../../codec/bytes.ts";
 import { Round } from "../round.ts";
 import { encodeText } from "../../codec/text.ts";
 import { isSameBytes } from "../../internal/bytes.ts";
+import { smallClusterMembersMax } from "../../limits.ts";
 import { answerDigest, decodeState, digestMessage, Extension, mergeDifference } from "./digest.ts";
 import { MetaFetches } from "./meta-fetches.ts";
 import { mergeState, stateMessage } from "./push-pull.ts";
 import { addressesOf, Reconnection } from "./reconnection.ts";
 
-/** Up to this size, each interval exchanges the whole state. */
-const UNSCALED_MEMBERS = 32;
+/** The share of state exchanges that take place while joins are spreading. Views then differ, but gossip mends that. */
+const SHARE_DURING_JOINS = 1 / 4;
 
 /** State exchanges: when joining, periodically with a random member, and with unreachable ones. */
 export class Sync {
@@ -59,12 +60,12 @@ export class Sync {
   /** Compares digests with a random member, or exchanges the whole state: the latter less often in larger clusters. */
   syncRound(turn: number): void {
     if (!this.#syncRound.isDue(turn)) return;
-    const { config, hooks, roster, order, random, slowdown, isViewShared } = this.#ctx;
+    const { config, hooks, roster, order, random, rumours, slowdown, isViewShared } = this.#ctx;
     this.#syncRound.set(this.#spread(slowdown * config.syncIntervalMs));
     this.metaFetches.retry();
     this.#ctx.isViewShared = false;
     // A stream costs as much as a hundred packets, if it has a TLS handshake.
-    if (isViewShared) return;
+    if (isViewShared || (rumours.patientSize > 0 && random.next() > SHARE_DURING_JOINS)) return;
     const [peer] = order.sample(1, (slot) => roster.isAlive(slot));
     if (peer === undefined || !this.#ctx.mayBother(peer)) return;
     const isKin = roster.announcementOf(peer).extensions > 0;
@@ -121,7 +122,7 @@ export class Sync {
     const onAnswer = (answer: StreamMessage | undefined): boolean => {
       if (answer?.type !== "push-pull") return false;
       const isMerged = mergeState(this.#ctx, this.#membership, answer);
-      if (isNewcomer && answer.entries.length > UNSCALED_MEMBERS) this.#dropRumours(answer);
+      if (isNewcomer && answer.entries.length > smallClusterMembersMax) this.#dropRumours(answer);
       return isMerged;
     };
     return this.#streams.open(to, request, { onAnswer });
@@ -154,5 +155,5 @@ export class Sync {
 
 /** How much less often whole states are exchanged in a cluster of this size. */
 function intervalFactor(members: number): number {
-  return members <= UNSCALED_MEMBERS ? 1 : Math.ceil(Math.log2(members) - 5) + 1;
+  return members <= smallClusterMembersMax ? 1 : Math.ceil(Math.log2(members) - 5) + 1;
 }
