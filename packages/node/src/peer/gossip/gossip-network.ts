@@ -86,8 +86,15 @@ async function keepJoined(
 /**
  * Settings of the swarm's gossip. It detects failures faster than the default: the swarm replaces a node's tasks only
  * after this, and is usually small. At rest, a node probes its successor each second, and another member every 5 s.
+ * Joins may spread slowly, because the managers learn of them from the nodes themselves. Compression would take a fifth of
+ * the CPU time, and save no packet.
  */
-const SWARM_GOSSIP = { suspicionScaleMin: 2, restingProbeRounds: 5 };
+const SWARM_GOSSIP = {
+  suspicionScaleMin: 2,
+  restingProbeRounds: 5,
+  joinGossipRounds: 8,
+  compressFromBytes: Infinity,
+};
 
 /** How often the advertised host name is resolved. */
 const LOOKUP_INTERVAL_MS = 5_000;

@@ -38,21 +38,23 @@ export class KnownPeers {
   readonly #context: Context;
   /** By node id. */
   readonly #peers: Map<string, Address>;
+  /** Those of them that are not known to be alive. */
+  readonly #absent: Set<string>;
   #cancelWrite: (() => void) | undefined;
   #writing: Promise<void> = Promise.resolve();
 
   constructor(context: Context, peers: Map<string, Address>) {
     this.#context = context;
     this.#peers = peers;
+    this.#absent = new Set(peers.keys());
   }
 
   addresses(): readonly Address[] {
     return [...this.#peers.values()];
   }
 
-  follow(gossip: Pick<GossipNetwork, "subscribeMembers" | "stateOf">): void {
-    const isAlive = (nodeId: string): boolean => gossip.stateOf(nodeId) === "alive";
-    gossip.subscribeMembers(({ member }) => this.#note(member, isAlive));
+  follow(gossip: Pick<GossipNetwork, "subscribeMembers">): void {
+    gossip.subscribeMembers(({ member }) => this.#note(member));
   }
 
   /** Writes what has changed. Call it after gossip has stopped. */
@@ -62,12 +64,15 @@ export class KnownPeers {
   }
 
   /** A node is replaced only by a living one, so the list outlasts a partition. */
-  #note({ name, state, address }: Member, isAlive: (nodeId: string) => boolean): void {
+  #note({ name, state, address }: Member): void {
     const known = this.#peers.get(name);
+    if (state === "alive") this.#absent.delete(name);
+    else if (known !== undefined) this.#absent.add(name);
     if (state !== "alive" || (known?.host === address.host && known.port === address.port)) return;
     if (known === undefined && this.#peers.size >= KNOWN_PEERS_MAX) {
-      const gone = [...this.#peers.keys()].find((nodeId) => !isAlive(nodeId));
+      const [gone] = this.#absent;
       if (gone === undefined) return;
+      this.#absent.delete(gone);
       this.#peers.delete(gone);
     }
     this.#peers.set(name, { host: address.host, port: address.port });
