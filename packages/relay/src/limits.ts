@@ -31,6 +31,11 @@ export const HEAP_MEMORY_SHARE = 0.75;
 export const HEAP_MIB_MIN = 128;
 export const HEAP_MIB_MAX = 4_096;
 
+/** The same for each half of the young generation. Objects of requests that outlive it need a full collection. */
+export const YOUNG_MEMORY_SHARE: number = 1 / 256;
+export const YOUNG_MIB_MIN = 2;
+export const YOUNG_MIB_MAX = 16;
+
 /** Beyond this share of a limit of connections, a process closes the HTTP connections that have been idle longest. */
 export const FULL_SHARE = 0.9;
 
@@ -77,9 +82,8 @@ export const IDLE_TUNNELS_MAX = 512;
 /** An unused TLS connection is closed after this time. */
 export const TUNNEL_IDLE_MS = 30_000;
 
-/** Most processes of a relay by default. Each needs this many cores and this much memory: the targets need their part. */
+/** Most processes of a relay by default. Each needs a core, and this much memory: the targets need their part. */
 export const PROCESSES_MAX_DEFAULT = 8;
-export const CORES_PER_PROCESS = 2;
 export const MEMORY_BYTES_PER_PROCESS: number = 1024 * 1024 * 1024;
 
 /** A relay starts another process when all of its processes were busy for this share of the time, in this many half seconds in a row. */

@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { checkInteger } from "./check-values.ts";
 import { RelayError } from "./errors.ts";
-import { CORES_PER_PROCESS, MEMORY_BYTES_PER_PROCESS, PROCESSES_MAX_DEFAULT } from "./limits.ts";
+import { MEMORY_BYTES_PER_PROCESS, PROCESSES_MAX_DEFAULT } from "./limits.ts";
 import { memoryBytes } from "./memory.ts";
 import type { Address } from "./types.ts";
 
@@ -24,7 +24,7 @@ export interface RelayOptions {
   readonly peerAddress?: Address | undefined;
   /** Processes from the start. Default: 1. */
   readonly processesMin?: number | undefined;
-  /** The relay adds processes when it is busy, up to this number. Default: one for each two cores and each GiB of memory, at most 8. */
+  /** The relay adds processes when it is busy, up to this number. Default: one for each core and each GiB of memory, at most 8. */
   readonly processesMax?: number | undefined;
   /** Whether the relay ends with this process, also if that is killed. Default: false. */
   readonly endsWithController?: boolean | undefined;
@@ -67,7 +67,7 @@ const PROCESSES: readonly [number, number] = [1, 256];
 export function resolveOptions(options: RelayOptions): RelaySettings {
   const { peerAddress, processesMin = 1, version = "", command = ownCommand() } = options;
   const fitting = Math.min(
-    availableParallelism() / CORES_PER_PROCESS,
+    availableParallelism(),
     memoryBytes() / MEMORY_BYTES_PER_PROCESS,
     PROCESSES_MAX_DEFAULT,
   );

@@ -1,5 +1,11 @@
-import { setFlagsFromString } from "node:v8";
-import { HEAP_MEMORY_SHARE, HEAP_MIB_MAX, HEAP_MIB_MIN } from "./limits.ts";
+import {
+  HEAP_MEMORY_SHARE,
+  HEAP_MIB_MAX,
+  HEAP_MIB_MIN,
+  YOUNG_MEMORY_SHARE,
+  YOUNG_MIB_MAX,
+  YOUNG_MIB_MIN,
+} from "./limits.ts";
 import { memoryBytes } from "./memory.ts";
 import type { RelaySettings } from "./options.ts";
 
@@ -13,10 +19,12 @@ export function environmentOf(
   settings: Pick<RelaySettings, "processesMax">,
   inherited: NodeJS.ProcessEnv = process.env,
 ): NodeJS.ProcessEnv {
-  const heapMib = Math.round((memoryBytes() * HEAP_MEMORY_SHARE) / 2 ** 20);
+  const mibOf = (share: number, min: number, max: number): number =>
+    Math.min(Math.max(Math.round((memoryBytes() * share) / 2 ** 20), min), max);
   const flags = [
-    `--max-old-space-size=${Math.min(Math.max(heapMib, HEAP_MIB_MIN), HEAP_MIB_MAX)}`,
-    ...(isSmall(settings) ? ["--max-semi-space-size=2", "--v8-pool-size=1"] : []),
+    `--max-old-space-size=${mibOf(HEAP_MEMORY_SHARE, HEAP_MIB_MIN, HEAP_MIB_MAX)}`,
+    `--max-semi-space-size=${mibOf(YOUNG_MEMORY_SHARE, YOUNG_MIB_MIN, YOUNG_MIB_MAX)}`,
+    ...(isSmall(settings) ? ["--v8-pool-size=1"] : []),
     inherited["NODE_OPTIONS"] ?? "",
   ];
   return {
@@ -29,9 +37,6 @@ export function environmentOf(
 
 /** Applies in the relay's own process what no variable can set. */
 export function tuneProcess(settings: RelaySettings): void {
-  if (!isSmall(settings)) return;
   // A pool below the threshold needs no system call.
-  Buffer.poolSize = 8 * 1024;
-  // V8 then collects garbage before the heap has grown much.
-  setFlagsFromString("--optimize-for-size");
+  if (isSmall(settings)) Buffer.poolSize = 8 * 1024;
 }

@@ -42,6 +42,6 @@ test("a small machine gets one process with small heaps, unless the user has oth
     NODE_OPTIONS: "--max-old-space-size=384 --max-semi-space-size=2 --v8-pool-size=1 ",
   });
   expect(environmentOf({ processesMax: 2 }, { NODE_OPTIONS: "--max-old-space-size=9" })).toEqual({
-    NODE_OPTIONS: "--max-old-space-size=384 --max-old-space-size=9",
+    NODE_OPTIONS: "--max-old-space-size=384 --max-semi-space-size=2 --max-old-space-size=9",
   });
 });

@@ -74,14 +74,15 @@ export class Call implements Receiver, ExchangeObserver {
 
   constructor(options: CallOptions) {
     const { exchange, request, route } = options;
-    const { address, scheme } = exchange.origin;
+    const { address, network, scheme } = exchange.origin;
     this.#options = options;
     this.#exchange = exchange;
     this.#pool = { protocol: "tcp", pool: route.pool ?? "" };
     this.#dialect = exchange.upgradeTo === undefined ? (route.protocol ?? "http") : "http";
     this.#isRepeatable = request.bodyBytes === 0 && IDEMPOTENT.has(request.method);
-    this.#upload = { client: exchange.origin.network, drop: () => this.#drop() };
-    this.#download = { ...this.#upload };
+    const drop = (): void => this.#drop();
+    this.#upload = { client: network, drop };
+    this.#download = { client: network, drop };
     exchange.observer = this;
     request.fields.push(
       ["X-Forwarded-For", address],
