@@ -4,6 +4,7 @@ import { residentKib, statusOf } from "../support/processes.ts";
 import { type PartOptions, type Report, seconds } from "./figures.ts";
 import { CrowdedSwarm, MANAGERS } from "./thousand/swarm.ts";
 import { watchDowns } from "./watch-downs.ts";
+import { takeNotes } from "./workers/notes.ts";
 
 export function missingForThousand(): string | undefined {
   return missingForHosts({ engines: false, programs: { curl: "curl" } });
@@ -18,13 +19,7 @@ export async function measureThousand({ agents, isQuick, say }: PartOptions): Pr
   const swarm = await CrowdedSwarm.start(count, opened);
   const downs = watchDowns(swarm.api);
 
-  const figures: Record<string, string> = {};
-  const rows: string[] = [];
-  const note = (what: string, figure: string): void => {
-    figures[what] = figure;
-    rows.push(`  ${`${what}:`.padEnd(50)} ${figure}`);
-    say(rows.at(-1)!);
-  };
+  const { figures, rows, note } = takeNotes(say);
   /** Notes when each wait ends, then the cost of the whole step and the false verdicts so far. */
   const step = async (name: string, waits: Record<string, Promise<unknown>>, killed = 0) => {
     const startedMs = performance.now();
@@ -43,7 +38,7 @@ export async function measureThousand({ agents, isQuick, say }: PartOptions): Pr
     note(`${name}: false verdicts so far`, `${verdicts}; ${accused} accusations`);
   };
 
-  const joined = swarm.join();
+  const joined = swarm.join(say);
   await step("join", {
     "all are ready": joined,
     "all know each other": joined.then(() => swarm.untilKnown("alive", MANAGERS + count)),

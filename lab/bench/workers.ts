@@ -3,6 +3,7 @@ import { missingForHosts } from "@waggle/test-hosts";
 import { median, type PartOptions, type Report, seconds } from "./figures.ts";
 import { type IdleCost, idleCosts } from "./idle/cost.ts";
 import { watchDowns } from "./watch-downs.ts";
+import { takeNotes } from "./workers/notes.ts";
 import { LargeSwarm, MANAGERS } from "./workers/swarm.ts";
 
 export function missingForWorkers(): string | undefined {
@@ -19,13 +20,7 @@ export async function measureWorkers({ agents, isQuick, say }: PartOptions): Pro
   const { serf } = swarm;
   const downs = watchDowns(swarm.api);
 
-  const figures: Record<string, string> = {};
-  const rows: string[] = [];
-  const note = (what: string, figure: string): void => {
-    figures[what] = figure;
-    rows.push(`  ${`${what}:`.padEnd(58)} ${figure}`);
-    say(rows.at(-1)!);
-  };
+  const { figures, rows, note } = takeNotes(say);
   let startedMs = performance.now();
   const noteTime = async (what: string, work: Promise<unknown>): Promise<void> => {
     await work;
@@ -43,7 +38,7 @@ export async function measureWorkers({ agents, isQuick, say }: PartOptions): Pro
     note(`Serf: false verdicts until ${when}`, theirs);
   };
 
-  await noteTime("all have joined and are ready", swarm.join());
+  await noteTime("all have joined and are ready", swarm.join(say));
   await Promise.all([
     noteTime("all know each other by gossip", swarm.untilKnown("alive", MANAGERS + count)),
     noteTime("Serf: all know each other by gossip", serf.untilKnown("alive", MANAGERS + count)),

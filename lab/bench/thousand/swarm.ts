@@ -3,6 +3,7 @@ import type { Client } from "@waggle/client";
 import { foldersInMemory, HostSwarm, processSpec, waitUntil } from "@waggle/local-swarm/testing";
 import { mapLimited } from "../../support/map-limited.ts";
 import { installNode } from "../built-node.ts";
+import { countJoins } from "../workers/notes.ts";
 import { type Crowd, type CrowdNode, startCrowd } from "./crowd.ts";
 
 export const MANAGERS = 3;
@@ -10,6 +11,8 @@ export const MANAGERS = 3;
 const CROWDS = ["c1", "c2", "c3", "c4"];
 /** Nodes that join at the same time. */
 const JOINING = 4;
+/** The same for tasks. The start of a program blocks all nodes of the process. */
+const TASKS_AT_ONCE = 25;
 const WAIT = { timeoutMs: 900_000, pollMs: 2_000 };
 
 /** Three managers of the built program, and many workers in a few processes. Each process has its own host. */
@@ -64,29 +67,38 @@ export class CrowdedSwarm {
     };
   }
 
-  async join(): Promise<void> {
+  async join(say: (text: string) => void): Promise<void> {
     const { JoinTokens: tokens } = await this.api.swarm.inspect();
     const RemoteAddrs = this.#swarm.managers.map(({ host }) => host.address);
     const request = { ListenAddr: "", RemoteAddrs, JoinToken: tokens.Worker };
-    await mapLimited(this.workers, JOINING, async ({ client }) => {
+    const progress = countJoins(say);
+    // The processes fill at the same pace, so that they use all cores.
+    const inTurns = this.crowds
+      .flatMap(({ nodes }) => nodes.map(({ client }, at) => ({ client, turn: at / nodes.length })))
+      .sort((a, b) => a.turn - b.turn);
+    await mapLimited(inTurns, JOINING, async ({ client }) => {
       const attempt = async (): Promise<string> => {
         this.joinAttempts += 1;
         await client.swarm.join(request, WAIT);
         return (await client.info()).Swarm.NodeID;
       };
       this.#nodeIds.add(await waitUntil("a join", attempt, WAIT));
+      progress();
     });
     await this.untilReady();
   }
 
   /** Runs a service with one replica for each worker. */
   async runService(): Promise<void> {
-    const replicas = this.workers.length;
     const constraint = ["node.role==worker"];
     await this.api.services.create(
-      processSpec("sleeper", ["sleep", "86400"], { replicas, constraint }),
+      processSpec("sleeper", ["sleep", "86400"], { replicas: 0, constraint }),
     );
-    await this.untilRunning(replicas);
+    for (let replicas = 0; replicas < this.workers.length;) {
+      replicas = Math.min(replicas + TASKS_AT_ONCE, this.workers.length);
+      await this.api.services.scale("sleeper", replicas);
+      await this.untilRunning(replicas);
+    }
   }
 
   /** Cuts the last process of workers off, and kills it. Returns the number of its nodes. */

@@ -2,6 +2,7 @@ import type { Client } from "@waggle/client";
 import { HostSwarm, type Machine, waitUntil } from "@waggle/local-swarm/testing";
 import { mapLimited } from "../../support/map-limited.ts";
 import { installNode } from "../built-node.ts";
+import { countJoins } from "./notes.ts";
 import { SerfCluster } from "./serf.ts";
 
 export const MANAGERS = 3;
@@ -45,13 +46,14 @@ export class LargeSwarm {
     return [...this.managers, ...this.workers];
   }
 
-  async join(): Promise<void> {
+  async join(say: (text: string) => void): Promise<void> {
     const { JoinTokens: tokens } = await this.api.swarm.inspect();
     const RemoteAddrs = this.managers.map(({ host }) => host.address);
     const request = { ListenAddr: "0.0.0.0:2377", RemoteAddrs, JoinToken: tokens.Worker };
+    const progress = countJoins(say);
     await mapLimited(this.workers, AT_ONCE, ({ host, node }) => {
       this.serf.start(host);
-      return node.client.swarm.join(request, WAIT);
+      return node.client.swarm.join(request, WAIT).then(progress);
     });
     await this.untilReady();
   }
