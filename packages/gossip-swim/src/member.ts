@@ -25,6 +25,9 @@ export interface Member {
    * Six numbers: minimum, maximum and current version of the memberlist protocol, then of the application's protocol.
    */
   readonly versions: Uint8Array;
-  /** Present while the member announces that it is short of CPU. It then gets fewer packets, and more time to answer. */
+  /**
+   * Present while the member announces that it is short of CPU. It then gets fewer packets, and more time to answer. A dead
+   * member keeps it.
+   */
   readonly isSlow?: true;
 }

@@ -15,16 +15,19 @@ import {
   type SwimOptions,
   type Timer,
 } from "../../src/index.ts";
+import { hashOfText } from "../../src/internal/hash.ts";
 import { ipBytes } from "../../src/ip.ts";
 
 const names = new Map<string, string>();
 
-/** The address of a node in these tests; each name has its own. */
+/** The address of a node in these tests. It follows from the name, so a simulation does not depend on the tests before it. */
 export function addressOf(name: string): Address {
-  const host = [...names].find(([, known]) => known === name)?.[0];
-  const next = host ?? `10.0.${names.size >> 8}.${names.size & 255}`;
-  names.set(next, name);
-  return { host: next, port: 7946 };
+  for (let hash = hashOfText(name); ; hash += 1) {
+    const host = `10.${(hash >> 16) & 255}.${(hash >> 8) & 255}.${hash & 255}`;
+    if ((names.get(host) ?? name) !== name) continue;
+    names.set(host, name);
+    return { host, port: 7946 };
+  }
 }
 
 export const nameAt = ({ host }: Address): string => names.get(host) ?? host;

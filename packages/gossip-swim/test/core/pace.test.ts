@@ -74,3 +74,24 @@ test("in a large cluster, joins cause few rounds of gossip, and delay no other n
   node.receive("b", alive("m1", 2));
   expect(roundsIn(600, "m1")).toBe(3);
 });
+
+test("most state exchanges wait while joins spread", () => {
+  const streamsWith = (joinGossipRounds: number): number => {
+    const node = setup({ joinGossipRounds, syncIntervalMs: 1_000, probeIntervalMs: 600_000 });
+    for (let at = 0; at < 40; at += 1) node.receive("b", alive(`m${at}`, 1, { extensions: 1 }));
+    let streams = 0;
+    for (let at = 0; at < 100; at += 1) {
+      node.receive("b", alive(`new${at}`, 1, { extensions: 1 }));
+      const effects = node.pass(1_000);
+      for (const effect of effects) {
+        if (effect.type !== "open-stream") continue;
+        streams += 1;
+        node.run((core, now) => core.handleStreamFailure(effect.streamId, now));
+      }
+    }
+    return streams;
+  };
+  const patient = streamsWith(8);
+  expect(patient).toBeGreaterThan(0);
+  expect(patient).toBeLessThan(streamsWith(1) / 2);
+});

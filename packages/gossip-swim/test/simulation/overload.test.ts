@@ -53,7 +53,7 @@ test("a crash is found during a shortage, and as quickly as ever after it", () =
     cluster
       .core(second)
       .members()
-      .filter(({ isSlow }) => isSlow),
+      .filter(({ name, isSlow }) => isSlow && name !== first),
   ).toEqual([]);
   cluster.crash(second);
   expect(untilAllHold(second, "dead", 6_500)).toBe(true);
