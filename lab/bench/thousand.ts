@@ -2,9 +2,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { missingForHosts } from "@waggle/test-hosts";
 import { residentKib, statusOf } from "../support/processes.ts";
 import { type PartOptions, type Report, seconds } from "./figures.ts";
-import { CrowdedSwarm, MANAGERS } from "./thousand/swarm.ts";
+import { CrowdedSwarm } from "./thousand/swarm.ts";
 import { watchDowns } from "./watch-downs.ts";
 import { takeNotes } from "./workers/notes.ts";
+import { MANAGERS } from "./workers/watched-swarm.ts";
+
+/** The start of a program blocks all nodes of its process. */
+const TASKS_AT_ONCE = 25;
 
 export function missingForThousand(): string | undefined {
   return missingForHosts({ engines: false, programs: { curl: "curl" } });
@@ -44,7 +48,7 @@ export async function measureThousand({ agents, isQuick, say }: PartOptions): Pr
     "all know each other": joined.then(() => swarm.untilKnown("alive", MANAGERS + count)),
   });
   note("join: failed attempts", String(swarm.joinAttempts - count));
-  await step("service", { "a replica runs on each": swarm.runService() });
+  await step("service", { "a replica runs on each": swarm.runService(TASKS_AT_ONCE) });
   await step("rest", { time: sleep(minutes * 60_000) });
   const killed = await swarm.kill();
   const afterKill = {
@@ -57,7 +61,7 @@ export async function measureThousand({ agents, isQuick, say }: PartOptions): Pr
 }
 
 /** The function describes the CPU time since this call, and the resident memory now. */
-function watchCost({ pids, workers }: CrowdedSwarm): () => Record<string, string> {
+function watchCost({ pids, living: workers }: CrowdedSwarm): () => Record<string, string> {
   const startedMs = performance.now();
   const watch = (all: readonly number[], nodes: number): (() => string) => {
     const cpuMs = (): number => sum(all.map((pid) => statusOf(pid)!.cpuMs));

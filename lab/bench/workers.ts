@@ -4,7 +4,10 @@ import { median, type PartOptions, type Report, seconds } from "./figures.ts";
 import { type IdleCost, idleCosts } from "./idle/cost.ts";
 import { watchDowns } from "./watch-downs.ts";
 import { takeNotes } from "./workers/notes.ts";
-import { LargeSwarm, MANAGERS } from "./workers/swarm.ts";
+import { LargeSwarm } from "./workers/swarm.ts";
+import { MANAGERS } from "./workers/watched-swarm.ts";
+
+const TASKS_AT_ONCE = 10;
 
 export function missingForWorkers(): string | undefined {
   return missingForHosts({ engines: false, programs: { curl: "curl", serf: "serf" } });
@@ -29,10 +32,8 @@ export async function measureWorkers({ agents, isQuick, say }: PartOptions): Pro
   const noteFaults = async (when: string, killed: number): Promise<void> => {
     const inGossip = (verdicts: number[], accusations: number[]): string =>
       `${highest(verdicts) - killed} dead in gossip, ${accusations.reduce((sum, each) => sum + each)} accusations`;
-    const ours = inGossip(
-      await swarm.metric("swim_failed_total"),
-      await swarm.metric("swim_accused_total"),
-    );
+    const metric = await swarm.metrics();
+    const ours = inGossip(metric("swim_failed_total"), metric("swim_accused_total"));
     note(`false verdicts until ${when}`, `${ours}, ${downs() - killed} down`);
     const theirs = inGossip(serf.counts("verdicts"), serf.counts("accusations"));
     note(`Serf: false verdicts until ${when}`, theirs);
@@ -45,7 +46,7 @@ export async function measureWorkers({ agents, isQuick, say }: PartOptions): Pro
   ]);
   await noteFaults("all have joined", 0);
   startedMs = performance.now();
-  await noteTime("a replica runs on each", swarm.runService());
+  await noteTime("a replica runs on each", swarm.runService(TASKS_AT_ONCE));
   await noteFaults("the start of the rest", 0);
 
   // Both kinds pass on their last news, and collect the garbage of their start.

@@ -1,0 +1,98 @@
+import type { Client } from "@waggle/client";
+import { type Machine, processSpec, waitUntil } from "@waggle/local-swarm/testing";
+
+export const MANAGERS = 3;
+export const WAIT = { timeoutMs: 900_000, pollMs: 1_000 };
+
+export interface WatchedNode {
+  readonly hostname: string;
+  readonly metricsUrl: string;
+}
+
+export function watchedNode({ host }: Machine): WatchedNode {
+  return { hostname: host.name, metricsUrl: `http://${host.address}:9377/metrics` };
+}
+
+/** Runs a service in a swarm of many workers, and waits for what its nodes know. */
+export abstract class WatchedSwarm {
+  readonly managers: readonly Machine[];
+  readonly api: Client;
+
+  protected constructor(managers: readonly Machine[]) {
+    this.managers = managers;
+    this.api = managers[0]!.node.client;
+  }
+
+  /** The workers that were not killed. */
+  protected abstract get living(): readonly WatchedNode[];
+
+  /** Runs a service with one replica for each worker, and starts `atOnce` of them at a time. */
+  async runService(atOnce: number): Promise<void> {
+    const constraint = ["node.role==worker"];
+    await this.api.services.create(
+      processSpec("sleeper", ["sleep", "86400"], { replicas: 0, constraint }),
+    );
+    for (let replicas = 0; replicas < this.living.length;) {
+      replicas = Math.min(replicas + atOnce, this.living.length);
+      await this.api.services.scale("sleeper", replicas);
+      await this.untilRunning(replicas);
+    }
+  }
+
+  /** Waits until the leader has exactly the living nodes as ready. */
+  untilReady(): Promise<true> {
+    const count = MANAGERS + this.living.length;
+    const look = async (): Promise<true | undefined> => {
+      const ready = (await this.api.nodes.list()).filter(({ Status }) => Status.State === "ready");
+      return ready.length === count || undefined;
+    };
+    return waitUntil(`${count} nodes to be ready`, look, WAIT);
+  }
+
+  /** Waits until so many replicas run on living workers. */
+  async untilRunning(replicas: number): Promise<true> {
+    const names = new Set(this.living.map(({ hostname }) => hostname));
+    const nodes = await this.api.nodes.list();
+    const ids = new Set(
+      nodes.filter((node) => names.has(node.Description.Hostname ?? "")).map(({ ID }) => ID),
+    );
+    const look = async (): Promise<true | undefined> => {
+      const running = (await this.api.tasks.list()).filter(
+        ({ Status, NodeID }) => Status.State === "running" && ids.has(NodeID ?? ""),
+      );
+      return running.length === replicas || undefined;
+    };
+    return waitUntil(`${replicas} replicas to run`, look, WAIT);
+  }
+
+  /** Waits until each living node has at least so many members in this state in its gossip. */
+  untilKnown(state: "alive" | "dead", count: number): Promise<true> {
+    const name = `swim_members_${state}`;
+    let behind = this.#nodes();
+    const look = async (): Promise<true | undefined> => {
+      // One node is enough to wait for, and asking all of them would delay them.
+      if ((await this.metrics(behind.slice(0, 1)))(name)[0]! < count) return;
+      const known = (await this.metrics(behind))(name);
+      behind = behind.filter((_, at) => known[at]! < count);
+      return behind.length === 0 || undefined;
+    };
+    return waitUntil(`all nodes to know ${count} ${state} members`, look, WAIT);
+  }
+
+  /** Reads the gossip's metrics of the living nodes. The function returns the value of one metric on each. */
+  async metrics(nodes = this.#nodes()): Promise<(name: string) => number[]> {
+    const urls = nodes.map(({ metricsUrl }) => metricsUrl);
+    const script = 'curl -sS --fail-early "$@" | grep ^waggle_swim_';
+    const text = await this.managers[0]!.host.run(["sh", "-c", script, "sh", ...urls], WAIT);
+    return (name) => {
+      const lines = text.matchAll(new RegExp(`^waggle_${name} (.*)$`, "gm"));
+      const values = Array.from(lines, ([, value]) => Number(value));
+      if (values.length === urls.length) return values;
+      throw new Error(`${values.length} of ${urls.length} nodes have the metric ${name}`);
+    };
+  }
+
+  #nodes(): readonly WatchedNode[] {
+    return [...this.managers.map(watchedNode), ...this.living];
+  }
+}
