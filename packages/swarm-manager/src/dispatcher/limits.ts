@@ -16,7 +16,7 @@ export const SEND_TIMEOUT_MS = 10_000;
  * Steps of all sessions in one turn of the event loop. Each sends at most one frame. Their time is no sufficient limit, because
  * frames are encrypted and written only at the end of the turn.
  */
-export const SESSION_STEPS_PER_TURN_MAX = 400;
+export const SESSION_STEPS_PER_TURN_MAX = 100;
 
 /**
  * Minimum time between two messages with changed assignments in one session. After a longer pause the next one is sent
