@@ -38,6 +38,9 @@ export const HEAP_BUSY_CPU_SHARE = 0.1;
 /** Size from which the heap is always roomy on a larger machine, because its full collections take long. */
 export const HEAP_LARGE_BYTES = 100_000_000;
 
+/** Size from which the young generation grows no further. At the 128 MiB of Node 24, its collection takes over 50 ms. */
+export const HEAP_YOUNG_BYTES_MAX = 12_000_000;
+
 /** The node's `oom_score_adj`. With -1000, the kernel could not even end a node that has taken all memory. */
 export const OOM_SCORE_OF_NODE = -900;
 

@@ -5,6 +5,7 @@ import {
   HEAP_BUSY_MS,
   HEAP_CHECK_MS,
   HEAP_LARGE_BYTES,
+  HEAP_YOUNG_BYTES_MAX,
   OOM_SCORE_GAP,
   OOM_SCORE_OF_NODE,
   SMALL_MACHINE_BYTES,
@@ -16,6 +17,8 @@ const OOM_SCORE_FILE = "/proc/self/oom_score_adj";
 /** The young generation keeps its size, and a full collection comes when the heap has grown by a third. */
 const TIGHT_HEAP = "--semi-space-growth-factor=1 --optimize-for-size";
 const ROOMY_HEAP = "--semi-space-growth-factor=2 --no-optimize-for-size";
+/** A roomy heap whose young generation is large enough. */
+const GROWN_HEAP = "--semi-space-growth-factor=1 --no-optimize-for-size";
 /** Only code that runs very often is compiled. Node 20 lacks these flags. */
 const LATE_COMPILERS = "--invocation-count-for-maglev=5000 --invocation-count-for-turbofan=20000";
 
@@ -35,20 +38,30 @@ export async function fitProcessToMemory(memoryBytes?: number): Promise<void> {
 }
 
 /** A tight heap needs more collections. So the heap is roomy while the process is busy, or has a large state. */
-export function followWork(v8: Pick<typeof V8, "getHeapStatistics" | "setFlagsFromString">): void {
+export function followWork(
+  v8: Pick<typeof V8, "getHeapSpaceStatistics" | "getHeapStatistics" | "setFlagsFromString">,
+): void {
   let flags = TIGHT_HEAP;
+  let isRoomy = false;
   let cpuMs: number | undefined;
   let busyMs = 0;
+  const setFlags = (): void => {
+    const young = v8.getHeapSpaceStatistics().find((space) => space.space_name === "new_space");
+    const roomy = (young?.space_size ?? 0) < HEAP_YOUNG_BYTES_MAX ? ROOMY_HEAP : GROWN_HEAP;
+    const wanted = isRoomy ? roomy : TIGHT_HEAP;
+    if (wanted !== flags) v8.setFlagsFromString((flags = wanted));
+  };
+  // The young generation may double with each collection.
+  new PerformanceObserver(setFlags).observe({ type: "gc" });
   setInterval(() => {
     const { user, system } = process.cpuUsage();
     const nowMs = (user + system) / 1_000;
     const extraMs = nowMs - (cpuMs ?? nowMs) - HEAP_CHECK_MS * HEAP_BUSY_CPU_SHARE;
     cpuMs = nowMs;
     busyMs = Math.min(Math.max(0, busyMs + extraMs), 2 * HEAP_BUSY_MS);
-    const isBusy = busyMs > (flags === TIGHT_HEAP ? HEAP_BUSY_MS : 0);
-    const isLarge = v8.getHeapStatistics().used_heap_size > HEAP_LARGE_BYTES;
-    const wanted = isBusy || isLarge ? ROOMY_HEAP : TIGHT_HEAP;
-    if (wanted !== flags) v8.setFlagsFromString((flags = wanted));
+    const isBusy = busyMs > (isRoomy ? 0 : HEAP_BUSY_MS);
+    isRoomy = isBusy || v8.getHeapStatistics().used_heap_size > HEAP_LARGE_BYTES;
+    setFlags();
   }, HEAP_CHECK_MS).unref();
 }
 

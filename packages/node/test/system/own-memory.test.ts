@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { getHeapStatistics } from "node:v8";
+import { getHeapSpaceStatistics, getHeapStatistics } from "node:v8";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { HEAP_CHECK_MS, HEAP_LARGE_BYTES } from "../../src/base/limits.ts";
+import { HEAP_CHECK_MS, HEAP_LARGE_BYTES, HEAP_YOUNG_BYTES_MAX } from "../../src/base/limits.ts";
 import { followWork, lowerOomScore, oomScoreOfTasks } from "../../src/system/own-memory.ts";
 
 function scoreFile(score: number): string {
@@ -45,7 +45,11 @@ test("the heap is roomy while the node is busy or has a large state, and tight a
   });
   const heap = { ...getHeapStatistics(), used_heap_size: 30e6 };
   let flags = "";
-  followWork({ getHeapStatistics: () => heap, setFlagsFromString: (text) => void (flags = text) });
+  followWork({
+    getHeapSpaceStatistics,
+    getHeapStatistics: () => heap,
+    setFlagsFromString: (text) => void (flags = text),
+  });
   const isRoomyAfter = (checks: number, cpuShare: number): boolean => {
     for (let check = 0; check < checks; check++) {
       usage.user += HEAP_CHECK_MS * 1_000 * cpuShare;
@@ -62,7 +66,8 @@ test("the heap is roomy while the node is busy or has a large state, and tight a
   expect(isRoomyAfter(1, 0)).toBe(true);
 });
 
-test("on a small machine, V8 knows all flags, and keeps the young generation small", async () => {
+/** Runs the code in a process that was fitted to this memory, and returns the number that it prints. */
+async function runFitted(memoryBytes: number, code: string): Promise<number> {
   // Node 20 runs this test only after a build, and cannot load the source.
   const path = process.versions.node.startsWith("20.")
     ? "dist/system/own-memory.js"
@@ -71,13 +76,31 @@ test("on a small machine, V8 knows all flags, and keeps the young generation sma
   const script = `import { getHeapSpaceStatistics } from "node:v8";
     import { fitProcessToMemory } from "${file}";
     const young = () => getHeapSpaceStatistics().find((space) => space.space_name === "new_space").space_size;
-    await fitProcessToMemory(1e9);
-    globalThis.kept = Array.from({ length: 50_000 }, (_, at) => ({ at }));
-    const before = young();
-    globalThis.kept = Array.from({ length: 1_000_000 }, (_, at) => ({ at }));
-    console.log(young() / before);`;
+    await fitProcessToMemory(${memoryBytes});
+    ${code}`;
   const args = ["--input-type=module", "--eval", script];
   const { stdout, stderr } = await promisify(execFile)(process.execPath, args);
   expect(stderr).toBe("");
-  expect(Number(stdout)).toBeLessThanOrEqual(2);
+  return Number(stdout);
+}
+
+test("on a small machine, V8 knows all flags, and keeps the young generation small", async () => {
+  const code = `globalThis.kept = Array.from({ length: 50_000 }, (_, at) => ({ at }));
+    const before = young();
+    globalThis.kept = Array.from({ length: 1_000_000 }, (_, at) => ({ at }));
+    console.log(young() / before);`;
+  expect(await runFitted(1e9, code)).toBeLessThanOrEqual(2);
+});
+
+test("while a large state grows, the young generation stays small enough for short pauses", async () => {
+  const code = `globalThis.kept = [Array.from({ length: ${HEAP_LARGE_BYTES / 8} }, () => 0.5)];
+    await new Promise((resolve) => setTimeout(resolve, ${HEAP_CHECK_MS}));
+    let largest = 0;
+    for (let turn = 0; turn < 400; turn++) {
+      kept.push(Array.from({ length: 10_000 }, (_, at) => ({ at })));
+      largest = Math.max(largest, young());
+      await new Promise(setImmediate);
+    }
+    console.log(largest);`;
+  expect(await runFitted(8e9, code)).toBeLessThan(3 * HEAP_YOUNG_BYTES_MAX);
 });
