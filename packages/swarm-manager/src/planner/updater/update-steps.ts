@@ -132,8 +132,9 @@ function replace(context: ServiceContext, updated: UpdatedReplica): void {
   const { replica } = updated;
   const { view, service, out } = context;
   const startFirst = !stopsFirst(view, service, replica.tasks);
-  const keepsOld = startFirst || preparesFirst(view, service);
   const stopping = replica.tasks.some((task) => mayStillRun(view, task));
+  // Nothing waits for a task on a node that is down, so it can have no successor.
+  const keepsOld = startFirst || (stopping && preparesFirst(view, service));
   for (const task of replica.live)
     if (!keepsOld || task.status.state !== "running")
       shutDown(context, task, causeToReplace(context, task));
