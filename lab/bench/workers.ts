@@ -1,85 +1,124 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { missingForHosts } from "@waggle/test-hosts";
+import { type Host, missingForHosts } from "@waggle/test-hosts";
 import { median, type PartOptions, type Report, seconds } from "./figures.ts";
 import { type IdleCost, idleCosts } from "./idle/cost.ts";
 import { watchDowns } from "./watch-downs.ts";
 import { takeNotes } from "./workers/notes.ts";
+import { SerfCluster } from "./workers/serf.ts";
 import { LargeSwarm } from "./workers/swarm.ts";
 import { MANAGERS } from "./workers/watched-swarm.ts";
 
 const TASKS_AT_ONCE = 10;
 
+/** What happens to both kinds of nodes. */
+interface Script {
+  readonly killed: number;
+  readonly isQuick: boolean;
+  readonly note: (what: string, figure: string) => void;
+}
+
 export function missingForWorkers(): string | undefined {
   return missingForHosts({ engines: false, programs: { curl: "curl", serf: "serf" } });
 }
 
-/** Real workers and as many Serf agents join, rest, and lose a tenth of their number. The workers run a service. */
+/** Real workers join, run a service, rest, and lose a tenth of their number. Then as many Serf agents do that, without the service. */
 export async function measureWorkers({ agents, isQuick, say }: PartOptions): Promise<Report> {
   const count = agents ?? (isQuick ? 10 : 200);
-  const minutes = isQuick ? 1 : 5;
   await using opened = new AsyncDisposableStack();
   say(`starting ${MANAGERS} managers and ${count} workers`);
   const swarm = await LargeSwarm.start(count, opened);
-  const { serf } = swarm;
-  const downs = watchDowns(swarm.api);
-
+  const { machines } = swarm;
   const { figures, rows, note } = takeNotes(say);
-  let startedMs = performance.now();
-  const noteTime = async (what: string, work: Promise<unknown>): Promise<void> => {
-    await work;
-    note(what, seconds(performance.now() - startedMs));
-  };
-  const noteFaults = async (when: string, killed: number): Promise<void> => {
-    const inGossip = (verdicts: number[], accusations: number[]): string =>
-      `${highest(verdicts) - killed} dead in gossip, ${accusations.reduce((sum, each) => sum + each)} accusations`;
+  const script = { killed: Math.ceil(count / 10), isQuick };
+  const joinsMs = await runWorkers(swarm, say, { ...script, note });
+  for (const { node } of swarm.machines) node.signal("SIGKILL");
+  const hosts = machines.map(({ host }) => host);
+  await Promise.all(hosts.slice(-script.killed).map((host) => host.reconnect()));
+  await runSerf(hosts, joinsMs, { ...script, note: (what, text) => note(`Serf: ${what}`, text) });
+  return { rows: [`${count} real workers:`, ...rows], json: { workers: figures } };
+}
+
+/** Resolves to the times at which the workers began to join, counted from the first. */
+async function runWorkers(swarm: LargeSwarm, say: PartOptions["say"], script: Script) {
+  const { killed, note } = script;
+  const count = swarm.workers.length;
+  const downs = watchDowns(swarm.api);
+  const noteFaults = async (when: string, dead = 0): Promise<void> => {
     const metric = await swarm.metrics();
-    const ours = inGossip(metric("swim_failed_total"), metric("swim_accused_total"));
-    note(`false verdicts until ${when}`, `${ours}, ${downs() - killed} down`);
-    const theirs = inGossip(serf.counts("verdicts"), serf.counts("accusations"));
-    note(`Serf: false verdicts until ${when}`, theirs);
+    const inGossip = faultsOf(metric("swim_failed_total"), metric("swim_accused_total"), dead);
+    note(`false verdicts until ${when}`, `${inGossip}, ${downs() - dead} down`);
   };
+  let noteTime = stopwatch(script);
+  const joinsMs = await noteTime("all have joined and are ready", swarm.join(say));
+  await noteTime("all know each other by gossip", swarm.untilKnown("alive", MANAGERS + count));
+  await noteFaults("all have joined");
+  await stopwatch(script)("a replica runs on each", swarm.runService(TASKS_AT_ONCE));
+  const pids = swarm.workers.map(({ node }) => node.pid!);
+  await rest(pids, script);
+  await noteFaults("the end of the rest");
 
-  await noteTime("all have joined and are ready", swarm.join(say));
-  await Promise.all([
-    noteTime("all know each other by gossip", swarm.untilKnown("alive", MANAGERS + count)),
-    noteTime("Serf: all know each other by gossip", serf.untilKnown("alive", MANAGERS + count)),
-  ]);
-  await noteFaults("all have joined", 0);
-  startedMs = performance.now();
-  await noteTime("a replica runs on each", swarm.runService(TASKS_AT_ONCE));
-  await noteFaults("the start of the rest", 0);
-
-  // Both kinds pass on their last news, and collect the garbage of their start.
-  await sleep(isQuick ? 30_000 : 120_000);
-  const pids = swarm.machines.flatMap(({ host, node }) => [node.pid!, serf.pidOn(host)]);
-  const costs = await idleCosts(pids, minutes);
-  const [nodes, serfs] = [0, 1].map((kind) => costs.filter((_, at) => at % 2 === kind));
-  note("idle worker, median", describeBy(median, nodes!.slice(MANAGERS)));
-  note("Serf: idle agent, median", describeBy(median, serfs!));
-  note("idle worker, highest", describeBy(highest, nodes!.slice(MANAGERS)));
-  note("Serf: idle agent, highest", describeBy(highest, serfs!));
-  note("idle manager, highest", describeBy(highest, nodes!.slice(0, MANAGERS)));
-  await noteFaults(`minute ${minutes} of the rest`, 0);
-
-  const killed = Math.ceil(count / 10);
-  startedMs = performance.now();
+  noteTime = stopwatch(script);
   await swarm.kill(killed);
   await Promise.all([
     noteTime(`${killed} are killed → all are down`, swarm.untilReady()),
-    noteTime(`${killed} are killed → all nodes know it`, swarm.untilKnown("dead", killed)),
-    noteTime(`Serf: ${killed} are killed → all agents know it`, serf.untilKnown("dead", killed)),
+    noteTime(`${killed} are killed → all know it`, swarm.untilKnown("dead", killed)),
     noteTime(`${killed} are killed → all replicas run again`, swarm.untilRunning(count)),
   ]);
   await noteFaults("the end", killed);
-  return { rows: [`${count} real workers:`, ...rows], json: { workers: figures } };
+  return joinsMs;
+}
+
+/** The agents join at the pace that the workers had. */
+async function runSerf(hosts: readonly Host[], joinsMs: readonly number[], script: Script) {
+  const { killed, note } = script;
+  const serf = new SerfCluster(hosts.slice(0, MANAGERS));
+  const joining = hosts.slice(MANAGERS);
+  const noteFaults = (when: string, dead = 0): void =>
+    note(
+      `false verdicts until ${when}`,
+      faultsOf(serf.counts("verdicts"), serf.counts("accusations"), dead),
+    );
+  let noteTime = stopwatch(script);
+  await Promise.all(joining.map((host, at) => sleep(joinsMs[at]).then(() => serf.start(host))));
+  await noteTime("all know each other by gossip", serf.untilKnown("alive", hosts.length));
+  noteFaults("all have joined");
+  const pids = joining.map((host) => serf.pidOn(host));
+  await rest(pids, script);
+  noteFaults("the end of the rest");
+
+  noteTime = stopwatch(script);
+  await Promise.all(hosts.slice(-killed).map((host) => host.cutOff()));
+  for (const host of hosts.slice(-killed)) serf.kill(host);
+  await noteTime(`${killed} are killed → all know it`, serf.untilKnown("dead", killed));
+  noteFaults("the end", killed);
+}
+
+/** The function waits for some work, and notes the time since this call. */
+function stopwatch({ note }: Script) {
+  const startedMs = performance.now();
+  return async <T>(what: string, work: Promise<T>): Promise<T> => {
+    const result = await work;
+    note(what, seconds(performance.now() - startedMs));
+    return result;
+  };
+}
+
+async function rest(pids: readonly number[], { isQuick, note }: Script): Promise<void> {
+  // The nodes pass on their last news, and collect the garbage of their start.
+  await sleep(isQuick ? 30_000 : 120_000);
+  const costs = await idleCosts(pids, isQuick ? 1 : 2);
+  for (const [name, choose] of Object.entries({ median, highest })) {
+    const of = (key: keyof IdleCost): number => choose(costs.map((cost) => cost[key]));
+    const [cpu, megabytes] = [of("cpuPercent").toFixed(3), of("megabytes").toFixed(0)];
+    note(`at rest, ${name}`, `${cpu} % of a core, ${megabytes} MB`);
+  }
+}
+
+/** `verdicts` and `accusations` have the count of each node. */
+function faultsOf(verdicts: number[], accusations: number[], dead: number): string {
+  return `${highest(verdicts) - dead} dead in gossip, ${accusations.reduce((sum, each) => sum + each)} accusations`;
 }
 
 function highest(values: number[]): number {
   return Math.max(...values);
-}
-
-/** Leaves out the traffic, because a node and a Serf agent share one network device. */
-function describeBy(choose: (values: number[]) => number, costs: readonly IdleCost[]): string {
-  const of = (key: keyof IdleCost): number => choose(costs.map((cost) => cost[key]));
-  return `${of("cpuPercent").toFixed(3)} % of a core, ${of("megabytes").toFixed(0)} MB`;
 }

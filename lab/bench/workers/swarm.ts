@@ -2,22 +2,19 @@ import { HostSwarm, type Machine } from "@waggle/local-swarm/testing";
 import { mapLimited } from "../../support/map-limited.ts";
 import { installNode } from "../built-node.ts";
 import { countJoins } from "./notes.ts";
-import { SerfCluster } from "./serf.ts";
 import { MANAGERS, WAIT, type WatchedNode, watchedNode, WatchedSwarm } from "./watched-swarm.ts";
 
 /** Nodes that start or join at the same time. */
 const AT_ONCE = 2;
 
-/** Three managers and many workers, each on its own host. A Serf agent beside each node shares its fate, and the CPU. */
+/** Three managers and many workers, each on its own host. */
 export class LargeSwarm extends WatchedSwarm {
   /** The workers that were not killed. */
   workers: readonly Machine[];
-  readonly serf: SerfCluster;
 
   private constructor({ managers, workers }: HostSwarm) {
     super(managers);
     this.workers = workers;
-    this.serf = new SerfCluster(managers.map(({ host }) => host));
   }
 
   /** Starts all nodes. Only the managers are in the swarm afterwards. The hosts are removed with `opened`. */
@@ -43,26 +40,26 @@ export class LargeSwarm extends WatchedSwarm {
     return [...this.managers, ...this.workers];
   }
 
-  async join(say: (text: string) => void): Promise<void> {
+  /** Resolves to the times at which the joins began, counted from the first. */
+  async join(say: (text: string) => void): Promise<number[]> {
     const { JoinTokens: tokens } = await this.api.swarm.inspect();
     const RemoteAddrs = this.managers.map(({ host }) => host.address);
     const request = { ListenAddr: "0.0.0.0:2377", RemoteAddrs, JoinToken: tokens.Worker };
+    const startsMs: number[] = [];
     const progress = countJoins(say);
-    await mapLimited(this.workers, AT_ONCE, ({ host, node }) => {
-      this.serf.start(host);
+    await mapLimited(this.workers, AT_ONCE, ({ node }) => {
+      startsMs.push(performance.now());
       return node.client.swarm.join(request, WAIT).then(progress);
     });
     await this.untilReady();
+    return startsMs.map((ms) => ms - startsMs[0]!);
   }
 
-  /** Cuts the last workers off, and kills their nodes and Serf agents. */
+  /** Cuts the last workers off, and kills their nodes. */
   async kill(count: number): Promise<void> {
     const killed = this.workers.slice(-count);
     this.workers = this.workers.slice(0, -count);
     await Promise.all(killed.map(({ host }) => host.cutOff()));
-    for (const { host, node } of killed) {
-      node.signal("SIGKILL");
-      this.serf.kill(host);
-    }
+    for (const { node } of killed) node.signal("SIGKILL");
   }
 }
