@@ -46,8 +46,8 @@ export interface SwimConfig {
   readonly confirmBySync: boolean;
   readonly gossipIntervalMs: number;
   /**
-   * Among more than 32 members, only one in this many intervals has a round of gossip while all news are joins. Many joins
-   * then share a packet. Default 1.
+   * Among more than 32 members, only one in this many intervals has a round of gossip while all news are joins, or members that
+   * became slow or fast again. Many of them then share a packet. Default 1.
    */
   readonly joinGossipRounds?: number;
   /** Number of members per gossip round. */

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { SLOW } from "../../src/core/pace.ts";
 import type { Effect } from "../../src/index.ts";
 import { ack, alive, answerPings, pingsTo, read, says, sent, setup } from "./one-core.ts";
 
@@ -63,7 +64,7 @@ test("at rest, most rounds probe only the successor", () => {
   expect(pings).toBe(25 + 4);
 });
 
-test("in a large cluster, joins cause few rounds of gossip, and delay no other news", () => {
+test("in a large cluster, joins and slow members cause few rounds of gossip, and delay no other news", () => {
   const node = setup({ joinGossipRounds: 8, gossipFanout: 1, probeIntervalMs: 600_000 });
   for (let at = 0; at < 40; at += 1) node.receive("b", alive(`m${at}`));
   node.pass(60_000);
@@ -71,6 +72,8 @@ test("in a large cluster, joins cause few rounds of gossip, and delay no other n
     sent(node.pass(ms)).filter((line) => line.includes(`alive ${name} `)).length;
   node.receive("b", alive("new"));
   expect(roundsIn(3_200, "new")).toBe(2);
+  node.receive("b", alive("m2", 2, { extensions: SLOW }));
+  expect(roundsIn(3_200, "m2")).toBe(2);
   node.receive("b", alive("m1", 2));
   expect(roundsIn(600, "m1")).toBe(3);
 });

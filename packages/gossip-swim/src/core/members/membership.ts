@@ -230,8 +230,7 @@ export class Membership {
     if (roster.size >= config.membersMax) return;
     if (hooks.mayJoin?.(toMember(received)) === false) return;
     const slot = roster.add(received);
-    const isPatient = (config.joinGossipRounds ?? 1) > 1 && roster.size > smallClusterMembersMax;
-    this.#spreadAnnouncement(slot, isPatient);
+    this.#spreadAnnouncement(slot, true);
     this.#ctx.notify({ type: "join", member: this.memberAt(slot), previous: undefined });
   }
 
@@ -249,17 +248,21 @@ export class Membership {
     });
     if (suspectedMs !== undefined) this.#ctx.pace.noticeRefutation(nowMs);
     if (previous !== "alive") roster.setState(slot, "alive", nowMs);
-    this.#spreadAnnouncement(slot);
+    const isSame = isAtSameAddress(known, received) && isSameMeta(known, received);
+    const isOfPace = isSame && previous === "alive" && known.extensions !== received.extensions;
+    this.#spreadAnnouncement(slot, isOfPace);
     const member = this.memberAt(slot);
     if (isBack) this.#ctx.notify({ type: "join", member, previous });
     if (suspectedMs !== undefined) this.#ctx.notify({ type: "refuted", member, suspectedMs });
-    const isSame = isAtSameAddress(known, received) && isSameMeta(known, received);
     if (!isBack && !isSame) this.#ctx.notify({ type: "update", member });
   }
 
   /** Passes a member's new announcement on, and fetches its meta if that is large. */
-  #spreadAnnouncement(slot: Slot, isPatient = false): void {
-    const announcement = this.#ctx.roster.announcementOf(slot);
+  #spreadAnnouncement(slot: Slot, mayWait = false): void {
+    const { config, roster } = this.#ctx;
+    const announcement = roster.announcementOf(slot);
+    const isLarge = roster.size > smallClusterMembersMax;
+    const isPatient = mayWait && isLarge && (config.joinGossipRounds ?? 1) > 1;
     this.#ctx.broadcast(announcement.name, { type: "alive", announcement }, isPatient);
     if (!isMarker(announcement.meta)) this.#ctx.largeMeta.forget(slot);
     else if (this.isMetaMissing(slot)) this.#hooks.onMetaMissing(announcement.name);
