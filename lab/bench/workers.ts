@@ -50,6 +50,7 @@ async function runWorkers(swarm: LargeSwarm, say: PartOptions["say"], script: Sc
   };
   let noteTime = stopwatch(script);
   const joinsMs = await noteTime("all have joined and are ready", swarm.join(say));
+  note("joins that were repeated", String(swarm.joinAttempts - count));
   await noteTime("all know each other by gossip", swarm.untilKnown("alive", MANAGERS + count));
   await noteFaults("all have joined");
   await stopwatch(script)("a replica runs on each", swarm.runService(TASKS_AT_ONCE));

@@ -1,9 +1,9 @@
 import { rm } from "node:fs/promises";
-import { foldersInMemory, HostSwarm, waitUntil } from "@waggle/local-swarm/testing";
+import { foldersInMemory, HostSwarm } from "@waggle/local-swarm/testing";
 import { mapLimited } from "../../support/map-limited.ts";
 import { installNode } from "../built-node.ts";
 import { countJoins } from "../workers/notes.ts";
-import { MANAGERS, WAIT, WatchedSwarm } from "../workers/watched-swarm.ts";
+import { MANAGERS, WatchedSwarm } from "../workers/watched-swarm.ts";
 import { type Crowd, type CrowdNode, startCrowd } from "./crowd.ts";
 
 /** Processes of workers. The last one has a tenth of them, and is killed. */
@@ -15,8 +15,6 @@ const JOINING = 4;
 export class CrowdedSwarm extends WatchedSwarm {
   /** The processes of workers that were not killed. */
   crowds: readonly Crowd[];
-  /** A join that fails is repeated. */
-  joinAttempts = 0;
   readonly #nodeIds: Set<string>;
 
   private constructor(swarm: HostSwarm, crowds: readonly Crowd[], nodeIds: Set<string>) {
@@ -70,12 +68,8 @@ export class CrowdedSwarm extends WatchedSwarm {
       .flatMap(({ nodes }) => nodes.map(({ client }, at) => ({ client, turn: at / nodes.length })))
       .sort((a, b) => a.turn - b.turn);
     await mapLimited(inTurns, JOINING, async ({ client }) => {
-      const attempt = async (): Promise<string> => {
-        this.joinAttempts += 1;
-        await client.swarm.join(request, WAIT);
-        return (await client.info()).Swarm.NodeID;
-      };
-      this.#nodeIds.add(await waitUntil("a join", attempt, WAIT));
+      await this.joinNode(client, request);
+      this.#nodeIds.add((await client.info()).Swarm.NodeID);
       progress();
     });
     await this.untilReady();

@@ -2,7 +2,7 @@ import { HostSwarm, type Machine } from "@waggle/local-swarm/testing";
 import { mapLimited } from "../../support/map-limited.ts";
 import { installNode } from "../built-node.ts";
 import { countJoins } from "./notes.ts";
-import { MANAGERS, WAIT, type WatchedNode, watchedNode, WatchedSwarm } from "./watched-swarm.ts";
+import { MANAGERS, type WatchedNode, watchedNode, WatchedSwarm } from "./watched-swarm.ts";
 
 /** Nodes that start or join at the same time. */
 const AT_ONCE = 2;
@@ -49,7 +49,7 @@ export class LargeSwarm extends WatchedSwarm {
     const progress = countJoins(say);
     await mapLimited(this.workers, AT_ONCE, ({ node }) => {
       startsMs.push(performance.now());
-      return node.client.swarm.join(request, WAIT).then(progress);
+      return this.joinNode(node.client, request).then(progress);
     });
     await this.untilReady();
     return startsMs.map((ms) => ms - startsMs[0]!);

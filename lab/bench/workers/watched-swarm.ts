@@ -17,6 +17,8 @@ export function watchedNode({ host }: Machine): WatchedNode {
 export abstract class WatchedSwarm {
   readonly managers: readonly Machine[];
   readonly api: Client;
+  /** A join that fails is repeated. */
+  joinAttempts = 0;
 
   protected constructor(managers: readonly Machine[]) {
     this.managers = managers;
@@ -25,6 +27,15 @@ export abstract class WatchedSwarm {
 
   /** The workers that were not killed. */
   protected abstract get living(): readonly WatchedNode[];
+
+  protected joinNode(client: Client, request: Parameters<Client["swarm"]["join"]>[0]) {
+    const attempt = async (): Promise<true> => {
+      this.joinAttempts += 1;
+      await client.swarm.join(request, WAIT);
+      return true;
+    };
+    return waitUntil("a join", attempt, WAIT);
+  }
 
   /** Runs a service with one replica for each worker, and starts `atOnce` of them at a time. */
   async runService(atOnce: number): Promise<void> {
