@@ -12,6 +12,7 @@ import {
 } from "./operator.ts";
 import { playOutage } from "./outage.ts";
 import type { Fault, Scene } from "./scene.ts";
+import { SHORTAGES } from "./shortages.ts";
 import { STANDBY_FAULTS } from "./standby/faults.ts";
 import { JOURNAL } from "./standby/journal.ts";
 import { MANAGERS_MIN } from "./swarm.ts";
@@ -210,6 +211,7 @@ export const FAULTS: readonly Fault[] = [
   ...PROCESS_FAULTS,
   ...NETWORK_FAULTS,
   ...DISK_FAULTS,
+  ...SHORTAGES,
   ...OPERATIONS,
   ...DATA_FAULTS,
   ...STANDBY_FAULTS,

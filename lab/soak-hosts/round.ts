@@ -82,6 +82,7 @@ function draw(faults: readonly Fault[], machines: readonly Machine[], random: Ra
     const machine = machines.find(
       (each) =>
         (fault.role ?? each.role) === each.role &&
+        (fault.hosts?.includes(each.name) ?? true) &&
         !(fault.name === "promote" && each.isEarlier) &&
         !drawn.some((other) => other.machine === each),
     );

@@ -32,6 +32,8 @@ export type Fault = {
   readonly weight?: number;
   /** The role that the machine must have. */
   readonly role?: Machine["role"];
+  /** The names of the machines that it can concern. Default: all. */
+  readonly hosts?: readonly string[];
   /** It changes the members, or loses a manager's data. A round has one of these at most: two can end the quorum. */
   readonly changesMembers?: true;
   /** It is over before the other faults of the round begin. */

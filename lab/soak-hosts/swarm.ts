@@ -10,6 +10,8 @@ import type { Run } from "./run.ts";
 export const MANAGERS_MIN = 3;
 /** A manager stores images only while 1 GB stays free. */
 const DISK_MEGABYTES = 1_536;
+/** The hosts whose memory is limited. */
+export const SMALL_HOSTS = { h3: 1e9, h4: 1e9 };
 const LAPTOP = "laptop";
 const EARLIER_HOST = "h6";
 
@@ -19,6 +21,7 @@ export function createCampaignHosts(earlier: string | undefined): Promise<HostSw
     managers: MANAGERS_MIN,
     workers: earlier === undefined ? 2 : 3,
     clients: [LAPTOP],
+    memoryBytes: SMALL_HOSTS,
     program: async (folder) => [process.execPath, await installProgram(folder)],
     keepsTasks: true,
     nodeOptions: async ({ host }) => {

@@ -42,6 +42,7 @@ export class Troublemaker {
       ["set a clock", () => this.#setClock()],
       ["set a clock", () => this.#setClock()],
       ["freeze", () => this.#freeze(this.#pick())],
+      ["starved CPU", () => this.#starve(this.#pick())],
       ["full disk", () => this.#fillDisk(this.#pick())],
       ["read-only disk", () => this.#breakDisk(this.#pick())],
       ["dead Engine", () => this.#pick().tasks.stopEngine("kill", random.range(100, 5_000))],
@@ -65,6 +66,7 @@ export class Troublemaker {
     swarm.network.heal();
     for (const host of swarm.hosts) {
       host.clockAheadMs = 0;
+      host.starve(0);
       host.disk.isFull = false;
     }
     await Promise.all(swarm.hosts.map((host) => this.#repairDisk(host)));
@@ -147,6 +149,13 @@ export class Troublemaker {
   #freeze(host: SimulatedHost): void {
     const { random } = this.#options;
     host.freeze(random.range(100, random.chance(0.5) ? 3_000 : 20_000));
+  }
+
+  async #starve(host: SimulatedHost): Promise<void> {
+    const { random, swarm } = this.#options;
+    host.starve(random.range(50, 3_000));
+    await swarm.sleep(random.range(1_000, 20_000));
+    host.starve(0);
   }
 
   /** As with a real disk, only a reboot ends it. */
