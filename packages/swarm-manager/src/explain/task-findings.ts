@@ -1,12 +1,11 @@
-import { hasEnded, STACK_LABEL } from "@waggle/swarm-state";
+import { hasEnded } from "@waggle/swarm-state";
 import type { LocalRestarts, NodeOutage, Task, View } from "@waggle/swarm-state";
 import { isPaused, startsUnhealthy } from "@waggle/swarm-state/internal";
 import { impairmentOf } from "../planner/hindrance.ts";
 import { byAge, isResult } from "../planner/replicas.ts";
 import { endedByItself, isFinished } from "../planner/restart-policy.ts";
 import { isHeld, isLive, isStopping, isUnassigned } from "../planner/task-facts.ts";
-import { LOST_TASK_WAIT_MS, SHOWN_ERROR_CHARS_MAX } from "../rules/limits.ts";
-import { findStack } from "../rules/stack-members.ts";
+import { SHOWN_ERROR_CHARS_MAX } from "../rules/limits.ts";
 import {
   counted,
   durationText,
@@ -18,6 +17,7 @@ import {
 } from "../rules/words.ts";
 import { impairedFinding } from "./conditions.ts";
 import { type ExplainContext, info, problem, ranked, type Topic } from "./context.ts";
+import { leftByRollback, repeatedByDeployment } from "./deployed-jobs.ts";
 import type { Explanation, Finding } from "./explanation.ts";
 import { RECENT_RESTART_MS, USUAL_WRITER_WAIT_MS } from "./limits.ts";
 import { heldFinding, outageAt, outageDetails, votesOn } from "./outage.ts";
@@ -31,7 +31,13 @@ export function topicsOf(context: ExplainContext, task: Task, history: readonly 
   const add = (key: string, explain: Topic["explain"]): void => void topics.push({ key, explain });
   const { state } = task.status;
   const node = view.get("node", task.nodeId);
-  if (endedByItself(task)) add(`${state}/${task.status.error}`, () => ended(view, task, history));
+  const isLast = !isLive(task) && task === history.at(-1) && isGivenUp(view, task, history);
+  const left = isLast ? leftByRollback(view, task) : undefined;
+  if (endedByItself(task))
+    add(`${state}/${task.status.error}`, () => ({
+      ...ended(view, task, history),
+      ...(left && { severity: left.severity }),
+    }));
   else if (!isLive(task)) add(`stopped/${task.stopCause}`, () => stopped(view, task, history));
   else if (node !== undefined && isHeld(node))
     add(`held/${node.id}`, () => heldFinding(view, node));
@@ -46,8 +52,8 @@ export function topicsOf(context: ExplainContext, task: Task, history: readonly 
     if (condition !== undefined)
       add(`impaired/${task.nodeId}`, () => impairedFinding(view, task.nodeId, condition));
   }
-  if (!isLive(task) && task === history.at(-1) && isGivenUp(view, task, history))
-    add("not-restarted", () => repeatedByDeployment(view, task) ?? notRestarted(task));
+  if (isLast)
+    add("not-restarted", () => repeatedByDeployment(view, task) ?? left ?? notRestarted(task));
   const before = history[history.indexOf(task) - 1];
   if (isLive(task) && before !== undefined && endedByItself(before) && !isOfOtherRun(task, before))
     add(`restarted/${before.status.error}`, () => restarted(context, before, history));
@@ -219,19 +225,6 @@ function replacementOf(
   if (next === undefined) return { details: [], related: [] };
   const where = next.nodeId === "" ? "" : ` on ${namedNode(view, next.nodeId).name}`;
   return { details: [`task ${next.id}${where} replaced it`], related: [namedTask(view, next)] };
-}
-
-/** A run by hand would come in addition to that of the deployment. */
-function repeatedByDeployment(view: View, { service, stopCause }: Task): Finding | undefined {
-  const stack = findStack(view, service.labels[STACK_LABEL] ?? "");
-  if (stack?.deployment.state !== "deploying") return undefined;
-  const { state } = stack.progress.find(({ name }) => name === service.name) ?? {};
-  const subject = `Revision ${stack.deployment.number} of stack ${stack.name}`;
-  if (state === "waiting" && stack.deployment.rollbackTo === undefined)
-    return info("deploying", `${subject} starts another task in its turn.`);
-  if (state !== "updating" || stopCause?.startsWith("node-") !== true) return undefined;
-  const text = `${subject} starts another task, unless this one reports its result within ${durationText(LOST_TASK_WAIT_MS)}.`;
-  return problem("deploying", text, { details: ["so its work may be done twice"] });
 }
 
 function notRestarted(task: Task): Finding {

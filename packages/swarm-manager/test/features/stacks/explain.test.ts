@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { service, stack, StagedStack } from "./staged-stack.ts";
+import { after, job, ROLLED_BACK, service, shop, stack, StagedStack } from "./staged-stack.ts";
 
 async function findingsOf({ swarm }: StagedStack) {
   const [{ findings }] = await Promise.all([
@@ -30,4 +30,35 @@ test("a failed deployment is explained once, and its advice is about the stack",
   expect(findings[0]?.advice).toContain("Go back: `swarm-node stack rollback shop`.");
   expect(findings.map(({ cause }) => cause)).not.toContain("update-paused");
   expect(await run.swarm.explain("service")).toMatch(/update-paused.*stack rollback shop/s);
+});
+
+test("a failed job that a rollback has left is no problem, and is not to be run by hand", async () => {
+  const run = await StagedStack.start();
+  const withJob = (version: string) =>
+    stack([job("migrate", version), service("web", version, after("migrate", "completed"))]);
+  await run.deploy(withJob("1"));
+  await run.deploy(withJob("crash"), { onFailure: "stop" });
+  expect(await run.swarm.explain("service", "migrate")).toContain("problem failed");
+
+  await run.swarm.api.deployStack({ name: "shop", rollbackTo: 1 });
+  await run.finish();
+  const explanation = await run.swarm.explain("service", "migrate");
+  expect(explanation).toMatch(/info failed: .*exit \(1\)/);
+  expect(explanation).toContain("Revision 3 is a rollback, and runs no jobs.");
+  expect(explanation).not.toMatch(/problem|--force/);
+
+  const { id, version, spec } = run.swarm.store.view().byName("service", "migrate")!;
+  const task = { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 };
+  await run.swarm.api.updateService({ id, version, spec: { ...spec, task } });
+  await run.pass(2_000);
+  expect(await run.swarm.explain("service", "migrate")).toContain("problem failed");
+});
+
+test("a failed step of pre_start is no problem after the rollback", async () => {
+  const run = await StagedStack.start();
+  await run.deploy(shop("1"));
+  expect(await run.deploy(shop("2", "crash"))).toEqual(ROLLED_BACK);
+  const explanation = await run.swarm.explain("service", "api-pre-start-1");
+  expect(explanation).toContain("info failed");
+  expect(explanation).not.toContain("problem");
 });

@@ -1,0 +1,36 @@
+// What the deployments of a stack mean for a task that has ended, and that its restart policy does not replace.
+import { STACK_LABEL, type Task, type View } from "@waggle/swarm-state";
+import { LOST_TASK_WAIT_MS } from "../rules/limits.ts";
+import { deploymentsOf, findStack } from "../rules/stack-members.ts";
+import { durationText } from "../rules/words.ts";
+import { info, problem } from "./context.ts";
+import type { Finding } from "./explanation.ts";
+
+/** A run by hand would come in addition to that of the deployment. */
+export function repeatedByDeployment(
+  view: View,
+  { service, stopCause }: Task,
+): Finding | undefined {
+  const stack = findStack(view, service.labels[STACK_LABEL] ?? "");
+  if (stack?.deployment.state !== "deploying") return undefined;
+  const { state } = stack.progress.find(({ name }) => name === service.name) ?? {};
+  const subject = `Revision ${stack.deployment.number} of stack ${stack.name}`;
+  if (state === "waiting" && stack.deployment.rollbackTo === undefined)
+    return info("deploying", `${subject} starts another task in its turn.`);
+  if (state !== "updating" || stopCause?.startsWith("node-") !== true) return undefined;
+  const text = `${subject} starts another task, unless this one reports its result within ${durationText(LOST_TASK_WAIT_MS)}.`;
+  return problem("deploying", text, { details: ["so its work may be done twice"] });
+}
+
+/** After a rollback, a job keeps the spec of the failed revision. The stack does not need it, and a run by hand could harm its data. */
+export function leftByRollback(view: View, task: Task): Finding | undefined {
+  const stack = findStack(view, task.service.labels[STACK_LABEL] ?? "");
+  const isDeployed = stack?.progress.some(({ name }) => name === task.service.name) === true;
+  if (!isDeployed || task.jobIteration === undefined) return undefined;
+  const rollback = deploymentsOf(stack).find(
+    ({ rollbackTo, createdAtMs }) => rollbackTo !== undefined && createdAtMs >= task.createdAtMs,
+  );
+  if (rollback === undefined) return undefined;
+  const text = `Revision ${rollback.number} is a rollback, and runs no jobs. The next deployment runs this one again.`;
+  return info("rolled-back", text);
+}
