@@ -59,9 +59,10 @@ export class StandbyChecker {
 
   /** The volume whose copy is not as new as asked, although a host could keep it. */
   async findLate(swarm: SimulatedSwarm): Promise<string | undefined> {
-    const { control } = swarm.leader!.manager!;
+    const { control, store } = swarm.leader!.manager!;
+    // A host whose node was removed by force keeps its id.
     const usable = swarm.hosts.filter(
-      ({ nodeId, tasks }) => nodeId !== undefined && !tasks.volumes.obstacle,
+      ({ nodeId = "", tasks }) => store.view().get("node", nodeId) && !tasks.volumes.obstacle,
     );
     for (const { volume, standby, services } of await swarm.settle(control.listVolumes())) {
       const isPossible = usable.length > 1 && usable.some(({ nodeId }) => nodeId === volume.nodeId);
