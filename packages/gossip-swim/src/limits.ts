@@ -76,7 +76,7 @@ export const streamBytesRange: readonly [number, number] = [4096, 64 * 1024 * 10
  */
 export const membersMaxDefault = 100_000;
 
-/** Up to this number of members, each interval exchanges the whole state, and joins spread as fast as other news. */
+/** Up to this number of members, each interval exchanges the whole state, and no news waits for a shared packet. */
 export const smallClusterMembersMax = 32;
 
 /**

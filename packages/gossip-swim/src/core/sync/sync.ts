@@ -18,8 +18,8 @@ import { MetaFetches } from "./meta-fetches.ts";
 import { mergeState, stateMessage } from "./push-pull.ts";
 import { addressesOf, Reconnection } from "./reconnection.ts";
 
-/** The share of state exchanges that take place while joins are spreading. Views then differ, but gossip mends that. */
-const SHARE_DURING_JOINS = 1 / 4;
+/** The share of state exchanges that take place while news of joins or slow members is spreading. Views then differ, but gossip mends that. */
+const SHARE_DURING_NEWS = 1 / 4;
 
 /** State exchanges: when joining, periodically with a random member, and with unreachable ones. */
 export class Sync {
@@ -65,7 +65,7 @@ export class Sync {
     this.metaFetches.retry();
     this.#ctx.isViewShared = false;
     // A stream costs as much as a hundred packets, if it has a TLS handshake.
-    if (isViewShared || (rumours.patientSize > 0 && random.next() > SHARE_DURING_JOINS)) return;
+    if (isViewShared || (rumours.patientSize > 0 && random.next() > SHARE_DURING_NEWS)) return;
     const [peer] = order.sample(1, (slot) => roster.isAlive(slot));
     if (peer === undefined || !this.#ctx.mayBother(peer)) return;
     const isKin = roster.announcementOf(peer).extensions > 0;
