@@ -1,10 +1,8 @@
+import { scriptThatTakesAllMemory } from "@waggle/test-hosts";
 import type { Fault, Scene } from "./scene.ts";
 import { SMALL_HOSTS } from "./swarm.ts";
 
 const SLICE_MS = 50;
-/** Starts processes of 16 MB until the kernel kills one. So the node and the relay are larger than each of them. */
-const EAT = `trap 'exit 0' USR1
-  for _ in $(seq 80); do (dd if=/dev/zero bs=16M count=1 || kill -USR1 $$) | sleep 60 & done; wait; exit 1`;
 
 /** The node gets only short slices of the CPU. */
 async function starve({ swarm, machine, random, hold }: Scene): Promise<void> {
@@ -23,8 +21,8 @@ async function starve({ swarm, machine, random, hold }: Scene): Promise<void> {
 /** A container with the OOM score of a task takes all memory. The kernel may end any task, but not the node. */
 async function exhaustMemory({ machine, hold }: Scene): Promise<void> {
   const options = ["--rm", "--network=none", "--oom-score-adj=500"];
-  const run = ["run", ...options, "waggle-test:1", "busybox", "sh", "-c", EAT];
-  await machine.host.docker(run, { timeoutMs: 120_000 });
+  const eat = ["busybox", "sh", "-c", scriptThatTakesAllMemory(0)];
+  await machine.host.docker(["run", ...options, "waggle-test:1", ...eat], { timeoutMs: 120_000 });
   await hold();
 }
 

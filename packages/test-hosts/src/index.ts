@@ -3,6 +3,7 @@ export { type Disk, mountDisk } from "./disk.ts";
 export { type Host } from "./host.ts";
 export { createHosts, removeKeptHosts, type Hosts, type HostsOptions } from "./hosts.ts";
 export { loadTestImage, type ImageConfig, type TestImageOptions } from "./image.ts";
+export { scriptThatTakesAllMemory } from "./memory.ts";
 export { type Pebble, type PebbleOptions, startPebble } from "./pebble.ts";
 export { findPostgres, loadPostgresImage } from "./postgres.ts";
 export { type Registry, type RegistryOptions, startRegistry } from "./registry.ts";

@@ -37,3 +37,12 @@ export async function usedMemoryOf(group: string): Promise<number> {
   const fields = hasVersion1() ? /^total_(?:rss|shmem) (\d+)/gm : /^(?:anon|shmem) (\d+)/gm;
   return [...text.matchAll(fields)].reduce((sum, [, bytes]) => sum + Number(bytes), 0);
 }
+
+/**
+ * A shell script that starts up to 80 processes of 16 MB, and exits with `exitCode` when the kernel has killed one. So a node and
+ * its relay are larger than each of them.
+ */
+export function scriptThatTakesAllMemory(exitCode: number): string {
+  return `trap 'exit ${exitCode}' USR1
+  for _ in $(seq 80); do (dd if=/dev/zero bs=16M count=1 || kill -USR1 $$) | sleep 600 & done; wait; exit 1`;
+}

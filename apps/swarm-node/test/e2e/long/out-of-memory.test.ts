@@ -1,12 +1,8 @@
 import { readFile } from "node:fs/promises";
 import type { ServiceSpecJson } from "@waggle/client";
 import { HostSwarm, waitUntil } from "@waggle/local-swarm/testing";
-import { loadTestImage } from "@waggle/test-hosts";
+import { loadTestImage, scriptThatTakesAllMemory } from "@waggle/test-hosts";
 import { expect, onTestFinished, test } from "vitest";
-
-/** Starts 40 processes of 16 MB, and ends when one is killed. So the node and the relay are the largest processes. */
-const EAT = `trap 'exit 9' USR1
-  for _ in $(seq 40); do (dd if=/dev/zero bs=16M count=1 || kill -USR1 $$) | sleep 600 & done; wait`;
 
 function specOf(name: string, image: string, script: string): ServiceSpecJson {
   const ContainerSpec = { Image: image, Args: ["busybox", "sh", "-c", script] };
@@ -35,7 +31,7 @@ test(
       process: "process",
       container: "waggle-test:1",
     })) {
-      await services.create(specOf(name, image, EAT));
+      await services.create(specOf(name, image, scriptThatTakesAllMemory(9)));
       await expect
         .poll(
           async () =>
