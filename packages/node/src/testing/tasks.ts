@@ -69,7 +69,7 @@ export class SimulatedTasks {
   readonly #prepared = new Map<string, Task>();
   #files: FileContents | undefined;
   #artifacts: ArtifactSource | undefined;
-  #isEngineDown = false;
+  #engineOutages = 0;
 
   constructor(options: TasksOptions) {
     this.#options = options;
@@ -120,13 +120,17 @@ export class SimulatedTasks {
 
   /** The Docker Engine does not answer for this time. After `kill`, it ends all containers when it starts again. */
   stopEngine(kind: "freeze" | "kill", durationMs: number): void {
-    this.#isEngineDown = true;
+    this.#engineOutages += 1;
     this.#options.setTimer(durationMs, () => {
-      this.#isEngineDown = false;
+      this.#engineOutages -= 1;
       if (kind === "freeze") return;
       for (const process of this.#processes.values())
         if (!isProcess(process.task)) this.#finish(process, { exitCode: 255 });
     });
+  }
+
+  get isEngineDown(): boolean {
+    return this.#engineOutages > 0;
   }
 
   /** Removes the containers that do not run, as `docker system prune` does. */
@@ -316,7 +320,7 @@ export class SimulatedTasks {
   }
 
   async #untilEngineAnswers(signal: AbortSignal): Promise<void> {
-    while (this.#isEngineDown) await this.#sleep(100, signal);
+    while (this.isEngineDown) await this.#sleep(100, signal);
   }
 
   #remove(taskId: string): void {

@@ -93,6 +93,8 @@ function findServiceDifference(view: View, service: Service): string | undefined
 /** Each host must run exactly the tasks that the state gives it. */
 function findHostDifference(swarm: SimulatedSwarm, view: View): string | undefined {
   for (const { nodeId, tasks, number } of swarm.hosts) {
+    // A dead Engine ends its containers when it starts again.
+    if (tasks.isEngineDown) return `the Engine of host ${number} is down`;
     const assigned =
       nodeId === undefined
         ? []
