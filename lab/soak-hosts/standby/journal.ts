@@ -166,11 +166,13 @@ export class Journal {
       await run.until(`volume ${name} to be removed`, () =>
         this.#swarm.ask(({ volumes }) => volumes.remove(name)),
       );
-    for (const { host, nodeIds } of machines) {
-      const stores = nodeIds.size > 1 ? await listVolumes(host, STORE_PREFIX) : [];
-      for (const name of [...stores, ...(await listVolumes(host, SET_ASIDE))])
-        await host.docker(["volume", "rm", name]);
-    }
+    // The node may be removing its present store at the same time.
+    for (const { host, nodeIds } of machines)
+      await run.until(`the operator to clean up ${host.name}`, async () => {
+        const stores = nodeIds.size > 1 ? await listVolumes(host, STORE_PREFIX) : [];
+        for (const name of [...stores, ...(await listVolumes(host, SET_ASIDE))])
+          await host.docker(["volume", "rm", name]);
+      });
   }
 
   #holderOf({ Node: node }: StandbyCopyJson): Machine {
