@@ -2,7 +2,7 @@
 // image and the bundles before the gap begins, and an image that cannot be fetched stops nothing. Such a task is a successor.
 import type { Service, Task, View } from "@waggle/swarm-state";
 import { followsCompose, understoodVersion } from "@waggle/swarm-state/internal";
-import { isLive, mayStillRun } from "./task-facts.ts";
+import { mayStillRun } from "./task-facts.ts";
 import { updateConfigOf } from "./updater/update-progress.ts";
 import { mustStopFirst } from "./volumes/own-data.ts";
 
@@ -27,7 +27,10 @@ export function predecessorOf(view: View, task: Task): Task | undefined {
   if (task.desiredState !== "ready") return undefined;
   const tasks = [...view.tasksOfReplica(task)];
   const old = tasks.find(
-    (other) => other.status.state === "running" && isLive(other) && mayStillRun(view, other),
+    (other) =>
+      other.desiredState === "running" &&
+      other.status.state === "running" &&
+      mayStillRun(view, other),
   );
   const service = old && view.get("service", task.serviceId);
   return service !== undefined && stopsFirst(view, service, tasks) ? old : undefined;

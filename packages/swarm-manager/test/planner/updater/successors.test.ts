@@ -1,5 +1,6 @@
 import { COMPOSE_LABEL } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
+import { createOrchestrator } from "../../../src/planner/orchestrator/orchestrator.ts";
 import { createUpdater } from "../../../src/planner/updater/updater.ts";
 import { createIds, FakeState, makeNode, makeService, makeTask, taskSpec } from "../fixtures.ts";
 
@@ -20,3 +21,14 @@ test.each([
     expect(["old", "t000001"].map((id) => state.task(id).desiredState)).toEqual([old, successor]);
   },
 );
+
+// A restored state can be older than the start of a task.
+test("a waiting task that runs already does not wait for itself to stop", () => {
+  const task = { ...makeTask("early", 1), desiredState: "ready" } as const;
+  const state = new FakeState(makeNode("n1"), makeService("web", 1), task);
+  state.run(createOrchestrator({ newId: createIds() }));
+  expect(state.task("early")).toMatchObject({
+    desiredState: "running",
+    status: { state: "running" },
+  });
+});
