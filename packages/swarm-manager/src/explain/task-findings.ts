@@ -31,12 +31,12 @@ export function topicsOf(context: ExplainContext, task: Task, history: readonly 
   const add = (key: string, explain: Topic["explain"]): void => void topics.push({ key, explain });
   const { state } = task.status;
   const node = view.get("node", task.nodeId);
-  const isLast = !isLive(task) && task === history.at(-1) && isGivenUp(view, task, history);
-  const left = isLast ? leftByRollback(view, task) : undefined;
+  const isFinal = !isLive(task) && task === history.at(-1) && isGivenUp(view, task, history);
+  const rolledBack = isFinal ? leftByRollback(view, task) : undefined;
   if (endedByItself(task))
     add(`${state}/${task.status.error}`, () => ({
       ...ended(view, task, history),
-      ...(left && { severity: left.severity }),
+      ...(rolledBack && { severity: rolledBack.severity }),
     }));
   else if (!isLive(task)) add(`stopped/${task.stopCause}`, () => stopped(view, task, history));
   else if (node !== undefined && isHeld(node))
@@ -52,8 +52,11 @@ export function topicsOf(context: ExplainContext, task: Task, history: readonly 
     if (condition !== undefined)
       add(`impaired/${task.nodeId}`, () => impairedFinding(view, task.nodeId, condition));
   }
-  if (isLast)
-    add("not-restarted", () => repeatedByDeployment(view, task) ?? left ?? notRestarted(task));
+  if (isFinal)
+    add(
+      "not-restarted",
+      () => repeatedByDeployment(view, task) ?? rolledBack ?? notRestarted(task),
+    );
   const before = history[history.indexOf(task) - 1];
   if (isLive(task) && before !== undefined && endedByItself(before) && !isOfOtherRun(task, before))
     add(`restarted/${before.status.error}`, () => restarted(context, before, history));
