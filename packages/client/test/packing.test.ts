@@ -107,6 +107,22 @@ test("the sender compresses while the link is slow, and stops when it is fast ag
   expect(isCompressed.map(Number).join("")).toBe("0000111100");
 });
 
+test("a reader that is short of CPU gets little compression, and a slow link gets all", async () => {
+  const block = Buffer.alloc(LINK_SAMPLE_BYTES, "text");
+  const compressedOf = async (msFor: (frame: Buffer) => number): Promise<string> => {
+    let [nowMs, compressed] = [0, ""];
+    const blocks = Readable.from(Array.from({ length: 12 }, () => block));
+    const compressing = { qualities: [undefined, 1, 2], now: () => nowMs };
+    for await (const frame of compressForLink(blocks, compressing)) {
+      nowMs += msFor(frame);
+      compressed += frame.length < block.length ? "1" : "0";
+    }
+    return compressed;
+  };
+  expect(await compressedOf(() => block.length / 20_000)).toBe("010000100001");
+  expect(await compressedOf((frame) => frame.length / 20_000)).toBe("011111111111");
+});
+
 function frameOf(isCompressed: boolean, bytes: Buffer): Buffer {
   const head = Buffer.from([0, 0, 0, Number(isCompressed)]);
   head.writeUIntBE(bytes.length, 0, 3);

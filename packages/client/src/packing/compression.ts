@@ -1,12 +1,8 @@
 // A frame has one block: its length in 3 bytes, a byte that says whether it is compressed with Brotli, and its bytes.
 import { promisify } from "node:util";
 import { brotliCompress, brotliDecompressSync, constants } from "node:zlib";
-import {
-  BLOCK_BYTES_MAX,
-  FAST_LINK_BYTES_PER_MS,
-  LINK_SAMPLE_BYTES,
-  OUTPUT_CHUNK_BYTES,
-} from "./limits.ts";
+import { BLOCK_BYTES_MAX, FAST_LINK_BYTES_PER_MS, OUTPUT_CHUNK_BYTES } from "./limits.ts";
+import { QualityChoice } from "./quality-choice.ts";
 
 const HEAD_BYTES = 4;
 
@@ -24,20 +20,14 @@ export async function* compressForLink(
   blocks: AsyncIterable<Uint8Array>,
   { qualities, now, run = (work) => work() }: Compressing,
 ): AsyncGenerator<Buffer> {
-  let level = 0;
-  /** `lateMs`: how much longer the reader has taken than a fast link. */
-  let sample = { bytes: 0, lateMs: 0 };
+  const choice = new QualityChoice(qualities, now);
   for await (const block of blocks) {
-    const quality = qualities[level];
+    const { quality } = choice;
     const small = quality === undefined ? block : await run(() => compress(block, quality));
     const frame = small.length < block.length ? frameOf(small, true) : frameOf(block, false);
     const startMs = now();
     yield frame;
-    sample.lateMs += now() - startMs - frame.length / FAST_LINK_BYTES_PER_MS;
-    sample.bytes += block.length;
-    if (sample.bytes < LINK_SAMPLE_BYTES) continue;
-    level = sample.lateMs > 0 ? Math.min(level + 1, qualities.length - 1) : Math.max(level - 1, 0);
-    sample = { bytes: 0, lateMs: 0 };
+    choice.count(block.length, now() - startMs - frame.length / FAST_LINK_BYTES_PER_MS);
   }
 }
 

@@ -52,7 +52,7 @@ function blockOf(steps: readonly Step[]): Buffer {
 
 /**
  * The content that the blocks describe. The caller must check it.
- * @param readBases - Resolves to at least one and at most `bytesMax` bytes.
+ * @param readBases - Resolves to at least one and at most `bytesMax` bytes. Its next call may overwrite them.
  * @throws RangeError if a block ends within a step.
  */
 export async function* applyDelta(

@@ -21,5 +21,11 @@ export const OUTPUT_CHUNK_BYTES: number = 256 * 1024;
 /** Bytes after which a sender chooses again how well it compresses. */
 export const LINK_SAMPLE_BYTES: number = 2 * 1024 * 1024;
 
+/** Compression must bring the time for a sample down to this share of that without it. */
+export const COMPRESSED_TIME_SHARE_MAX = 0.75;
+
+/** Bytes that a sender leaves uncompressed when compression has not helped. */
+export const PLAIN_SAMPLE_BYTES: number = 4 * LINK_SAMPLE_BYTES;
+
 /** The speed of a link from which compression takes longer than it saves: 320 Mbit/s. */
 export const FAST_LINK_BYTES_PER_MS = 40_000;
