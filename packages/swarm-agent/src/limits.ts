@@ -239,3 +239,9 @@ export const ONE_OFF_KEPT_BYTES: number = 8 * 1024 * 1024;
 
 /** The same, in pieces of output. */
 export const ONE_OFF_KEPT_PARTS = 10_000;
+
+/** Bytes of a stream after which its used buffers are freed. Each byte is in several, and a tight heap has room for 8 MB. */
+export const COLLECT_BYTES: number = 1024 * 1024;
+
+/** The same in a thread that copies a volume. The size of its heap is added, because a full collection takes longer in a large one. */
+export const THREAD_COLLECT_BYTES: number = 4 * 1024 * 1024;

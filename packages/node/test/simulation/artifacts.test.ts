@@ -4,6 +4,7 @@ import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { storedImageName } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
+import { BASE_CHUNKS_MAX } from "../../src/manager/artifacts/limits.ts";
 import { DATA_DIRECTORY, type SimulatedHost } from "../../src/testing/host.ts";
 import { Database } from "./database.ts";
 import { pack } from "./pack.ts";
@@ -19,8 +20,8 @@ function blobOf(bytes: Buffer) {
 }
 type Blob = ReturnType<typeof blobOf>;
 
-function imageOf(text: string, bytes = 100) {
-  const [config, layer] = [blobOf(Buffer.from("{}")), blobOf(Buffer.alloc(bytes, text))];
+function imageOf(content: string | Buffer, bytes = 100) {
+  const [config, layer] = [blobOf(Buffer.from("{}")), blobOf(Buffer.alloc(bytes, content))];
   const json = JSON.stringify({ config, layers: [layer] }, ["config", "layers", "digest", "size"]);
   const manifest = blobOf(Buffer.from(json));
   return { digest: manifest.digest, layer, blobs: [config, layer, manifest] };
@@ -184,6 +185,26 @@ test("a packed upload copies from an earlier image, and stores nothing wrong if 
   expect(await run.settle(holds(run.host(1), next))).toBe(false);
   // The next attempt takes only the pieces that are still right.
   await sendPacked(await packNext());
+  expect(await run.settle(holds(run.host(1), next))).toBe(true);
+});
+
+test("a packed upload copies from anywhere in a layer that is larger than the manager's buffers", async () => {
+  const run = await startScenario(1, 0);
+  const parts = Array.from({ length: 2 * BASE_CHUNKS_MAX }, (_, at) =>
+    createHash("shake128", { outputLength: 300_000 }).update(String(at)).digest(),
+  );
+  const image = imageOf(Buffer.concat(parts), parts.length * 300_000);
+  await upload(run, image);
+  // Every second part is the same one, so its chunks stay while the others are replaced.
+  const next = blobOf(Buffer.concat(parts.reverse().flatMap((part) => [part, parts[3]])));
+  const query = { bases: image.digest, size: next.size };
+  await run.call(1, async (client) => {
+    const index = client.stream("POST", "/blobs/pieces", { query, body: [] });
+    const packed = await buffer(pack(next.bytes, index));
+    expect(packed.length).toBeLessThan(next.size / 4);
+    const content = Readable.from([packed]);
+    await client.request("PUT", `/blobs/${next.digest}/packed`, { query, content });
+  });
   expect(await run.settle(holds(run.host(1), next))).toBe(true);
 });
 

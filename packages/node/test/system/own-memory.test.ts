@@ -66,19 +66,23 @@ test("the heap is roomy while the node is busy or has a large state, and tight a
   expect(isRoomyAfter(1, 0)).toBe(true);
 });
 
+/** Node 20 runs these tests only after a build, and cannot load the source. */
+const IS_BUILT = process.versions.node.startsWith("20.");
+
+function urlOf(module: string): string {
+  const path = IS_BUILT ? `dist/${module}.js` : `src/${module}.ts`;
+  return new URL(`../../${path}`, import.meta.url).href;
+}
+
 /** Runs the code in a process that was fitted to this memory, and returns the number that it prints. */
 async function runFitted(memoryBytes: number, code: string): Promise<number> {
-  // Node 20 runs this test only after a build, and cannot load the source.
-  const path = process.versions.node.startsWith("20.")
-    ? "dist/system/own-memory.js"
-    : "src/system/own-memory.ts";
-  const file = new URL(`../../${path}`, import.meta.url).href;
   const script = `import { getHeapSpaceStatistics } from "node:v8";
-    import { fitProcessToMemory } from "${file}";
+    import { fitProcessToMemory } from "${urlOf("system/own-memory")}";
     const young = () => getHeapSpaceStatistics().find((space) => space.space_name === "new_space").space_size;
     await fitProcessToMemory(${memoryBytes});
     ${code}`;
-  const args = ["--input-type=module", "--eval", script];
+  const fromSource = IS_BUILT ? [] : ["--conditions=@waggle/source"];
+  const args = [...fromSource, "--input-type=module", "--eval", script];
   const { stdout, stderr } = await promisify(execFile)(process.execPath, args);
   expect(stderr).toBe("");
   return Number(stdout);
@@ -103,4 +107,23 @@ test("while a large state grows, the young generation stays small enough for sho
     }
     console.log(largest);`;
   expect(await runFitted(8e9, code)).toBeLessThan(3 * HEAP_YOUNG_BYTES_MAX);
+});
+
+test("a manager that stores and reads a large blob frees its buffers without full collections", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "waggle-blobs-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const code = `const { BlobFiles } = await import("${urlOf("manager/artifacts/blob-files")}");
+    const files = new BlobFiles({ freeBytes: async () => Infinity }, ${JSON.stringify(folder)});
+    const blob = { digest: "sha256:" + "0".repeat(64), size: 2 ** 26 };
+    const before = process.memoryUsage().arrayBuffers;
+    let largest = 0;
+    const look = () => (largest = Math.max(largest, process.memoryUsage().arrayBuffers - before));
+    async function* content() {
+      for (let at = 0; at < blob.size; at += 2 ** 18, look()) yield Buffer.alloc(2 ** 18);
+    }
+    await files.writeChecked(blob, content());
+    for await (const _ of (await files.read(blob.digest)).chunks) look();
+    console.log(largest);`;
+  // With more than this, Node 24 starts a full collection.
+  expect(await runFitted(1e9, code)).toBeLessThan(8e6);
 });

@@ -5,8 +5,10 @@ import {
   type IndexedBlob,
   writeIndex,
 } from "@waggle/client/internal/packing";
+import { collected } from "@waggle/swarm-agent/internal";
 import { type BlobReference, findArtifact, type View } from "@waggle/swarm-state";
 import { NodeError } from "../../base/errors.ts";
+import { BLOB_CHUNK_BYTES } from "../../protocols/blobs/limits.ts";
 import type { BlobFiles } from "./blob-files.ts";
 import { BASE_CHUNKS_MAX } from "./limits.ts";
 
@@ -16,7 +18,9 @@ interface PlacedBlob extends BlobReference {
 
 interface Chunk {
   readonly start: number;
+  /** The filled part of `buffer`. */
   readonly bytes: Uint8Array;
+  readonly buffer: Uint8Array;
 }
 
 /** The images and bundles from which an upload takes the pieces that have not changed. */
@@ -53,15 +57,19 @@ export class Bases {
 
   *#open(skipped: Set<string>): Generator<IndexedBlob> {
     for (const blob of this.#blobs) {
-      if (!skipped.has(blob.digest)) yield { ...blob, content: this.#readable(blob) };
+      if (!skipped.has(blob.digest)) yield { ...blob, content: collected(this.#readable(blob)) };
       skipped.add(blob.digest);
     }
   }
 
   /** It ends early if the file is missing, or cannot be read. */
   async *#readable(blob: BlobReference): AsyncGenerator<Uint8Array> {
-    for (let at = 0, chunk; (chunk = await this.#files.chunkAt(blob, at)); at += chunk.length)
+    for (let at = 0; at < blob.size;) {
+      const chunk = await this.#files.readAt(blob, at, Buffer.allocUnsafe(BLOB_CHUNK_BYTES));
+      if (chunk.length === 0) return;
+      at += chunk.length;
       yield chunk;
+    }
   }
 
   async #at(position: number, bytesMax: number): Promise<Uint8Array> {
@@ -69,14 +77,17 @@ export class Bases {
       this.#chunks.find(
         ({ start, bytes }) => position >= start && position < start + bytes.length,
       ) ?? (await this.#readFrom(position));
-    this.#chunks = [...new Set([chunk, ...this.#chunks])].slice(0, BASE_CHUNKS_MAX);
+    this.#chunks = [...new Set([chunk, ...this.#chunks])];
     return chunk.bytes.subarray(position - chunk.start, position - chunk.start + bytesMax);
   }
 
   async #readFrom(start: number): Promise<Chunk> {
     const blob = this.#blobs.find(({ position, size }) => start < position + size);
-    const bytes = blob && (await this.#files.chunkAt(blob, start - blob.position));
-    if (bytes !== undefined) return { start, bytes };
+    // A chunk lives so long that only a full collection would free its buffer.
+    const oldest = this.#chunks.length < BASE_CHUNKS_MAX ? undefined : this.#chunks.pop();
+    const buffer = oldest?.buffer ?? Buffer.allocUnsafe(BLOB_CHUNK_BYTES);
+    const bytes = blob && (await this.#files.readAt(blob, start - blob.position, buffer));
+    if (bytes !== undefined && bytes.length > 0) return { start, bytes, buffer };
     throw new NodeError(
       "unavailable",
       "this manager lacks a layer that the upload builds on. Nothing was stored. Deploy again.",

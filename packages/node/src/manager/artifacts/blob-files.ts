@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { createNodeVfs, type Vfs, type VfsFile } from "@waggle/raft-storage/file";
+import { collected } from "@waggle/swarm-agent/internal";
 import type { BlobReference } from "@waggle/swarm-state";
 import { isDigest, oneAtATime } from "@waggle/swarm-state/internal";
 import { codeOf, NodeError } from "../../base/errors.ts";
@@ -54,15 +55,22 @@ export class BlobFiles {
   async read(digest: string, offset = 0): Promise<OpenBlob> {
     const size = await this.sizeOf(digest);
     if (size === undefined) throw new NodeError("unavailable", "it has no copy");
-    return { size, chunks: this.#chunks(digest, offset, size) };
+    return { size, chunks: collected(this.#chunks(digest, offset, size)) };
   }
 
-  /** The chunk of a blob from this byte on. Undefined if it cannot be read. */
-  async chunkAt({ digest, size }: BlobReference, offset: number): Promise<Uint8Array | undefined> {
-    const chunks = this.#chunks(digest, offset, size);
-    const first = await chunks.next().catch(() => undefined);
-    await chunks.return();
-    return first?.done === false ? first.value : undefined;
+  /** Reads a blob from this byte on, and resolves to the filled part of `into`. That is empty at the end, and after a failure. */
+  async readAt(
+    { digest, size }: BlobReference,
+    offset: number,
+    into: Uint8Array,
+  ): Promise<Uint8Array> {
+    try {
+      const file = await this.#vfs.open(this.#pathOf(digest), "read");
+      const reading = file.read(into.subarray(0, size - offset), offset);
+      return into.subarray(0, await reading.finally(() => file.close()));
+    } catch {
+      return new Uint8Array();
+    }
   }
 
   /** Deletes the file if it does not match its digest, or cannot be read. Resolves to whether it did. */
@@ -119,7 +127,7 @@ export class BlobFiles {
     // One sync runs while the next bytes are written.
     let syncing = Promise.resolve();
     try {
-      for await (const chunk of content) {
+      for await (const chunk of collected(content)) {
         if (written + chunk.length > size) throw mismatch(digest, size);
         for (let at = 0; at < chunk.length;)
           at += await file.write(chunk.subarray(at), written + at);

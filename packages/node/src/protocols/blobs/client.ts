@@ -1,4 +1,5 @@
 import { blockIn } from "@waggle/client/internal/packing";
+import { collected } from "@waggle/swarm-agent/internal";
 import type { BlobReference, ManagerPeer } from "@waggle/swarm-state";
 import { parseAddress } from "@waggle/transport";
 import { NodeError } from "../../base/errors.ts";
@@ -41,7 +42,7 @@ export function remoteHolder(dialer: BlobDialer, manager: ManagerPeer): RemoteHo
           close();
         }
       }
-      return { size, chunks: chunks() };
+      return { size, chunks: collected(chunks()) };
     },
     verify: (blob, signal) => call({ type: "verify", ...blob }, signal),
     copy: (blobs, from, signal) => call({ type: "copy", from, blobs }, signal),

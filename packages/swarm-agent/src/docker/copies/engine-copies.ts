@@ -12,7 +12,7 @@ import type { FolderVolumes } from "../volumes/folder-volumes.ts";
 import { inspectVolume, requireVolume } from "../volumes/required.ts";
 import { setAside } from "../volumes/swap.ts";
 import { Turns } from "../volumes/turns.ts";
-import { collected } from "./collect.ts";
+import { collected } from "../../internal/collect.ts";
 import { isOlder, openSource, PREFIX } from "./source.ts";
 import type { Received } from "./store.ts";
 import { inThread } from "./thread.ts";

@@ -39,6 +39,3 @@ export const COPY_RESERVE_BYTES = 2_000_000_000;
 
 /** The node of a volume forgets what a store has after this time without a copy. The next copy then sends everything. */
 export const COPY_INDEX_KEPT_MS: number = 8 * 24 * 60 * 60 * 1000;
-
-/** Used buffers are freed after this many bytes. */
-export const COPY_COLLECT_BYTES: number = 4 * 1024 * 1024;

@@ -1,14 +1,16 @@
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { isMainThread } from "node:worker_threads";
-import { COPY_COLLECT_BYTES } from "./limits.ts";
+import { COLLECT_BYTES, THREAD_COLLECT_BYTES } from "../limits.ts";
 
 let collect: ((options?: { type: "minor" }) => void) | undefined;
-let bytesLeft = COPY_COLLECT_BYTES;
+let bytesLeft = COLLECT_BYTES;
 
 /**
  * Passes buffers on, and frees the used ones now and then. Left alone, V8 lets each thread pile up 64 MB of them, and the
- * process keeps that memory. Only a full collection frees those of zlib. It would stall the main thread, which has none.
+ * process keeps that memory. In a tight heap, Node 24 starts a full collection for every few megabytes instead.
+ *
+ * Only a full collection frees the buffers of zlib's streams. It would stall the main thread, so copies use those in other threads.
  */
 export async function* collected(parts: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   for await (const part of parts) {
@@ -18,7 +20,8 @@ export async function* collected(parts: AsyncIterable<Uint8Array>): AsyncGenerat
     collect ??= runInNewContext("gc") as NonNullable<typeof collect>;
     if (isMainThread) collect({ type: "minor" });
     else collect();
-    // A full collection takes longer in a large heap.
-    bytesLeft = COPY_COLLECT_BYTES + (isMainThread ? 0 : getHeapStatistics().used_heap_size);
+    bytesLeft = isMainThread
+      ? COLLECT_BYTES
+      : THREAD_COLLECT_BYTES + getHeapStatistics().used_heap_size;
   }
 }
