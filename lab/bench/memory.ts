@@ -12,8 +12,8 @@ import { liveSizes, residentSizes, type Sizes, withLiveHeap } from "./memory/siz
 /** The work of an hour in a busy swarm. */
 const ROUNDS_PER_HOUR = 250;
 const SAMPLES_PER_HOUR = 25;
-/** Real nodes are slower. With little memory, their buffers are full within the first third of this time. */
-const REAL_MINUTES = 12;
+/** Real nodes are slower. With little memory, their buffers are full within the first third of these rounds. */
+const REAL_ROUNDS = 240;
 const REAL_MEMORY_BYTES = 384_000_000;
 
 export function missingForMemory(): string | undefined {
@@ -66,15 +66,14 @@ async function measureReal({ isQuick, say }: PartOptions): Promise<Report> {
   const counts = { rounds: 0, failed: 0 };
   const thirds: { resident: Sizes; live: Sizes }[][] = [[], [], []];
   for (const samples of thirds) {
-    const endMs = performance.now() + (isQuick ? 0 : (REAL_MINUTES * 60_000) / 3);
-    do {
+    while (samples.length < (isQuick ? 1 : REAL_ROUNDS / 3)) {
       await churn.round((counts.rounds += 1)).catch((error: unknown) => {
         counts.failed += 1;
         console.error(`round ${counts.rounds} failed: ${String(error)}`);
       });
       samples.push({ resident: await residentSizes(machines), live: await liveSizes(machines) });
       say(`real, after ${counts.rounds} rounds: ${JSON.stringify(samples.at(-1)!.live)}`);
-    } while (performance.now() < endMs);
+    }
   }
 
   const rows = Object.keys(thirds[0]![0]!.live)
