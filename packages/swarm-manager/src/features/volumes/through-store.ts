@@ -38,9 +38,9 @@ export class StoreTransfer {
       volumes.some(({ name, move }) => move.source?.name !== name || move.source.nodeId !== nodeId)
     )
       return undefined;
-    const [source, target] = await Promise.all(
-      [nodeId, toNodeId].map((id) => usableCopies(context.open(id))),
-    );
+    // Both first: `open` throws for a removed node, and nothing would wait for the answer of the other.
+    const nodes = [context.open(nodeId), context.open(toNodeId)];
+    const [source, target] = await Promise.all(nodes.map(usableCopies));
     return source && target && new StoreTransfer(context, { source, target });
   }
 
