@@ -12,7 +12,7 @@ import { liveSizes, residentSizes, type Sizes, withLiveHeap } from "./memory/siz
 /** The work of an hour in a busy swarm. */
 const ROUNDS_PER_HOUR = 250;
 const SAMPLES_PER_HOUR = 25;
-/** Real nodes are slower. With little memory, their buffers are full within the first third of these rounds. */
+/** Real nodes are slower. With little memory, their large buffers are full within the first third of these rounds. */
 const REAL_ROUNDS = 240;
 const REAL_MEMORY_BYTES = 384_000_000;
 
