@@ -196,7 +196,7 @@ test("a packed upload copies from anywhere in a layer that is larger than the ma
   const image = imageOf(Buffer.concat(parts), parts.length * 300_000);
   await upload(run, image);
   // Every second part is the same one, so its chunks stay while the others are replaced.
-  const next = blobOf(Buffer.concat(parts.reverse().flatMap((part) => [part, parts[3]])));
+  const next = blobOf(Buffer.concat(parts.reverse().flatMap((part) => [part, parts[3]!])));
   const query = { bases: image.digest, size: next.size };
   await run.call(1, async (client) => {
     const index = client.stream("POST", "/blobs/pieces", { query, body: [] });
