@@ -102,7 +102,7 @@ export function systemCodeOf(error: unknown): string | undefined {
   return typeof error.code === "string" ? error.code : undefined;
 }
 
-/** Whether a full disk has caused the error. Programs and the Docker Engine say so only with the text of the C library. */
+/** Whether a full disk has caused the error. `tar` and the Docker Engine return no code for that, only a text. */
 export function lacksSpace(error: unknown): boolean {
   if (error instanceof TaskAccessError && error.reason === "disk-full") return true;
   // eslint-disable-next-line waggle/codes -- This is a text of the C library.

@@ -4,8 +4,8 @@ import { ALERT_AFTER_MS, ALERT_GATHER_MS } from "./limits.ts";
 type Direction = "began" | "ended";
 
 /**
- * The differences between the problems and the open alerts that one comparison finds, and how long each has lasted.
- * A difference that a comparison does not find starts anew when it returns.
+ * The result of one comparison of the problems with the open alerts: each difference, and how long it has lasted.
+ * If a difference disappears and returns, its time starts at zero.
  */
 export class Differences {
   readonly #nowMs: number;
@@ -19,7 +19,7 @@ export class Differences {
     this.#previousSinceMs = previous === undefined ? new Map() : previous.#sinceMs;
   }
 
-  /** Notes a difference that counts as lasting until `untilMs`. Returns when it was first seen, and whether a message may have it. */
+  /** Records a difference that has lasted until `untilMs`. Returns when it was first seen, and whether it is old enough to report. */
   note(
     direction: Direction,
     key: string,

@@ -34,9 +34,9 @@ export interface Problem {
   readonly finding: Finding;
   /** The lost node that has caused it. The problem is then a part of that node's alert. */
   readonly lostNodeId?: string | undefined;
-  /** Whether a user expects it. It then begins no alert, and ends none. */
+  /** Whether users expect it, as after they have drained a node. Such a problem neither opens nor closes an alert. */
   readonly isExpected?: boolean;
-  /** For a crash after which the task runs again: its time. */
+  /** The time of the last crash, if the task runs again. */
   readonly lastMs?: number | undefined;
 }
 
@@ -134,7 +134,7 @@ async function problemsOf(
   return findings.map((finding) => ({ key, subject, finding }));
 }
 
-/** It leaves out the findings about standby copies, because the services of those copies report them. */
+/** The problems of a node. Those of standby copies are left out, because they are reported for their services. */
 function ofNode(context: ExplainContext, node: Node, manager: ManagerView | undefined): Problem[] {
   const subject = `node ${namedNode(context.view, node.id).name}`;
   return findingsOfNode(context, node, { manager, suspicion: undefined })
@@ -203,7 +203,7 @@ function lostNodeOfStack(view: View, { id, spec }: Service): string | undefined 
 
 function ofWork(view: View, work: FailingWork): Problem[] {
   const { reconciler, key } = work;
-  // A webhook that fails cannot be told so.
+  // An alert about the webhook would have to go through that webhook.
   if (reconciler === "alerts" && key === "webhook") return [];
   // The key of some reconcilers names a node or a volume.
   const volume = view.get("volume", key) ?? volumeNamed(view, key);

@@ -34,7 +34,7 @@ export async function chooseTarget(
   const node = requireObject(run.store.view(), "node", present.nodeId);
   const hasFailed = isUnfit(volume, node) || (await isGone(run, volume, node));
   if (!hasFailed) return present;
-  // A set keeps the place of a member that is added again.
+  // Moves the node to the end of the set.
   failedNodeIds.delete(node.id);
   failedNodeIds.add(node.id);
   try {
@@ -47,8 +47,8 @@ export async function chooseTarget(
 }
 
 /**
- * Whether the last copy has failed because this node is full, or lacks a program. A problem that a leader of an earlier
- * release has recorded does not say so, but the next attempt records it again.
+ * Whether the last copy has failed because this node is full, or lacks a program. Leaders of earlier releases stored no
+ * `reason`. In that case, the next failed copy adds it.
  */
 function isUnfit(volume: Volume, node: Node): boolean {
   const problem = volume.standby?.problem;
