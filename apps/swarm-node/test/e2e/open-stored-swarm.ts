@@ -6,6 +6,7 @@ import {
   createTestNode,
   killLeftTasks,
   type LocalNode,
+  startCommand,
   waitUntil,
 } from "@waggle/local-swarm/testing";
 import { createLoopbackNetwork } from "./loopback-network.ts";
@@ -19,6 +20,8 @@ export interface StoredSwarm {
   readonly launcher: readonly string[];
   /** Returns a further node in the same network, or one of `nodes` with other flags. It is not started. */
   node(name: string, ...flags: string[]): LocalNode;
+  /** Runs a program in that network, and returns all that it prints, also if it fails. */
+  run(line: readonly string[], env?: Readonly<Record<string, string>>): Promise<string>;
   /** Waits until this many tasks of the service were started again. The stored state may still show the old ones as running. */
   runningAgain(service: string, replicas: number): Promise<void>;
   close(): Promise<void>;
@@ -47,12 +50,28 @@ export async function openStoredSwarm(
   };
   const nodes = names.map((name) => node(name, ...flagsOf(name)));
   const openedAtMs = Date.now();
-  await Promise.all(nodes.map((node) => node.start()));
+  const close = async (): Promise<void> => {
+    await Promise.all(all.map((node) => node.stop()));
+    killLeftTasks(directory);
+    network.remove();
+    await rm(directory, { recursive: true, force: true });
+  };
+  try {
+    await Promise.all(nodes.map((node) => node.start()));
+  } catch (error) {
+    await close();
+    throw error;
+  }
   return {
     directory,
     nodes,
     launcher: network.launcher,
     node,
+    run: async (line, env = {}) => {
+      const [program, ...args] = [...network.launcher, ...line];
+      const { stdout, stderr } = await startCommand(program!, args, { env }).result;
+      return stdout + stderr;
+    },
     runningAgain: async (service, replicas) => {
       const { client } = nodes[0]!;
       await waitUntil(`${replicas} new tasks of ${service}`, async () => {
@@ -66,11 +85,6 @@ export async function openStoredSwarm(
         return started.length === replicas || undefined;
       });
     },
-    close: async () => {
-      await Promise.all(all.map((node) => node.stop()));
-      killLeftTasks(directory);
-      network.remove();
-      await rm(directory, { recursive: true, force: true });
-    },
+    close,
   };
 }

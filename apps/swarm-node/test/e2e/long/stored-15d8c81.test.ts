@@ -2,7 +2,7 @@
 // @module-tag curl
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type LocalNode, startCommand, swarmNodeProgram } from "@waggle/local-swarm/testing";
+import { type LocalNode, swarmNodeProgram } from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { openStoredSwarm, type StoredSwarm } from "../open-stored-swarm.ts";
 import { swarmNode } from "../swarm-node-command.ts";
@@ -34,16 +34,10 @@ beforeAll(async () => {
 });
 afterAll(() => swarm.close());
 
-async function run(line: readonly string[], env = {}): Promise<string> {
-  const [program, ...args] = [...swarm.launcher, ...line];
-  const { stdout, stderr } = await startCommand(program!, args, { env }).result;
-  return stdout + stderr;
-}
-
 async function visitShop(port: number): Promise<string> {
   const options = ["-sS", "--noproxy", "*", "--connect-to", `::127.0.0.1:${port}`];
   return (
-    await run(["curl", ...options, "--cacert", join(FOLDER, "root.pem"), "https://shop.test"])
+    await swarm.run(["curl", ...options, "--cacert", join(FOLDER, "root.pem"), "https://shop.test"])
   ).trim();
 }
 
@@ -70,7 +64,7 @@ test("a swarm of 15d8c81 has all its objects, serves its route and user, and rol
 
   const env = { WAGGLE_CREDENTIALS: readFileSync(join(FOLDER, "ci.credentials"), "utf8") };
   await expect
-    .poll(() => run([...swarmNodeProgram(), "whoami"], env))
+    .poll(() => swarm.run([...swarmNodeProgram(), "whoami"], env))
     .toBe("ci (role deploy: shop)\n");
   await expect.poll(() => visitShop(18441)).toBe("code 3, bee, blue, honey-3");
   await swarmNode(manager, "stack", "rollback", "--yes", "shop", "1");
