@@ -19,6 +19,9 @@ interface Task {
 /** A path that begins with `../`, or that is written from the root of the repository. */
 const PATH_IN_TEXT = /"((?:\.\.\/|(?:api|apps|docs|examples|packages|scripts)\/)[^"\s]*)"/g;
 
+/** The lock file and the sources decide what these folders have. */
+const GENERATED = /(^|\/)(node_modules|dist)(\/|$)/;
+
 function planTasks(): Map<string, Task> {
   const turbo = join(root, "node_modules/.bin/turbo");
   const env = { ...process.env, DO_NOT_TRACK: "1" };
@@ -45,8 +48,7 @@ function filesNamedIn(program: string): string[] {
   const text = readFileSync(join(root, program), "utf8");
   return [...text.matchAll(PATH_IN_TEXT)].flatMap(([, written = ""]) => {
     const path = written.startsWith("../") ? join(dirname(program), written) : written;
-    if (path.startsWith("..") || path.includes("node_modules") || !existsSync(join(root, path)))
-      return [];
+    if (path.startsWith("..") || GENERATED.test(path) || !existsSync(join(root, path))) return [];
     if (statSync(join(root, path)).isFile()) return [path];
     // These folders only serve to build longer paths.
     if (program.startsWith(join(path, "/"))) return [];
