@@ -29,6 +29,24 @@ const STARTING_TYPESCRIPT = [
   "test/bench.test.ts",
 ];
 
+/** Folders with long seeded runs of cores. The types of a core allow nothing that Node 20.8 lacks. */
+const SLOW_TESTS_OF_CORES: Readonly<Record<string, readonly string[]>> = {
+  "gossip-swim": ["core"],
+  "host-network": ["core"],
+  "raft-core": ["hostile", "log", "membership", "paper"],
+  "swarm-manager": ["planner"],
+};
+
+/**
+ * The slow tests that this run leaves to the stages `unit` and `long`, which use the sources. The hosted jobs and
+ * `.ci/run-before-release` name their release, and so run more.
+ */
+function skippedFoldersOf(name: string): readonly string[] {
+  const release = process.env["TEST_NODE"];
+  if (release === undefined) return ["long", ...(SLOW_TESTS_OF_CORES[name] ?? [])];
+  return release === "20" ? [] : ["long"];
+}
+
 export default defineConfig({
   plugins: [fromDist],
   // Compiles `using` in tests for Node 20.
@@ -60,8 +78,7 @@ export default defineConfig({
           "test/http/reader-against-node.test.ts",
           // It mostly runs Compose. `cases.test.ts` compares the loader with Compose's stored answers.
           "test/long/docker-compose.test.ts",
-          // They run on the oldest release, and with the sources on the newest.
-          ...(process.versions.node.startsWith("20.") ? [] : ["test/long/**"]),
+          ...skippedFoldersOf(name).map((folder) => `test/${folder}/**`),
         ],
       },
     })),

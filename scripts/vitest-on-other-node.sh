@@ -2,4 +2,6 @@
 # Runs vitest on the release of Node that the task `other-node:install` has fetched. The tests start that Node too.
 modules=$(cd "$(dirname "$0")/../node_modules" && pwd)
 PATH=$modules/.cache/other-node/node_modules/.bin:$PATH
+# Node 20 reads these certificates at each start, which takes longer than the rest of the start. No test needs them.
+unset NODE_EXTRA_CA_CERTS
 exec "$modules/.cache/other-node/node_modules/.bin/node" "$modules/vitest/vitest.mjs" "$@"
