@@ -1,5 +1,3 @@
-import { existsSync, globSync } from "node:fs";
-import { join } from "node:path";
 import node from "eslint-plugin-n";
 import { defineConfig, globalIgnores } from "eslint/config";
 import tseslint from "typescript-eslint";
@@ -15,8 +13,6 @@ import { labPathImports } from "./scripts/lab-imports.ts";
 import { layerRule } from "./scripts/layer-rule.ts";
 import { nodeLayers } from "./scripts/layers.ts";
 import { messageRule } from "./scripts/message-rule.ts";
-
-const root = import.meta.dirname;
 
 const timeGlobals = [
   "setTimeout",
@@ -120,15 +116,9 @@ const simulated = {
   },
 };
 
-/**
- * Names the projects of a folder. The project service would load those of all packages to find that of a test. The
- * tests' project is first, because it imports most sources, so that their types are computed once.
- */
-function typesOf(folder) {
-  const project = ["tsconfig.test.json", "tsconfig.json", "tsconfig.core.json"]
-    .map((name) => join(root, folder, name))
-    .filter((path) => existsSync(path));
-  return { parserOptions: { project, tsconfigRootDir: root } };
+/** Takes the types of files from this project. */
+function typesFrom(project) {
+  return { parserOptions: { project, tsconfigRootDir: import.meta.dirname } };
 }
 
 export default defineConfig(
@@ -137,7 +127,7 @@ export default defineConfig(
   tseslint.configs.strictTypeChecked,
   tseslint.configs.stylisticTypeChecked,
   {
-    languageOptions: typesOf("scripts"),
+    languageOptions: typesFrom("tsconfig.lint.json"),
     rules: {
       eqeqeq: "error",
       "max-lines": ["error", { max: 600 }],
@@ -162,10 +152,14 @@ export default defineConfig(
       ],
     },
   },
-  globSync(["{packages,apps}/*", "lab"], { cwd: root }).map((folder) => ({
-    files: [`${folder}/**/*.{ts,tsx}`],
-    languageOptions: typesOf(folder),
-  })),
+  {
+    files: ["apps/dashboard/**/*.{ts,tsx}"],
+    languageOptions: typesFrom("apps/dashboard/tsconfig.json"),
+  },
+  {
+    files: ["packages/swarm-state/src/work/globals.d.ts"],
+    languageOptions: typesFrom("packages/swarm-state/tsconfig.json"),
+  },
   { files: ["packages/*/src/**/*.ts"], rules: { "no-console": "error" } },
   {
     // The types are those of the newest Node 20. This rule reports functions that are missing in the oldest supported

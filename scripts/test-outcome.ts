@@ -25,7 +25,7 @@ export function outcomeOf(name: string, tasks: readonly TaskResult[]): Outcome {
   };
 }
 
-/** A task without tests, such as the lint of a package, counts as one test. */
+/** A task without tests, such as the build of a package, counts as one test. */
 function countPassed({ log, hasPassed }: TaskResult): number {
   return findTestReport(log)?.passed ?? Number(hasPassed);
 }

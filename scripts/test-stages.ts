@@ -3,6 +3,7 @@
 
 export interface Stage {
   readonly name: string;
+  /** Of all packages, such as `test`, or of one, such as `@waggle/raft#test`. */
   readonly tasks: readonly string[];
   /** When the stage runs without being named. Default: always. */
   readonly runs?: "in CI" | "never";
@@ -12,13 +13,15 @@ export interface Stage {
 
 const PROXIES = ["caddy", "traefik", "nginx", "nginx-stream"];
 
+/** The part of the stage `static` that is quick enough for `npm run check`. */
+export const TYPES_AND_FORMAT: Stage = {
+  name: "static",
+  tasks: ["format", "limits", "cycles", "types", "types:root"],
+};
+
 export const STAGES: readonly Stage[] = [
-  {
-    name: "static",
-    tasks: ["format", "limits", "cycles", "knip", "api:check", "types", "types:root"],
-    runs: "in CI",
-  },
-  { name: "lint", tasks: ["lint", "lint:root"], runs: "in CI" },
+  { name: "static", tasks: [...TYPES_AND_FORMAT.tasks, "knip", "api:check"], runs: "in CI" },
+  { name: "lint", tasks: ["lint"], runs: "in CI" },
   { name: "repository", tasks: ["test:root"] },
   { name: "unit", tasks: ["test"] },
   { name: "e2e", tasks: ["test:e2e"] },
