@@ -22,10 +22,12 @@ export const packages: readonly string[] = readdirSync(join(root, "packages")).f
   isWanted(`packages/${name}`),
 );
 
+const SETUP_FILES = [join(root, "scripts/seed-tests.ts"), join(root, "scripts/test-host.ts")];
+
 /** Also for the tests of the built packages. */
 export const common: TestUserConfig = {
   isolate: false,
-  setupFiles: [join(root, "scripts/seed-tests.ts"), join(root, "scripts/test-host.ts")],
+  setupFiles: SETUP_FILES,
   tags: [
     ...NEEDS.map((name) => (findMissing([name]).length > 0 ? { name, skip: true } : { name })),
     hasNewEngine() ? { name: ONLY_ON_OLD_ENGINE, skip: true } : { name: ONLY_ON_OLD_ENGINE },
@@ -106,6 +108,10 @@ export default defineConfig({
     ...common,
     // Node loads the files itself. Through Vite, each use of an import is a call, which slows the simulations down.
     experimental: { viteModuleRunner: false, nodeLoader: false },
+    setupFiles: [
+      ...SETUP_FILES,
+      ...(isTaskOfTurbo ? [join(root, "scripts/load-quickly.mjs")] : []),
+    ],
     execArgv: ["--conditions=@waggle/source"],
     projects: [
       ...(isWanted("scripts") ? projectsOf("repository", "scripts") : []),
