@@ -33,7 +33,7 @@ const STARTING_TYPESCRIPT = [
 const SLOW_TESTS_OF_CORES: Readonly<Record<string, readonly string[]>> = {
   "gossip-swim": ["core"],
   "host-network": ["core"],
-  "raft-core": ["hostile", "log", "membership", "paper"],
+  "raft-core": ["hostile", "membership", "paper"],
   "swarm-manager": ["planner"],
 };
 

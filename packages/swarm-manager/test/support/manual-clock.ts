@@ -7,34 +7,46 @@ export interface ManualClock extends Clock {
   readonly timers: number;
 }
 
+interface Timer {
+  readonly atMs: number;
+  readonly call: () => void;
+}
+
 export function createManualClock(startMs = 1_000_000): ManualClock {
   let nowMs = startMs;
-  let serial = 0;
-  const timers = new Map<number, { readonly atMs: number; readonly call: () => void }>();
+  const timers = new Set<Timer>();
   return {
     now: () => nowMs,
     get timers() {
       return timers.size;
     },
     setTimer: (delayMs, call) => {
-      const id = ++serial;
-      timers.set(id, { atMs: nowMs + delayMs, call });
-      return () => timers.delete(id);
+      const timer = { atMs: nowMs + delayMs, call };
+      timers.add(timer);
+      return () => timers.delete(timer);
     },
     advance: async (ms) => {
       const untilMs = nowMs + ms;
       for (;;) {
         await settle();
-        const next = [...timers].sort((a, b) => a[1].atMs - b[1].atMs || a[0] - b[0])[0];
-        if (next === undefined || next[1].atMs > untilMs) break;
-        timers.delete(next[0]);
-        nowMs = Math.max(nowMs, next[1].atMs);
-        next[1].call();
+        const next = earliestOf(timers);
+        if (next === undefined || next.atMs > untilMs) break;
+        timers.delete(next);
+        nowMs = Math.max(nowMs, next.atMs);
+        next.call();
       }
       nowMs = untilMs;
       await settle();
     },
   };
+}
+
+/** Of timers with the same time, it returns the one that was set first. */
+function earliestOf(timers: Iterable<Timer>): Timer | undefined {
+  let earliest: Timer | undefined;
+  for (const timer of timers)
+    if (earliest === undefined || timer.atMs < earliest.atMs) earliest = timer;
+  return earliest;
 }
 
 /** Lets all promises that are ready run to their end. */

@@ -1,9 +1,7 @@
 import { issuersOf } from "@waggle/swarm-state";
 import { describe, expect, test } from "vitest";
 import { acmeError, DAY, HOUR, MINUTE, unknownOrder, usualWindow } from "./fake-issuer.ts";
-import { createWorld } from "./world.ts";
-
-const SHOP = "shop.example.com";
+import { createWorld, SHOP } from "./world.ts";
 
 async function withShop() {
   const world = await createWorld();

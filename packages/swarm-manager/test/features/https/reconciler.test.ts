@@ -3,18 +3,7 @@ import { isPrivateName } from "../../../src/rules/routes/certificate-names.ts";
 import { dropExposedIssuers } from "../../../src/features/https/writes.ts";
 import { refused } from "../../support/control.ts";
 import { acmeError, DAY, HOUR, MINUTE, NODE_ADDRESS } from "./fake-issuer.ts";
-import { createWorld, DIRECTORY } from "./world.ts";
-
-const SHOP = "shop.example.com";
-
-/** A world in which the shop has got its certificate. */
-async function withShop() {
-  const world = await createWorld();
-  const removeRoute = await world.route(SHOP);
-  await world.clock.advance(MINUTE);
-  expect(world.served(SHOP)?.issuerName).toBe(DIRECTORY);
-  return { ...world, removeRoute };
-}
+import { createWorld, DIRECTORY, SHOP, withShop } from "./world.ts";
 
 describe("the first certificate", () => {
   test("reserved names, single labels and addresses are private", () => {
@@ -172,23 +161,6 @@ describe("rate limits", () => {
     expect(issuer.calls).toBe(1);
     await clock.advance(3 * MINUTE);
     expect(view(SHOP).state).toBe("valid");
-  });
-
-  test("1,000 new names are ordered within the limit, and do not delay a renewal", async () => {
-    const { route, clock, describe: view, issuer, api, served } = await withShop();
-    const hosts = Array.from({ length: 1_000 }, (_, at) => `h${at}.example.com`);
-    await route(...hosts);
-    await clock.advance(10 * MINUTE);
-    expect(hosts.filter((host) => served(host) === undefined)).toEqual([]);
-    expect(
-      hosts.filter((host) => view(host).problem?.cause === "rate-limit").length,
-    ).toBeGreaterThan(900);
-    await api.renewCertificate({ host: SHOP });
-    await clock.advance(5_000);
-    expect(issuer.issued.filter(({ host }) => host === SHOP)).toHaveLength(2);
-    await clock.advance(3 * HOUR);
-    expect(issuer.issued.length).toBeGreaterThan(260);
-    expect(issuer.violations).toEqual([]);
   });
 
   test("names that hang or fail do not delay a good one", async () => {

@@ -1,5 +1,6 @@
 import { certificateOf, defaultClusterSpec, STATE_VERSION } from "@waggle/swarm-state";
 import type { Cluster, Service } from "@waggle/swarm-state";
+import { expect } from "vitest";
 import { createHttpsReconciler } from "../../../src/features/https/reconciler.ts";
 import { createControlApi } from "../../../src/index.ts";
 import { describeCertificate } from "../../../src/internal.ts";
@@ -8,9 +9,10 @@ import { createSteadyClock } from "../../../src/steady-clock.ts";
 import { createManualClock } from "../../support/manual-clock.ts";
 import { create, openStore } from "../../support/open-store.ts";
 import { createIds, idOf, node, serviceSpec } from "../../support/samples.ts";
-import { type FakeCertificate, FakeIssuer, NODE_ADDRESS } from "./fake-issuer.ts";
+import { type FakeCertificate, FakeIssuer, MINUTE, NODE_ADDRESS } from "./fake-issuer.ts";
 
 export const DIRECTORY = "https://authority.test/directory";
+export const SHOP = "shop.example.com";
 
 /** A state, its leader and an authority in virtual time. */
 export async function createWorld({ hasAuthority = true } = {}) {
@@ -100,4 +102,13 @@ export async function createWorld({ hasAuthority = true } = {}) {
       return () => store.update((tx) => tx.delete("service", id));
     },
   };
+}
+
+/** A world in which the shop has got its certificate. */
+export async function withShop() {
+  const world = await createWorld();
+  const removeRoute = await world.route(SHOP);
+  await world.clock.advance(MINUTE);
+  expect(world.served(SHOP)?.issuerName).toBe(DIRECTORY);
+  return { ...world, removeRoute };
 }

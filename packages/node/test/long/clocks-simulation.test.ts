@@ -1,7 +1,7 @@
 // Certificates on hosts whose clocks are wrong, or have moved by months.
 import { AUTHORITY_VALIDITY_MS, createAuthority } from "@waggle/swarm-identity";
 import { expect, test } from "vitest";
-import { type Scenario, startScenario } from "./scenario.ts";
+import { type Scenario, startScenario } from "../simulation/scenario.ts";
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;

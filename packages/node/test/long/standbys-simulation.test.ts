@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Database } from "./database.ts";
+import { Database } from "../simulation/database.ts";
 
 const problemOf = (db: Database): string => db.volume()?.standby?.problem?.message ?? "";
 

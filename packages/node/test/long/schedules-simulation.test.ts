@@ -2,7 +2,7 @@
 import { createRandom } from "@waggle/simkit";
 import { expect, test } from "vitest";
 import { EPOCH_MS } from "../../src/testing/host.ts";
-import { type Scenario, startScenario } from "./scenario.ts";
+import { type Scenario, startScenario } from "../simulation/scenario.ts";
 
 const MINUTE_MS = 60_000;
 const YEAR_MS = 365 * 86_400_000;

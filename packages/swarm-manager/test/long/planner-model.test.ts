@@ -3,8 +3,8 @@ import fc from "fast-check";
 import type { Node, Service, UpdateConfig } from "@waggle/swarm-state";
 import { describe, expect, it } from "vitest";
 import { meetsConstraints } from "../../src/planner/placement.ts";
-import { FakeState, makeCluster, makeNode, makeService, taskSpec } from "./fixtures.ts";
-import { Simulation } from "./simulation.ts";
+import { FakeState, makeCluster, makeNode, makeService, taskSpec } from "../planner/fixtures.ts";
+import { Simulation } from "../planner/simulation.ts";
 
 const seeds = { seed: 20_260_101, numRuns: 15 };
 const seed = fc.integer({ min: 0, max: 2 ** 31 });

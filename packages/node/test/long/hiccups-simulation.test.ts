@@ -1,6 +1,6 @@
 // What a swarm must not notice. Real nodes cannot show this, because a stall of the machine is another fault.
 import { expect, test } from "vitest";
-import { type Scenario, startScenario } from "./scenario.ts";
+import { type Scenario, startScenario } from "../simulation/scenario.ts";
 
 const ELECTION_TIMEOUT_MS = 500;
 

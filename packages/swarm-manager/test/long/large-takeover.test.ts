@@ -12,8 +12,8 @@ import {
   makeService,
   makeTask,
   taskSpec,
-} from "./fixtures.ts";
-import { stepPlanners, untilNothingIsDue } from "./queued-planners.ts";
+} from "../planner/fixtures.ts";
+import { stepPlanners, untilNothingIsDue } from "../planner/queued-planners.ts";
 
 const NODES = 20;
 const neverRestarted = {

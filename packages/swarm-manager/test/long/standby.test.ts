@@ -1,4 +1,4 @@
-// The labels of standbys, and the choice of a node. `packages/node/test/simulation` tests copies and failovers.
+// The labels of standbys, and the choice of a node. The simulations of `@waggle/node` test copies and failovers.
 import { Readable } from "node:stream";
 import {
   defaultTaskSpec,
@@ -8,11 +8,11 @@ import {
 } from "@waggle/swarm-state";
 import type { CopyRequest, Mount, Node, VolumeAccess } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
-import { createStandbyReconciler } from "../../../src/features/volumes/standby/reconciler.ts";
-import { silentLogger } from "../../../src/logger.ts";
-import { startReconcilers } from "../../../src/loop/reconcilers.ts";
-import { spec, StagedSwarm } from "../../explain/staged-swarm.ts";
-import { createIds } from "../../support/samples.ts";
+import { createStandbyReconciler } from "../../src/features/volumes/standby/reconciler.ts";
+import { silentLogger } from "../../src/logger.ts";
+import { startReconcilers } from "../../src/loop/reconcilers.ts";
+import { spec, StagedSwarm } from "../explain/staged-swarm.ts";
+import { createIds } from "../support/samples.ts";
 
 const features = [VOLUMES_FEATURE, VOLUME_COPIES_FEATURE];
 const engine = { version: "28", labels: {}, executors: ["docker"], features };

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { replicas, type Scenario, startScenario } from "./scenario.ts";
+import { replicas, type Scenario, startScenario } from "../simulation/scenario.ts";
 
 const isDown = (run: Scenario, host: number) => () => run.node(host).status.state === "down";
 const isReplaced = (run: Scenario, host: number) => () =>

@@ -3,8 +3,8 @@ import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { describe, expect, test } from "vitest";
 import { DATA_DIRECTORY } from "../../src/testing/index.ts";
-import { findDifference } from "./convergence.ts";
-import { type Scenario, startScenario } from "./scenario.ts";
+import { findDifference } from "../simulation/convergence.ts";
+import { type Scenario, startScenario } from "../simulation/scenario.ts";
 
 const HOUR_MS = 3_600_000;
 const SIX = { mode: { type: "replicated", replicas: 6 } } as const;

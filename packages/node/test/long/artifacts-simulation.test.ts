@@ -6,9 +6,9 @@ import { storedImageName } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { BASE_CHUNKS_MAX } from "../../src/manager/artifacts/limits.ts";
 import { DATA_DIRECTORY, type SimulatedHost } from "../../src/testing/host.ts";
-import { Database } from "./database.ts";
-import { pack } from "./pack.ts";
-import { type Scenario, startScenario } from "./scenario.ts";
+import { Database } from "../simulation/database.ts";
+import { pack } from "../simulation/pack.ts";
+import { type Scenario, startScenario } from "../simulation/scenario.ts";
 
 const BLOBS = `${DATA_DIRECTORY}/blobs`;
 const DAY_MS = 24 * 3_600_000;

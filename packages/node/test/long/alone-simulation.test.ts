@@ -1,7 +1,7 @@
 // Tasks that end while their node can reach no manager. Managers come first among the hosts, and run no tasks.
 import { defaultTaskSpec, type RestartPolicy, type ServiceSpec } from "@waggle/swarm-state";
 import { describe, expect, test } from "vitest";
-import { replicas, type Scenario, startScenario } from "./scenario.ts";
+import { replicas, type Scenario, startScenario } from "../simulation/scenario.ts";
 
 const ALONE_MS = 13_000;
 const DATA = { type: "volume", source: "data", target: "/data", readOnly: false } as const;

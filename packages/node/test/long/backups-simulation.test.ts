@@ -7,7 +7,7 @@ import { backUpAll, restoreSwarm } from "../../src/internal-backups.ts";
 import type { BackUpAllOptions, RestoreSwarmOptions } from "../../src/internal-backups.ts";
 import { formatUnlockKey } from "../../src/maintenance.ts";
 import { readFrames, writeFrames } from "../../src/membership/backup/frames.ts";
-import { type Scenario, startScenario } from "./scenario.ts";
+import { type Scenario, startScenario } from "../simulation/scenario.ts";
 
 const key = formatUnlockKey(Buffer.alloc(32, 1).toString("base64"));
 const [MANAGER, WORKER, NEW] = [1, 2, 3];

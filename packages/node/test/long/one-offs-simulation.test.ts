@@ -8,7 +8,7 @@ import {
 } from "@waggle/client";
 import { isOneOff } from "@waggle/swarm-state/internal";
 import { expect, test, vi } from "vitest";
-import { type Scenario, startScenario } from "./scenario.ts";
+import { type Scenario, startScenario } from "../simulation/scenario.ts";
 
 const secret = (SecretName: string) => ({ SecretName, SecretID: "", File: { Name: "key" } });
 

@@ -1,7 +1,7 @@
 // Moves of volumes through archives, with a crash at each step.
 import { volumeNamed } from "@waggle/swarm-state";
 import { expect, test, vi } from "vitest";
-import { type Scenario, startScenario } from "./scenario.ts";
+import { type Scenario, startScenario } from "../simulation/scenario.ts";
 
 const ORDERS = "all orders";
 const [SOURCE, TARGET] = [4, 5];

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
-import { ALERT_URLS, AlertReceiver } from "./alert-receiver.ts";
-import { type Scenario, startScenario } from "./scenario.ts";
+import { ALERT_URLS, AlertReceiver } from "../simulation/alert-receiver.ts";
+import { type Scenario, startScenario } from "../simulation/scenario.ts";
 
 async function start(managers: number, workers: number): Promise<[Scenario, AlertReceiver]> {
   const violations: string[] = [];

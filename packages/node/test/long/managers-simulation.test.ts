@@ -1,6 +1,6 @@
 // Managers that join, leave, are demoted or are cut off, as the Engine API shows them.
 import { describe, expect, test } from "vitest";
-import { replicas, type Scenario, startScenario } from "./scenario.ts";
+import { replicas, type Scenario, startScenario } from "../simulation/scenario.ts";
 
 const INACTIVE = { LocalNodeState: "inactive", NodeID: "" };
 const WORKER = { LocalNodeState: "active", ControlAvailable: false };
