@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 import { findFiles } from "../find-files.ts";
 
 const root = resolve(import.meta.dirname, "../..");
@@ -26,7 +26,7 @@ function planTasks(): Map<string, Task> {
   const turbo = join(root, "node_modules/.bin/turbo");
   const env = { ...process.env, DO_NOT_TRACK: "1" };
   const options = { cwd: root, env, encoding: "utf8", maxBuffer: 1e9 } as const;
-  const plan = execFileSync(turbo, ["run", "files", "--dry=json"], options);
+  const plan = execFileSync(turbo, ["run", "files", "lint", "--dry=json"], options);
   const { tasks } = JSON.parse(plan) as { tasks: Task[] };
   return new Map(tasks.map((task) => [task.taskId, task]));
 }
@@ -57,8 +57,12 @@ function filesNamedIn(program: string): string[] {
   });
 }
 
+let tasks: Map<string, Task>;
+beforeAll(() => {
+  tasks = planTasks();
+});
+
 test("turbo knows each file that the tests of a package name", () => {
-  const tasks = planTasks();
   const packages = [...tasks.values()].filter(({ task }) => task === "files");
   const unknown = packages.flatMap((task) => {
     const inputs = inputsOf(task, tasks);
@@ -74,4 +78,19 @@ test("turbo knows each file that the tests of a package name", () => {
   });
   expect(packages.length).toBeGreaterThan(20);
   expect(unknown, "add them to the task `files` in the turbo.json of the package").toEqual([]);
+});
+
+test("the app's own list of sources has those of all packages", () => {
+  const known = inputsOf(tasks.get("@waggle/swarm-node#sources")!, tasks);
+  const sources = [...tasks.values()]
+    .filter(({ task, directory }) => task === "sources" && /^(apps|packages)\//.test(directory))
+    .flatMap((task) => [...inputsOf(task, tasks)]);
+  expect(sources.length).toBeGreaterThan(1_000);
+  expect(sources.filter((file) => !known.has(file))).toEqual([]);
+});
+
+test("each file of code is an input of the lint", () => {
+  const known = inputsOf(tasks.get("//#lint")!, tasks);
+  const code = findFiles(root, /^(?!.*\/bundle\/).*\.(ts|tsx|js|mjs|cjs)$/);
+  expect(code.filter((file) => !known.has(file))).toEqual([]);
 });
