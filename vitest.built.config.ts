@@ -19,21 +19,21 @@ const fromDist = {
 
 /** Node 20 cannot run these tests, because they start TypeScript programs. */
 const STARTING_TYPESCRIPT = [
-  "test/example*.test.ts",
+  "test/**/example*.test.ts",
   "test/examples/**",
   "test/long/interop/**",
   "test/cli/main.test.ts",
   "test/node/exit.test.ts",
   "test/file/kill.test.ts",
   "test/agent-killed.test.ts",
-  "test/bench.test.ts",
+  "test/long/bench.test.ts",
 ];
 
 /** Folders with long seeded runs of cores. The types of a core allow nothing that Node 20.8 lacks. */
 const SLOW_TESTS_OF_CORES: Readonly<Record<string, readonly string[]>> = {
   "gossip-swim": ["core"],
   "host-network": ["core"],
-  "raft-core": ["hostile", "membership", "paper"],
+  "raft-core": ["hostile", "membership"],
   "swarm-manager": ["planner"],
 };
 

@@ -2,7 +2,7 @@ import { cp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type LocalNode, startSwarm, type TestSwarm, waitUntil } from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { isRunning } from "./processes.ts";
+import { isRunning } from "../processes.ts";
 
 let swarm: TestSwarm;
 let manager: LocalNode;

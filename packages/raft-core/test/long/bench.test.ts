@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
 
-const BENCH = new URL("../benchmarks/bench.ts", import.meta.url).pathname;
+const BENCH = new URL("../../benchmarks/bench.ts", import.meta.url).pathname;
 /** Without a collection before each burst of calls, which would take longer than all the rest. */
 const NODE = ["--conditions=@waggle/source", BENCH];
 

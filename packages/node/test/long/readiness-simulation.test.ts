@@ -1,7 +1,7 @@
 // Readiness by gossip. Host 1 is the only manager, and the service has one task on each other host.
 import { defaultTaskSpec, type RestartPolicy } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
-import { replicas, type Scenario, startScenario } from "./scenario.ts";
+import { replicas, type Scenario, startScenario } from "../simulation/scenario.ts";
 
 const WORKERS = [2, 3, 4];
 const ALONE_MS = 15_000;

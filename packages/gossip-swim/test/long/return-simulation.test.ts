@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Cluster, type ClusterOptions, createCluster } from "./cluster.ts";
+import { type Cluster, type ClusterOptions, createCluster } from "../simulation/cluster.ts";
 
 const names = ["a", "b", "c", "d", "e", "f"];
 const seeds = Array.from({ length: 25 }, (_, n) => n + 1);
