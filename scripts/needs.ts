@@ -31,6 +31,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   etcd: "etcd-server",
   etcdctl: "etcd-client",
   fish: "fish",
+  git: "git",
   h2load: "nghttp2-client",
   haproxy: "haproxy",
   hostname: "hostname",
