@@ -7,5 +7,6 @@ export { describeRestore } from "./backups/describe.ts";
 export { exportVolume } from "./backups/export.ts";
 export { checkFile, createKey, writePrivate } from "./backups/files.ts";
 export type { RestoreSwarmOptions } from "./backups/options.ts";
+export { readVolumeOfBackup, type VolumeOfBackup } from "./backups/read-volume.ts";
 export { restoreSwarm } from "./backups/restore.ts";
 export { backUpAll, type BackUpAllOptions } from "./backups/save.ts";

@@ -1,3 +1,6 @@
+import { Sections } from "../membership/backup/backup-blobs.ts";
+import { damaged } from "../membership/backup/frames.ts";
+
 /** The decrypted parts of a backup, in the order of the file. Several readers take turns, so none may close it. */
 export type Parts = AsyncGenerator<Buffer, void>;
 
@@ -25,4 +28,22 @@ export async function skip(parts: Parts): Promise<void> {
     const { done } = await parts.next();
     if (done === true) return;
   }
+}
+
+/** Yields each volume of a backup. It skips what the caller has not read of an archive, and so checks the whole file. */
+export async function* volumesIn(parts: Parts): AsyncGenerator<{ name: string; archive: Parts }> {
+  const sections = new Sections(parts);
+  async function* readArchive(): Parts {
+    yield* sections.next();
+    if (!sections.hasNext) throw damaged("it ends too early");
+  }
+  for (;;) {
+    const { value: title } = await parts.next();
+    if (title === undefined) throw damaged("it ends too early");
+    if (title.length === 0) break;
+    const archive = readArchive();
+    yield { name: title.toString(), archive };
+    await skip(archive);
+  }
+  await skip(parts);
 }

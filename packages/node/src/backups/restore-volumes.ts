@@ -1,11 +1,9 @@
 import type { Client, PinnedVolumeJson } from "@waggle/client";
 import { isNotFound } from "@waggle/client/internal";
 import { messageOf, NodeError } from "../base/errors.ts";
-import { Sections } from "../membership/backup/backup-blobs.ts";
 import type { BackupHeader } from "../membership/backup/backup-file.ts";
-import { damaged } from "../membership/backup/frames.ts";
 import type { RestoreSwarmOptions } from "./options.ts";
-import { feed, type Parts, skip } from "./parts.ts";
+import { feed, type Parts, volumesIn } from "./parts.ts";
 
 /** What a restore has done with a volume. */
 export interface VolumeOutcome {
@@ -42,24 +40,6 @@ export async function restoreVolumes(
   }
   if (!restore.isInSwarm) return outcomes;
   return [...outcomes, ...(await findMissing(restore.client, outcomes))];
-}
-
-/** Yields each volume of a backup. It skips what the caller has not read of an archive, and so checks the whole file. */
-async function* volumesIn(parts: Parts): AsyncGenerator<{ name: string; archive: Parts }> {
-  const sections = new Sections(parts);
-  async function* readArchive(): Parts {
-    yield* sections.next();
-    if (!sections.hasNext) throw damaged("it ends too early");
-  }
-  for (;;) {
-    const { value: title } = await parts.next();
-    if (title === undefined) throw damaged("it ends too early");
-    if (title.length === 0) break;
-    const archive = readArchive();
-    yield { name: title.toString(), archive };
-    await skip(archive);
-  }
-  await skip(parts);
 }
 
 /** The volumes that lack their data, and that the backup does not have. */
