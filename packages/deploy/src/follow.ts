@@ -30,21 +30,38 @@ export async function followRevision(deployment: Deployment, number: number): Pr
     );
   await reportFailure(deployment, own.Failure);
   const failed = `revision ${number} of ${name} failed`;
-  const next = await find(number + 1, latest);
-  if (next?.RollbackTo === undefined)
+  let rollback = await find(number + 1, latest);
+  if (rollback?.RollbackTo === undefined)
     throw new DeployError(
       "failed",
       `${failed}, and was not rolled back. Deploy a corrected version, or see \`swarm-node stack logs ${name}\`.`,
     );
-  emit({ type: "rolling-back", revision: next.RollbackTo });
-  const rollback = await find(next.Number, await watch.untilEnded(next.Number));
-  const { State: state, Failure: failure } = rollback ?? {};
-  if (failure !== undefined) await reportFailure(deployment, failure);
-  const isBack = state === "deployed";
-  const message = isBack
-    ? `${failed}. The stack is back at revision ${next.RollbackTo}; data in volumes were not rolled back.`
-    : `${failed}, and its rollback did not complete. See \`swarm-node explain stack ${name}\`.`;
-  throw new DeployError(isBack ? "rolled-back" : "failed", message);
+  const { RollbackTo: restored } = rollback;
+  // If a service with data fails in a rollback, a further one gives it another image.
+  for (let next: RevisionJson | undefined = rollback; next?.RollbackTo === restored;) {
+    emit({ type: "rolling-back", revision: restored });
+    for (const { Service: subject, Message: message } of next.KeptImages ?? [])
+      emit({ type: "notice", subject, message });
+    const newest = await watch.untilEnded(next.Number);
+    rollback = await find(next.Number, newest);
+    if (rollback?.Failure === undefined) break;
+    await reportFailure(deployment, rollback.Failure);
+    next = await find(next.Number + 1, newest);
+  }
+  if (rollback?.State !== "deployed")
+    throw new DeployError(
+      "failed",
+      `${failed}, and its rollback did not complete. See \`swarm-node explain stack ${name}\`.`,
+    );
+  throw new DeployError(
+    "rolled-back",
+    `${failed}. The stack is back at revision ${restored}${exceptionsOf(rollback)}; data in volumes were not rolled back.`,
+  );
+}
+
+function exceptionsOf({ KeptImages: kept = [] }: RevisionJson): string {
+  const texts = kept.map(({ Service, Revision }) => `${Service} (revision ${Revision})`);
+  return texts.length === 0 ? "" : `, except for ${texts.join(", ")}`;
 }
 
 interface Watch {

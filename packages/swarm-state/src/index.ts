@@ -82,6 +82,7 @@ export type {
   Deployment,
   DeploymentFailure,
   DeploymentSource,
+  KeptImage,
   ServiceProgress,
   Stack,
 } from "./objects/stack.ts";

@@ -21,7 +21,7 @@ export {
   OPEN_ALERTS_MAX,
   WAITING_MESSAGES_MAX,
 } from "./limits.ts";
-export { deploymentSourceSchema, SOURCES_SINCE } from "./objects/stack.ts";
+export { deploymentSourceSchema, KEPT_IMAGES_SINCE, SOURCES_SINCE } from "./objects/stack.ts";
 export { holdersOf, invitedUser, understoodVersion, userWithKey } from "./lookups.ts";
 export { ALERTS_ID } from "./objects/alerts.ts";
 export { addressesOf, holdsAddresses } from "./objects/address-holders.ts";

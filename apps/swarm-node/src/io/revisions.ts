@@ -34,7 +34,16 @@ function renderHistoryForScripts(
   revisions: readonly RevisionJson[],
   options: TableOptions,
 ): string {
-  const head = ["REVISION", "CREATED", "AUTHOR", "STATE", "FAILURE", "COMMIT", "MESSAGE"];
+  const head = [
+    "REVISION",
+    "CREATED",
+    "AUTHOR",
+    "STATE",
+    "FAILURE",
+    "COMMIT",
+    "MESSAGE",
+    "KEPT IMAGES",
+  ];
   const rows = revisions.map((revision) => [
     String(revision.Number),
     ago(revision.CreatedAt),
@@ -43,15 +52,22 @@ function renderHistoryForScripts(
     failureText(revision),
     commitText(revision.Source),
     revision.Source?.Message ?? "",
+    keptImageTexts(revision).join("; "),
   ]);
-  return renderTable(head, rows, options);
+  const hasKeptImages = revisions.some(({ KeptImages }) => KeptImages !== undefined);
+  const shown = (cells: string[]): string[] => (hasKeptImages ? cells : cells.slice(0, -1));
+  return renderTable(shown(head), rows.map(shown), options);
+}
+
+function keptImageTexts({ KeptImages: kept = [] }: RevisionJson): string[] {
+  return kept.map(({ Service, Message }) => `${Service} ${Message}`);
 }
 
 function failureText({ Failure: failure }: RevisionJson): string {
   return failure === undefined ? "" : `${failure.Service}: ${failure.Message}`;
 }
 
-/** A table of the revisions, and below it a line for each failure. The messages get the width that is left. */
+/** A table of the revisions, and below it a line for each failure and each kept image. The messages get the width that is left. */
 function renderHistoryForTerminal(
   revisions: readonly RevisionJson[],
   options: TableOptions,
@@ -68,15 +84,18 @@ function renderHistoryForTerminal(
   const [heading = ""] = renderTable(head, revisions.map(cellsOf), options).split("\n");
   const room = isWhole ? Infinity : TABLE_COLUMNS - heading.indexOf("MESSAGE");
   const rows = revisions.map((each) => [...cellsOf(each), clip(each.Source?.Message ?? "", room)]);
-  const failures = revisions.flatMap(({ Number: number, Failure: failure }) =>
-    failure === undefined
-      ? []
-      : wrap(
-          `Revision ${number} failed at ${failure.Service}: ${useCliTerms(failure.Message)}`,
-          TABLE_COLUMNS - 2,
-        ).map((line, at) => (at === 0 ? line : `  ${line}`)),
-  );
-  return (
-    renderTable(head, rows, options) + (failures.length === 0 ? "" : `\n${renderLines(failures)}`)
-  );
+  const notes = revisions
+    .flatMap(notesOf)
+    .flatMap((note) =>
+      wrap(note, TABLE_COLUMNS - 2).map((line, at) => (at === 0 ? line : `  ${line}`)),
+    );
+  return renderTable(head, rows, options) + (notes.length === 0 ? "" : `\n${renderLines(notes)}`);
+}
+
+function notesOf(revision: RevisionJson): string[] {
+  const { Number: number, Failure: failure } = revision;
+  const notes = keptImageTexts(revision).map((text) => `In revision ${number}, ${text}`);
+  if (failure !== undefined)
+    notes.push(`Revision ${number} failed at ${failure.Service}: ${useCliTerms(failure.Message)}`);
+  return notes;
 }

@@ -176,7 +176,19 @@ export interface RevisionJson {
   readonly State: "deploying" | "deployed" | "failed" | "replaced";
   /** The revision whose content this one restores. */
   readonly RollbackTo?: number | undefined;
+  /** The services that a rollback does not restore. */
+  readonly KeptImages?: readonly KeptImageJson[] | undefined;
   readonly Failure?: RevisionFailureJson | undefined;
+}
+
+/** A service with data that keeps its image in a rollback, because an older one may refuse or damage the data. */
+export interface KeptImageJson {
+  readonly Service: string;
+  /** The revision whose image and settings it has. */
+  readonly Revision: number;
+  readonly Reason: "ran-well" | "starting" | "restored-image-failed";
+  /** Such as `stays on the image postgres:16 of revision 2, because …`. */
+  readonly Message: string;
 }
 
 /** Why a revision failed. */

@@ -25,11 +25,24 @@ export interface DeploymentSource {
   readonly message?: string | undefined;
 }
 
+/** The state version from which a rollback records the images that it keeps. */
+export const KEPT_IMAGES_SINCE = 14;
+
+/** A service with data that does not get the image of the deployment that a rollback restores. */
+export interface KeptImage {
+  readonly service: string;
+  /** The number of the deployment whose image and settings it has. */
+  readonly revision: number;
+  readonly reason: "ran-well" | "starting" | "restored-image-failed";
+  /** Names the image and the reason. It follows the name of the service. */
+  readonly message: string;
+}
+
 /** One attempt to make a stack as a revision describes it. Users know it by its number. */
 export interface Deployment {
   /** From 1. */
   readonly number: number;
-  /** A rollback has the same one as the deployment that it restores. */
+  /** A rollback has the same one as the deployment that it restores, unless it keeps images. */
   readonly revisionId: string;
   readonly createdAtMs: number;
   readonly author: string;
@@ -41,6 +54,8 @@ export interface Deployment {
   readonly state: "deploying" | "deployed" | "failed" | "replaced";
   /** The number of the deployment that this one restores. */
   readonly rollbackTo?: number | undefined;
+  /** Only in a rollback. */
+  readonly keptImages?: readonly KeptImage[] | undefined;
   readonly onFailure: "rollback" | "stop";
   /** How long a service may be without progress. */
   readonly timeoutMs: number;
@@ -70,6 +85,8 @@ export interface ServiceProgress {
   readonly hasRunAhead?: boolean | undefined;
   /** Whether the deployment gave it new tasks. */
   readonly hasNewTasks?: boolean | undefined;
+  /** The number of the last earlier deployment in which it became ready, or started without a crash. */
+  readonly lastRanIn?: number | undefined;
   /** When the first of its new tasks failed. That task may be deleted with the history of its replica. */
   readonly failingSinceMs?: number | undefined;
   readonly failure?: DeploymentFailure | undefined;
@@ -100,6 +117,13 @@ export const deploymentSourceSchema: Schema<DeploymentSource> = record<Deploymen
   message: optional(text(REVISION_MESSAGE_MAX)),
 });
 
+const keptImageSchema = record<KeptImage>({
+  service: shortText,
+  revision: count,
+  reason: oneOf(["ran-well", "starting", "restored-image-failed"]),
+  message: longText,
+});
+
 /** Schema of {@link Deployment}. */
 export const deploymentSchema: Schema<Deployment> = record<Deployment>({
   number: count,
@@ -110,6 +134,7 @@ export const deploymentSchema: Schema<Deployment> = record<Deployment>({
   caller: optional(callerSchema, { since: 9 }),
   state: oneOf(["deploying", "deployed", "failed", "replaced"]),
   rollbackTo: optional(count),
+  keptImages: optional(list(keptImageSchema, LIST_ITEMS_MAX), { since: KEPT_IMAGES_SINCE }),
   onFailure: oneOf(["rollback", "stop"]),
   timeoutMs: amount,
   isForced: optional(flag, { since: 10 }),
@@ -127,6 +152,7 @@ const progressSchema = record<ServiceProgress>({
   restartsAfter: optional(shortText),
   hasRunAhead: optional(flag),
   hasNewTasks: optional(flag),
+  lastRanIn: optional(count, { since: KEPT_IMAGES_SINCE }),
   failingSinceMs: optional(number()),
   failure,
 });

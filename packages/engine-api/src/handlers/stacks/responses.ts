@@ -35,6 +35,12 @@ export function writeRevision({ failure, source, ...deployment }: Deployment): R
     },
     State: deployment.state,
     RollbackTo: deployment.rollbackTo,
+    KeptImages: deployment.keptImages?.map(({ service, revision, reason, message }) => ({
+      Service: service,
+      Revision: revision,
+      Reason: reason,
+      Message: visibleText(message),
+    })),
     Failure: failure && {
       Service: failure.service,
       Message: visibleText(failure.message),

@@ -1,18 +1,21 @@
 import type {
+  Revision,
   Service,
   ServiceProgress,
   Stack,
   StackService,
   Transaction,
 } from "@waggle/swarm-state";
+import { KEPT_IMAGES_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { DEFAULT_INGRESS, findIngress } from "../../control/methods/network.ts";
 import { controlErrorOf, isControlError } from "../../errors.ts";
 import { requireObject } from "../../require.ts";
-import { deploymentsOf, lastGoodOf } from "../../rules/stack-members.ts";
+import { contentOf, deploymentsOf, lastGoodOf } from "../../rules/stack-members.ts";
 import { durationText } from "../../rules/words.ts";
 import { transactionOf } from "../users/access/guard.ts";
-import { beginDeployment } from "./deployments.ts";
+import { beginDeployment, type Order } from "./deployments.ts";
 import { awaitedJobs, cancelJobs, givenUpAtMs } from "./earlier-jobs.ts";
+import { hasOtherImage, keepImages, type MixedRollback, switchImages } from "./kept-images.ts";
 import {
   FAILED_TASK_KEPT_MS,
   REFUSED_WRITE_RETRY_MS,
@@ -47,7 +50,8 @@ export function advance(
   const { timeoutMs, caller, createdAtMs: beganAtMs } = stack.deployment;
   const writing = { tx: transactionOf(tx, caller), rollout, newId };
   const times = { nowMs: tx.nowMs, beganAtMs, timeoutMs, graceUntilMs };
-  const { steps, wakeAtMs } = holdForJobs(rollout, times, nextSteps(rollout, times));
+  const next = nextSteps(rollout, times, (name) => hasOtherImage(rollout, stack, name));
+  const { steps, wakeAtMs } = holdForJobs(rollout, times, next);
   if (steps.length === 0) return wakeAtMs;
   let ending: End | undefined;
   for (const step of portionOf(steps)) ending ??= attempt(writing, step);
@@ -150,7 +154,8 @@ function record({ tx, rollout }: Writing, name: string, change: Partial<ServiceP
 }
 
 /** A failed deployment and its rollback are written together, so that no leader finds only the first. */
-function end({ tx, rollout }: Writing, stack: Stack, { failure, isFinal }: End): Stack {
+function end(writing: Writing, stack: Stack, { failure, isFinal }: End): Stack {
+  const { tx, rollout } = writing;
   const state = failure === undefined ? "deployed" : "failed";
   const ended: Stack = { ...stack, deployment: { ...stack.deployment, state, failure } };
   if (failure === undefined) {
@@ -158,12 +163,36 @@ function end({ tx, rollout }: Writing, stack: Stack, { failure, isFinal }: End):
     return ended;
   }
   const { author, caller, onFailure, timeoutMs } = stack.deployment;
-  const good = lastGoodOf(stack.history);
-  if (isFinal === true || rollout.isRollback || onFailure === "stop" || good === undefined)
-    return ended;
-  const { revisionId, source, number: rollbackTo } = good;
-  const order = { revisionId, source, rollbackTo, author, caller, onFailure, timeoutMs };
+  const target =
+    isFinal === true || onFailure === "stop" ? undefined : rollbackAfter(writing, stack);
+  if (target === undefined) return ended;
+  const order = { ...target, author, caller, onFailure, timeoutMs };
   return { ...stack, ...beginDeployment(tx, { stack, before: deploymentsOf(ended) }, order) };
+}
+
+type Target = Pick<Order, "revisionId" | "source" | "rollbackTo" | "keptImages">;
+
+/** What the rollback after the failure of the stack's deployment restores. Undefined if none follows. */
+function rollbackAfter(writing: Writing, stack: Stack): Target | undefined {
+  const { tx, rollout } = writing;
+  if (rollout.isRollback) {
+    const { source, rollbackTo } = stack.deployment;
+    const switched = switchImages(rollout, stack);
+    return switched && { source, rollbackTo, ...writeMixed(writing, switched) };
+  }
+  const good = lastGoodOf(stack.history);
+  if (good === undefined) return undefined;
+  const { revisionId, source, number: rollbackTo } = good;
+  const mixed = keepImages(rollout, stack, contentOf(tx, good));
+  return { revisionId, source, rollbackTo, ...(mixed && writeMixed(writing, mixed)) };
+}
+
+/** The content is a revision of its own, so a later failure returns to it. A leader of an earlier release can deploy it too. */
+function writeMixed({ tx, newId }: Writing, { content, keptImages }: MixedRollback): Target {
+  const revisionId = newId();
+  tx.create<Revision>({ kind: "revision", id: revisionId, spec: content });
+  const isRecorded = keptImages.length > 0 && understoodVersion(tx) >= KEPT_IMAGES_SINCE;
+  return { revisionId, keptImages: isRecorded ? keptImages : undefined };
 }
 
 /**

@@ -20,7 +20,7 @@ export async function explainStack(
 ): Promise<Omit<Explanation, "kind">> {
   const { view } = context;
   const { id, name, deployment, services, isRemoving } = stackView(view, stack);
-  const findings = explainFailures(view, stack);
+  const findings = [...explainFailures(view, stack), ...explainKeptImages(stack)];
   const open = services.filter(({ state }) => state !== "ready");
   for (const status of open.slice(0, FINDINGS_MAX))
     findings.push(...(await explainOpenService(context, deployment, status)));
@@ -99,10 +99,18 @@ export function explainFailures(view: View, { name, deployment, history }: Stack
   });
 }
 
-/** What a deployment in progress has to do with the service. */
+function explainKeptImages({ deployment: { keptImages = [] } }: Stack, only?: string): Finding[] {
+  const advice = ["Keep that image in the Compose file when you deploy again."];
+  return keptImages
+    .filter(({ service }) => service === (only ?? service))
+    .map(({ service, message }) => info("rolled-back", `${service} ${message}.`, { advice }));
+}
+
+/** What a deployment in progress has to do with the service, or why a rollback has left it its image. */
 export function explainDeployment(view: View, { spec }: Service): Finding[] {
   const stack = findStack(view, spec.labels[STACK_LABEL] ?? "");
-  if (stack?.deployment.state !== "deploying") return [];
+  if (stack === undefined) return [];
+  if (stack.deployment.state !== "deploying") return explainKeptImages(stack, spec.name);
   const status = stackView(view, stack).services.find(({ name }) => name === spec.name);
   if (status === undefined || status.state === "ready") return [];
   const { state, message } = status;

@@ -1,6 +1,8 @@
 import type { RevisionSpec, ServiceProgress, Stack, StackService, View } from "@waggle/swarm-state";
+import { KEPT_IMAGES_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { needsSameTasks } from "../../control/methods/service.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
+import { hasRunIn } from "./last-run.ts";
 import { Rollout } from "./rollout.ts";
 
 /** The progress of a deployment that begins. It continues where the latest one of `stack` did not reach a service. */
@@ -11,6 +13,11 @@ export function firstProgress(
 ): ServiceProgress[] {
   const earlier = stack && Rollout.of(view, stack);
   const byName = new Map(services.map((service) => [service.spec.name, service]));
+  const recordsRuns = understoodVersion(view) >= KEPT_IMAGES_SINCE;
+  const lastRunOf = (name: string): number | undefined =>
+    earlier && hasRunIn(earlier, name)
+      ? stack.deployment.number
+      : earlier?.progress.get(name)?.lastRanIn;
   return services.map(({ spec: { name }, precedes }) => {
     const unreached = earlier && unreachedIn(earlier, name);
     const next = byName.get(precedes ?? "");
@@ -21,6 +28,7 @@ export function firstProgress(
       sinceMs: nowMs,
       restartsAfter: unreached && earlier.restartCauseOf(unreached),
       hasRunAhead: earlier && next && hasRunFor(earlier, name, next),
+      lastRanIn: recordsRuns ? lastRunOf(name) : undefined,
     };
   });
 }

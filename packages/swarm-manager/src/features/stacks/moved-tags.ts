@@ -6,6 +6,13 @@ import { ownVolumesOf } from "../../planner/volumes/own-data.ts";
 /** The label with the image as the Compose file names it. */
 export const IMAGE_LABEL = "com.docker.stack.image";
 
+/** Such as `the image postgres:16`. The name of an image in the managers' store tells a user nothing. */
+export function imageName({ labels, task }: ServiceSpec): string {
+  const [name = ""] = (labels[IMAGE_LABEL] ?? task.container.image).split("@");
+  const isUploaded = storedImageDigest(task.container.image) !== undefined;
+  return isUploaded && !(IMAGE_LABEL in labels) ? "the uploaded image" : `the image ${name}`;
+}
+
 /** The tag that both specs name, if it stands for different images in them. */
 export function movedTag(old: ServiceSpec, next: ServiceSpec): string | undefined {
   const [before, digestBefore] = partsOf(old);

@@ -34,13 +34,16 @@ export interface NextSteps {
   readonly wakeAtMs: number;
 }
 
+/** Whether a further rollback gives the service another image, if it fails in this one. */
+type HasOtherImage = (name: string) => boolean;
+
 const WAIT = now([]);
 
 /**
  * Networks come first. Then each service is written when its dependencies allow it, and watched until it is ready. Last,
  * services go that the revision does not have. It reads only the state, so any leader can continue.
  */
-export function nextSteps(rollout: Rollout, times: Times): NextSteps {
+export function nextSteps(rollout: Rollout, times: Times, hasOtherImage: HasOtherImage): NextSteps {
   const { view, content, progress } = rollout;
   const entries = [...progress.values()];
   const removed = entries.find(({ serviceId }) => serviceId && !view.get("service", serviceId));
@@ -52,6 +55,9 @@ export function nextSteps(rollout: Rollout, times: Times): NextSteps {
   const failed = entries.find(({ name, failure }) => failure && !rollout.isOptional(name));
   if (failed !== undefined && !rollout.isRollback)
     return now([{ type: "end", failure: failed.failure }]);
+  // The services that need a database would fail too, and keep it down for that long.
+  const mendable = entries.find(({ name, failure }) => failure && hasOtherImage(name));
+  if (mendable !== undefined) return now([{ type: "end", failure: mendable.failure }]);
   const networks = content.networks
     .filter(({ name }) => !view.byName("network", name))
     .map((spec): Step => ({ type: "create-network", spec }));
@@ -60,7 +66,11 @@ export function nextSteps(rollout: Rollout, times: Times): NextSteps {
   const open = entries.filter(({ state }) => state === "waiting" || state === "updating");
   if (open.length > 0) {
     const handover = new Handover(rollout);
-    const all = open.map((entry) => stepsOfService(rollout, times, entry, handover));
+    const all = open.map((entry) =>
+      entry.state === "updating"
+        ? watch(rollout, times, entry, hasOtherImage)
+        : stepsOfWaiting(rollout, times, entry, handover),
+    );
     const steps = all.flatMap((each) => each.steps);
     // The other steps may be about a service that these remove.
     const removals = steps.filter(({ type }) => type === "remove");
@@ -73,7 +83,7 @@ export function nextSteps(rollout: Rollout, times: Times): NextSteps {
   return now([{ type: "end", failure: failed?.failure }]);
 }
 
-function stepsOfService(
+function stepsOfWaiting(
   rollout: Rollout,
   times: Times,
   progress: ServiceProgress,
@@ -81,7 +91,6 @@ function stepsOfService(
 ): NextSteps {
   const wanted = rollout.services.get(progress.name);
   if (wanted === undefined) return WAIT;
-  if (progress.state === "updating") return watch(rollout, times, progress);
   const { name, obstacle, retryAtMs = 0, sinceMs } = progress;
   if (rollout.isRollback && runsAtOnce(wanted.spec)) return record(name, { state: "ready" });
   if (rollout.awaitedBy(wanted) !== undefined) return WAIT;
@@ -97,15 +106,20 @@ function stepsOfService(
   return record(name, { state: "failed", failure: { service: name, message } });
 }
 
-function watch(rollout: Rollout, times: Times, progress: ServiceProgress): NextSteps {
+function watch(
+  rollout: Rollout,
+  times: Times,
+  progress: ServiceProgress,
+  hasOtherImage: HasOtherImage,
+): NextSteps {
   const { view } = rollout;
   const { name } = progress;
   const service = view.byName("service", name);
   const survey = rollout.survey(name);
   if (service === undefined || survey === undefined) return WAIT;
   const { ms: patienceMs } = patienceOf(rollout, name, times.timeoutMs);
-  // After a first start or a rollback, there is nothing to return to.
-  const isUpdate = !rollout.isRollback && !rollout.isFirstStart(name);
+  // After a first start, and after most rollbacks, there is nothing to return to.
+  const isUpdate = rollout.isRollback ? hasOtherImage(name) : !rollout.isFirstStart(name);
   const verdict = judge({ ...times, view, service, survey, progress, patienceMs, isUpdate });
   if (verdict.type === "ready") return record(name, { state: "ready" });
   if (verdict.type === "resume") return now([{ type: "resume", service }]);

@@ -24,6 +24,7 @@ import { findNewPaths } from "./data/new-paths.ts";
 import { pinAhead } from "./data/pin-ahead.ts";
 import { placesOf } from "./data/places.ts";
 import { recordsSource } from "./deployments.ts";
+import { earlierImageWarnings } from "./earlier-images.ts";
 import { jobWarnings } from "./earlier-jobs.ts";
 import { socketWarnings } from "./engine-socket.ts";
 import { movedTagWarnings } from "./moved-tags.ts";
@@ -48,6 +49,7 @@ export async function planStack(
   );
   if (request.spec !== undefined)
     for (const text of movedTagWarnings(view, proposal.content)) warnings.add(text);
+  for (const text of earlierImageWarnings(view, request.name, proposal)) warnings.add(text);
   const simulation = new Simulation(work);
   await simulation.prepare();
   const changes = await rehearse(work, request.name, proposal);

@@ -1,0 +1,148 @@
+// A new version of a database converts its files. The old version then refuses them, or damages them. So an automatic
+// rollback leaves a service with data on the image that it ran on. If such a service fails in any rollback, a further
+// rollback gives it the other image.
+import type { KeptImage, RevisionSpec, Stack, StackService } from "@waggle/swarm-state";
+import { contentOf, deploymentsOf } from "../../rules/stack-members.ts";
+import { changesImageOnData } from "./data/shared-data.ts";
+import { isUnderWay, ranWell } from "./last-run.ts";
+import { imageName } from "./moved-tags.ts";
+import type { Rollout } from "./rollout.ts";
+
+/** A service as one of the stack's deployments has it. */
+interface Choice {
+  readonly number: number;
+  readonly content: RevisionSpec;
+  readonly service: StackService;
+  /** Absent if the rollback restores that deployment anyway. */
+  readonly reason?: KeptImage["reason"];
+}
+
+/** The content of a rollback in which some services do not have the image of the restored deployment. */
+export interface MixedRollback {
+  readonly content: RevisionSpec;
+  readonly keptImages: readonly KeptImage[];
+}
+
+const REASONS: Readonly<Record<KeptImage["reason"], string>> = {
+  "ran-well": "it ran well on it, and an older image may refuse or damage its data",
+  starting: "it had begun to start on it, and an older image may refuse or damage its data",
+  "restored-image-failed": "it has data, and did not run on the image of the rollback",
+};
+
+/** The rollback to `good` after the stack's deployment has failed. Undefined if all services return. */
+export function keepImages(
+  rollout: Rollout,
+  stack: Stack,
+  good: RevisionSpec,
+): MixedRollback | undefined {
+  const choices = good.services.flatMap(({ spec }) => {
+    const last = lastRunOf(rollout, stack, spec.name);
+    return last && changesImageOnData(rollout.view, last.service.spec, spec) ? last : [];
+  });
+  return choices.length === 0 ? undefined : mix({ content: good, keptImages: [] }, choices);
+}
+
+/** The rollback that follows a failed one. Undefined if no failed service has another image to try. */
+export function switchImages(rollout: Rollout, stack: Stack): MixedRollback | undefined {
+  const choices = [...rollout.progress.values()]
+    .filter(({ state }) => state === "failed")
+    .flatMap(({ name }) => otherChoiceOf(rollout, stack, name) ?? []);
+  const { keptImages = [] } = stack.deployment;
+  return choices.length === 0 ? undefined : mix({ content: rollout.content, keptImages }, choices);
+}
+
+/** Whether a further rollback follows if the service fails in this one. */
+export function hasOtherImage(rollout: Rollout, stack: Stack, name: string): boolean {
+  return otherChoiceOf(rollout, stack, name) !== undefined;
+}
+
+function lastRunOf(rollout: Rollout, stack: Stack, name: string): Choice | undefined {
+  const { state, lastRanIn } = rollout.progress.get(name) ?? {};
+  const isStarting = state === "updating" && isUnderWay(rollout, name);
+  const number = isStarting || ranWell(rollout, name) ? stack.deployment.number : lastRanIn;
+  const choice = serviceIn(rollout, stack, name, number);
+  return choice && { ...choice, reason: isStarting ? "starting" : "ran-well" };
+}
+
+/** A service changes its image at most twice: from the kept one to the restored one, and back. */
+function otherChoiceOf(rollout: Rollout, stack: Stack, name: string): Choice | undefined {
+  const { rollbackTo, keptImages, onFailure } = stack.deployment;
+  const present = rollout.services.get(name);
+  if (rollbackTo === undefined || onFailure === "stop" || present === undefined) return undefined;
+  const kept = keptImages?.find(({ service }) => service === name);
+  if (kept !== undefined) {
+    const mayTryRestored = kept.reason !== "restored-image-failed" && hasTriedImage(rollout, name);
+    return mayTryRestored ? serviceIn(rollout, stack, name, rollbackTo) : undefined;
+  }
+  const last = serviceIn(rollout, stack, name, rollout.progress.get(name)?.lastRanIn);
+  return last && changesImageOnData(rollout.view, last.service.spec, present.spec)
+    ? { ...last, reason: "restored-image-failed" }
+    : undefined;
+}
+
+/** A service that only waits for its node would not run on another image either. */
+function hasTriedImage(rollout: Rollout, name: string): boolean {
+  const { failures = [], starting = [] } = rollout.survey(name) ?? {};
+  return failures.length + starting.length > 0;
+}
+
+function serviceIn(
+  { view }: Rollout,
+  stack: Stack,
+  name: string,
+  wanted: number | undefined,
+): Choice | undefined {
+  const deployment = deploymentsOf(stack).find(({ number }) => number === wanted);
+  if (deployment === undefined) return undefined;
+  const content = contentOf(view, deployment);
+  const service = content.services.find(({ spec }) => spec.name === name);
+  return service && { number: deployment.number, content, service };
+}
+
+function mix(base: MixedRollback, choices: readonly Choice[]): MixedRollback {
+  const names = new Set(choices.map(({ service }) => service.spec.name));
+  const added = choices.flatMap(({ number, service: { spec }, reason }): KeptImage[] => {
+    if (reason === undefined) return [];
+    const message = `stays on ${imageName(spec)} of revision ${number}, because ${REASONS[reason]}`;
+    return [{ service: spec.name, revision: number, reason, message }];
+  });
+  return {
+    content: choices.reduce(withService, base.content),
+    keptImages: [...base.keptImages.filter(({ service }) => !names.has(service)), ...added],
+  };
+}
+
+/** An image may need the settings that came with it, so they stay too. The other services must still reach it. */
+function withService(base: RevisionSpec, { content, service, reason }: Choice): RevisionSpec {
+  const replace = (other: StackService): StackService => {
+    if (other.spec.name !== service.spec.name) return other;
+    const networks =
+      reason === undefined ? service.networks : joinByName(service.networks, other.networks);
+    return { ...service, networks, dependsOn: other.dependsOn };
+  };
+  const usedNetworks = content.networks.filter(({ name }) => hasName(service.networks, name));
+  // The labels of routes name secrets too.
+  const labels = Object.values(service.spec.labels);
+  const usedSecrets = content.secrets.filter(
+    (name) => hasName(service.secrets, name) || labels.some((value) => value.includes(name)),
+  );
+  const usedConfigs = content.configs.filter((name) => hasName(service.configs, name));
+  return {
+    services: base.services.map(replace),
+    networks: joinByName(base.networks, usedNetworks),
+    secrets: [...new Set([...usedSecrets, ...base.secrets])],
+    configs: [...new Set([...usedConfigs, ...base.configs])],
+  };
+}
+
+interface Named {
+  readonly name: string;
+}
+
+function hasName(list: readonly Named[], wanted: string): boolean {
+  return list.some(({ name }) => name === wanted);
+}
+
+function joinByName<T extends Named>(first: readonly T[], second: readonly T[]): T[] {
+  return [...first, ...second.filter(({ name }) => !hasName(first, name))];
+}
