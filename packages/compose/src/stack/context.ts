@@ -20,7 +20,7 @@ export interface StackContext {
   readonly servers: ReadonlySet<string>;
   /** By the key of a service, the further names that `links` give it. */
   readonly links: ReadonlyMap<string, readonly string[]>;
-  /** By the key of a service, the labels that `x-standby` of its volumes gives it. */
+  /** By the key of a service, the labels that `x-standby` gives it. */
   readonly standbyLabels: ReadonlyMap<string, Readonly<Record<string, string>>>;
   /** By a port such as `80/tcp`, the services that publish it so far. */
   readonly publishers: Map<string, { readonly key: string; readonly isIngress: boolean }>;

@@ -1,116 +1,175 @@
-// `x-standby` of a volume, which becomes the labels `waggle.standby.…` of the services that mount it.
-import type { ComposeModel, Volume } from "../model/project.ts";
-import type { Service } from "../model/service.ts";
+// Finds each `x-standby` of a project, and the services that get its labels.
+import { resolve } from "node:path";
+import type { ComposeModel, Project, Volume } from "../model/project.ts";
+import type { Mount, Service } from "../model/service.ts";
 import { suggest } from "../shapes/suggest.ts";
-import { parseDuration } from "../units.ts";
+import { choiceText } from "./folders/choices.ts";
+import type { Folders } from "./folders/folders.ts";
+import { shownPath } from "./folders/paths.ts";
 import type { Report } from "./report.ts";
+import {
+  readStandby,
+  STANDBY_KEY as KEY,
+  STANDBY_LABEL,
+  type StandbyLabels,
+  stricterOf,
+} from "./standby-settings.ts";
 
-const KEY = "x-standby";
-const LABEL = "waggle.standby.";
 const PIN_LABEL = "waggle.pin-volumes";
 
-/** For each setting, its default and the range that managers accept. */
-const SETTINGS = {
-  every: { usual: "5m", least: "2s", most: "7d" },
-  max_pause: { usual: "5s", least: "100ms", most: "5m" },
-} as const;
+interface Scope {
+  readonly project: Project;
+  readonly folders: Folders;
+  readonly root: Report;
+}
 
-type Settings = Readonly<Record<keyof typeof SETTINGS, string>>;
+/** A service that has the data, and why it does not pin them. */
+interface User {
+  readonly key: string;
+  readonly obstacle: string | undefined;
+}
+
+/** A mapping of the file that may have the key. */
+interface Holder {
+  readonly part: object;
+  readonly report: Report;
+  readonly users: () => readonly User[];
+}
 
 /** The labels of standby copies, by the key of each service. Reports each `x-standby` that would have no effect. */
 export function standbyLabelsOf(
-  model: ComposeModel,
+  project: Project,
+  folders: Folders,
   root: Report,
-): Map<string, Record<string, string>> {
-  reportMisplaced(model, root);
-  const labels = new Map<string, Record<string, string>>();
-  for (const [name, volume] of Object.entries(model.volumes ?? {})) {
-    const report = root.at("volumes", name, KEY);
-    const settings = readSettings(volume[KEY], report);
-    if (settings === undefined) continue;
-    for (const key of usersOf(model, name, volume, report)) {
-      const own = labels.get(key) ?? {};
-      for (const [setting, text] of Object.entries(settings)) {
-        const label = LABEL + setting.replace("_", "-");
-        if (msOf(text) <= msOf(own[label] ?? text)) own[label] = text;
-      }
-      labels.set(key, own);
-      if (Object.keys(model.services[key]?.deploy?.labels ?? {}).some((each) => each in own))
-        report.refuse(`${key} also has labels ${LABEL}*. Keep one of the two`);
+): Map<string, StandbyLabels> {
+  const { model } = project;
+  const scope = { project, folders, root };
+  const holders = [...volumeHolders(scope), ...folderHolders(scope), ...serviceHolders(scope)];
+  reportMistakes(model, holders, root);
+  const labels = new Map<string, StandbyLabels>();
+  for (const holder of holders) {
+    const report = holder.report.at(KEY);
+    const wanted = KEY in holder.part ? readStandby(holder.part[KEY], report) : undefined;
+    if (wanted === undefined) continue;
+    const users = holder.users();
+    const pinned = users.filter(({ obstacle }) => obstacle === undefined);
+    if (pinned.length === 0)
+      report.refuse(
+        `only a pinned volume can have a standby copy, but ${users[0]?.obstacle ?? "no service mounts this as a volume"}`,
+      );
+    for (const { key } of pinned) {
+      labels.set(key, stricterOf(labels.get(key) ?? {}, wanted));
+      if (Object.keys(model.services[key]?.deploy?.labels ?? {}).some((each) => each in wanted))
+        report.refuse(`${key} also has labels ${STANDBY_LABEL}*. Keep one of the two`);
     }
   }
   return labels;
 }
 
 /** Compose ignores unknown keys that start with `x-`, so a mistake would leave the data without a copy. */
-function reportMisplaced(model: ComposeModel, root: Report): void {
-  const move = `has no effect here. Write it in a volume of the top-level \`volumes\`. For a folder, or a volume of the image, write \`${LABEL}every: 5m\` in \`deploy.labels\``;
-  const volumes = Object.entries(model.volumes ?? {});
+function reportMistakes(model: ComposeModel, holders: readonly Holder[], root: Report): void {
   // At the top level, the key may hold an anchor.
-  if (KEY in model && !volumes.some(([, volume]) => KEY in volume)) root.at(KEY).notice(move);
-  for (const [key, service] of Object.entries(model.services)) {
-    const at = root.at("services", key);
-    if (KEY in service) at.at(KEY).refuse(move);
-    if (KEY in (service.deploy ?? {})) at.at("deploy", KEY).refuse(move);
-    for (const [index, mount] of (service.volumes ?? []).entries())
-      if (KEY in { ...mount, ...mount.volume }) at.at("volumes", index, KEY).refuse(move);
-  }
-  for (const [name, volume] of volumes)
-    for (const key of Object.keys(volume))
-      if (key !== KEY && suggest(key, [KEY]) !== "")
-        root.at("volumes", name, key).notice(`has no effect. For a standby copy, write \`${KEY}\``);
+  if (KEY in model && !holders.some(({ part }) => KEY in part))
+    root
+      .at(KEY)
+      .notice("has no effect here. Write it in a volume, a service, a mount, or in `x-folders`");
+  for (const { part, report } of holders)
+    for (const key of Object.keys(part))
+      if (key !== KEY && key.startsWith("x-") && suggest(key, [KEY]) !== "")
+        report.at(key).notice(`has no effect. For a standby copy, write \`${KEY}\``);
 }
 
-/** Reads a mapping, a duration, or `true`. `undefined` if the volume gets no standby. */
-function readSettings(given: unknown, report: Report): Settings | undefined {
-  if (given === null) report.notice("is empty, so the volume gets no standby copy. Write `5m`");
-  // The value of a variable is a text.
-  if ([undefined, null, false, "false"].some((off) => off === given)) return undefined;
-  const isMapping = typeof given === "object" && !Array.isArray(given);
-  const every = given === true || given === "true" ? undefined : given;
-  const values: Record<string, unknown> = isMapping ? { ...given } : { every };
-  for (const key of Object.keys(values).filter((each) => !Object.hasOwn(SETTINGS, each)))
-    report.at(key).refuse("unknown key. Write `every` or `max_pause`");
-  const read = (key: keyof Settings): string => {
-    const { usual, least, most } = SETTINGS[key];
-    const value = values[key] ?? usual;
-    const text = typeof value === "string" ? value : "";
-    if (!(msOf(text) >= msOf(least) && msOf(text) <= msOf(most)))
-      (isMapping ? report.at(key) : report).refuse(
-        `write a duration with its unit, from ${least} to ${most}, such as ${usual}`,
-      );
-    // Labels have fewer units than Compose.
-    return /^(?:\d+(?:ms|[smhd]))+$/.test(text) ? text : `${Math.round(msOf(text))}ms`;
+function volumeHolders({ project: { model }, root }: Scope): Holder[] {
+  return Object.entries(model.volumes ?? {}).map(([name, volume]) => ({
+    part: volume,
+    report: root.at("volumes", name),
+    users: () =>
+      Object.entries(model.services).flatMap(([key, { volumes = [] }]) =>
+        volumes
+          .filter(({ type, source }) => type === "volume" && source === name)
+          .map((mount) => volumeUser(model, key, mount)),
+      ),
+  }));
+}
+
+function folderHolders({ project, folders, root }: Scope): Holder[] {
+  const volumeOf = (path: string): string | undefined => {
+    const place = folders.placeOf(path);
+    return place.kind === "volume" ? place.volume.name : undefined;
   };
-  return { every: read("every"), max_pause: read("max_pause") };
-}
-
-function msOf(duration: string): number {
-  return (parseDuration(duration) ?? 0) / 1e6;
-}
-
-/** The keys of the services that are pinned to the volume's node. */
-function usersOf(model: ComposeModel, name: string, volume: Volume, report: Report): string[] {
-  const users = Object.entries(model.services).flatMap(([key, service]) =>
-    (service.volumes ?? [])
-      .filter(({ type, source }) => type === "volume" && source === name)
-      .map((mount) => {
-        const labels = { ...volume.labels, ...mount.volume?.labels };
-        return { key, obstacle: obstacleOf({ ...volume, labels }, key, service) };
-      }),
+  const usersOf = (name: string | undefined): User[] =>
+    folders.uses
+      .filter(({ path }) => name !== undefined && volumeOf(path) === name)
+      .map(({ key }) => serviceUser(project.model, key));
+  return Object.entries<unknown>({ ...(project.model["x-folders"] as object | undefined) }).flatMap(
+    ([text, part]) => {
+      if (typeof part !== "object" || part === null) return [];
+      const users = (): User[] => usersOf(volumeOf(resolve(project.directory, text)));
+      return { part, report: root.at("x-folders", text), users };
+    },
   );
-  const keys = users.filter(({ obstacle }) => obstacle === undefined).map(({ key }) => key);
-  if (keys.length === 0)
-    report.refuse(`only a pinned volume can have a standby copy, but ${users[0]?.obstacle}`);
-  return keys;
 }
 
-/** Why the service does not pin the volume. */
-function obstacleOf(volume: Volume, key: string, { deploy }: Service): string | undefined {
-  if ((volume.driver ?? "local") !== "local") return `the driver ${volume.driver} has its data`;
-  if (volume.driver_opts?.["type"] !== undefined) return "`driver_opts` mounts other storage";
-  if (volume.labels?.[PIN_LABEL] === "false") return `it has the label ${PIN_LABEL}=false`;
-  if (deploy?.labels?.[PIN_LABEL] === "false") return `${key} has the label ${PIN_LABEL}=false`;
-  if (deploy?.mode?.startsWith("global") !== true) return undefined;
-  return `${key} is global, so each node has its own data`;
+/** A service asks for all its volumes, also for those of its image. */
+function* serviceHolders(scope: Scope): Generator<Holder> {
+  const { model } = scope.project;
+  for (const [key, service] of Object.entries(model.services)) {
+    const report = scope.root.at("services", key);
+    const users = (): User[] => [serviceUser(model, key)];
+    yield { part: service, report, users };
+    yield { part: service.deploy ?? {}, report: report.at("deploy"), users };
+    for (const [index, mount] of (service.volumes ?? []).entries()) {
+      if (isInherited(model, service, mount)) continue;
+      const at = report.at("volumes", index);
+      const ofMount = (): User[] => [mountUser(scope, key, mount, at)];
+      yield { part: mount, report: at, users: ofMount };
+      for (const options of ["volume", "bind", "tmpfs"] as const)
+        yield { part: mount[options] ?? {}, report: at.at(options), users: ofMount };
+    }
+  }
+}
+
+/** Whether the service has the mount by `volumes_from`. The service that has written it asks for the copy. */
+function isInherited(model: ComposeModel, service: Service, mount: Mount): boolean {
+  return (service.volumes_from ?? [])
+    .flatMap((text) => model.services[text.split(":")[0] ?? ""]?.volumes ?? [])
+    .some(({ target, source }) => target === mount.target && source === mount.source);
+}
+
+function mountUser({ project, folders }: Scope, key: string, mount: Mount, report: Report): User {
+  const { type, source = "" } = mount;
+  if (type === "volume") return volumeUser(project.model, key, mount);
+  if (type !== "bind") return { key, obstacle: `this mount has the type ${type}` };
+  if (!folders.uses.some((use) => use.mount === mount))
+    report.notice(`${source} is a path of the host, and is not copied. Put its data into a volume`);
+  else if (folders.placeOf(source).kind === "files") {
+    const shown = shownPath(project, source);
+    const advice = `If it holds data, write ${choiceText(shown, "volume")}`;
+    return { key, obstacle: `${shown} is sent as read-only files. ${advice}` };
+  }
+  return serviceUser(project.model, key);
+}
+
+function volumeUser(model: ComposeModel, key: string, mount: Mount): User {
+  const volume: Partial<Volume> = model.volumes?.[mount.source ?? ""] ?? {};
+  const labels = { ...volume.labels, ...mount.volume?.labels };
+  if ((volume.driver ?? "local") !== "local")
+    return { key, obstacle: `the driver ${volume.driver} has its data` };
+  if (volume.driver_opts?.["type"] !== undefined)
+    return { key, obstacle: "`driver_opts` mounts other storage" };
+  if (labels[PIN_LABEL] === "false")
+    return { key, obstacle: `it has the label ${PIN_LABEL}=false` };
+  return serviceUser(model, key);
+}
+
+function serviceUser(model: ComposeModel, key: string): User {
+  const { deploy, image } = model.services[key] ?? {};
+  if (image === "process") return { key, obstacle: `${key} is a process, and has no volumes` };
+  if (deploy?.labels?.[PIN_LABEL] === "false")
+    return { key, obstacle: `${key} has the label ${PIN_LABEL}=false` };
+  const isGlobal = deploy?.mode?.startsWith("global") === true;
+  return {
+    key,
+    obstacle: isGlobal ? `${key} is global, so each node has its own data` : undefined,
+  };
 }

@@ -47,7 +47,7 @@ export async function translateProject(given: Project, deployed?: Deployed): Pro
     jobs: awaitedIn(model, "service_completed_successfully"),
     servers: awaitedIn(model, "service_healthy"),
     links: linksOf(model),
-    standbyLabels: standbyLabelsOf(model, root),
+    standbyLabels: standbyLabelsOf(project, folders, root),
     publishers: new Map(),
   };
   const services: (Part & { readonly spec: StackServiceJson })[] = [];

@@ -67,22 +67,68 @@ test.each([
   ["x-standby: [5m]", "", "write a duration"],
   ["x-standby: { every: 1ms }", "", "x-standby.every: write a duration"],
   ["x-standby: { max_pause: 5 }", "", "x-standby.max_pause: write a duration"],
-  ["x-standby: { max-pause: 5s }", "", "unknown key. Write `every` or `max_pause`"],
+  ["x-standby: { max-pause: 5s }", "", "unknown key. Write `every`, `max_pause` or `keep`"],
+  [
+    "x-standby: { keep: 59s }",
+    "",
+    "x-standby.keep: write a duration with its unit, from 1m to 366d",
+  ],
+  ["x-standby: { keep: 367d }", "", "x-standby.keep: write a duration"],
   ["x-standby: 5m, driver: rexray", "", "the driver rexray has its data"],
   ["x-standby: 5m, driver_opts: { type: nfs }", "", "`driver_opts` mounts other storage"],
   ["x-standby: 5m, labels: [waggle.pin-volumes=false]", "", "it has the label waggle.pin-volumes"],
   ["x-standby: 5m", "deploy: { labels: { waggle.pin-volumes: false } }", "web has the label"],
   ["x-standby: 5m", "deploy: { mode: global }", "web is global"],
   ["x-standby: 5m", "deploy: { labels: { waggle.standby.every: 1h } }", "Keep one of the two"],
-  ["", "x-standby: 5m", "2: services.web.x-standby: has no effect here"],
-  ["", "deploy: { x-standby: 5m }", "deploy.x-standby: has no effect here"],
+  ["", "x-standby: 5m, deploy: { mode: global }", "2: services.web.x-standby: only a pinned"],
 ])("{ %s } with the service { %s } is refused", async (volume, service, message) => {
   await expect(translate(withVolume(volume, service))).rejects.toThrow(message);
 });
 
-test("x-standby in a mount is refused", async () => {
-  const mount = "volumes: [{ type: volume, source: data, target: /data, x-standby: 5m }]";
-  await expect(translate(web(mount, "volumes: { data: }"))).rejects.toThrow("has no effect here");
+test("keep has no default, and the longest one of a service applies", async () => {
+  const { service } = await translate(`services:
+  db: { image: x, volumes: ["rows:/a", "log:/b", "tmp:/c", "files:/d"] }
+  web: { image: x, volumes: ["files:/d"] }
+volumes:
+  rows: { x-standby: { keep: 36h } }
+  log: { x-standby: { keep: 7d } }
+  tmp: { x-standby: { keep: 1m } }
+  files: { x-standby: 1m }
+`);
+  const keeps = ["db", "web"].map((key) => service(key).Labels?.["waggle.standby.keep"]);
+  expect(keeps).toEqual(["7d", undefined]);
+});
+
+const mounted = (keys: string): string => `volumes: [{ target: /data, ${keys} }]`;
+
+test.each([
+  ["x-standby: 1h", ""],
+  ["deploy: { x-standby: 1h }", ""],
+  [mounted("type: volume, x-standby: 1h"), ""],
+  [mounted("type: volume, source: data, volume: { x-standby: 1h }"), "volumes: { data: }"],
+  [mounted("type: bind, source: ./data, x-standby: 1h"), "x-folders: { ./data: volume }"],
+  ['volumes: ["./data:/data"]', "x-folders: { ./data: { x-standby: 1h } }"],
+  ['volumes: ["./data:/data"]', "x-folders: { ./data: { type: empty, x-standby: 1h } }"],
+])("the service { %s } with %j gets the labels", async (keys, rest) => {
+  const translated = await translate(web(keys, rest));
+  expect(settingsOf(translated)).toEqual(["1h", "5s"]);
+  expect(translated.notices).toEqual([]);
+});
+
+test("a path of the host gets a notice, and the labels for the warning of the plan", async () => {
+  const translated = await translate(web(mounted("type: bind, source: /srv, x-standby: 1h")));
+  expect(settingsOf(translated)).toEqual(["1h", "5s"]);
+  expect(translated.notices.join()).toContain("/srv is a path of the host, and is not copied");
+});
+
+test.each([
+  [mounted("type: tmpfs, x-standby: 1h"), "", "this mount has the type tmpfs"],
+  [mounted("type: bind, source: ./src, x-standby: 1h"), "", "`x-folders: { ./src: volume }`"],
+  ['volumes: ["./src:/a"]', "x-folders: { ./src: { type: files, x-standby: 1h } }", "as a volume"],
+  ['volumes: ["./src:/a"]', "x-folders: { ./src: { standby: 1h } }", "Write `type` or `x-standby`"],
+  ["image: process, command: a, x-standby: 1h", "", "web is a process"],
+])("the service { %s } with %j is refused", async (keys, rest, message) => {
+  await expect(translate(web(keys, rest), { "src/a.js": "" })).rejects.toThrow(message);
 });
 
 test.each([

@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import type { Project } from "../../model/project.ts";
 import type { Report } from "../report.ts";
+import { STANDBY_KEY } from "../standby-settings.ts";
 import { pathWithin, type Use } from "./paths.ts";
 
 const CHOICES = ["files", "volume", "empty"] as const;
@@ -27,13 +28,22 @@ export function choicesOf(
   for (const [text, value] of Object.entries(given)) {
     const report = root.at("x-folders", text);
     const path = resolve(project.directory, text);
-    const choice = CHOICES.find((each) => each === value);
+    const type = typeOf(value, report);
+    const choice = CHOICES.find((each) => each === type);
     if (choice === undefined) report.refuse("must be files, volume or empty");
     else choices.set(path, choice);
     if (!uses.some((use) => pathWithin(path, use.path) !== undefined))
       report.notice("has no effect: no service mounts this as a relative path");
   }
   return choices;
+}
+
+/** An entry is a choice, or a mapping with `type` and `x-standby`. */
+function typeOf(entry: unknown, report: Report): unknown {
+  if (typeof entry !== "object" || entry === null || Array.isArray(entry)) return entry;
+  for (const key of Object.keys(entry).filter((each) => each !== "type" && each !== STANDBY_KEY))
+    report.at(key).refuse(`unknown key. Write \`type\` or \`${STANDBY_KEY}\``);
+  return "type" in entry ? entry.type : "volume";
 }
 
 /** The text that makes this choice for a path such as `./data`. */
