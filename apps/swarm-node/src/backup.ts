@@ -6,7 +6,12 @@ import type { Client, NodeSpecJson } from "@waggle/client";
 import { writeWhole } from "@waggle/client/internal";
 import { systemDisk } from "@waggle/node/internal";
 import { backUpAll, checkFile, createKey, describeRestore } from "@waggle/node/internal/backups";
-import { type BackUpAllOptions, restoreSwarm, writePrivate } from "@waggle/node/internal/backups";
+import {
+  type BackUpAllOptions,
+  type Restored,
+  restoreSwarm,
+  writePrivate,
+} from "@waggle/node/internal/backups";
 import { formatUnlockKey, parseUnlockKey } from "@waggle/node/maintenance";
 import { messageOf, refusal, unavailable } from "./errors.ts";
 import { openArchive, saveArchive } from "./io/archives.ts";
@@ -108,7 +113,7 @@ export async function sendBackup(
   client: Client,
   options: RestoreOptions & { readonly file: string },
   io: CliIo,
-): Promise<void> {
+): Promise<Restored> {
   const { file, keyFile } = options;
   if (file === "-" && (keyFile ?? "-") === "-")
     throw refusal(
@@ -125,8 +130,10 @@ export async function sendBackup(
   print(restored, () => useCliTerms(describeRestore(restored, { ...options, ago })), options, io);
   if (restored.Volumes?.some(({ State }) => State === "waiting") === true)
     throw unavailable(
-      "some volumes are not restored, so their tasks wait. Remove the cause, or add a machine for them. Then run this command again, if necessary with --node NODE.",
+      "some volumes are not restored, so their tasks wait. Choose their data, remove the cause, or add a machine for them. " +
+        "With a backup that has volumes, run this command again to continue, if necessary with --node NODE.",
     );
+  return restored;
 }
 
 async function askForKey(io: CliIo, usesUnlockKey: boolean): Promise<string> {

@@ -22,7 +22,11 @@ export function playRestore(scene: Scene): Promise<void> {
     recover: async (machine) => {
       await machine.delete(/./);
       await machine.start();
-      await laptop.run(on(machine, "restore", ...files));
+      // The command fails while the volume waits for its node or for a choice, which the round makes later.
+      await laptop.run(on(machine, "restore", ...files)).catch(async (error: unknown) => {
+        const { Swarm: restored } = await machine.ask((client) => client.info());
+        if (!restored.ControlAvailable) throw error;
+      });
     },
   });
 }

@@ -3,6 +3,8 @@ export interface DataFacts {
   readonly isEmpty?: boolean | undefined;
   /** On the disk. */
   readonly bytes?: number | undefined;
+  /** The latest modification time of its files and folders, in Unix milliseconds by the clock of the node. */
+  readonly changedAtMs?: number | undefined;
 }
 
 /** Measures and deletes the data of one node. All methods throw `TaskAccessError`. */

@@ -89,7 +89,13 @@ export { isScaledToZero, openRunOf } from "./objects/service.ts";
 export { targetPortsOf } from "./objects/target-ports.ts";
 export { annotationsOf, shownDesiredState } from "./objects/task.ts";
 export { STANDBYS_SINCE } from "./objects/standby.ts";
-export { awaitedBackupOf, awaitingBackup } from "./objects/volume.ts";
+export {
+  awaitedBackupOf,
+  awaitingBackup,
+  awaitingSurvey,
+  COPY_SURVEYS_SINCE,
+  unconfirmedSince,
+} from "./objects/volume.ts";
 export { OWN_DATA_SINCE, volumeId, VOLUME_GROUPS_SINCE, VOLUMES_SINCE } from "./objects/volume.ts";
 export { IDENTITY_IN_USE, CERTIFICATE_NOT_ACCEPTED, RESTART_RECORDED } from "./session/messages.ts";
 export { fromSentError, type SentError, toSentError } from "./sent-error.ts";

@@ -12,6 +12,12 @@ export interface VolumeCopyJson {
   readonly Node: VolumeNodeJson;
   /** Only in a list with `size`, and if the node has answered in time. */
   readonly Bytes?: number | undefined;
+  /** Likewise: whether it has no files. */
+  readonly Empty?: boolean | undefined;
+  /** Likewise: when its files last changed, by the clock of its node. Only a node that may read the files knows that. */
+  readonly ChangedAt?: string | undefined;
+  /** Likewise: whether it may have writes that the volume's own data lack. */
+  readonly MayBeNewer?: boolean | undefined;
 }
 
 /** The last whole copy of a volume on another node. */
@@ -84,6 +90,10 @@ export interface PinnedVolumeJson {
   readonly FormerNodes: readonly VolumeNodeJson[];
   /** All nodes that have it now, also `Node`. Absent from earlier releases. */
   readonly Copies?: readonly VolumeCopyJson[] | undefined;
+  /** Only in a list with `size`, while a recovery has left it open which copy counts: the nodes that do not answer. */
+  readonly SilentNodes?: readonly VolumeNodeJson[] | undefined;
+  /** Whether it has a node, but no task has created it there yet. */
+  readonly New?: boolean | undefined;
   /** The stack that created it. */
   readonly Stack?: string | undefined;
   /** Of a volume or a path that belongs to one replica: where the container has it. */
@@ -95,7 +105,7 @@ export interface PinnedVolumeJson {
   readonly Move?: VolumeMoveJson | undefined;
   /** Why the last move or import failed. */
   readonly Failure?: string | undefined;
-  /** Whether no task starts until a user has chosen the data. `Failure` says why. */
+  /** Whether no task starts until a user has chosen the data. `Failure`, `AwaitsBackup` or `SilentNodes` and `Copies` say why. */
   readonly Blocked?: boolean | undefined;
   /** After a restore, until the volume has its data: when that backup was made. */
   readonly AwaitsBackup?: string | undefined;

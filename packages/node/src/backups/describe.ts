@@ -1,5 +1,6 @@
 import type { RestoreJson } from "@waggle/client";
 import type { RestoreSwarmOptions } from "./options.ts";
+import type { VolumeOutcome } from "./outcomes.ts";
 import type { Restored } from "./restore.ts";
 
 /** `ago` says how old a time is. */
@@ -13,10 +14,13 @@ export function describeRestore(restored: Restored, options: Options): string {
     restored.NodeID === undefined
       ? "The swarm of this backup runs already, so it keeps its present state.\n"
       : describeState(restored, options);
-  const volumes = (restored.Volumes ?? []).map(
-    ({ Name, State, Detail }) => `Volume ${Name}: ${State}: ${Detail}\n`,
-  );
+  const volumes = (restored.Volumes ?? []).map(describeVolume);
   return volumes.length === 0 ? state : `${state}\n${volumes.join("")}`;
+}
+
+function describeVolume({ Name, State, Detail, Choices = [] }: VolumeOutcome): string {
+  const choices = Choices.map(({ Data, Command }) => `  To use ${Data}: ${Command}\n`);
+  return `Volume ${Name}: ${State}: ${Detail}\n${choices.join("")}`;
 }
 
 function artifactLines({ Artifacts: artifacts }: RestoreJson): string[] {

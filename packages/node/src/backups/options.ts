@@ -6,6 +6,8 @@ export interface RestoreSwarmOptions extends RestoreOptions {
   readonly node?: string | undefined;
   /** Restores a volume of a lost node also if newer data may exist. */
   readonly force?: boolean | undefined;
+  /** Waits between two questions to the manager. Default: in real time. */
+  readonly pause?: ((ms: number) => Promise<void>) | undefined;
   /** Gets one line about the progress. */
   readonly say: (line: string) => void;
 }

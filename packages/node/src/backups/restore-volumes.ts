@@ -2,18 +2,17 @@ import type { Client, PinnedVolumeJson } from "@waggle/client";
 import { isNotFound } from "@waggle/client/internal";
 import { messageOf, NodeError } from "../base/errors.ts";
 import type { BackupHeader } from "../membership/backup/backup-file.ts";
+import { askNodes } from "./ask-nodes.ts";
+import { choicesOf, copyText, doubtAboutNodes, newerThanBackup } from "./choices.ts";
 import type { RestoreSwarmOptions } from "./options.ts";
+import {
+  lacksData,
+  type Outcome,
+  outcomesOfOthers,
+  outcomeWithoutBackup,
+  type VolumeOutcome,
+} from "./outcomes.ts";
 import { feed, type Parts, volumesIn } from "./parts.ts";
-
-/** What a restore has done with a volume. */
-export interface VolumeOutcome {
-  readonly Name: string;
-  /** `waiting`: it is in the backup, and still lacks its data. `missing`: it lacks them, and is not in the backup. */
-  readonly State: "restored" | "intact" | "kept" | "waiting" | "missing";
-  readonly Detail: string;
-}
-
-type Outcome = Omit<VolumeOutcome, "Name">;
 
 /** What the steps of one restore share. */
 export interface VolumeRestore extends RestoreSwarmOptions {
@@ -29,53 +28,48 @@ export async function restoreVolumes(
   parts: Parts,
 ): Promise<VolumeOutcome[]> {
   const outcomes: VolumeOutcome[] = [];
+  const unsaved = new Map<string, PinnedVolumeJson>();
   try {
-    for await (const { name, archive } of volumesIn(parts))
-      outcomes.push({ Name: name, ...(await restoreVolume(restore, name, archive)) });
+    const asked = restore.isInSwarm ? await askNodes(restore.client, restore) : [];
+    for (const volume of asked) unsaved.set(volume.Name, volume);
+    for await (const saved of volumesIn(parts)) {
+      const { name } = saved;
+      outcomes.push({ Name: name, ...(await restoreVolume(restore, unsaved.get(name), saved)) });
+      unsaved.delete(name);
+    }
   } catch (cause) {
     if (restore.dryRun === true) throw cause;
     const reason = messageOf(cause).replace(/\.?( Nothing changed\..*)?$/, "");
     const message = `${reason}. The swarm runs, and tasks wait for the volumes that are not restored yet. Run the command again to continue.`;
     throw new NodeError("unavailable", message, { cause });
   }
-  if (!restore.isInSwarm) return outcomes;
-  return [...outcomes, ...(await findMissing(restore.client, outcomes))];
-}
-
-/** The volumes that lack their data, and that the backup does not have. */
-async function findMissing(
-  client: Client,
-  inBackup: readonly VolumeOutcome[],
-): Promise<VolumeOutcome[]> {
-  const savedNames = new Set(inBackup.map(({ Name }) => Name));
-  const volumes = await client.volumes.list();
-  return volumes
-    .filter((volume) => lacksData(volume) && !savedNames.has(volume.Name))
-    .map(({ Name: name }) => ({
-      Name: name,
-      State: "missing",
-      Detail: `not in the backup. Its tasks start without the data after \`swarm-node volume release ${name}\``,
-    }));
+  return [...outcomes, ...outcomesOfOthers([...unsaved.values()])];
 }
 
 async function restoreVolume(
   restore: VolumeRestore,
-  name: string,
-  archive: Parts,
+  asked: PinnedVolumeJson | undefined,
+  { name, archive }: { readonly name: string; readonly archive: Parts },
 ): Promise<Outcome> {
   const { header, isInSwarm, dryRun = false, force = false } = restore;
   if (!isInSwarm) return { State: "intact", Detail: "in the backup" };
-  const volume = await inspectAfterImport(restore, name);
-  if (volume?.Node === undefined) return { State: "kept", Detail: "removed or released since" };
+  // The imports before this one may have taken hours.
+  const present = await inspectAfterImport(restore, name);
+  if (present?.Node === undefined) return { State: "kept", Detail: "removed or released since" };
+  const isAsAsked =
+    asked?.Node?.ID === present.Node.ID &&
+    asked.Blocked === present.Blocked &&
+    asked.Move === undefined;
+  const volume = isAsAsked ? asked : present;
   if (!lacksData(volume)) {
-    const detail = `node ${volume.Node.Hostname} keeps its own data`;
-    return { State: dryRun ? "intact" : "kept", Detail: detail };
+    const outcome = outcomeWithoutBackup(volume);
+    return dryRun && outcome.State === "kept" ? { ...outcome, State: "intact" } : outcome;
   }
   const doubt = force ? undefined : doubtOf(volume, header);
   if (doubt !== undefined)
-    return { State: "waiting", Detail: `${doubt}. --force uses this backup` };
+    return { State: "waiting", Detail: doubt, Choices: choicesOf(volume, header.createdAtMs) };
   if (dryRun) return { State: "intact", Detail: "would be restored" };
-  return importVolume(restore, name, archive);
+  return importVolume(restore, volume, archive);
 }
 
 /** The managers go on with the import of an interrupted command. Only its end shows whether the volume has data. */
@@ -95,10 +89,11 @@ async function inspectAfterImport(
 
 async function importVolume(
   restore: VolumeRestore,
-  name: string,
+  volume: PinnedVolumeJson,
   archive: Parts,
 ): Promise<Outcome> {
-  const { client, force = false, signal, say } = restore;
+  const { client, header, force = false, signal, say } = restore;
+  const { Name: name } = volume;
   const { volumes } = client;
   say(`${name}: restoring`);
   const node = restore.node ?? (await client.info()).Swarm.NodeID;
@@ -112,20 +107,22 @@ async function importVolume(
     const begun = await feed(upload(), (source) => volumes.import(name, source, options));
     for (const warning of begun.Warnings ?? []) say(`Warning: ${warning}`);
     const { Node: target } = await volumes.waitForMove(begun, { signal });
-    return { State: "restored", Detail: `on node ${target?.Hostname}` };
+    const givenUp = newerThanBackup(volume, header.createdAtMs).map(
+      (copy) =>
+        `. ${copy.Node.ID === target?.ID ? "Replaced" : "Not used"}, although it may be newer: ${copyText(copy)}`,
+    );
+    return { State: "restored", Detail: `on node ${target?.Hostname}${givenUp.join("")}` };
   } catch (error) {
     if (error instanceof NodeError || signal?.aborted === true) throw error;
     return { State: "waiting", Detail: messageOf(error).replace("--replace", "--force") };
   }
 }
 
-function lacksData({ AwaitsBackup, Node }: PinnedVolumeJson): boolean {
-  return AwaitsBackup !== undefined || Node?.State === "removed";
-}
-
 /** Why the backup may not be the right source for a volume that lacks its data. */
 function doubtOf(volume: PinnedVolumeJson, { createdAtMs }: BackupHeader): string | undefined {
   const { Name: name, AwaitsBackup: awaited, Blocked: isBlocked, Standby: standby } = volume;
+  const ofNodes = doubtAboutNodes(newerThanBackup(volume, createdAtMs), volume.SilentNodes);
+  if (ofNodes !== undefined) return ofNodes;
   if (standby?.Copy !== undefined)
     return `the standby copy on node ${standby.Copy.Node.Hostname} may be newer: \`swarm-node volume failover ${name}\``;
   if (awaited === undefined)

@@ -2,12 +2,14 @@ import type { Client, RestoreJson } from "@waggle/client";
 import { parseUnlockKey } from "../base/identity/lock.ts";
 import { openBackup } from "../membership/backup/backup-file.ts";
 import { damaged } from "../membership/backup/frames.ts";
+import { askNodes } from "./ask-nodes.ts";
 import type { RestoreSwarmOptions } from "./options.ts";
+import { outcomesOfOthers, type VolumeOutcome } from "./outcomes.ts";
 import { skip } from "./parts.ts";
 import { restoreState, stateParts } from "./restore-state.ts";
-import { restoreVolumes, type VolumeOutcome } from "./restore-volumes.ts";
+import { restoreVolumes } from "./restore-volumes.ts";
 
-/** The fields of the state are absent if the swarm ran already. `Volumes` is absent if the backup is without volumes. */
+/** The fields of the state are absent if the swarm ran already. `Volumes` is absent if neither the backup nor the swarm has volumes. */
 export type Restored = (RestoreJson | { readonly NodeID?: undefined }) & {
   readonly Volumes?: readonly VolumeOutcome[];
 };
@@ -36,7 +38,10 @@ export async function restoreSwarm(
     else restored = await restoreState(client, header, state, options);
 
     // Only a backup with volumes names its swarm.
-    if (header.swarmId === undefined) return restored;
+    if (header.swarmId === undefined) {
+      const outcomes = dryRun ? [] : outcomesOfOthers(await askNodes(client, options));
+      return outcomes.length === 0 ? restored : { ...restored, Volumes: outcomes };
+    }
     const isInSwarm = swarmRunsAlready || !dryRun;
     const volumes = await restoreVolumes({ ...options, client, header, isInSwarm }, parts);
     return { ...restored, Volumes: volumes };

@@ -119,6 +119,7 @@ export class SimulatedHost {
     this.tasks = new SimulatedTasks({
       hostname: this.name,
       random: random.fork("tasks"),
+      now: () => Math.floor(EPOCH_MS + time.nowMs + this.clockAheadMs),
       setTimer,
       isTroubled,
       onProgram: (event) => {

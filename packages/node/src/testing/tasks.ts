@@ -44,6 +44,8 @@ interface Process {
 export interface TasksOptions {
   readonly hostname: string;
   readonly random: Random;
+  /** Unix time on the host. */
+  readonly now?: () => number;
   readonly setTimer: (delayMs: number, run: () => void) => () => void;
   /** Whether tasks fail, hang and ignore signals now. */
   readonly isTroubled: () => boolean;
@@ -63,7 +65,7 @@ const EVENT_MS = 20;
 
 /** Runs the tasks of one host. They go on while the agent is restarted, and end with the power. */
 export class SimulatedTasks {
-  readonly volumes: SimulatedVolumes = new SimulatedVolumes();
+  readonly volumes: SimulatedVolumes;
   readonly #options: TasksOptions;
   readonly #processes = new Map<string, Process>();
   readonly #prepared = new Map<string, Task>();
@@ -73,6 +75,7 @@ export class SimulatedTasks {
 
   constructor(options: TasksOptions) {
     this.#options = options;
+    this.volumes = new SimulatedVolumes(options.now);
     this.volumes.loadImage = async ({ image }) => {
       const digest = storedImageDigest(image);
       if (digest === undefined) return;
@@ -166,6 +169,7 @@ export class SimulatedTasks {
           const pause = (ms: number) => this.#sleep(ms).then(() => agent.call(() => undefined));
           return Promise.resolve(this.volumes.access(pause, (volume) => this.#usersOf(volume)));
         },
+        data: () => agent.call(() => this.volumes.data()),
         heldTaskIds: () =>
           Promise.resolve([...this.#prepared.values()].filter(supports).map(({ id }) => id)),
         ...(name === "docker" && {

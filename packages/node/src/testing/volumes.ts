@@ -1,5 +1,6 @@
 import { TaskAccessError } from "@waggle/swarm-state";
 import type {
+  DataAccess,
   ImageRequest,
   NodeVolumes,
   Task,
@@ -27,8 +28,13 @@ class Contents extends Map<string, string> {
   /** How often each volume was created. */
   readonly births = new Map<string, number>();
 
+  /** When the content of each volume last changed. */
+  readonly changedAtMs = new Map<string, number>();
+  now: () => number = () => 0;
+
   override set(name: string, content: string): this {
     const isNew = !this.has(name);
+    if (this.get(name) !== content) this.changedAtMs.set(name, this.now());
     super.set(name, content);
     if (isNew) this.births.set(name, (this.births.get(name) ?? 0) + 1);
     if (isNew) this.onChange?.();
@@ -60,6 +66,24 @@ export class SimulatedVolumes {
   readonly #arrivals = new Map<string, string>();
   /** `NAME SINCE` of the pins that have ended. */
   readonly #departures = new Set<string>();
+
+  /** `now` is the clock of the host, which dates the changes of volumes. */
+  constructor(now: () => number = () => 0) {
+    this.#contents.now = now;
+  }
+
+  /** Measures and deletes volumes. The host has every path, and knows nothing about its files. */
+  data(): DataAccess {
+    return {
+      measure: (place) => {
+        const content = this.contents.get(place);
+        if (content === undefined) return Promise.resolve(place.startsWith("/") ? {} : undefined);
+        const changedAtMs = this.#contents.changedAtMs.get(place);
+        return Promise.resolve({ isEmpty: content === "", bytes: content.length, changedAtMs });
+      },
+      remove: (name) => Promise.resolve(void this.contents.delete(name)),
+    };
+  }
 
   /** Whether the task comes with a pin that has ended. The node rejects it then. */
   hasLeft({ pins = [] }: Pick<Task, "pins">): boolean {

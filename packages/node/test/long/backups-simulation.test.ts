@@ -72,12 +72,22 @@ function backUp(run: Scenario, options: Partial<BackUpAllOptions> = {}): Promise
   );
 }
 
+function optionsOf(run: Scenario): RestoreSwarmOptions {
+  const pause = (ms: number) => new Promise<void>((resolve) => run.swarm.setTimer(ms, resolve));
+  return { key, say: vi.fn(), pause };
+}
+
 async function restore(run: Scenario, file: Buffer, options: Partial<RestoreSwarmOptions> = {}) {
   const { Volumes = [] } = await run.call(NEW, (client) =>
-    restoreSwarm(client, Readable.from([file]), { key, say: vi.fn(), ...options }),
+    restoreSwarm(client, Readable.from([file]), { ...optionsOf(run), ...options }),
   );
   return Object.fromEntries(
-    Volumes.map(({ Name, State, Detail }) => [Name, `${State}: ${Detail}`]),
+    Volumes.map(({ Name, State, Detail, Choices = [] }) => [
+      Name,
+      [`${State}: ${Detail}`, ...Choices.map(({ Data, Command }) => `${Data}: ${Command}`)].join(
+        "; ",
+      ),
+    ]),
   );
 }
 
@@ -197,7 +207,7 @@ test("a restore overwrites neither a worker's volume nor one that the new machin
   expect(await restore(run, file)).toEqual({
     files: "kept: node host-2 keeps its own data",
     log: "restored: on node host-3",
-    rows: expect.stringMatching(/^waiting: .* has a volume rows already.*--force/) as string,
+    rows: expect.stringMatching(/^waiting: node host-3 may have newer data.*--force/) as string,
   });
   expect(dataOn(run, NEW)).toEqual({ rows: "newer", log: "wal" });
   await restore(run, file, { force: true });
@@ -271,7 +281,7 @@ test("a standby copy comes before the backup, unless it was on the lost manager"
   expect(volumesOn(run, MANAGER).stores.copies.size).toBe(1);
 
   run.host(MANAGER).crash("power");
-  expect((await restore(run, file))["rows"]).toMatch(/^waiting: .* host-2 .*volume failover rows/);
+  expect((await restore(run, file))["rows"]).toMatch(/^waiting: .*host-2 .*volume failover rows/);
   await run.call(NEW, ({ nodes }) => nodes.remove("host-2", { force: true }));
   await restore(run, file);
   expect(dataOn(run, NEW)).toEqual(DATA);
@@ -288,6 +298,96 @@ test("a restore does not replace data that a volume has got during its upload", 
     await client.volumes.waitForMove(await client.volumes.move("rows", "host-3", { noCopy: true }));
     yield file.subarray(file.indexOf("orders"));
   }
-  await run.settle(restoreSwarm(client, slowly(), { key, force: true, say: vi.fn() }));
+  await run.settle(restoreSwarm(client, slowly(), { ...optionsOf(run), force: true }));
   expect(dataOn(run, NEW)).toEqual({ rows: "newer", log: "wal" });
+});
+
+async function moveTo(run: Scenario, name: string, host: number): Promise<void> {
+  await run.advance(2_000);
+  await run.call(MANAGER, async ({ volumes }) =>
+    volumes.waitForMove(await volumes.move(name, `host-${host}`, { replace: true })),
+  );
+  await run.advance(5_000);
+}
+
+const backUpState = (run: Scenario) =>
+  run.call(MANAGER, ({ swarm }) => buffer(swarm.backup({ key })));
+
+test.each([
+  ["with volumes", backUp],
+  ["of the state", backUpState],
+])(
+  "after the restore of a backup %s, a volume that has moved since waits for a choice",
+  async (_kind, save) => {
+    const run = await startShop();
+    const file = await save(run);
+    await moveTo(run, "rows", WORKER);
+    volumesOn(run, WORKER).contents.set("rows", "orders of today");
+    run.host(MANAGER).crash("power");
+    // The worker returns only while the restore waits for it.
+    run.kill(WORKER);
+    run.swarm.setTimer(15_000, () => void run.host(WORKER).start());
+    expect((await restore(run, file))["rows"]).toMatch(
+      /^waiting: node host-2 may have newer data; the copy on node host-2, last changed 20.*Z: swarm-node volume move rows host-2 --no-copy/,
+    );
+    await run.advance(60_000);
+    expect(dataOn(run, NEW)).not.toHaveProperty("rows");
+    const explained = await run.call(NEW, ({ services }) => services.explain("db"));
+    expect(JSON.stringify(explained)).toMatch(
+      /copy on node host-2: last changed .* UTC, may be newer.*move rows host-2 --no-copy/,
+    );
+
+    for (const name of ["rows", "log"])
+      await run.call(NEW, async ({ volumes }) =>
+        volumes.waitForMove(await volumes.move(name, "host-2", { noCopy: true })),
+      );
+    await run.timeUntil(() => run.host(WORKER).tasks.running().length === 2);
+    expect(dataOn(run, WORKER)["rows"]).toBe("orders of today");
+  },
+);
+
+test("a restore waits for a worker that is away, unless the user chooses the backup", async () => {
+  const run = await startShop();
+  const file = await backUp(run);
+  for (const host of [MANAGER, WORKER]) run.host(host).crash("power");
+  const away = expect.stringMatching(/^waiting: node host-2 does not answer/) as string;
+  expect(await restore(run, file)).toEqual({ rows: away, log: away, files: away });
+  expect(dataOn(run, NEW)).toEqual({});
+  expect(await restore(run, file, { force: true })).toMatchObject({
+    rows: "restored: on node host-3",
+    files: away,
+  });
+});
+
+test("a copy from before the backup does not hold up a restore, and an unknown volume is named", async () => {
+  const run = await startShop();
+  await moveTo(run, "files", MANAGER);
+  const file = await backUp(run);
+  volumesOn(run, WORKER).contents.set("later", "new data");
+  run.host(MANAGER).crash("power");
+  expect(await restore(run, file)).toMatchObject({
+    files: "restored: on node host-3",
+    later: expect.stringMatching(/^unused: .*copy on node host-2, last changed/) as string,
+  });
+});
+
+test("a worker's copy waits for a choice if the restored machine has newer data", async () => {
+  const run = await startShop();
+  // This worker does not remember that the volume has left it.
+  volumesOn(run, WORKER).obstacle = "it has no GNU tar";
+  const file = await backUpState(run);
+  await moveTo(run, "files", MANAGER);
+  run.host(MANAGER).crash("power");
+  volumesOn(run, NEW).contents.set("files", "newer pictures");
+  expect((await restore(run, file))["files"]).toMatch(/^waiting: node host-3 may have newer data/);
+  await run.advance(60_000);
+  expect(run.host(WORKER).tasks.running()).toEqual([]);
+});
+
+test("a backup with volumes fills those that a restore of the state has left without data", async () => {
+  const run = await startShop();
+  const [state, all] = [await backUpState(run), await backUp(run)];
+  run.host(MANAGER).crash("power");
+  expect((await restore(run, state))["rows"]).toMatch(/^missing/);
+  expect((await restore(run, all))["rows"]).toBe("restored: on node host-3");
 });

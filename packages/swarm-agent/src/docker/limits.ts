@@ -153,6 +153,9 @@ export const MEASURE_WAIT_MS = 2_000;
 /** The count of a size is given up after this time. */
 export const MEASURE_MS_MAX = 300_000;
 
+/** If a count takes long, the time of the last change in a volume comes from a count that ended at most this long ago. */
+export const CHANGE_TIME_AGE_MS_MAX = 120_000;
+
 /** Places whose last size is kept. */
 export const MEASURED_PLACES_MAX = 1_000;
 

@@ -6,6 +6,8 @@ import { isLive, wasAssigned } from "../planner/task-facts.ts";
 import { rivalCopies } from "../planner/volumes/copies.ts";
 import { doubtOf, placeText } from "../planner/volumes/filters.ts";
 import { pinnedVolumesOf, ranAtMs, VolumePins, wantsPins } from "../planner/volumes/pins.ts";
+import { leftCopiesOf } from "../planner/volumes/released.ts";
+import { isInDoubt, surveyLines } from "../rules/newer-copies.ts";
 import { failoverAdvice, placeOf, waysOut } from "../rules/volume-advice.ts";
 import { namedNode, namedTask, nodeArgument, nodeNames, sizeText } from "../rules/words.ts";
 import { type ExplainContext, info, problem, type Topic } from "./context.ts";
@@ -28,13 +30,14 @@ export function waitsForVolume(
     const doubt = doubtOf(volume);
     if (doubt === undefined) continue;
     return problem("waits-for-volume", `It waits, because volume ${volume.name} ${doubt}.`, {
-      details: volume.failure === undefined ? [] : [`the last move failed: ${volume.failure}`],
+      details: doubtDetails(view, volume),
       advice: waysOut(view, volume),
       atMs: task.createdAtMs,
     });
   }
   const [first] = volumes;
-  if (first === undefined) return withSeveralCopies(view, task);
+  if (first === undefined)
+    return withSeveralCopies(view, task) ?? besideOlderCopy(view, task, tryOn);
   const node = view.get("node", first.nodeId);
   const obstacles = node && tryOn(node);
   if (obstacles?.length === 0) return undefined;
@@ -70,6 +73,32 @@ export function waitsForVolume(
   });
 }
 
+function doubtDetails(view: View, volume: Volume): string[] {
+  const failure = volume.failure === undefined ? [] : [`the last move failed: ${volume.failure}`];
+  return [...surveyLines(view, volume), ...failure];
+}
+
+/** The task of a released volume waits if it could run only on nodes with an older copy. */
+function besideOlderCopy(
+  view: View,
+  task: Task,
+  tryOn: (node: Node) => readonly Obstacle[],
+): Finding | undefined {
+  const pins = new VolumePins(view);
+  for (const name of pins.namesOf(task, view.get("service", task.serviceId))) {
+    const left = leftCopiesOf(pins, name);
+    if (left === undefined || left.olderNodeIds.length === 0) continue;
+    if ([...view.list("node")].some((node) => tryOn(node).length === 0)) return undefined;
+    const text = `It waits, because the latest copy of the released volume ${name} is on ${placeOf(view, left.latest.id)}. The copy on ${nodeNames(view, left.olderNodeIds)} is older.`;
+    const remove = `Delete an older copy, and start empty there: \`swarm-node volume rm ${name} --node NODE\`.`;
+    return problem("waits-for-volume", text, {
+      atMs: task.createdAtMs,
+      advice: [chooseAdvice(name), remove],
+    });
+  }
+  return undefined;
+}
+
 function withSeveralCopies(view: View, task: Task): Finding | undefined {
   const pins = new VolumePins(view);
   for (const name of pins.namesOf(task, view.get("service", task.serviceId))) {
@@ -78,7 +107,7 @@ function withSeveralCopies(view: View, task: Task): Finding | undefined {
     const text = `It waits because volume ${name} has several copies: on ${nodeNames(view, nodeIds)}.`;
     return problem("waits-for-volume", text, {
       atMs: task.createdAtMs,
-      advice: ["Compare their sizes: `swarm-node volume ls --all`.", chooseAdvice(name)],
+      advice: ["Compare their sizes and times: `swarm-node volume ls --all`.", chooseAdvice(name)],
     });
   }
   return undefined;
@@ -104,12 +133,22 @@ export function volumeTopics(view: View, task: Task, history: readonly Task[]): 
   const paths = pinned.map(({ name }) => name).filter((name) => pathOfPin(name) !== undefined);
   return [...localVolumesOf(task), ...paths].map((name): Topic => {
     const volume = pinned.find((each) => each.name === name);
+    if (volume?.nodeId === task.nodeId && isInDoubt(volume))
+      return { key: `in-doubt/${name}`, explain: () => runsInDoubt(view, volume) };
     if (volume?.nodeId === task.nodeId)
       return { key: `pinned/${name}`, explain: () => pinnedHere(view, task, volume) };
     const left = volume?.nodeId ?? nodeLeftBy(task, history, name);
     return left === undefined || left === ""
       ? { key: `not-pinned/${name}`, explain: () => notPinned(view, task, name) }
       : { key: `left/${name}/${left}`, explain: () => leftData(view, task, { name, left }) };
+  });
+}
+
+function runsInDoubt(view: View, volume: Volume): Finding {
+  const text = `Since the swarm was recovered, volume ${volume.name} may have newer data on another node. No new task starts with it, and it gets no standby copy or backup.`;
+  return problem("waits-for-volume", text, {
+    details: doubtDetails(view, volume),
+    advice: waysOut(view, volume),
   });
 }
 

@@ -25,6 +25,7 @@ import { createStackReconciler } from "./stacks/reconciler.ts";
 import type { UserReads, UserWrites } from "./users/api.ts";
 import { userReads, userWrites } from "./users/methods.ts";
 import type { VolumeFailovers, VolumeReads, VolumeRemovals, VolumeWrites } from "./volumes/api.ts";
+import { createPinConfirmer } from "./volumes/confirm-pins.ts";
 import { volumeFailovers, volumeReads, volumeRemovals, volumeWrites } from "./volumes/methods.ts";
 import { createVolumeReconciler } from "./volumes/reconciler.ts";
 import { createStandbyCleaner } from "./volumes/standby/cleaner.ts";
@@ -56,6 +57,7 @@ const FEATURES = [
   { writes: since(10, volumeRemovals) },
   { writes: since(13, volumeFailovers), reconciler: createStandbyReconciler },
   { reconciler: createStandbyCleaner },
+  { reconciler: createPinConfirmer },
   { reads: routeReads },
   {
     reads: certificateReads,

@@ -5,6 +5,7 @@ import { interruptMoves } from "../features/volumes/interrupt.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import type { KnownManager } from "../membership/peer-directory.ts";
 import { requireObject } from "../require.ts";
+import { doubtPins, lastWriteOf } from "./doubt-pins.ts";
 
 /**
  * The nodes that {@link recoverCluster} removes: all other managers, including those that are about to become one or a
@@ -18,12 +19,24 @@ export function otherManagers(view: View, nodeId: string): readonly Node[] {
 
 /**
  * Makes this node the only manager, after the others were lost. Their nodes are removed from the state, so they are
- * strangers if they come back, and the planners replace their tasks. Moves of volumes end. Everything else stays. Use it on a store that no
+ * strangers if they come back, and the planners replace their tasks. Moves of volumes end, and no task starts with a
+ * pinned volume until the nodes have said that they have no newer copy. Everything else stays. Use it on a store that no
  * Raft group is connected to, then start a new group with the result.
  * @returns The removed nodes.
  * @throws ControlError `failed-precondition`, `not-found`: this store does not have the state of this node's swarm.
  */
 export async function recoverCluster(
+  store: SwarmStore,
+  self: KnownManager,
+): Promise<readonly Node[]> {
+  const stateAtMs = lastWriteOf(store.view());
+  const removed = await becomeOnlyManager(store, self);
+  await doubtPins(store, stateAtMs).catch(throwAsControlError);
+  return removed;
+}
+
+/** The part of {@link recoverCluster} that a restore begins with. */
+export async function becomeOnlyManager(
   store: SwarmStore,
   self: KnownManager,
 ): Promise<readonly Node[]> {

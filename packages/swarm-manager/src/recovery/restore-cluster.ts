@@ -7,7 +7,8 @@ import type { KnownManager } from "../membership/peer-directory.ts";
 import { ifStorable } from "../planner/causes.ts";
 import { isLive, wasAssigned } from "../planner/task-facts.ts";
 import { requireObject } from "../require.ts";
-import { recoverCluster } from "./recover-cluster.ts";
+import { doubtPins, lastWriteOf } from "./doubt-pins.ts";
+import { becomeOnlyManager } from "./recover-cluster.ts";
 
 /** Options of {@link restoreCluster}. */
 export interface RestoreClusterOptions {
@@ -21,7 +22,7 @@ export interface RestoreClusterOptions {
 
 /**
  * Prepares the state of a backup for a new machine, which takes the place of the manager that made the backup. Does what
- * {@link recoverCluster} does. It also ends the tasks of that manager, so that the planners replace them at once.
+ * `recoverCluster` does. It also ends the tasks of that manager, so that the planners replace them at once.
  * @throws the errors of `recoverCluster`.
  */
 export async function restoreCluster(
@@ -29,7 +30,8 @@ export async function restoreCluster(
   self: KnownManager,
   { withoutNodes = false, availability, volumesOfMs }: RestoreClusterOptions = {},
 ): Promise<void> {
-  await recoverCluster(store, self);
+  const stateAtMs = volumesOfMs ?? lastWriteOf(store.view());
+  await becomeOnlyManager(store, self);
   const view = store.view();
   const writeEach = <T>(items: readonly T[], write: (tx: Transaction, item: T) => void) =>
     writeHalved(items, (part) => store.update((tx) => part.forEach((item) => write(tx, item))));
@@ -47,6 +49,13 @@ export async function restoreCluster(
   await writeEach([...store.view().list("volume")], (tx, volume) => {
     restoreVolume(tx, volume, self.nodeId, volumesOfMs);
   });
+  await doubtPins(store, stateAtMs);
+  // What the state says about the volumes and tasks of a worker is outdated until that worker has connected.
+  const ready = [...store.view().list("node")].filter(({ status }) => status.state === "ready");
+  if (store.view().count("volume") > 0)
+    await writeEach(ready, (tx, node) =>
+      tx.update({ ...node, status: { ...node.status, state: "unknown" } }),
+    );
   await store.update((tx) => {
     const node = requireObject(tx, "node", self.nodeId);
     tx.update({
@@ -69,7 +78,13 @@ function restoreVolume(tx: Transaction, stored: Volume, selfId: string, backupMs
   const lacksData = isCreated && isLost(nodeId) && isLost(newerNodeId);
   if (backupMs !== undefined && lacksData && pathOfPin(name) === undefined) {
     const partialImportId = awaitingBackup(backupMs);
-    volume = { ...volume, partialImportId, newerNodeId: undefined, failure: undefined };
+    volume = {
+      ...volume,
+      partialImportId,
+      newerNodeId: undefined,
+      survey: undefined,
+      failure: undefined,
+    };
   }
   if (volume !== stored) tx.update(volume);
 }

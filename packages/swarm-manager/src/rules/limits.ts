@@ -48,3 +48,6 @@ export const STANDBY_PAUSE_MS_MAX = 300_000;
 
 /** The pause that a service allows by default. */
 export const STANDBY_PAUSE_MS = 5_000;
+
+/** Two copies whose last changes are closer than this count as equally new. A copy through an Engine keeps only whole seconds. */
+export const SAME_CHANGE_MS = 1_000;

@@ -1,6 +1,7 @@
 import type { StandbyCopy, View, Volume } from "@waggle/swarm-state";
-import { awaitedBackupOf, pathOfPin } from "@waggle/swarm-state/internal";
+import { awaitedBackupOf, pathOfPin, unconfirmedSince } from "@waggle/swarm-state/internal";
 import { NAMED_VOLUMES_MAX } from "./limits.ts";
+import { newerCopiesOf, surveyChoices } from "./newer-copies.ts";
 import { isReleasable, usableCopyOf } from "./standby.ts";
 import { durationText, firstFew, namedNode, nodeArgument, quoted } from "./words.ts";
 
@@ -12,12 +13,20 @@ export function waysOut(view: View, volume: Volume, nowMs?: number): string[] {
   const release = isReleasable(view, volume)
     ? [`Give up the data, and start with an empty volume: \`swarm-node volume release ${name}\`.`]
     : [];
-  if (awaitedBackupOf(volume) !== undefined)
-    return [
-      ...failoverAdvice(view, volume, nowMs),
-      "Continue the restore: `swarm-node restore FILE --node NODE`.",
-      ...release,
-    ];
+  if (awaitedBackupOf(volume) !== undefined) {
+    const restore = mayHaveNewerCopy(volume)
+      ? [
+          ...surveyChoices(view, volume),
+          "Use the backup, without later writes: `swarm-node restore FILE --force`.",
+        ]
+      : ["Continue the restore: `swarm-node restore FILE --node NODE`.", ...release];
+    return [...failoverAdvice(view, volume, nowMs), ...restore];
+  }
+  if (unconfirmedSince(volume) !== undefined) {
+    const compare = `Compare the copies with \`swarm-node volume ls\`, and choose one: \`swarm-node volume move ${name} NODE --no-copy\`.`;
+    const choices = volume.survey === undefined ? [compare] : surveyChoices(view, volume);
+    return [...failoverAdvice(view, volume, nowMs), ...choices];
+  }
   if (partialImportId !== undefined)
     return [
       `Import it again: \`swarm-node volume import ${name} FILE --node NODE --replace\`.`,
@@ -37,6 +46,12 @@ export function waysOut(view: View, volume: Volume, nowMs?: number): string[] {
     `Restore an export on another node: \`swarm-node volume import ${name} FILE --node NODE\`.`,
     ...release,
   ];
+}
+
+/** Whether the last survey has found a newer copy, or lacks the answer of a node. */
+export function mayHaveNewerCopy(volume: Volume): boolean {
+  const { copies = [], silentNodeIds = [] } = volume.survey ?? {};
+  return silentNodeIds.length > 0 || newerCopiesOf(volume, copies).length > 0;
 }
 
 /** The failover, if the volume's node is lost and a copy exists. All volumes of one copy get the same text. */

@@ -15,6 +15,9 @@ export const VOLUME_GROUPS_SINCE = 10;
 /** The first state version in which volumes have owners, and replicas keep their own data. */
 export const OWN_DATA_SINCE = 10;
 
+/** The first state version with `Volume.survey`. */
+export const COPY_SURVEYS_SINCE = 14;
+
 const MOVE_PHASES = ["checking", "stopping", "copying", "verifying"] as const;
 
 /** A move, an import or a failover that is under way. Unless it `isEarly`, the volume's tasks get no node until it has ended. */
@@ -48,6 +51,21 @@ export interface VolumeReplica {
   readonly target: string;
 }
 
+/** A volume on the disk of one node. A member is absent if the node cannot find it out. */
+export interface SurveyedCopy {
+  readonly nodeId: string;
+  readonly isEmpty?: boolean | undefined;
+  /** By the clock of that node. */
+  readonly changedAtMs?: number | undefined;
+}
+
+/** What the nodes have said about their copies of a volume. */
+export interface CopySurvey {
+  readonly copies: readonly SurveyedCopy[];
+  /** The nodes that may have a copy, and have not answered. */
+  readonly silentNodeIds: readonly string[];
+}
+
 /** Says which node has the data of a local volume, or of a writable path of the host. Tasks that mount it run only there. It outlives its services. */
 export interface Volume extends ObjectWithoutSpec {
   readonly kind: "volume";
@@ -66,6 +84,8 @@ export interface Volume extends ObjectWithoutSpec {
   readonly partialImportId?: string | undefined;
   /** The target of the move that a recovery has ended. It may have newer data. */
   readonly newerNodeId?: string | undefined;
+  /** Only after a recovery, while no task may start with the data. */
+  readonly survey?: CopySurvey | undefined;
   /** The stack that created it. Empty: a service outside of stacks did. Absent: unknown, as for an external volume. */
   readonly owner?: string | undefined;
   /** Absent for a volume that a spec names. */
@@ -101,6 +121,20 @@ export const volumeSchema: Schema<Volume> = record<Volume>({
   ),
   partialImportId: optional(objectId),
   newerNodeId: optional(objectId, { since: VOLUME_GROUPS_SINCE }),
+  survey: optional(
+    record<CopySurvey>({
+      copies: list(
+        record<SurveyedCopy>({
+          nodeId: objectId,
+          isEmpty: optional(flag),
+          changedAtMs: optional(number()),
+        }),
+        LIST_ITEMS_MAX,
+      ),
+      silentNodeIds: list(objectId, LIST_ITEMS_MAX),
+    }),
+    { since: COPY_SURVEYS_SINCE },
+  ),
   owner: optional(shortText, { since: OWN_DATA_SINCE }),
   replica: optional(record<VolumeReplica>({ service: shortText, slot: count, target: longText }), {
     since: OWN_DATA_SINCE,
@@ -117,6 +151,17 @@ export function awaitingBackup(createdAtMs: number): string {
 /** The time of the backup whose data the volume waits for, if it does. */
 export function awaitedBackupOf(volume: Pick<Volume, "partialImportId">): number | undefined {
   const [, digits] = /^backup(\d+)$/.exec(volume.partialImportId ?? "") ?? [];
+  return digits === undefined ? undefined : Number(digits);
+}
+
+/** The `partialImportId` of a volume whose pin comes from a recovered state of this time. Every state version can store it. */
+export function awaitingSurvey(stateAtMs: number): string {
+  return `survey${String(Math.floor(stateAtMs)).padStart(19, "0")}`;
+}
+
+/** The time of the recovered state, if the volume waits until the nodes have confirmed its pin. */
+export function unconfirmedSince(volume: Pick<Volume, "partialImportId">): number | undefined {
+  const [, digits] = /^survey(\d+)$/.exec(volume.partialImportId ?? "") ?? [];
   return digits === undefined ? undefined : Number(digits);
 }
 

@@ -1,8 +1,9 @@
 import { Option } from "commander";
 import type { RestoreOptions, SaveOptions } from "../../backup.ts";
-import type { CliIo } from "../../io/cli-io.ts";
+import { type CliIo, explainInterrupt } from "../../io/cli-io.ts";
 import { collect } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
+import { untilRestoredServicesRun } from "./restore-tasks.ts";
 import { advertiseOption, availabilityOption, listenOption } from "./swarm.ts";
 import { maxPauseOption } from "./volume-export.ts";
 
@@ -61,6 +62,13 @@ export function addBackupCommands(program: CliCommand, io: CliIo): void {
     .formatOption()
     .clientAction(async (client, file: string, options: RestoreOptions) => {
       const { sendBackup } = await import("../../backup.ts");
-      await sendBackup(client, { ...options, file }, io);
+      const restored = await sendBackup(client, { ...options, file }, io);
+      if (options.dryRun) return;
+      await untilRestoredServicesRun(client, restored, options, io).catch(
+        explainInterrupt(
+          io,
+          "interrupted. The swarm is restored, and the managers start its tasks.",
+        ),
+      );
     });
 }

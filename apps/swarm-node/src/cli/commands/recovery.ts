@@ -40,6 +40,7 @@ export function resultText(recovery: RecoveryJson): string {
     `Swarm recovered: this node (${recovery.NodeID}) is now its only manager.\n\n` +
     changes(recovery, { removes: "Removed:", keeps: "Kept:" }) +
     `Backup:    the old state is in ${recovery.Backup} until the next recovery\n\n` +
+    "No new task starts with a pinned volume until all nodes have said that they have no newer copy. Check `swarm-node volume ls`.\n" +
     "If a removed manager returns, run `swarm-node leave --force` on it, then join again.\n" +
     "To add managers, run `swarm-node join-token manager` here. It prints the command.\n"
   );

@@ -1,5 +1,5 @@
 import type { PinnedVolumeJson, VolumeCopyJson, VolumeNodeJson } from "@waggle/client";
-import { formatAge, sizeText } from "../../io/output.ts";
+import { ago, formatAge, sizeText } from "../../io/output.ts";
 import { isForTerminal, renderTable, type TableOptions } from "../../io/table.ts";
 
 /** The cell of a volume in each column, by its heading. */
@@ -11,10 +11,18 @@ const CELLS = {
   STANDBY: standbyText,
   "FORMER NODES": (volume) => formerNodesOf(volume).map(nodeText).join(", "),
   "OTHER COPIES": otherCopiesText,
+  CHANGED: changeTimesText,
   STATUS: (volume) => (volume.Unpinned === true ? "not pinned" : statusOf(volume)),
 } satisfies Record<string, (volume: PinnedVolumeJson) => string>;
 
 type Heading = keyof typeof CELLS;
+
+/** People get ages, and each age stands beside its copy. */
+const TERMINAL_CELLS: typeof CELLS = {
+  ...CELLS,
+  CHANGED: (volume) => changeAgeText(ownCopyOf(volume)),
+  "OTHER COPIES": (volume) => otherCopiesOf(volume).map(copyWithAgeText).join(", "),
+};
 
 /** Scripts count the columns, so a new one belongs at the end. */
 const SCRIPT_HEAD: readonly Heading[] = [
@@ -26,6 +34,7 @@ const SCRIPT_HEAD: readonly Heading[] = [
   "SIZE",
   "STANDBY",
   "OTHER COPIES",
+  "CHANGED",
 ];
 
 /** The table of `volume ls`. */
@@ -33,8 +42,10 @@ export function renderVolumes(
   volumes: readonly PinnedVolumeJson[],
   options?: TableOptions,
 ): string {
-  const head = isForTerminal(options) ? terminalHead(volumes) : SCRIPT_HEAD;
-  const rows = volumes.map((volume) => head.map((heading) => CELLS[heading](volume)));
+  const [head, cells] = isForTerminal(options)
+    ? [terminalHead(volumes), TERMINAL_CELLS]
+    : [SCRIPT_HEAD, CELLS];
+  const rows = volumes.map((volume) => head.map((heading) => cells[heading](volume)));
   return renderTable(head, rows, options);
 }
 
@@ -42,7 +53,10 @@ export function renderVolumes(
 function terminalHead(volumes: readonly PinnedVolumeJson[]): Heading[] {
   const hasStandbys = volumes.some(({ Standby }) => Standby !== undefined);
   const standby: Heading[] = hasStandbys ? ["STANDBY"] : [];
-  return ["NAME", "NODE", "SIZE", "SERVICES", ...standby, "OTHER COPIES", "STATUS"];
+  // The time matters only in comparison with another copy.
+  const hasOtherCopies = volumes.some((volume) => otherCopiesOf(volume).length > 0);
+  const changed: Heading[] = hasOtherCopies ? ["CHANGED"] : [];
+  return ["NAME", "NODE", "SIZE", ...changed, "SERVICES", ...standby, "OTHER COPIES", "STATUS"];
 }
 
 function formerNodesOf({ FormerNodes }: PinnedVolumeJson): VolumeNodeJson[] {
@@ -54,14 +68,55 @@ function copiesOf(volume: PinnedVolumeJson): readonly VolumeCopyJson[] {
   return volume.Copies ?? formerNodesOf(volume).map((Node) => ({ Node }));
 }
 
+function ownCopyOf(volume: PinnedVolumeJson): VolumeCopyJson | undefined {
+  return copiesOf(volume).find(({ Node }) => Node.ID === volume.Node?.ID);
+}
+
+function otherCopiesOf(volume: PinnedVolumeJson): VolumeCopyJson[] {
+  return copiesOf(volume).filter(({ Node }) => Node.ID !== volume.Node?.ID);
+}
+
+function changeAgeText(copy: VolumeCopyJson | undefined): string {
+  if (copy?.Empty === true) return "empty";
+  return copy?.ChangedAt === undefined ? "" : ago(copy.ChangedAt);
+}
+
+/** `b (3 kB, 2 minutes ago)` */
+function copyWithAgeText(copy: VolumeCopyJson): string {
+  const facts = [copy.Bytes === undefined ? "" : sizeText(copy.Bytes), changeAgeText(copy)].filter(
+    Boolean,
+  );
+  return nodeText(copy.Node) + (facts.length === 0 ? "" : ` (${facts.join(", ")})`);
+}
+
+/** `a 2027-01-15T08:01:30Z, b 2027-01-14T23:00:02Z` */
+function changeTimesText(volume: PinnedVolumeJson): string {
+  return copiesOf(volume)
+    .flatMap(({ Node, ChangedAt }) =>
+      ChangedAt === undefined ? [] : `${nodeText(Node)} ${ChangedAt.replace(/\.\d+/, "")}`,
+    )
+    .join(", ");
+}
+
+/** Says which nodes have, or may have, newer data than the tasks get. */
+function newerDataText({
+  Copies: copies = [],
+  SilentNodes: silent = [],
+}: PinnedVolumeJson): string {
+  const newer = copies
+    .filter(({ MayBeNewer }) => MayBeNewer === true)
+    .map(({ Node }) => nodeText(Node));
+  if (newer.length > 0) return `; the copy on ${newer.join(", ")} may be newer`;
+  return silent.length === 0 ? "" : `; no answer from ${silent.map(nodeText).join(", ")}`;
+}
+
 function ownSizeText(volume: PinnedVolumeJson): string {
-  const own = copiesOf(volume).find(({ Node }) => Node.ID === volume.Node?.ID);
+  const own = ownCopyOf(volume);
   return own?.Bytes === undefined ? "" : sizeText(own.Bytes);
 }
 
 function otherCopiesText(volume: PinnedVolumeJson): string {
-  return copiesOf(volume)
-    .filter(({ Node }) => Node.ID !== volume.Node?.ID)
+  return otherCopiesOf(volume)
     .map(({ Node, Bytes }) => nodeText(Node) + (Bytes === undefined ? "" : ` (${sizeText(Bytes)})`))
     .join(", ");
 }
@@ -88,7 +143,7 @@ export function statusOf(volume: PinnedVolumeJson): string {
       move.Phase === "copying" ? " while its tasks run" : " the nodes, and loading images";
     return `${verb} to ${nodeText(move.To)}: ${move.Phase}${move.TasksRun === true ? early : ""}${copied}${problem}`;
   }
-  const state =
+  const pin =
     node === undefined
       ? "released"
       : Blocked === true
@@ -96,6 +151,7 @@ export function statusOf(volume: PinnedVolumeJson): string {
         : node.State === "active"
           ? "pinned"
           : `pinned; node: ${node.State}`;
+  const state = pin + newerDataText(volume);
   if (failure !== undefined) return `${state}; last move failed: ${failure}`;
   if (volume.Standby?.Copy !== undefined && ["down", "removed"].includes(node?.State ?? ""))
     return `${state}; to start from the standby copy: swarm-node volume failover ${volume.Name}`;

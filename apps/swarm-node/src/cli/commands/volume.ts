@@ -6,6 +6,7 @@ import type { CliCommand } from "../context.ts";
 import { NODE_NAME, removeEach, resolveSelf } from "../objects.ts";
 import { addExportCommand } from "./volume-export.ts";
 import { confirmFailover } from "./volume-failover.ts";
+import { measureCopies, newerDataWarnings, releaseText } from "./volume-newer.ts";
 import { nodeText, renderVolumes, statusOf } from "./volume-table.ts";
 import { removeVolume, untilUsersRun } from "./volume-tasks.ts";
 
@@ -55,7 +56,10 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
     .flag("-d, --detach", DETACH)
     .clientAction(async (client, name: string, node: string, options: MoveOptions) => {
       const how = { replace: options.replace, noCopy: !options.copy };
+      const before = how.replace || how.noCopy ? await measureCopies(client) : [];
       const begun = await client.volumes.move(name, await resolveSelf(client, node), how);
+      const move = { name, targetId: begun.Move?.To.ID ?? "", replace: how.replace };
+      for (const warning of newerDataWarnings(before, move)) io.err(`Warning: ${warning}\n`);
       await follow(client, begun, options, io);
     });
   addFailoverCommand(volume, io);
@@ -63,14 +67,12 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
   volume
     .subcommand(
       "release",
-      "remove the pin of a volume: its next task chooses a node, and starts without the data",
+      "remove the pin of a volume: its next task starts without the data if it cannot run on a node that has them",
     )
     .argument("<volume>", NAME)
     .clientAction(async (client, name: string) => {
       await client.volumes.release(name);
-      io.out(
-        `Volume ${name} is released. No data were deleted: a task finds what its node has under this name.\n`,
-      );
+      io.out(releaseText(name, await measureCopies(client)));
     });
 }
 
@@ -144,7 +146,14 @@ async function follow(
     .waitForMove(begun, { onProgress, signal: io.signal })
     .catch(explainInterrupt(io, "interrupted. The managers go on: see `swarm-node volume ls`."));
   for (const each of [name, ...others]) io.out(`Volume ${each} is on node ${nodeText(node)}.\n`);
-  if (begun.Node !== undefined && begun.Node.State !== "removed" && begun.Node.ID !== node?.ID)
+  // After a restore, the former node of a volume may never have had it.
+  const hadCopy = begun.Copies?.some(({ Node }) => Node.ID === begun.Node?.ID) ?? true;
+  if (
+    hadCopy &&
+    begun.Node !== undefined &&
+    begun.Node.State !== "removed" &&
+    begun.Node.ID !== node?.ID
+  )
     io.out(
       isFailover
         ? `The later writes stay on node ${nodeText(begun.Node)}. No task uses them, also if that node returns.\n`

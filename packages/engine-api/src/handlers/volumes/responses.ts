@@ -1,5 +1,15 @@
-import type { PinnedVolumeJson, VolumeNodeJson, VolumeStandbyJson } from "@waggle/client";
-import type { FullControlApi, StandbyStatus, VolumeView } from "@waggle/swarm-manager";
+import type {
+  PinnedVolumeJson,
+  VolumeCopyJson,
+  VolumeNodeJson,
+  VolumeStandbyJson,
+} from "@waggle/client";
+import type {
+  FullControlApi,
+  StandbyStatus,
+  VolumeCopyView,
+  VolumeView,
+} from "@waggle/swarm-manager";
 import { hostnameOf } from "@waggle/swarm-state";
 import { awaitedBackupOf } from "@waggle/swarm-state/internal";
 import { toOptionalTime, toTime } from "../../json/times.ts";
@@ -11,7 +21,8 @@ export async function writeVolumes(
   views: readonly VolumeView[],
 ): Promise<PinnedVolumeJson[]> {
   const ids = new Set(
-    views.flatMap(({ volume, standby, copies = [] }) => [
+    views.flatMap(({ volume, standby, copies = [], silentNodeIds = [] }) => [
+      ...silentNodeIds,
       ...copies.map(({ nodeId }) => nodeId),
       volume.nodeId,
       standby?.copy?.nodeId ?? "",
@@ -30,10 +41,21 @@ export async function writeVolumes(
   };
   return views.map(
     ({
-      volume: { name, nodeId, formerNodeIds = [], move, failure, partialImportId, owner, replica },
+      volume: {
+        name,
+        nodeId,
+        isCreated,
+        formerNodeIds = [],
+        move,
+        failure,
+        partialImportId,
+        owner,
+        replica,
+      },
       services,
       group,
       copies,
+      silentNodeIds,
       standby,
       isUnpinned,
       waiting = [],
@@ -43,7 +65,9 @@ export async function writeVolumes(
       Services: services,
       Group: group,
       FormerNodes: formerNodeIds.map(nodeOf),
-      Copies: copies?.map((copy) => ({ Node: nodeOf(copy.nodeId), Bytes: copy.bytes })),
+      Copies: copies?.map((copy) => writeCopy(copy, nodeOf)),
+      SilentNodes: silentNodeIds?.map(nodeOf),
+      New: (nodeId !== "" && !isCreated) || undefined,
       Stack: owner === "" ? undefined : owner,
       Target: replica && visibleText(replica.target),
       Unpinned: isUnpinned,
@@ -68,6 +92,16 @@ export async function writeVolumes(
       })),
     }),
   );
+}
+
+function writeCopy(copy: VolumeCopyView, nodeOf: (id: string) => VolumeNodeJson): VolumeCopyJson {
+  return {
+    Node: nodeOf(copy.nodeId),
+    Bytes: copy.bytes,
+    Empty: copy.isEmpty === true || undefined,
+    ChangedAt: toOptionalTime(copy.changedAtMs),
+    MayBeNewer: copy.mayBeNewer,
+  };
 }
 
 function writeStandby(

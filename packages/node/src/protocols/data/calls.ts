@@ -20,7 +20,11 @@ const DATA_CALLS = {
     request: z.object({ place: z.union([name, z.string().startsWith("/")]) }),
     answer: z.object({
       facts: z
-        .object({ isEmpty: z.boolean().optional(), bytes: z.number().nonnegative().optional() })
+        .object({
+          isEmpty: z.boolean().optional(),
+          bytes: z.number().nonnegative().optional(),
+          changedAtMs: z.number().optional(),
+        })
         .optional(),
     }),
   },

@@ -8,18 +8,27 @@ import { listContainers, removeContainer } from "../engine/containers.ts";
 import { isEngineAway, isRefusal } from "../engine/errors.ts";
 import { deleteVolume, inspectVolume, isLocalVolume, mountpointOf } from "../engine/volumes.ts";
 import { TASK_LABEL } from "../labels.ts";
-import { MEASURE_MS_MAX, MEASURE_WAIT_MS, MEASURED_PLACES_MAX } from "../limits.ts";
+import {
+  CHANGE_TIME_AGE_MS_MAX,
+  MEASURE_MS_MAX,
+  MEASURE_WAIT_MS,
+  MEASURED_PLACES_MAX,
+} from "../limits.ts";
 import type { ExecutorParts } from "../parts.ts";
+import { lastChangeOf } from "./last-change.ts";
 
 type Parts = Pick<ExecutorParts, "engine" | "clock">;
+
+/** The facts for which all files must be visited. */
+type Count = Pick<DataFacts, "bytes" | "changedAtMs">;
 
 /** Measures the volumes of a Docker Engine and the paths of its machine, and deletes volumes. */
 export class EngineData implements DataAccess {
   readonly #parts: Parts;
   readonly #hasEnded: (taskId: string) => boolean;
-  readonly #counting = new Map<string, Promise<number | undefined>>();
-  /** The last size of the places that take too long to count, oldest first. */
-  readonly #lastBytes = new Map<string, number | undefined>();
+  readonly #counting = new Map<string, Promise<Count>>();
+  /** The last count of the places that take too long to count, oldest first. */
+  readonly #lastCounts = new Map<string, Count & { readonly endedAtMs: number }>();
   #engineUsage: Promise<unknown> | undefined;
 
   constructor(parts: Parts, hasEnded: (taskId: string) => boolean) {
@@ -31,7 +40,8 @@ export class EngineData implements DataAccess {
     if (place.startsWith("/")) {
       const isEmpty = await isEmptyFolder(place);
       if (isEmpty === "missing") return undefined;
-      return { isEmpty, bytes: await this.#bytes(place, () => diskUsage(place)) };
+      const count = async (): Promise<Count> => ({ bytes: await diskUsage(place) });
+      return { isEmpty, ...(await this.#count(place, count)) };
     }
     const volume = await inspectVolume(this.#parts.engine, place).catch(rethrow);
     if (volume === undefined) return undefined;
@@ -39,8 +49,8 @@ export class EngineData implements DataAccess {
     const folder = mountpointOf(volume);
     const isEmpty = await isEmptyFolder(folder);
     if (typeof isEmpty === "boolean")
-      return { isEmpty, bytes: await this.#bytes(place, () => diskUsage(folder)) };
-    return { bytes: await this.#bytes(place, () => this.#usageByEngine(place)) };
+      return { isEmpty, ...(await this.#count(place, () => this.#countFolder(folder))) };
+    return this.#count(place, async () => ({ bytes: await this.#usageByEngine(place) }));
   }
 
   /** The ended tasks of the history still mount the volume, and the Engine removes none that is mounted. */
@@ -64,25 +74,37 @@ export class EngineData implements DataAccess {
   }
 
   /** A count that takes long goes on, and the next call has its result. */
-  async #bytes(
-    place: string,
-    count: () => Promise<number | undefined>,
-  ): Promise<number | undefined> {
+  async #count(place: string, count: () => Promise<Count>): Promise<Count> {
+    const { clock } = this.#parts;
     const counting =
       this.#counting.get(place) ??
       count()
-        .catch(() => undefined)
-        .then((bytes) => {
+        .catch((): Count => ({}))
+        .then((result) => {
           this.#counting.delete(place);
-          this.#lastBytes.delete(place);
-          this.#lastBytes.set(place, bytes);
-          const [oldest = ""] = this.#lastBytes.keys();
-          if (this.#lastBytes.size > MEASURED_PLACES_MAX) this.#lastBytes.delete(oldest);
-          return bytes;
+          this.#lastCounts.delete(place);
+          this.#lastCounts.set(place, { ...result, endedAtMs: clock.now() });
+          const [oldest = ""] = this.#lastCounts.keys();
+          if (this.#lastCounts.size > MEASURED_PLACES_MAX) this.#lastCounts.delete(oldest);
+          return result;
         });
     this.#counting.set(place, counting);
-    const bytes = await orTimeout(this.#parts.clock, MEASURE_WAIT_MS, counting);
-    return bytes === "timeout" ? this.#lastBytes.get(place) : bytes;
+    const result = await orTimeout(clock, MEASURE_WAIT_MS, counting);
+    if (result !== "timeout") return result;
+    const { bytes, changedAtMs, endedAtMs = -Infinity } = this.#lastCounts.get(place) ?? {};
+    // An old size does no harm, but an old time would let newer data pass for older ones.
+    const isRecent = clock.now() - endedAtMs <= CHANGE_TIME_AGE_MS_MAX;
+    return { bytes, changedAtMs: isRecent ? changedAtMs : undefined };
+  }
+
+  async #countFolder(folder: string): Promise<Count> {
+    const { clock } = this.#parts;
+    const endMs = clock.now() + MEASURE_MS_MAX;
+    const [bytes, changedAtMs] = await Promise.all([
+      diskUsage(folder),
+      lastChangeOf(folder, () => clock.now() > endMs),
+    ]);
+    return { bytes, changedAtMs };
   }
 
   /** For a node that cannot see the Engine's files. The Engine counts all volumes at once. */

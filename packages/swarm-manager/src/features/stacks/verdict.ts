@@ -5,6 +5,7 @@ import { meetsConstraints } from "../../planner/placement.ts";
 import { phaseOf } from "../../planner/updater/update-progress.ts";
 import { formerUsersOf } from "../../planner/volumes/filters.ts";
 import { pinnedVolumesOf, usersOf } from "../../planner/volumes/pins.ts";
+import { isInDoubt } from "../../rules/newer-copies.ts";
 import { LOST_TASK_WAIT_MS } from "../../rules/limits.ts";
 import { durationText, errorText, namedNode, namedTask } from "../../rules/words.ts";
 import { SCHEDULER_TURN_MS, UNPLACED_MS_MAX } from "./limits.ts";
@@ -176,10 +177,15 @@ function progressDeadline(watched: Watched): Deadline {
   };
 }
 
-/** Whether the task waits for a move of its volume or for an earlier user of it, or a node is away that might run it. */
+/** Whether the task waits for a move of its volume, for a choice of its data or for an earlier user of it, or a node is away that might run it. */
 function mayGetRoom(view: View, task: Task): boolean {
-  for (const { name, move } of pinnedVolumesOf(view, task))
-    if (move !== undefined || formerUsersOf(view, name).length > 0) return true;
+  for (const volume of pinnedVolumesOf(view, task))
+    if (
+      volume.move !== undefined ||
+      isInDoubt(volume) ||
+      formerUsersOf(view, volume.name).length > 0
+    )
+      return true;
   return hasNodeAway(view, task.spec);
 }
 

@@ -14,6 +14,12 @@ export interface VolumeCopyView {
   readonly nodeId: string;
   /** Only if sizes were asked for, and the node has answered. */
   readonly bytes?: number | undefined;
+  /** Likewise: whether it has no files. */
+  readonly isEmpty?: boolean | undefined;
+  /** Likewise: when its files last changed, by the clock of its node. */
+  readonly changedAtMs?: number | undefined;
+  /** Likewise: whether it may have writes that the volume's own data lack. */
+  readonly mayBeNewer?: boolean | undefined;
 }
 
 /** What a list of volumes contains. */
@@ -42,6 +48,8 @@ export interface VolumeView {
   readonly labels?: Labels | undefined;
   /** All nodes that have it, also the one of its pin. */
   readonly copies?: readonly VolumeCopyView[] | undefined;
+  /** Only with sizes, while a recovery has left it open which copy counts: the nodes that may have one, and do not answer. */
+  readonly silentNodeIds?: readonly string[] | undefined;
   /** Absent if it has no standby copy, and needs none. */
   readonly standby?: StandbyStatus | undefined;
   /** No pin names it. `volume` has only its name then. */

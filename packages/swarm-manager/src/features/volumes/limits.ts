@@ -78,3 +78,15 @@ export const EXPORT_PAUSE_MS = 5_000;
 
 /** Nodes on which an export tries to make its temporary copy. */
 export const EXPORT_NODES_MAX = 4;
+
+/** Volumes about which the leader asks all nodes at the same time, after a recovery. */
+export const SURVEYS_AT_ONCE_MAX = 4;
+
+/** Pause before the leader asks again, if a node that is not down has not answered. */
+export const SURVEY_RETRY_MS = 3_000;
+
+/** Pause before it asks again about a volume that waits for a choice. Each question makes a node visit all files. */
+export const SURVEY_AGAIN_MS = 60_000;
+
+/** Copies, and nodes without an answer, that the survey of a volume stores. */
+export const SURVEYED_NODES_MAX = 20;

@@ -10,7 +10,8 @@ import { createGroupNamer } from "../../planner/volumes/users.ts";
 import { NAMED_VOLUMES_MAX } from "../../rules/limits.ts";
 import { standbyOf } from "../../rules/standby.ts";
 import type { VolumeListRequest, VolumeView, WaitingTask } from "./api.ts";
-import { type Answer, type Asker, bytesOf, measure } from "./measure.ts";
+import type { Asker } from "./measure.ts";
+import { withMeasuredCopies } from "./measured-copies.ts";
 
 export async function listVolumes(
   asker: Asker,
@@ -25,31 +26,7 @@ export async function listVolumes(
   );
   const listed = [...pinned.filter(isWorthListing), ...(all ? unpinnedVolumes(view) : [])];
   const views = listed.filter(({ services }) => stack === undefined || services.some(isOfStack));
-  return withSizes ? addSizes(asker, view, views) : views;
-}
-
-/** Asks the nodes for the size of each copy. */
-async function addSizes(
-  asker: Asker,
-  view: View,
-  views: readonly VolumeView[],
-): Promise<VolumeView[]> {
-  const questions = views.flatMap(({ volume: { name }, copies = [] }) =>
-    copies.flatMap(({ nodeId }) => {
-      const node = view.get("node", nodeId);
-      return node === undefined ? [] : [{ node, name, place: pathOfPin(name) ?? name }];
-    }),
-  );
-  const answers = new Map<string, Answer>();
-  for (const { node, name, answer } of await measure(asker, questions))
-    answers.set(`${node.id}/${name}`, answer);
-  return views.map((each) => ({
-    ...each,
-    copies: each.copies?.map(({ nodeId }) => ({
-      nodeId,
-      bytes: bytesOf(answers.get(`${nodeId}/${each.volume.name}`)),
-    })),
-  }));
+  return withSizes ? withMeasuredCopies(asker, view, views) : views;
 }
 
 export function volumeView(

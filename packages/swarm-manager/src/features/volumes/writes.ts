@@ -23,10 +23,12 @@ export function setNode(
   volume: Volume,
   home: Pick<Volume, "nodeId" | "isCreated">,
 ): void {
-  const former = new Set([
-    ...(volume.formerNodeIds ?? []),
-    ...(volume.isCreated ? [volume.nodeId] : []),
-  ]);
+  const former = new Set(volume.formerNodeIds);
+  // The node that had the data last stands at the end.
+  if (volume.isCreated) {
+    former.delete(volume.nodeId);
+    former.add(volume.nodeId);
+  }
   former.delete(home.nodeId);
   tx.update({
     ...volume,
@@ -36,6 +38,7 @@ export function setNode(
     move: undefined,
     partialImportId: undefined,
     newerNodeId: undefined,
+    survey: undefined,
     failure: undefined,
   });
 }

@@ -5,12 +5,14 @@ import {
   externalSourcesOf,
   hostPathsOf,
   pathOfPin,
+  unconfirmedSince,
 } from "@waggle/swarm-state/internal";
 import type { NodeFilter } from "../node-usage.ts";
 import { meetsConstraints } from "../placement.ts";
 import { isStopping, mayStillRun } from "../task-facts.ts";
 import { copiesOf, rivalCopies, wouldReport } from "./copies.ts";
 import { isBlocked, type VolumePins } from "./pins.ts";
+import { afterRelease } from "./released.ts";
 import { sharerFilters } from "./sharers.ts";
 
 /** Whether the node can copy volumes, and notices one that has vanished. Not while its Engine is down. */
@@ -26,7 +28,11 @@ export function volumeFilters(
 ): NodeFilter[] {
   const names = pins.namesOf(task, service);
   const filters = [
-    ...names.flatMap((name) => [atHome(pins, task, name), ...afterFormerUsers(pins, name)]),
+    ...names.flatMap((name) => [
+      atHome(pins, task, name),
+      ...afterRelease(pins, task, name),
+      ...afterFormerUsers(pins, name),
+    ]),
     ...externalSourcesOf(task.spec).map((name) => withExternal(pins, name)),
     ...withSharersOfPaths(pins, task, names),
     ...((task.keptVolumes ?? []).length > 0 ? [keepsVolumes] : []),
@@ -49,7 +55,8 @@ export function volumeFilters(
 export function doubtOf(
   volume: Pick<Volume, "partialImportId" | "newerNodeId">,
 ): string | undefined {
-  if (volume.newerNodeId !== undefined) return "may have newer data on another node";
+  if ((volume.newerNodeId ?? unconfirmedSince(volume)) !== undefined)
+    return "may have newer data on another node";
   if (awaitedBackupOf(volume) !== undefined) return "waits for its data from a backup";
   return volume.partialImportId && "may be outdated, or have only a part of an import";
 }

@@ -46,7 +46,9 @@ export function pinnedVolumesOf(view: View, task: VolumeUser): readonly Volume[]
   if (names.length === 0 || !followsPins(view.get("service", task.serviceId))) return [];
   return names
     .flatMap((name) => volumeNamed(view, name) ?? [])
-    .filter((volume) => holds(view, volume) || volume.move !== undefined);
+    .filter(
+      (volume) => holds(view, volume) || (volume.move ?? volume.partialImportId) !== undefined,
+    );
 }
 
 /** The tasks that obey the pin of this volume, including ended ones. */
@@ -122,8 +124,8 @@ export class VolumePins {
         pathOfPin(name) !== undefined || task.keptVolumes?.some((each) => each.name === name);
       const wants = isOwn === true ? keepsOwn : wantsVolumes;
       if (!wants && !this.#homes.has(name) && !volumeNamed(this.view, name)) return false;
-      const { isPinned, move, nodeIds } = this.homeOf(name);
-      return isPinned || move !== undefined || (wants && nodeIds.length <= 1);
+      const { isPinned, move, partialImportId, nodeIds } = this.homeOf(name);
+      return isPinned || (move ?? partialImportId) !== undefined || (wants && nodeIds.length <= 1);
     });
   }
 
@@ -155,7 +157,7 @@ function readHome(view: View, name: string): Home {
     ran,
     users.filter((task) => isLive(task) && !hasEnded(task)),
   ].find((tasks) => tasks.length > 0);
-  const home = { isPinned: false, move };
+  const home = { isPinned: false, move, partialImportId };
   if (telling !== undefined)
     return { ...home, nodeIds: lastNodesOf(telling), isCreated: ran.length > 0 };
   const copies = presentCopiesOf(view, name, volume);

@@ -1,3 +1,5 @@
+import type { Volume } from "@waggle/swarm-state";
+import { volumeId } from "@waggle/swarm-state/internal";
 import { beforeEach, describe, expect, test } from "vitest";
 import type { StackSpec } from "../../../src/index.ts";
 import { advance } from "../../../src/features/stacks/advance.ts";
@@ -49,6 +51,35 @@ describe("a volume that exists before the first deployment", () => {
     expect((await data.plan(shop(on("c")))).data).toMatchObject([
       { node: { name: "c" }, otherNodes: [{ name: "b" }], startsEmpty: false },
     ]);
+  });
+
+  test("is compared with the others by the time of its last change", async () => {
+    await data.put("rows", { b: 5 }, { changedAtMs: Date.UTC(2027, 0, 2) });
+    await data.put("rows", { c: 7 }, { changedAtMs: Date.UTC(2027, 0, 1) });
+    await expect(data.plan(shop())).rejects.toThrow(
+      "b (5.2 MB, last changed 2027-01-02 00:00:00 UTC)",
+    );
+    expect((await data.plan(shop(on("c")))).warnings.join()).toContain(
+      "Node b has newer data of volume rows",
+    );
+    expect((await data.plan(shop(on("b")))).warnings).toEqual([]);
+  });
+
+  test("is the one that was in use last after a release, and never an older one", async () => {
+    const { swarm } = staged;
+    await data.put("rows", { a: 1, b: 1, c: 1 });
+    const formerNodeIds = ["a", "b", "c"].map(idOf);
+    const released = { name: "rows", nodeId: "", sinceMs: 1, isCreated: false, formerNodeIds };
+    await swarm.store.update((tx) =>
+      tx.create<Volume>({ kind: "volume", id: volumeId("rows"), ...released }),
+    );
+    await swarm.updateNode("c", { availability: "pause" });
+    await staged.submit(shop());
+    await staged.pass(1_000);
+    expect(await swarm.explain("service", "db")).toContain("The copy on a, b is older");
+    await swarm.updateNode("c", { availability: "active" });
+    await staged.pass(1_000);
+    expect(data.nodesOf("db")).toEqual(["c"]);
   });
 
   test("is the only copy with files", async () => {

@@ -8,6 +8,8 @@ import { service, StagedStack } from "./staged-stack.ts";
 
 const NODES = ["a", "b", "c"];
 
+type Place = Partial<NodeVolume> & { bytes: number; changedAtMs?: number };
+
 export const named = (
   source: string,
   labels: Record<string, string> = { [STACK_LABEL]: "shop" },
@@ -51,7 +53,7 @@ export function app(
 /** The stack `shop` on the nodes a, b and c, which have volumes and paths. */
 export class StagedData {
   readonly staged: StagedStack;
-  readonly #places = new Map<string, Map<string, Partial<NodeVolume> & { bytes: number }>>();
+  readonly #places = new Map<string, Map<string, Place>>();
 
   private constructor(staged: StagedStack) {
     this.staged = staged;
@@ -76,7 +78,13 @@ export class StagedData {
     swarm.openData = (node) => ({
       measure: (place) => {
         const found = this.placesOf(hostnameOf(node)).get(place);
-        return Promise.resolve(found && { bytes: found.bytes, isEmpty: found.bytes === 0 });
+        return Promise.resolve(
+          found && {
+            bytes: found.bytes,
+            isEmpty: found.bytes === 0,
+            changedAtMs: found.changedAtMs,
+          },
+        );
       },
       remove: (name) => {
         this.placesOf(hostnameOf(node)).delete(name);
@@ -92,8 +100,7 @@ export class StagedData {
   }
 
   placesOf(node: string) {
-    const places =
-      this.#places.get(node) ?? new Map<string, Partial<NodeVolume> & { bytes: number }>();
+    const places = this.#places.get(node) ?? new Map<string, Place>();
     this.#places.set(node, places);
     return places;
   }
@@ -102,7 +109,7 @@ export class StagedData {
   async put(
     place: string,
     sizes: Record<string, number>,
-    more: Partial<NodeVolume> = {},
+    more: Partial<Place> = {},
   ): Promise<void> {
     for (const [node, mebibytes] of Object.entries(sizes)) {
       this.placesOf(node).set(place, { ...more, bytes: mebibytes * 2 ** 20 });

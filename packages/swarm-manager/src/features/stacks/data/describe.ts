@@ -8,6 +8,7 @@ import { namedNode, nodeNames } from "../../../rules/words.ts";
 import { type Answer, type Asker, bytesOf, isEmpty, measure } from "../../volumes/measure.ts";
 import type { StackData } from "../api.ts";
 import { unknownNodesText } from "./locate.ts";
+import { newerCopyWarnings } from "./newer-copies.ts";
 import { type Place, placesOf } from "./places.ts";
 import { spreadReaderWarnings } from "./readers.ts";
 import { plannedStandbys } from "./standbys.ts";
@@ -80,7 +81,7 @@ export async function describeData(
     warnings.push(
       `${unknown} If one of them has data of ${empty.map(({ name }) => name).join(" or ")}, do not apply this plan.`,
     );
-  warnings.push(...partedPaths(after, places));
+  warnings.push(...(await newerCopyWarnings(asker, before, places)), ...partedPaths(after, places));
   if (after.count("node") > 1) warnings.push(...spreadReaderWarnings(content.services));
   return { data, warnings };
 }

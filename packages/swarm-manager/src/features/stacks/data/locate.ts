@@ -8,6 +8,7 @@ import { placeText } from "../../../planner/volumes/filters.ts";
 import { ownershipOf } from "../../../planner/volumes/ownership.ts";
 import { isPlacedByPins, type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
 import { NAMED_NODES_MAX } from "../../../rules/limits.ts";
+import { changeText } from "../../../rules/newer-copies.ts";
 import { waysOfPath } from "../../../rules/volume-advice.ts";
 import { firstFew, namedNode, nodeArgument, nodeNames, sizeText } from "../../../rules/words.ts";
 import { type Answer, type Asker, bytesOf, isEmpty, measure } from "../../volumes/measure.ts";
@@ -162,11 +163,13 @@ function suitingSharers(
   return replica.slot === 1 && suiting.length > 0 ? suiting : findings;
 }
 
-/** `a (41.5 MB), b (size unknown)` */
+/** `a (41.5 MB, last changed 2027-01-15 08:01:30 UTC), b (size unknown)` */
 function sizesText(view: View, findings: readonly Finding[]): string {
   return firstFew(findings, NAMED_NODES_MAX, ({ node, answer }) => {
     const bytes = bytesOf(answer);
-    return `${namedNode(view, node.id).name} (${bytes === undefined ? "size unknown" : sizeText(bytes)})`;
+    const size = bytes === undefined ? "size unknown" : sizeText(bytes);
+    const hasTime = typeof answer === "object" && answer.changedAtMs !== undefined;
+    return `${namedNode(view, node.id).name} (${size}${hasTime ? `, ${changeText(answer)}` : ""})`;
   });
 }
 

@@ -1,0 +1,34 @@
+import type { Client, PinnedVolumeJson } from "@waggle/client";
+import type { Restored } from "@waggle/node/internal/backups";
+import type { RestoreOptions } from "../../backup.ts";
+import { unavailable } from "../../errors.ts";
+import type { CliIo } from "../../io/cli-io.ts";
+import { untilUsersRun } from "./volume-tasks.ts";
+
+/** Waits for the tasks that have data, except those that the user keeps from running. Rejects if one cannot run. */
+export async function untilRestoredServicesRun(
+  client: { readonly volumes: Pick<Client["volumes"], "list"> },
+  { Volumes: outcomes = [] }: Restored,
+  { availability = "active" }: Pick<RestoreOptions, "availability">,
+  io: Pick<CliIo, "err" | "signal">,
+): Promise<void> {
+  const volumes = await client.volumes.list({ signal: io.signal });
+  const used = volumes.filter(({ Services }) => Services.length > 0);
+  const missing = used.filter(({ Name }) =>
+    outcomes.some((outcome) => outcome.Name === Name && outcome.State === "missing"),
+  );
+  if (missing.length > 0 && availability === "active")
+    throw unavailable(
+      `the swarm is restored, but the data of ${namesOf(missing).join(", ")} are missing, so their tasks do not run. \`swarm-node explain service NAME\` names the ways out.`,
+    );
+  const wanted = used.filter((volume) => !missing.includes(volume) && takesTasks(volume));
+  if (wanted.length > 0) await untilUsersRun(client, namesOf(wanted), io);
+}
+
+function takesTasks({ Node: node }: PinnedVolumeJson): boolean {
+  return node !== undefined && node.State !== "pause" && node.State !== "drain";
+}
+
+function namesOf(volumes: readonly PinnedVolumeJson[]): string[] {
+  return volumes.map(({ Name }) => Name);
+}

@@ -1,0 +1,42 @@
+import { lstat, opendir } from "node:fs/promises";
+import { join } from "node:path";
+import { systemCodeOf } from "../../errors.ts";
+
+/**
+ * The latest modification time of a folder and of all that is in it. A copy keeps these times, so they tell which of two
+ * copies was written last. Links are not followed.
+ * @returns `undefined` if a part cannot be read, or if `isLate` has ended the search.
+ */
+export async function lastChangeOf(
+  folder: string,
+  isLate: () => boolean,
+): Promise<number | undefined> {
+  let latestMs = 0;
+  const unread = [folder];
+  const note = async (path: string): Promise<void> => {
+    const { mtimeMs, ctimeMs } = await lstat(path);
+    // A program can set the first time into the future, where it would hide all later writes.
+    latestMs = Math.max(latestMs, Math.min(mtimeMs, ctimeMs));
+  };
+  const read = async (path: string): Promise<void> => {
+    await note(path);
+    for await (const entry of await opendir(path)) {
+      if (isLate()) throw new Error("the search takes too long");
+      const child = join(path, entry.name);
+      if (entry.isDirectory()) unread.push(child);
+      else await note(child).catch(unlessVanished);
+    }
+  };
+  try {
+    for (let path = unread.pop(); path !== undefined; path = unread.pop())
+      await read(path).catch(unlessVanished);
+  } catch {
+    return undefined;
+  }
+  return latestMs === 0 ? undefined : Math.floor(latestMs);
+}
+
+/** Running tasks delete files during the search. */
+function unlessVanished(error: unknown): void {
+  if (systemCodeOf(error) !== "ENOENT") throw error;
+}

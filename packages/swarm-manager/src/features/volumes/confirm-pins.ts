@@ -1,0 +1,95 @@
+import {
+  type Change,
+  type CopySurvey,
+  type Node,
+  type Transaction,
+  type Volume,
+  volumeNamed,
+} from "@waggle/swarm-state";
+import {
+  COPY_SURVEYS_SINCE,
+  unconfirmedSince,
+  understoodVersion,
+} from "@waggle/swarm-state/internal";
+import { deepEqual } from "../../internal/deep-equal.ts";
+import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
+import { isInDoubt } from "../../rules/newer-copies.ts";
+import { mayHaveNewerCopy } from "../../rules/volume-advice.ts";
+import {
+  SURVEY_AGAIN_MS,
+  SURVEY_RETRY_MS,
+  SURVEYED_NODES_MAX,
+  SURVEYS_AT_ONCE_MAX,
+} from "./limits.ts";
+import { measure } from "./measure.ts";
+import { nodesThatKeepVolumes, surveyOf } from "./survey.ts";
+
+/**
+ * After a recovery, asks all nodes for their copies of each volume in doubt. It lets the tasks start when every node has
+ * answered, and none has newer data. Otherwise it stores the answers, from which a user chooses. A key is the name of a volume.
+ */
+export function createPinConfirmer(context: LeaderContext): LeaderReconciler {
+  const { store, clock } = context;
+  /** Nodes change often, and volumes are rarely in doubt. So a change of a node does not search all volumes. */
+  const namesInDoubt = new Set<string>();
+
+  async function reconcile(name: string): Promise<number | undefined> {
+    const asked = volumeNamed(store.view(), name);
+    if (asked === undefined || !isInDoubt(asked)) {
+      namesInDoubt.delete(name);
+      return undefined;
+    }
+    namesInDoubt.add(name);
+    const questions = nodesThatKeepVolumes(store.view()).map((node) => ({ node, place: name }));
+    const answers = await measure(context, questions);
+    await store.update((tx) => {
+      const volume = volumeNamed(tx, name);
+      const isUnchanged = volume !== undefined && volume.partialImportId === asked.partialImportId;
+      if (isUnchanged && volume.move === undefined)
+        record(tx, volume, surveyOf(tx, volume, answers));
+    });
+    const mayAnswerSoon = answers.some(
+      ({ node, answer }) => answer === "unknown" && node.status.state !== "down",
+    );
+    return clock.now() + (mayAnswerSoon ? SURVEY_RETRY_MS : SURVEY_AGAIN_MS);
+  }
+
+  return {
+    name: "volume-surveys",
+    parallelMax: SURVEYS_AT_ONCE_MAX,
+    describe: (name) => `ask the nodes for their copies of volume ${name}`,
+    allKeys: (view) => [...view.list("volume")].filter(isInDoubt).map(({ name }) => name),
+    keysOf: (change) => (changesAnswers(change) ? [...namesInDoubt] : []),
+    reconcile,
+  };
+}
+
+/** Whether a node has come, has gone, or reports other volumes. */
+function changesAnswers(change: Change): boolean {
+  const { object } = change;
+  if (object.kind !== "node") return false;
+  const before = change.type === "update" ? (change.previous as Node | undefined) : undefined;
+  return (
+    before?.status.state !== object.status.state ||
+    !deepEqual(before.description?.engine.volumes, object.description?.engine.volumes)
+  );
+}
+
+function record(tx: Transaction, volume: Volume, survey: CopySurvey): void {
+  if (unconfirmedSince(volume) !== undefined && !mayHaveNewerCopy({ ...volume, survey })) {
+    if (isOnlyMark(volume)) tx.delete("volume", volume.id);
+    else tx.update({ ...volume, partialImportId: undefined, survey: undefined });
+    return;
+  }
+  const stored = {
+    copies: survey.copies.slice(0, SURVEYED_NODES_MAX),
+    silentNodeIds: survey.silentNodeIds.slice(0, SURVEYED_NODES_MAX),
+  };
+  if (understoodVersion(tx) >= COPY_SURVEYS_SINCE && !deepEqual(stored, volume.survey))
+    tx.update({ ...volume, survey: stored });
+}
+
+/** Whether the recovery has created the object, for a volume that had no pin yet. */
+function isOnlyMark({ nodeId, sinceMs, standby }: Volume): boolean {
+  return nodeId === "" && sinceMs === 0 && standby === undefined;
+}

@@ -1,0 +1,54 @@
+import type { Node, View } from "@waggle/swarm-state";
+import { pathOfPin } from "@waggle/swarm-state/internal";
+import { getOrInsert } from "../../internal/maps.ts";
+import { isInDoubt, newerCopiesOf } from "../../rules/newer-copies.ts";
+import type { VolumeCopyView, VolumeView } from "./api.ts";
+import { type Answer, type Asker, measure } from "./measure.ts";
+import { nodesThatKeepVolumes, surveyOf } from "./survey.ts";
+
+interface NodeAnswer {
+  readonly node: Node;
+  readonly answer: Answer;
+}
+
+/** Asks the nodes for the size and the last change of each copy. */
+export async function withMeasuredCopies(
+  asker: Asker,
+  view: View,
+  volumes: readonly VolumeView[],
+): Promise<VolumeView[]> {
+  const questions = volumes.flatMap((listed) => {
+    const { name } = listed.volume;
+    return nodesToAsk(view, listed).map((node) => ({ node, name, place: pathOfPin(name) ?? name }));
+  });
+  const answersByName = new Map<string, NodeAnswer[]>();
+  for (const answer of await measure(asker, questions))
+    getOrInsert(answersByName, answer.name, () => []).push(answer);
+  return volumes.map((listed) =>
+    withAnswers(view, listed, answersByName.get(listed.volume.name) ?? []),
+  );
+}
+
+/** After a recovery, the reports of the nodes may be outdated. Only the leader's survey shows which nodes have no copy. */
+function nodesToAsk(view: View, { volume, copies = [] }: VolumeView): Node[] {
+  const { nodeId, isCreated, survey } = volume;
+  if (isInDoubt(volume) && survey === undefined) return nodesThatKeepVolumes(view);
+  const ids = new Set([
+    ...[...copies, ...(survey?.copies ?? [])].map((copy) => copy.nodeId),
+    ...(survey?.silentNodeIds ?? []),
+    ...(isCreated ? [nodeId] : []),
+  ]);
+  return [...ids].flatMap((id) => view.get("node", id) ?? []);
+}
+
+function withAnswers(view: View, listed: VolumeView, answers: readonly NodeAnswer[]): VolumeView {
+  const { volume, copies: reported = [] } = listed;
+  const survey = surveyOf(view, volume, answers);
+  const newerNodeIds = newerCopiesOf(volume, survey.copies).map(({ nodeId }) => nodeId);
+  const copies = answers.flatMap(({ node: { id: nodeId }, answer }): VolumeCopyView[] => {
+    if (answer === "missing") return [];
+    if (answer === "unknown") return reported.filter((copy) => copy.nodeId === nodeId);
+    return [{ ...answer, nodeId, mayBeNewer: newerNodeIds.includes(nodeId) || undefined }];
+  });
+  return { ...listed, copies, silentNodeIds: isInDoubt(volume) ? survey.silentNodeIds : undefined };
+}

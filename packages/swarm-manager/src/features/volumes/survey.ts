@@ -1,0 +1,36 @@
+import type { CopySurvey, Node, SurveyedCopy, View, Volume } from "@waggle/swarm-state";
+import { copiesOf, mayDiffer } from "../../planner/volumes/copies.ts";
+import { offersVolumes } from "../../planner/volumes/filters.ts";
+import type { Answer } from "./measure.ts";
+
+/** The nodes to which a volume can have moved. Their stored reports may be as old as a recovered state. */
+export function nodesThatKeepVolumes(view: View): Node[] {
+  return [...view.list("node")].filter(
+    (node) => node.description?.engine.volumes !== undefined || offersVolumes(node),
+  );
+}
+
+/** Whether the node has the very files of the volume's own node, through a driver or a shared Engine. */
+export function sharesOwnData(
+  view: View,
+  { name, nodeId: homeId }: Volume,
+  nodeId: string,
+): boolean {
+  const both = copiesOf(view, name).filter(({ node }) => node.id === homeId || node.id === nodeId);
+  return both.length > 1 && !mayDiffer(both);
+}
+
+/** Sums up the answers of the nodes about one volume. */
+export function surveyOf(
+  view: View,
+  volume: Volume,
+  answers: readonly { readonly node: Node; readonly answer: Answer }[],
+): CopySurvey {
+  const copies = answers.flatMap(({ node: { id: nodeId }, answer }): SurveyedCopy[] =>
+    typeof answer === "object" && !sharesOwnData(view, volume, nodeId)
+      ? [{ nodeId, isEmpty: answer.isEmpty, changedAtMs: answer.changedAtMs }]
+      : [],
+  );
+  const silent = answers.filter(({ answer }) => answer === "unknown");
+  return { copies, silentNodeIds: silent.map(({ node }) => node.id) };
+}

@@ -1,0 +1,47 @@
+import { type Node, type View, volumeNamed, type VolumeUser } from "@waggle/swarm-state";
+import type { NodeFilter } from "../node-usage.ts";
+import { meetsConstraints } from "../placement.ts";
+import { isAvailable } from "../task-facts.ts";
+import { copiesOf, mayDiffer } from "./copies.ts";
+import type { VolumePins } from "./pins.ts";
+
+/** What a released volume has left on its former nodes. */
+interface LeftCopies {
+  /** The node of the copy that was in use last. */
+  readonly latest: Node;
+  readonly olderNodeIds: readonly string[];
+}
+
+/** `undefined` unless the volume was released, has no new home yet, and a former node still has it. */
+export function leftCopiesOf(pins: VolumePins, name: string): LeftCopies | undefined {
+  const { nodeIds, copies } = pins.homeOf(name);
+  return nodeIds.length > 0 || copies !== undefined ? undefined : formerCopiesOf(pins.view, name);
+}
+
+function formerCopiesOf(view: View, name: string): LeftCopies | undefined {
+  const { nodeId, formerNodeIds = [] } = volumeNamed(view, name) ?? {};
+  if (nodeId !== "") return undefined;
+  const reported = copiesOf(view, name);
+  const left = formerNodeIds.flatMap((id) => reported.filter(({ node }) => node.id === id));
+  const latest = left.at(-1);
+  if (latest === undefined) return undefined;
+  const older = left.filter((copy) => mayDiffer([copy, latest]));
+  return { latest: latest.node, olderNodeIds: older.map(({ node }) => node.id) };
+}
+
+/**
+ * The next task of a released volume goes to the data that were in use last, if it can run there. Otherwise it starts empty,
+ * as the release allows. It never gets an older copy by chance, because that would look like the right data.
+ */
+export function afterRelease(pins: VolumePins, task: VolumeUser, name: string): NodeFilter[] {
+  const left = leftCopiesOf(pins, name);
+  if (left === undefined) return [];
+  const { latest, olderNodeIds } = left;
+  if (isAvailable(latest) && meetsConstraints(latest, task.spec)) {
+    const explain = (nodes: string): string =>
+      `the latest copy of volume ${name} is not on ${nodes}`;
+    return [{ name: "volume", passes: ({ node }) => node.id === latest.id, explain }];
+  }
+  const explain = (nodes: string): string => `an older copy of volume ${name} is on ${nodes}`;
+  return [{ name: "volume", passes: ({ node }) => !olderNodeIds.includes(node.id), explain }];
+}

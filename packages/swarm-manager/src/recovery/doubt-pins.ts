@@ -1,0 +1,54 @@
+import { type SwarmStore, type View, type Volume, volumeNamed } from "@waggle/swarm-state";
+import { awaitingSurvey, pathOfPin, volumeId } from "@waggle/swarm-state/internal";
+import { nodesThatKeepVolumes } from "../features/volumes/survey.ts";
+import { writeHalved } from "../internal/write-halved.ts";
+import { isLive, wasAssigned } from "../planner/task-facts.ts";
+import { VolumePins } from "../planner/volumes/pins.ts";
+
+/** When the state was last written, as far as volumes are concerned. Read it before a recovery changes the state. */
+export function lastWriteOf(view: View): number {
+  let lastMs = 0;
+  for (const kind of ["node", "service", "task", "volume"] as const)
+    for (const { updatedAtMs } of view.list(kind)) lastMs = Math.max(lastMs, updatedAtMs);
+  return lastMs;
+}
+
+/**
+ * A volume may have moved, or have got its first data, after a recovered state was written. So no new task starts with one
+ * until the leader has asked the nodes. Tasks that run go on.
+ */
+export async function doubtPins(store: SwarmStore, stateAtMs: number): Promise<void> {
+  const view = store.view();
+  const keepers = nodesThatKeepVolumes(view);
+  const mayBeElsewhere = (name: string): boolean => {
+    const { nodeId, partialImportId } = volumeNamed(view, name) ?? {};
+    const waitsAlready = partialImportId !== undefined;
+    return (
+      !waitsAlready && pathOfPin(name) === undefined && keepers.some(({ id }) => id !== nodeId)
+    );
+  };
+  const pinned = [...view.list("volume")]
+    .filter(({ nodeId }) => nodeId !== "")
+    .map(({ name }) => name);
+  const names = [...new Set([...pinned, ...namesAboutToBePinned(view)])].filter(mayBeElsewhere);
+  const partialImportId = awaitingSurvey(stateAtMs);
+  await writeHalved(names, (part) =>
+    store.update((tx) => {
+      for (const name of part) {
+        const stored = volumeNamed(tx, name);
+        const unpinned = { id: volumeId(name), name, nodeId: "", sinceMs: 0, isCreated: false };
+        if (stored === undefined)
+          tx.create<Volume>({ kind: "volume", ...unpinned, partialImportId });
+        else tx.update({ ...stored, partialImportId });
+      }
+    }),
+  );
+}
+
+/** The volumes of the tasks that still wait for a node. */
+function namesAboutToBePinned(view: View): string[] {
+  const pins = new VolumePins(view);
+  return [...view.list("task")]
+    .filter((task) => isLive(task) && !wasAssigned(task))
+    .flatMap((task) => pins.namesOf(task, view.get("service", task.serviceId)));
+}

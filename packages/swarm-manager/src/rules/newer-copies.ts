@@ -1,0 +1,79 @@
+import type { SurveyedCopy, View, Volume } from "@waggle/swarm-state";
+import { awaitedBackupOf, unconfirmedSince } from "@waggle/swarm-state/internal";
+import { NAMED_NODES_MAX, SAME_CHANGE_MS } from "./limits.ts";
+import { namedNode, nodeArgument, nodeNames, timeText } from "./words.ts";
+
+/** Whether a recovery has left it open which copy of the volume counts. */
+export function isInDoubt(volume: Volume): boolean {
+  return volume.newerNodeId !== undefined || recoveredStateAtMs(volume) !== undefined;
+}
+
+function recoveredStateAtMs(volume: Volume): number | undefined {
+  return awaitedBackupOf(volume) ?? unconfirmedSince(volume);
+}
+
+/** Whether `copy` is known to have later changes than `other`. An empty copy has only the time of its creation. */
+export function isNewer(copy: SurveyedCopy, other: SurveyedCopy | undefined): boolean {
+  if (copy.isEmpty === true || other === undefined) return false;
+  if (other.isEmpty === true) return copy.isEmpty === false;
+  return (copy.changedAtMs ?? -Infinity) >= (other.changedAtMs ?? Infinity) + SAME_CHANGE_MS;
+}
+
+/** The copies that may have writes which the volume's own data lack. */
+export function newerCopiesOf<T extends SurveyedCopy>(volume: Volume, copies: readonly T[]): T[] {
+  const { nodeId: homeId, newerNodeId, formerNodeIds = [] } = volume;
+  const stateAtMs = recoveredStateAtMs(volume);
+  // The data of a volume that waits for a backup are in that backup, whatever its node has.
+  const own =
+    awaitedBackupOf(volume) === undefined
+      ? copies.find(({ nodeId }) => nodeId === homeId)
+      : undefined;
+  return copies.filter((copy) => {
+    if (copy === own || copy.isEmpty === true) return false;
+    if (stateAtMs === undefined) return copy.nodeId === newerNodeId || isNewer(copy, own);
+    // Both copies may have been written since, so the later one need not have all writes.
+    if ((copy.changedAtMs ?? Infinity) > stateAtMs) return true;
+    // The state knows the copies of former nodes, and a user may have given them up on purpose.
+    return !formerNodeIds.includes(copy.nodeId) && isNewer(copy, own);
+  });
+}
+
+/** `last changed 2027-01-15 08:01:30 UTC` */
+export function changeText({ isEmpty, changedAtMs }: Omit<SurveyedCopy, "nodeId">): string {
+  if (isEmpty === true) return "empty";
+  return changedAtMs === undefined
+    ? "last change unknown"
+    : `last changed ${timeText(changedAtMs)}`;
+}
+
+/** One line for each copy of a volume in doubt, and one for the nodes that have not answered. */
+export function surveyLines(view: View, volume: Volume): string[] {
+  const { copies = [], silentNodeIds = [] } = volume.survey ?? {};
+  const backupAtMs = awaitedBackupOf(volume);
+  const newer = newerCopiesOf(volume, copies);
+  return [
+    ...(backupAtMs === undefined ? [] : [`the backup: made ${timeText(backupAtMs)}`]),
+    ...copies.slice(0, NAMED_NODES_MAX).map((copy) => {
+      const note = newer.includes(copy) ? ", may be newer" : "";
+      return `the copy on node ${namedNode(view, copy.nodeId).name}: ${changeText(copy)}${note}`;
+    }),
+    ...(silentNodeIds.length === 0 ? [] : [`no answer yet from ${nodeNames(view, silentNodeIds)}`]),
+  ];
+}
+
+/** The choices that the nodes' answers give a user. Each entry is an alternative. */
+export function surveyChoices(view: View, { name, survey }: Volume): string[] {
+  const { copies = [], silentNodeIds = [] } = survey ?? {};
+  const silent = nodeNames(view, silentNodeIds);
+  return [
+    ...(silent === ""
+      ? []
+      : [`Start ${silent}. Remove a node that is lost for good: \`docker node rm --force NODE\`.`]),
+    ...copies
+      .slice(0, NAMED_NODES_MAX)
+      .map(
+        ({ nodeId }) =>
+          `Use the copy on node ${namedNode(view, nodeId).name}: \`swarm-node volume move ${name} ${nodeArgument(view, nodeId)} --no-copy\`.`,
+      ),
+  ];
+}
