@@ -74,7 +74,7 @@ const manager: Layers = [
   "control",
   ["membership", "explain"],
   ["features/users", "features/schedules", "features/https", "features/volumes"],
-  ["features/artifacts", "features/routes"],
+  ["features/artifacts", "features/backups", "features/routes"],
   "features/stacks",
   ["features/one-offs", "features/alerts"],
   "features/index.ts",

@@ -5,7 +5,13 @@ import { addAbortSignal } from "node:stream";
 import type { Client, NodeSpecJson } from "@waggle/client";
 import { writeWhole } from "@waggle/client/internal";
 import { systemDisk } from "@waggle/node/internal";
-import { backUpAll, checkFile, createKey, describeRestore } from "@waggle/node/internal/backups";
+import {
+  backUpAll,
+  checkFile,
+  createKey,
+  describeRestore,
+  recordBackup,
+} from "@waggle/node/internal/backups";
 import {
   type BackUpAllOptions,
   type Restored,
@@ -50,13 +56,16 @@ export async function saveBackup(
     all === true
       ? backUpAll(client, { ...options, key, signal, maxPauseMs: maxPause, say: progressLines(io) })
       : client.swarm.backup({ key, withLayers, signal });
+  const record = () =>
+    recordBackup(client, { withVolumes: all === true, signal }, progressLines(io));
   if (file === "-") {
     // Other commands exit with 0 when their reader has gone.
     process.stdout.removeAllListeners("error");
     await saveArchive(content).catch(
       explainInterrupt(io, "interrupted. The backup is incomplete."),
     );
-    return isNewKey ? writeKeyFile(keyFile, key, io) : undefined;
+    if (isNewKey) await writeKeyFile(keyFile, key, io);
+    return record();
   }
   await writeWhole(file, async (partial) => {
     await writePrivate(partial, content, file);
@@ -67,6 +76,7 @@ export async function saveBackup(
     throw unavailable("interrupted. No backup was written.");
   });
   await systemDisk.sync(dirname(file));
+  await record();
   const kilobytes = Math.ceil((await stat(file)).size / 1_000);
   const needed = keyFile === undefined ? "the swarm's present unlock key" : `the key in ${keyFile}`;
   io.out(`Wrote ${file} (${kilobytes} kB). To restore it, you need ${needed}.\n`);

@@ -62,6 +62,10 @@ export interface Swarm {
   recover(request?: RecoveryRequestJson, options?: CallOptions): Promise<RecoveryJson>;
   /** The bytes of an encrypted backup. Each part has the deadline. */
   backup(options?: BackupOptions): AsyncIterable<Uint8Array>;
+  /** Tells the swarm that a backup has been written whole. Managers of earlier releases answer with status 404. Wrappers need not have it. */
+  recordBackup?(
+    options?: CallOptions & { readonly withVolumes?: boolean | undefined },
+  ): Promise<void>;
   /** Makes this node, which is in no swarm, the only manager of the swarm in a backup. */
   restore(backup: AsyncIterable<Uint8Array>, options: RestoreOptions): Promise<RestoreJson>;
   /** Ends the change to certificates of a swarm that began without them. With `force`, also if nodes have none yet. */
@@ -97,6 +101,8 @@ export function createSwarm(http: Connection): Swarm {
         query: { withLayers: options?.withLayers },
         body: { Key: options?.key },
       }),
+    recordBackup: ({ withVolumes, ...options } = {}) =>
+      http.send("POST", "/swarm/backup/record", { ...options, query: { withVolumes } }),
     restore: (content, { key, signal, timeoutMs, ...query }) =>
       http.json("POST", "/swarm/restore", {
         signal,

@@ -8,5 +8,6 @@ export { exportVolume } from "./backups/export.ts";
 export { checkFile, createKey, writePrivate } from "./backups/files.ts";
 export type { RestoreSwarmOptions } from "./backups/options.ts";
 export { readVolumeOfBackup, type VolumeOfBackup } from "./backups/read-volume.ts";
+export { recordBackup } from "./backups/record.ts";
 export { type Restored, restoreSwarm } from "./backups/restore.ts";
 export { backUpAll, type BackUpAllOptions } from "./backups/save.ts";

@@ -6,6 +6,7 @@ import { expect, test, vi } from "vitest";
 import { exportVolume } from "../src/backups/export.ts";
 import { groupsOf } from "../src/backups/groups.ts";
 import { plainParts } from "../src/backups/layout.ts";
+import { recordBackup } from "../src/backups/record.ts";
 
 function entry(blocks: number): Buffer {
   const bytes = randomBytes(512 * (blocks + 1));
@@ -69,4 +70,16 @@ test("an export from a manager of an earlier release takes the files as they are
   const say = vi.fn<(line: string) => void>();
   expect(await text(exportVolume({ volumes }, "data", {}, say))).toBe("files");
   expect(say.mock.calls).toEqual([[expect.stringContaining("is no backup")]]);
+});
+
+test.each([
+  ["page not found", 404, 0],
+  ["the swarm has no leader", 503, 1],
+])("a backup succeeds although its record fails with: %s", async (message, status, warnings) => {
+  const swarm = {
+    recordBackup: () => Promise.reject(new ClientError("refused", message, { status })),
+  };
+  const say = vi.fn<(line: string) => void>();
+  await recordBackup({ swarm }, { withVolumes: true }, say);
+  expect(say).toHaveBeenCalledTimes(warnings);
 });

@@ -42,6 +42,7 @@ export {
 } from "./loop/planner-loop.ts";
 export type { CallerCall } from "./api/caller.ts";
 export type { ArtifactWrites } from "./features/artifacts/api.ts";
+export type { BackupWrites } from "./features/backups/api.ts";
 export { type CertificateView } from "./features/https/describe.ts";
 export type {
   AcmeRequest,

@@ -11,3 +11,4 @@ export { ownCertificateOf } from "./rules/routes/sites.ts";
 export { standbyOf } from "./rules/standby.ts";
 export { VolumeExport } from "./features/volumes/export.ts";
 export type { ExportContext, ExportedVolume } from "./features/volumes/export-context.ts";
+export { isBackupLate } from "./rules/backups.ts";

@@ -236,6 +236,7 @@ export {
 export { PIN_VOLUMES_LABEL, SHARE_VOLUMES_LABEL, type VolumeUser } from "./mounts/local-volumes.ts";
 export { type HostPath } from "./mounts/host-paths.ts";
 export { type NodeVolume, type NodeVolumes } from "./objects/node-volumes.ts";
+export type { LastBackup } from "./objects/cluster.ts";
 export type { CopySurvey, SurveyedCopy } from "./objects/volume.ts";
 export type { DataAccess, DataFacts } from "./data-access.ts";
 export { ROLES } from "./objects/user.ts";

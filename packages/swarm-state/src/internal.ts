@@ -88,6 +88,7 @@ export { SCHEDULES_SINCE } from "./objects/schedule.ts";
 export { isScaledToZero, openRunOf } from "./objects/service.ts";
 export { targetPortsOf } from "./objects/target-ports.ts";
 export { annotationsOf, shownDesiredState } from "./objects/task.ts";
+export { BACKUP_RECORDS_SINCE } from "./objects/cluster.ts";
 export { STANDBYS_SINCE } from "./objects/standby.ts";
 export {
   awaitedBackupOf,

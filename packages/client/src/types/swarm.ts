@@ -18,6 +18,8 @@ export type SwarmSpecJson = Optional<{
   EncryptNetworks: boolean;
   /** Whether services pin their local volumes by default. Not part of Docker's API. Absent in an update: unchanged. */
   PinVolumes: boolean;
+  /** How often a backup is expected, in nanoseconds; 0 for never. Not part of Docker's API. Absent in an update: unchanged. */
+  ExpectBackup: number;
   /** Not part of Docker's API. Absent in an update: unchanged. Without subnets, no proxy is trusted. */
   TrustedProxies: Optional<{
     /** IPv4 or IPv6 addresses or subnets of the load balancers in front of the routes. */
@@ -42,6 +44,10 @@ export interface ClusterJson extends MetaJson {
 /** The response of `GET /swarm`. */
 export interface SwarmJson extends ClusterJson {
   readonly JoinTokens: Readonly<{ Worker: string; Manager: string }>;
+  /** When the last backup was written whole, and the last one with volumes. Not part of Docker's API. */
+  readonly LastBackup?:
+    | { readonly Time: string; readonly WithVolumesTime?: string | undefined }
+    | undefined;
 }
 
 /** How a node enters a swarm. */

@@ -105,6 +105,7 @@ export const METHODS: { readonly [M in MethodName]: Method<M> } = {
     }),
   },
   updateCluster: { rule: "write" },
+  recordBackup: { rule: "write", fallback: lacks("records of backups") },
   finishClusterUpgrade: { rule: "write", fallback: lacks("certificates") },
   listNodes: { rule: "public" },
   countNodes: { rule: "public", fallback: countNodes },

@@ -2,7 +2,7 @@ import type { RestoreJson } from "@waggle/client";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError, unimplemented } from "../errors.ts";
 import { limitIdleUpload, readJson } from "../http/body.ts";
-import { type Exchange, json, type Reply } from "../http/exchange.ts";
+import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
 import { strictBooleanParameter } from "../http/query.ts";
 import { createStreamWriter } from "../http/stream-writer.ts";
 import { field } from "../json/record.ts";
@@ -18,6 +18,12 @@ const backupRequest = wrapped("BackupRequest", field("Key", text));
 /** Not part of Docker's API. */
 export function addBackupHandlers(router: Router): void {
   router.on("POST", "/swarm/backup", "admin", backup);
+  router.onStrict("/swarm/backup/record", "admin", ["withVolumes"], async ({ ports, query }) => {
+    await requireControl(ports).recordBackup({
+      hasVolumes: strictBooleanParameter(query, "withVolumes"),
+    });
+    return empty();
+  });
   const known = [
     "listenAddr",
     "advertiseAddr",

@@ -4,6 +4,7 @@ import { EngineApiError, unimplemented } from "../errors.ts";
 import { readJson } from "../http/body.ts";
 import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
 import { booleanParameter, strictBooleanParameter, versionParameter } from "../http/query.ts";
+import { toOptionalTime, toTime } from "../json/times.ts";
 import { writeCluster } from "../objects/cluster.ts";
 import {
   initRequest,
@@ -97,6 +98,10 @@ async function inspect({ ports }: Exchange): Promise<Reply> {
   return json({
     ...writeCluster(cluster),
     JoinTokens: { Worker: tokens.worker, Manager: tokens.manager },
+    LastBackup: cluster.lastBackup && {
+      Time: toTime(cluster.lastBackup.atMs),
+      WithVolumesTime: toOptionalTime(cluster.lastBackup.withVolumesAtMs),
+    },
   } satisfies SwarmJson);
 }
 

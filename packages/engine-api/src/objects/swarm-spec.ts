@@ -93,6 +93,7 @@ const swarmFields = record("SwarmSpec", {
     // Not in Docker's API either.
     encryptNetworks: field("EncryptNetworks", nullable(flag)),
     pinVolumes: field("PinVolumes", nullable(flag)),
+    expectBackupMs: field("ExpectBackup", nullable(duration)),
     proxies: field("TrustedProxies", nullable(trustedProxies)),
     autolock: shown(
       "EncryptionConfig",
@@ -119,6 +120,8 @@ export function readSwarmSpec(json: unknown, before: ClusterSpec): ClusterSpec {
     Math.ceil(dispatcher.heartbeatMs * DOWN_AFTER_HEARTBEATS) ||
     (before.nodeDownMs ?? DEFAULT_NODE_DOWN_MS);
   const nodeRestartMs = dispatcher.restartMs || (before.nodeRestartMs ?? DEFAULT_NODE_RESTART_MS);
+  const expectBackupMs = fields.expectBackupMs ?? before.expectBackupMs ?? 0;
+  if (expectBackupMs < 0) throw new EngineApiError(400, "ExpectBackup must not be negative");
   return {
     name: "default",
     labels,
@@ -133,6 +136,7 @@ export function readSwarmSpec(json: unknown, before: ClusterSpec): ClusterSpec {
     ...(nodeDownMs === DEFAULT_NODE_DOWN_MS ? {} : { nodeDownMs }),
     ...(nodeRestartMs === DEFAULT_NODE_RESTART_MS ? {} : { nodeRestartMs }),
     ...((fields.pinVolumes ?? before.pinVolumes) === true ? { pinVolumes: true } : {}),
+    ...(expectBackupMs > 0 && { expectBackupMs }),
     ...proxiesOf(fields.proxies, before),
   };
 }
@@ -181,6 +185,7 @@ export function writeSwarmSpec(spec: ClusterSpec): SwarmSpecJson {
       taskDefaults: {},
       encryptNetworks: spec.encryptNetworks,
       pinVolumes: spec.pinVolumes,
+      expectBackupMs: spec.expectBackupMs,
       proxies: spec.trustedProxies && {
         subnets: spec.trustedProxies.subnets,
         mode: spec.trustedProxies.proxyProtocol ?? "off",

@@ -83,7 +83,7 @@ const docker: readonly (readonly [table: string, fields: string])[] = [
   [
     "SwarmSpec",
     "Name Labels Orchestration Raft Dispatcher CAConfig TaskDefaults PinVolumes TrustedProxies" +
-      " EncryptNetworks EncryptionConfig",
+      " EncryptNetworks ExpectBackup EncryptionConfig",
   ],
   ["OrchestrationConfig", "TaskHistoryRetentionLimit"],
   [

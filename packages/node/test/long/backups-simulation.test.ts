@@ -391,3 +391,39 @@ test("a backup with volumes fills those that a restore of the state has left wit
   expect((await restore(run, state))["rows"]).toMatch(/^missing/);
   expect((await restore(run, all))["rows"]).toBe("restored: on node host-3");
 });
+
+test("a late backup is an alert until the next one, and a restored backup counts as the last", async () => {
+  const posted: string[] = [];
+  const run = await startScenario(1, 2, undefined, ({ json = "" }) => {
+    posted.push(json);
+    return Promise.resolve(200);
+  });
+  await run.call(NEW, ({ swarm }) => swarm.leave());
+  await run.call(MANAGER, ({ nodes }) => nodes.remove("host-3", { force: true }));
+  await run.settle(run.control.setAlerts!({ urls: { webhook: "https://chat.example.com/hook" } }));
+  const record = (withVolumes: boolean) =>
+    run.call(MANAGER, async ({ swarm }) => swarm.recordBackup?.({ withVolumes }));
+  await record(true);
+  await run.call(MANAGER, ({ swarm }) =>
+    swarm.update((spec) => ({ ...spec, ExpectBackup: 300e9 })),
+  );
+  // The docker command sends only the fields that it knows.
+  await run.call(MANAGER, ({ swarm }) =>
+    swarm.update((spec) => ({ ...spec, ExpectBackup: undefined })),
+  );
+  await run.advance(300_000);
+  expect(posted).toEqual([]);
+  await run.timeUntil(() => posted.length === 1, 5_000);
+  expect(posted[0]).toContain("The backup is late");
+  await record(false);
+  const explained = await run.call(MANAGER, ({ nodes }) => nodes.explain("host-1"));
+  expect(JSON.stringify(explained)).toContain("it has no volumes; the last one with volumes");
+  await run.timeUntil(() => posted.length === 2, 5_000);
+  expect(JSON.parse(posted[1]!)).toMatchObject({ status: "ended" });
+
+  const before = await run.call(MANAGER, ({ swarm }) => swarm.inspect());
+  const file = await backUp(run);
+  await restore(run, file, { withoutNodes: true });
+  const { LastBackup: last } = await run.call(NEW, ({ swarm }) => swarm.inspect());
+  expect(Date.parse(last!.WithVolumesTime!)).toBeGreaterThan(Date.parse(before.LastBackup!.Time));
+});

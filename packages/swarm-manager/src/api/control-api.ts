@@ -6,6 +6,7 @@ import type {
   ServiceView,
 } from "../control/api.ts";
 import type { AlertReads, AlertWrites } from "../features/alerts/api.ts";
+import type { BackupWrites } from "../features/backups/api.ts";
 import type { FeatureReads, FeatureWrites } from "../features/index.ts";
 import type { OneOffWrites } from "../features/one-offs/api.ts";
 import type { VolumeFailovers, VolumeRemovals } from "../features/volumes/api.ts";
@@ -37,7 +38,8 @@ export interface FullControlApi
     Omit<ControlWrites, keyof LaterWrites>,
     Partial<AlertReads & LaterWrites> {}
 
-interface LaterWrites extends AlertWrites, OneOffWrites, VolumeFailovers, VolumeRemovals {}
+interface LaterWrites
+  extends AlertWrites, BackupWrites, OneOffWrites, VolumeFailovers, VolumeRemovals {}
 
 /** The methods that every control API has. This list never grows. */
 type BasicMethod =

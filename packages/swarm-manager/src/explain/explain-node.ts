@@ -18,6 +18,7 @@ import {
   serviceOf,
 } from "../rules/words.ts";
 import { waitingDemotion } from "./artifacts.ts";
+import { backupFindings } from "./backups.ts";
 import { conditionFindings } from "./conditions.ts";
 import { type ExplainContext, info, problem, ranked } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";
@@ -60,6 +61,8 @@ export async function explainNode(
   const { view } = context;
   const name = nodeArgument(view, node.id);
   const findings = findingsOfNode(context, node, facts);
+  // Backups concern the whole swarm, for which its managers stand.
+  if (node.manager !== undefined) findings.push(...backupFindings(context));
   const { availability } = node.spec;
   const advice = [`Make it active: \`docker node update --availability active ${name}\`.`];
   if (availability === "drain")

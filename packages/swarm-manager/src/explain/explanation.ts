@@ -52,6 +52,7 @@ export type FindingCause =
   | "waits-for-volume"
   | "left-data"
   | "standby"
+  | "backup"
   | "work-failing"
   | "manager-unreachable";
 

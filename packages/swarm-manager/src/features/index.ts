@@ -8,6 +8,8 @@ import { createAlertReconciler } from "./alerts/reconciler.ts";
 import type { ArtifactWrites } from "./artifacts/api.ts";
 import { artifactWrites } from "./artifacts/methods.ts";
 import { createArtifactReconciler } from "./artifacts/reconciler.ts";
+import type { BackupWrites } from "./backups/api.ts";
+import { backupWrites } from "./backups/methods.ts";
 import type { CertificateReads, CertificateWrites } from "./https/api.ts";
 import { certificateReads, certificateWrites } from "./https/methods.ts";
 import { createHttpsReconciler } from "./https/reconciler.ts";
@@ -40,6 +42,7 @@ export interface FeatureWrites
   extends
     AlertWrites,
     ArtifactWrites,
+    BackupWrites,
     CertificateWrites,
     JobWrites,
     OneOffWrites,
@@ -58,6 +61,7 @@ const FEATURES = [
   { writes: since(13, volumeFailovers), reconciler: createStandbyReconciler },
   { reconciler: createStandbyCleaner },
   { reconciler: createPinConfirmer },
+  { writes: since(14, backupWrites) },
   { reads: routeReads },
   {
     reads: certificateReads,

@@ -1,12 +1,19 @@
 import { hasEnded } from "@waggle/swarm-state";
 import type { Availability, SwarmStore, Task, Transaction, Volume } from "@waggle/swarm-state";
-import { awaitingBackup, pathOfPin } from "@waggle/swarm-state/internal";
+import {
+  awaitingBackup,
+  BACKUP_RECORDS_SINCE,
+  pathOfPin,
+  understoodVersion,
+} from "@waggle/swarm-state/internal";
 import { deleteNode } from "../authority/node-key.ts";
+import { requireCluster } from "../control/methods/cluster.ts";
 import { writeHalved } from "../internal/write-halved.ts";
 import type { KnownManager } from "../membership/peer-directory.ts";
 import { ifStorable } from "../planner/causes.ts";
 import { isLive, wasAssigned } from "../planner/task-facts.ts";
 import { requireObject } from "../require.ts";
+import { withBackup } from "../rules/backups.ts";
 import { doubtPins, lastWriteOf } from "./doubt-pins.ts";
 import { becomeOnlyManager } from "./recover-cluster.ts";
 
@@ -18,6 +25,8 @@ export interface RestoreClusterOptions {
   readonly availability?: Availability | undefined;
   /** When the backup was made, if it has volumes. Those of lost machines are blocked until they are imported. */
   readonly volumesOfMs?: number | undefined;
+  /** When the backup was made. It then counts as the last one of the swarm, whose state knows only the one before. */
+  readonly backupAtMs?: number | undefined;
 }
 
 /**
@@ -28,9 +37,9 @@ export interface RestoreClusterOptions {
 export async function restoreCluster(
   store: SwarmStore,
   self: KnownManager,
-  { withoutNodes = false, availability, volumesOfMs }: RestoreClusterOptions = {},
+  { withoutNodes = false, availability, volumesOfMs, backupAtMs }: RestoreClusterOptions = {},
 ): Promise<void> {
-  const stateAtMs = volumesOfMs ?? lastWriteOf(store.view());
+  const stateAtMs = backupAtMs ?? volumesOfMs ?? lastWriteOf(store.view());
   await becomeOnlyManager(store, self);
   const view = store.view();
   const writeEach = <T>(items: readonly T[], write: (tx: Transaction, item: T) => void) =>
@@ -57,6 +66,8 @@ export async function restoreCluster(
       tx.update({ ...node, status: { ...node.status, state: "unknown" } }),
     );
   await store.update((tx) => {
+    if (backupAtMs !== undefined && understoodVersion(tx) >= BACKUP_RECORDS_SINCE)
+      tx.update(withBackup(requireCluster(tx), backupAtMs, volumesOfMs !== undefined));
     const node = requireObject(tx, "node", self.nodeId);
     tx.update({
       ...node,

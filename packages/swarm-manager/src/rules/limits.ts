@@ -51,3 +51,6 @@ export const STANDBY_PAUSE_MS = 5_000;
 
 /** Two copies whose last changes are closer than this count as equally new. A copy through an Engine keeps only whole seconds. */
 export const SAME_CHANGE_MS = 1_000;
+
+/** A backup is late only after this further share of its interval, because one run takes longer than another. */
+export const BACKUP_GRACE_SHARE = 0.1;

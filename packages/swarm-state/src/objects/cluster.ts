@@ -1,12 +1,15 @@
 import { LIST_ITEMS_MAX } from "../limits.ts";
 import { list, optional, record } from "../schema/composites.ts";
-import { flag, integer, oneOf } from "../schema/scalars.ts";
+import { flag, integer, number, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { swarmAuthoritySchema, swarmKeysSchema } from "./authority.ts";
 import type { SwarmAuthority, SwarmKeys } from "./authority.ts";
 import { amount, count, requiredName, shortText } from "./fields.ts";
 import { annotationFields, type Annotations, metaFields, type ObjectMeta } from "./meta.ts";
 import { type TrustedProxies, trustedProxiesSchema } from "./route.ts";
+
+/** The first state version with `Cluster.lastBackup` and `ClusterSpec.expectBackupMs`. */
+export const BACKUP_RECORDS_SINCE = 14;
 
 /** Settings of the swarm. */
 export interface ClusterSpec extends Annotations {
@@ -32,6 +35,15 @@ export interface ClusterSpec extends Annotations {
   readonly pinVolumes?: boolean | undefined;
   /** The load balancers and proxies in front of the routes. Default: none. */
   readonly trustedProxies?: TrustedProxies | undefined;
+  /** How often a backup is expected. A late one is a problem. Default: none is expected. */
+  readonly expectBackupMs?: number | undefined;
+}
+
+/** When backups were last written whole, in Unix milliseconds by the leader's clock. */
+export interface LastBackup {
+  readonly atMs: number;
+  /** The last one that had the volumes. Absent if there was none. */
+  readonly withVolumesAtMs?: number | undefined;
 }
 
 /** The subnets that new networks get. Fixed when the swarm is created. */
@@ -58,6 +70,7 @@ export interface Cluster extends ObjectMeta {
   readonly authority?: SwarmAuthority | undefined;
   /** Present together with `authority`, except in results of the control API. */
   readonly keys?: SwarmKeys | undefined;
+  readonly lastBackup?: LastBackup | undefined;
 }
 
 /** Schema of {@link ClusterSpec}. */
@@ -75,6 +88,7 @@ export const clusterSpecSchema: Schema<ClusterSpec> = record<ClusterSpec>({
   nodeRestartMs: optional(amount, { since: 6 }),
   pinVolumes: optional(flag, { since: 8 }),
   trustedProxies: optional(trustedProxiesSchema, { since: 12 }),
+  expectBackupMs: optional(amount, { since: BACKUP_RECORDS_SINCE }),
 });
 
 /** Schema of {@link Cluster}. */
@@ -90,4 +104,8 @@ export const clusterSchema: Schema<Cluster> = record<Cluster>({
   dataPathPort: optional(integer(1, 65_535), { since: 5 }),
   authority: optional(swarmAuthoritySchema, { since: 4 }),
   keys: optional(swarmKeysSchema, { since: 4 }),
+  lastBackup: optional(
+    record<LastBackup>({ atMs: number(), withVolumesAtMs: optional(number()) }),
+    { since: BACKUP_RECORDS_SINCE },
+  ),
 });

@@ -216,6 +216,8 @@ export interface NodeWaits {
 interface Settings extends NodeWaits {
   readonly encryptNetworks?: boolean;
   readonly pinVolumes?: boolean;
+  /** In milliseconds. 0: none is expected. */
+  readonly expectBackup?: number;
 }
 
 function downAfterOption(): Option {
@@ -249,7 +251,7 @@ function addUpdateCommand(program: CliCommand, io: CliIo): void {
   program
     .subcommand(
       "update",
-      "change how long the swarm waits for nodes that crash or restart, whether it pins volumes, and whether it encrypts networks",
+      "change how long the swarm waits for nodes that crash or restart, whether it pins volumes, whether it encrypts networks, and how often it expects a backup",
     )
     .addOption(downAfterOption())
     .addOption(restartWaitOption())
@@ -266,26 +268,45 @@ function addUpdateCommand(program: CliCommand, io: CliIo): void {
       "--no-encrypt-networks",
       "encrypt only new networks with the option encrypted; existing networks stay encrypted",
     )
+    .option(
+      "--expect-backup <duration>",
+      "report a problem if no backup is made this often, such as 24h; 0 for never (new swarms)",
+      readInterval,
+    )
     .action(async (options: Settings, command: Command) => {
       const { pinVolumes: PinVolumes, encryptNetworks: EncryptNetworks } = options;
-      if (!hasNodeWaits(options) && (PinVolumes ?? EncryptNetworks) === undefined)
+      const ExpectBackup =
+        options.expectBackup === undefined ? undefined : Math.round(options.expectBackup) * 1e6;
+      if (!hasNodeWaits(options) && (PinVolumes ?? EncryptNetworks ?? ExpectBackup) === undefined)
         command.error(
-          "error: use --down-after or --restart-wait, or --pin-volumes or --no-pin-volumes, or --encrypt-networks or --no-encrypt-networks",
+          "error: use --down-after or --restart-wait, or --pin-volumes or --no-pin-volumes, or --encrypt-networks or --no-encrypt-networks, or --expect-backup",
         );
-      await withClient(command, io, (client) =>
-        client.swarm.update((spec) => ({
+      await withClient(command, io, async ({ swarm }) => {
+        await swarm.update((spec) => ({
           ...spec,
           ...nodeWaitsSpec(options),
           PinVolumes,
           EncryptNetworks,
-        })),
-      );
+          ExpectBackup,
+        }));
+        // An earlier release ignores the field. Its user would then rely on an alert that never comes.
+        if ((ExpectBackup ?? 0) > 0 && (await swarm.inspect()).Spec.ExpectBackup === undefined)
+          throw new Error(
+            "this manager has an earlier release, so the swarm expects no backup. Update all managers first.",
+          );
+      });
       io.out("Swarm updated.\n");
     });
 }
 
 function hasNodeWaits({ downAfter, restartWait }: NodeWaits): boolean {
   return downAfter !== undefined || restartWait !== undefined;
+}
+
+function readInterval(text: string): number {
+  const ms = text === "0" ? 0 : readDurationMs(text);
+  if (ms === undefined) throw new InvalidArgumentError("Expected a duration such as 24h, or 0.");
+  return ms;
 }
 
 /** The API takes 0 as absent. */

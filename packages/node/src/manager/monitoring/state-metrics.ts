@@ -10,6 +10,7 @@ import { conditionsOf, mayComplete } from "@waggle/swarm-state/internal";
 import { byLabel, counter, type Family, gauge, type Sample, seconds } from "../../base/registry.ts";
 import { httpsMetrics } from "./https-metrics.ts";
 import { jobMetrics } from "./job-metrics.ts";
+import { backupMetrics } from "./backup-metrics.ts";
 import { standbyMetrics } from "./standby-metrics.ts";
 import { countTasks, type ServiceCounts } from "./task-counts.ts";
 
@@ -42,6 +43,7 @@ export function swarmMetrics(store: Store, isLeader: () => boolean, now: () => n
     ...serviceMetrics(store),
     ...jobMetrics(store),
     ...standbyMetrics(store, now),
+    ...backupMetrics(store, now),
     ...nodeMetrics(store),
     ...httpsMetrics(store, now),
   ].map((family) => ({

@@ -67,7 +67,7 @@ export async function restoreBackup(
     await deleteMemberData(disk, dataDirectory, [BLOB_FOLDER]);
     const log = { to: join(dataDirectory, logFolderOf(manager)), keys: manager, self };
     const volumesOfMs = request.awaitVolumes === true ? backup.createdAtMs : undefined;
-    const options = { ...request, volumesOfMs };
+    const options = { ...request, volumesOfMs, backupAtMs: backup.createdAtMs };
     const group = state.newGroup(log, () => restoreCluster(state.store, self, options));
     await restoreGroup({ ...group, last: backup.last });
     await writeIdentity(disk, dataDirectory, identity);

@@ -89,6 +89,8 @@ export function validateCluster(spec: ClusterSpec): void {
   if (!isNodeWait(spec.nodeRestartMs)) {
     throw invalid("the time that a node gets for a restart must be 1 s to 1 h");
   }
+  if ((spec.expectBackupMs ?? 1) <= 0)
+    throw invalid("the interval of expected backups must be above 0");
   validateTrustedSubnets(spec.trustedProxies?.subnets ?? []);
 }
 

@@ -3,6 +3,7 @@ import { STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
 import { isOneOff, isScaledToZero } from "@waggle/swarm-state/internal";
 import type { ManagerView } from "../../control/api.ts";
 import type { ControlContext } from "../../control/method.ts";
+import { backupFindings } from "../../explain/backups.ts";
 import type { ExplainContext } from "../../explain/context.ts";
 import { findingsOfNode } from "../../explain/explain-node.ts";
 import { findingsOfService } from "../../explain/explain-service.ts";
@@ -102,7 +103,7 @@ export class Problems {
         await pause();
       }
       const work = this.#facts.failingWork().flatMap((each) => ofWork(context.view, each));
-      return [...this.#found.values(), work].flat();
+      return [...this.#found.values(), work, ofBackups(context)].flat();
     });
   }
 
@@ -212,6 +213,11 @@ function ofWork(view: View, work: FailingWork): Problem[] {
   const finding = failingWorkFinding(work);
   const subject = `background work (${reconciler})`;
   return [{ key: `work/${reconciler}/failing`, subject, finding, lostNodeId }];
+}
+
+function ofBackups(context: ExplainContext): Problem[] {
+  const late = backupFindings(context).filter(isProblem);
+  return late.map((finding) => ({ key: "swarm/backup/late", subject: "the swarm", finding }));
 }
 
 function isProblem({ severity }: Finding): boolean {

@@ -1,0 +1,18 @@
+import type { Client } from "@waggle/client";
+import { messageOf } from "../base/errors.ts";
+import { isUnknownRoute } from "./export.ts";
+
+/** Tells the swarm of a backup that is written whole. Never rejects, because that backup is good in any case. */
+export async function recordBackup(
+  { swarm }: { readonly swarm: Pick<Client["swarm"], "recordBackup"> },
+  options: { readonly withVolumes: boolean; readonly signal?: AbortSignal | undefined },
+  say: (line: string) => void,
+): Promise<void> {
+  try {
+    await swarm.recordBackup?.(options);
+  } catch (error) {
+    // A manager of an earlier release keeps no record, and expects no backup.
+    if (isUnknownRoute(error)) return;
+    say(`Warning: the backup is complete, but the swarm has not recorded it: ${messageOf(error)}`);
+  }
+}
