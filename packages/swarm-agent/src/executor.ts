@@ -179,6 +179,11 @@ export interface Executor {
    */
   runningContainers?(options: StepOptions): Promise<readonly RunningContainer[]>;
   /**
+   * Says which disk with data of the task is not mounted, or returns `undefined`. The task is neither prepared nor started
+   * until then. The agent also asks about tasks that run, so that the executor can remember their disks. Optional.
+   */
+  missingDiskOf?(task: Task, options: StepOptions): Promise<string | undefined>;
+  /**
    * Makes a task that has ended startable again: the next controller finds it as if it had never run, except for its output.
    * Idempotent. Optional. Without it, the agent restarts no task of this executor while it is alone.
    */

@@ -257,3 +257,15 @@ export const COLLECT_BYTES: number = 1024 * 1024;
 
 /** The same in a thread that copies a volume. The size of its heap is added, because a full collection takes longer in a large one. */
 export const THREAD_COLLECT_BYTES: number = 4 * 1024 * 1024;
+
+/** How often a task that waits for its disk looks for it. */
+export const MISSING_DISK_CHECK_MS = 2_000;
+
+/** How often the node looks whether an empty folder on a data disk has got files. */
+export const EMPTY_FOLDERS_CHECK_MS = 10_000;
+
+/** Paths and volumes that the node remembers of one disk. It forgets the oldest. */
+export const PLACES_PER_DISK_MAX = 2_000;
+
+/** Symbolic links that the node follows in one path, as Linux does. */
+export const LINKS_IN_PATH_MAX = 40;

@@ -3,8 +3,9 @@ import type { Task, TaskReason, TaskState, TaskStatus } from "./objects/task.ts"
 
 const REASONS_OF_STATES: Partial<Record<TaskState, readonly TaskReason[]>> = {
   pending: ["crowded-out", "insufficient-resources", "no-free-address", "no-suitable-node"],
-  ready: ["waits-for-writer"],
-  starting: ["unhealthy-start"],
+  preparing: ["waits-for-disk"],
+  ready: ["waits-for-writer", "waits-for-disk"],
+  starting: ["unhealthy-start", "waits-for-disk"],
   running: ["paused"],
   failed: ["not-started", "non-zero-exit"],
   rejected: ["not-started"],

@@ -24,6 +24,7 @@ export function lateExecutor(
     controller: (task, context) =>
       inner?.controller(task, context) ??
       Promise.reject(new NodeError("unavailable", "this node has no Docker Engine")),
+    missingDiskOf: async (task, options) => inner?.missingDiskOf?.(task, options),
     heldTaskIds: async () => (await inner?.heldTaskIds?.()) ?? [],
     discard: async (taskId) => inner?.discard?.(taskId),
     removeUnused: async () => inner?.removeUnused?.(),

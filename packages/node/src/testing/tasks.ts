@@ -170,6 +170,8 @@ export class SimulatedTasks {
           return Promise.resolve(this.volumes.access(pause, (volume) => this.#usersOf(volume)));
         },
         data: () => agent.call(() => this.volumes.data()),
+        missingDiskOf: (task) =>
+          Promise.resolve(this.volumes.missingDiskOf(volumesOf(task).map((each) => each.name))),
         heldTaskIds: () =>
           Promise.resolve([...this.#prepared.values()].filter(supports).map(({ id }) => id)),
         ...(name === "docker" && {

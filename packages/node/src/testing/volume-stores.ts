@@ -13,7 +13,8 @@ export interface StoreHost {
   birthOf(name: string): number;
   usersOf(name: string): readonly string[];
   pause(ms: number): Promise<void>;
-  requireUsable(): void;
+  /** Also throws if the disk of one of these volumes is not mounted. */
+  requireUsable(names?: readonly string[]): void;
   /** `onSwap` is called when the stage becomes the volume. */
   stage(stage: CopyStage, content: string, onSwap: () => void): void;
   loadImage: VolumeCopies["loadImage"];
@@ -98,7 +99,7 @@ export class SimulatedStores {
     request: CopyRequest & { base: string },
   ): AsyncGenerator<Uint8Array> {
     const { storeId, names, maxPauseMs } = request;
-    host.requireUsable();
+    host.requireUsable(names);
     if (this.isBeyondLimits) throw new TaskAccessError("unimplemented", "too many files");
     const sent = this.#sent.get(storeId);
     const read = (name: string): [string, Files[string]] => {

@@ -57,6 +57,8 @@ export class SimulatedVolumes {
   readonly stores: SimulatedStores = new SimulatedStores();
   /** Set it to simulate a node that copies through its Engine, and so writes straight into a volume. */
   obstacle: string | undefined = undefined;
+  /** Add the name of a volume to simulate that its disk is not mounted. No new task and no copy can use it then. */
+  readonly unmounted: Set<string> = new Set<string>();
   /** Loads an image for a move to this host. */
   loadImage: (request: ImageRequest) => Promise<void> = () => Promise.resolve();
   /** The volumes that `write` has created. One counts as used when its content is no longer `written`. */
@@ -90,6 +92,12 @@ export class SimulatedVolumes {
     return pins.some(({ name, sinceMs }) => this.#departures.has(`${name} ${sinceMs}`));
   }
 
+  /** Says which of these volumes lacks its disk. */
+  missingDiskOf(names: readonly string[]): string | undefined {
+    const name = names.find((each) => this.unmounted.has(each));
+    return name && `simulated: the disk of volume ${name} is not mounted`;
+  }
+
   /** Replaces the listener for changes of the inventory. */
   watch(onChange: () => void): void {
     this.#contents.onChange = onChange;
@@ -108,6 +116,7 @@ export class SimulatedVolumes {
       copies: this.stores.access(this.#storeHost(pause, usersOf)),
       inspect: async (name) => {
         await pause(BYTE_MS);
+        this.#requireDisksOf([name]);
         const { moveId } = this.#copies.get(name) ?? {};
         return this.#contentOf(name) === undefined
           ? undefined
@@ -147,7 +156,8 @@ export class SimulatedVolumes {
       usersOf,
       pause,
       loadImage: (request) => pause(BYTE_MS).then(() => this.loadImage(request)),
-      requireUsable: () => {
+      requireUsable: (names = []) => {
+        this.#requireDisksOf(names);
         if (this.obstacle !== undefined) throw failed(this.obstacle);
       },
       stage: ({ name: target, moveId, attempt }, content, onSwap) => {
@@ -162,6 +172,11 @@ export class SimulatedVolumes {
         this.contents.delete(name);
       },
     };
+  }
+
+  #requireDisksOf(names: readonly string[]): void {
+    const missingDisk = this.missingDiskOf(names);
+    if (missingDisk !== undefined) throw failed(missingDisk);
   }
 
   #begin(stage: Stage): void {

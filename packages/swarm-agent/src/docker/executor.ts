@@ -4,6 +4,7 @@ import { executorFor, STACK_LABEL, type Task } from "@waggle/swarm-state";
 import { repeat } from "../base/waits.ts";
 import { BundleStore } from "../bundles/bundle-store.ts";
 import { createSystemClock } from "../clock.ts";
+import { KnownDisks } from "../disks/known-disks.ts";
 import { silentLogger } from "../events.ts";
 import type { AttachOptions, Executor } from "../executor.ts";
 import type { AttachmentOptions, ContainerAttachments } from "./attachments/types.ts";
@@ -11,6 +12,7 @@ import { EngineConditions } from "./conditions.ts";
 import { ContainerController } from "./container/controller.ts";
 import { createEndedStopper, setContainerAside } from "./container/ended-containers.ts";
 import type { EngineData } from "./data/engine-data.ts";
+import { EngineDisks } from "./engine-disks.ts";
 import { VolumeInventory } from "./data/inventory.ts";
 import { EngineClient } from "./engine/client.ts";
 import { listContainers, listRunningContainers, removeContainer } from "./engine/containers.ts";
@@ -49,7 +51,7 @@ export interface DockerExecutor extends Executor {
 export function createDockerExecutor(options: DockerExecutorOptions): DockerExecutor {
   validateDockerOptions(options);
   const parts = createParts(options);
-  const { bundles, engine, images, watch } = parts;
+  const { bundles, disks, engine, images, watch } = parts;
   const ownLabel = `${NODE_LABEL}=${options.nodeId}`;
   const conditions = new EngineConditions(parts);
   const stopEnded = createEndedStopper(parts, options.nodeId);
@@ -64,6 +66,7 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
     controller: (task, context) =>
       Promise.resolve(new ContainerController({ task, context, parts })),
     reset: (task) => setContainerAside(engine, task),
+    missingDiskOf: (task, { signal }) => disks.missingDiskOf(task, signal),
     attach: (task, streams) => attach(engine, task, streams),
     heldTaskIds: () => heldTaskIds(parts, ownLabel),
     runningContainers: (step) => listRunningContainers(engine, options.nodeId, step),
@@ -86,6 +89,7 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
       opened = new AbortController();
       const { signal } = opened;
       bundles.open();
+      disks.known.open();
       void conditions.watchDisk(onChange, signal);
       void conditions.watchFirewall(options.nodeId, onChange, signal);
       const hourly = { clock: parts.clock, intervalMs: STORED_IMAGE_CHECK_MS, signal };
@@ -108,9 +112,7 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
     describe: () => describeEngine(watch.info(), bundles.features, inventory.current()),
     close: () => {
       opened?.abort();
-      images.close();
-      bundles.close();
-      watch.close();
+      for (const part of [images, bundles, disks.known, watch]) part.close();
       return Promise.resolve();
     },
   };
@@ -162,12 +164,14 @@ function createParts(options: DockerExecutorOptions): ExecutorParts {
     (watch.info() ?? (await readEngineInfo(engine, new AbortController().signal))).usesNftables;
   const diskFolder = options.directory && resolve(options.directory, "files");
   const files = createTaskFiles({ folder: options.memoryFolder, diskFolder, nodeId, node });
+  const known = new KnownDisks({ directory: options.directory, clock, logger });
   return {
     engine,
     watch,
     processes: createLocalProcesses(socketPath, options.directory),
     exits: new ExitPoll(clock),
     pauses: new Pauses(engine, clock, options.directory),
+    disks: new EngineDisks({ engine, watch, node, known }),
     images: new ImageStore({ engine, clock, logger, artifacts: options.artifacts }),
     logLimits: new LogLimits(engine, watch, nodeId),
     files,

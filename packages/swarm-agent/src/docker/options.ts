@@ -32,7 +32,8 @@ export interface DockerExecutorOptions {
   readonly memoryFolder?: string;
   /**
    * An existing folder for bundles, and for two small files. With those, a restarted agent notices containers that have ended, although the
-   * Engine is still down, and thaws containers that a copy of their volumes has left frozen. Default: none.
+   * Engine is still down, and thaws containers that a copy of their volumes has left frozen. It also has the records of the disks that
+   * tasks keep data on; without it, no task waits for its disk. Default: none.
    */
   readonly directory?: string;
   /** Whether to remove unused images that are older than a day when the disk is full. Default: false. */

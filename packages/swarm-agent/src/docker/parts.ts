@@ -3,6 +3,7 @@ import type { BundleStore } from "../bundles/bundle-store.ts";
 import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
 import type { TaskNetworks, TaskRelay } from "../task-networks.ts";
+import type { EngineDisks } from "./engine-disks.ts";
 import type { EngineClient } from "./engine/client.ts";
 import type { EngineWatch } from "./engine/watch.ts";
 import type { TaskFiles } from "./files/task-files.ts";
@@ -21,6 +22,7 @@ export interface ExecutorParts {
   readonly processes: LocalProcesses;
   readonly exits: ExitPoll;
   readonly pauses: Pauses;
+  readonly disks: EngineDisks;
   readonly images: ImageStore;
   readonly logLimits: LogLimits;
   readonly bundles: BundleStore;

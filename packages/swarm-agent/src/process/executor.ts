@@ -13,6 +13,8 @@ import { isTaskId } from "../base/task-id.ts";
 import type { TemplateNode } from "../base/templates.ts";
 import { BundleStore } from "../bundles/bundle-store.ts";
 import { type AgentClock, createSystemClock } from "../clock.ts";
+import { KnownDisks } from "../disks/known-disks.ts";
+import { hostPlacesOf } from "../disks/task-places.ts";
 import { ExecutorError, unsupported } from "../errors.ts";
 import { signalNumber } from "../execution/signals.ts";
 import type { Controller, Executor, TaskContext } from "../executor.ts";
@@ -122,6 +124,7 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
   const files = (taskId: string): TaskFiles => createTaskFiles(join(directory, taskId), table);
   // No task id has a dot.
   const store = new BundleStore({ directory: join(directory, "bundles.d"), artifacts, clock });
+  const disks = new KnownDisks({ directory, clock });
   const attached = new Map<string, Pick<Launch, "startAttached">>();
   return {
     name: "process",
@@ -149,7 +152,9 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
       return streams;
     },
     reset: ({ id }) => files(id).reset(),
+    missingDiskOf: async (task) => disks.findMissing(hostPlacesOf(task, nodeOf(options))),
     open: async () => {
+      disks.open();
       store.open();
       processLimits = await groups.resources();
       features ??= await findFeatures(path);
@@ -160,6 +165,7 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
     }),
     close: () => {
       store.close();
+      disks.close();
       return Promise.resolve();
     },
     heldTaskIds: async () =>

@@ -1,4 +1,4 @@
-import { access, open, readFile, rename } from "node:fs/promises";
+import { access, open, opendir, readFile, rename } from "node:fs/promises";
 import { dirname } from "node:path";
 import { systemCodeOf } from "../errors.ts";
 
@@ -42,4 +42,16 @@ export async function syncEntries(folder: string): Promise<void> {
 /** The text of a file. Empty if the file cannot be read. */
 export function readText(path: string): Promise<string> {
   return readFile(path, "utf8").catch(() => "");
+}
+
+/** A file is never empty in this sense. `undefined` if this process may not look. */
+export async function isEmptyFolder(path: string): Promise<boolean | "missing" | undefined> {
+  try {
+    // A new file system has this folder.
+    for await (const { name } of await opendir(path)) if (name !== "lost+found") return false;
+    return true;
+  } catch (error) {
+    const code = systemCodeOf(error);
+    return code === "ENOENT" ? "missing" : code === "ENOTDIR" ? false : undefined;
+  }
 }

@@ -3,7 +3,7 @@ import { sleep } from "@waggle/swarm-state/internal";
 import type { Contact } from "../alone/contact.ts";
 import { allowsRestart, type ResumeTasks, whyWaiting } from "../alone/restart-rules.ts";
 import type { AgentClock } from "../clock.ts";
-import { textOf } from "../errors.ts";
+import { ExecutorError, textOf } from "../errors.ts";
 import type { AgentLogger } from "../events.ts";
 import type { Executor, FileContents, StepOptions } from "../executor.ts";
 import { referencedFiles, specOf } from "../files/referenced-files.ts";
@@ -120,6 +120,8 @@ export class Restarter {
     const executor = executors.find((each) => each.supports(task));
     if (executor?.reset === undefined) return;
     const options: StepOptions = { signal, onProgress: (message) => runner.explain(message) };
+    const missingDisk = await executor.missingDiskOf?.(task, options);
+    if (missingDisk !== undefined) throw new ExecutorError("temporary", missingDisk);
     for (const file of referencedFiles(task.spec.container)) await specOf(file, files, options);
     await (await runner.controller()).terminate();
     signal.throwIfAborted();

@@ -20,6 +20,7 @@ import {
 } from "../limits.ts";
 import { StepDeadline } from "./step-deadline.ts";
 import { laterDesired, nextStep, type Step } from "./step.ts";
+import { type MissingDiskOf, untilDisksAreMounted } from "./until-mounted.ts";
 import { untilReady } from "./until-ready.ts";
 
 export interface TaskRunnerOptions {
@@ -38,6 +39,8 @@ export interface TaskRunnerOptions {
   /** The present conditions of the node. They shorten the deadlines of steps. */
   readonly conditions: () => readonly NodeCondition[];
   readonly whyNotReady?: ((task: Task) => Promise<string | undefined>) | undefined;
+  /** As `Executor.missingDiskOf`. */
+  readonly missingDiskOf?: MissingDiskOf | undefined;
   /** The task stays `ready` until this resolves. */
   readonly beforeStart?: ((task: Task, options: StepOptions) => Promise<void>) | undefined;
 }
@@ -239,14 +242,19 @@ export class TaskRunner {
       case "begin-prepare":
         return this.#reached("preparing", "");
       case "prepare":
+        await this.#untilDisksAreMounted(options);
         await (await this.controller()).prepare(options);
         return this.#reached("ready", "");
       case "begin-start":
         await this.#options.beforeStart?.({ ...this.#task, status: this.#status }, options);
+        await this.#untilDisksAreMounted(options);
         return this.#reached("starting", "");
       case "start":
+        // A task that an earlier agent began to start may have seen a reboot since.
+        if (this.#options.status.state === "starting") await this.#untilDisksAreMounted(options);
         return this.#start(await this.controller(), options);
       case "wait": {
+        this.#letExecutorSeeDisks(signal);
         const listeners = { onServing, onVolumes, onPaused: this.#notePaused };
         return this.#exited(await (await this.controller()).wait({ signal, ...listeners }));
       }
@@ -257,6 +265,19 @@ export class TaskRunner {
       case "none":
         return this.#status;
     }
+  }
+
+  async #untilDisksAreMounted(options: StepOptions): Promise<void> {
+    const { clock, missingDiskOf } = this.#options;
+    const task = { ...this.#task, status: this.#status };
+    if (missingDiskOf !== undefined)
+      await untilDisksAreMounted({ task, clock, missingDiskOf }, options);
+  }
+
+  /** An earlier release may have started the task, and has not recorded its disks. */
+  #letExecutorSeeDisks(signal: AbortSignal): void {
+    const task = { ...this.#task, status: this.#status };
+    this.#options.missingDiskOf?.(task, { signal }).catch(() => undefined);
   }
 
   async #start(controller: Controller, options: StepOptions): Promise<TaskStatus> {

@@ -279,6 +279,8 @@ export class Worker {
       resolve: (current) => controllerFor(executors, current, { files }),
       conditions,
       whyNotReady: this.#options.whyNotReady,
+      missingDiskOf: async (current, options) =>
+        executors.find((each) => each.supports(current))?.missingDiskOf?.(current, options),
       beforeStart: async (current, options) => {
         await session?.untilAttached(
           executors.find((each) => each.supports(task)),

@@ -18,6 +18,7 @@ import {
 import { impairedFinding } from "./conditions.ts";
 import { type ExplainContext, info, problem, ranked, type Topic } from "./context.ts";
 import { leftByRollback, repeatedByDeployment } from "./deployed-jobs.ts";
+import { missingDiskFinding } from "./missing-disk.ts";
 import type { Explanation, Finding } from "./explanation.ts";
 import { RECENT_RESTART_MS, USUAL_WRITER_WAIT_MS } from "./limits.ts";
 import { heldFinding, outageAt, outageDetails, votesOn } from "./outage.ts";
@@ -125,6 +126,7 @@ function notStarted(
       advice: [`If this lasts, see \`swarm-node explain node ${nodeArgument(view, node.id)}\`.`],
     });
   }
+  if (taskReasonOf(task.status) === "waits-for-disk") return missingDiskFinding(view, task);
   // The agent says which earlier writer of the task's data it waits for.
   if (error === "" && taskReasonOf(task.status) === "waits-for-writer") {
     const text = `Node ${node.name} starts it when its data have no earlier writer.`;

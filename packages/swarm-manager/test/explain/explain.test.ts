@@ -221,6 +221,16 @@ describe("a task that does not run yet", () => {
     expect(await swarm.explain("service")).toContain(`problem ${finding}`);
   });
 
+  it("waits on its node for a disk that is not mounted", async () => {
+    const swarm = await StagedSwarm.start(["a"]);
+    const message = "the disk at /mnt/data is not mounted";
+    swarm.behaviour = () => ({ state: "preparing", message, reason: "waits-for-disk" });
+    await swarm.deploy(spec(1));
+    expect(await swarm.explain("service")).toContain(
+      `problem waits-for-volume: web.1: It waits for a disk with its data on node a.\n- ${message}\n> Mount the disk on a.`,
+    );
+  });
+
   it("waits for its restart delay in a crash loop", async () => {
     const swarm = await StagedSwarm.start(["a"]);
     swarm.behaviour = () => FAILED;

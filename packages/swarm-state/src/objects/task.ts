@@ -80,6 +80,7 @@ export interface KeptVolume {
  * | `no-free-address` | `pending` | a network has no address left |
  * | `no-suitable-node` | `pending` | the nodes fail other conditions |
  * | `waits-for-writer` | `ready` | an earlier task or container can still write to the task's data |
+ * | `waits-for-disk` | `preparing`, `ready`, `starting` | a disk that had data of the task is not mounted on its node |
  * | `unhealthy-start` | `starting` | it has failed all health checks so far, and gets more time |
  * | `paused` | `running` | its container was paused in its Docker Engine |
  * | `not-started` | `failed`, `rejected` | its command could not be started |
@@ -91,6 +92,7 @@ export type TaskReason =
   | "no-free-address"
   | "no-suitable-node"
   | "waits-for-writer"
+  | "waits-for-disk"
   | "unhealthy-start"
   | "paused"
   | "not-started"

@@ -27,6 +27,7 @@ export async function openSource(
   const volumes: SourceVolume[] = [];
   let workFolder: string | undefined;
   for (const name of request.names.toSorted()) {
+    await parts.disks.requireDiskOf(name);
     const volume = await requireLocalVolume(parts, name);
     const mountpoint = mountpointOf(volume);
     const parent = dirname(mountpoint);

@@ -1,8 +1,8 @@
-import { opendir } from "node:fs/promises";
 import { type DataAccess, type DataFacts, TaskAccessError } from "@waggle/swarm-state";
 import { orTimeout } from "@waggle/swarm-state/internal";
 import { at, listAt, textAt } from "../../base/json.ts";
-import { systemCodeOf, textOf } from "../../errors.ts";
+import { textOf } from "../../errors.ts";
+import { isEmptyFolder } from "../../system/files.ts";
 import { ProgramError, runProgram } from "../../system/run-program.ts";
 import { listContainers, removeContainer } from "../engine/containers.ts";
 import { isEngineAway, isRefusal } from "../engine/errors.ts";
@@ -17,7 +17,7 @@ import {
 import type { ExecutorParts } from "../parts.ts";
 import { lastChangeOf } from "./last-change.ts";
 
-type Parts = Pick<ExecutorParts, "engine" | "clock">;
+type Parts = Pick<ExecutorParts, "engine" | "clock" | "disks">;
 
 /** The facts for which all files must be visited. */
 type Count = Pick<DataFacts, "bytes" | "changedAtMs">;
@@ -37,6 +37,8 @@ export class EngineData implements DataAccess {
   }
 
   async measure(place: string): Promise<DataFacts | undefined> {
+    // The empty mount point says nothing about the data, and a deployment must not look for them on another node.
+    if (await this.#parts.disks.isMissing(place).catch(rethrow)) return { isEmpty: false };
     if (place.startsWith("/")) {
       const isEmpty = await isEmptyFolder(place);
       if (isEmpty === "missing") return undefined;
@@ -71,6 +73,7 @@ export class EngineData implements DataAccess {
     for (const { id } of containers)
       await removeContainer(engine, id, { keepsVolumes: true }).catch(rethrow);
     await deleteVolume(engine, name).catch(rethrow);
+    await this.#parts.disks.forgetVolume(name).catch(rethrow);
   }
 
   /** A count that takes long goes on, and the next call has its result. */
@@ -120,18 +123,6 @@ export class EngineData implements DataAccess {
       "Size",
     );
     return typeof bytes === "number" && bytes >= 0 ? bytes : undefined;
-  }
-}
-
-/** A file is never empty in this sense. `undefined` if this process may not look. */
-async function isEmptyFolder(path: string): Promise<boolean | "missing" | undefined> {
-  try {
-    // A new file system has this folder.
-    for await (const { name } of await opendir(path)) if (name !== "lost+found") return false;
-    return true;
-  } catch (error) {
-    const code = systemCodeOf(error);
-    return code === "ENOENT" ? "missing" : code === "ENOTDIR" ? false : undefined;
   }
 }
 

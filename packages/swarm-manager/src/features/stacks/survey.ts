@@ -134,6 +134,7 @@ export function progressText({ jobStatus, schedule }: Service, survey: Survey): 
   if (unplaced[0] !== undefined) return `${text}: ${unplaced[0].status.error}`;
   if (failures.length > 0) return `${text}, ${failures.length} failed`;
   const news =
+    survey.waiting.find(({ status }) => taskReasonOf(status) === "waits-for-disk") ??
     survey.waiting.find(({ status }) => taskReasonOf(status) === "waits-for-writer") ??
     survey.starting.find(({ status }) => hasNews(status));
   return news === undefined ? text : `${text}: ${news.status.message}`;

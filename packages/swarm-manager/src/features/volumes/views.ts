@@ -1,6 +1,6 @@
 import { hasEnded, replicaKey, STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { Node, Service, Task, View, Volume } from "@waggle/swarm-state";
-import { mountedKey, pathOfPin, volumeId } from "@waggle/swarm-state/internal";
+import { mountedKey, pathOfPin, volumeId, taskReasonOf } from "@waggle/swarm-state/internal";
 import { byAge, type ReplicaName } from "../../planner/replicas.ts";
 import { isLive } from "../../planner/task-facts.ts";
 import { copiesOf, wouldReport } from "../../planner/volumes/copies.ts";
@@ -129,8 +129,9 @@ export function waitingTasksOf(view: View, { name, sinceMs }: Volume): WaitingTa
     const isWanted = isLive(last) && !hasEnded(last);
     const isFailedReplica = last.jobIteration === undefined && hasFailed(last);
     if (!isWanted && !isFailedReplica) return [];
-    const { state, error } = last.status;
-    const problem = error || tasks.findLast(hasFailed)?.status.error;
+    const { state, error, message } = last.status;
+    const missingDisk = taskReasonOf(last.status) === "waits-for-disk" ? message : "";
+    const problem = missingDisk || error || tasks.findLast(hasFailed)?.status.error;
     return [{ service: last.service.name, state, problem }];
   });
   return waiting.slice(0, NAMED_VOLUMES_MAX);

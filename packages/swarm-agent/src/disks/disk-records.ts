@@ -1,0 +1,75 @@
+// The node has one file for each mount point. So a user can delete that file to say that the disk will not return.
+import { createHash } from "node:crypto";
+import { mkdir, readdir, readFile, rm } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { at, entriesAt, textAt } from "../base/json.ts";
+import { PLACES_PER_DISK_MAX } from "../limits.ts";
+import { ignoreMissing, syncEntries, writeFileAtomically } from "../system/files.ts";
+import type { Location } from "./locate.ts";
+
+const SLUG_LENGTH_MAX = 24;
+
+/** What the node saw when the disk of a path or a volume was last there. */
+export interface DiskRecord extends Location {
+  readonly hadFiles: boolean;
+}
+
+/** The records by their place, which is a path or the name of a volume. */
+export type DiskRecords = ReadonlyMap<string, DiskRecord>;
+
+/** The file with the records of one disk, such as `mnt-data-5f2c9a.json`. */
+export function recordFileOf(folder: string, mountPoint: string): string {
+  const slug = (mountPoint.match(/\w+/g) ?? []).join("-").slice(0, SLUG_LENGTH_MAX);
+  const hash = createHash("sha256").update(mountPoint).digest("hex").slice(0, 6);
+  return join(folder, `${slug}-${hash}.json`);
+}
+
+/** Reads the records of all disks. A damaged file counts as empty. */
+export async function readRecords(folder: string): Promise<DiskRecords> {
+  const names = (await readdir(folder).catch(ignoreMissing)) ?? [];
+  const records = new Map<string, DiskRecord>();
+  for (const name of names.filter((each) => each.endsWith(".json")))
+    for (const [place, record] of await readDisk(join(folder, name))) records.set(place, record);
+  return records;
+}
+
+/** Sets or deletes the record of a place in the file of one disk. Calls must not overlap. */
+export async function writeRecord(
+  file: string,
+  place: string,
+  record: DiskRecord | undefined,
+): Promise<void> {
+  const records = (await readDisk(file)).filter(([other]) => other !== place);
+  if (record !== undefined) records.push([place, record]);
+  if (records.length === 0) return rm(file, { force: true });
+  const folder = dirname(file);
+  const isNew = (await mkdir(folder, { recursive: true, mode: 0o700 })) !== undefined;
+  if (isNew) await syncEntries(dirname(folder));
+  const places = Object.fromEntries(records.slice(-PLACES_PER_DISK_MAX));
+  await writeFileAtomically(file, `${JSON.stringify({ places })}\n`);
+}
+
+async function readDisk(file: string): Promise<[string, DiskRecord][]> {
+  const text = (await readFile(file, "utf8").catch(ignoreMissing)) ?? "";
+  const places = entriesAt(parse(text), "places").filter(
+    ([, json]) => textAt(json, "mountPoint") !== "",
+  );
+  return places.map(([place, json]) => [
+    place,
+    {
+      realPath: textAt(json, "realPath"),
+      mountPoint: textAt(json, "mountPoint"),
+      isOnRootDisk: at(json, "isOnRootDisk") === true,
+      identity: textAt(json, "identity") || undefined,
+      hadFiles: at(json, "hadFiles") === true,
+    },
+  ]);
+}
+
+function parse(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

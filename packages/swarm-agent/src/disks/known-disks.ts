@@ -1,0 +1,133 @@
+// The mount point of a missing disk is an ordinary folder, and a database would begin anew in it. Nothing in that folder
+// shows the loss, since it may have stray files or an old copy. So the node remembers which mount had the data.
+import { resolve } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { atMost, repeat } from "../base/waits.ts";
+import type { AgentClock } from "../clock.ts";
+import { textOf } from "../errors.ts";
+import { type AgentLogger, silentLogger } from "../events.ts";
+import { EMPTY_FOLDERS_CHECK_MS } from "../limits.ts";
+import { isEmptyFolder } from "../system/files.ts";
+import { type DiskRecord, readRecords, recordFileOf, writeRecord } from "./disk-records.ts";
+import { locate, type Machine, type Sight, thisMachine } from "./locate.ts";
+import { lossAbove, lossOf } from "./losses.ts";
+
+/** The folders of tasks may be beside it, and no task id has a dot. */
+const RECORDS_FOLDER = "disks.d";
+
+/** Nobody expects these mounts to return with their files. */
+const PASSING_MOUNT_POINT = /^\/(?:|tmp|var\/tmp|dev\/shm|run|run\/user\/\d+)$/;
+
+export interface KnownDisksOptions {
+  /** The records are in a folder below it. Without it, the node remembers nothing. */
+  readonly directory: string | undefined;
+  readonly clock: AgentClock;
+  readonly logger?: AgentLogger | undefined;
+  readonly machine?: Machine | undefined;
+}
+
+/** Data that outlive a task. */
+export interface Place {
+  /** A path of the host, or the name of a volume. */
+  readonly name: string;
+  readonly path: string;
+  /** Whether a new, empty disk will do, as for a cache. */
+  readonly mayBeEmpty?: boolean | undefined;
+}
+
+/** Remembers on which disks tasks keep data, and notices when such a disk is missing. */
+export class KnownDisks {
+  readonly #options: KnownDisksOptions;
+  readonly #folder: string | undefined;
+  readonly #inTurn = atMost(1);
+  /** The places on data disks that had no files at the last look. */
+  readonly #empty = new Map<string, Place>();
+  #opened: AbortController | undefined;
+
+  constructor(options: KnownDisksOptions) {
+    this.#options = options;
+    this.#folder = options.directory && resolve(options.directory, RECORDS_FOLDER);
+  }
+
+  get isEnabled(): boolean {
+    return this.#folder !== undefined;
+  }
+
+  /** Says which disk of these places is missing, and how to go on without it. Records the disks that are there. */
+  async findMissing(places: readonly Place[]): Promise<string | undefined> {
+    for (const place of places) {
+      const missing = await this.#check(place);
+      if (missing !== undefined) return missing;
+    }
+    return undefined;
+  }
+
+  /** Where the disk of a place was mounted. `undefined` for the root disk, and for a place that is not known. */
+  async mountPointOf(name: string): Promise<string | undefined> {
+    return this.#folder && (await readRecords(this.#folder)).get(name)?.mountPoint;
+  }
+
+  /** Call it when the data of the place were deleted on purpose. */
+  async forget(name: string): Promise<void> {
+    this.#empty.delete(name);
+    await this.#store(name, undefined);
+  }
+
+  /** Records when empty places get their first files, until `close`. */
+  open(): void {
+    this.close();
+    this.#opened = new AbortController();
+    const { clock } = this.#options;
+    const { signal } = this.#opened;
+    void repeat({ clock, intervalMs: EMPTY_FOLDERS_CHECK_MS, signal }, async () => {
+      for (const place of [...this.#empty.values()])
+        if ((await isEmptyFolder(place.path)) !== true) await this.#check(place);
+    });
+  }
+
+  close(): void {
+    this.#opened?.abort();
+  }
+
+  async #check(place: Place): Promise<string | undefined> {
+    if (this.#folder === undefined) return undefined;
+    this.#empty.delete(place.name);
+    const sight = await locate(this.#options.machine ?? thisMachine, place.path);
+    const records = await readRecords(this.#folder);
+    const before = records.get(place.name);
+    const loss = (before && lossOf(before, sight, place)) ?? lossAbove(sight, records);
+    if (loss !== undefined) {
+      const what = place.name.startsWith("/") ? place.name : `volume ${place.name}`;
+      const use = what === loss.mountPoint ? "" : `, and ${what} belongs on it`;
+      const file = recordFileOf(this.#folder, loss.mountPoint);
+      return `the disk at ${loss.mountPoint} ${loss.state}${use}. To go on without that disk, delete ${file} on the node`;
+    }
+    const record = recordOf(sight, before);
+    if (record?.hadFiles === false && sight.content === "empty") this.#empty.set(place.name, place);
+    if (!isDeepStrictEqual(record, before)) await this.#store(place.name, record);
+    return undefined;
+  }
+
+  /** A full disk of the node must not keep tasks from starting, so this only logs an error. The next look tries again. */
+  async #store(name: string, record: DiskRecord | undefined): Promise<void> {
+    const folder = this.#folder;
+    if (folder === undefined) return;
+    await this.#inTurn(async () => {
+      const before = (await readRecords(folder)).get(name);
+      if (record !== undefined)
+        await writeRecord(recordFileOf(folder, record.mountPoint), name, record);
+      if (before !== undefined && before.mountPoint !== record?.mountPoint)
+        await writeRecord(recordFileOf(folder, before.mountPoint), name, undefined);
+    }).catch((error: unknown) => {
+      const { logger = silentLogger } = this.#options;
+      logger.warn("could not record the disk of a task's data", { name, error: textOf(error) });
+    });
+  }
+}
+
+function recordOf(sight: Sight, before: DiskRecord | undefined): DiskRecord | undefined {
+  const { realPath, mountPoint, isOnRootDisk, identity, content } = sight;
+  if (PASSING_MOUNT_POINT.test(mountPoint)) return undefined;
+  const hadFiles = content === "unknown" ? before?.hadFiles === true : content === "files";
+  return { realPath, mountPoint, isOnRootDisk, identity, hadFiles };
+}

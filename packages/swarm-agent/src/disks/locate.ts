@@ -1,0 +1,99 @@
+import { readFile, readlink, stat } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { LINKS_IN_PATH_MAX } from "../limits.ts";
+import { ignoreMissing, isEmptyFolder } from "../system/files.ts";
+import { type Mount, mountAt, parseMounts } from "../system/mount-table.ts";
+
+/** A call to such a file system hangs while its server is away, and blocks one of the few threads of this process. */
+const REMOTE_TYPE = /^(?:nfs\d?|cifs|smb3|ceph|9p|afs|lustre|fuse(?:\..*)?)$/;
+/** These are empty after each reboot. */
+const MEMORY_TYPE = /^(?:tmpfs|ramfs)$/;
+
+/** Where the files of a path are. */
+export interface Location {
+  /** The path without symbolic links. */
+  readonly realPath: string;
+  /** Where its file system is mounted. */
+  readonly mountPoint: string;
+  /** Whether that file system is also mounted at `/`. */
+  readonly isOnRootDisk: boolean;
+  /** Differs for a new file system, and stays the same after a reboot. Absent if this process cannot tell. */
+  readonly identity?: string | undefined;
+}
+
+/** The disks of a machine. Tests have their own. */
+export interface Machine {
+  /** Empty on a system without `/proc`. */
+  mounts(): Promise<readonly Mount[]>;
+  /** When the folder was created. */
+  birthOf(folder: string): Promise<string | undefined>;
+}
+
+/** The machine that this process runs on. */
+export const thisMachine: Machine = {
+  mounts: async () =>
+    parseMounts((await readFile("/proc/self/mountinfo", "utf8").catch(ignoreMissing)) ?? ""),
+  birthOf: async (folder) => {
+    const stats = await stat(folder, { bigint: true }).catch(() => undefined);
+    return stats === undefined || stats.birthtimeNs === 0n ? undefined : String(stats.birthtimeNs);
+  },
+};
+
+/** What a look at a path shows. */
+export interface Sight extends Location {
+  /** `unknown` if this process may not look, or the file system is remote. */
+  readonly content: "files" | "empty" | "missing" | "unknown";
+  /** All mount points of the machine. */
+  readonly mountPoints: readonly string[];
+}
+
+/** Finds the disk of a path, which need not exist. It needs no root, because every user may read the table of mounts. */
+export async function locate(machine: Machine, path: string): Promise<Sight> {
+  let mounts = await machine.mounts();
+  const realPath = await followLinks(path, mounts);
+  const content = isRemote(mounts, realPath) ? "unknown" : await contentOf(realPath);
+  // The look at the content has made the system mount a disk that it mounts on demand.
+  if (mountAt(mounts, realPath)?.type === "autofs") mounts = await machine.mounts();
+  const top = mountAt(mounts, realPath);
+  // If the placeholder is still on top, the system could not mount the disk.
+  const mount = top?.type === "autofs" ? mountAt(mounts, dirname(top.directory)) : top;
+  const { directory: mountPoint = "/", type = "" } = mount ?? {};
+  const hasIdentity = !REMOTE_TYPE.test(type) && !MEMORY_TYPE.test(type);
+  return {
+    realPath,
+    mountPoint,
+    isOnRootDisk: mount?.device === mountAt(mounts, "/")?.device,
+    identity: hasIdentity ? await machine.birthOf(mountPoint) : undefined,
+    content,
+    mountPoints: mounts.filter((each) => each.type !== "autofs").map(({ directory }) => directory),
+  };
+}
+
+async function contentOf(path: string): Promise<Sight["content"]> {
+  const isEmpty = await isEmptyFolder(path);
+  if (typeof isEmpty === "boolean") return isEmpty ? "empty" : "files";
+  return isEmpty ?? "unknown";
+}
+
+function isRemote(mounts: readonly Mount[], path: string): boolean {
+  return REMOTE_TYPE.test(mountAt(mounts, path)?.type ?? "");
+}
+
+/** Unlike `realpath`, this also follows a link that leads nowhere, as a link to a missing disk does. */
+async function followLinks(path: string, mounts: readonly Mount[]): Promise<string> {
+  const namesLeft = path.split("/");
+  let reached = "/";
+  let links = 0;
+  for (let name = namesLeft.shift(); name !== undefined; name = namesLeft.shift()) {
+    const next = join(reached, name);
+    const mayFollow = links < LINKS_IN_PATH_MAX && !isRemote(mounts, next);
+    const target = mayFollow ? await readlink(next).catch(() => undefined) : undefined;
+    if (target === undefined) reached = next;
+    else {
+      links += 1;
+      if (target.startsWith("/")) reached = "/";
+      namesLeft.unshift(...target.split("/"));
+    }
+  }
+  return reached;
+}

@@ -1,0 +1,44 @@
+import { isWithin } from "../system/mount-table.ts";
+import type { DiskRecord, DiskRecords } from "./disk-records.ts";
+import type { Sight } from "./locate.ts";
+
+/** What has happened to a disk that the node has used. */
+export interface Loss {
+  readonly mountPoint: string;
+  readonly state: "is not mounted" | "was replaced by an empty one";
+}
+
+/** Compares a place with its record. A folder that somebody has emptied is no loss, and neither is a copy of the disk. */
+export function lossOf(
+  before: DiskRecord,
+  now: Sight,
+  { mayBeEmpty }: { readonly mayBeEmpty?: boolean | undefined },
+): Loss | undefined {
+  const { mountPoint } = before;
+  if (now.realPath !== before.realPath) {
+    // Somebody has changed a link. It may lead to an empty folder on purpose, if the old disk is there.
+    const isRedirected = now.content === "files" || now.mountPoints.includes(mountPoint);
+    return isRedirected ? undefined : { mountPoint, state: "is not mounted" };
+  }
+  if (isUnmounted(before, now)) return { mountPoint, state: "is not mounted" };
+  const isOtherDisk =
+    before.identity !== undefined && now.identity !== undefined && now.identity !== before.identity;
+  const hasLostFiles = before.hadFiles && (now.content === "empty" || now.content === "missing");
+  if (!isOtherDisk || !hasLostFiles || mayBeEmpty === true) return undefined;
+  return { mountPoint, state: "was replaced by an empty one" };
+}
+
+/** A new place may lie below the mount point of a missing disk. That disk would hide its files when it returns. */
+export function lossAbove(now: Sight, records: DiskRecords): Loss | undefined {
+  const missing = [...records.values()].find(
+    (record) =>
+      isWithin(now.realPath, record.mountPoint) && !isWithin(now.mountPoint, record.mountPoint),
+  );
+  return missing && { mountPoint: missing.mountPoint, state: "is not mounted" };
+}
+
+function isUnmounted(before: DiskRecord, now: Sight): boolean {
+  // A bind mount of a folder on the missing disk still exists, and shows the root disk.
+  const hasFallenToRootDisk = now.isOnRootDisk && !before.isOnRootDisk;
+  return hasFallenToRootDisk || !isWithin(now.mountPoint, before.mountPoint);
+}
