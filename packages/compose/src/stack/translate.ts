@@ -1,5 +1,6 @@
 import type { StackServiceJson } from "@waggle/client";
 import type { ComposeModel, Project } from "../model/project.ts";
+import { noticeStoppingBackupTools } from "./backup-tools.ts";
 import { checkKeys } from "./check-keys.ts";
 import type { StackContext } from "./context.ts";
 import { Files } from "./files.ts";
@@ -56,6 +57,7 @@ export async function translateProject(given: Project, deployed?: Deployed): Pro
     const report = root.at("services", key);
     if (name !== `${model.name}_${key}` && !folders.history.hasService(name))
       report.notice(`the service is called ${name}. Others still reach it as ${key}`);
+    noticeStoppingBackupTools(service, report);
     const isProcess = service.image === "process";
     const spec = await serviceOf({ ...stack, key, name, service, isProcess, report });
     services.push({ kind: "service", name, spec, report });
