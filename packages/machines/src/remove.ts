@@ -28,6 +28,8 @@ import { demote, isManager, isReady, warnOfManagerCount } from "./swarm/roles.ts
 export interface RemoveOptions extends InstallOptions {
   /** Goes on if services lose data or their place, if ssh does not reach the machine, or if the swarm ends with it. */
   readonly force?: boolean | undefined;
+  /** With `force`, it is called before the node is taken out of a swarm that goes on. If it rejects, nothing changes. */
+  readonly beforeForcedRemoval?: ((client: Client, nodeId: string) => Promise<void>) | undefined;
 }
 
 /** What is left to do. */
@@ -79,9 +81,10 @@ export async function removeMachine(
         `the context has no other manager. Nothing was changed. Add one: swarm-node context add ${session.context} ssh://USER@HOST`,
       );
     const machines = managers.map((url) => new Ssh(readSshAddress(url), env));
-    await withMachines(machines, signal, (client) =>
-      takeOut(client, node, { force, leave, session }),
-    );
+    await withMachines(machines, signal, async (client) => {
+      if (force) await options.beforeForcedRemoval?.(client, node.ID);
+      await takeOut(client, node, { force, leave, session });
+    });
   }
   if (node !== undefined) await changeMachines(session.context, withoutMachine, env);
   if (login) {

@@ -14,6 +14,7 @@ import { oneLine } from "../../io/output.ts";
 import { sessionOf } from "../../io/session.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
 import { type CliCommand, clientSocketPath } from "../context.ts";
+import { confirmNodeRemoval, SKIP_QUESTION } from "./confirm-deletion.ts";
 import { advertiseOption, listenOption } from "./swarm.ts";
 
 const DEFAULT_CONTEXT = "default";
@@ -59,9 +60,18 @@ export function addMachineCommands(program: CliCommand, io: CliIo): void {
     .alias("remove")
     .argument("<machine>", MACHINE)
     .flag("-f, --force", "also if services need it, if it is lost, or if it is the last machine")
-    .action((name: string, _options: unknown, command: Command) =>
+    .flag("-y, --yes", SKIP_QUESTION)
+    .action((name: string, { yes }: { readonly yes: boolean }, command: Command) =>
       change(command, io, ({ removeMachine }, options, session) =>
-        removeMachine(name, options, session),
+        removeMachine(
+          name,
+          {
+            ...options,
+            beforeForcedRemoval: (client, nodeId) =>
+              confirmNodeRemoval({ client, io, yes }, nodeId),
+          },
+          session,
+        ),
       ),
     );
   addHiddenCommands(group, io);

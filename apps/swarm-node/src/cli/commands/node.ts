@@ -5,6 +5,7 @@ import { renderTable, type TableOptions } from "../../io/table.ts";
 import type { CliCommand } from "../context.ts";
 import { addObjectCommands, findNode, type Kind, NODE_NAME, resolveSelf } from "../objects.ts";
 import { pairs } from "../service-options/values.ts";
+import { confirmNodeRemoval, SKIP_QUESTION } from "./confirm-deletion.ts";
 import { availabilityOption } from "./swarm.ts";
 import { localTasksInstead, printTasks, renderLocalTasks } from "./task-table.ts";
 
@@ -24,19 +25,23 @@ export function addNodeCommands(program: CliCommand, io: CliIo): void {
     "node",
     "manage the nodes of the swarm (only on managers, except `ps`)",
   );
-  const kind: Kind<NodeJson, { readonly force: boolean }> = {
+  const kind: Kind<NodeJson, { readonly force: boolean; readonly yes: boolean }> = {
     naming: NODE_NAME,
     filters: "id, name, role, label or node.label",
     removal: "remove nodes from the swarm; they must be down",
     list: async (client, filters) => (await client.nodes.list({ filters })).map(withHostname),
     inspect: async (client, name) => withHostname(await findNode(client, name)),
-    remove: async (client, name, { force }) =>
-      removeNode(client, await resolveSelf(client, name), force, io),
+    remove: async (client, name, { force, yes }) => {
+      const given = await resolveSelf(client, name);
+      if (force) await confirmNodeRemoval({ client, io, yes }, given);
+      await removeNode(client, given, force, io);
+    },
     idOf: ({ ID }) => ID,
     printList: (nodes, client, options) => printNodes(nodes, client, io, options),
   };
   const { rm } = addObjectCommands(node, kind, io);
   rm.flag("-f, --force", "also remove nodes that are not down, or have pinned volumes");
+  rm.flag("-y, --yes", SKIP_QUESTION);
   node
     .subcommand("ps", "list the tasks of a node; without a name, also on workers")
     .argument("[node]", NODE_NAME, "self")

@@ -20,12 +20,13 @@ import {
   withStackArgument,
 } from "../project.ts";
 import { requireServices } from "../project-services.ts";
+import { confirmVolumeRemoval, SKIP_QUESTION } from "./confirm-deletion.ts";
 import { withApplyOptions } from "./deploy.ts";
 import { printAllLogs } from "./logs.ts";
 import { type LogOptions, withLogOptions } from "./service-logs.ts";
 import { printTasks } from "./task-table.ts";
 import { removeStack } from "./stack-removal.ts";
-import { removeStackWithVolumes } from "./volume-tasks.ts";
+import { removeStackWithVolumes, volumesOfStack } from "./volume-tasks.ts";
 
 /** The argument that names a stack is optional. */
 type Name = string | undefined;
@@ -96,23 +97,51 @@ function addRemoveCommand(stack: CliCommand, io: CliIo): void {
     .flag(
       "-v, --volumes",
       "also delete the volumes that it has created, on all nodes (default: they stay)",
-    );
+    )
+    .flag("-y, --yes", SKIP_QUESTION);
   addProjectOptions(rm).clientAction(
-    async (client, given: string[], { volumes }: { readonly volumes: boolean }) => {
-      const names = await Promise.all(given.map((name) => stackOf(rm, name, io)));
-      if (names.length === 0) names.push(await stackToRemove(rm, io));
-      await removeEach(names, io, (name) =>
-        volumes ? removeStackWithVolumes(client, name, io) : removeStack(client, name, io),
-      );
+    async (client, given: string[], { volumes, yes }: RemoveOptions) => {
+      const stacks = await Promise.all(given.map((name) => stackOf(rm, name, io)));
+      const implied = given.length === 0 ? await requireStack(rm, io) : undefined;
+      if (implied !== undefined) stacks.push(implied);
+      // The command deletes only the volumes that the question has named.
+      const volumesByStack = new Map<string, string[]>();
+      for (const name of volumes ? stacks : [])
+        volumesByStack.set(name, await volumesOfStack(client, name));
+      const question = `Remove ${stacks.length === 1 ? "the stack" : "the stacks"} ${stacks.join(", ")}, and delete these data?`;
+      const hasAsked =
+        volumes &&
+        (await confirmVolumeRemoval(
+          { client, io, yes },
+          [...volumesByStack.values()].flat(),
+          question,
+        ));
+      if (implied !== undefined && !hasAsked)
+        await confirmImpliedStack(rm, { name: implied, yes }, io);
+      await removeEach(stacks, io, (name) => {
+        const names = volumesByStack.get(name);
+        return names
+          ? removeStackWithVolumes(client, { stack: name, names }, io)
+          : removeStack(client, name, io);
+      });
     },
   );
 }
 
+interface RemoveOptions {
+  readonly volumes: boolean;
+  readonly yes: boolean;
+}
+
 /** A file of variables without a name would select the folder's own stack, which is often production. */
-async function stackToRemove(command: Command, io: CliIo): Promise<string> {
-  const name = await requireStack(command, io);
-  if (givenStack(command) !== undefined || (await isNamedByEnvFile(command, name, io))) return name;
-  if (await io.confirm?.(`Remove the stack ${name}?`)) return name;
+async function confirmImpliedStack(
+  command: Command,
+  { name, yes }: { readonly name: string; readonly yes: boolean },
+  io: CliIo,
+): Promise<void> {
+  if (givenStack(command) !== undefined || (await isNamedByEnvFile(command, name, io))) return;
+  // A script must name the stack, also with `--yes`.
+  if (io.confirm !== undefined && (yes || (await io.confirm(`Remove the stack ${name}?`)))) return;
   throw new InvalidArgumentError(
     `nothing was removed. To remove the stack ${name}, name it: swarm-node stack rm ${name}`,
   );

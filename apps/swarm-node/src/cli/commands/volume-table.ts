@@ -64,7 +64,7 @@ function formerNodesOf({ FormerNodes }: PinnedVolumeJson): VolumeNodeJson[] {
 }
 
 /** Managers of earlier releases know only where a volume has been. */
-function copiesOf(volume: PinnedVolumeJson): readonly VolumeCopyJson[] {
+export function copiesOf(volume: PinnedVolumeJson): readonly VolumeCopyJson[] {
   return volume.Copies ?? formerNodesOf(volume).map((Node) => ({ Node }));
 }
 

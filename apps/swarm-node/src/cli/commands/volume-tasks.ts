@@ -32,18 +32,22 @@ export async function removeVolume(
   }
 }
 
-/** Removes a stack, and then the volumes that it has created. It can be repeated if a volume was left. */
-export async function removeStackWithVolumes(
-  client: Client,
-  stack: string,
-  io: CliIo,
-): Promise<void> {
+/** The names of the volumes that a stack has created, and of its pinned paths. */
+export async function volumesOfStack(client: Client, stack: string): Promise<string[]> {
   const services = await servicesOfStack(client, stack);
-  const names = (await client.volumes.list({ all: true }))
+  return (await client.volumes.list({ all: true }))
     .filter(({ Name, Stack }) =>
       Stack === undefined ? services.some((each) => creates(each, Name)) : Stack === stack,
     )
     .map(({ Name }) => Name);
+}
+
+/** Removes a stack, and then these volumes of it. It can be repeated if a volume was left. */
+export async function removeStackWithVolumes(
+  client: Client,
+  { stack, names }: { readonly stack: string; readonly names: readonly string[] },
+  io: CliIo,
+): Promise<void> {
   await removeStack(client, stack, io).catch((error: unknown) => {
     if (names.length === 0 || !isNotFound(error)) throw error;
   });

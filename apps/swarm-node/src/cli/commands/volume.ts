@@ -4,6 +4,13 @@ import { type CliIo, explainInterrupt } from "../../io/cli-io.ts";
 import { byName, oneLine } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
 import { NODE_NAME, removeEach, resolveSelf } from "../objects.ts";
+import {
+  confirmCopyRemoval,
+  confirmReplacingImport,
+  confirmReplacingMove,
+  confirmVolumeRemoval,
+  SKIP_QUESTION,
+} from "./confirm-deletion.ts";
 import { addExportCommand } from "./volume-export.ts";
 import { confirmFailover } from "./volume-failover.ts";
 import { measureCopies, newerDataWarnings, releaseText } from "./volume-newer.ts";
@@ -13,9 +20,10 @@ import { removeVolume, untilUsersRun } from "./volume-tasks.ts";
 interface MoveOptions {
   readonly replace: boolean;
   readonly detach: boolean;
+  readonly yes: boolean;
   /** Only of `move`. */
   readonly copy: boolean;
-  /** Only of `import`. */
+  /** Only of `import` and `rm`. */
   readonly node?: string;
 }
 
@@ -37,9 +45,13 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
     .description("delete volumes that no service mounts, on all nodes")
     .argument("<volume...>", NAME)
     .option("--node <node>", `delete only the old copy on this node: ${NODE_NAME}`)
-    .clientAction(async (client, names: string[], options: { readonly node?: string }) => {
+    .flag("-y, --yes", SKIP_QUESTION)
+    .clientAction(async (client, names: string[], options: Pick<MoveOptions, "node" | "yes">) => {
       if (options.node === "") throw new Error("the node's name is empty. Nothing changed.");
       const node = options.node && (await resolveSelf(client, options.node));
+      const asking = { client, io, yes: options.yes };
+      if (node === undefined) await confirmVolumeRemoval(asking, names);
+      else await confirmCopyRemoval(asking, names, node);
       await removeEach(names, io, (name) => removeVolume(client, { name, node }, io));
     });
   volume
@@ -53,11 +65,14 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
     .addOption(
       new Option("--no-copy", "use the volume that the node has, as it is").conflicts("replace"),
     )
+    .flag("-y, --yes", SKIP_QUESTION)
     .flag("-d, --detach", DETACH)
-    .clientAction(async (client, name: string, node: string, options: MoveOptions) => {
+    .clientAction(async (client, name: string, given: string, options: MoveOptions) => {
+      const node = await resolveSelf(client, given);
+      if (options.replace) await confirmReplacingMove({ client, io, yes: options.yes }, name, node);
       const how = { replace: options.replace, noCopy: !options.copy };
       const before = how.replace || how.noCopy ? await measureCopies(client) : [];
-      const begun = await client.volumes.move(name, await resolveSelf(client, node), how);
+      const begun = await client.volumes.move(name, node, how);
       const move = { name, targetId: begun.Move?.To.ID ?? "", replace: how.replace };
       for (const warning of newerDataWarnings(before, move)) io.err(`Warning: ${warning}\n`);
       await follow(client, begun, options, io);
@@ -85,12 +100,10 @@ function addFailoverCommand(volume: CliCommand, io: CliIo): void {
     .argument("<volume>", NAME)
     .flag("-y, --yes", "do not ask; needed without a terminal")
     .flag("-d, --detach", DETACH)
-    .clientAction(
-      async (client, name: string, options: MoveOptions & { readonly yes: boolean }) => {
-        await confirmFailover(client, { name, yes: options.yes }, io);
-        await follow(client, await client.volumes.failover(name), options, io);
-      },
-    );
+    .clientAction(async (client, name: string, options: MoveOptions) => {
+      await confirmFailover(client, { name, yes: options.yes }, io);
+      await follow(client, await client.volumes.failover(name), options, io);
+    });
 }
 
 function addArchiveCommands(volume: CliCommand, io: CliIo): void {
@@ -107,10 +120,14 @@ function addArchiveCommands(volume: CliCommand, io: CliIo): void {
       "--replace",
       "delete a volume of this name that the node has, once the upload is complete",
     )
+    .flag("-y, --yes", SKIP_QUESTION)
     .flag("-d, --detach", DETACH)
     .clientAction(async (client, name: string, file: string | undefined, options: MoveOptions) => {
       const { openArchive } = await import("../../io/archives.ts");
       const node = options.node && (await resolveSelf(client, options.node));
+      // Without a file, standard input has the archive, and cannot give an answer.
+      const yes = options.yes || file === undefined || file === "-";
+      if (options.replace) await confirmReplacingImport({ client, io, yes }, name, node);
       const how = { node, replace: options.replace };
       const begun = await client.volumes.import(name, await openArchive(file), how);
       await follow(client, begun, options, io);
