@@ -199,3 +199,15 @@ test.each([
   expect(hostsWithTask(run)).toEqual(waits ? [SOURCE] : []);
   await untilMoved(run);
 });
+
+test("a task waits for a lost mount, and then runs with its data", async () => {
+  const run = await startDatabase();
+  const { tasks } = run.host(SOURCE);
+  tasks.volumes.unmounted.add("data");
+  tasks.powerLoss();
+  await run.advance(30_000);
+  expect(hostsWithTask(run)).toEqual([]);
+  tasks.volumes.unmounted.clear();
+  await untilMoved(run);
+  expect(hostsWithTask(run)).toEqual([SOURCE]);
+});

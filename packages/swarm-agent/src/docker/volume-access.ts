@@ -21,8 +21,8 @@ export function createVolumeAccess(parts: ExecutorParts, nodeId: string): OpenVo
       files: folders.files(signal),
       copies: copies.access(signal),
       inspect: async (name) => {
-        // Each move, import and export begins here, so this is the time to clean up after a crash.
         await parts.disks.requireDiskOf(name);
+        // Each move, import and export begins here, so this is the time to clean up after a crash.
         await folders.settle();
         void copies.removeForgotten();
         return throughEngine.inspect(name);
