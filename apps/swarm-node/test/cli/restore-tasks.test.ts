@@ -1,8 +1,8 @@
-import type { PinnedVolumeJson } from "@waggle/client";
+import type { PinnedVolumeJson, ServiceJson } from "@waggle/client";
 import { expect, test, vi } from "vitest";
 import { untilRestoredServicesRun } from "../../src/cli/commands/restore-tasks.ts";
 
-function finish(State: "missing" | "restored", availability: "active" | "pause") {
+function finish(State: "missing" | "restored", availability: "active" | "pause", Replicas = 1) {
   const volume: PinnedVolumeJson = {
     Name: "rows",
     Node: { ID: "a", Hostname: "a", State: availability },
@@ -10,7 +10,11 @@ function finish(State: "missing" | "restored", availability: "active" | "pause")
     FormerNodes: [],
     Waiting: [{ Service: "db", State: "pending" }],
   };
-  const client = { volumes: { list: () => Promise.resolve([volume]) } };
+  const service = { Spec: { Name: "db", Mode: { Replicated: { Replicas } } } } as ServiceJson;
+  const client = {
+    volumes: { list: () => Promise.resolve([volume]) },
+    services: { list: () => Promise.resolve([service]) },
+  };
   const restored = { Volumes: [{ Name: "rows", State, Detail: "" }] };
   const io = { err: vi.fn(), signal: new AbortController().signal };
   return untilRestoredServicesRun(client, restored, { availability }, io);
@@ -26,3 +30,7 @@ test.each(["missing", "restored"] as const)(
     await expect(finish(state, "pause")).resolves.toBeUndefined();
   },
 );
+
+test("a service without replicas needs no data", async () => {
+  await expect(finish("missing", "active", 0)).resolves.toBeUndefined();
+});

@@ -7,13 +7,22 @@ import { untilUsersRun } from "./volume-tasks.ts";
 
 /** Waits for the tasks that have data, except those that the user keeps from running. Rejects if one cannot run. */
 export async function untilRestoredServicesRun(
-  client: { readonly volumes: Pick<Client["volumes"], "list"> },
+  client: {
+    readonly volumes: Pick<Client["volumes"], "list">;
+    readonly services: Pick<Client["services"], "list">;
+  },
   { Volumes: outcomes = [] }: Restored,
   { availability = "active" }: Pick<RestoreOptions, "availability">,
   io: Pick<CliIo, "err" | "signal">,
 ): Promise<void> {
   const volumes = await client.volumes.list({ signal: io.signal });
-  const used = volumes.filter(({ Services }) => Services.length > 0);
+  const services = volumes.length === 0 ? [] : await client.services.list({ signal: io.signal });
+  const scaledToZero = services
+    .filter(({ Spec }) => Spec.Mode.Replicated?.Replicas === 0)
+    .map(({ Spec }) => Spec.Name);
+  const used = volumes.filter(({ Services }) =>
+    Services.some((name) => !scaledToZero.includes(name)),
+  );
   const missing = used.filter(({ Name }) =>
     outcomes.some((outcome) => outcome.Name === Name && outcome.State === "missing"),
   );
