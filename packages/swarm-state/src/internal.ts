@@ -23,7 +23,7 @@ export {
 } from "./limits.ts";
 export { deploymentSourceSchema, KEPT_IMAGES_SINCE, SOURCES_SINCE } from "./objects/stack.ts";
 export { holdersOf, invitedUser, understoodVersion, userWithKey } from "./lookups.ts";
-export { ALERTS_ID } from "./objects/alerts.ts";
+export { ALERTS_ID, CAUSE_CODES_SINCE } from "./objects/alerts.ts";
 export { addressesOf, holdsAddresses } from "./objects/address-holders.ts";
 export {
   artifactIdOf,

@@ -50,3 +50,15 @@ test("in a terminal, the history fits 120 columns, and has the whole of each fai
   expect(text).toContain("蜂…\n");
   expect(text.replaceAll("\n ", "")).toContain(`Revision 1 failed at shop_web: ${Message}`);
 });
+
+test("the history says which service has kept its image", () => {
+  const Message = "stays on the image db:16 of revision 2";
+  const KeptImages = [{ Service: "shop_db", Revision: 2, Reason: "ran-well", Message }] as const;
+  const rollback = revision({ Number: 3, RollbackTo: 1, KeptImages });
+  expect(renderHistory([rollback], { isTerminal: true })).toContain(
+    `In revision 3, shop_db ${Message}`,
+  );
+  expect(renderHistory([rollback], { isTerminal: false })).toMatch(
+    /MESSAGE +KEPT IMAGES\n.* shop_db stays on the image db:16 of revision 2\n$/,
+  );
+});

@@ -1,4 +1,4 @@
-import { OPEN_ALERTS_MAX, WAITING_MESSAGES_MAX } from "../limits.ts";
+import { LIST_ITEMS_MAX, OPEN_ALERTS_MAX, WAITING_MESSAGES_MAX } from "../limits.ts";
 import { list, optional, record } from "../schema/composites.ts";
 import { flag, number, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
@@ -8,6 +8,9 @@ import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 /** The id of the only object of the kind `alerts`. */
 export const ALERTS_ID: string = "alerts".padStart(25, "0");
 
+/** The state version from which an alert records the causes that it has reported. */
+export const CAUSE_CODES_SINCE = 14;
+
 /** A problem whose beginning is in a message, and whose end is not. */
 export interface OpenAlert {
   readonly key: string;
@@ -15,6 +18,8 @@ export interface OpenAlert {
   readonly subject: string;
   /** The cause of its first finding in `explain`. */
   readonly cause: string;
+  /** The causes that it has reported, such as `exit-1`. Another one gets a further alert. Absent: it stands for all. */
+  readonly causeCodes?: readonly string[] | undefined;
   readonly sinceMs: number;
   /** Whether it began soon after its last end. Its next end then has to last longer. */
   readonly hasReturned: boolean;
@@ -44,6 +49,7 @@ export const alertsSchema: Schema<Alerts> = record<Alerts>({
       key: shortText,
       subject: shortText,
       cause: shortText,
+      causeCodes: optional(list(shortText, LIST_ITEMS_MAX), { since: CAUSE_CODES_SINCE }),
       sinceMs: number(),
       hasReturned: flag,
     }),

@@ -36,6 +36,9 @@ export const ALERT_LINE_MAX = 400;
 /** Findings of one problem in a message, and the details and the advice of each. */
 export const ALERT_FINDINGS_MAX = 3;
 
+/** Causes that an open alert records. One with more stands for all causes of its problem. */
+export const ALERT_CAUSES_MAX = 20;
+
 /** Problems in each list of a message, and names in one of its lines. */
 export const ALERT_LISTED_MAX = 50;
 

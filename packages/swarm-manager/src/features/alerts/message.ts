@@ -3,6 +3,7 @@ import { usableCopyOf } from "../../rules/standby.ts";
 import { isNodeLost } from "../../rules/volume-advice.ts";
 import { counted, durationText, firstFew } from "../../rules/words.ts";
 import { timeText } from "../https/describe.ts";
+import { isAbout, problemKeyOf } from "./coverage.ts";
 import { ALERT_FINDINGS_MAX, ALERT_LINE_MAX, ALERT_LISTED_MAX, ALERT_TEXT_MAX } from "./limits.ts";
 import type { LeaderFacts, Problem } from "./problems.ts";
 
@@ -53,8 +54,9 @@ function* linesOf(tx: Transaction, news: News, facts: LeaderFacts): Generator<st
   yield* failoverLines(tx, lostNodeIds);
   const ends = ended.map(({ subject, cause }) => `${subject} (${cause})`);
   yield* namesLine("Ended", ends);
-  for (const { key } of began) {
-    const own = problems.filter((problem) => problem.key === key);
+  for (const alert of began) {
+    const key = problemKeyOf(alert);
+    const own = problems.filter((problem) => problem.key === key && isAbout(alert, problem));
     yield* own.slice(0, ALERT_FINDINGS_MAX).flatMap(findingLines);
   }
 }

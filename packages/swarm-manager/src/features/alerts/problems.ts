@@ -1,5 +1,5 @@
 import type { Change, Node, Service, Task, View } from "@waggle/swarm-state";
-import { STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
+import { volumeNamed } from "@waggle/swarm-state";
 import { isOneOff, isScaledToZero } from "@waggle/swarm-state/internal";
 import type { ManagerView } from "../../control/api.ts";
 import type { ControlContext } from "../../control/method.ts";
@@ -12,11 +12,12 @@ import { failingWorkFinding } from "../../explain/failing-work.ts";
 import { withFork } from "../../explain/fork.ts";
 import type { FailingWork, LeaderContext } from "../../loop/reconcilers.ts";
 import { isLive } from "../../planner/task-facts.ts";
-import { membersOf } from "../../rules/stack-members.ts";
 import { namedNode } from "../../rules/words.ts";
 import { explainCertificates } from "../routes/views.ts";
 import { explainFailures } from "../stacks/explain.ts";
+import { causeCodesOfNode, causeCodesOfService, isCrash } from "./causes.ts";
 import { ALERT_AFTER_MS, ALERT_LINE_MAX, ALERT_SWEEP_MS_PER_OBJECT } from "./limits.ts";
+import { isLost, isRetired, lostNodeOfFinding, lostNodeOfStack } from "./lost-nodes.ts";
 
 /** What alerts need of the leader. */
 export interface LeaderFacts
@@ -29,10 +30,12 @@ export interface LeaderFacts
 
 /** A finding of `explain` that deserves an alert. */
 export interface Problem {
-  /** `KIND/ID/TOPIC`. Problems with the same key are one alert. */
+  /** `KIND/ID/TOPIC`. Problems with the same key are one alert, if they begin together. */
   readonly key: string;
   readonly subject: string;
   readonly finding: Finding;
+  /** Tell its cause from others with the same key. A code that no open alert has gets a further alert. Default: none. */
+  readonly causeCodes?: readonly string[];
   /** The lost node that has caused it. The problem is then a part of that node's alert. */
   readonly lostNodeId?: string | undefined;
   /** Whether users expect it, as after they have drained a node. Such a problem neither opens nor closes an alert. */
@@ -132,7 +135,8 @@ async function problemsOf(
   const key = `${name}/deployment`;
   const subject = `stack ${object.name}`;
   const findings = explainFailures(view, object).filter(isProblem);
-  return findings.map((finding) => ({ key, subject, finding }));
+  const causeCodes = [`revision-${object.deployment.number}`];
+  return findings.map((finding) => ({ key, subject, finding, causeCodes }));
 }
 
 /** The problems of a node. Those of standby copies are left out, because they are reported for their services. */
@@ -146,32 +150,33 @@ function ofNode(context: ExplainContext, node: Node, manager: ManagerView | unde
       const ownTopic = cause === "node-condition" ? text.slice(0, ALERT_LINE_MAX) : cause;
       const topic = node.status.state === "down" ? "node-down" : ownTopic;
       const isExpected = isRetired(node) || (cause === "volume-pinned" && !isLost(node));
-      return { key: `node/${node.id}/${topic}`, subject, finding, isExpected };
+      const causeCodes = causeCodesOfNode(node, finding);
+      return { key: `node/${node.id}/${topic}`, subject, finding, causeCodes, isExpected };
     });
 }
 
 async function ofService(context: ExplainContext, service: Service): Promise<Problem[]> {
   const { view } = context;
   if (isOneOff(service.spec) || isScaledToZero(service)) return [];
-  const findings = await findingsOfService(context, service);
-  findings.push(...(await explainCertificates(context, service)));
-  const lostNodeIn = (finding: Finding | undefined): string | undefined =>
-    finding?.related.find(({ id }) => isLost(view.get("node", id)))?.id;
-  const moveFromLostNode = findings.find(
-    (finding) => finding.cause === "moved" && lostNodeIn(finding) !== undefined,
-  );
-  const problemOf = (finding: Finding): Problem => {
+  const findings: (Finding & { readonly host?: string })[] = [
+    ...(await findingsOfService(context, service)),
+    ...(await explainCertificates(context, service)),
+  ];
+  const problemOf = ({ host, ...finding }: (typeof findings)[number]): Problem => {
     const { cause, atMs, related } = finding;
     const isOfTasks = OF_TASKS.has(cause);
-    // A task that fits on no node names all kinds of nodes, also lost ones that it never ran on.
-    const ownLostNodeId = lostNodeIn(cause === "no-suitable-node" ? moveFromLostNode : finding);
+    const causeCodes = host === undefined ? causeCodesOfService(view, service, finding) : [host];
+    const mayMissOthers = isOfTasks && isCrash(causeCodes);
     const runsAgain =
       cause === "restarted" && !related.some(({ id }) => isStarting(view.get("task", id)));
     return {
       key: `service/${service.id}/${isOfTasks ? "tasks" : cause}`,
       subject: `service ${service.spec.name}`,
       finding,
-      lostNodeId: ownLostNodeId ?? (isOfTasks ? lostNodeOfStack(view, service) : undefined),
+      causeCodes,
+      lostNodeId:
+        lostNodeOfFinding(view, service, finding) ??
+        (mayMissOthers ? lostNodeOfStack(view, service) : undefined),
       lastMs: runsAgain ? atMs : undefined,
     };
   };
@@ -184,24 +189,6 @@ function isStarting(task: Task | undefined): boolean {
   return task !== undefined && isLive(task) && task.status.state !== "running";
 }
 
-/** The lost node without which another service of the stack is down. A web server often fails without its database. */
-function lostNodeOfStack(view: View, { id, spec }: Service): string | undefined {
-  const stack = spec.labels[STACK_LABEL];
-  if (stack === undefined) return undefined;
-  const isOnLostNode = ({ nodeId }: Task): boolean => isLost(view.get("node", nodeId));
-  for (const other of membersOf(view, "service", stack)) {
-    const isJob = other.jobStatus !== undefined;
-    if (other.id === id || isJob) continue;
-    const isDown = [...view.listBy("task", "running", other.id)].every(isOnLostNode);
-    if (!isDown) continue;
-    const tasks = [...view.tasksOfService(other.id)];
-    const shouldRun = tasks.some(isLive);
-    const lostTask = tasks.find(isOnLostNode);
-    if (shouldRun && lostTask !== undefined) return lostTask.nodeId;
-  }
-  return undefined;
-}
-
 function ofWork(view: View, work: FailingWork): Problem[] {
   const { reconciler, key } = work;
   // An alert about the webhook would have to go through that webhook.
@@ -212,7 +199,9 @@ function ofWork(view: View, work: FailingWork): Problem[] {
   const lostNodeId = nodeIds.find((id) => isLost(view.get("node", id ?? "")));
   const finding = failingWorkFinding(work);
   const subject = `background work (${reconciler})`;
-  return [{ key: `work/${reconciler}/failing`, subject, finding, lostNodeId }];
+  return [
+    { key: `work/${reconciler}/failing`, subject, finding, causeCodes: [work.code], lostNodeId },
+  ];
 }
 
 function ofBackups(context: ExplainContext): Problem[] {
@@ -222,13 +211,4 @@ function ofBackups(context: ExplainContext): Problem[] {
 
 function isProblem({ severity }: Finding): boolean {
   return severity === "problem";
-}
-
-/** Users drain a worker before they switch it off. A drained manager still counts for the quorum. */
-function isRetired({ spec, manager }: Node): boolean {
-  return spec.availability === "drain" && manager === undefined;
-}
-
-function isLost(node: Node | undefined): boolean {
-  return node?.status.state === "down" && !isRetired(node);
 }

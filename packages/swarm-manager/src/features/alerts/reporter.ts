@@ -1,9 +1,18 @@
 import type { Alerts, OpenAlert } from "@waggle/swarm-state";
-import { ALERTS_ID, OPEN_ALERTS_MAX, WAITING_MESSAGES_MAX } from "@waggle/swarm-state/internal";
+import {
+  ALERTS_ID,
+  CAUSE_CODES_SINCE,
+  OPEN_ALERTS_MAX,
+  understoodVersion,
+  WAITING_MESSAGES_MAX,
+} from "@waggle/swarm-state/internal";
+import { groupBy } from "../../internal/maps.ts";
+import { furtherKey, lasts, newCausesOf, problemKeyOf } from "./coverage.ts";
 import { Differences } from "./differences.ts";
 import {
   ALERT_AFTER_MS,
   ALERT_BURST_MAX,
+  ALERT_CAUSES_MAX,
   ALERT_FLAPPING_MS,
   ALERT_LINE_MAX,
   ALERT_REST_FACTOR,
@@ -15,8 +24,9 @@ import { type LeaderFacts, type Problem, Problems } from "./problems.ts";
 
 /** What one comparison of the problems with the open alerts reads. */
 interface Comparison {
-  readonly open: readonly OpenAlert[];
-  readonly problems: readonly Problem[];
+  /** Both by the key of the problems. */
+  readonly open: ReadonlyMap<string, readonly OpenAlert[]>;
+  readonly problems: ReadonlyMap<string, readonly Problem[]>;
   readonly differences: Differences;
   readonly nowMs: number;
 }
@@ -32,7 +42,7 @@ export class Reporter {
   readonly #facts: LeaderFacts;
   /** What the last comparison has found. */
   #differences: Differences | undefined;
-  /** When alerts have ended, by key. */
+  /** When alerts have ended, by the key of their problems. */
   readonly #endedMs = new Map<string, number>();
 
   constructor(facts: LeaderFacts) {
@@ -61,33 +71,62 @@ export class Reporter {
     if (alerts === undefined) return undefined;
     const differences = new Differences(nowMs, this.#differences);
     this.#differences = differences;
-    const comparison = { open: alerts.open, problems, differences, nowMs };
+    const comparison = {
+      open: groupBy(alerts.open, problemKeyOf),
+      problems: groupBy(problems, ({ key }) => key),
+      differences,
+      nowMs,
+    };
     const ended = findEnded(comparison);
     const mayOpenMore = alerts.open.length - ended.length < OPEN_ALERTS_MAX;
     const began = mayOpenMore ? this.#findBegun(comparison) : [];
     if (!differences.isMessageDue || !hasRoomForMessage(alerts, nowMs)) return undefined;
-    return { began, ended, problems };
+    return { began, ended: [...ended, ...findReplaced(comparison, began, ended)], problems };
   }
 
-  /** The new alerts for the problems that have lasted. Of several problems with one key, the first gives the alert its cause. */
+  /** The new alerts for the problems, and the causes, that have lasted. Causes that begin together share an alert. */
   #findBegun({ open, problems, differences, nowMs }: Comparison): OpenAlert[] {
-    const openKeys = new Set(open.map(({ key }) => key));
-    const began = new Map<string, OpenAlert>();
-    for (const problem of problems) {
-      const { key, lostNodeId, isExpected = false, lastMs = nowMs } = problem;
-      const needsOwnAlert = lostNodeId === undefined && !isExpected && !openKeys.has(key);
-      if (!needsOwnAlert) continue;
-      const { sinceMs, hasLasted } = differences.note("began", key, lastMs);
-      if (hasLasted && !began.has(key)) began.set(key, this.#alertOf(problem, sinceMs));
+    const began: OpenAlert[] = [];
+    for (const [key, all] of problems) {
+      const alerts = open.get(key) ?? [];
+      const own = all.filter(({ lostNodeId, isExpected }) => !lostNodeId && isExpected !== true);
+      const lasting = own.flatMap((problem) => {
+        // The first alert does not wait for one cause to last, because a program can fail differently each time.
+        const alertKeys =
+          alerts.length === 0
+            ? [key]
+            : newCausesOf(problem, alerts).map((code) => furtherKey(key, code));
+        return alertKeys.flatMap((alertKey) => {
+          const { sinceMs, hasLasted } = differences.note(
+            "began",
+            alertKey,
+            problem.lastMs ?? nowMs,
+          );
+          return hasLasted ? this.#alertOf(problem, alertKey, sinceMs) : [];
+        });
+      });
+      const causes = new Set(own.flatMap((problem) => newCausesOf(problem, alerts)));
+      if (lasting[0] !== undefined) began.push(this.#withCauses(lasting[0], [...causes]));
     }
-    return [...began.values()];
+    return began;
   }
 
-  #alertOf({ key, subject, finding }: Problem, sinceMs: number): OpenAlert {
-    const endedAtMs = this.#endedMs.get(key);
+  #alertOf(
+    { key: problemKey, subject, finding }: Problem,
+    key: string,
+    sinceMs: number,
+  ): OpenAlert {
+    const endedAtMs = this.#endedMs.get(problemKey);
     const hasReturned = endedAtMs !== undefined && sinceMs - endedAtMs < ALERT_FLAPPING_MS;
     const { cause } = finding;
     return { key, subject: subject.slice(0, ALERT_LINE_MAX), cause, sinceMs, hasReturned };
+  }
+
+  /** Without its causes, an alert stands for all. So it also does if it has too many. */
+  #withCauses(alert: OpenAlert, causeCodes: readonly string[]): OpenAlert {
+    const isStorable = understoodVersion(this.#facts.store.view()) >= CAUSE_CODES_SINCE;
+    const hasFew = causeCodes.length > 0 && causeCodes.length <= ALERT_CAUSES_MAX;
+    return isStorable && hasFew ? { ...alert, causeCodes } : alert;
   }
 
   /** One write has the message and the alerts that it opens and ends, so a new leader neither loses nor repeats it. */
@@ -108,25 +147,44 @@ export class Reporter {
     });
     for (const [key, atMs] of this.#endedMs)
       if (clock.now() - atMs > 2 * ALERT_FLAPPING_MS) this.#endedMs.delete(key);
-    for (const key of ended) this.#endedMs.set(key, clock.now());
+    for (const alert of news.ended) this.#endedMs.set(problemKeyOf(alert), clock.now());
   }
 }
 
 /** The open alerts whose problem has been absent for long enough. */
 function findEnded({ open, problems, differences, nowMs }: Comparison): OpenAlert[] {
-  const presentKeys = new Set(problems.map(({ key }) => key));
   const ended: OpenAlert[] = [];
-  for (const alert of open) {
+  for (const alert of [...open.values()].flat()) {
     const [kind, id] = alert.key.split("/");
+    const key = problemKeyOf(alert);
+    const present = problems.get(key) ?? [];
     // A node that is down reports no conditions, so its other alerts stay open.
-    const isNodeDown = presentKeys.has(`${kind}/${id}/node-down`);
-    if (presentKeys.has(alert.key) || isNodeDown) continue;
+    if (lasts(alert, present) || problems.has(`${kind}/${id}/node-down`)) continue;
+    // The last alert of a problem stays until the new cause has one.
+    const isLast = open.get(key)?.some((other) => lasts(other, present)) !== true;
+    if (present.length > 0 && isLast) continue;
     // A problem that has returned before must be absent for longer.
     const extraMs = alert.hasReturned ? ALERT_FLAPPING_MS - ALERT_AFTER_MS : 0;
     const { hasLasted } = differences.note("ended", alert.key, nowMs - extraMs);
     if (hasLasted) ended.push(alert);
   }
   return ended;
+}
+
+/** The alerts whose cause has given way to that of a new alert. One message reports both. */
+function findReplaced(
+  { open, problems }: Comparison,
+  began: readonly OpenAlert[],
+  ended: readonly OpenAlert[],
+): OpenAlert[] {
+  return began
+    .map(problemKeyOf)
+    .flatMap((key) =>
+      (open.get(key) ?? []).filter(
+        (alert) =>
+          !alert.hasReturned && !ended.includes(alert) && !lasts(alert, problems.get(key) ?? []),
+      ),
+    );
 }
 
 /** Each message moves `messagesUntilMs` ahead by one spacing. A burst has ended when that time is too far ahead. */

@@ -68,11 +68,11 @@ export async function explainRoutes(
 export async function explainCertificates(
   context: ExplainContext,
   service: Service,
-): Promise<Finding[]> {
+): Promise<(Finding & { readonly host: string })[]> {
   if (routesOf(service).length === 0) return [];
   const nodes = { ports: {}, findings: () => [], isClosed: () => false };
   const views = await routeViews(context, [service], nodes);
-  return views.map((view) => ({ ...findingOf(view), details: [] }));
+  return views.map((view) => ({ ...findingOf(view), details: [], host: view.route.host }));
 }
 
 function findingOf({ route, service, url, readyTasks, certificate }: RouteView): Finding {

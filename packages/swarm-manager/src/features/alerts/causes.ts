@@ -1,0 +1,65 @@
+// Tells the causes of problems with the same key apart, so that a new cause does not hide behind an open alert.
+import type { Node, Service, View, Volume } from "@waggle/swarm-state";
+import { conditionsOf, startsUnhealthy, taskReasonOf } from "@waggle/swarm-state/internal";
+import type { Finding } from "../../explain/explanation.ts";
+import { endedByItself } from "../../planner/restart-policy.ts";
+
+/** A program that has failed without an exit code of its own, as by its health check. */
+const UNHEALTHY = "unhealthy";
+const NOT_STARTED = "not-started";
+
+/** Codes that stay the same while the cause does. Empty if all such findings have one cause. */
+export function causeCodesOfService(view: View, service: Service, finding: Finding): string[] {
+  const { cause } = finding;
+  if (
+    ["failed", "rejected", "restarted", "not-restarted", "starting", "run-failed"].includes(cause)
+  )
+    return [crashCodeOf(view, finding)];
+  if (cause === "task-paused") return [cause];
+  if (["no-suitable-node", "node-without-task", "replacement-held"].includes(cause))
+    return ["no-node", ...outageCodes(view, service)];
+  if (cause === "waits-for-volume" || cause === "waits-for-old-task")
+    return ["waits-for-data", ...outageCodes(view, service)];
+  if (cause === "update-paused") return [`spec-${service.specVersion}`];
+  if (cause === "rolled-back") return [`at-${service.updateStatus?.startedAtMs}`];
+  if (cause !== "standby") return [];
+  const { problem } = failingStandbyOf(view, finding) ?? {};
+  return [problem === undefined ? "late" : (problem.reason ?? "failing")];
+}
+
+/** A node can have several conditions of one kind, such as two full disks. */
+export function causeCodesOfNode(node: Node, { cause, details }: Finding): string[] {
+  if (cause !== "node-condition" || node.status.state === "down") return [];
+  return conditionsOf(node)
+    .filter(({ message }) => details.includes(message))
+    .map(({ kind, subject = "" }) => `${kind}-${subject}`);
+}
+
+/** Whether a program has run and failed. Only such a failure can come from a database that is away. */
+export function isCrash(causeCodes: readonly string[]): boolean {
+  return causeCodes.some((code) => code === UNHEALTHY || code.startsWith("exit-"));
+}
+
+/** The standby whose failed attempts the finding reports. */
+export function failingStandbyOf(view: View, { related, atMs }: Finding): Volume["standby"] {
+  for (const { id } of atMs === undefined ? [] : related)
+    for (const { standby } of view.listBy("volume", "node", id))
+      if (standby?.problem?.sinceMs === atMs) return standby;
+  return undefined;
+}
+
+function crashCodeOf(view: View, { cause, related }: Finding): string {
+  const tasks = related.flatMap(({ id }) => view.get("task", id) ?? []);
+  if (cause === "starting") return tasks.some(startsUnhealthy) ? UNHEALTHY : NOT_STARTED;
+  const status = tasks.find(endedByItself)?.status;
+  if (status === undefined) return cause;
+  const reason = taskReasonOf(status);
+  if (status.state === "rejected" || reason === "not-started") return NOT_STARTED;
+  const hasExited = status.state === "complete" || reason === "non-zero-exit";
+  return hasExited ? `exit-${status.container?.exitCode ?? 0}` : UNHEALTHY;
+}
+
+/** It is news if a service that lacked some replicas has none. */
+function outageCodes(view: View, { id }: Service): string[] {
+  return view.countBy("task", "running", id) === 0 ? ["down"] : [];
+}
