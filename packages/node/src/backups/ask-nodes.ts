@@ -16,7 +16,7 @@ export async function askNodes(
   options: RestoreSwarmOptions,
 ): Promise<PinnedVolumeJson[]> {
   const { dryRun = false, signal, say } = options;
-  const { pause = (ms) => delay(ms, undefined, { signal }) } = options;
+  const { pause = (ms: number) => delay(ms, undefined, { signal }) } = options;
   const { NodeID: selfId } = (await client.info()).Swarm;
   const isOpen = (volume: PinnedVolumeJson): boolean => awaitsAnswers(volume, selfId, options);
   const startMs = performance.now();

@@ -1,6 +1,7 @@
 import { clusterOf, type LastBackup } from "@waggle/swarm-state";
 import { isBackupLate } from "../rules/backups.ts";
-import { durationText, timeText } from "../rules/words.ts";
+import { exactTimeText } from "../rules/exact-time.ts";
+import { durationText } from "../rules/words.ts";
 import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 
@@ -26,7 +27,7 @@ export function backupFindings({ view, nowMs }: ExplainContext): Finding[] {
             advice: ADVICE,
           }),
         ];
-  const text = `The swarm's last complete backup is from ${timeText(last.atMs)}.${expected}`;
+  const text = `The swarm's last complete backup is from ${exactTimeText(last.atMs)}.${expected}`;
   const parts = { details: [contentText(last)], atMs: last.atMs };
   return [
     isBackupLate(cluster, nowMs)
@@ -38,5 +39,5 @@ export function backupFindings({ view, nowMs }: ExplainContext): Finding[] {
 function contentText({ atMs, withVolumesAtMs }: LastBackup): string {
   if (withVolumesAtMs === atMs) return "it has the volumes";
   if (withVolumesAtMs === undefined) return "it has no volumes";
-  return `it has no volumes; the last one with volumes is from ${timeText(withVolumesAtMs)}`;
+  return `it has no volumes; the last one with volumes is from ${exactTimeText(withVolumesAtMs)}`;
 }

@@ -1,7 +1,8 @@
 import type { SurveyedCopy, View, Volume } from "@waggle/swarm-state";
 import { awaitedBackupOf, unconfirmedSince } from "@waggle/swarm-state/internal";
+import { exactTimeText } from "./exact-time.ts";
 import { NAMED_NODES_MAX, SAME_CHANGE_MS } from "./limits.ts";
-import { namedNode, nodeArgument, nodeNames, timeText } from "./words.ts";
+import { namedNode, nodeArgument, nodeNames } from "./words.ts";
 
 /** Whether a recovery has left it open which copy of the volume counts. */
 export function isInDoubt(volume: Volume): boolean {
@@ -43,7 +44,7 @@ export function changeText({ isEmpty, changedAtMs }: Omit<SurveyedCopy, "nodeId"
   if (isEmpty === true) return "empty";
   return changedAtMs === undefined
     ? "last change unknown"
-    : `last changed ${timeText(changedAtMs)}`;
+    : `last changed ${exactTimeText(changedAtMs)}`;
 }
 
 /** One line for each copy of a volume in doubt, and one for the nodes that have not answered. */
@@ -52,7 +53,7 @@ export function surveyLines(view: View, volume: Volume): string[] {
   const backupAtMs = awaitedBackupOf(volume);
   const newer = newerCopiesOf(volume, copies);
   return [
-    ...(backupAtMs === undefined ? [] : [`the backup: made ${timeText(backupAtMs)}`]),
+    ...(backupAtMs === undefined ? [] : [`the backup: made ${exactTimeText(backupAtMs)}`]),
     ...copies.slice(0, NAMED_NODES_MAX).map((copy) => {
       const note = newer.includes(copy) ? ", may be newer" : "";
       return `the copy on node ${namedNode(view, copy.nodeId).name}: ${changeText(copy)}${note}`;

@@ -72,11 +72,6 @@ export function durationText(ms: number): string {
   return ms < 7_200_000 ? `${Math.round(ms / 60_000)} min` : `${Math.round(ms / 3_600_000)} h`;
 }
 
-/** `2027-01-15 08:01:30 UTC` */
-export function timeText(unixMs: number): string {
-  return `${new Date(unixMs).toISOString().slice(0, 19).replace("T", " ")} UTC`;
-}
-
 export function errorText({ status: { error, container } }: Task): string {
   if (error !== "") return error.slice(0, SHOWN_ERROR_CHARS_MAX);
   return container?.exitCode === undefined ? "no error given" : `exit code ${container.exitCode}`;

@@ -1,6 +1,7 @@
 import type {
   PinnedVolumeJson,
   VolumeCopyJson,
+  VolumeMoveJson,
   VolumeNodeJson,
   VolumeStandbyJson,
 } from "@waggle/client";
@@ -10,7 +11,7 @@ import type {
   VolumeCopyView,
   VolumeView,
 } from "@waggle/swarm-manager";
-import { hostnameOf } from "@waggle/swarm-state";
+import { hostnameOf, type VolumeMove } from "@waggle/swarm-state";
 import { awaitedBackupOf } from "@waggle/swarm-state/internal";
 import { toOptionalTime, toTime } from "../../json/times.ts";
 import { visibleText } from "../../json/visible-text.ts";
@@ -72,16 +73,7 @@ export async function writeVolumes(
       Target: replica && visibleText(replica.target),
       Unpinned: isUnpinned,
       Standby: standby && writeStandby(standby, nodeOf),
-      Move: move && {
-        ID: move.id,
-        GroupID: move.groupId,
-        To: nodeOf(move.toNodeId),
-        Phase: move.phase,
-        CopiedBytes: move.copiedBytes,
-        TasksRun: move.isEarly,
-        Failover: move.failover && true,
-        Problem: move.problem && visibleText(move.problem.message),
-      },
+      Move: move && writeMove(move, nodeOf),
       Failure: failure && visibleText(failure),
       Blocked: (move === undefined && partialImportId !== undefined) || undefined,
       AwaitsBackup: toOptionalTime(awaitedBackupOf({ partialImportId })),
@@ -92,6 +84,19 @@ export async function writeVolumes(
       })),
     }),
   );
+}
+
+function writeMove(move: VolumeMove, nodeOf: (id: string) => VolumeNodeJson): VolumeMoveJson {
+  return {
+    ID: move.id,
+    GroupID: move.groupId,
+    To: nodeOf(move.toNodeId),
+    Phase: move.phase,
+    CopiedBytes: move.copiedBytes,
+    TasksRun: move.isEarly,
+    Failover: move.failover && true,
+    Problem: move.problem && visibleText(move.problem.message),
+  };
 }
 
 function writeCopy(copy: VolumeCopyView, nodeOf: (id: string) => VolumeNodeJson): VolumeCopyJson {

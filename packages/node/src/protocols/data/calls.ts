@@ -12,6 +12,9 @@ import { clientOf, overNewConnection } from "../../peer/rpc/client.ts";
 import { serveRpcFor } from "../../peer/rpc/server.ts";
 import { DATA_ANSWER_MS } from "../limits.ts";
 
+/** A later time is no valid `Date`. */
+const DATE_MS_MAX = 8.64e15;
+
 const name = z.string().refine(isVolumeName);
 
 /** The calls of `data/1`. */
@@ -23,7 +26,7 @@ const DATA_CALLS = {
         .object({
           isEmpty: z.boolean().optional(),
           bytes: z.number().nonnegative().optional(),
-          changedAtMs: z.number().optional(),
+          changedAtMs: z.number().nonnegative().max(DATE_MS_MAX).optional(),
         })
         .optional(),
     }),
