@@ -5,9 +5,11 @@ import type { Answer } from "./measure.ts";
 
 /** The nodes to which a volume can have moved. Their stored reports may be as old as a recovered state. */
 export function nodesThatKeepVolumes(view: View): Node[] {
-  return [...view.list("node")].filter(
-    (node) => node.description?.engine.volumes !== undefined || offersVolumes(node),
-  );
+  return [...view.list("node")].filter(keepsVolumes);
+}
+
+function keepsVolumes(node: Node): boolean {
+  return node.description?.engine.volumes !== undefined || offersVolumes(node);
 }
 
 /** Whether the node has the very files of the volume's own node, through a driver or a shared Engine. */
@@ -31,6 +33,6 @@ export function surveyOf(
       ? [{ nodeId, isEmpty: answer.isEmpty, changedAtMs: answer.changedAtMs }]
       : [],
   );
-  const silent = answers.filter(({ answer }) => answer === "unknown");
+  const silent = answers.filter(({ node, answer }) => answer === "unknown" && keepsVolumes(node));
   return { copies, silentNodeIds: silent.map(({ node }) => node.id) };
 }
