@@ -146,7 +146,7 @@ const state: Layers = [
   "schema",
   ["calls.ts", "objects"],
   ["defaults.ts", "earlier-releases.ts", "errors.ts", "volume-copies.ts"],
-  ["sent-error.ts", "task-reason.ts"],
+  ["sent-error.ts", "task-reason.ts", "volume-points.ts"],
   ["session", "templates", "volume-access.ts"],
   ["copy-ways.ts", "mounts"],
   "tables",

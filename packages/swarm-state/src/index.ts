@@ -80,7 +80,9 @@ export { type Mount } from "./objects/mount.ts";
 export type { Revision, RevisionSpec, StackDependency, StackService } from "./objects/revision.ts";
 export type {
   Deployment,
+  DeploymentData,
   DeploymentFailure,
+  DeploymentPoint,
   DeploymentSource,
   KeptImage,
   ServiceProgress,
@@ -241,10 +243,16 @@ export type { CopySurvey, SurveyedCopy } from "./objects/volume.ts";
 export type { DataAccess, DataFacts } from "./data-access.ts";
 export { ROLES } from "./objects/user.ts";
 export type { Caller, Role, User, UserInvitation, UserKey } from "./objects/user.ts";
-export type { Volume, VolumeMove, VolumeReplica } from "./objects/volume.ts";
-export { STANDBY_EVERY_LABEL, STANDBY_MAX_PAUSE_LABEL } from "./objects/standby.ts";
+export type { Volume, VolumeMove, VolumeReplica, VolumeRestore } from "./objects/volume.ts";
+export {
+  STANDBY_EVERY_LABEL,
+  STANDBY_KEEP_LABEL,
+  STANDBY_MAX_PAUSE_LABEL,
+} from "./objects/standby.ts";
 export type {
+  EarlierStore,
   StandbyCopy,
+  StandbyPoints,
   StandbyProblem,
   StandbySettings,
   VolumeStandby,
@@ -272,4 +280,13 @@ export {
   type StoredCopy,
   VOLUME_COPIES_FEATURE,
   type VolumeCopies,
+  type SetAsideOptions,
+  type UnpackOptions,
 } from "./volume-copies.ts";
+export {
+  type PointRequest,
+  type StoreHistory,
+  VOLUME_POINTS_FEATURE,
+  type VolumePoint,
+  type VolumePoints,
+} from "./volume-points.ts";

@@ -89,7 +89,7 @@ export { isScaledToZero, openRunOf } from "./objects/service.ts";
 export { targetPortsOf } from "./objects/target-ports.ts";
 export { annotationsOf, shownDesiredState } from "./objects/task.ts";
 export { BACKUP_RECORDS_SINCE } from "./objects/cluster.ts";
-export { STANDBYS_SINCE } from "./objects/standby.ts";
+export { POINTS_SINCE, STANDBYS_SINCE } from "./objects/standby.ts";
 export {
   awaitedBackupOf,
   awaitingBackup,
@@ -101,7 +101,7 @@ export { OWN_DATA_SINCE, volumeId, VOLUME_GROUPS_SINCE, VOLUMES_SINCE } from "./
 export { IDENTITY_IN_USE, CERTIFICATE_NOT_ACCEPTED, RESTART_RECORDED } from "./session/messages.ts";
 export { fromSentError, type SentError, toSentError } from "./sent-error.ts";
 export { isSameTrust } from "./session/trust.ts";
-export { mountedKey } from "./tables/index-keys.ts";
+export { mountedKey, storedKey } from "./tables/index-keys.ts";
 export { findFullBlock, findHostRoute, findNetworkIn, hasNodeAddressIn } from "./subnet-lookups.ts";
 export { TAR_BLOCK_BYTES, tarChecksumOf } from "./tar/header.ts";
 export { wholeArchive } from "./tar/scanner.ts";
@@ -109,5 +109,11 @@ export { isPaused, startsUnhealthy, taskReasonOf } from "./task-reason.ts";
 export { USAGE_POINTS_MAX, USAGE_STEP_MS } from "./task-usage.ts";
 export { stageName } from "./volume-access.ts";
 export { IMAGE_COPY_SINCE } from "./objects/container-spec.ts";
-export { copyVolumes, imageRequestOf, type Progress } from "./volume-copies.ts";
+export {
+  copyVolumes,
+  imageRequestOf,
+  type Progress,
+  storeIdOf,
+  storeVolumeName,
+} from "./volume-copies.ts";
 export { chooseCopyWay, type CopyWay } from "./copy-ways.ts";

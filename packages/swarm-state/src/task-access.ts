@@ -119,6 +119,8 @@ export const TASK_ACCESS_REASONS = [
   "cannot-copy-changes",
   "pause-too-short",
   "not-a-directory",
+  "damaged",
+  "store-is-read",
 ] as const;
 
 /**
@@ -128,6 +130,8 @@ export const TASK_ACCESS_REASONS = [
  * - `cannot-copy-changes`: the node lacks root, a program or an executor that copies the changes of volumes.
  * - `pause-too-short`: the changed files could not be read while the tasks were paused.
  * - `not-a-directory`: an archive should be unpacked into something that is not a folder.
+ * - `damaged`: a file of a copy differs from its original.
+ * - `store-is-read`: a restore or an export reads the store just now.
  */
 export type TaskAccessErrorReason = (typeof TASK_ACCESS_REASONS)[number];
 

@@ -1,5 +1,6 @@
 import type { VolumeCopies } from "./volume-copies.ts";
 import type { MoveAttempt, VolumeFiles } from "./volume-files.ts";
+import type { VolumePoints } from "./volume-points.ts";
 
 /** In `engine.features` of a node that offers {@link VolumeAccess} and checks `Task.requiredVolumes`. */
 export const VOLUMES_FEATURE = "volumes";
@@ -30,6 +31,8 @@ export interface VolumeAccess {
   readonly files?: VolumeFiles | undefined;
   /** Absent on nodes of earlier releases. */
   readonly copies?: VolumeCopies | undefined;
+  /** Absent on nodes of earlier releases. */
+  readonly points?: VolumePoints | undefined;
   /** `undefined` if the node has no such volume. */
   inspect(name: string): Promise<VolumeFacts | undefined>;
   /** The content as a tar archive whose first entry is `./`. */

@@ -1,5 +1,6 @@
 import { followsCompose } from "./objects/compose-rules.ts";
 import type { ContainerSpec } from "./objects/container-spec.ts";
+import type { Labels } from "./objects/fields.ts";
 import type { Task } from "./objects/task.ts";
 import type { MoveAttempt } from "./volume-files.ts";
 
@@ -26,6 +27,14 @@ export interface CopyRequest {
   readonly isThorough: boolean;
   /** Volumes of which another store may have the last copy. */
   readonly known?: readonly CopiedVolume[] | undefined;
+  /** The volumes that were restored since the store's copy. They may have another identity now. */
+  readonly restored?: readonly string[] | undefined;
+  /** The present time by the manager's clock, for the time of the copy. Default: the clock of the store's node. */
+  readonly nowMs?: number | undefined;
+  /** How long the store keeps its earlier copies as points in time. Default: it keeps none. See `VolumePoints`. */
+  readonly keepMs?: number | undefined;
+  /** The name of this point. A point with a name is not thinned out. */
+  readonly name?: string | undefined;
 }
 
 /** A copy that has arrived, and is on disk. */
@@ -50,6 +59,22 @@ export interface StoredCopy {
 /** A volume of a store, and the move whose stage it becomes. */
 export interface CopyStage extends MoveAttempt {
   readonly name: string;
+  /** The volume that the stage is for. Default: the one that was copied. Only for nodes with `VolumePoints`. */
+  readonly into?: { readonly name: string; readonly labels?: Labels | undefined } | undefined;
+}
+
+/** How a store is unpacked. Nodes without `VolumePoints` ignore this. */
+export interface UnpackOptions {
+  /** Whether the node first reads the files, and refuses damaged ones. Default: only if it has a reason to doubt them. */
+  readonly check?: "all" | "none" | undefined;
+}
+
+/** How a volume is renamed. */
+export interface SetAsideOptions {
+  readonly moveId: string;
+  readonly as: string;
+  /** Moves only the files, so that a swap can follow and the standby goes on. Only for nodes with `VolumePoints`. */
+  readonly keepsVolume?: boolean | undefined;
 }
 
 /** What a node needs to load the image of a task. */
@@ -81,14 +106,32 @@ export interface VolumeCopies {
   ): Promise<CopyResult>;
   /** Copies the volumes of this node into a store of this node. */
   copyHere(request: CopyRequest, progress: Progress): Promise<CopyResult>;
-  /** Makes a complete stage of each volume, for `VolumeFiles.swap` or `pack`. This needs no room, and the store stays whole. */
-  unpack(storeId: string, stages: readonly CopyStage[], progress: Progress): Promise<void>;
+  /**
+   * Makes a complete stage of each volume, for `VolumeFiles.swap` or `pack`. This needs no room, and the store stays whole.
+   * If the store keeps points in time, and there is room, the stages get files of their own. So these points outlast the swap.
+   */
+  unpack(
+    storeId: string,
+    stages: readonly CopyStage[],
+    progress: Progress,
+    options?: UnpackOptions,
+  ): Promise<void>;
   /** Loads the image of a task that will follow its volumes to this node. */
   loadImage(request: ImageRequest, progress: Progress): Promise<void>;
   /** Renames a volume that no running container mounts. Does nothing if it is missing, or if this move has brought it. */
-  setAside(name: string, options: { readonly moveId: string; readonly as: string }): Promise<void>;
+  setAside(name: string, options: SetAsideOptions): Promise<void>;
   /** Deletes a store. What was unpacked from it stays. */
   remove(storeId: string): Promise<void>;
+}
+
+/** The name of the volume in which an Engine has a store. */
+export function storeVolumeName(storeId: string): string {
+  return `waggle-copy-${storeId}`;
+}
+
+/** The id of the store in the volume of this name, if it has one. */
+export function storeIdOf(volumeName: string): string | undefined {
+  return /^waggle-copy-([\da-z]{25})$/.exec(volumeName)?.[1];
 }
 
 /** The request for the image of a task. */
@@ -99,7 +142,10 @@ export function imageRequestOf({ spec, service }: Pick<Task, "spec" | "service">
 
 /** Brings a store of `target` up to date. `progress` gets the bytes that were sent since its last call. @throws TaskAccessError */
 export async function copyVolumes(
-  { source, target }: { readonly source: VolumeCopies; readonly target: VolumeCopies },
+  {
+    source,
+    target,
+  }: { readonly source: Pick<VolumeCopies, "changes">; readonly target: VolumeCopies },
   request: CopyRequest,
   progress: (bytes: number) => void,
 ): Promise<CopyResult> {

@@ -12,6 +12,8 @@
  * | `disk-full` | a node has no room for the copy of a volume |
  * | `cannot-copy-changes` | a node lacks what it needs to copy the changes of a volume |
  * | `pause-too-short` | the changed files of a volume could not be read in the allowed pause |
+ * | `damaged` | a file in the copy of a volume differs from its original |
+ * | `store-is-read` | a restore or an export reads that copy just now |
  */
 export type ClientErrorReason =
   | "unknown-route"
@@ -22,4 +24,6 @@ export type ClientErrorReason =
   | "not-a-directory"
   | "disk-full"
   | "cannot-copy-changes"
-  | "pause-too-short";
+  | "pause-too-short"
+  | "damaged"
+  | "store-is-read";

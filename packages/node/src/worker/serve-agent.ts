@@ -35,7 +35,7 @@ export function serveAgent(
     });
 
   const open = (signal: AbortSignal) => agent.volumeAccess({ signal });
-  for (const protocol of ["volumes", "volumeFiles", "volumeCopies"] as const)
+  for (const protocol of ["volumes", "volumeFiles", "volumeCopies", "volumePoints"] as const)
     network.serve(PROTOCOLS[protocol].name, (connection) => {
       platform
         .load(import("../protocols/volumes/server.ts"))

@@ -1,9 +1,14 @@
-// recorded-frames.txt has the frames of each streaming call, as the code of 8d65ee9 sent them. If both sides still send
+// recorded-frames.txt has the frames of each streaming call, as 8d65ee9 sent them, or the release that added the call. If both sides still send
 // these frames and understand them in the same way, then each side also works with a node of an earlier release.
 import { readFileSync } from "node:fs";
 import { PassThrough, Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import { TaskAccessError, VOLUME_COPIES_FEATURE, VOLUME_FILES_FEATURE } from "@waggle/swarm-state";
+import {
+  TaskAccessError,
+  VOLUME_COPIES_FEATURE,
+  VOLUME_FILES_FEATURE,
+  VOLUME_POINTS_FEATURE,
+} from "@waggle/swarm-state";
 import type { CommandStreams, Node, TaskAccess, VolumeAccess } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import { expect, onTestFinished, test } from "vitest";
@@ -90,7 +95,9 @@ class Recording {
   }
 
   #recordArguments(values: readonly unknown[]): void {
-    const plain = values.filter((value) => !isStream(value) && typeof value !== "function");
+    const plain = values.filter(
+      (value) => value !== undefined && !isStream(value) && typeof value !== "function",
+    );
     this.node.push(`is called with ${JSON.stringify(plain)}`);
   }
 }
@@ -114,15 +121,15 @@ function fastClock(): Clock {
 
 /** The volumes of a node that has only these methods, as a manager reaches them. */
 function remoteVolumes(recording: Recording, methods: object): VolumeAccess {
-  const features = [VOLUME_FILES_FEATURE, VOLUME_COPIES_FEATURE];
+  const features = [VOLUME_FILES_FEATURE, VOLUME_COPIES_FEATURE, VOLUME_POINTS_FEATURE];
   const description = { hostname: "far", address: "far:1", engine: { features } };
   const node = { id, description } as unknown as Node;
-  const access = { ...methods, files: methods, copies: methods } as VolumeAccess;
+  const access = { ...methods, files: methods, copies: methods, points: methods } as VolumeAccess;
   const open = () => Promise.resolve(access);
   const options = { open, clock: fastClock(), logger: createSilentLogger() };
   const dial = (_address: unknown, name: string): Promise<Connection> => {
     recording.manager.push(`dials ${name}`);
-    const protocols = ["volumes", "volumeFiles", "volumeCopies"] as const;
+    const protocols = ["volumes", "volumeFiles", "volumeCopies", "volumePoints"] as const;
     const protocol = protocols.find((each) => PROTOCOLS[each].name === name)!;
     return recording.connect((connection) => serveVolume(connection, { ...options, protocol }));
   };
@@ -166,6 +173,7 @@ async function typeInto(streams: CommandStreams, input: PassThrough, recording: 
 
 const files = (r: Recording, methods: object) => remoteVolumes(r, methods).files!;
 const copies = (r: Recording, methods: object) => remoteVolumes(r, methods).copies!;
+const points = (r: Recording, methods: object) => remoteVolumes(r, methods).points!;
 
 const CALLS: Record<string, (r: Recording) => unknown> = {
   "inspect a volume": (r) => {
@@ -240,6 +248,36 @@ const CALLS: Record<string, (r: Recording) => unknown> = {
     const task = remoteTask(r, { writeArchive: r.method(undefined) });
     return task.writeArchive("/etc", bytes("a"), { copyOwner: true, keepTypes: false });
   },
+
+  "receive a point": (r) => {
+    const request = { ...copy, restored: ["db"], nowMs: 1, keepMs: 2, name: "first" };
+    return copies(r, { receive: r.method(copied) }).receive(request, bytes("a"), r.progress);
+  },
+  "unpack for a restore": (r) => {
+    const stages = [{ name: "db", into: { name: "other", labels }, ...attempt }];
+    return copies(r, { unpack: r.method(undefined) }).unpack(id, stages, r.progress, {
+      check: "all",
+    });
+  },
+  "set only the files aside": (r) =>
+    copies(r, { setAside: r.method(undefined) }).setAside("db", {
+      moveId: id,
+      as: "old",
+      keepsVolume: true,
+    }),
+  history: (r) => {
+    const point = { id: "0123abcd", atMs: 1, name: "first", bytes: 2, ownBytes: 3, damage: "some" };
+    return points(r, {
+      history: r.method({ names: ["db"], points: [point], gaveUpAtMs: 4 }),
+    }).history(id);
+  },
+  "read a point": (r) =>
+    points(r, { read: r.download(bytes("a")) }).read({
+      storeId: id,
+      pointId: "0123abcd",
+      name: "db",
+    }),
+  "check a store": (r) => points(r, { check: r.method(undefined) }).check(id, r.progress),
 };
 
 async function outcomeOf(call: () => unknown): Promise<string> {

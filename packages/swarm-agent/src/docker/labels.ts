@@ -8,3 +8,9 @@ export const NETWORK_LABEL = "waggle.network.id";
 export const SOCKET_LABEL = "waggle.docker-socket";
 /** The servers of `docker run --dns`, separated by commas. */
 export const DNS_LABEL = "waggle.dns";
+
+/** Marks the volume of a store. Its value is `temporary` or `standby`. */
+export const STORE_LABEL = "waggle.volume-store";
+
+/** On the volume of a standby's store: the names of the copied volumes, with commas between them. */
+export const STORED_VOLUMES_LABEL = "waggle.volume-store.of";

@@ -20,6 +20,7 @@ export function createVolumeAccess(parts: ExecutorParts, nodeId: string): OpenVo
       ...throughEngine,
       files: folders.files(signal),
       copies: copies.access(signal),
+      points: copies.points(signal),
       inspect: async (name) => {
         await parts.disks.requireDiskOf(name);
         // Each move, import and export begins here, so this is the time to clean up after a crash.

@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { openCopies } from "../support/copies.ts";
 
 const SEEDS = Number(process.env["COPY_SEEDS"] ?? 3);
+const MINUTE_MS = 60_000;
 const SIZES = [0, 1, 8_191, 8_192, 8_193, 30_000, 1_048_576, 1_100_000];
 
 /** One change as programs make them. Many fail, because the path is missing or of another kind. */
@@ -91,5 +92,42 @@ test.for(Array.from({ length: SEEDS }, (_, at) => at + 1))(
       }
       sh("rm -rf crash?");
     }
+  },
+);
+
+test.for(Array.from({ length: SEEDS }, (_, at) => at + 1))(
+  "seed %i: each point has the volumes of its instant, also after whole copies, thinning and crashes",
+  { tags: ["root"], timeout: 240_000 },
+  async (seed) => {
+    const random = createRandom(seed);
+    const { a, b, root, sh, copy, describe, points, restored } = await openCopies();
+    const instants = new Map<number, string>();
+    const checkPoint = async ({ id, atMs }: { id: string; atMs: number }, folder?: string) =>
+      expect(await restored(id, folder)).toBe(instants.get(Math.floor(atMs / MINUTE_MS)));
+    let minute = 0;
+    for (let round = 0; round < 10; round++) {
+      for (let count = 0; count < 15; count++) change(random, random.pick([a, b]));
+      // Without its index, the sender sends everything, with other numbers.
+      if (random.chance(0.25)) sh("rm -rf work");
+      minute += round < 7 ? random.pick([3, 10, 25]) : 100;
+      instants.set(minute, describe());
+      let hasCrashed = round === 0;
+      const onStep = () => {
+        if (!hasCrashed && (hasCrashed = random.chance(0.01))) sh("cp -a store crash");
+      };
+      await copy({
+        keepMs: 10_000 * MINUTE_MS,
+        nowMs: minute * MINUTE_MS,
+        isRunning: false,
+        onStep,
+      });
+      const crash = join(root, "crash");
+      if (fs.existsSync(crash)) await checkPoint((await points(crash))[0]!, crash);
+      sh("rm -rf crash");
+    }
+    const kept = await points();
+    expect(kept.length).toBeGreaterThan(3);
+    expect(kept.length).toBeLessThan(10);
+    for (const point of kept) await checkPoint(point);
   },
 );

@@ -1,11 +1,17 @@
 import { mkdir, realpath, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
+import type { UnpackOptions } from "@waggle/swarm-state";
+import { checkStore } from "../../src/docker/copies/check.ts";
+import { Chain } from "../../src/docker/copies/points/chain.ts";
+import { changesOfPoint } from "../../src/docker/copies/points/rewind.ts";
 import { type Change, packed, unpacked } from "../../src/docker/copies/records.ts";
 import { changesOf } from "../../src/docker/copies/sender.ts";
 import { Store } from "../../src/docker/copies/store.ts";
 import { unpackStore } from "../../src/docker/copies/unpack.ts";
 import { run } from "./file-kinds.ts";
 import { testFolder } from "./folder.ts";
+
+const ignoreProgress = (): void => undefined;
 
 export interface CopyOptions {
   readonly maxPauseMs?: number;
@@ -18,6 +24,10 @@ export interface CopyOptions {
   readonly onPause?: () => void;
   /** Whether the pause ends at its limit. */
   readonly isLate?: boolean;
+  readonly keepMs?: number;
+  readonly nowMs?: number;
+  readonly name?: string;
+  readonly restored?: readonly string[];
   /** Runs at each step of the store. */
   readonly onStep?: () => void;
 }
@@ -71,17 +81,22 @@ export async function openCopies(parent?: string) {
     }
     const changes = unpacked(packed(watched((await inspect())?.base ?? "")));
     const target = await Store.open(store, () => options.onStep?.());
-    return { ...(await target.receive(changes, { isTemporary, isThorough })), ...seen };
+    return { ...(await target.receive(changes, { ...options, isTemporary, isThorough })), ...seen };
   }
 
   /** Resolves to a folder with both volumes. */
-  async function unpack(folder = store, moveId = "move") {
+  async function unpack(folder = store, moveId = "move", options?: UnpackOptions) {
     const out = `${folder}-${moveId}`;
     await rm(out, { recursive: true, force: true });
     await mkdir(out);
     const stages = ["a", "b"].map((name) => ({ name, moveId, attempt: 1 }));
     const opened = await Store.open(folder, () => undefined);
-    for (const { name, folder: from } of await unpackStore(opened, stages, () => undefined))
+    for (const { name, folder: from } of await unpackStore(
+      opened,
+      stages,
+      () => undefined,
+      options,
+    ))
       await rename(from, join(out, name));
     return out;
   }
@@ -96,6 +111,42 @@ export async function openCopies(parent?: string) {
     await rm(join(root, "twin"), { recursive: true });
     return describe(out);
   }
+  const points = async (folder = store) => (await new Chain(folder).history())!.points;
+  /** What a restore of the point gives. */
+  async function restored(pointId: string, folder = store) {
+    const [out, temporary] = [join(root, "restored"), join(root, "temporary")];
+    await rm(out, { recursive: true, force: true });
+    await mkdir(out);
+    await Store.open(folder, ignoreProgress);
+    for (const name of ["a", "b"]) {
+      const changes = unpacked(packed(changesOfPoint(folder, { pointId, name }, ignoreProgress)));
+      const target = await Store.open(temporary, ignoreProgress);
+      await target.receive(changes, { isTemporary: true, isThorough: true });
+      const [stage] = await unpackStore(
+        target,
+        [{ name, moveId: "restore", attempt: 1 }],
+        ignoreProgress,
+      );
+      await rename(stage!.folder, join(out, name));
+      await rm(temporary, { recursive: true });
+    }
+    return describe(out);
+  }
+  const check = async () => checkStore(await Store.open(store, ignoreProgress), ignoreProgress);
   const sh = (script: string) => run(root, "sh", "-ec", script);
-  return { root, a, b, store, sh, copy, inspect, unpack, describe, stored };
+  return {
+    root,
+    a,
+    b,
+    store,
+    sh,
+    copy,
+    inspect,
+    unpack,
+    describe,
+    stored,
+    points,
+    restored,
+    check,
+  };
 }

@@ -2,7 +2,7 @@ import { NODE_VOLUMES_MAX } from "../limits.ts";
 import { list, optional, record } from "../schema/composites.ts";
 import { flag } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
-import { shortText } from "./fields.ts";
+import { objectId, shortText } from "./fields.ts";
 
 /** A volume in the Docker Engine of a node. */
 export interface NodeVolume {
@@ -20,6 +20,8 @@ export interface NodeVolumes {
   readonly items: readonly NodeVolume[];
   /** The node has more volumes than it may report. */
   readonly isPartial?: boolean | undefined;
+  /** The volumes of which it has a standby copy. So a swarm finds these copies without the state that has made them. */
+  readonly stored?: readonly { readonly name: string; readonly storeId: string }[] | undefined;
 }
 
 export const nodeVolumesSchema: Schema<NodeVolumes> = record<NodeVolumes>({
@@ -33,6 +35,8 @@ export const nodeVolumesSchema: Schema<NodeVolumes> = record<NodeVolumes>({
     NODE_VOLUMES_MAX,
   ),
   isPartial: optional(flag),
+  // This needs no new state version: a node describes itself again to each manager that it connects to.
+  stored: optional(list(record({ name: shortText, storeId: objectId }), NODE_VOLUMES_MAX)),
 });
 
 /** Whether nodes report a volume of this name. They leave out anonymous volumes, and the temporary ones of a copy. */

@@ -4,6 +4,7 @@ import { flag, matching, number, oneOf, text } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { amount, count, longText, objectId, requiredName, shortText } from "./fields.ts";
 import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
+import { POINTS_SINCE, type StandbySettings, standbySettingsSchema } from "./standby.ts";
 import { type Caller, callerSchema } from "./user.ts";
 
 /** Why a service did not become ready. */
@@ -38,6 +39,27 @@ export interface KeptImage {
   readonly message: string;
 }
 
+/** The point in time that a deployment takes before it changes a service. */
+export interface DeploymentPoint {
+  readonly askedAtMs: number;
+  readonly volumes: readonly string[];
+  /** For volumes whose services ask for points only from this revision on. */
+  readonly settings: StandbySettings;
+  readonly isTaken?: boolean | undefined;
+}
+
+const DATA_PHASES = ["staging", "stopping", "swapping", "done"] as const;
+
+/** The volumes that a rollback restores before it writes its services. */
+export interface DeploymentData {
+  /** The `groupId` of their move. */
+  readonly moveId: string;
+  readonly points: readonly { readonly volume: string; readonly atMs: number }[];
+  readonly phase: (typeof DATA_PHASES)[number];
+  /** The ids of the services that must have stopped before the swap. */
+  readonly stopped?: readonly string[] | undefined;
+}
+
 /** One attempt to make a stack as a revision describes it. Users know it by its number. */
 export interface Deployment {
   /** From 1. */
@@ -63,6 +85,10 @@ export interface Deployment {
   readonly isForced?: boolean | undefined;
   /** Paths of the host at which no node had files. The nodes of the first tasks create them. */
   readonly newPaths?: readonly string[] | undefined;
+  /** The user wants no point in time before it. */
+  readonly skipsPoint?: boolean | undefined;
+  readonly point?: DeploymentPoint | undefined;
+  readonly data?: DeploymentData | undefined;
   readonly failure?: DeploymentFailure | undefined;
 }
 
@@ -139,6 +165,25 @@ export const deploymentSchema: Schema<Deployment> = record<Deployment>({
   timeoutMs: amount,
   isForced: optional(flag, { since: 10 }),
   newPaths: optional(list(longText, LIST_ITEMS_MAX), { since: 11 }),
+  skipsPoint: optional(flag, { since: POINTS_SINCE }),
+  point: optional(
+    record<DeploymentPoint>({
+      askedAtMs: number(),
+      volumes: list(requiredName, LIST_ITEMS_MAX),
+      settings: standbySettingsSchema,
+      isTaken: optional(flag),
+    }),
+    { since: POINTS_SINCE },
+  ),
+  data: optional(
+    record<DeploymentData>({
+      moveId: objectId,
+      points: list(record({ volume: requiredName, atMs: number() }), LIST_ITEMS_MAX),
+      phase: oneOf(DATA_PHASES),
+      stopped: optional(list(objectId, LIST_ITEMS_MAX)),
+    }),
+    { since: POINTS_SINCE },
+  ),
   failure,
 });
 

@@ -8,16 +8,42 @@ import { count, longText, objectId, shortText } from "./fields.ts";
 /** The first state version with standby copies, failovers, and moves that copy while the tasks run. */
 export const STANDBYS_SINCE = 13;
 
+/** The first state version with points in time, restores of volumes, and copies that outlast their standby. */
+export const POINTS_SINCE = 14;
+
 /** On a service, a duration such as `5m`: another node keeps a copy of its volumes that is at most this old. */
 export const STANDBY_EVERY_LABEL = "waggle.standby.every";
 
 /** On a service, a duration: how long its containers may be paused for a standby copy. Default: `5s`. */
 export const STANDBY_MAX_PAUSE_LABEL = "waggle.standby.max-pause";
 
+/** On a service, a duration such as `7d`: how long earlier standby copies are kept as points in time. Default: not at all. */
+export const STANDBY_KEEP_LABEL = "waggle.standby.keep";
+
 /** A store of `VolumeCopies`. */
 export interface VolumeStore {
   readonly nodeId: string;
   readonly storeId: string;
+}
+
+/** A store that gets no further copies. It is deleted at this time, or later if it may have the last copy then. */
+export interface EarlierStore extends VolumeStore {
+  readonly untilMs: number;
+}
+
+/** The points in time of a store, as it has reported them after its last copy. */
+export interface StandbyPoints {
+  readonly keepMs: number;
+  readonly count: number;
+  readonly oldestAtMs: number;
+  /** The room that they take in addition to the last copy. */
+  readonly bytes: number;
+  /** When a full disk last made the store give up points. */
+  readonly gaveUpAtMs?: number | undefined;
+  /** The time of the latest point that may be damaged. */
+  readonly damagedAtMs?: number | undefined;
+  /** `askedAtMs` of the last `DeploymentPoint` that was taken. */
+  readonly askedAtMs?: number | undefined;
 }
 
 /** The last whole copy of a group of volumes. */
@@ -35,12 +61,17 @@ export interface StandbyCopy extends VolumeStore {
   readonly source?: { readonly sinceMs: number; readonly identity: string } | undefined;
   /** Whether the store was missing at the last check. */
   readonly isLost?: boolean | undefined;
+  /** Whether the last check has found a file that differs from its original. The next copy mends that. */
+  readonly isDamaged?: boolean | undefined;
+  /** Present if the store keeps points in time. Only then can it be on the node of the volumes. */
+  readonly points?: StandbyPoints | undefined;
 }
 
-/** The shortest values in the labels of a group's services. */
+/** What the labels of a group's services ask for: the shortest times, but the longest `keepMs`. */
 export interface StandbySettings {
   readonly everyMs: number;
   readonly maxPauseMs: number;
+  readonly keepMs?: number | undefined;
 }
 
 /** Why no standby copy is made. */
@@ -59,12 +90,14 @@ export interface StandbyProblem {
 export interface VolumeStandby {
   /** Absent if no service asks for copies now. */
   readonly settings?: StandbySettings | undefined;
-  /** The name of a service that has asked. The copy is deleted when this service mounts the group without asking. */
+  /** The name of a service that has asked. The standby ends when this service mounts the group without asking. */
   readonly askedBy?: string | undefined;
   /** The store for the next copy. `pins` is a hash of the group's pins: other pins need another store. */
   readonly target?: (VolumeStore & { readonly pins: string }) | undefined;
   readonly copy?: StandbyCopy | undefined;
   readonly problem?: StandbyProblem | undefined;
+  /** Oldest first. */
+  readonly earlier?: readonly EarlierStore[] | undefined;
   /** The stores that are still to delete. */
   readonly obsolete?: readonly VolumeStore[] | undefined;
   /** The pins that a failover has ended. Their nodes have not marked their volume as an old copy yet. */
@@ -75,8 +108,26 @@ export interface VolumeStandby {
 
 const storeFields = { nodeId: objectId, storeId: objectId };
 
+const since = { since: POINTS_SINCE };
+
+export const standbySettingsSchema: Schema<StandbySettings> = record<StandbySettings>({
+  everyMs: count,
+  maxPauseMs: count,
+  keepMs: optional(count, since),
+});
+
+const pointsSchema = record<StandbyPoints>({
+  keepMs: count,
+  count,
+  oldestAtMs: number(),
+  bytes: count,
+  gaveUpAtMs: optional(number()),
+  damagedAtMs: optional(number()),
+  askedAtMs: optional(number()),
+});
+
 export const standbySchema: Schema<VolumeStandby> = record<VolumeStandby>({
-  settings: optional(record({ everyMs: count, maxPauseMs: count })),
+  settings: optional(standbySettingsSchema),
   askedBy: optional(shortText),
   target: optional(record({ ...storeFields, pins: shortText })),
   copy: optional(
@@ -90,6 +141,8 @@ export const standbySchema: Schema<VolumeStandby> = record<VolumeStandby>({
       comparedAtMs: number(),
       source: optional(record({ sinceMs: number(), identity: shortText })),
       isLost: optional(flag),
+      isDamaged: optional(flag, since),
+      points: optional(pointsSchema, since),
     }),
   ),
   problem: optional(
@@ -101,6 +154,7 @@ export const standbySchema: Schema<VolumeStandby> = record<VolumeStandby>({
       nodeId: optional(objectId),
     }),
   ),
+  earlier: optional(list(record({ ...storeFields, untilMs: number() }), LIST_ITEMS_MAX), since),
   obsolete: optional(list(record(storeFields), LIST_ITEMS_MAX)),
   departures: optional(list(record({ nodeId: objectId, sinceMs: number() }), LIST_ITEMS_MAX)),
 });

@@ -4,7 +4,7 @@ import { flag, number, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { count, longText, objectId, requiredName, shortText } from "./fields.ts";
 import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
-import { standbySchema, STANDBYS_SINCE, type VolumeStandby } from "./standby.ts";
+import { POINTS_SINCE, standbySchema, STANDBYS_SINCE, type VolumeStandby } from "./standby.ts";
 
 /** The first state version with volumes. */
 export const VOLUMES_SINCE = 8;
@@ -20,7 +20,17 @@ export const COPY_SURVEYS_SINCE = 14;
 
 const MOVE_PHASES = ["checking", "stopping", "copying", "verifying"] as const;
 
-/** A move, an import or a failover that is under way. Unless it `isEarly`, the volume's tasks get no node until it has ended. */
+/** What a restore adds to its move. The data that it replaces are set aside. */
+export interface VolumeRestore {
+  /** The point in time of `source`. Absent if `source` is a volume or an upload. */
+  readonly point?: { readonly storeId: string; readonly id: string } | undefined;
+  /** The instant that the data show, if that is known. */
+  readonly atMs?: number | undefined;
+  /** The stack whose rollback this is a part of. */
+  readonly stack?: string | undefined;
+}
+
+/** A move, an import, a restore or a failover that is under way. Unless it `isEarly`, the volume's tasks get no node until it has ended. */
 export interface VolumeMove {
   readonly id: string;
   /** The id of the move that the user asked for, if several volumes move together. All of them arrive, or none. */
@@ -33,7 +43,16 @@ export interface VolumeMove {
   /** Whether the tasks may still run and start. The move first copies what it can while they do. */
   readonly isEarly?: boolean | undefined;
   /** A failover: the data come from this store of the target, and show this instant. `source` names the target then. */
-  readonly failover?: { readonly storeId: string; readonly atMs: number } | undefined;
+  readonly failover?:
+    | {
+        readonly storeId: string;
+        readonly atMs: number;
+        readonly allowsDamage?: boolean | undefined;
+        /** Whether the store is not that of the standby, and has points in time. */
+        readonly hasPoints?: boolean | undefined;
+      }
+    | undefined;
+  readonly restore?: VolumeRestore | undefined;
   /** Counts from 1. Each attempt begins with the first phase. */
   readonly attempt: number;
   readonly phase: (typeof MOVE_PHASES)[number];
@@ -112,7 +131,23 @@ export const volumeSchema: Schema<Volume> = record<Volume>({
       source: optional(record({ nodeId: objectId, name: requiredName })),
       replaces: flag,
       isEarly: optional(flag, { since: STANDBYS_SINCE }),
-      failover: optional(record({ storeId: objectId, atMs: number() }), { since: STANDBYS_SINCE }),
+      failover: optional(
+        record({
+          storeId: objectId,
+          atMs: number(),
+          allowsDamage: optional(flag, { since: POINTS_SINCE }),
+          hasPoints: optional(flag, { since: POINTS_SINCE }),
+        }),
+        { since: STANDBYS_SINCE },
+      ),
+      restore: optional(
+        record<VolumeRestore>({
+          point: optional(record({ storeId: objectId, id: shortText })),
+          atMs: optional(number()),
+          stack: optional(shortText),
+        }),
+        { since: POINTS_SINCE },
+      ),
       attempt: count,
       phase: oneOf(MOVE_PHASES),
       copiedBytes: count,

@@ -82,6 +82,11 @@ export function mountedKey(name: string): string {
   return `mounted/${name}`;
 }
 
+/** Key of a volume of which a node has a standby copy. */
+export function storedKey(name: string): string {
+  return `stored/${name}`;
+}
+
 /** Identifies a run of a job. */
 export function jobKey(serviceId: string, iteration: number): string {
   return `${serviceId}/${iteration}`;
@@ -147,8 +152,9 @@ function entriesOfVolume({ nodeId, move, owner, replica, standby }: Volume): str
   if (move !== undefined) entries.push(indexEntry("state", "moving"));
   if (standby !== undefined) entries.push(indexEntry("state", "standby"));
   const stores = [standby?.target, standby?.copy].flatMap((store) => store ?? []);
-  for (const id of new Set(stores.flatMap((store) => [store.nodeId, store.storeId])))
-    entries.push(indexEntry("standby", id));
+  const earlierIds = standby?.earlier?.map(({ storeId }) => storeId) ?? [];
+  const ids = [...stores.flatMap((store) => [store.nodeId, store.storeId]), ...earlierIds];
+  for (const id of new Set(ids)) entries.push(indexEntry("standby", id));
   if (owner !== undefined) entries.push(indexEntry("label", `${STACK_LABEL}=${owner}`));
   if (replica !== undefined)
     entries.push(indexEntry("replica", `${replica.service}.${replica.slot}`));
@@ -195,6 +201,8 @@ function entriesOfNode(node: Node): string[] {
     entries.push(indexEntry("mode", "overlay-over-ipv4"));
   for (const name of new Set(description?.engine.volumes?.items.map((volume) => volume.name)))
     entries.push(indexEntry("volume", name));
+  for (const name of new Set(description?.engine.volumes?.stored?.map((volume) => volume.name)))
+    entries.push(indexEntry("volume", storedKey(name)));
   entries.push(indexEntry("role", spec.role));
   if (node.manager !== undefined) entries.push(indexEntry("role", "member"));
   return [

@@ -62,6 +62,8 @@ export const PROTOCOLS = {
   volumeFiles: { name: "volume-files/1", ...FROM_MANAGERS },
   /** Copies of the changes of volumes. */
   volumeCopies: { name: "volume-copies/1", ...FROM_MANAGERS },
+  /** Points in time of the copies of volumes. */
+  volumePoints: { name: "volume-points/1", ...FROM_MANAGERS },
   /** Sizes of volumes and paths, and the removal of volumes. */
   data: { name: "data/1", ...FROM_MANAGERS },
   /** CPU and memory of tasks, and requests of routes. */

@@ -3,6 +3,7 @@ import {
   TaskAccessError,
   VOLUME_COPIES_FEATURE,
   VOLUME_FILES_FEATURE,
+  VOLUME_POINTS_FEATURE,
 } from "@waggle/swarm-state";
 import type { Node, VolumeAccess } from "@waggle/swarm-state";
 import { messageOf } from "../../base/errors.ts";
@@ -16,6 +17,7 @@ import { COPY_CALLS, remoteCopies } from "./copy-calls.ts";
 import { ENGINE_CALLS, remoteVolumes } from "./engine-calls.ts";
 import { FILE_CALLS, remoteFiles } from "./file-calls.ts";
 import { VOLUME_ANSWERS } from "./format.ts";
+import { POINT_CALLS, remotePoints } from "./point-calls.ts";
 
 /** Reaches the volumes of a node from this manager, with a connection for each call. Aborting `signal` closes them. */
 export function connectVolumes(
@@ -41,11 +43,13 @@ export function connectVolumes(
   const volumes = remoteVolumes(clientOf(PROTOCOLS.volumes.name, ENGINE_CALLS));
   const files = remoteFiles(clientOf(PROTOCOLS.volumeFiles.name, FILE_CALLS));
   const copies = remoteCopies(clientOf(PROTOCOLS.volumeCopies.name, COPY_CALLS));
+  const points = remotePoints(clientOf(PROTOCOLS.volumePoints.name, POINT_CALLS));
   const { features = [] } = node.description?.engine ?? {};
   return {
     ...volumes,
     files: features.includes(VOLUME_FILES_FEATURE) ? files : undefined,
     copies: features.includes(VOLUME_COPIES_FEATURE) ? copies : undefined,
+    points: features.includes(VOLUME_POINTS_FEATURE) ? points : undefined,
   };
 }
 

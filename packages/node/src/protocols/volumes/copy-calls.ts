@@ -3,12 +3,13 @@ import * as z from "zod";
 import type { StreamClient } from "../../peer/streams/client.ts";
 import type { StreamHandlers } from "../../peer/streams/server.ts";
 import type { StreamTable } from "../../peer/streams/table.ts";
-import { moveAttempt, name, objectId } from "./format.ts";
+import { labels, moveAttempt, name, objectId } from "./format.ts";
 
 const storeId = objectId;
 const names = z.array(name).readonly();
 const copiedVolumes = z.array(z.object({ name, identity: z.string() })).readonly();
-const stages = z.array(z.object({ name, ...moveAttempt })).readonly();
+const into = z.object({ name, labels: labels.optional() });
+const stages = z.array(z.object({ name, into: into.optional(), ...moveAttempt })).readonly();
 const storedCopy = z.object({ names, base: z.string(), damage: z.string().optional() });
 
 const copyRequest = z.object({
@@ -18,6 +19,10 @@ const copyRequest = z.object({
   isTemporary: z.boolean(),
   isThorough: z.boolean(),
   known: copiedVolumes.optional(),
+  restored: names.optional(),
+  nowMs: z.number().optional(),
+  keepMs: z.number().positive().optional(),
+  name: z.string().optional(),
 });
 
 const copyAnswer = z.object({
@@ -44,9 +49,14 @@ export const COPY_CALLS = {
   changes: { request: copyRequest.extend({ base: z.string() }), receives: "bytes" },
   receive: { request: copyRequest, sends: "bytes", receives: "progress", answer: copyAnswer },
   copyHere: { request: copyRequest, receives: "progress", answer: copyAnswer },
-  unpack: { request: z.object({ storeId, stages }), receives: "progress" },
+  unpack: {
+    request: z.object({ storeId, stages, check: z.enum(["all", "none"]).optional() }),
+    receives: "progress",
+  },
   loadImage: { request: imageRequest, receives: "progress" },
-  setAside: { request: z.object({ name, moveId: objectId, as: name }) },
+  setAside: {
+    request: z.object({ name, moveId: objectId, as: name, keepsVolume: z.boolean().optional() }),
+  },
   remove: { request: z.object({ storeId }) },
 } as const satisfies StreamTable;
 
@@ -58,8 +68,8 @@ export function remoteCopies(node: StreamClient<typeof COPY_CALLS>): VolumeCopie
       (await node.ask({ ...request, type: "receive" }, { upload, progress })).result,
     copyHere: async (request, progress) =>
       (await node.ask({ ...request, type: "copyHere" }, { progress })).result,
-    unpack: (storeId, stages, progress) =>
-      node.ask({ type: "unpack", storeId, stages }, { progress }),
+    unpack: (storeId, stages, progress, options) =>
+      node.ask({ type: "unpack", storeId, stages, ...options }, { progress }),
     loadImage: (request, progress) => node.ask({ ...request, type: "loadImage" }, { progress }),
     setAside: (name, options) => node.ask({ type: "setAside", name, ...options }),
     remove: (storeId) => node.ask({ type: "remove", storeId }),
@@ -76,7 +86,8 @@ export function copyHandlers(copies: VolumeCopies): StreamHandlers<typeof COPY_C
     copyHere: async (request, { progress }) => ({
       result: await copies.copyHere(request, progress),
     }),
-    unpack: ({ storeId, stages }, { progress }) => copies.unpack(storeId, stages, progress),
+    unpack: ({ storeId, stages, check }, { progress }) =>
+      copies.unpack(storeId, stages, progress, check && { check }),
     loadImage: (request, { progress }) => copies.loadImage(request, progress),
     setAside: (request) => copies.setAside(request.name, request),
     remove: ({ storeId }) => copies.remove(storeId),

@@ -1,4 +1,4 @@
-// What the three protocols for volumes have in common.
+// What the protocols for volumes have in common.
 import { isVolumeName } from "@waggle/swarm-state/internal";
 import * as z from "zod";
 import type { AnswerFormat } from "../../peer/streams/table.ts";

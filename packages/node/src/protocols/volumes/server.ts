@@ -8,9 +8,10 @@ import { COPY_CALLS, copyHandlers } from "./copy-calls.ts";
 import { ENGINE_CALLS, engineHandlers } from "./engine-calls.ts";
 import { FILE_CALLS, fileHandlers } from "./file-calls.ts";
 import { VOLUME_ANSWERS } from "./format.ts";
+import { POINT_CALLS, pointHandlers } from "./point-calls.ts";
 
 export interface VolumeServerOptions {
-  readonly protocol: "volumes" | "volumeFiles" | "volumeCopies";
+  readonly protocol: "volumes" | "volumeFiles" | "volumeCopies" | "volumePoints";
   readonly open: (signal: AbortSignal) => Promise<VolumeAccess>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -28,7 +29,8 @@ export async function serveVolume(
     serveStream(connection, { calls, format: VOLUME_ANSWERS }, { clock, accept });
   if (protocol === "volumes") await serve(ENGINE_CALLS, acceptEngineCall(options));
   else if (protocol === "volumeFiles") await serve(FILE_CALLS, acceptFileCall(options));
-  else await serve(COPY_CALLS, acceptCopyCall(options));
+  else if (protocol === "volumeCopies") await serve(COPY_CALLS, acceptCopyCall(options));
+  else await serve(POINT_CALLS, acceptPointCall(options));
 }
 
 function acceptEngineCall({ open, logger }: VolumeServerOptions): Accept<typeof ENGINE_CALLS> {
@@ -65,5 +67,14 @@ function acceptCopyCall({ open, logger }: VolumeServerOptions): Accept<typeof CO
     throw new TaskAccessError("unimplemented", "its executor cannot copy changes", {
       reason: "cannot-copy-changes",
     });
+  };
+}
+
+function acceptPointCall({ open, logger }: VolumeServerOptions): Accept<typeof POINT_CALLS> {
+  return async (request, signal) => {
+    if (request.type === "read") logger.info("volume access", { action: "read-point", request });
+    const { points } = await open(signal);
+    if (points !== undefined) return pointHandlers(points);
+    throw new TaskAccessError("unimplemented", "its executor keeps no points in time");
   };
 }

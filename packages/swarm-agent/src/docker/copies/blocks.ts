@@ -1,14 +1,16 @@
 import { createHash } from "node:crypto";
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import type { Progress } from "@waggle/swarm-state/internal";
 import xxhash from "xxhash-wasm";
 import { COPY_BLOCK_BYTES, COPY_STEP_BYTES } from "./limits.ts";
-import type { Change } from "./records.ts";
+import type { Blocks, Change } from "./records.ts";
 
-const HASH_BYTES = 8;
+export const HASH_BYTES = 8;
 /** Four times as fast as SHA-256 in hardware, which shortens a pause as much. */
 const hasher = await xxhash();
+const ZEROS = Buffer.alloc(COPY_BLOCK_BYTES);
 const HASH_OF_ZEROS = Buffer.alloc(HASH_BYTES);
-HASH_OF_ZEROS.writeBigUInt64LE(hasher.h64Raw(new Uint8Array(COPY_BLOCK_BYTES)));
+HASH_OF_ZEROS.writeBigUInt64LE(hasher.h64Raw(ZEROS));
 /** A thread reads one file at a time. */
 const buffer = Buffer.allocUnsafe(COPY_STEP_BYTES);
 
@@ -37,14 +39,92 @@ export function* changedBlocks(path: string, content: Content): Generator<Change
       if (read === COPY_STEP_BYTES) yield { type: "busy" };
     }
     content.hashes = hashes.toString("latin1", 0, hashBytesOf(size));
-    const digest = createHash("sha256")
-      .update(content.hashes, "latin1")
-      .digest()
-      .toString("base64", 0, 9);
-    yield { type: "file", file, size, digest };
+    yield { type: "file", file, size, digest: digestOf(content.hashes) };
   } finally {
     closeSync(fd);
   }
+}
+
+/** The hashes of all blocks of a file, as {@link Content} has them. */
+export function hashesOf(path: string, progress: Progress): string {
+  const content = { file: 0, hashes: "" };
+  const records = changedBlocks(path, content);
+  while (records.next().done !== true) progress();
+  return content.hashes;
+}
+
+/** The digest of a content, by the hashes of its blocks. */
+export function digestOf(hashes: string): string {
+  return createHash("sha256").update(hashes, "latin1").digest().toString("base64", 0, 9);
+}
+
+/** Computes the digest of a content from its blocks, in any order. The blocks that it does not get count as zeros. */
+export class ContentCheck {
+  readonly #hashes: Buffer;
+
+  constructor(size: number) {
+    this.#hashes = Buffer.alloc(hashBytesOf(size), HASH_OF_ZEROS);
+  }
+
+  add({ at, data }: Blocks): void {
+    for (let from = 0; from < data.length; from += COPY_BLOCK_BYTES) {
+      const block = data.subarray(from, from + COPY_BLOCK_BYTES);
+      const whole =
+        block.length < COPY_BLOCK_BYTES ? Buffer.concat([block], COPY_BLOCK_BYTES) : block;
+      this.#hashes.writeBigUInt64LE(hasher.h64Raw(whole), hashBytesOf(at + from));
+    }
+  }
+
+  digest(): string {
+    return digestOf(this.#hashes.toString("latin1"));
+  }
+}
+
+/** The blocks of a content in a store: all, or those with a 1 in `marks`. Their data are valid until the next record. */
+export function* storedBlocks(path: string, file: number, marks?: Uint8Array): Generator<Blocks> {
+  const stepBlocks = COPY_STEP_BYTES / COPY_BLOCK_BYTES;
+  const fd = openSync(path, "r");
+  try {
+    const wanted = marks ?? new Uint8Array(blocksIn(fstatSync(fd).size)).fill(1);
+    for (let first = wanted.indexOf(1); first !== -1;) {
+      const gap = wanted.subarray(first, first + stepBlocks).indexOf(0);
+      const count = gap === -1 ? stepBlocks : gap;
+      const at = first * COPY_BLOCK_BYTES;
+      const read = readSync(fd, buffer, 0, count * COPY_BLOCK_BYTES, at);
+      if (read > 0) yield { type: "blocks", file, at, data: buffer.subarray(0, read) };
+      first = wanted.indexOf(1, first + count);
+    }
+  } finally {
+    closeSync(fd);
+  }
+}
+
+/** The parts of a record with the blocks for which `isWanted` holds. It gets the number of each block in the content, once. */
+export function* runsOf(
+  blocks: Blocks,
+  isWanted: (block: number, data: Buffer) => boolean,
+): Generator<Blocks> {
+  const { at, data } = blocks;
+  let start = 0;
+  for (let from = 0; from < data.length; from += COPY_BLOCK_BYTES) {
+    const to = from + COPY_BLOCK_BYTES;
+    if (isWanted((at + from) / COPY_BLOCK_BYTES, data.subarray(from, to))) continue;
+    if (start < from) yield { ...blocks, at: at + start, data: data.subarray(start, from) };
+    start = to;
+  }
+  if (start < data.length) yield { ...blocks, at: at + start, data: data.subarray(start) };
+}
+
+export function withoutZeros(blocks: Blocks): Generator<Blocks> {
+  return runsOf(
+    blocks,
+    (_block, data) => ZEROS.compare(data, 0, data.length, 0, data.length) !== 0,
+  );
+}
+
+/** The number of blocks of a content with this size. */
+export function blocksIn(size: number): number {
+  return Math.ceil(size / COPY_BLOCK_BYTES);
 }
 
 /** The ranges of the buffer whose hashes differ. Updates the hashes. */
@@ -63,5 +143,5 @@ function compare(bytes: number, hashes: Buffer): [number, number][] {
 }
 
 function hashBytesOf(size: number): number {
-  return Math.ceil(size / COPY_BLOCK_BYTES) * HASH_BYTES;
+  return blocksIn(size) * HASH_BYTES;
 }

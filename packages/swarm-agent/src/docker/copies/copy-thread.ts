@@ -2,8 +2,10 @@
 import { once } from "node:events";
 import { parentPort, workerData } from "node:worker_threads";
 import { toSentError } from "@waggle/swarm-state/internal";
+import { checkStore } from "./check.ts";
 import { COPY_SIGN_OF_LIFE_MS } from "./limits.ts";
-import { packed, unpacked } from "./records.ts";
+import { changesOfPoint } from "./points/rewind.ts";
+import { type Change, packed, unpacked } from "./records.ts";
 import { changesOf, type Containers } from "./sender.ts";
 import { Store } from "./store.ts";
 import type { Jobs, Message, Start } from "./thread.ts";
@@ -14,10 +16,7 @@ const JOBS: Jobs = {
     const store = await Store.open(folder, progress);
     return store.inspect();
   },
-  send: async (request) => {
-    for await (const data of packed(changesOf(request, containers, progress)))
-      await new Promise((resolve) => process.stdout.write(data, resolve));
-  },
+  send: (request) => send(changesOf(request, containers, progress)),
   receive: async (request) => {
     const store = await Store.open(request.folder, progress);
     return store.receive(unpacked(process.stdin), request);
@@ -28,9 +27,19 @@ const JOBS: Jobs = {
     const base = stored?.base ?? "";
     return store.receive(changesOf({ ...request, base }, containers, progress), request);
   },
-  unpack: async ({ folder, stages }) =>
-    unpackStore(await Store.open(folder, progress), stages, progress),
+  unpack: async ({ folder, stages, check }) =>
+    unpackStore(await Store.open(folder, progress), stages, progress, { check }),
+  readPoint: async (request) => {
+    const { folder } = await Store.open(request.folder, progress);
+    await send(changesOfPoint(folder, request, progress));
+  },
+  check: async ({ folder }) => checkStore(await Store.open(folder, progress), progress),
 };
+
+async function send(changes: AsyncIterable<Change>): Promise<void> {
+  for await (const data of packed(changes))
+    await new Promise((resolve) => process.stdout.write(data, resolve));
+}
 
 const { name, request, stop } = workerData as Start;
 if (parentPort === null) throw new Error("this file runs only as a thread");

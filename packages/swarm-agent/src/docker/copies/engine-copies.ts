@@ -1,53 +1,51 @@
 import { rename } from "node:fs/promises";
-import { join } from "node:path";
-import { PassThrough } from "node:stream";
+import { PassThrough, type Writable } from "node:stream";
 import { TaskAccessError } from "@waggle/swarm-state";
 import type {
   CopyRequest,
   CopyResult,
   CopyStage,
   ImageRequest,
+  PointRequest,
   StoredCopy,
+  StoreHistory,
+  UnpackOptions,
   VolumeCopies,
+  VolumePoints,
 } from "@waggle/swarm-state";
-import type { Progress } from "@waggle/swarm-state/internal";
+import { type Progress, storeIdOf, storeVolumeName } from "@waggle/swarm-state/internal";
 import { textAt } from "../../base/json.ts";
 import { isExecutorError, textOf } from "../../errors.ts";
-import { DISK_PROGRAM_TIMEOUT_MS, PROGRAM_TIMEOUT_MS } from "../../limits.ts";
+import { PROGRAM_TIMEOUT_MS } from "../../limits.ts";
 import { collected } from "../../system/collect.ts";
 import { runProgram } from "../../system/run-program.ts";
-import {
-  createVolume,
-  inspectVolume,
-  listVolumes,
-  mountpointOf,
-  requireVolume,
-} from "../engine/volumes.ts";
+import { listVolumes } from "../engine/volumes.ts";
+import { STORE_LABEL } from "../labels.ts";
 import { VOLUME_STAGE_KEPT_MS } from "../limits.ts";
 import type { ExecutorParts } from "../parts.ts";
-import { removeVolume, rethrow } from "../volumes/engine-calls.ts";
+import { rethrow } from "../volumes/engine-calls.ts";
 import type { FolderVolumes } from "../volumes/folder-volumes.ts";
-import { VolumeLocks } from "../volumes/locks.ts";
 import { setAside } from "../volumes/swap.ts";
-import { COPY_PREFIX, isOlder, openSource } from "./source.ts";
+import { Chain } from "./points/chain.ts";
+import { isOlder, openSource } from "./source.ts";
+import { StoreLocks, type StoreUse } from "./store-locks.ts";
+import { folderOf, StoreVolumes } from "./store-volumes.ts";
 import type { Received } from "./store.ts";
 import { inThread } from "./thread.ts";
 import type { Unpacked } from "./unpack.ts";
-
-/** Marks a store. Its value is `temporary` or `standby`. */
-const STORE_LABEL = "waggle.volume-store";
 
 /** Copies the volumes of a Docker Engine, and keeps stores as further volumes. */
 export class EngineCopies {
   readonly #parts: ExecutorParts;
   readonly #folders: FolderVolumes;
-  readonly #locks = new VolumeLocks();
-  #lastCall = 0;
+  readonly #volumes: StoreVolumes;
+  readonly #locks = new StoreLocks();
   #isUsable = false;
 
   constructor(parts: ExecutorParts, folders: FolderVolumes) {
     this.#parts = parts;
     this.#folders = folders;
+    this.#volumes = new StoreVolumes(parts.engine);
   }
 
   /** Aborting `signal` ends all calls of the result. */
@@ -65,10 +63,25 @@ export class EngineCopies {
           const job = { ...request, ...source, folder };
           return inThread("copyHere", job, { signal: lockSignal, progress, containers });
         }),
-      unpack: (storeId, stages, progress) => this.#unpack(storeId, stages, progress, signal),
+      unpack: (storeId, stages, progress, options) =>
+        this.#unpack(storeId, { ...options, stages }, progress, signal),
       loadImage: (request, progress) => this.#loadImage(request, progress, signal),
       setAside: (name, options) => setAside(this.#parts.engine, name, options).catch(rethrow),
       remove: (storeId) => this.#remove(storeId, signal),
+    };
+  }
+
+  /** Aborting `signal` ends all calls of the result. */
+  points(signal: AbortSignal): VolumePoints {
+    return {
+      history: (storeId) => this.#history(storeId).catch(rethrow),
+      read: (request) => this.#read(request, signal),
+      check: (storeId, progress) =>
+        this.#withLock(storeId, { signal, kind: "check" }, async (lockSignal) => {
+          const folder = await this.#volumes.find(storeId);
+          if (folder !== undefined)
+            await inThread("check", { folder }, { signal: lockSignal, progress });
+        }),
     };
   }
 
@@ -78,18 +91,40 @@ export class EngineCopies {
       () => [],
     );
     for (const volume of stores) {
-      const name = textAt(volume, "Name");
+      const storeId = storeIdOf(textAt(volume, "Name"));
       const isOld = await isOlder(folderOf(volume), VOLUME_STAGE_KEPT_MS);
-      if (!isOld || this.#locks.isLocked(name)) continue;
-      await this.#remove(name.slice(COPY_PREFIX.length)).catch(() => undefined);
+      if (storeId === undefined || !isOld || this.#locks.isLocked(storeId)) continue;
+      await this.#remove(storeId).catch(() => undefined);
     }
   }
 
+  async #history(storeId: string): Promise<StoreHistory | undefined> {
+    const folder = await this.#volumes.find(storeId);
+    return folder === undefined ? undefined : new Chain(folder).history();
+  }
+
+  #read(request: PointRequest, signal: AbortSignal): AsyncIterable<Uint8Array> {
+    return outputOf((output) =>
+      this.#withLock(request.storeId, { signal, kind: "read" }, async (lockSignal) => {
+        const folder = await this.#require(request.storeId);
+        await inThread("readPoint", { ...request, folder }, { signal: lockSignal, output });
+      }),
+    );
+  }
+
+  async #require(storeId: string): Promise<string> {
+    const folder = await this.#volumes.find(storeId);
+    if (folder !== undefined) return folder;
+    const name = storeVolumeName(storeId);
+    throw new TaskAccessError("not-found", `the Docker Engine has no volume ${name}`);
+  }
+
   #inspect(storeId: string, signal: AbortSignal): Promise<StoredCopy | undefined> {
-    return this.#withLock(storeId, signal, async (lockSignal) => {
-      const volume = await inspectVolume(this.#parts.engine, volumeNameOf(storeId));
-      if (volume === undefined) return undefined;
-      const copy = await inThread("inspect", { folder: folderOf(volume) }, { signal: lockSignal });
+    return this.#withLock(storeId, { signal, kind: "change" }, async (lockSignal) => {
+      await this.#volumes.protect(storeId);
+      const folder = await this.#volumes.find(storeId);
+      if (folder === undefined) return undefined;
+      const copy = await inThread("inspect", { folder }, { signal: lockSignal });
       if (copy === undefined) return undefined;
       return { names: copy.names, base: copy.base, damage: copy.damage };
     });
@@ -97,29 +132,30 @@ export class EngineCopies {
 
   /** Creates the store if it is missing, and lets `receive` bring it up to date. */
   async #fillStore(
-    { storeId, isTemporary }: CopyRequest,
+    request: CopyRequest,
     signal: AbortSignal,
     receive: (folder: string, signal: AbortSignal) => Promise<Received>,
   ): Promise<CopyResult> {
     // The sender starts no earlier than this, so the copy never seems newer than it is.
     const startMs = performance.now();
-    const { afterMs, ...result } = await this.#withLock(storeId, signal, async (lockSignal) => {
-      const labels = { [STORE_LABEL]: isTemporary ? "temporary" : "standby" };
-      const volume = await createVolume(this.#parts.engine, volumeNameOf(storeId), labels);
-      return receive(folderOf(volume), lockSignal);
-    });
+    const { afterMs, ...result } = await this.#withLock(
+      request.storeId,
+      { signal, kind: "change" },
+      async (lockSignal) =>
+        receive(await this.#volumes.provide(request.storeId, request), lockSignal),
+    );
     return { ...result, ageMs: performance.now() - startMs - afterMs };
   }
 
   #unpack(
     storeId: string,
-    stages: readonly CopyStage[],
+    request: UnpackOptions & { readonly stages: readonly CopyStage[] },
     progress: Progress,
     signal: AbortSignal,
   ): Promise<void> {
-    return this.#withLock(storeId, signal, async (lockSignal) => {
-      const volume = await requireVolume(this.#parts.engine, volumeNameOf(storeId));
-      const job = { folder: folderOf(volume), stages };
+    return this.#withLock(storeId, { signal, kind: "unpack" }, async (lockSignal) => {
+      await this.#volumes.protect(storeId);
+      const job = { ...request, folder: await this.#require(storeId) };
       const folders = await inThread("unpack", job, { signal: lockSignal, progress });
       for (const unpacked of folders) await this.#makeStage(unpacked, lockSignal);
     });
@@ -148,24 +184,15 @@ export class EngineCopies {
   }
 
   #remove(storeId: string, signal?: AbortSignal): Promise<void> {
-    const name = volumeNameOf(storeId);
-    return this.#withLock(storeId, signal, async () => {
-      const volume = await inspectVolume(this.#parts.engine, name);
-      if (volume === undefined) return;
-      // The Engine needs room to delete a volume, and would answer late for a large one.
-      await runProgram("rm", ["-rf", folderOf(volume)], { timeoutMs: DISK_PROGRAM_TIMEOUT_MS });
-      await removeVolume(this.#parts.engine, name);
-    });
+    return this.#withLock(storeId, { signal, kind: "change" }, () => this.#volumes.remove(storeId));
   }
 
-  /** Runs `work` under the lock of the store. Each call counts as a later attempt, and so aborts the call before it. */
   #withLock<T>(
     storeId: string,
-    signal: AbortSignal | undefined,
+    use: StoreUse,
     work: (lockSignal: AbortSignal) => Promise<T>,
   ): Promise<T> {
-    const request = { moveId: storeId, attempt: ++this.#lastCall, signal };
-    return this.#locks.withLock(volumeNameOf(storeId), request, async (lockSignal) => {
+    return this.#locks.withLock(storeId, use, async (lockSignal) => {
       await this.#requireUsable();
       return work(lockSignal);
     });
@@ -177,16 +204,9 @@ export class EngineCopies {
   ): AsyncGenerator<Uint8Array> {
     await this.#requireUsable().catch(rethrow);
     const { source, containers } = await openSource(this.#parts, request).catch(rethrow);
-    const output = new PassThrough();
-    const send = async (): Promise<void> => {
-      await inThread("send", { ...request, ...source }, { signal, containers, output }).catch(
-        rethrow,
-      );
-      output.end();
-    };
-    // The reader of the output gets the error.
-    send().catch((error: unknown) => output.destroy(error as Error));
-    yield* collected(output);
+    yield* outputOf((output) =>
+      inThread("send", { ...request, ...source }, { signal, containers, output }).catch(rethrow),
+    );
   }
 
   /** Copies need the programs of GNU. Another cp may empty a file instead of setting its attributes. */
@@ -212,11 +232,12 @@ async function isGnuProgram(program: string): Promise<boolean> {
   }
 }
 
-function volumeNameOf(storeId: string): string {
-  return COPY_PREFIX + storeId;
-}
-
-/** The folder of a store. Only root can enter it: the files keep their owners and modes once they are unpacked. */
-function folderOf(volume: unknown): string {
-  return join(mountpointOf(volume), "store-1");
+/** What `write` writes, and then its error, if it fails. */
+async function* outputOf(write: (output: Writable) => Promise<void>): AsyncGenerator<Uint8Array> {
+  const output = new PassThrough();
+  write(output).then(
+    () => output.end(),
+    (error: unknown) => output.destroy(error as Error),
+  );
+  yield* collected(output);
 }

@@ -39,3 +39,24 @@ export const COPY_RESERVE_BYTES = 2_000_000_000;
 
 /** The node of a volume forgets what a store has after this time without a copy. The next copy then sends everything. */
 export const COPY_INDEX_KEPT_MS: number = 8 * 24 * 60 * 60 * 1000;
+
+/** Brotli's quality for points in time. They stay on the disk, so they get more time than the changes between nodes. */
+export const COPY_POINT_QUALITY = 4;
+
+/** The search for a damaged block hashes at most this many bytes for each file. That takes about 20 seconds. */
+export const COPY_REPAIR_BYTES_MAX = 10_000_000_000;
+
+/** The latest points with a name that are not thinned out. */
+export const POINT_NAMES_MAX = 100;
+
+/** One copy makes the earlier points older by at most this, or by a quarter of the time that they are kept. */
+export const POINT_STEP_MS_MIN = 3_600_000;
+
+/** The average pace at which a node reads a store to check it: 86 GB a day. */
+export const CHECK_BYTES_PER_SECOND = 1_000_000;
+
+/** One check of a store begins no further file after this many bytes. */
+export const CHECK_PART_BYTES = 60_000_000;
+
+/** A smaller file counts as this large in a check, because it needs a read of its own. */
+export const CHECK_FILE_BYTES_MIN = 32_768;

@@ -5,6 +5,11 @@ export interface Summary extends Head {
   readonly isWhole: boolean;
   readonly files: number;
   readonly bytes: number;
+  /** The instant that the copy shows. Earlier releases wrote none. */
+  readonly atMs?: number | undefined;
+  /** That instant by the clock of the store. Present if that keeps points in time; see `nextStoreMs`. */
+  readonly storeMs?: number | undefined;
+  readonly name?: string | undefined;
 }
 
 /** The size and the digest of a content. */
@@ -39,14 +44,31 @@ export class Manifest {
     return "";
   }
 
-  /** Forgets the contents that no entry has. */
-  summarize(head: Head, isWhole: boolean): Summary {
+  clone(): Manifest {
+    const clone = new Manifest();
+    for (const [path, entry] of this.entries) clone.entries.set(path, entry);
+    for (const [file, content] of this.files) clone.files.set(file, content);
+    return clone;
+  }
+
+  /** Forgets all other volumes. */
+  keepOnly(volume: string): void {
+    for (const path of this.entries.keys())
+      if (path !== volume && !path.startsWith(`${volume}/`)) this.entries.delete(path);
+    this.forgetUnusedContents();
+  }
+
+  forgetUnusedContents(): void {
     const used = new Set<number | undefined>();
     for (const { file } of this.entries.values()) used.add(file);
+    for (const file of this.files.keys()) if (!used.has(file)) this.files.delete(file);
+  }
+
+  /** Forgets the contents that no entry has. */
+  summarize(head: Head, isWhole: boolean): Summary {
+    this.forgetUnusedContents();
     let bytes = 0;
-    for (const { file, size } of this.files.values())
-      if (used.has(file)) bytes += size;
-      else this.files.delete(file);
+    for (const { size } of this.files.values()) bytes += size;
     return { ...head, isWhole, files: this.files.size, bytes };
   }
 

@@ -31,10 +31,18 @@ export interface Head {
   readonly volumes: readonly (CopiedVolume & { readonly labels: Labels })[];
 }
 
+/** Blocks of a content that follow each other. `at` is the first byte of a block. */
+export interface Blocks {
+  readonly type: "blocks";
+  readonly file: number;
+  readonly at: number;
+  readonly data: Buffer;
+}
+
 /** The records that a sender makes. A path begins with the name of its volume. */
 export type Change =
   | Head
-  | { readonly type: "blocks"; readonly file: number; readonly at: number; readonly data: Buffer }
+  | Blocks
   | { readonly type: "file"; readonly file: number; readonly size: number; readonly digest: string }
   | { readonly type: "entry"; readonly path: string; readonly entry?: Entry }
   | { readonly type: "busy" }
@@ -109,11 +117,24 @@ export async function* readRecords<T>(path: string): AsyncGenerator<T> {
   yield* decoded<T>(collected(createReadStream(path, { highWaterMark: COPY_STEP_BYTES / 4 })));
 }
 
+/** Joins records into parts, and compresses each. */
+export async function* compressed(records: Many<object>, quality: number): AsyncGenerator<Buffer> {
+  const params = { [constants.BROTLI_PARAM_QUALITY]: quality, [constants.BROTLI_PARAM_LGWIN]: 18 };
+  for await (const part of collected(encoded(records)))
+    yield brotliCompressSync(part, { params, chunkSize: part.length + 1_024 });
+}
+
+export function decompressed<T>(parts: AsyncIterable<Buffer>): AsyncGenerator<T> {
+  const options = { maxOutputLength: COPY_RECORD_BYTES_MAX, chunkSize: 2 * COPY_STEP_BYTES };
+  async function* plain(): AsyncGenerator<Uint8Array> {
+    for await (const data of parts) yield brotliDecompressSync(data, options);
+  }
+  return decoded(collected(plain()), COPY_RECORD_BYTES_MAX);
+}
+
 /** The form between nodes: records whose data are compressed records. */
 export async function* packed(changes: Many<Change>): AsyncGenerator<Uint8Array> {
-  const params = { [constants.BROTLI_PARAM_QUALITY]: 1, [constants.BROTLI_PARAM_LGWIN]: 18 };
-  for await (const part of collected(encoded(changes))) {
-    const data = brotliCompressSync(part, { params, chunkSize: part.length + 1_024 });
+  for await (const data of compressed(changes, 1)) {
     const start = Buffer.from("\0\0\0\x02\0\0\0\0{}");
     start.writeUInt32BE(data.length, 4);
     yield Buffer.concat([start, data]);
@@ -121,10 +142,9 @@ export async function* packed(changes: Many<Change>): AsyncGenerator<Uint8Array>
 }
 
 export function unpacked(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Change> {
-  const options = { maxOutputLength: COPY_RECORD_BYTES_MAX, chunkSize: 2 * COPY_STEP_BYTES };
-  async function* parts(): AsyncGenerator<Uint8Array> {
+  async function* parts(): AsyncGenerator<Buffer> {
     for await (const { data } of decoded<{ data: Buffer }>(stream, COPY_RECORD_BYTES_MAX))
-      yield brotliDecompressSync(data, options);
+      yield data;
   }
-  return decoded(collected(parts()), COPY_RECORD_BYTES_MAX);
+  return decompressed(parts());
 }

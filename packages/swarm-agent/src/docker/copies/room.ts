@@ -4,30 +4,41 @@ import { TaskAccessError } from "@waggle/swarm-state";
 import { lacksSpace, systemCodeOf, textOf } from "../../errors.ts";
 import { COPY_RESERVE_BYTES, COPY_SYNC_BYTES } from "./limits.ts";
 
-/**
- * Keeps a copy from filling the disk under other volumes and the Raft log. Call the result before each write.
- * @param afterStep - Runs whenever the free space is checked.
- */
+/** How a writer shares its disk. */
+export interface RoomOptions {
+  readonly isTemporary: boolean;
+  /** Runs whenever the free space is checked. */
+  readonly afterStep?: () => Promise<void>;
+  /** Frees at least this many bytes, or resolves to false. */
+  readonly makeRoom?: (bytes: number) => Promise<boolean>;
+}
+
+/** Keeps a copy from filling the disk under other volumes and the Raft log. Call the result before each write. */
 export function roomIn(
   folder: string,
-  { isTemporary }: { readonly isTemporary: boolean },
-  afterStep?: () => Promise<void>,
+  { isTemporary, afterStep, makeRoom }: RoomOptions,
 ): (bytes: number) => Promise<void> {
   let bytesUntilCheck = 0;
   return async (bytes) => {
     bytesUntilCheck -= bytes;
-    if (bytesUntilCheck >= 0) return;
-    await afterStep?.();
-    const disk = await statfs(folder);
-    const reserve = reserveOf(disk, isTemporary);
-    bytesUntilCheck = Math.min(COPY_SYNC_BYTES, usableBytesOf(disk, reserve) - bytes);
-    if (bytesUntilCheck < 0)
-      throw new TaskAccessError(
-        "failed",
-        `its disk is full: a copy leaves ${Math.round(reserve / 1e6)} MB and 5 % of the inodes free`,
-        { reason: "disk-full" },
-      );
+    while (bytesUntilCheck < 0) {
+      await afterStep?.();
+      const disk = await statfs(folder);
+      const reserve = reserveOf(disk, isTemporary);
+      bytesUntilCheck = Math.min(COPY_SYNC_BYTES, usableBytesOf(disk, reserve) - bytes);
+      if (bytesUntilCheck < 0 && (await makeRoom?.(-bytesUntilCheck)) !== true)
+        throw new TaskAccessError(
+          "failed",
+          `its disk is full: a copy leaves ${Math.round(reserve / 1e6)} MB and 5 % of the inodes free`,
+          { reason: "disk-full" },
+        );
+    }
   };
+}
+
+/** Whether the error is that of {@link roomIn}, or of a write to a full disk. */
+export function isDiskFull(error: unknown): boolean {
+  return error instanceof TaskAccessError ? error.reason === "disk-full" : lacksSpace(error);
 }
 
 /** The bytes that a copy must leave free. */

@@ -14,8 +14,8 @@ import { pauseContainers } from "./pause.ts";
 import { withoutRoom } from "./room.ts";
 import type { Containers, Source, SourceVolume } from "./sender.ts";
 
-/** Begins the name of a store's volume, and of the sender's folder beside the mountpoint of a copied volume. */
-export const COPY_PREFIX = "waggle-copy-";
+/** Begins the name of the sender's folder beside the mountpoint of a copied volume. */
+const COPY_PREFIX = "waggle-copy-";
 /** A file beside the mountpoint, so it vanishes with the volume. */
 const IDENTITY_FILE = "waggle-identity";
 

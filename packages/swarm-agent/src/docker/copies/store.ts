@@ -8,53 +8,27 @@ import {
   utimesSync,
 } from "node:fs";
 import { join } from "node:path";
-import {
-  type CopiedVolume,
-  type CopyRequest,
-  type CopyResult,
-  type StoredCopy,
-  TaskAccessError,
-} from "@waggle/swarm-state";
+import { type CopyResult, type StoredCopy, TaskAccessError } from "@waggle/swarm-state";
 import type { Progress } from "@waggle/swarm-state/internal";
-import { textOf } from "../../errors.ts";
-import { readText, syncEntries, writeFileAtomically } from "../../system/files.ts";
+import { systemCodeOf, textOf } from "../../errors.ts";
+import { syncEntries } from "../../system/files.ts";
 import { syncFileSystem } from "../../system/sync.ts";
-import { changedBlocks } from "./blocks.ts";
+import { digestOf, hashesOf } from "./blocks.ts";
 import { type Write, writeInto } from "./file-writer.ts";
-import { COPY_BLOCK_BYTES, COPY_ENTRIES_MAX } from "./limits.ts";
+import { IncomingCopy, type ReceiveOptions } from "./incoming.ts";
 import { listFolder, readStamp } from "./listing.ts";
 import { type FileRecord, Manifest, readSummary, type Summary } from "./manifest.ts";
-import { type Change, type Head, readRecords, writeRecords } from "./records.ts";
-import { roomIn } from "./room.ts";
-
-/** The room that a file takes apart from its content. */
-const EMPTY_FILE_BYTES = COPY_BLOCK_BYTES / 2;
+import { type Note, readNote, writeNote } from "./note.ts";
+import { thinOut } from "./points/thin-out.ts";
+import { type Change, readRecords } from "./records.ts";
 
 /** `afterMs` is the time from the start of the sender until the instant of the copy. */
 export type Received = Omit<CopyResult, "ageMs"> & { readonly afterMs: number };
-
-type Options = Pick<CopyRequest, "isTemporary" | "isThorough" | "known">;
-
-/** Why no changes may build on the copy `id`. */
-export interface Note {
-  readonly id: string;
-  readonly damage?: string | undefined;
-  /** The moves that have unpacked it. Their volumes share its files. */
-  readonly moveIds?: readonly string[] | undefined;
-}
 
 /** The copy in a store, with what only this node needs to know of it. */
 export interface InspectedCopy extends StoredCopy {
   readonly summary: Summary;
   readonly note: Note | undefined;
-}
-
-/** A copy whose records are arriving. */
-interface IncomingCopy {
-  readonly head: Head;
-  readonly manifest: Manifest;
-  /** The contents that the store has already. Writes to them go into the journal, so that the last copy stays whole. */
-  readonly present: ReadonlySet<number>;
 }
 
 /**
@@ -63,6 +37,7 @@ interface IncomingCopy {
  * - `manifest` has the names and attributes, and `data/` has each content under its number.
  * - `incoming/` gets the next manifest, new contents in `data/`, and a `journal` of the writes to present contents.
  * - Its rename to `complete/` commits the copy. Whatever uses the store first applies that folder, also after a crash.
+ * - `points/` has the ways back to earlier copies; see `Chain`.
  *
  * One call at a time.
  */
@@ -86,7 +61,7 @@ export class Store {
   async inspect(): Promise<InspectedCopy | undefined> {
     const summary = await readSummary(this.#path("manifest"));
     if (summary === undefined) return undefined;
-    const note = await this.#noteOn(summary.id);
+    const note = await readNote(this.folder, summary.id);
     const damage = note?.damage ?? (await this.#findDamage(summary, note));
     const canBeChanged = note === undefined && damage === undefined;
     const base = canBeChanged ? summary.id : "";
@@ -94,9 +69,9 @@ export class Store {
   }
 
   /** Applies all changes, or none. */
-  async receive(changes: AsyncIterable<Change>, options: Options): Promise<Received> {
-    mkdirSync(this.#path("incoming/data"), { recursive: true, mode: 0o700 });
-    const { summary, end } = await this.#write(changes, options).catch((error: unknown) => {
+  async receive(changes: AsyncIterable<Change>, options: ReceiveOptions): Promise<Received> {
+    const incoming = new IncomingCopy(this, options, this.#progress);
+    const { summary, end } = await incoming.write(changes).catch((error: unknown) => {
       this.#remove("incoming");
       throw error;
     });
@@ -105,6 +80,7 @@ export class Store {
     await syncEntries(this.folder);
     await this.#apply();
     if (options.isThorough) await this.verify(summary);
+    await thinOut(this.folder, { latest: summary, keepMs: options.keepMs ?? 0 }, this.#progress);
     const { bytes, volumes } = summary;
     return { afterMs: end.afterMs, pauseMs: end.pauseMs, bytes, volumes };
   }
@@ -112,10 +88,13 @@ export class Store {
   /** Reads all contents. @throws TaskAccessError `unavailable` if one differs: the next copy then sends everything. */
   async verify({ id }: Summary): Promise<void> {
     const manifest = await this.manifest(id);
-    for (const content of manifest.files.values()) {
-      if (this.#hasIntact(content)) continue;
-      await this.#fail(id, `${manifest.nameOf(content.file)} differs from the original`);
-    }
+    for (const content of manifest.files.values()) await this.verifyContent(id, manifest, content);
+  }
+
+  /** As {@link verify}, for one content of the copy `id`. */
+  async verifyContent(id: string, manifest: Manifest, content: FileRecord): Promise<void> {
+    if (this.#hasIntact(content)) return;
+    await this.#fail(id, `${manifest.nameOf(content.file)} differs from the original`);
   }
 
   /** @throws TaskAccessError `unavailable` */
@@ -125,72 +104,15 @@ export class Store {
     );
   }
 
-  note(note: Note): Promise<void> {
-    return writeFileAtomically(this.#path("note"), JSON.stringify(note));
-  }
-
-  /** A note on an earlier copy does not count. */
-  async #noteOn(id: string): Promise<Note | undefined> {
-    const text = await readText(this.#path("note"));
-    if (text === "") return undefined;
-    const note = JSON.parse(text) as Note;
-    return note.id === id ? note : undefined;
-  }
-
   #hasIntact({ file, size, digest }: FileRecord): boolean {
     const path = this.#path(`data/${file}`);
-    if (!existsSync(path)) return false;
-    for (const record of changedBlocks(path, { file, hashes: "" })) {
-      this.#progress();
-      if (record.type === "file") return record.size === size && record.digest === digest;
+    try {
+      return statSync(path).size === size && digestOf(hashesOf(path, this.#progress)) === digest;
+    } catch (error) {
+      // A disk that has lost a block reports an error.
+      if (["ENOENT", "EIO"].includes(systemCodeOf(error) ?? "")) return false;
+      throw error;
     }
-    return false;
-  }
-
-  /** Fills `incoming/`. It changes nothing else, and leaves room on the disk to apply the copy. */
-  async #write(changes: AsyncIterable<Change>, { isTemporary, known }: Options) {
-    const reserveRoom = roomIn(this.folder, { isTemporary }, () => syncFileSystem(this.folder));
-    const newContents = this.#path("incoming/data");
-    const progress = this.#progress;
-    const begin = (head: Head) => this.#begin(head, known);
-    let copy: IncomingCopy | undefined;
-    let last: Change | undefined;
-    /** Writes new contents at once, and yields the writes to present ones. */
-    async function* journal(): AsyncGenerator<Write> {
-      for await (const change of changes) {
-        last = change;
-        progress();
-        if (change.type === "head") copy ??= await begin(change);
-        if (copy !== undefined) addToManifest(copy.manifest, change);
-        if (change.type !== "blocks" && change.type !== "file") continue;
-        await reserveRoom(change.type === "file" ? EMPTY_FILE_BYTES : change.data.length);
-        if (copy?.present.has(change.file) === true) yield change;
-        else writeInto(newContents, change);
-      }
-    }
-    await writeRecords(this.#path("incoming/journal"), journal());
-    if (copy === undefined || last?.type !== "end")
-      throw new TaskAccessError("unavailable", "the copy is incomplete");
-    if (!last.isWhole && !isTemporary)
-      throw new TaskAccessError("failed", "the files changed during a copy without a pause");
-    const summary = copy.manifest.summarize(copy.head, last.isWhole);
-    await writeRecords(
-      this.#path("incoming/manifest"),
-      copy.manifest.records(summary),
-      reserveRoom,
-    );
-    // The files may grow by as much as the journal has.
-    await reserveRoom(statSync(this.#path("incoming/journal")).size);
-    return { summary, end: last };
-  }
-
-  async #begin(head: Head, known: Options["known"] = []): Promise<IncomingCopy> {
-    const stored = await this.inspect();
-    requireSameVolumes(head, [...known, ...(stored?.summary.volumes ?? [])]);
-    if (head.base !== "" && head.base !== stored?.base)
-      throw new TaskAccessError("unavailable", "the store has changed since this copy began");
-    const manifest = head.base === "" ? new Manifest() : await this.manifest(head.base);
-    return { head, manifest, present: new Set(manifest.files.keys()) };
   }
 
   /** Applies the committed copy in `complete/`, if there is one. */
@@ -245,8 +167,9 @@ export class Store {
   }
 
   async #fail(id: string, damage: string): Promise<never> {
-    await this.note({ id, damage });
-    throw new TaskAccessError("unavailable", `the copy in ${this.folder} is damaged: ${damage}`);
+    await writeNote(this.folder, { ...(await readNote(this.folder, id)), id, damage });
+    const message = `the copy in ${this.folder} is damaged: ${damage}`;
+    throw new TaskAccessError("unavailable", message, { reason: "damaged" });
   }
 
   #remove(name: string): void {
@@ -255,26 +178,5 @@ export class Store {
 
   #path(name: string): string {
     return join(this.folder, name);
-  }
-}
-
-/** @throws Error if the manifest grows beyond what a sender of ours can have. */
-function addToManifest(manifest: Manifest, change: Change): void {
-  manifest.apply(change);
-  // Removals come last, so the manifest may have the entries of two copies for a while.
-  if (manifest.entries.size > 2 * COPY_ENTRIES_MAX) throw new Error("the copy has too many files");
-}
-
-/** @throws TaskAccessError `not-found` if a volume has only the name of an earlier one. */
-function requireSameVolumes(head: Head, earlier: readonly CopiedVolume[]): void {
-  for (const { name, identity } of earlier) {
-    const isReplaced = head.volumes.some(
-      (each) => each.name === name && each.identity !== identity,
-    );
-    if (isReplaced)
-      throw new TaskAccessError(
-        "not-found",
-        `volume ${name} was deleted and created again, so it does not overwrite the copy of the earlier data`,
-      );
   }
 }

@@ -3,7 +3,13 @@ import type { Writable } from "node:stream";
 import { finished, pipeline } from "node:stream/promises";
 import { Worker } from "node:worker_threads";
 import { TaskAccessError } from "@waggle/swarm-state";
-import type { CopyRequest, CopyStage, StoredCopy } from "@waggle/swarm-state";
+import type {
+  CopyRequest,
+  CopyStage,
+  PointRequest,
+  StoredCopy,
+  UnpackOptions,
+} from "@waggle/swarm-state";
 import {
   fromSentError,
   onAbort,
@@ -28,7 +34,11 @@ export interface Jobs {
   send(request: CopyRequest & Source & { readonly base: string }): Promise<void>;
   receive(request: InStore<CopyRequest>): Promise<Received>;
   copyHere(request: InStore<CopyRequest & Source>): Promise<Received>;
-  unpack(request: InStore<{ readonly stages: readonly CopyStage[] }>): Promise<Unpacked[]>;
+  unpack(
+    request: InStore<UnpackOptions & { readonly stages: readonly CopyStage[] }>,
+  ): Promise<Unpacked[]>;
+  readPoint(request: InStore<PointRequest>): Promise<void>;
+  check(request: InStore): Promise<void>;
 }
 
 export interface Start {

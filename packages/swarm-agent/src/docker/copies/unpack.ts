@@ -1,19 +1,31 @@
-import { lstatSync } from "node:fs";
+import { appendFileSync, existsSync, lstatSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { type CopyStage, type Labels, TaskAccessError } from "@waggle/swarm-state";
+import {
+  type CopyStage,
+  type Labels,
+  TaskAccessError,
+  type UnpackOptions,
+} from "@waggle/swarm-state";
 import { type Progress, TAR_BLOCK_BYTES } from "@waggle/swarm-state/internal";
 import { DISK_PROGRAM_TIMEOUT_MS } from "../../limits.ts";
 import { runProgram } from "../../system/run-program.ts";
 import { unpackFolder } from "../volumes/tar.ts";
+import { changedBlocks } from "./blocks.ts";
+import { writeInto } from "./file-writer.ts";
 import type { Manifest, Summary } from "./manifest.ts";
+import { writeNote } from "./note.ts";
+import { Chain } from "./points/chain.ts";
 import type { Entry } from "./records.ts";
+import { isDiskFull, roomIn } from "./room.ts";
 import type { Store } from "./store.ts";
 import { headerOf } from "./tar-headers.ts";
 
 /** Folders inside the store: one has a folder for each volume, and one has an empty file with the attributes of each content. */
 const VOLUMES_FOLDER = "unpacked/volumes";
 const ATTRIBUTES_FOLDER = "unpacked/files";
+/** Copies of the contents, if the store has earlier points. */
+const OWN_CONTENTS_FOLDER = "unpacked/data";
 
 /** Headers that go to tar in one write. */
 const HEADERS_AT_ONCE = 64;
@@ -32,22 +44,39 @@ export async function unpackStore(
   store: Store,
   stages: readonly CopyStage[],
   progress: Progress,
+  { check }: UnpackOptions = {},
 ): Promise<Unpacked[]> {
-  const summary = await requireSoundCopy(store, stages);
-  await store.note({ id: summary.id, moveIds: stages.map(({ moveId }) => moveId) });
-  await createEntries(store.folder, await store.manifest(summary.id), progress);
-  if (summary.files > 0) await giveContentsTheirAttributes(store.folder);
-  return stages.map((stage) => {
+  const summary = await requireSoundCopy(store, stages, check);
+  const manifest = await store.manifest(summary.id);
+  const keepsPoints = summary.storeMs !== undefined;
+  const hasOwnFiles = keepsPoints && (await copyContents(store, manifest, { check, progress }));
+  const contents = hasOwnFiles ? OWN_CONTENTS_FOLDER : "data";
+  if (!hasOwnFiles)
+    await writeNote(store.folder, { id: summary.id, moveIds: stages.map(({ moveId }) => moveId) });
+  if (check === "none") createMissing(join(store.folder, contents), manifest);
+  await createEntries(store.folder, archiveOf(manifest, contents, progress));
+  if (summary.files > 0) await giveContentsTheirAttributes(store.folder, contents);
+  rmSync(join(store.folder, OWN_CONTENTS_FOLDER), { recursive: true, force: true });
+  return stages.map(({ into, ...stage }) => {
     const volume = summary.volumes.find(({ name }) => name === stage.name);
     const folder = join(store.folder, VOLUMES_FOLDER, stage.name);
     if (volume === undefined || !lstatSync(folder).isDirectory())
       throw new TaskAccessError("not-found", `its copy has no volume ${stage.name}`);
-    return { ...stage, labels: volume.labels, folder };
+    return {
+      ...stage,
+      name: into?.name ?? stage.name,
+      labels: into?.labels ?? volume.labels,
+      folder,
+    };
   });
 }
 
 /** @throws TaskAccessError unless the store has a copy of one instant, whose files have not changed since. */
-async function requireSoundCopy(store: Store, stages: readonly CopyStage[]): Promise<Summary> {
+async function requireSoundCopy(
+  store: Store,
+  stages: readonly CopyStage[],
+  check: UnpackOptions["check"],
+): Promise<Summary> {
   const copy = await store.inspect();
   if (copy === undefined) throw new TaskAccessError("not-found", "it has no copy");
   const { summary, damage, note } = copy;
@@ -59,31 +88,71 @@ async function requireSoundCopy(store: Store, stages: readonly CopyStage[]): Pro
   const isSameMoveAgain = stages.some(({ moveId }) => note?.moveIds?.includes(moveId));
   // Tasks may have written to the files that another move has unpacked.
   const wasUsedByOtherMove = note !== undefined && !isSameMoveAgain;
-  if (damage !== undefined || wasUsedByOtherMove) await store.verify(summary);
+  const isInDoubt = damage !== undefined || wasUsedByOtherMove;
+  if (check === "all" || (check === undefined && isInDoubt)) await store.verify(summary);
   return summary;
 }
 
-async function createEntries(
-  storeFolder: string,
-  manifest: Manifest,
-  progress: Progress,
-): Promise<void> {
-  const archive = Readable.from(archiveOf(manifest, progress), { objectMode: false });
+/**
+ * Earlier points build on the store's contents, so a task must not write to those. This copies them.
+ * Without room for that, it gives the points up, because the service must run. Resolves to whether it has copied.
+ */
+async function copyContents(
+  { folder }: Store,
+  { files }: Manifest,
+  { check, progress }: UnpackOptions & { readonly progress: Progress },
+): Promise<boolean> {
+  const chain = new Chain(folder);
+  const copies = join(folder, OWN_CONTENTS_FOLDER);
+  const reserveRoom = roomIn(folder, { isTemporary: false });
+  try {
+    mkdirSync(copies, { recursive: true });
+    for (const { file } of files.values()) {
+      const path = join(folder, "data", String(file));
+      if (check === "none" && !existsSync(path)) continue;
+      for (const change of changedBlocks(path, { file, hashes: "" })) {
+        progress();
+        if (change.type === "blocks") await reserveRoom(change.data.length);
+        if (change.type === "blocks" || change.type === "file") writeInto(copies, change);
+      }
+    }
+    return true;
+  } catch (error) {
+    if (!isDiskFull(error)) throw error;
+    rmSync(copies, { recursive: true, force: true });
+    for (const { path } of await chain.links()) rmSync(path);
+    await chain.noteGivingUp();
+    return false;
+  }
+}
+
+/** A user who accepts damage gets an empty file in place of one that is gone. */
+function createMissing(folder: string, { files }: Manifest): void {
+  mkdirSync(folder, { recursive: true });
+  for (const { file } of files.values()) appendFileSync(join(folder, String(file)), "");
+}
+
+async function createEntries(storeFolder: string, headers: Iterable<Buffer>): Promise<void> {
+  const archive = Readable.from(headers, { objectMode: false });
   const [warning] = await unpackFolder(storeFolder, archive);
   if (warning !== undefined)
     throw new TaskAccessError("failed", `the copy would differ from the original: ${warning}`);
 }
 
 /** Tar sets no attributes for a hard link. So it has set them on empty files, and cp takes them from there. */
-async function giveContentsTheirAttributes(storeFolder: string): Promise<void> {
+async function giveContentsTheirAttributes(storeFolder: string, contents: string): Promise<void> {
   const options = ["-R", "--attributes-only", "--preserve=mode,ownership,timestamps,xattr"];
   const from = `${join(storeFolder, ATTRIBUTES_FOLDER)}/.`;
-  const to = join(storeFolder, "data");
+  const to = join(storeFolder, contents);
   await runProgram("cp", [...options, from, to], { timeoutMs: DISK_PROGRAM_TIMEOUT_MS });
 }
 
-/** An archive that has only headers. Each file is a hard link to its content in the store. */
-function* archiveOf({ entries }: Manifest, progress: Progress): Generator<Buffer> {
+/** An archive that has only headers. Each file is a hard link to its content, in the folder `contents` of the store. */
+function* archiveOf(
+  { entries }: Manifest,
+  contents: string,
+  progress: Progress,
+): Generator<Buffer> {
   const headers: Buffer[] = [];
   const describedContents = new Set<number>();
   for (const [path, entry] of entries) {
@@ -92,7 +161,8 @@ function* archiveOf({ entries }: Manifest, progress: Progress): Generator<Buffer
       describedContents.add(file);
       headers.push(headerOf(`${ATTRIBUTES_FOLDER}/${file.toFixed()}`, entry));
     }
-    const inVolume = file === undefined ? entry : asHardLink(entry, file);
+    const inVolume =
+      file === undefined ? entry : asHardLink(entry, `${contents}/${file.toFixed()}`);
     headers.push(headerOf(`${VOLUMES_FOLDER}/${path}`, inVolume));
     if (headers.length >= HEADERS_AT_ONCE) yield Buffer.concat(headers.splice(0));
     progress();
@@ -101,6 +171,6 @@ function* archiveOf({ entries }: Manifest, progress: Progress): Generator<Buffer
   yield Buffer.concat([...headers, endOfArchive]);
 }
 
-function asHardLink(entry: Entry, file: number): Entry {
-  return { ...entry, kind: "hard", target: `data/${file.toFixed()}`, attributes: [] };
+function asHardLink(entry: Entry, target: string): Entry {
+  return { ...entry, kind: "hard", target, attributes: [] };
 }

@@ -3,14 +3,17 @@ import { type NodeVolume, type NodeVolumes, STACK_LABEL } from "@waggle/swarm-st
 import {
   forwardAbort,
   isReportedVolume,
+  isVolumeName,
   NODE_VOLUMES_MAX,
   sleep,
+  storeIdOf,
 } from "@waggle/swarm-state/internal";
 import { listAt, textAt } from "../../base/json.ts";
 import { repeat } from "../../base/waits.ts";
 import { jsonLines } from "../engine/connection.ts";
 import { labelsOf } from "../engine/container.ts";
 import { isLocalVolume } from "../engine/volumes.ts";
+import { STORED_VOLUMES_LABEL } from "../labels.ts";
 import {
   FIRST_CONTACT_MS,
   INVENTORY_INTERVAL_MS,
@@ -64,7 +67,7 @@ export class VolumeInventory {
         const events = await engine.stream("GET", "/events", { query: { filters }, signal });
         void this.#list(signal).then(onTried);
         for await (const event of jsonLines(events))
-          if (isReportedVolume(textAt(event, "Actor", "ID"))) void this.#list(signal);
+          if (changesReport(textAt(event, "Actor", "ID"))) void this.#list(signal);
       } catch {
         // The watch of the containers reports an Engine that is away.
       }
@@ -89,7 +92,9 @@ export class VolumeInventory {
 
   async #read(signal: AbortSignal): Promise<void> {
     const { engine } = this.#parts;
-    const all = listAt(await engine.call("GET", "/volumes", { signal }), "Volumes")
+    const listed = listAt(await engine.call("GET", "/volumes", { signal }), "Volumes");
+    const stored = storedIn(listed);
+    const all = listed
       .filter((volume) => isReportedVolume(textAt(volume, "Name")))
       .filter((volume) => textAt(volume, "Name").length <= NAME_LENGTH_MAX)
       .sort((a, b) => (textAt(a, "Name") < textAt(b, "Name") ? -1 : 1));
@@ -97,11 +102,26 @@ export class VolumeInventory {
     const volumes: NodeVolumes = {
       items: all.slice(0, NODE_VOLUMES_MAX).map((volume) => itemOf(volume, String(engineId))),
       ...(all.length > NODE_VOLUMES_MAX && { isPartial: true }),
+      ...(stored.length > 0 && { stored }),
     };
     if (JSON.stringify(volumes) === JSON.stringify(this.#volumes)) return;
     this.#volumes = volumes;
     this.#onChange();
   }
+}
+
+function changesReport(name: string): boolean {
+  return isReportedVolume(name) || storeIdOf(name) !== undefined;
+}
+
+/** The volumes in the stores of standbys, by the labels of these stores. */
+function storedIn(volumes: readonly unknown[]): NonNullable<NodeVolumes["stored"]> {
+  const stored = volumes.flatMap((volume) => {
+    const storeId = storeIdOf(textAt(volume, "Name"));
+    const names = textAt(volume, "Labels", STORED_VOLUMES_LABEL).split(",").filter(isVolumeName);
+    return storeId === undefined ? [] : names.map((name) => ({ name, storeId }));
+  });
+  return stored.sort((a, b) => a.storeId.localeCompare(b.storeId)).slice(0, NODE_VOLUMES_MAX);
 }
 
 function itemOf(volume: unknown, engineId: string): NodeVolume {

@@ -7,6 +7,7 @@ import {
   type NodeVolumes,
   TEMPLATES_FEATURE,
   VOLUME_COPIES_FEATURE,
+  VOLUME_POINTS_FEATURE,
   VOLUME_FILES_FEATURE,
   VOLUMES_FEATURE,
 } from "@waggle/swarm-state";
@@ -108,6 +109,7 @@ export async function readEngineInfo(
         VOLUMES_FEATURE,
         VOLUME_FILES_FEATURE,
         VOLUME_COPIES_FEATURE,
+        VOLUME_POINTS_FEATURE,
       ],
       genericResources: readGenericResources(answer),
     },

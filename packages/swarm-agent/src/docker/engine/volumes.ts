@@ -5,8 +5,14 @@ import { ignoring } from "./containers.ts";
 import { isRefusal } from "./errors.ts";
 
 /** Resolves to the Engine's JSON of the volume. One that exists stays as it is. */
-export function createVolume(engine: EngineClient, name: string, labels: Labels): Promise<unknown> {
-  return engine.call("POST", "/volumes/create", { body: { Name: name, Labels: labels } });
+export function createVolume(
+  engine: EngineClient,
+  name: string,
+  labels: Labels,
+  options?: Readonly<Record<string, string>>,
+): Promise<unknown> {
+  const body = { Name: name, Labels: labels, DriverOpts: options };
+  return engine.call("POST", "/volumes/create", { body });
 }
 
 /** The JSON of the volumes that have a label, which is `KEY` or `KEY=VALUE`. */

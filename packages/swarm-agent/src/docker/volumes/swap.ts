@@ -1,7 +1,7 @@
 import { lstat, rename, rmdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { TaskAccessError } from "@waggle/swarm-state";
+import { type SetAsideOptions, TaskAccessError } from "@waggle/swarm-state";
 import { systemCodeOf, textOf } from "../../errors.ts";
 import { ignoreMissing, readText, syncEntries } from "../../system/files.ts";
 import type { EngineClient } from "../engine/client.ts";
@@ -54,7 +54,7 @@ export async function finishSwap(engine: EngineClient, stage: Stage): Promise<vo
 export async function setAside(
   engine: EngineClient,
   name: string,
-  { moveId, as: newName }: { readonly moveId: string; readonly as: string },
+  { moveId, as: newName, keepsVolume = false }: SetAsideOptions,
 ): Promise<void> {
   const existing = await inspectVolume(engine, name);
   if (existing === undefined || (await wasBroughtBy(moveId, existing))) return;
@@ -69,7 +69,7 @@ export async function setAside(
     await rename(mountpointOf(existing), newFolder);
     await syncEntries(dirname(newFolder));
   }
-  await removeVolume(engine, name);
+  if (!keepsVolume) await removeVolume(engine, name);
 }
 
 /** The folders of a stage in the state `swapping`. */

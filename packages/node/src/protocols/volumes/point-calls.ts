@@ -1,0 +1,44 @@
+import type { VolumePoints } from "@waggle/swarm-state";
+import * as z from "zod";
+import type { StreamClient } from "../../peer/streams/client.ts";
+import type { StreamHandlers } from "../../peer/streams/server.ts";
+import type { StreamTable } from "../../peer/streams/table.ts";
+import { name, objectId as storeId } from "./format.ts";
+
+const point = z.object({
+  id: z.string().regex(/^[\da-f]{8}$/),
+  atMs: z.number(),
+  name: z.string().optional(),
+  bytes: z.number(),
+  ownBytes: z.number(),
+  damage: z.string().optional(),
+});
+
+const history = z.object({
+  names: z.array(name).readonly(),
+  points: z.array(point).readonly(),
+  gaveUpAtMs: z.number().optional(),
+});
+
+/** The calls of `volume-points/1`, for the points in time of stores. */
+export const POINT_CALLS = {
+  history: { request: z.object({ storeId }), answer: z.object({ history: history.optional() }) },
+  read: { request: z.object({ storeId, pointId: point.shape.id, name }), receives: "bytes" },
+  check: { request: z.object({ storeId }), receives: "progress" },
+} as const satisfies StreamTable;
+
+export function remotePoints(node: StreamClient<typeof POINT_CALLS>): VolumePoints {
+  return {
+    history: async (storeId) => (await node.ask({ type: "history", storeId })).history,
+    read: (request) => node.download({ ...request, type: "read" }),
+    check: (storeId, progress) => node.ask({ type: "check", storeId }, { progress }),
+  };
+}
+
+export function pointHandlers(points: VolumePoints): StreamHandlers<typeof POINT_CALLS> {
+  return {
+    history: async ({ storeId }) => ({ history: await points.history(storeId) }),
+    read: (request) => points.read(request),
+    check: ({ storeId }, { progress }) => points.check(storeId, progress),
+  };
+}

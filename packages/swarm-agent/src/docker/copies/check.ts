@@ -1,0 +1,76 @@
+import { join } from "node:path";
+import { Readable } from "node:stream";
+import { finished } from "node:stream/promises";
+import type { Progress } from "@waggle/swarm-state/internal";
+import { readText, writeFileAtomically } from "../../system/files.ts";
+import { CHECK_BYTES_PER_SECOND, CHECK_FILE_BYTES_MIN, CHECK_PART_BYTES } from "./limits.ts";
+import { Chain } from "./points/chain.ts";
+import { checkedFrames } from "./points/delta.ts";
+import { roomIn } from "./room.ts";
+import type { Store } from "./store.ts";
+
+/** How far the check of a store is. It is only a hint: without it, the check begins again. */
+interface Position {
+  /** The number of files that are done. Copies add and remove some meanwhile, so a round can miss one. */
+  readonly done: number;
+  readonly atMs: number;
+  readonly restMs: number;
+}
+
+/** A content or a delta. `check` notes any damage in the store. */
+interface Item {
+  readonly bytes: number;
+  check(): Promise<void>;
+}
+
+/** As `VolumePoints.check`. It reads whole files, and then rests for as long as those would take at a gentle pace. */
+export async function checkStore(store: Store, progress: Progress): Promise<void> {
+  const chain = new Chain(store.folder);
+  const makeRoom = (bytes: number): Promise<boolean> => chain.makeRoom(bytes);
+  await roomIn(store.folder, { isTemporary: false, makeRoom })(1).catch(() => undefined);
+
+  const file = join(store.folder, "checked");
+  const position = parsePosition(await readText(file));
+  // The clock can jump back.
+  if (Math.abs(Date.now() - position.atMs) < position.restMs) return;
+  const items = await itemsOf(store, chain, progress);
+  let done = position.done < items.length ? position.done : 0;
+  let bytes = 0;
+  for (const item of items.slice(done)) {
+    if (bytes >= CHECK_PART_BYTES) break;
+    await item.check();
+    bytes += Math.max(item.bytes, CHECK_FILE_BYTES_MIN);
+    done++;
+  }
+  const next: Position = { done, atMs: Date.now(), restMs: (bytes / CHECK_BYTES_PER_SECOND) * 1e3 };
+  await writeFileAtomically(file, JSON.stringify(next));
+}
+
+async function itemsOf(store: Store, chain: Chain, progress: Progress): Promise<Item[]> {
+  const copy = await store.inspect();
+  // The next copy sends everything anyway.
+  if (copy === undefined || copy.damage !== undefined) return [];
+  const { id } = copy.summary;
+  const manifest = await store.manifest(id);
+  const contents = Array.from(manifest.files.values(), (content): Item => ({
+    bytes: content.size,
+    check: () => store.verifyContent(id, manifest, content),
+  }));
+  const deltas = (await chain.links()).map((link): Item => ({
+    bytes: link.bytes,
+    check: async () => {
+      const frames = Readable.from(checkedFrames(link.path)).resume();
+      await finished(frames).catch(() => chain.markDamaged(link));
+      progress();
+    },
+  }));
+  return [...contents, ...deltas];
+}
+
+function parsePosition(text: string): Position {
+  try {
+    return JSON.parse(text) as Position;
+  } catch {
+    return { done: 0, atMs: 0, restMs: 0 };
+  }
+}

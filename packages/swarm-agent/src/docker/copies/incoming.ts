@@ -1,0 +1,170 @@
+import { mkdirSync, rmSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { TaskAccessError } from "@waggle/swarm-state";
+import type { CopiedVolume, CopyRequest, StoredCopy } from "@waggle/swarm-state";
+import type { Progress } from "@waggle/swarm-state/internal";
+import { syncFileSystem } from "../../system/sync.ts";
+import { type Write, writeInto } from "./file-writer.ts";
+import { COPY_BLOCK_BYTES, COPY_ENTRIES_MAX } from "./limits.ts";
+import { Manifest, type Summary } from "./manifest.ts";
+import { Chain } from "./points/chain.ts";
+import { writeDelta } from "./points/delta.ts";
+import { nextStoreMs } from "./points/retention.ts";
+import { deltaOfChanges, deltaOfWholeCopy, Overwritten } from "./points/save.ts";
+import { type Change, type Head, writeRecords } from "./records.ts";
+import { isDiskFull, roomIn } from "./room.ts";
+
+/** The room that a file takes apart from its content. */
+const EMPTY_FILE_BYTES = COPY_BLOCK_BYTES / 2;
+
+export type ReceiveOptions = Omit<CopyRequest, "storeId" | "names" | "maxPauseMs">;
+
+type End = Extract<Change, { type: "end" }>;
+
+/** What an incoming copy needs of its store. */
+interface Receiver {
+  readonly folder: string;
+  inspect(): Promise<(StoredCopy & { readonly summary: Summary }) | undefined>;
+  manifest(id: string): Promise<Manifest>;
+}
+
+/** What is known once the head of a copy has arrived. */
+interface Begun {
+  readonly head: Head;
+  readonly manifest: Manifest;
+  /** The contents that the store has already. Writes to them go into the journal, so that the last copy stays whole. */
+  readonly present: ReadonlySet<number>;
+  /** The last copy, if it becomes a point in time. */
+  readonly last: { readonly summary: Summary; readonly manifest: Manifest } | undefined;
+}
+
+/** Fills the folder `incoming/` of a store. The store's copy stays as it is, and the disk keeps room to apply the new one. */
+export class IncomingCopy {
+  readonly #store: Receiver;
+  readonly #options: ReceiveOptions;
+  readonly #progress: Progress;
+  readonly #chain: Chain;
+  readonly #reserveRoom: (bytes: number) => Promise<void>;
+  readonly #overwritten = new Overwritten();
+  #begun: Begun | undefined;
+  #end: End | undefined;
+
+  constructor(store: Receiver, options: ReceiveOptions, progress: Progress) {
+    this.#store = store;
+    this.#options = options;
+    this.#progress = progress;
+    this.#chain = new Chain(store.folder);
+    this.#reserveRoom = roomIn(store.folder, {
+      isTemporary: options.isTemporary,
+      afterStep: () => syncFileSystem(store.folder),
+      makeRoom: (bytes) => this.#chain.makeRoom(bytes),
+    });
+  }
+
+  async write(changes: AsyncIterable<Change>): Promise<{ summary: Summary; end: End }> {
+    const { isTemporary, keepMs, name, nowMs = Date.now() } = this.#options;
+    mkdirSync(this.#path("data"), { recursive: true, mode: 0o700 });
+    await writeRecords(this.#path("journal"), this.#journal(changes));
+    const [begun, end] = [this.#begun, this.#end];
+    if (begun === undefined || end === undefined)
+      throw new TaskAccessError("unavailable", "the copy is incomplete");
+    if (!end.isWhole && !isTemporary)
+      throw new TaskAccessError("failed", "the files changed during a copy without a pause");
+
+    const { head, manifest, last } = begun;
+    const atMs = nowMs + end.afterMs;
+    const storeMs = keepMs === undefined ? undefined : nextStoreMs(last?.summary, atMs, keepMs);
+    const summary = { ...manifest.summarize(head, end.isWhole), atMs, storeMs, name };
+    await writeRecords(this.#path("manifest"), manifest.records(summary), this.#reserveRoom);
+    // The files may grow by as much as the journal has.
+    await this.#reserveRoom(statSync(this.#path("journal")).size);
+    await this.#saveLastCopy(begun);
+    return { summary, end };
+  }
+
+  /** Writes new contents at once, and yields the writes to present ones. */
+  async *#journal(changes: AsyncIterable<Change>): AsyncGenerator<Write> {
+    for await (const change of changes) {
+      this.#progress();
+      this.#end = change.type === "end" ? change : undefined;
+      if (change.type === "head") this.#begun ??= await this.#begin(change);
+      if (this.#begun !== undefined) addToManifest(this.#begun.manifest, change);
+      if (change.type !== "blocks" && change.type !== "file") continue;
+      await this.#reserveRoom(change.type === "file" ? EMPTY_FILE_BYTES : change.data.length);
+      if (this.#begun?.present.has(change.file) === true) {
+        if (this.#begun.last !== undefined) this.#overwritten.add(change);
+        yield change;
+      } else writeInto(this.#path("data"), change);
+    }
+  }
+
+  async #begin(head: Head): Promise<Begun> {
+    const { known = [], restored = [], keepMs } = this.#options;
+    const stored = await this.#store.inspect();
+    const own = stored?.summary.volumes.filter(({ name }) => !restored.includes(name)) ?? [];
+    requireSameVolumes(head, [...known, ...own]);
+    if (head.base !== "" && head.base !== stored?.base)
+      throw new TaskAccessError("unavailable", "the store has changed since this copy began");
+    const manifest = head.base === "" ? new Manifest() : await this.#store.manifest(head.base);
+    const begun = { head, manifest, present: new Set(manifest.files.keys()), last: undefined };
+    if (keepMs === undefined || stored === undefined) return begun;
+    const lastManifest =
+      head.base === ""
+        ? await this.#store.manifest(stored.summary.id).catch(() => undefined)
+        : manifest.clone();
+    // Earlier releases wrote no time.
+    const { atMs = statSync(join(this.#store.folder, "manifest")).mtimeMs } = stored.summary;
+    const summary = { ...stored.summary, atMs };
+    return { ...begun, last: lastManifest && { summary, manifest: lastManifest } };
+  }
+
+  /** Writes the way back from the new copy. A fresh copy matters more than points, so without room for it all of them go. */
+  async #saveLastCopy({ head, manifest: later, last }: Begun): Promise<void> {
+    if (last === undefined) return;
+    const { summary, manifest: earlier } = last;
+    const folder = join(this.#store.folder, "data");
+    const replacement = { summary, earlier, later, folder, progress: this.#progress };
+    const found = { damage: false };
+    const delta =
+      head.base === ""
+        ? deltaOfWholeCopy(replacement, this.#path("data"), () => (found.damage = true))
+        : deltaOfChanges(replacement, this.#overwritten);
+    const path = this.#chain.pathFrom(head);
+    mkdirSync(this.#chain.folder, { recursive: true });
+    // A copy that has failed may have left its delta.
+    await this.#chain.removeLoose();
+    try {
+      await writeDelta(path, delta, this.#reserveRoom);
+      if (found.damage) await this.#chain.markDamaged({ path });
+    } catch (error) {
+      rmSync(path, { force: true });
+      if (!isDiskFull(error)) throw error;
+      await this.#chain.noteGivingUp();
+    }
+  }
+
+  #path(name: string): string {
+    return join(this.#store.folder, "incoming", name);
+  }
+}
+
+/** @throws Error if the manifest grows beyond what a sender of ours can have. */
+function addToManifest(manifest: Manifest, change: Change): void {
+  manifest.apply(change);
+  // Removals come last, so the manifest may have the entries of two copies for a while.
+  if (manifest.entries.size > 2 * COPY_ENTRIES_MAX) throw new Error("the copy has too many files");
+}
+
+/** @throws TaskAccessError `not-found` if a volume has only the name of an earlier one. */
+function requireSameVolumes(head: Head, earlier: readonly CopiedVolume[]): void {
+  for (const { name, identity } of earlier) {
+    const isReplaced = head.volumes.some(
+      (each) => each.name === name && each.identity !== identity,
+    );
+    if (isReplaced)
+      throw new TaskAccessError(
+        "not-found",
+        `volume ${name} was deleted and created again, so it does not overwrite the copy of the earlier data`,
+      );
+  }
+}

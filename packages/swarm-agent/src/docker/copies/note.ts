@@ -1,0 +1,22 @@
+import { join } from "node:path";
+import { readText, writeFileAtomically } from "../../system/files.ts";
+
+/** Why no changes may build on the copy `id` of a store. */
+export interface Note {
+  readonly id: string;
+  readonly damage?: string | undefined;
+  /** The moves that have unpacked it. Their volumes share its files. */
+  readonly moveIds?: readonly string[] | undefined;
+}
+
+/** A note on another copy than `id` does not count. */
+export async function readNote(storeFolder: string, id: string): Promise<Note | undefined> {
+  const text = await readText(join(storeFolder, "note"));
+  if (text === "") return undefined;
+  const note = JSON.parse(text) as Note;
+  return note.id === id ? note : undefined;
+}
+
+export function writeNote(storeFolder: string, note: Note): Promise<void> {
+  return writeFileAtomically(join(storeFolder, "note"), JSON.stringify(note));
+}

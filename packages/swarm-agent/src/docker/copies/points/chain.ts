@@ -1,0 +1,129 @@
+import { createHash } from "node:crypto";
+import { readdir, rm, stat, writeFile } from "node:fs/promises";
+import { basename, join } from "node:path";
+import type { StoreHistory, VolumePoint } from "@waggle/swarm-state";
+import { ignoreMissing, isAccessible } from "../../../system/files.ts";
+import { readSummary, type Summary } from "../manifest.ts";
+import { readNote } from "../note.ts";
+
+const POINTS_FOLDER = "points";
+/** An empty file. Its time says when points were last given up. */
+const GAVE_UP_FILE = "gave-up";
+/** Ends the name of an empty file beside a delta. */
+const DAMAGED = ".damaged";
+
+/** An earlier point of a store, with the file that leads to it from the next later one. */
+export interface Link {
+  readonly summary: Summary;
+  readonly path: string;
+  readonly bytes: number;
+}
+
+/**
+ * The earlier points of a store. The delta that leads back from a copy is named after that copy, and begins with the summary
+ * of the earlier one. So there is no list to keep right: a delta counts once its copy is committed, and the oldest is given up
+ * by deleting it. Whatever does not hang on the store's present copy is unusable.
+ */
+export class Chain {
+  readonly folder: string;
+  readonly #storeFolder: string;
+
+  constructor(storeFolder: string) {
+    this.#storeFolder = storeFolder;
+    this.folder = join(storeFolder, POINTS_FOLDER);
+  }
+
+  /** The file that leads back from this copy. */
+  pathFrom({ id }: Pick<Summary, "id">): string {
+    // The id comes from another node.
+    return join(this.folder, hashOf(id).slice(0, 32));
+  }
+
+  /** Latest first. */
+  async links(): Promise<Link[]> {
+    const links = new Map<string, Link>();
+    let later = await readSummary(join(this.#storeFolder, "manifest"));
+    while (later !== undefined && !links.has(later.id)) {
+      const path = this.pathFrom(later);
+      const [summary, stats] = await Promise.all([readSummary(path), statOf(path)]);
+      if (summary !== undefined) links.set(later.id, { summary, path, bytes: stats?.size ?? 0 });
+      later = summary;
+    }
+    return [...links.values()];
+  }
+
+  /** Reads only the start of each file, and changes nothing. So it needs neither the store's lock nor a thread. */
+  async history(): Promise<StoreHistory | undefined> {
+    const manifest = join(this.#storeFolder, "manifest");
+    const latest = await readSummary(manifest);
+    if (latest === undefined) return undefined;
+    // Earlier releases wrote no time.
+    const { atMs = (await stat(manifest)).mtimeMs } = latest;
+    const note = await readNote(this.#storeFolder, latest.id);
+    const points = [pointOf({ ...latest, atMs }, latest.bytes, note?.damage)];
+    let damage: string | undefined;
+    for (const { summary, path, bytes } of await this.links()) {
+      if (await this.isDamaged({ path })) damage = "some of its blocks may be damaged";
+      // A copy may have been committed since the first read.
+      if (summary.id !== latest.id) points.push(pointOf(summary, bytes, damage));
+    }
+    const gaveUpAtMs = (await statOf(join(this.folder, GAVE_UP_FILE)))?.mtimeMs;
+    return { names: latest.volumes.map(({ name }) => name), points: points.reverse(), gaveUpAtMs };
+  }
+
+  isDamaged({ path }: Pick<Link, "path">): Promise<boolean> {
+    return isAccessible(path + DAMAGED);
+  }
+
+  async markDamaged({ path }: Pick<Link, "path">): Promise<void> {
+    await writeFile(path + DAMAGED, "");
+  }
+
+  /** Deletes the oldest points, until that has freed `bytes`. Deletes nothing and resolves to false if all of them are too few. */
+  async makeRoom(bytes: number): Promise<boolean> {
+    const oldestFirst = (await this.links()).reverse();
+    if (oldestFirst.reduce((sum, link) => sum + link.bytes, 0) < bytes) return false;
+    let freed = 0;
+    for (const link of oldestFirst) {
+      if (freed >= bytes) break;
+      await rm(link.path);
+      freed += link.bytes;
+    }
+    await this.noteGivingUp();
+    return true;
+  }
+
+  /** Never rejects, because the disk may still be full. */
+  async noteGivingUp(): Promise<void> {
+    await writeFile(join(this.folder, GAVE_UP_FILE), "").catch(() => undefined);
+  }
+
+  /** Deletes the deltas that lead back from no point. Call it only while no copy is arriving. */
+  async removeLoose(): Promise<void> {
+    const names = (await readdir(this.folder).catch(ignoreMissing)) ?? [];
+    // Without its manifest, the store cannot tell which files are loose.
+    if ((await readSummary(join(this.#storeFolder, "manifest"))) === undefined) return;
+    const used = new Set((await this.links()).map(({ path }) => basename(path)));
+    for (const name of names)
+      if (name !== GAVE_UP_FILE && !used.has(basename(name, DAMAGED)))
+        await rm(join(this.folder, name), { force: true });
+  }
+}
+
+/** The id by which users know a copy. */
+export function pointIdOf({ id }: Pick<Summary, "id">): string {
+  return hashOf(id).slice(0, 8);
+}
+
+function pointOf(summary: Summary, ownBytes: number, damage: string | undefined): VolumePoint {
+  const { atMs = 0, name, bytes } = summary;
+  return { id: pointIdOf(summary), atMs, name, bytes, ownBytes, damage };
+}
+
+function hashOf(text: string): string {
+  return createHash("sha256").update(text).digest("hex");
+}
+
+function statOf(path: string) {
+  return stat(path).catch(ignoreMissing);
+}

@@ -1,0 +1,110 @@
+// The file of one point in time. It has what turns the next later copy of a store into this one.
+import { createHash } from "node:crypto";
+import { COPY_POINT_QUALITY } from "../limits.ts";
+import type { FileRecord, Manifest, Summary } from "../manifest.ts";
+import {
+  type Blocks,
+  type Change,
+  compressed,
+  decompressed,
+  readRecords,
+  writeRecords,
+} from "../records.ts";
+
+/**
+ * A content that differs from the later copy. A content counts as followed by zeros. Each of its blocks is, in this order:
+ * the one in the delta; that of the later content `from`, for the first `sharedBlocks`; or zeros.
+ */
+export interface EarlierFile extends FileRecord {
+  readonly from?: number | undefined;
+  readonly sharedBlocks: number;
+}
+
+type EntryRecord = Extract<Change, { type: "entry" }>;
+type DeltaRecord = EarlierFile | EntryRecord | Blocks | { readonly type: "end" };
+
+/** A delta without its blocks. */
+export interface Outline {
+  readonly files: readonly EarlierFile[];
+  readonly entries: readonly EntryRecord[];
+}
+
+export interface Delta extends Outline {
+  /** Of the earlier copy. */
+  readonly summary: Summary;
+  readonly blocks: Iterable<Blocks> | AsyncIterable<Blocks>;
+}
+
+/** Compressed records, and their checksum. */
+interface Frame {
+  readonly data?: Buffer | undefined;
+  readonly sum?: string | undefined;
+}
+
+/** The file has the summary, then frames with the outline and the blocks, and then a record without data. Does not sync it. */
+export async function writeDelta(
+  path: string,
+  { summary, files, entries, blocks }: Delta,
+  reserveRoom: (bytes: number) => Promise<void>,
+): Promise<void> {
+  async function* records(): AsyncGenerator<DeltaRecord> {
+    yield* files;
+    yield* entries;
+    yield* blocks;
+    yield { type: "end" };
+  }
+  async function* frames(): AsyncGenerator<Summary | Frame> {
+    yield summary;
+    for await (const data of compressed(records(), COPY_POINT_QUALITY))
+      yield { data, sum: checksumOf(data) };
+    yield {};
+  }
+  await writeRecords(path, frames(), reserveRoom);
+}
+
+/** @throws Error if the file is damaged, as the other readers do. */
+export async function readOutline(path: string): Promise<Outline> {
+  const files: EarlierFile[] = [];
+  const entries: EntryRecord[] = [];
+  for await (const record of decompressed<DeltaRecord>(checkedFrames(path))) {
+    if (record.type === "file") files.push(record);
+    else if (record.type === "entry") entries.push(record);
+    else break;
+  }
+  return { files, entries };
+}
+
+export async function* readBlocks(path: string): AsyncGenerator<Blocks> {
+  for await (const record of decompressed<DeltaRecord>(checkedFrames(path)))
+    if (record.type === "blocks") yield record;
+}
+
+/** The compressed parts of the file. */
+export async function* checkedFrames(path: string): AsyncGenerator<Buffer> {
+  const frames = readRecords<Frame>(path);
+  // The summary comes first.
+  await frames.next();
+  for await (const { data, sum } of frames) {
+    if (data === undefined) return;
+    if (checksumOf(data) !== sum) break;
+    yield data;
+  }
+  throw new Error("the file of a point in time was changed");
+}
+
+/** The records that turn the entries of `later` into those of `earlier`. */
+export function entriesBack(earlier: Manifest, later: Manifest): EntryRecord[] {
+  const records: EntryRecord[] = [];
+  for (const [path, entry] of earlier.entries) {
+    const other = later.entries.get(path);
+    const isSame = entry === other || JSON.stringify(entry) === JSON.stringify(other);
+    if (!isSame) records.push({ type: "entry", path, entry });
+  }
+  for (const path of later.entries.keys())
+    if (!earlier.entries.has(path)) records.push({ type: "entry", path });
+  return records;
+}
+
+function checksumOf(data: Buffer): string {
+  return createHash("sha256").update(data).digest().toString("base64", 0, 9);
+}

@@ -1,0 +1,127 @@
+// Goes back along the deltas of a store: to read one point, or to merge several deltas into one.
+import { join } from "node:path";
+import { TaskAccessError } from "@waggle/swarm-state";
+import type { PointRequest } from "@waggle/swarm-state";
+import type { Progress } from "@waggle/swarm-state/internal";
+import { textOf } from "../../../errors.ts";
+import { ContentCheck, storedBlocks, withoutZeros } from "../blocks.ts";
+import { Manifest, readSummary, type Summary } from "../manifest.ts";
+import type { Blocks, Change } from "../records.ts";
+import { Chain, type Link, pointIdOf } from "./chain.ts";
+import { type Delta, entriesBack, readBlocks, readOutline } from "./delta.ts";
+import { Traces } from "./traces.ts";
+
+/** One volume of a point, as the records of a whole copy. @throws TaskAccessError */
+export async function* changesOfPoint(
+  storeFolder: string,
+  { pointId, name }: Omit<PointRequest, "storeId">,
+  progress: Progress,
+): AsyncGenerator<Change> {
+  const { summary, links } = await findPoint(storeFolder, pointId);
+  const volumes = summary.volumes.filter((volume) => volume.name === name);
+  if (volumes.length === 0)
+    throw new TaskAccessError("not-found", `the point ${pointId} has no volume ${name}`);
+  yield { type: "head", id: summary.id, base: "", volumes };
+  try {
+    const manifest = await Manifest.read(join(storeFolder, "manifest"));
+    await rewind(manifest, links, progress);
+    manifest.keepOnly(name);
+    yield* checkedContents(manifest, blocksOf(manifest, links, storeFolder), progress);
+    for (const [path, entry] of manifest.entries) yield { type: "entry", path, entry };
+  } catch (cause) {
+    // This throws if the job was interrupted, which is no damage.
+    progress();
+    const message = `the point ${pointId} is damaged: ${textOf(cause)}`;
+    throw new TaskAccessError("failed", message, { cause, reason: "damaged" });
+  }
+  yield { type: "end", isWhole: summary.isWhole, afterMs: 0, pauseMs: 0 };
+}
+
+/** One delta that leads back as far as all of `links` do. `later` is the manifest at their start, and is changed to that at their end. */
+export async function mergeLinks(
+  later: Manifest,
+  links: readonly Link[],
+  progress: Progress,
+): Promise<Omit<Delta, "summary">> {
+  const start = later.clone();
+  await rewind(later, links, progress);
+  const contents = [...later.files.values()];
+  const outline = new Traces(contents);
+  for (const { path } of links.toReversed()) outline.advance((await readOutline(path)).files);
+  async function* blocks(): AsyncGenerator<Blocks> {
+    for await (const run of savedBlocks(new Traces(contents), links)) {
+      progress();
+      yield run;
+    }
+  }
+  return { files: outline.differences(), entries: entriesBack(later, start), blocks: blocks() };
+}
+
+/** Changes a manifest to that of the point at the end of `links`, which are latest first. */
+export async function rewind(
+  manifest: Manifest,
+  links: readonly Link[],
+  progress: Progress,
+): Promise<void> {
+  for (const { path } of links) {
+    const { files, entries } = await readOutline(path);
+    for (const { type, file, size, digest } of files) manifest.apply({ type, file, size, digest });
+    for (const entry of entries) manifest.apply(entry);
+    progress();
+  }
+  manifest.forgetUnusedContents();
+}
+
+async function findPoint(
+  storeFolder: string,
+  pointId: string,
+): Promise<{ readonly summary: Summary; readonly links: readonly Link[] }> {
+  const latest = await readSummary(join(storeFolder, "manifest"));
+  if (latest !== undefined && pointIdOf(latest) === pointId) return { summary: latest, links: [] };
+  const links = await new Chain(storeFolder).links();
+  const found = links.find(({ summary }) => pointIdOf(summary) === pointId);
+  if (found === undefined)
+    throw new TaskAccessError("not-found", `the point ${pointId} is no longer kept`);
+  return { summary: found.summary, links: links.slice(0, links.indexOf(found) + 1) };
+}
+
+async function* savedBlocks(traces: Traces, links: readonly Link[]): AsyncGenerator<Blocks> {
+  for (const { path } of links.toReversed()) {
+    for await (const run of readBlocks(path)) yield* traces.take(run);
+    traces.advance((await readOutline(path)).files);
+  }
+}
+
+/** Each block of the manifest's contents, at most once. */
+async function* blocksOf(
+  { files }: Manifest,
+  links: readonly Link[],
+  storeFolder: string,
+): AsyncGenerator<Blocks> {
+  const traces = new Traces(files.values());
+  yield* savedBlocks(traces, links);
+  for (const file of traces.openContents())
+    for (const run of storedBlocks(join(storeFolder, "data", String(file)), file))
+      yield* traces.take(run);
+}
+
+/** Passes the blocks on, but no zeros, so that they stay holes. @throws Error if a content does not have its digest. */
+async function* checkedContents(
+  manifest: Manifest,
+  blocks: AsyncIterable<Blocks>,
+  progress: Progress,
+): AsyncGenerator<Change> {
+  const checks = new Map<number, ContentCheck>();
+  for (const { file, size } of manifest.files.values()) checks.set(file, new ContentCheck(size));
+  for await (const run of blocks) {
+    progress();
+    checks.get(run.file)?.add(run);
+    yield* withoutZeros(run);
+    yield { type: "busy" };
+  }
+  for (const content of manifest.files.values()) {
+    if (checks.get(content.file)?.digest() !== content.digest)
+      throw new Error(`${manifest.nameOf(content.file)} differs from the original`);
+    yield content;
+  }
+}

@@ -1,0 +1,155 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import type { Progress } from "@waggle/swarm-state/internal";
+import {
+  blocksIn,
+  changedBlocks,
+  digestOf,
+  HASH_BYTES,
+  hashesOf,
+  storedBlocks,
+} from "../blocks.ts";
+import type { Write } from "../file-writer.ts";
+import { COPY_BLOCK_BYTES, COPY_REPAIR_BYTES_MAX } from "../limits.ts";
+import type { FileRecord, Manifest, Summary } from "../manifest.ts";
+import type { Blocks } from "../records.ts";
+import { type Delta, type EarlierFile, entriesBack } from "./delta.ts";
+
+/** The copy that a store has, and the one that is about to replace it. */
+export interface Replacement {
+  readonly summary: Summary;
+  readonly earlier: Manifest;
+  readonly later: Manifest;
+  /** The folder with the contents of `earlier`. */
+  readonly folder: string;
+  readonly progress: Progress;
+}
+
+/** The blocks that the journal of a copy will overwrite or cut off. */
+export class Overwritten {
+  /** By content, the start and the end of each range of blocks. */
+  readonly #ranges = new Map<number, [number, number][]>();
+  /** By content, the smallest size that it gets. */
+  readonly #leastSizes = new Map<number, number>();
+
+  add(write: Write): void {
+    if (write.type === "file") {
+      const leastSize = this.#leastSizes.get(write.file) ?? Infinity;
+      this.#leastSizes.set(write.file, Math.min(write.size, leastSize));
+      return;
+    }
+    const ranges = this.#ranges.get(write.file) ?? [];
+    ranges.push([write.at / COPY_BLOCK_BYTES, blocksIn(write.at + write.data.length)]);
+    this.#ranges.set(write.file, ranges);
+  }
+
+  /** The number of a content's blocks that are not cut off, not even in part. */
+  uncutBlocksOf({ file, size }: FileRecord): number {
+    const leastSize = this.#leastSizes.get(file) ?? size;
+    return leastSize >= size ? blocksIn(size) : Math.floor(leastSize / COPY_BLOCK_BYTES);
+  }
+
+  /** One byte for each of the first `count` blocks, which is 1 if that gets other data. */
+  marksOf(file: number, count: number): Uint8Array {
+    const marks = new Uint8Array(count);
+    for (const [from, to] of this.#ranges.get(file) ?? []) marks.fill(1, from, to);
+    return marks;
+  }
+}
+
+/** The way back from a copy of changes. It reads only the blocks that the copy replaces. */
+export function deltaOfChanges(replacement: Replacement, overwritten: Overwritten): Delta {
+  const { summary, earlier, later, folder, progress } = replacement;
+  const files: EarlierFile[] = [];
+  for (const content of earlier.files.values()) {
+    const next = later.files.get(content.file);
+    if (next === undefined) files.push({ ...content, sharedBlocks: 0 });
+    else if (!isSame(content, next))
+      files.push({
+        ...content,
+        from: content.file,
+        sharedBlocks: overwritten.uncutBlocksOf(content),
+      });
+  }
+  function* blocks(): Generator<Blocks> {
+    for (const { file, size, sharedBlocks } of files) {
+      const marks = overwritten.marksOf(file, blocksIn(size)).fill(1, sharedBlocks);
+      for (const run of storedBlocks(join(folder, String(file)), file, marks)) {
+        progress();
+        yield run;
+      }
+    }
+  }
+  return { summary, files, entries: entriesBack(earlier, later), blocks: blocks() };
+}
+
+/**
+ * The way back from a copy that has sent everything again, into `newFolder`. Its contents have other numbers, so they are
+ * matched by their paths, and compared. This is also how a damaged store is mended: `onDamage` is called if damage remains.
+ */
+export function deltaOfWholeCopy(
+  replacement: Replacement,
+  newFolder: string,
+  onDamage: () => void,
+): Delta {
+  const { summary, earlier, later, folder, progress } = replacement;
+  const successors = new Map<number, FileRecord | undefined>();
+  for (const [path, { file }] of earlier.entries)
+    if (file !== undefined && successors.get(file) === undefined)
+      successors.set(file, later.files.get(later.entries.get(path)?.file ?? 0));
+  const files = Array.from(earlier.files.values(), (content): EarlierFile => {
+    const next = successors.get(content.file);
+    return { ...content, from: next?.file, sharedBlocks: blocksIn(next?.size ?? 0) };
+  });
+  function* blocks(): Generator<Blocks> {
+    for (const content of earlier.files.values()) {
+      const next = successors.get(content.file);
+      if (next !== undefined && isSame(content, next)) continue;
+      const path = join(folder, String(content.file));
+      if (!existsSync(path)) {
+        onDamage();
+        continue;
+      }
+      const newHashes = next ? hashesOf(join(newFolder, String(next.file)), progress) : "";
+      const hashes = hidingDamage(content, hashesOf(path, progress), newHashes, progress);
+      if (hashes === undefined) onDamage();
+      for (const record of changedBlocks(path, {
+        file: content.file,
+        hashes: hashes ?? newHashes,
+      })) {
+        progress();
+        if (record.type === "blocks") yield record;
+      }
+    }
+  }
+  return { summary, files, entries: entriesBack(earlier, later), blocks: blocks() };
+}
+
+/**
+ * The hashes to compare a stored content with, so that the blocks that differ are those that have really changed. A single
+ * damaged block counts as unchanged if the new content has the block that gives the original digest. Then all earlier points
+ * are whole again. `undefined` if the content is damaged in another way.
+ */
+function hidingDamage(
+  { digest }: FileRecord,
+  stored: string,
+  fresh: string,
+  progress: Progress,
+): string | undefined {
+  if (digestOf(stored) === digest) return fresh;
+  const hashAt = (hashes: string, at: number): string => hashes.slice(at, at + HASH_BYTES);
+  const withHash = (hashes: string, at: number, source: string): string =>
+    hashes.slice(0, at) + hashAt(source, at) + hashes.slice(at + HASH_BYTES);
+  let triesLeft = COPY_REPAIR_BYTES_MAX / stored.length;
+  for (let at = 0; at < Math.min(stored.length, fresh.length) && triesLeft > 0; at += HASH_BYTES) {
+    if (hashAt(stored, at) === hashAt(fresh, at)) continue;
+    if (digestOf(withHash(stored, at, fresh)) === digest) return withHash(fresh, at, stored);
+    triesLeft--;
+    progress();
+  }
+  return undefined;
+}
+
+function isSame(a: FileRecord, b: FileRecord): boolean {
+  return a.size === b.size && a.digest === b.digest;
+}

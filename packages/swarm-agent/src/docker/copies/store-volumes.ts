@@ -1,0 +1,95 @@
+import { rename } from "node:fs/promises";
+import { join } from "node:path";
+import { storeVolumeName } from "@waggle/swarm-state/internal";
+import { textAt } from "../../base/json.ts";
+import { DISK_PROGRAM_TIMEOUT_MS } from "../../limits.ts";
+import { ignoreMissing, syncEntries } from "../../system/files.ts";
+import { runProgram } from "../../system/run-program.ts";
+import type { EngineClient } from "../engine/client.ts";
+import { createVolume, inspectVolume, isLocalVolume, mountpointOf } from "../engine/volumes.ts";
+import { STORE_LABEL, STORED_VOLUMES_LABEL } from "../labels.ts";
+import { removeVolume } from "../volumes/engine-calls.ts";
+import { readSummary } from "./manifest.ts";
+
+/**
+ * The Engine prunes no volume that has options. These take effect only if a container mounts the volume, which then gets
+ * an empty folder. The store is in the volume's own folder on the disk, as it would be without them.
+ */
+const NOT_PRUNED = { type: "tmpfs", device: "tmpfs" };
+
+/** The volumes in which an Engine has stores. Hold the lock of the store for each call that changes something. */
+export class StoreVolumes {
+  readonly #engine: EngineClient;
+
+  constructor(engine: EngineClient) {
+    this.#engine = engine;
+  }
+
+  /** The folder of a store. `undefined` if its volume does not exist. Changes nothing. */
+  async find(storeId: string): Promise<string | undefined> {
+    const volume = await inspectVolume(this.#engine, storeVolumeName(storeId));
+    return volume === undefined ? undefined : folderOf(volume);
+  }
+
+  /** As {@link find}, but it creates a missing volume for these `names`. */
+  async provide(
+    storeId: string,
+    store: { readonly names: readonly string[]; readonly isTemporary: boolean },
+  ): Promise<string> {
+    return (await this.find(storeId)) ?? this.#create(storeVolumeName(storeId), store);
+  }
+
+  /**
+   * Gives the standby of an earlier release the options and labels of a new one. The Engine can change neither, so the
+   * store waits in a second volume while the first is created again. A repetition finishes that after a crash.
+   */
+  async protect(storeId: string): Promise<void> {
+    const engine = this.#engine;
+    const name = storeVolumeName(storeId);
+    const spareName = `${name}-spare`;
+    const volume = await inspectVolume(engine, name);
+    const isStandby = textAt(volume, "Labels", STORE_LABEL) === "standby";
+    if (isStandby && isLocalVolume(volume)) {
+      const spare = await this.#create(spareName, await describe(folderOf(volume)));
+      await moveStore(folderOf(volume), spare);
+      await removeVolume(engine, name);
+    }
+    const spare = await inspectVolume(engine, spareName);
+    if (spare === undefined) return;
+    await moveStore(folderOf(spare), await this.#create(name, await describe(folderOf(spare))));
+    await removeVolume(engine, spareName);
+  }
+
+  async remove(storeId: string): Promise<void> {
+    const folder = await this.find(storeId);
+    if (folder === undefined) return;
+    // The Engine needs room to delete a volume, and would answer late for a large one.
+    await runProgram("rm", ["-rf", folder], { timeoutMs: DISK_PROGRAM_TIMEOUT_MS });
+    await removeVolume(this.#engine, storeVolumeName(storeId));
+  }
+
+  async #create(
+    name: string,
+    { names, isTemporary }: Parameters<StoreVolumes["provide"]>[1],
+  ): Promise<string> {
+    const labels = isTemporary
+      ? { [STORE_LABEL]: "temporary" }
+      : { [STORE_LABEL]: "standby", [STORED_VOLUMES_LABEL]: names.join() };
+    return folderOf(await createVolume(this.#engine, name, labels, NOT_PRUNED));
+  }
+}
+
+/** The folder of a store. Only root can enter it: the files keep their owners and modes once they are unpacked. */
+export function folderOf(volume: unknown): string {
+  return join(mountpointOf(volume), "store-1");
+}
+
+async function describe(folder: string): Promise<Parameters<StoreVolumes["provide"]>[1]> {
+  const { volumes = [] } = (await readSummary(join(folder, "manifest"))) ?? {};
+  return { names: volumes.map(({ name }) => name), isTemporary: false };
+}
+
+async function moveStore(from: string, to: string): Promise<void> {
+  await rename(from, to).catch(ignoreMissing);
+  await syncEntries(join(to, ".."));
+}

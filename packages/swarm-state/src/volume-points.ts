@@ -1,0 +1,54 @@
+import type { Progress } from "./volume-copies.ts";
+
+/** In `engine.features` of a node that answers the calls of {@link VolumePoints}. */
+export const VOLUME_POINTS_FEATURE = "volume-points";
+
+/** The volumes of a store at one instant. */
+export interface VolumePoint {
+  /** Eight hexadecimal digits. */
+  readonly id: string;
+  readonly atMs: number;
+  /** The `name` in the request of its copy. */
+  readonly name?: string | undefined;
+  /** The size of all its files. */
+  readonly bytes: number;
+  /** The room that it takes in addition to the later points. */
+  readonly ownBytes: number;
+  /** What a check has found. Only reading the point shows whether its own files are affected. */
+  readonly damage?: string | undefined;
+}
+
+/** What a store says about itself. */
+export interface StoreHistory {
+  readonly names: readonly string[];
+  /** Oldest first. The last one is the whole copy. */
+  readonly points: readonly VolumePoint[];
+  /** When a full disk last made the store give up points. */
+  readonly gaveUpAtMs?: number | undefined;
+}
+
+/** One volume of a point. */
+export interface PointRequest {
+  readonly storeId: string;
+  readonly pointId: string;
+  readonly name: string;
+}
+
+/**
+ * The points in time of a node's stores. The whole copy of a store is its latest point. With `CopyRequest.keepMs`, the
+ * store also keeps the copies before it. Methods throw as those of `VolumeCopies` do.
+ */
+export interface VolumePoints {
+  /** `undefined` if the store has no copy. This call disturbs no other. */
+  history(storeId: string): Promise<StoreHistory | undefined>;
+  /**
+   * The volume as changes for `VolumeCopies.receive` into another store. It ends with the reason `damaged` if a file differs
+   * from the original. Meanwhile, other calls for the store fail with the reason `store-is-read`. Only `unpack` ends it.
+   */
+  read(request: PointRequest): AsyncIterable<Uint8Array>;
+  /**
+   * Reads and checks the next part of the store, if that is due. `inspect` and `history` then show any damage. It also gives
+   * up old points if the disk is nearly full. Call it about once a minute.
+   */
+  check(storeId: string, progress: Progress): Promise<void>;
+}
