@@ -26,7 +26,7 @@ import type { ExecConfigJson } from "./types/objects.ts";
 import type { OneOffConfigJson } from "./types/one-off.ts";
 import type { InfoJson, VersionJson } from "./types/swarm.ts";
 import { createUsers, type Users } from "./users.ts";
-import { createVolumes, type FullVolumes } from "./volumes.ts";
+import { createVolumes, type FullVolumes, type VolumeRestores } from "./volumes.ts";
 
 /** The API of one node. Most calls need a manager. All of them fail with a {@link ClientError}. */
 export interface Client {
@@ -68,8 +68,13 @@ export interface Client {
   close(): void;
 }
 
+/** A {@link Client} with the calls of later releases, which a wrapper need not have. @sealed */
+export interface FullClient extends Client {
+  readonly volumes: FullVolumes & VolumeRestores;
+}
+
 /** Creates a client. It connects with its first call. */
-export function createClient(clientOptions: ClientOptions): Client {
+export function createClient(clientOptions: ClientOptions): FullClient {
   const http = new Connection(clientOptions);
   return {
     swarm: createSwarm(http),

@@ -2,7 +2,7 @@
  * A typed client for the API of a Waggle node.
  * @packageDocumentation
  */
-export { type Client, createClient } from "./client.ts";
+export { type Client, type FullClient, createClient } from "./client.ts";
 export { ClientError, type ClientErrorCode, isClientError } from "./errors.ts";
 export type { Artifacts, BlobUpload } from "./artifacts.ts";
 export type { Clock } from "./clock.ts";
@@ -48,7 +48,10 @@ export type * from "./types/volume.ts";
 export type {
   FullVolumes,
   VolumeExportOptions,
+  VolumeFailoverOptions,
   VolumeImportOptions,
+  VolumeRestoreOptions,
+  VolumeRestores,
   VolumeListOptions,
   VolumeMoveOptions,
   VolumeRemoveOptions,

@@ -2,7 +2,7 @@ import { type Connection, pathOf } from "./connection.ts";
 import { ClientError, mayPass, parseJson } from "./errors.ts";
 import { readFrames } from "./frames.ts";
 import type { CallOptions } from "./options.ts";
-import type { ExportNoteJson, PinnedVolumeJson } from "./types/volume.ts";
+import type { ExportNoteJson, PinnedVolumeJson, VolumeHistoryJson } from "./types/volume.ts";
 
 const IMPORT_TIMEOUT_MS = 86_400_000;
 const REMOVAL_TIMEOUT_MS = 300_000;
@@ -50,6 +50,28 @@ export interface VolumeSnapshotOptions extends CallOptions {
   readonly asIs?: boolean | undefined;
   /** For one volume whose node is down: exports its standby copy, with a warning. */
   readonly orStandby?: boolean | undefined;
+  /** For one volume: exports the entry of its history with this `ID`. */
+  readonly point?: string | undefined;
+  /** For one volume: exports the copy that this node has, or else the standby copy there. */
+  readonly node?: string | undefined;
+}
+
+/** How to start from a standby copy. */
+export interface VolumeFailoverOptions extends CallOptions {
+  /** The `Store` of an entry of the volume's history. Default: the standby's own copy, or else the newest. */
+  readonly store?: string | undefined;
+  /** Uses the copy also if some of its files are damaged. */
+  readonly allowDamage?: boolean | undefined;
+}
+
+/** How to restore a volume. */
+export interface VolumeRestoreOptions extends CallOptions {
+  /** The volume that gets the data. It need not exist. Default: the volume itself. */
+  readonly into?: string | undefined;
+  /** For a volume that is new, or whose node is lost. Default: the node that has the data. */
+  readonly node?: string | undefined;
+  /** Leaves the `Others` of the point as they are. Default: they go back too, unless `into` is set. */
+  readonly only?: boolean | undefined;
 }
 
 /** How to wait for a move. The deadline is that of each request, and of a manager that does not answer. */
@@ -72,7 +94,7 @@ export interface Volumes extends Partial<LaterVolumeMethods> {
     archive: AsyncIterable<Uint8Array>,
     options?: VolumeImportOptions,
   ): Promise<PinnedVolumeJson>;
-  /** Waits for the end of the move in a result of `move`, `import` or `failover`. Rejects with `refused` if it has failed or was cancelled. */
+  /** Waits for the end of the move in a result of `move`, `import`, `restore` or `failover`. Rejects with `refused` if it has failed or was cancelled. */
   waitForMove(begun: PinnedVolumeJson, options?: VolumeWaitOptions): Promise<PinnedVolumeJson>;
   /** Removes the pin, so that the next task chooses a node. Deletes no data. */
   release(name: string, options?: CallOptions): Promise<void>;
@@ -80,7 +102,7 @@ export interface Volumes extends Partial<LaterVolumeMethods> {
 
 interface LaterVolumeMethods {
   /** Begins a move to the standby copy of the volume, and of those that were copied with it. Their tasks lose all later writes. */
-  failover(name: string, options?: CallOptions): Promise<PinnedVolumeJson>;
+  failover(name: string, options?: VolumeFailoverOptions): Promise<PinnedVolumeJson>;
   /**
    * Volumes of one node from one instant: for each, a note with its name, and then a tar archive. It leaves out a volume
    * that no task has created yet. Each part has the deadline. Managers of earlier releases answer with status 404.
@@ -93,17 +115,40 @@ interface LaterVolumeMethods {
   remove(name: string, options?: VolumeRemoveOptions): Promise<void>;
 }
 
-/** {@link Volumes} with all methods, as a client has them. */
+/** The calls for the earlier data of volumes. @sealed */
+export interface VolumeRestores {
+  /** Asks the nodes for the points in time of a volume, and for its other copies. Managers of earlier releases answer with status 404. */
+  history(name: string, options?: CallOptions): Promise<VolumeHistoryJson>;
+  /**
+   * Begins a move that gives a volume the data of an entry of its history. With `into`, `point` can also be `now`. The
+   * replaced data become such an entry. Resolves to the volume that gets the data.
+   */
+  restore(name: string, point: string, options?: VolumeRestoreOptions): Promise<PinnedVolumeJson>;
+  /** As `import`, but the data that the archive replaces are set aside, as by `restore`. */
+  restoreArchive(
+    name: string,
+    archive: AsyncIterable<Uint8Array>,
+    options?: Omit<VolumeImportOptions, "replace">,
+  ): Promise<PinnedVolumeJson>;
+}
+
+/** {@link Volumes} with all its methods, as a client has them. */
 export interface FullVolumes extends Omit<Volumes, keyof LaterVolumeMethods>, LaterVolumeMethods {}
 
-export function createVolumes(http: Connection): FullVolumes {
+export function createVolumes(http: Connection): FullVolumes & VolumeRestores {
   return {
     list: ({ all, size, ...options } = {}) =>
       http.json("GET", "/swarm/volumes", { ...options, query: { all, size } }),
     inspect: (name, options) => http.json("GET", path(name), options),
     move: (name, node, { replace, noCopy, ...options } = {}) =>
       http.json("POST", `${path(name)}/move`, { ...options, query: { node, replace, noCopy } }),
-    failover: (name, options) => http.json("POST", `${path(name)}/failover`, options),
+    failover: (name, { store, allowDamage, ...options } = {}) =>
+      http.json("POST", `${path(name)}/failover`, { ...options, query: { store, allowDamage } }),
+    history: (name, options) => http.json("GET", `${path(name)}/history`, options),
+    restore: (name, point, { signal, timeoutMs, ...query } = {}) =>
+      http.json("POST", `${path(name)}/restore`, { signal, timeoutMs, query: { ...query, point } }),
+    restoreArchive: (name, content, { signal, timeoutMs = IMPORT_TIMEOUT_MS, ...query } = {}) =>
+      http.json("POST", `${path(name)}/restore-archive`, { signal, timeoutMs, query, content }),
     export: (name, { onWarning, ...options } = {}) =>
       http.download("GET", `${path(name)}/export`, options, ({ headers }) => {
         const warning = headers["waggle-warning"];
@@ -150,7 +195,9 @@ async function waitForMove(
     }
   }
   const isElsewhere = move !== undefined && volume.Node?.ID !== move.To.ID;
-  if (volume.Failure === undefined && !isElsewhere) return volume;
+  // A restore that is cancelled leaves the volume on the node that it should have arrived on.
+  const isUnchanged = move?.Restore === true && volume.Since === begun.Since;
+  if (volume.Failure === undefined && !isElsewhere && !isUnchanged) return volume;
   const stays =
     volume.Node === undefined || !isElsewhere
       ? ""

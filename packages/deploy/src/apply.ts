@@ -23,7 +23,7 @@ export interface DeployResult {
 }
 
 /**
- * Returns a stack to an earlier revision, and waits until all services are ready. Data in volumes stay as they are.
+ * Returns a stack to an earlier revision, and waits until all services are ready. Data in volumes stay as they are, except with `withData`.
  * @throws DeployError; ClientError if a request fails.
  */
 export function rollBackStack(
@@ -31,7 +31,10 @@ export function rollBackStack(
   stack: string,
   options: RollbackOptions = {},
 ): Promise<DeployResult> {
-  const request = { Revision: options.revision };
+  const request = {
+    Revision: options.revision,
+    ...(options.withData === true && { WithData: true }),
+  };
   return applyToStack(deploymentOf(client, stack, options), request, options);
 }
 
@@ -48,8 +51,10 @@ export async function applyToStack(
   const { force = false, detach = false, confirm, data } = options;
   // Managers of earlier releases refuse the field.
   const request = force ? { ...given, Force: true } : given;
-  const plan = await planInTurn(deployment, request);
-  requireStandbys(request, plan);
+  const planned = await planInTurn(deployment, request);
+  requireStandbys(request, planned);
+  const skipsPoint = options.withoutPoint === true && planned.KeepsPoints === true;
+  const plan = skipsPoint ? { ...planned, Point: undefined } : planned;
   // Managers of earlier releases refuse this field too.
   const source = plan.RecordsSource === true ? options.source : undefined;
   emit({ type: "planned", plan, revisionSource: plan.Restores?.Source ?? source });
@@ -59,7 +64,8 @@ export async function applyToStack(
   }
   const { folders, newPaths = [], carryOut } = await planFolders(deployment, plan, data);
   if (dryRun) return { stack, plan };
-  const mustAsk = force || plan.Changes.length + folders.fills.length > 0;
+  const mustAsk =
+    force || request.WithData === true || plan.Changes.length + folders.fills.length > 0;
   if (mustAsk && confirm !== undefined && !(await confirm(plan)))
     throw new DeployError("declined", "the plan was not applied. Nothing changed.");
   await carryOut();
@@ -68,6 +74,7 @@ export async function applyToStack(
   const submitted = {
     ...request,
     ...(newPaths.length > 0 && { NewPaths: newPaths }),
+    ...(skipsPoint && { WithoutPoint: true }),
     Version: plan.Version,
     Author: authorOf(env),
     Source: source,
@@ -86,12 +93,18 @@ export async function applyToStack(
 /** A manager of an earlier release would accept the labels of a standby, and make no copy. */
 export function requireStandbys(
   { Spec: spec }: DeployRequestJson,
-  plan: Pick<StackPlanJson, "KeepsStandbys">,
+  plan: Pick<StackPlanJson, "KeepsStandbys" | "KeepsPoints">,
 ): void {
-  const asking = spec?.Services.find(({ Spec }) => Spec.Labels?.["waggle.standby.every"]);
-  if (asking === undefined || plan.KeepsStandbys === true) return;
-  const message = `${asking.Spec.Name} asks for a standby copy, which needs a newer release on every manager. Nothing was deployed. Update them and try again.`;
-  throw new DeployError("unsupported", message);
+  const wishes = [
+    { label: "waggle.standby.every", what: "a standby copy", isPossible: plan.KeepsStandbys },
+    { label: "waggle.standby.keep", what: "points in time", isPossible: plan.KeepsPoints },
+  ];
+  for (const { label, what, isPossible } of wishes) {
+    const asking = spec?.Services.find(({ Spec }) => Spec.Labels?.[label]);
+    if (asking === undefined || isPossible === true) continue;
+    const message = `${asking.Spec.Name} asks for ${what}, which needs a newer release on every manager. Nothing was deployed. Update them and try again.`;
+    throw new DeployError("unsupported", message);
+  }
 }
 
 /** Waits until no other deployment of the stack is in progress, and reports how far that is. Then resolves to the plan. */

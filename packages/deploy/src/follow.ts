@@ -55,7 +55,7 @@ export async function followRevision(deployment: Deployment, number: number): Pr
     );
   throw new DeployError(
     "rolled-back",
-    `${failed}. The stack is back at revision ${restored}${exceptionsOf(rollback)}; data in volumes were not rolled back.`,
+    `${failed}. The stack is back at revision ${restored}${exceptionsOf(rollback)}; data in volumes were not rolled back.${own.PointVolumes ? ` To bring them back too: \`swarm-node stack rollback ${name} --with-data\`.` : ""}`,
   );
 }
 

@@ -27,10 +27,14 @@ export interface DeployOptions extends ApplyOptions {
   readonly onFailure?: "rollback" | "stop" | undefined;
   /** How long each service may take to become ready. Default: that of the managers. */
   readonly timeoutMs?: number | undefined;
+  /** Takes no point in time of the volumes first. Default: a deployment that may change their data takes one. */
+  readonly withoutPoint?: boolean | undefined;
 }
 
 /** The options of {@link rollBackStack}. */
 export interface RollbackOptions extends ApplyOptions {
   /** The revision to return to. Default: the last good one before the present one. */
   readonly revision?: number | undefined;
+  /** The volumes go back too, to their last point in time of that revision. `confirm` is always asked then. Default: false. */
+  readonly withData?: boolean | undefined;
 }

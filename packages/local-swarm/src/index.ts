@@ -3,7 +3,7 @@ import { openSync, closeSync, readFileSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Client, createClient } from "@waggle/client";
+import { type FullClient, createClient } from "@waggle/client";
 import { NodeError } from "@waggle/node/host";
 import { messageOf } from "@waggle/node/internal";
 
@@ -36,7 +36,7 @@ export class LocalNode {
   readonly dataDirectory: string;
   readonly socketPath: string;
   readonly logFile: string;
-  readonly client: Client;
+  readonly client: FullClient;
   readonly #options: LocalNodeOptions;
   #process: ChildProcess | undefined;
 

@@ -165,7 +165,13 @@ export type {
 export { type RevisionChange } from "./features/stacks/revision-changes.ts";
 export type {
   VolumeCopyView,
+  HistoryEntry,
+  VolumeFailoverRequest,
   VolumeFailovers,
+  VolumeHistories,
+  VolumeHistory,
+  VolumeRestoreRequest,
+  VolumeRestores,
   VolumeListRequest,
   VolumeMoveRequest,
   VolumeReads,

@@ -1,12 +1,12 @@
 import { setMaxListeners } from "node:events";
-import { type Client, createClient } from "../client.ts";
+import { type FullClient, createClient } from "../client.ts";
 import { messageOf } from "../errors.ts";
 import { onAbort } from "../helpers.ts";
 import { MACHINE_HEAD_START_MS, MACHINE_SILENCE_MS, SSH_DIALS_AT_ONCE } from "./limits.ts";
 import { type Machine, MachineFailure, SERVING, Tunnel } from "./tunnel.ts";
 
 /** A client of the machines of a context. `close()` is final. */
-export interface RemoteClient<M extends Machine = Machine> extends Client {
+export interface RemoteClient<M extends Machine = Machine> extends FullClient {
   /** The machine that gets the requests now. */
   machine(): M;
 }

@@ -1,4 +1,4 @@
-import type { Client } from "../client.ts";
+import type { FullClient } from "../client.ts";
 import { ClientError, isClientError } from "../errors.ts";
 import { type Environment, onAbort } from "../helpers.ts";
 import { invalidArgument } from "./errors.ts";
@@ -41,7 +41,7 @@ export interface ContextOptions {
  */
 export async function withContext<T>(
   name: string,
-  use: (client: Client) => Promise<T>,
+  use: (client: FullClient) => Promise<T>,
   { env = process.env, signal = new AbortController().signal, allowPrompts }: ContextOptions = {},
 ): Promise<T> {
   const context = findContext(name, env);

@@ -56,6 +56,10 @@ export type DeployRequestJson = Optional<{
   Force: boolean;
   /** Those `NewPaths` of the plan that the nodes create as empty folders. */
   NewPaths: readonly string[];
+  /** Takes no point in time first. Managers of earlier releases refuse it: send it only if the plan has `KeepsPoints`. */
+  WithoutPoint: boolean;
+  /** Only in a rollback: the volumes go back too, to the last point in time of that revision. */
+  WithData: boolean;
 }>;
 
 /** Where the content of a revision comes from. The managers store it without a check against any repository. */
@@ -88,6 +92,10 @@ export interface StackPlanJson {
   readonly RecordsSource?: boolean | undefined;
   /** Whether all managers have a release that keeps standby copies. Earlier ones ignore the labels. */
   readonly KeepsStandbys?: boolean | undefined;
+  /** Whether all managers have a release that keeps points in time. */
+  readonly KeepsPoints?: boolean | undefined;
+  /** The point in time that is taken before any service changes. */
+  readonly Point?: { readonly Name: string; readonly Volumes: readonly string[] } | undefined;
 }
 
 /** A place in which a stack keeps data. */
@@ -112,6 +120,8 @@ export interface StackDataJson {
   readonly Bytes?: number | undefined;
   /** How old its standby copy may be. Absent if it gets none. */
   readonly StandbyEveryMs?: number | undefined;
+  /** How long its points in time are kept. Absent if it gets none. */
+  readonly StandbyKeepMs?: number | undefined;
 }
 
 /** The change of one object. */
@@ -176,6 +186,12 @@ export interface RevisionJson {
   readonly State: "deploying" | "deployed" | "failed" | "replaced";
   /** The revision whose content this one restores. */
   readonly RollbackTo?: number | undefined;
+  /** The volumes of which the point `before-revision-NUMBER` was taken. */
+  readonly PointVolumes?: readonly string[] | undefined;
+  /** The volumes that a rollback has restored. `Replaced` is the entry of the volume's history with the data that were given up. */
+  readonly RestoredData?:
+    | readonly { readonly Volume: string; readonly Time: string; readonly Replaced: string }[]
+    | undefined;
   /** The services that a rollback does not restore. */
   readonly KeptImages?: readonly KeptImageJson[] | undefined;
   readonly Failure?: RevisionFailureJson | undefined;

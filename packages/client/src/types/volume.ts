@@ -38,18 +38,73 @@ export interface StandbyCopyJson {
 
 /** The standby of a volume. */
 export interface VolumeStandbyJson {
-  /** `fresh`, `late`, `starting` before the first copy, `missing`, or `kept` if no service asks for new copies. */
+  /** `fresh`, `late`, `starting` before the first copy, `missing`, `kept` if no service asks for new copies, or `local` in a swarm of one node that keeps points. */
   readonly State: string;
   /** How old the copy may be. Absent in the state `kept`. */
   readonly EveryMs?: number | undefined;
   readonly MaxPauseMs?: number | undefined;
   /** The copy that a failover would use. */
   readonly Copy?: StandbyCopyJson | undefined;
+  /** How long points in time are kept. */
+  readonly KeepMs?: number | undefined;
+  /** The points in time after the last copy. `Bytes` is the room that they take in addition to that. */
+  readonly Points?:
+    | {
+        readonly Node: VolumeNodeJson;
+        readonly Count: number;
+        readonly Oldest: string;
+        readonly Bytes: number;
+      }
+    | undefined;
   /** Why copies fail or are late, with advice. */
   readonly Problem?: string | undefined;
 }
 
-/** A move, an import or a failover that is under way. */
+/** A standby copy that gets no further changes. */
+export interface OtherStoreJson {
+  /** `waggle-copy-ID`. Removing the volume of this name deletes the copy. */
+  readonly Name: string;
+  readonly Node: VolumeNodeJson;
+  /** When it is deleted. Absent if the swarm has only found it on the node, and leaves it there. */
+  readonly Until?: string | undefined;
+}
+
+/** Data that a volume had: a point in time, or a whole volume that a restore, a failover or a move has left. @sealed */
+export interface VolumeHistoryEntryJson {
+  /** Eight hexadecimal digits for a point. Otherwise `before-restore-ID`, `before-failover-ID` or `on-NODE`. */
+  readonly ID: string;
+  /** Such as `before-revision-3`. */
+  readonly Name?: string | undefined;
+  /** The instant of a point, or the last change of a whole volume. Absent if its node has not answered. */
+  readonly Time?: string | undefined;
+  readonly AgeMs?: number | undefined;
+  readonly Node: VolumeNodeJson;
+  /** The standby copy that has the point, as `waggle-copy-ID`. Absent for a whole volume. */
+  readonly Store?: string | undefined;
+  /** Whether it is the latest point of that copy, which a failover would use. */
+  readonly WholeCopy?: boolean | undefined;
+  /** The name under which the node has the data. */
+  readonly Volume: string;
+  /** The volumes that go back together with this one. */
+  readonly Others: readonly string[];
+  /** The size of its files. For a point, also of those of the other volumes in the copy. */
+  readonly Bytes?: number | undefined;
+  /** The room that a point takes in addition to the later ones. */
+  readonly OwnBytes?: number | undefined;
+  /** Present if a check has found damage that may affect it. */
+  readonly Damage?: string | undefined;
+}
+
+/** What the nodes have of a volume, apart from the data in use. @sealed */
+export interface VolumeHistoryJson {
+  /** Latest first. */
+  readonly Entries: readonly VolumeHistoryEntryJson[];
+  readonly Warnings: readonly string[];
+  /** Whether a node that has points has not answered. */
+  readonly Incomplete?: boolean | undefined;
+}
+
+/** A move, an import, a restore or a failover that is under way. */
 export interface VolumeMoveJson {
   readonly ID: string;
   /** The same for volumes that move together. */
@@ -62,6 +117,8 @@ export interface VolumeMoveJson {
   readonly TasksRun?: boolean | undefined;
   /** Whether the data come from the standby copy on `To`. */
   readonly Failover?: boolean | undefined;
+  /** Whether it is a restore, which sets the present data aside. */
+  readonly Restore?: boolean | undefined;
   /** Why the last attempt failed. Another one follows. */
   readonly Problem?: string | undefined;
 }
@@ -79,6 +136,8 @@ export interface PinnedVolumeJson {
   readonly Name: string;
   /** Absent if the volume was released. */
   readonly Node?: VolumeNodeJson | undefined;
+  /** When it got its node, or other data there. Absent from earlier releases. */
+  readonly Since?: string | undefined;
   /** Names of the services that mount it. */
   readonly Services: readonly string[];
   /**
@@ -98,10 +157,11 @@ export interface PinnedVolumeJson {
   readonly Stack?: string | undefined;
   /** Of a volume or a path that belongs to one replica: where the container has it. */
   readonly Target?: string | undefined;
-  /** Only in a list with `all`: nodes have it, but no pin names it. */
+  /** No pin names it. Without `all`, a list has such a volume only if a node has a standby copy of it. */
   readonly Unpinned?: boolean | undefined;
   /** Absent if it has no standby copy, and needs none. */
   readonly Standby?: VolumeStandbyJson | undefined;
+  readonly OtherStores?: readonly OtherStoreJson[] | undefined;
   readonly Move?: VolumeMoveJson | undefined;
   /** Why the last move or import failed. */
   readonly Failure?: string | undefined;

@@ -218,6 +218,8 @@ export const METHODS: { readonly [M in MethodName]: Method<M> } = {
   moveVolume: { rule: "write", fallback: lacks("pinned volumes") },
   releaseVolume: { rule: "write", fallback: lacks("pinned volumes") },
   failoverVolume: { rule: "write", fallback: lacks("standby copies") },
+  getVolumeHistory: { rule: "public", fallback: lacks("points in time") },
+  restoreVolume: { rule: "write", fallback: lacks("points in time") },
   removeVolume: { rule: "write", fallback: lacks("pinned volumes") },
 
   // Users

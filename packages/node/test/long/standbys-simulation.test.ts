@@ -165,7 +165,7 @@ test("a node that cannot copy is named", async () => {
   await db.untilCopied();
 });
 
-test("removing the label deletes the copy, but not while it is the last one", async () => {
+test("after the label is removed, the copy stays for a week from when it is not the last one", async () => {
   const db = await Database.start(1, 2, "10s");
   const { run, home } = db;
   home.crash("power");
@@ -174,8 +174,11 @@ test("removing the label deletes the copy, but not while it is the last one", as
   await run.advance(70_000);
   expect([(await db.status())?.state, db.stores]).toEqual(["kept", [3]]);
   await run.start(home.number);
-  await run.timeUntil(() => db.volume()?.standby === undefined);
-  expect(db.stores).toEqual([]);
+  await run.timeUntil(() => db.volume()?.standby?.copy === undefined);
+  const { updatedAtMs, standby } = db.volume()!;
+  expect((standby!.earlier![0]!.untilMs - updatedAtMs) / 86_400_000).toBeCloseTo(7);
+  await run.advance(70_000);
+  expect(db.stores).toEqual([3]);
 });
 
 test("the copy outlives its service, until all its volumes are removed", async () => {

@@ -9,7 +9,12 @@ import type { AlertReads, AlertWrites } from "../features/alerts/api.ts";
 import type { BackupWrites } from "../features/backups/api.ts";
 import type { FeatureReads, FeatureWrites } from "../features/index.ts";
 import type { OneOffWrites } from "../features/one-offs/api.ts";
-import type { VolumeFailovers, VolumeRemovals } from "../features/volumes/api.ts";
+import type {
+  VolumeFailovers,
+  VolumeHistories,
+  VolumeRemovals,
+  VolumeRestores,
+} from "../features/volumes/api.ts";
 import type { CallerReads, CallerWrites } from "./caller.ts";
 import type { ExplainReads } from "./explain.ts";
 
@@ -34,12 +39,20 @@ export interface ControlWrites extends CoreWrites, CallerWrites, FeatureWrites {
  */
 export interface FullControlApi
   extends
-    Omit<ControlReads, keyof AlertReads>,
+    Omit<ControlReads, keyof LaterReads>,
     Omit<ControlWrites, keyof LaterWrites>,
-    Partial<AlertReads & LaterWrites> {}
+    Partial<LaterReads & LaterWrites> {}
+
+interface LaterReads extends AlertReads, VolumeHistories {}
 
 interface LaterWrites
-  extends AlertWrites, BackupWrites, OneOffWrites, VolumeFailovers, VolumeRemovals {}
+  extends
+    AlertWrites,
+    BackupWrites,
+    OneOffWrites,
+    VolumeFailovers,
+    VolumeRemovals,
+    VolumeRestores {}
 
 /** The methods that every control API has. This list never grows. */
 type BasicMethod =

@@ -7,7 +7,7 @@ import type { CryptoPort } from "../ports/crypto.ts";
 import type { GossipPort } from "../ports/gossip.ts";
 import type { IssuerPort } from "../ports/issuer.ts";
 import type { MembershipPort } from "../ports/membership.ts";
-import type { OpenData } from "../ports/volumes.ts";
+import type { OpenData, OpenVolumes } from "../ports/volumes.ts";
 import type { CallWebhook } from "../ports/webhook.ts";
 import type { NextTime } from "../rules/schedules/times.ts";
 import type { ManagerView } from "./api.ts";
@@ -34,6 +34,8 @@ export interface ControlContext {
   readonly nextTime?: NextTime | undefined;
   /** For the sizes and the removal of volumes. Default: no node can be asked. */
   readonly openData?: OpenData | undefined;
+  /** For the points in time of volumes. Default: no node can be asked. */
+  readonly openVolumes?: OpenVolumes | undefined;
   /** For the test of alerts. Default: it is refused. */
   readonly callWebhook?: CallWebhook | undefined;
   /** For explanations. Default: they name only suspicions that are stored in the state. */

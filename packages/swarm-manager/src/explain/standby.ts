@@ -3,7 +3,8 @@ import { localSourcesOf, localVolumesOf } from "@waggle/swarm-state/internal";
 import { NAMED_VOLUMES_MAX } from "../rules/limits.ts";
 import { standbyOf, standbySettingsOf, type StandbyStatus } from "../rules/standby.ts";
 import { copyText, isNodeLost } from "../rules/volume-advice.ts";
-import { durationText, firstFew, namedNode } from "../rules/words.ts";
+import { exactTimeText } from "../rules/exact-time.ts";
+import { counted, durationText, firstFew, namedNode } from "../rules/words.ts";
 import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { FINDINGS_MAX } from "./limits.ts";
@@ -67,7 +68,7 @@ function standbyFindings(context: ExplainContext, volumes: Iterable<Volume>): Fi
 function findingOf(
   { view, nowMs }: ExplainContext,
   members: readonly [Volume, ...Volume[]],
-  { state, settings, copy, problem: reason }: StandbyStatus,
+  { state, settings, copy, points, problem: reason }: StandbyStatus,
 ): Finding {
   const [{ nodeId, standby }] = members;
   const names = firstFew(members, NAMED_VOLUMES_MAX, ({ name }) => name);
@@ -75,12 +76,17 @@ function findingOf(
   // The finding about the lost node is the problem then, and names the failover.
   const isStranded = isNodeLost(view, nodeId);
   const late = state === "late" && !isStranded ? "late " : "";
+  const none =
+    state === "local" ? " until a second node joins" : state === "starting" ? " yet" : "";
   const text = copy
     ? `${subject} a ${late}standby copy ${copyText(view, copy, nowMs)}.`
-    : `${subject} no standby copy${state === "starting" ? " yet" : ""}.`;
+    : `${subject} no standby copy${none}.`;
   const details = [
     settings ? `wanted: at most ${durationText(settings.everyMs)} old` : "no new copies are made",
     ...(copy ? [`the last pause took ${Math.round(copy.pauseMs)} ms`] : []),
+    ...(points
+      ? [`${counted(points.count, "point")} in time since ${exactTimeText(points.oldestAtMs)}`]
+      : []),
   ];
   const related = [copy?.nodeId ?? "", nodeId].map((id) => namedNode(view, id));
   if (reason === undefined || isStranded) return info("standby", text, { details, related });

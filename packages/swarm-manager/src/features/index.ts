@@ -26,16 +26,38 @@ import { stackReads, stackWrites } from "./stacks/methods.ts";
 import { createStackReconciler } from "./stacks/reconciler.ts";
 import type { UserReads, UserWrites } from "./users/api.ts";
 import { userReads, userWrites } from "./users/methods.ts";
-import type { VolumeFailovers, VolumeReads, VolumeRemovals, VolumeWrites } from "./volumes/api.ts";
+import type {
+  VolumeFailovers,
+  VolumeHistories,
+  VolumeReads,
+  VolumeRemovals,
+  VolumeRestores,
+  VolumeWrites,
+} from "./volumes/api.ts";
 import { createPinConfirmer } from "./volumes/confirm-pins.ts";
-import { volumeFailovers, volumeReads, volumeRemovals, volumeWrites } from "./volumes/methods.ts";
+import {
+  volumeFailovers,
+  volumeHistories,
+  volumeReads,
+  volumeRemovals,
+  volumeRestores,
+  volumeWrites,
+} from "./volumes/methods.ts";
 import { createVolumeReconciler } from "./volumes/reconciler.ts";
 import { createStandbyCleaner } from "./volumes/standby/cleaner.ts";
 import { createStandbyReconciler } from "./volumes/standby/reconciler.ts";
 
 /** The reads that the features add to the control API. */
 export interface FeatureReads
-  extends AlertReads, CertificateReads, JobReads, RouteReads, StackReads, UserReads, VolumeReads {}
+  extends
+    AlertReads,
+    CertificateReads,
+    JobReads,
+    RouteReads,
+    StackReads,
+    UserReads,
+    VolumeHistories,
+    VolumeReads {}
 
 /** The writes that the features add to the control API. */
 export interface FeatureWrites
@@ -50,6 +72,7 @@ export interface FeatureWrites
     UserWrites,
     VolumeFailovers,
     VolumeRemovals,
+    VolumeRestores,
     VolumeWrites {}
 
 const FEATURES = [
@@ -62,6 +85,7 @@ const FEATURES = [
   { reconciler: createStandbyCleaner },
   { reconciler: createPinConfirmer },
   { writes: since(14, backupWrites) },
+  { reads: volumeHistories, writes: since(14, volumeRestores) },
   { reads: routeReads },
   {
     reads: certificateReads,

@@ -54,3 +54,15 @@ export const SAME_CHANGE_MS = 1_000;
 
 /** A backup is late only after this further share of its interval, because one run takes longer than another. */
 export const BACKUP_GRACE_SHARE = 0.1;
+
+/** The shortest time for which a service can keep points in time. */
+export const STANDBY_KEEP_MS_MIN = 60_000;
+
+/** The longest such time. */
+export const STANDBY_KEEP_MS_MAX: number = 366 * 86_400_000;
+
+/** How long a standby copy stays after no service wants it any more. */
+export const STANDBY_UNWANTED_MS: number = 7 * 86_400_000;
+
+/** For this time after a full disk has cost points in time, that is a problem. */
+export const POINTS_GIVEN_UP_MS = 86_400_000;

@@ -1,6 +1,8 @@
 import {
   PIN_VOLUMES_LABEL,
   STANDBY_EVERY_LABEL,
+  STANDBY_KEEP_LABEL,
+  VOLUME_POINTS_FEATURE,
   STANDBY_MAX_PAUSE_LABEL,
 } from "@waggle/swarm-state";
 import type {
@@ -8,6 +10,7 @@ import type {
   Change,
   ServiceSpec,
   StandbyCopy,
+  StandbyPoints,
   StandbySettings,
   View,
   Volume,
@@ -16,12 +19,16 @@ import { invalid } from "../errors.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { durationMsOf } from "./durations.ts";
 import {
+  POINTS_GIVEN_UP_MS,
   STANDBY_EVERY_MS_MAX,
   STANDBY_EVERY_MS_MIN,
+  STANDBY_KEEP_MS_MAX,
+  STANDBY_KEEP_MS_MIN,
   STANDBY_PAUSE_MS,
   STANDBY_PAUSE_MS_MAX,
   STANDBY_PAUSE_MS_MIN,
 } from "./limits.ts";
+import { exactTimeText } from "./exact-time.ts";
 import { durationText, namedNode } from "./words.ts";
 
 /** The standby of a volume, for users. */
@@ -32,14 +39,17 @@ export interface StandbyStatus {
    * - `starting`: the first copy is being made.
    * - `missing`: there is no copy, and a problem prevents one.
    * - `kept`: no service asks for copies now. The last one stays until the volume is removed.
+   * - `local`: the swarm has one node, which keeps points in time of its own volume.
    */
-  readonly state: "fresh" | "late" | "starting" | "missing" | "kept";
+  readonly state: "fresh" | "late" | "starting" | "missing" | "kept" | "local";
   /** Absent in the state `kept`. */
   readonly settings?: StandbySettings | undefined;
   /** The copy that a failover would use. */
   readonly copy?: StandbyCopy | undefined;
   /** The age of `copy`, by the clock of this manager. */
   readonly ageMs?: number | undefined;
+  /** The points in time, and the node that has them. */
+  readonly points?: (StandbyPoints & { readonly nodeId: string }) | undefined;
   /** Whole sentences, with advice. Always set in the states `late` and `missing`. */
   readonly problem?: string | undefined;
 }
@@ -51,13 +61,18 @@ export function standbySettingsOf({ labels }: Annotations): StandbySettings | un
   const maxPauseMs = pause === undefined ? STANDBY_PAUSE_MS : durationMsOf(pause);
   if (!(everyMs >= STANDBY_EVERY_MS_MIN && everyMs <= STANDBY_EVERY_MS_MAX)) return undefined;
   const isValid = maxPauseMs >= STANDBY_PAUSE_MS_MIN && maxPauseMs <= STANDBY_PAUSE_MS_MAX;
-  return isValid ? { everyMs, maxPauseMs } : undefined;
+  if (!isValid) return undefined;
+  const keep = labels[STANDBY_KEEP_LABEL];
+  if (keep === undefined) return { everyMs, maxPauseMs };
+  const keepMs = durationMsOf(keep);
+  const canKeep = keepMs >= STANDBY_KEEP_MS_MIN && keepMs <= STANDBY_KEEP_MS_MAX;
+  return canKeep ? { everyMs, maxPauseMs, keepMs } : undefined;
 }
 
 /** @throws ControlError `invalid-argument` */
 export function validateStandby(spec: ServiceSpec): void {
   const names = Object.keys(spec.labels).filter((name) => name.startsWith("waggle.standby"));
-  const known = [STANDBY_EVERY_LABEL, STANDBY_MAX_PAUSE_LABEL];
+  const known = [STANDBY_EVERY_LABEL, STANDBY_MAX_PAUSE_LABEL, STANDBY_KEEP_LABEL];
   if (names.length === 0) return;
   if (spec.mode.type.startsWith("global") || spec.labels[PIN_VOLUMES_LABEL] === "false")
     throw invalid(
@@ -66,7 +81,7 @@ export function validateStandby(spec: ServiceSpec): void {
   if (names.every((name) => known.includes(name)) && standbySettingsOf(spec) !== undefined) return;
   throw invalid(
     `a standby needs the label ${STANDBY_EVERY_LABEL}, with a duration from 2s to 7d, such as 5m.` +
-      ` Its only other label is ${STANDBY_MAX_PAUSE_LABEL}, with a duration from 100ms to 5m`,
+      ` Its other labels are ${STANDBY_MAX_PAUSE_LABEL}, from 100ms to 5m, and ${STANDBY_KEEP_LABEL}, from 1m to 366d`,
   );
 }
 
@@ -84,6 +99,43 @@ export function isReleasable(view: View, volume: Volume): boolean {
 
 /** `undefined` if the volume has no standby copy, and needs none. The index `state` finds the others by the key `standby`. */
 export function standbyOf(view: View, volume: Volume, nowMs: number): StandbyStatus | undefined {
+  const status = statusOfCopy(view, volume, nowMs);
+  const { nodeId = "", points, isLost } = volume.standby?.copy ?? {};
+  if (status === undefined) return undefined;
+  const problem = status.problem ?? problemOfStore(view, volume, nowMs);
+  if (points === undefined || isLost === true) return { ...status, problem };
+  const withPoints = { ...status, problem, points: { ...points, nodeId } };
+  if (nodeId !== volume.nodeId || status.settings === undefined) return withPoints;
+  if (view.count("node") === 1) return { ...withPoints, state: "local" };
+  const alone = `Its points in time are on its own node, because no other can keep them. ${SUITABLE_NODE}`;
+  return { ...withPoints, state: "missing", problem: problem ?? alone };
+}
+
+/** What the node of a standby needs. It continues a sentence about that node. */
+export const SUITABLE_NODE: string =
+  "It must be active, run this release as root with a Docker Engine of its own, have room, and meet the constraints of the services.";
+
+/** What is wrong with a store that gets its copies in time. */
+function problemOfStore(view: View, { name, standby }: Volume, nowMs: number): string | undefined {
+  const { settings, copy } = standby ?? {};
+  const node = view.get("node", copy?.nodeId ?? "");
+  if (copy === undefined || node === undefined) return undefined;
+  const place = `node ${namedNode(view, node.id).name}`;
+  if (copy.isDamaged === true) return `The copy on ${place} is damaged. The next copy mends it.`;
+  if (settings?.keepMs === undefined) return undefined;
+  const { oldestAtMs = 0, gaveUpAtMs = -Infinity, damagedAtMs } = copy.points ?? {};
+  if (
+    copy.points === undefined &&
+    !node.description?.engine.features?.includes(VOLUME_POINTS_FEATURE)
+  )
+    return `No points in time are kept, because ${place} runs an earlier release. Update it.`;
+  if (nowMs - gaveUpAtMs < POINTS_GIVEN_UP_MS)
+    return `The disk of ${place} was full, so old points in time were given up. The oldest is from ${exactTimeText(oldestAtMs)}. Make room there, or shorten \`keep\`.`;
+  if (damagedAtMs === undefined) return undefined;
+  return `The points in time until ${exactTimeText(damagedAtMs)} may be damaged. Check the disk of ${place}, and see \`swarm-node volume history ${name}\`.`;
+}
+
+function statusOfCopy(view: View, volume: Volume, nowMs: number): StandbyStatus | undefined {
   const { settings, problem: { message: problem } = {} } = volume.standby ?? {};
   const copy = usableCopyOf(view, volume);
   const ageMs = copy && Math.max(0, Math.round(nowMs - copy.atMs));

@@ -69,6 +69,7 @@ export function cpusText(nanoCpus: number): string {
 
 export function durationText(ms: number): string {
   if (ms < 120_000) return `${Number((Math.max(0, ms) / 1_000).toFixed(1))} s`;
+  if (ms >= 3 * 86_400_000) return `${Math.round(ms / 86_400_000)} days`;
   return ms < 7_200_000 ? `${Math.round(ms / 60_000)} min` : `${Math.round(ms / 3_600_000)} h`;
 }
 

@@ -94,6 +94,8 @@ const deployRequest = record("DeployRequest", {
     timeoutMs: field("Timeout", optional(duration)),
     force: field("Force", optional(flag)),
     newPaths: field("NewPaths", nullable(list(text))),
+    withoutPoint: field("WithoutPoint", optional(flag)),
+    withData: field("WithData", optional(flag)),
   },
   // A request whose spec is misspelt would be a rollback.
   isStrict: true,

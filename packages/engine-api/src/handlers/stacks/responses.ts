@@ -35,6 +35,15 @@ export function writeRevision({ failure, source, ...deployment }: Deployment): R
     },
     State: deployment.state,
     RollbackTo: deployment.rollbackTo,
+    PointVolumes: deployment.point?.isTaken === true ? deployment.point.volumes : undefined,
+    RestoredData:
+      deployment.data?.phase === "done"
+        ? deployment.data.points.map(({ volume, atMs }) => ({
+            Volume: volume,
+            Time: toTime(atMs),
+            Replaced: `before-restore-${deployment.data?.moveId.slice(0, 8)}`,
+          }))
+        : undefined,
     KeptImages: deployment.keptImages?.map(({ service, revision, reason, message }) => ({
       Service: service,
       Revision: revision,
@@ -60,6 +69,8 @@ export function writeStackPlan({
   restores,
   recordsSource,
   keepsStandbys,
+  keepsPoints,
+  point,
 }: StackPlan): StackPlanJson {
   return {
     Version: version,
@@ -88,6 +99,7 @@ export function writeStackPlan({
       StartsEmpty: place.startsEmpty,
       Bytes: place.bytes,
       StandbyEveryMs: place.standbyEveryMs,
+      StandbyKeepMs: place.standbyKeepMs,
     })),
     NewPaths: newPaths,
     WaitsFor: waitsFor,
@@ -95,5 +107,7 @@ export function writeStackPlan({
     Restores: restores && writeRevision(restores),
     RecordsSource: recordsSource,
     KeepsStandbys: keepsStandbys,
+    KeepsPoints: keepsPoints,
+    Point: point && { Name: point.name, Volumes: point.volumes },
   };
 }

@@ -16,6 +16,7 @@ import {
   EXPORT_PROGRESS_MS,
 } from "../../limits.ts";
 import { encodeFrame } from "../../logs/encode-lines.ts";
+import { findId } from "../../lookups/objects.ts";
 import { connect, copyable, newId, open } from "./nodes.ts";
 import { engineWarning, importable } from "./through-engine.ts";
 
@@ -43,7 +44,10 @@ export async function exportVolume(exchange: Exchange, name: string): Promise<Re
 export async function exportTogether(exchange: Exchange): Promise<Reply> {
   const { query, response } = exchange;
   const volumeExport = await beginExport(exchange, progressWriter(exchange));
+  const node = query.get("node");
   const volumes = volumeExport.readTogether({
+    point: query.get("point") ?? undefined,
+    nodeId: node === null ? undefined : await findId(requireControl(exchange.ports), "node", node),
     names: [...new Set((query.get("names") ?? "").split(","))].map(copyable),
     maxPauseMs: maxPauseOf(query),
     asIs: strictBooleanParameter(query, "asIs"),
@@ -114,7 +118,9 @@ function archiveOf({ archive, engineReason }: ExportedVolume): AsyncIterable<Uin
   return engineReason === undefined ? archive : importable(archive);
 }
 
-function warningOf({ name, node, engineReason, standbyAtMs }: ExportedVolume): string | undefined {
+function warningOf(volume: ExportedVolume): string | undefined {
+  const { name, node, engineReason, standbyAtMs, pointAtMs } = volume;
+  if (pointAtMs !== undefined) return `These are the data of ${name} from ${toTime(pointAtMs)}.`;
   if (standbyAtMs !== undefined)
     return `The node of ${name} is down or removed. This is its standby copy of ${toTime(standbyAtMs)}.`;
   return engineReason === undefined ? undefined : engineWarning(node, engineReason);

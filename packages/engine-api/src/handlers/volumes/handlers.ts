@@ -1,12 +1,13 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { PinnedVolumeJson } from "@waggle/client";
 import type { FullControlApi } from "@waggle/swarm-manager";
-import type { Labels } from "@waggle/swarm-state";
+import { hostnameOf, type Labels } from "@waggle/swarm-state";
 import {
   chooseCopyWay,
   isVolumeName,
   pathOfPin,
   stageName,
+  storeIdOf,
   wholeArchive,
 } from "@waggle/swarm-state/internal";
 import { requireAccess, requireOwnVolume } from "../../access/access.ts";
@@ -22,7 +23,7 @@ import { findId } from "../../lookups/objects.ts";
 import type { Router } from "../../server/router.ts";
 import { exportTogether, exportVolume } from "./export.ts";
 import { copyable, newId, open } from "./nodes.ts";
-import { writeVolumes } from "./responses.ts";
+import { writeHistory, writeVolumes } from "./responses.ts";
 import { engineWarning } from "./through-engine.ts";
 
 /** Pinned volumes. Not part of Docker's API: `/volumes` has those of the node's own Engine. */
@@ -49,9 +50,11 @@ export function addVolumeHandlers(router: Router): void {
   router.on("GET", "/swarm/volumes/:name/export", "admin", (exchange) =>
     exportVolume(exchange, nameOf(exchange)),
   );
-  const known = ["names", "maxPauseMs", "asIs", "orStandby"];
+  const known = ["names", "maxPauseMs", "asIs", "orStandby", "point", "node"];
   router.onStrict("/swarm/volumes/export", "admin", known, exportTogether);
-  router.onStrict("/swarm/volumes/:name/import", "deploy", ["node", "replace"], importVolume);
+  router.onStrict("/swarm/volumes/:name/import", "deploy", ["node", "replace"], (exchange) =>
+    importVolume(exchange, { isRestore: false }),
+  );
   router.onStrict(
     "/swarm/volumes/:name/move",
     "admin",
@@ -71,14 +74,52 @@ export function addVolumeHandlers(router: Router): void {
       return json({ ...volume, Warnings: warnings.flat() });
     },
   );
-  router.onStrict("/swarm/volumes/:name/failover", "admin", [], async (exchange) => {
-    await requireControl(exchange.ports).failoverVolume({ name: copyable(nameOf(exchange)) });
-    return json(await jsonOf(exchange));
-  });
+  addRecoveryHandlers(router);
   router.onStrict("/swarm/volumes/:name/release", "admin", [], async (exchange) => {
     await requireControl(exchange.ports).releaseVolume({ name: nameOf(exchange) });
     return empty();
   });
+}
+
+/** The ways back to earlier data. */
+function addRecoveryHandlers(router: Router): void {
+  router.onStrict(
+    "/swarm/volumes/:name/failover",
+    "admin",
+    ["store", "allowDamage"],
+    async (exchange) => {
+      const { ports, query } = exchange;
+      const store = query.get("store");
+      await requireControl(ports).failoverVolume({
+        name: copyable(nameOf(exchange)),
+        storeId: store === null ? undefined : (storeIdOf(store) ?? store),
+        allowDamage: strictBooleanParameter(query, "allowDamage") || undefined,
+      });
+      return json(await jsonOf(exchange));
+    },
+  );
+  router.on("GET", "/swarm/volumes/:name/history", "read", async (exchange) => {
+    const control = requireControl(exchange.ports);
+    const history = await control.getVolumeHistory(copyable(nameOf(exchange)));
+    return json(await writeHistory(control, history, exchange.ports.now()));
+  });
+  const known = ["point", "into", "node", "only"];
+  router.onStrict("/swarm/volumes/:name/restore", "deploy", known, async (exchange) => {
+    const { ports, query } = exchange;
+    const control = requireControl(ports);
+    const node = query.get("node");
+    const { name } = await control.restoreVolume({
+      name: nameOf(exchange),
+      point: query.get("point") ?? "",
+      into: query.get("into") ?? undefined,
+      nodeId: node === null ? undefined : await findId(control, "node", node),
+      only: strictBooleanParameter(query, "only"),
+    });
+    return json(await jsonOf(exchange, name));
+  });
+  router.onStrict("/swarm/volumes/:name/restore-archive", "admin", ["node"], (exchange) =>
+    importVolume(exchange, { isRestore: true }),
+  );
 }
 
 function nameOf({ params }: Exchange): string {
@@ -87,9 +128,12 @@ function nameOf({ params }: Exchange): string {
   throw new EngineApiError(400, "a volume's name has 2 to 255 letters, digits and signs _.-");
 }
 
-async function jsonOf(exchange: Exchange): Promise<PinnedVolumeJson | undefined> {
+async function jsonOf(
+  exchange: Exchange,
+  name = nameOf(exchange),
+): Promise<PinnedVolumeJson | undefined> {
   const control = requireControl(exchange.ports);
-  const [volume] = await writeVolumes(control, [await control.getVolume(nameOf(exchange))]);
+  const [volume] = await writeVolumes(control, [await control.getVolume(name)]);
   return volume;
 }
 
@@ -106,7 +150,10 @@ async function warningsOf(exchange: Exchange, nodeId: string): Promise<string[]>
 }
 
 /** The archive goes into a volume of its own first. So a broken upload stops no task, and replaces nothing. */
-async function importVolume(exchange: Exchange): Promise<Reply> {
+async function importVolume(
+  exchange: Exchange,
+  { isRestore }: { readonly isRestore: boolean },
+): Promise<Reply> {
   const { ports, request, query, caller } = exchange;
   const control = requireControl(ports);
   const name = copyable(nameOf(exchange));
@@ -116,7 +163,7 @@ async function importVolume(exchange: Exchange): Promise<Reply> {
   const nodeId = await targetOf(control, name, query.get("node") ?? "");
   const { node, access } = await open(exchange, nodeId);
   const existing = await access.inspect(name);
-  if (existing !== undefined && !replace)
+  if (existing !== undefined && !replace && !isRestore)
     throw new EngineApiError(
       409,
       `the node has a volume ${name} already. Nothing changed. Add --replace to delete its data.`,
@@ -125,6 +172,11 @@ async function importVolume(exchange: Exchange): Promise<Reply> {
   const labels = (await labelsOf(exchange, name)) ?? existing?.labels ?? {};
   const options = { moveId: uploadId, attempt: 0, labels };
   const way = await chooseCopyWay(access);
+  if (isRestore && way.name !== "changes")
+    throw new EngineApiError(
+      409,
+      `node ${hostnameOf(node)} cannot set the present data aside, because ${way.reason}. Nothing changed.`,
+    );
   const warnings = way.name === "engine" ? [engineWarning(node, way.reason)] : [];
   limitIdleUpload(request, VOLUME_UPLOAD_IDLE_MS_MAX);
   await streamBody(request, async (archive) => {
@@ -138,7 +190,8 @@ async function importVolume(exchange: Exchange): Promise<Reply> {
     throw withContext("the upload failed, so nothing changed", cause);
   });
   try {
-    await control.moveVolume({ name, nodeId, replace, uploadId });
+    if (isRestore) await control.restoreVolume({ name, nodeId, uploadId });
+    else await control.moveVolume({ name, nodeId, replace, uploadId });
   } catch (error) {
     // After 500, the move may have begun.
     if (toApiError(error).status !== 500)

@@ -1,6 +1,7 @@
 import type {
   PinnedVolumeJson,
   VolumeCopyJson,
+  VolumeHistoryJson,
   VolumeMoveJson,
   VolumeNodeJson,
   VolumeStandbyJson,
@@ -9,10 +10,11 @@ import type {
   FullControlApi,
   StandbyStatus,
   VolumeCopyView,
+  VolumeHistory,
   VolumeView,
 } from "@waggle/swarm-manager";
 import { hostnameOf, type VolumeMove } from "@waggle/swarm-state";
-import { awaitedBackupOf } from "@waggle/swarm-state/internal";
+import { awaitedBackupOf, storeVolumeName } from "@waggle/swarm-state/internal";
 import { toOptionalTime, toTime } from "../../json/times.ts";
 import { visibleText } from "../../json/visible-text.ts";
 
@@ -22,29 +24,23 @@ export async function writeVolumes(
   views: readonly VolumeView[],
 ): Promise<PinnedVolumeJson[]> {
   const ids = new Set(
-    views.flatMap(({ volume, standby, copies = [], silentNodeIds = [] }) => [
+    views.flatMap(({ volume, standby, copies = [], otherStores = [], silentNodeIds = [] }) => [
       ...silentNodeIds,
-      ...copies.map(({ nodeId }) => nodeId),
+      ...[...copies, ...otherStores].map(({ nodeId }) => nodeId),
+      standby?.points?.nodeId ?? "",
       volume.nodeId,
       standby?.copy?.nodeId ?? "",
       volume.move?.toNodeId ?? "",
       ...(volume.formerNodeIds ?? []),
     ]),
   );
-  ids.delete("");
-  const found = ids.size === 0 ? [] : await control.listNodes({ idPrefixes: [...ids] });
-  const nodes = new Map(found.map(({ node }) => [node.id, node]));
-  const nodeOf = (ID: string): VolumeNodeJson => {
-    const node = nodes.get(ID);
-    if (node === undefined) return { ID, Hostname: "", State: "removed" };
-    const State = node.status.state === "ready" ? node.spec.availability : node.status.state;
-    return { ID, Hostname: visibleText(hostnameOf(node)), State };
-  };
+  const nodeOf = await createNodeWriter(control, ids);
   return views.map(
     ({
       volume: {
         name,
         nodeId,
+        sinceMs,
         isCreated,
         formerNodeIds = [],
         move,
@@ -58,11 +54,13 @@ export async function writeVolumes(
       copies,
       silentNodeIds,
       standby,
+      otherStores,
       isUnpinned,
       waiting = [],
     }) => ({
       Name: name,
       Node: nodeId === "" ? undefined : nodeOf(nodeId),
+      Since: nodeId === "" ? undefined : toTime(sinceMs),
       Services: services,
       Group: group,
       FormerNodes: formerNodeIds.map(nodeOf),
@@ -73,6 +71,11 @@ export async function writeVolumes(
       Target: replica && visibleText(replica.target),
       Unpinned: isUnpinned,
       Standby: standby && writeStandby(standby, nodeOf),
+      OtherStores: otherStores?.map((store) => ({
+        Name: storeVolumeName(store.storeId),
+        Node: nodeOf(store.nodeId),
+        Until: toOptionalTime(store.untilMs),
+      })),
       Move: move && writeMove(move, nodeOf),
       Failure: failure && visibleText(failure),
       Blocked: (move === undefined && partialImportId !== undefined) || undefined,
@@ -95,6 +98,7 @@ function writeMove(move: VolumeMove, nodeOf: (id: string) => VolumeNodeJson): Vo
     CopiedBytes: move.copiedBytes,
     TasksRun: move.isEarly,
     Failover: move.failover && true,
+    Restore: move.restore && true,
     Problem: move.problem && visibleText(move.problem.message),
   };
 }
@@ -110,7 +114,7 @@ function writeCopy(copy: VolumeCopyView, nodeOf: (id: string) => VolumeNodeJson)
 }
 
 function writeStandby(
-  { state, settings, copy, ageMs = 0, problem }: StandbyStatus,
+  { state, settings, copy, ageMs = 0, points, problem }: StandbyStatus,
   nodeOf: (id: string) => VolumeNodeJson,
 ): VolumeStandbyJson {
   return {
@@ -126,6 +130,55 @@ function writeStandby(
       Bytes: copy.bytes,
       SentBytes: copy.sentBytes,
     },
+    KeepMs: settings?.keepMs,
+    Points: points && {
+      Node: nodeOf(points.nodeId),
+      Count: points.count,
+      Oldest: toTime(points.oldestAtMs),
+      Bytes: points.bytes,
+    },
     Problem: problem && visibleText(problem),
+  };
+}
+
+export async function writeHistory(
+  control: FullControlApi,
+  { entries, warnings, isIncomplete }: VolumeHistory,
+  nowMs: number,
+): Promise<VolumeHistoryJson> {
+  const nodeOf = await createNodeWriter(control, new Set(entries.map(({ nodeId }) => nodeId)));
+  return {
+    Entries: entries.map((entry) => ({
+      ID: visibleText(entry.id),
+      Name: entry.name && visibleText(entry.name),
+      Time: toOptionalTime(entry.atMs),
+      AgeMs: entry.atMs && Math.max(0, Math.round(nowMs - entry.atMs)),
+      Node: nodeOf(entry.nodeId),
+      Store: entry.storeId && storeVolumeName(entry.storeId),
+      WholeCopy: entry.isWholeCopy === true || undefined,
+      Volume: entry.volume,
+      Others: entry.others,
+      Bytes: entry.bytes,
+      OwnBytes: entry.ownBytes,
+      // The damage names a file, which not every reader may know of.
+      Damage: entry.damage && "a check has found changed blocks",
+    })),
+    Warnings: warnings.map((text) => visibleText(text)),
+    Incomplete: isIncomplete,
+  };
+}
+
+async function createNodeWriter(
+  control: FullControlApi,
+  ids: Set<string>,
+): Promise<(id: string) => VolumeNodeJson> {
+  ids.delete("");
+  const found = ids.size === 0 ? [] : await control.listNodes({ idPrefixes: [...ids] });
+  const nodes = new Map(found.map(({ node }) => [node.id, node]));
+  return (ID: string): VolumeNodeJson => {
+    const node = nodes.get(ID);
+    if (node === undefined) return { ID, Hostname: "", State: "removed" };
+    const State = node.status.state === "ready" ? node.spec.availability : node.status.state;
+    return { ID, Hostname: visibleText(hostnameOf(node)), State };
   };
 }

@@ -1,8 +1,9 @@
 // Tells the causes of problems with the same key apart, so that a new cause does not hide behind an open alert.
-import type { Node, Service, View, Volume } from "@waggle/swarm-state";
+import { type Node, type Service, type View, type Volume, volumeNamed } from "@waggle/swarm-state";
 import { conditionsOf, startsUnhealthy, taskReasonOf } from "@waggle/swarm-state/internal";
 import type { Finding } from "../../explain/explanation.ts";
 import { endedByItself } from "../../planner/restart-policy.ts";
+import { volumesOf } from "../../planner/volumes/users.ts";
 
 /** A program that has failed without an exit code of its own, as by its health check. */
 const UNHEALTHY = "unhealthy";
@@ -24,7 +25,22 @@ export function causeCodesOfService(view: View, service: Service, finding: Findi
   if (cause === "rolled-back") return [`at-${service.updateStatus?.startedAtMs}`];
   if (cause !== "standby") return [];
   const { problem } = failingStandbyOf(view, finding) ?? {};
-  return [problem === undefined ? "late" : (problem.reason ?? "failing")];
+  return [
+    problem === undefined ? "late" : (problem.reason ?? "failing"),
+    ...storeCodes(view, service),
+  ];
+}
+
+/** Damage is news also while copies are late, and so are points in time that a full disk has cost. */
+function storeCodes(view: View, service: Service): string[] {
+  const copies = volumesOf(view, service).flatMap(
+    (name) => volumeNamed(view, name)?.standby?.copy ?? [],
+  );
+  const isDamaged = copies.some(
+    (copy) => copy.isDamaged === true || copy.points?.damagedAtMs !== undefined,
+  );
+  const hasGivenUp = copies.some(({ points }) => points?.gaveUpAtMs !== undefined);
+  return [...(isDamaged ? ["damaged"] : []), ...(hasGivenUp ? ["gave-up-points"] : [])];
 }
 
 /** A node can have several conditions of one kind, such as two full disks. */

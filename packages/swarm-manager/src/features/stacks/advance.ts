@@ -13,6 +13,7 @@ import { requireObject } from "../../require.ts";
 import { contentOf, deploymentsOf, lastGoodOf } from "../../rules/stack-members.ts";
 import { durationText } from "../../rules/words.ts";
 import { transactionOf } from "../users/access/guard.ts";
+import { dataStep } from "./data-first.ts";
 import { beginDeployment, type Order } from "./deployments.ts";
 import { awaitedJobs, cancelJobs, givenUpAtMs } from "./earlier-jobs.ts";
 import { hasOtherImage, keepImages, type MixedRollback, switchImages } from "./kept-images.ts";
@@ -50,6 +51,17 @@ export function advance(
   const { timeoutMs, caller, createdAtMs: beganAtMs } = stack.deployment;
   const writing = { tx: transactionOf(tx, caller), rollout, newId };
   const times = { nowMs: tx.nowMs, beganAtMs, timeoutMs, graceUntilMs };
+  const first = dataStep(writing, stack, times);
+  if (first?.type === "wait") return first.untilMs;
+  if (first !== undefined) {
+    const change =
+      first.type === "record"
+        ? first.change
+        : ({ state: "failed", failure: first.failure } as const);
+    const deployment = { ...stack.deployment, ...change };
+    tx.update({ ...stack, deployment, progress: [...rollout.progress.values()] });
+    return tx.nowMs;
+  }
   const next = nextSteps(rollout, times, (name) => hasOtherImage(rollout, stack, name));
   const { steps, wakeAtMs } = holdForJobs(rollout, times, next);
   if (steps.length === 0) return wakeAtMs;

@@ -38,6 +38,10 @@ export interface DeployRequest {
   readonly force?: boolean | undefined;
   /** Those `newPaths` of the plan that the nodes create as empty folders. Default: none. */
   readonly newPaths?: readonly string[] | undefined;
+  /** Takes no point in time of the volumes first. Default: a deployment that may change their data does. */
+  readonly withoutPoint?: boolean | undefined;
+  /** Only in a rollback: the volumes go back too, to the last point in time of that revision. Default: they stay as they are. */
+  readonly withData?: boolean | undefined;
 }
 
 /** The change of one object. */
@@ -84,6 +88,8 @@ export interface StackData {
   readonly bytes?: number | undefined;
   /** How old its standby copy may be. Absent if it gets none. */
   readonly standbyEveryMs?: number | undefined;
+  /** How long its points in time are kept. Absent if it gets none. */
+  readonly standbyKeepMs?: number | undefined;
 }
 
 /** What a deployment would do. */
@@ -103,6 +109,10 @@ export interface StackPlan {
   readonly restores?: Deployment | undefined;
   /** Whether all managers can store the source of a request. */
   readonly recordsSource?: boolean | undefined;
+  /** The point in time that is taken first. */
+  readonly point?: { readonly name: string; readonly volumes: readonly string[] } | undefined;
+  /** Whether all managers can keep points in time. */
+  readonly keepsPoints?: boolean | undefined;
   /** Whether all managers can keep standby copies. */
   readonly keepsStandbys?: boolean | undefined;
 }

@@ -1,4 +1,5 @@
 import type { Deployment, Revision, RevisionSpec, Stack, Transaction } from "@waggle/swarm-state";
+import { POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import type { ControlContext } from "../../control/method.ts";
 import { ControlError, precondition } from "../../errors.ts";
 import { withFork } from "../../explain/fork.ts";
@@ -7,6 +8,8 @@ import { contentOf, deploymentsOf, findStack } from "../../rules/stack-members.t
 import type { DeployRequest } from "./api.ts";
 import { type Located, locateData } from "./data/locate.ts";
 import { pinAhead } from "./data/pin-ahead.ts";
+import { type RollbackData, rollbackDataOf } from "./data/rollback-points.ts";
+import { beginRestoringData } from "./data/rollback-steps.ts";
 import { beginDeployment, recordsSource } from "./deployments.ts";
 import { writeFile } from "./files.ts";
 import { DEPLOYMENT_TIMEOUT_MS } from "./limits.ts";
@@ -41,7 +44,11 @@ export async function deployStack(
     }
     const changes = await rehearse(work, name, proposal);
     const addsPath = request.newPaths?.some((path) => latest?.newPaths?.includes(path) !== true);
-    const hasWork = changes.length > 0 || addsPath === true || stack?.isRemoving === true;
+    const hasWork =
+      changes.length > 0 ||
+      addsPath === true ||
+      request.withData === true ||
+      stack?.isRemoving === true;
     return isSame && latest.state === "deployed" && !hasWork ? { latest } : { latest, proposal };
   });
   const { latest, proposal } = checked;
@@ -49,11 +56,12 @@ export async function deployStack(
   const version = latest?.number ?? 0;
   requireVersion(name, version, request.version);
   const { pins } = await locateData(context, store.view(), proposal.content);
+  const data = await rollbackDataOf(context, store.view(), request, proposal);
   for (const file of proposal.files) await store.update((tx) => writeFile(tx, file));
   const written = await store.update((tx) => {
     const present = findStack(tx, name)?.deployment.number ?? 0;
     if (present !== version) return undefined;
-    return writeDeployment(tx, context, request, { ...proposal, pins });
+    return writeDeployment(tx, context, request, { ...proposal, pins, data });
   });
   // Not thrown in the transaction, which would answer before the other revision is committed and can be read.
   if (written === undefined) throw changedMeanwhile(name);
@@ -74,7 +82,13 @@ function writeDeployment(
   tx: Transaction,
   { newId, caller }: ControlContext,
   request: DeployRequest,
-  { content, files, restores, pins }: Proposal & Pick<Located, "pins">,
+  {
+    content,
+    files,
+    restores,
+    pins,
+    data,
+  }: Proposal & Pick<Located, "pins"> & { readonly data: RollbackData | undefined },
 ): Deployment {
   const author = caller?.name ?? request.author ?? "";
   const { name, onFailure = "rollback", timeoutMs = DEPLOYMENT_TIMEOUT_MS } = request;
@@ -112,6 +126,9 @@ function writeDeployment(
       isForced: request.force === true || undefined,
       newPaths: request.newPaths,
       rollbackTo: restores?.number,
+      skipsPoint:
+        (request.withoutPoint === true && understoodVersion(tx) >= POINTS_SINCE) || undefined,
+      data: data && beginRestoringData(tx, name, data, newId),
     },
   );
   if (stack === undefined) tx.create<Stack>({ kind: "stack", id: newId(), name, ...begun });

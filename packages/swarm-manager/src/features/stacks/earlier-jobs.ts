@@ -106,7 +106,8 @@ function mustBeCancelled(rollout: Rollout, job: Service, nowMs: number): boolean
   return isOpen || (job.spec.mode.type === "global-job" && isReplaced(rollout, job));
 }
 
-function isReplaced(rollout: Rollout, { spec }: Service): boolean {
+/** Whether the deployment removes the service, or gives it new tasks. */
+export function isReplaced(rollout: Rollout, { spec }: Pick<Service, "spec">): boolean {
   const wanted = rollout.services.get(spec.name);
   try {
     return wanted === undefined || getsNewTasks(rollout, wanted);

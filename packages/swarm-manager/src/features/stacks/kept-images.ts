@@ -66,7 +66,9 @@ function lastRunOf(rollout: Rollout, stack: Stack, name: string): Choice | undef
 
 /** A service changes its image at most twice: from the kept one to the restored one, and back. */
 function otherChoiceOf(rollout: Rollout, stack: Stack, name: string): Choice | undefined {
-  const { rollbackTo, keptImages, onFailure } = stack.deployment;
+  const { rollbackTo, keptImages, onFailure, data } = stack.deployment;
+  // The newer image would change the restored data again.
+  if (data !== undefined) return undefined;
   const present = rollout.services.get(name);
   if (rollbackTo === undefined || onFailure === "stop" || present === undefined) return undefined;
   const kept = keptImages?.find(({ service }) => service === name);

@@ -66,3 +66,6 @@ export const REMOVAL_WAIT_MS = 600_000;
 
 /** A new network has this many times the addresses that its stack needs: an update can double the tasks, and stacks grow. */
 export const NETWORK_ROOM_FACTOR = 3;
+
+/** A deployment waits this long for its point in time while the standby has a problem. That is enough for two attempts. */
+export const POINT_PROBLEM_MS_MAX = 45_000;

@@ -1,4 +1,4 @@
-import { deploymentSourceSchema } from "@waggle/swarm-state/internal";
+import { deploymentSourceSchema, POINTS_SINCE } from "@waggle/swarm-state/internal";
 import {
   deploymentSchema,
   fileContentSchema,
@@ -59,6 +59,8 @@ const deployRequest = record<DeployRequest>({
   timeoutMs: optional(number(1, DURATION_MS_MAX)),
   force: optional(flag),
   newPaths: optional(list(anyText, STACK_OBJECTS_MAX)),
+  withoutPoint: optional(flag),
+  withData: optional(flag, { since: POINTS_SINCE }),
 });
 
 /** Plans and explanations are loaded on demand, as for other objects. */

@@ -3,6 +3,7 @@ import type { RevisionSpec, Service, Stack, Transaction, View } from "@waggle/sw
 import {
   artifactIdOf,
   artifactsOf,
+  POINTS_SINCE,
   STANDBYS_SINCE,
   understoodVersion,
 } from "@waggle/swarm-state/internal";
@@ -15,6 +16,7 @@ import { Simulation } from "../../explain/simulation.ts";
 import { wouldLeaveData } from "../../explain/volumes.ts";
 import { isLive, wasAssigned } from "../../planner/task-facts.ts";
 import { formerUsersOf } from "../../planner/volumes/filters.ts";
+import { pointNameOf } from "../../rules/deployment-points.ts";
 import { isBetweenRuns, isScheduledJob, startRun } from "../../rules/schedules/runs.ts";
 import { findStack } from "../../rules/stack-members.ts";
 import type { DeployRequest, StackPlan } from "./api.ts";
@@ -22,6 +24,8 @@ import { describeData, leftVolumeWarnings } from "./data/describe.ts";
 import { locateData } from "./data/locate.ts";
 import { findNewPaths } from "./data/new-paths.ts";
 import { pinAhead } from "./data/pin-ahead.ts";
+import { neededPoint } from "./data/point-first.ts";
+import { rollbackDataOf, rollbackDataWarnings } from "./data/rollback-points.ts";
 import { placesOf } from "./data/places.ts";
 import { recordsSource } from "./deployments.ts";
 import { earlierImageWarnings } from "./earlier-images.ts";
@@ -49,7 +53,13 @@ export async function planStack(
   );
   if (request.spec !== undefined)
     for (const text of movedTagWarnings(view, proposal.content)) warnings.add(text);
-  for (const text of earlierImageWarnings(view, request.name, proposal)) warnings.add(text);
+  if (request.withData !== true)
+    for (const text of earlierImageWarnings(view, request.name, proposal)) warnings.add(text);
+  const point =
+    request.withoutPoint === true
+      ? undefined
+      : neededPoint(plannedRollout(work, request, proposal), time.nowMs);
+  const data = await rollbackDataOf(work, work.stored(), request, proposal);
   const simulation = new Simulation(work);
   await simulation.prepare();
   const changes = await rehearse(work, request.name, proposal);
@@ -86,7 +96,9 @@ export async function planStack(
     warnings.add(
       `Revision ${latest.number} is still being deployed, and would ${waitsFor === undefined ? "be replaced" : "end first"}.`,
     );
-  if (proposal.restores !== undefined)
+  if (data !== undefined)
+    for (const text of rollbackDataWarnings(data, time.nowMs)) warnings.add(text);
+  else if (proposal.restores !== undefined)
     warnings.add("A rollback runs no jobs and undoes none: data stay as they are.");
   for (const service of written.flatMap(({ id }) => view.get("service", id) ?? []))
     if (warnings.size < FINDINGS_MAX)
@@ -102,6 +114,8 @@ export async function planStack(
     present: latest,
     restores: proposal.restores,
     recordsSource: recordsSource(view),
+    point: point && { name: pointNameOf((latest?.number ?? 0) + 1), volumes: point.volumes },
+    keepsPoints: understoodVersion(view) >= POINTS_SINCE,
     keepsStandbys: understoodVersion(view) >= STANDBYS_SINCE,
   };
 }

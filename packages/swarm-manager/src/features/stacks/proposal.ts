@@ -52,6 +52,7 @@ export async function propose(context: ForkWork, request: DeployRequest): Promis
     const restores = rollbackTarget(fork.view(), request);
     return { content: contentOf(fork.view(), restores), files: [], restores };
   }
+  if (request.withData === true) throw invalid("only a rollback can restore data");
   if (rollbackTo !== undefined)
     throw invalid("a request has a spec or a revision to return to, not both");
   const proposal = await fromSpec(context, name, spec);
@@ -139,7 +140,10 @@ function originOf(image: string): string {
 }
 
 /** With `version`, the target is the same when the request is repeated. */
-function rollbackTarget(view: View, { name, rollbackTo, version }: DeployRequest): Deployment {
+function rollbackTarget(
+  view: View,
+  { name, rollbackTo, version, withData }: DeployRequest,
+): Deployment {
   const all = deploymentsOf(requireStack(view, name));
   if (rollbackTo !== undefined) {
     const found = all.find(({ number }) => number === rollbackTo);
@@ -152,6 +156,12 @@ function rollbackTarget(view: View, { name, rollbackTo, version }: DeployRequest
   }
   const known = all.filter(({ number }) => number <= (version ?? Infinity));
   const present = known.pop();
+  // After a rollback that has left the data, such as an automatic one, the user wants the data of the same revision.
+  const lacksData = withData === true && present?.data?.phase !== "done";
+  const restored = lacksData
+    ? known.find(({ number }) => number === present?.rollbackTo)
+    : undefined;
+  if (restored !== undefined) return restored;
   const isLeft = (other: Deployment): boolean =>
     present?.state === "deployed" && deepEqual(contentOf(view, other), contentOf(view, present));
   const found = known.findLast((other) => other.state === "deployed" && !isLeft(other));

@@ -12,13 +12,13 @@ export function createStackReconciler({
   newId,
 }: Pick<LeaderContext, "store" | "clock" | "newId">): LeaderReconciler {
   const leadsSinceMs = clock.now();
-  /** The stacks whose tasks and nodes matter. */
+  /** The stacks whose tasks, nodes and volumes matter. */
   const changing = new Set<string>();
   let restMs = 0;
 
   const stacksOf = (object: SwarmObject, view: View): Iterable<string> => {
     if (object.kind === "stack") return [object.name];
-    if (object.kind === "node") return changing;
+    if (object.kind === "node" || object.kind === "volume") return changing;
     if (object.kind === "task") {
       const name = object.service.labels[STACK_LABEL];
       return name !== undefined && changing.has(name) ? [name] : [];

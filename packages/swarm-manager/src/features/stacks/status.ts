@@ -10,6 +10,7 @@ import { isJob, runsAtOnce } from "../../control/methods/service.ts";
 import { deploymentsOf, lastGoodOf, membersOf } from "../../rules/stack-members.ts";
 import { durationText, errorText } from "../../rules/words.ts";
 import type { StackServiceStatus, StackView } from "./api.ts";
+import { dataWaitText } from "./data-first.ts";
 import { awaitedJobs } from "./earlier-jobs.ts";
 import { patienceOf } from "./patience.ts";
 import { Rollout } from "./rollout.ts";
@@ -91,11 +92,16 @@ function statusOf(
   if (failure !== undefined) return status("failed", failure.message);
   if (service !== undefined && jobs.includes(service)) return awaitedStatus(service, deployment);
   if (rollout.isRollback && wanted !== undefined && runsAtOnce(wanted.spec))
-    return status("ready", "is not run by a rollback: data stay as they are");
+    return status(
+      "ready",
+      `is not run by a rollback${deployment.data ? "" : ": data stay as they are"}`,
+    );
   if (state === "waiting" && !isDeploying)
     return status(state, "was not reached by the deployment");
   if (state === "waiting") {
     if (jobs[0]) return status(state, `waits until the job ${jobs[0].spec.name} has ended`);
+    const dataWait = dataWaitText(rollout, deployment);
+    if (dataWait !== undefined) return status(state, dataWait);
     const awaited = wanted && rollout.awaitedBy(wanted);
     if (awaited)
       return status(state, `waits until ${awaited.service} ${CONDITIONS[awaited.condition]}`);

@@ -1,4 +1,4 @@
-import type { Labels, TaskState, Volume } from "@waggle/swarm-state";
+import type { Labels, TaskState, Volume, VolumePoint, VolumeStore } from "@waggle/swarm-state";
 import type { StandbyStatus } from "../../rules/standby.ts";
 
 /** A task that mounts a volume, and should run but does not. */
@@ -52,6 +52,10 @@ export interface VolumeView {
   readonly silentNodeIds?: readonly string[] | undefined;
   /** Absent if it has no standby copy, and needs none. */
   readonly standby?: StandbyStatus | undefined;
+  /** The stores that have it and get no further copies. Those without `untilMs` are not in the state, and stay until a user removes them. */
+  readonly otherStores?:
+    | readonly (VolumeStore & { readonly untilMs?: number | undefined })[]
+    | undefined;
   /** No pin names it. `volume` has only its name then. */
   readonly isUnpinned?: boolean | undefined;
 }
@@ -89,7 +93,8 @@ export interface VolumeWrites {
 export interface VolumeRemovals {
   /**
    * Deletes all copies of a volume that no service mounts, and its pin. With `nodeId`, deletes only the old copy on that
-   * node. Of a path of the host, it removes only the pin. Fails with `unavailable` while tasks that had it still stop.
+   * node. Of a path of the host, it removes only the pin. `waggle-copy-ID` names one of `otherStores`.
+   * Fails with `unavailable` while tasks that had it still stop.
    */
   removeVolume(request: {
     readonly name: string;
@@ -103,5 +108,74 @@ export interface VolumeFailovers {
    * Begins to replace the volume and the others of its group with their standby copy, on the node of that copy. It goes
    * on and ends as a move does. The tasks lose all later writes, which the former node keeps. Only for administrators.
    */
-  failoverVolume(request: { readonly name: string }): Promise<Volume>;
+  failoverVolume(request: VolumeFailoverRequest): Promise<Volume>;
+}
+
+/** A request to start from a standby copy. */
+export interface VolumeFailoverRequest {
+  readonly name: string;
+  /** The store with the copy. Default: that of the standby, unless another one is newer; without a standby, the newest. */
+  readonly storeId?: string | undefined;
+  /** Uses the copy also if some of its files are damaged. Default: the failover fails then. */
+  readonly allowDamage?: boolean | undefined;
+}
+
+/** Data that a volume had: a point in time, or a whole volume that a restore, a failover or a move has left. */
+export interface HistoryEntry extends Pick<VolumePoint, "name" | "damage"> {
+  /** That of the point. For a whole volume, `before-restore-ID`, `before-failover-ID` or `on-NODE`. */
+  readonly id: string;
+  readonly nodeId: string;
+  /** The instant of a point, or the last change of a whole volume. Absent if its node has not answered. */
+  readonly atMs?: number | undefined;
+  readonly bytes?: number | undefined;
+  /** As `VolumePoint.ownBytes`. */
+  readonly ownBytes?: number | undefined;
+  /** Absent for a whole volume. */
+  readonly storeId?: string | undefined;
+  /** Whether it is the latest point of its store, which a failover would use. */
+  readonly isWholeCopy?: boolean | undefined;
+  /** The name under which the node has the data. */
+  readonly volume: string;
+  /** The volumes that go back together with this one. */
+  readonly others: readonly string[];
+}
+
+/** What the nodes have of a volume. */
+export interface VolumeHistory {
+  /** Latest first. */
+  readonly entries: readonly HistoryEntry[];
+  /** Whole sentences. */
+  readonly warnings: readonly string[];
+  /** Whether a node that has points has not answered. */
+  readonly isIncomplete?: boolean | undefined;
+}
+
+/** A request to replace the data of a volume. It has either `point` or `uploadId`. */
+export interface VolumeRestoreRequest {
+  readonly name: string;
+  /** The `id` of an entry of its history. With `into`, also `now` for its present data. */
+  readonly point?: string | undefined;
+  /** The data come from the volume `waggle-import-UPLOAD` of the node `nodeId`. */
+  readonly uploadId?: string | undefined;
+  /** The volume that gets the data. It need not exist. Default: `name`. */
+  readonly into?: string | undefined;
+  /** The node for a volume that is new, or whose node is lost. Default: the one that has the data. */
+  readonly nodeId?: string | undefined;
+  /** Leaves the `others` of the point as they are. Default: they go back too, unless `into` is set. */
+  readonly only?: boolean | undefined;
+}
+
+/** Reads the earlier data of volumes. */
+export interface VolumeHistories {
+  /** Asks the nodes, which can take some seconds. The volume needs no pin. */
+  getVolumeHistory(name: string): Promise<VolumeHistory>;
+}
+
+/** Brings earlier data back. */
+export interface VolumeRestores {
+  /**
+   * Begins a restore, which goes on and ends as a move does. Returns the volume that gets the data. The data that it replaces
+   * are set aside, and become an entry of its history. A user with the role `deploy` must own all volumes concerned.
+   */
+  restoreVolume(request: VolumeRestoreRequest): Promise<Volume>;
 }

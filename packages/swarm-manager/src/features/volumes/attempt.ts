@@ -1,17 +1,21 @@
-import { TaskAccessError } from "@waggle/swarm-state";
+import { TaskAccessError, volumeNamed } from "@waggle/swarm-state";
 import type { SwarmStore, Task, VolumeAccess, VolumeMove } from "@waggle/swarm-state";
 import { forwardAbort, sleep } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../clock.ts";
 import { mayStillRun } from "../../planner/task-facts.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
 import type { OpenVolumes } from "../../ports/volumes.ts";
+import { clearanceOf } from "../../rules/deployment-points.ts";
 import { namedNode } from "../../rules/words.ts";
 import { MOVE_PROGRESS_MS, MOVE_SILENCE_MS } from "./limits.ts";
 import { failed, type MovingVolume, updateMoves } from "./moving.ts";
+import { arriveRestored } from "./restore/arrive.ts";
+import { type RestoreContext, RestoreSteps } from "./restore/steps.ts";
 import { afterArrival } from "./standby/fields.ts";
 import { stageFailover, StoreTransfer } from "./through-store.ts";
 import { Transfer, type TransferContext } from "./transfer.ts";
 import { validateStop } from "./validate.ts";
+import { labelsOf, servicesOf } from "./views.ts";
 import { isInPlace, setNode, stopUsers } from "./writes.ts";
 
 /** What a move needs. */
@@ -47,7 +51,9 @@ export class Attempt {
     this.#watch().catch((error: unknown) => this.#ended.abort(error));
     try {
       const isFailover = this.#volumes.some(({ move }) => move.failover !== undefined);
+      const isRestore = this.#volumes.some(({ move }) => move.restore !== undefined);
       if (isFailover) await this.#failOver();
+      else if (isRestore) await this.#restore();
       else await this.#move();
     } catch (error) {
       this.#ended.signal.throwIfAborted();
@@ -113,10 +119,61 @@ export class Attempt {
     await this.#arrive(({ move }) => move.source !== undefined);
   }
 
+  async #restore(): Promise<void> {
+    const { store } = this.#context;
+    const all = this.#volumes.map(
+      (volume) => new RestoreSteps(this.#restoreContextOf(volume), volume),
+    );
+    await this.#enter("copying");
+    for (const steps of all) await steps.stage();
+    await this.#stopTasks();
+    await this.#untilCleared();
+    await this.#setOverwriting(this.#volumes, true);
+    try {
+      for (const steps of all) await steps.swap();
+    } catch (error) {
+      const untouched = await Promise.all(
+        all.map((steps) => steps.isUntouched().catch(() => false)),
+      );
+      if (untouched.every(Boolean)) await this.#setOverwriting(this.#volumes, false);
+      throw error;
+    }
+    await updateMoves(store, this.#volumes, arriveRestored);
+  }
+
+  #restoreContextOf({ id }: MovingVolume): RestoreContext {
+    const { store } = this.#context;
+    return {
+      ...this.#contextOf(id),
+      labelsOf: (name) => labelsOf(servicesOf(store.view(), name), name),
+      maxPauseMsOf: (name) => volumeNamed(store.view(), name)?.standby?.settings?.maxPauseMs,
+    };
+  }
+
+  /** The rollback of a stack first stops its other services. */
+  async #untilCleared(): Promise<void> {
+    const [{ move }] = this.#volumes as [MovingVolume];
+    for (;;) {
+      this.#ended.signal.throwIfAborted();
+      const clearance = clearanceOf(this.#context.store.view(), move);
+      if (clearance === "go") return;
+      if (clearance === "ended") throw failed("its rollback has ended");
+      await this.#untilChanged();
+    }
+  }
+
+  async #untilChanged(): Promise<void> {
+    const { store, clock } = this.#context;
+    const changed = new AbortController();
+    const unsubscribe = store.subscribe(() => changed.abort());
+    await sleep(clock, MOVE_PROGRESS_MS, changed.signal);
+    unsubscribe();
+  }
+
   async #arrive(hasData: (volume: MovingVolume) => boolean): Promise<void> {
     const created = new Set(this.#volumes.filter(hasData).map(({ id }) => id));
     await updateMoves(this.#context.store, this.#volumes, (tx, volume) => {
-      setNode(tx, afterArrival(volume), {
+      setNode(tx, afterArrival(volume, tx.nowMs), {
         nodeId: volume.move.toNodeId,
         isCreated: created.has(volume.id),
       });
@@ -137,18 +194,22 @@ export class Attempt {
   }
 
   #transferOf(moving: MovingVolume): Transfer {
-    const { id, move } = moving;
-    const setOverwriting = async (isOverwriting: boolean): Promise<void> => {
-      if (!isInPlace(moving)) return;
-      await updateMoves(this.#context.store, [moving], (tx, volume) => {
-        // The mark of an earlier import stays, because that import may have damaged the data already.
-        const hasEarlierMark =
-          volume.partialImportId !== undefined && volume.partialImportId !== move.id;
-        if (!hasEarlierMark)
-          tx.update({ ...volume, partialImportId: isOverwriting ? move.id : undefined });
-      });
-    };
-    return new Transfer({ ...this.#contextOf(id), setOverwriting }, moving);
+    const setOverwriting = (isOverwriting: boolean): Promise<void> =>
+      this.#setOverwriting([moving], isOverwriting);
+    return new Transfer({ ...this.#contextOf(moving.id), setOverwriting }, moving);
+  }
+
+  /** Stores whether the data of these volumes may have changed on their own node. No task starts with such data. */
+  async #setOverwriting(volumes: readonly MovingVolume[], isOverwriting: boolean): Promise<void> {
+    const inPlace = volumes.filter(isInPlace);
+    if (inPlace.length === 0) return;
+    await updateMoves(this.#context.store, inPlace, (tx, volume) => {
+      const { partialImportId, move } = volume;
+      // The mark of an earlier import stays, because that import may have damaged the data already.
+      const hasEarlierMark = partialImportId !== undefined && partialImportId !== move.id;
+      if (!hasEarlierMark)
+        tx.update({ ...volume, partialImportId: isOverwriting ? move.id : undefined });
+    });
   }
 
   /** The tasks that may run with the volumes. */
@@ -160,7 +221,7 @@ export class Attempt {
 
   /** Does not wait for a node that is down. The grace period counts as progress. */
   async #stopTasks(): Promise<void> {
-    const { store, clock } = this.#context;
+    const { clock } = this.#context;
     const { signal } = this.#ended;
     await this.#enter("stopping");
     const sinceMs = clock.now();
@@ -171,10 +232,7 @@ export class Attempt {
       const isInGracePeriod = ({ spec }: Task): boolean =>
         clock.now() < sinceMs + spec.container.stopGracePeriodMs;
       if (running.some(isInGracePeriod)) this.#noteProgress();
-      const changed = new AbortController();
-      const unsubscribe = store.subscribe(() => changed.abort());
-      await sleep(clock, MOVE_PROGRESS_MS, changed.signal);
-      unsubscribe();
+      await this.#untilChanged();
     }
   }
 

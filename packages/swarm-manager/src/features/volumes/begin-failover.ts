@@ -1,55 +1,134 @@
-import type { Transaction, Volume, VolumeMove } from "@waggle/swarm-state";
+import { volumeNamed } from "@waggle/swarm-state";
+import type { Transaction, View, Volume, VolumeStore } from "@waggle/swarm-state";
+import { POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { precondition } from "../../errors.ts";
 import { isAvailable } from "../../planner/task-facts.ts";
 import { groupOf } from "../../planner/volumes/users.ts";
 import { requireObject } from "../../require.ts";
 import { usableCopyOf } from "../../rules/standby.ts";
 import { isNodeLost, placeOf } from "../../rules/volume-advice.ts";
+import { exactTimeText } from "../../rules/exact-time.ts";
 import { quoted } from "../../rules/words.ts";
+import type { HistoryEntry, VolumeFailoverRequest, VolumeHistory } from "./api.ts";
 import { requireFewMoves, requireResting } from "./begin-move.ts";
 import { cancelCompanions } from "./moving.ts";
-import { validateTarget } from "./validate.ts";
+import { notPinned, validateTarget } from "./validate.ts";
+import { writeMove } from "./writes.ts";
 
-/** Stores a move of the volume's group whose source is its standby copy. @throws ControlError `failed-precondition` */
-export function beginFailover(tx: Transaction, named: Volume, newId: () => string): void {
-  const copy = usableCopyOf(tx, named);
+/** The copy that a failover uses, and the volumes in it. */
+interface ChosenCopy extends VolumeStore {
+  readonly atMs: number;
+  readonly names: readonly string[];
+  /** Whether it is the copy of the volume's standby. */
+  readonly isRecorded: boolean;
+  readonly hasPoints?: true | undefined;
+}
+
+/** Stores a move of the volume's group whose source is a standby copy. @throws ControlError `failed-precondition`, `not-found` */
+export function beginFailover(
+  tx: Transaction,
+  request: VolumeFailoverRequest,
+  { history, newId }: { readonly history: VolumeHistory; readonly newId: () => string },
+): void {
+  const named = volumeNamed(tx, request.name);
   const hasLostSource = ({ nodeId, move }: Volume): boolean =>
     move?.source?.nodeId === nodeId && isNodeLost(tx, nodeId);
   // A move cannot end without its source.
-  if (hasLostSource(named)) cancelCompanions(tx, named);
+  if (named !== undefined && hasLostSource(named)) cancelCompanions(tx, named);
   else requireResting(tx, named);
-  if (copy === undefined)
-    throw precondition(`volume ${named.name} has no standby copy. Nothing changed.`);
-  const { nodeId, storeId, atMs } = copy;
+  const { nodeId, storeId, atMs, names, isRecorded, hasPoints } = chooseCopy(tx, request, history);
   const node = requireObject(tx, "node", nodeId);
   if (!isAvailable(node))
     throw precondition(
-      `the standby copy of volume ${named.name} is on ${placeOf(tx, nodeId)}. Nothing changed. That node must be ready and active.`,
+      `the standby copy of volume ${request.name} is on ${placeOf(tx, nodeId)}. Nothing changed. That node must be ready and active.`,
     );
   requireFewMoves(tx);
   const groupId = newId();
-  for (const volume of groupOf(tx, named)) {
-    const { name, isCreated } = volume;
-    if (volume.nodeId === nodeId) continue;
-    if (!hasLostSource(volume)) requireResting(tx, volume);
-    const isCopied = volume.standby?.copy?.storeId === storeId;
-    if (isCreated && !isCopied)
+  const group = named === undefined ? [] : groupOf(tx, named).map(({ name }) => name);
+  for (const name of new Set([...group, ...names])) {
+    const volume = volumeNamed(tx, name);
+    const isCopied = names.includes(name);
+    // A copy that the swarm has found may replace the empty volume that a deployment has made on its node.
+    if (volume?.nodeId === nodeId && (isRecorded || !isCopied)) continue;
+    if (volume !== undefined && !hasLostSource(volume)) requireResting(tx, volume);
+    if (volume?.isCreated === true && !isCopied)
       throw precondition(
-        `a user of volume ${named.name} also has ${name}, which is not in the standby copy. Nothing changed.` +
+        `a user of volume ${request.name} also has ${name}, which is not in the standby copy. Nothing changed.` +
           ` Take it out of the service, or give up its data: \`swarm-node volume release ${quoted(name)}\`.`,
       );
     validateTarget(tx, name, node);
-    const move: VolumeMove = {
-      id: name === named.name ? groupId : newId(),
+    writeMove(tx, name, {
+      id: name === request.name ? groupId : newId(),
       groupId,
       toNodeId: nodeId,
       source: isCopied ? { nodeId, name } : undefined,
-      failover: { storeId, atMs },
+      failover: {
+        storeId,
+        atMs,
+        hasPoints,
+        allowsDamage: request.allowDamage === true || undefined,
+      },
       replaces: false,
       attempt: 0,
       phase: "checking",
       copiedBytes: 0,
-    };
-    tx.update({ ...volume, move, failure: undefined });
+    });
   }
+}
+
+/** The nodes' own answers count, because a store can be newer than the state says, or missing from it. */
+function chooseCopy(
+  view: View,
+  { name, storeId }: VolumeFailoverRequest,
+  { entries, warnings, isIncomplete }: VolumeHistory,
+): ChosenCopy {
+  const volume = volumeNamed(view, name);
+  const recorded = volume && usableCopyOf(view, volume);
+  const copies = entries.filter(({ isWholeCopy }) => isWholeCopy === true);
+  const [newest] = copies;
+  if (
+    volume !== undefined &&
+    recorded !== undefined &&
+    (storeId ?? recorded.storeId) === recorded.storeId
+  ) {
+    const atMs = copies.find((each) => each.storeId === recorded.storeId)?.atMs ?? recorded.atMs;
+    if (storeId === undefined && newest !== undefined && (newest.atMs ?? 0) > atMs)
+      throw newerCopyExists(view, name, newest);
+    const copied = groupOf(view, volume).filter(
+      ({ standby }) => standby?.copy?.storeId === recorded.storeId,
+    );
+    return { ...recorded, atMs, names: copied.map((each) => each.name), isRecorded: true };
+  }
+  const chosen = storeId === undefined ? newest : copies.find((each) => each.storeId === storeId);
+  const mayMissNewer = storeId === undefined && isIncomplete === true;
+  if (chosen?.storeId === undefined || mayMissNewer || understoodVersion(view) < POINTS_SINCE) {
+    if (volume === undefined && warnings.length === 0) throw notPinned(name);
+    const cause =
+      chosen !== undefined && mayMissNewer
+        ? "a copy that may not be the newest"
+        : "no standby copy";
+    throw precondition([`volume ${name} has ${cause}. Nothing changed.`, ...warnings].join(" "));
+  }
+  if (volume?.standby?.copy?.storeId === chosen.storeId && chosen.nodeId === volume.nodeId)
+    throw precondition(
+      `volume ${name} has only points in time on its own node. Nothing changed. To go back to one, use \`swarm-node volume restore ${name}\`.`,
+    );
+  const { nodeId, atMs = 0, others } = chosen;
+  const hasPoints =
+    entries.some((each) => each !== chosen && each.storeId === chosen.storeId) || undefined;
+  return {
+    nodeId,
+    storeId: chosen.storeId,
+    atMs,
+    names: [name, ...others],
+    isRecorded: false,
+    hasPoints,
+  };
+}
+
+function newerCopyExists(view: View, name: string, { id, nodeId, atMs = 0 }: HistoryEntry): Error {
+  return precondition(
+    `${placeOf(view, nodeId)} has a newer copy of volume ${name} than its standby, from ${exactTimeText(atMs)}. Nothing changed.` +
+      ` Choose one in \`swarm-node volume history ${name}\`, such as with \`swarm-node volume restore ${name} ${id}\`.`,
+  );
 }

@@ -22,7 +22,7 @@ import type { VolumeMoveRequest } from "./api.ts";
 import { MOVES_MAX } from "./limits.ts";
 import { cancelCompanions } from "./moving.ts";
 import { notPinned, validateSource, validateTarget } from "./validate.ts";
-import { isInPlace } from "./writes.ts";
+import { isInPlace, writeMove } from "./writes.ts";
 
 /** Stores the move of a volume, and of those that must come with it. @throws ControlError */
 export function beginMove(tx: Transaction, request: VolumeMoveRequest, newId: () => string): void {
@@ -65,9 +65,7 @@ export function beginMove(tx: Transaction, request: VolumeMoveRequest, newId: ()
       failure: undefined,
     });
   }
-  const unpinned = { kind: "volume", id: volumeId(name), name, nodeId: "" } as const;
-  if (stored === undefined) tx.create<Volume>({ ...unpinned, sinceMs: 0, isCreated: false, move });
-  else tx.update({ ...stored, move, failure: undefined });
+  writeMove(tx, name, move);
 }
 
 function validateRequest({ name, uploadId, replace, withoutCopy }: VolumeMoveRequest): void {
@@ -85,7 +83,9 @@ function validateRequest({ name, uploadId, replace, withoutCopy }: VolumeMoveReq
 /** Whether the request only cancels the present move, because it names the node that has the volume. */
 function asksToStay(view: View, volume: Volume, request: VolumeMoveRequest): boolean {
   if (volume.nodeId !== request.nodeId) return false;
-  const concernsImport = request.uploadId !== undefined || isInPlace(volume);
+  // A restore changes nothing while the tasks still run.
+  const isOverwriting = isInPlace(volume) && volume.move?.isEarly !== true;
+  const concernsImport = request.uploadId !== undefined || isOverwriting;
   const acceptsDoubtfulData = request.withoutCopy === true && mayBeInDoubt(view, volume);
   return !concernsImport && !acceptsDoubtfulData;
 }

@@ -1,10 +1,12 @@
 import type { Node, VolumeAccess } from "@waggle/swarm-state";
 import type { CoreReads } from "../../control/api.ts";
-import type { VolumeReads } from "./api.ts";
+import type { VolumeHistories, VolumeReads } from "./api.ts";
 
 /** What an export needs of the server that has got its request. */
 export interface ExportContext {
-  readonly control: Pick<VolumeReads, "getVolume"> & Pick<CoreReads, "listNodes">;
+  readonly control: Pick<VolumeReads, "getVolume" | "listVolumes"> &
+    VolumeHistories &
+    Pick<CoreReads, "listNodes">;
   /** Reaches the volumes of a node, until the client goes away. Rejects if the node is down or removed. */
   open(nodeId: string): Promise<{ readonly node: Node; readonly access: VolumeAccess }>;
   /** Reaches them for a limited time, also after the client has gone. */
@@ -26,8 +28,10 @@ export interface ExportedVolume {
   readonly isConsistent: boolean;
   /** Present if the Docker Engine makes the archive: why the node has no better way. */
   readonly engineReason?: string | undefined;
-  /** Present if the archive comes from a standby copy: the time of that copy. */
+  /** Present if the archive comes from a standby copy that the user has not asked for: the time of that copy. */
   readonly standbyAtMs?: number | undefined;
+  /** Present if the user has asked for a point in time: its instant. */
+  readonly pointAtMs?: number | undefined;
 }
 
 /**

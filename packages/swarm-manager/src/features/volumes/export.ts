@@ -1,7 +1,15 @@
 import { hostnameOf } from "@waggle/swarm-state";
-import type { Node, StandbyCopy, Volume, VolumeAccess, VolumeFacts } from "@waggle/swarm-state";
+import type {
+  Node,
+  PointRequest,
+  Volume,
+  VolumeAccess,
+  VolumeFacts,
+  VolumeStore,
+} from "@waggle/swarm-state";
 import { chooseCopyWay, type CopyWay } from "@waggle/swarm-state/internal";
 import { type ExportContext, type ExportedVolume, ExportError } from "./export-context.ts";
+import { findOtherCopy, type OtherCopy } from "./export-source.ts";
 import { EXPORT_PAUSE_MS } from "./limits.ts";
 import { Snapshot } from "./snapshot.ts";
 import { isInPlace } from "./writes.ts";
@@ -16,8 +24,13 @@ export interface ExportRequest {
   readonly asIs: boolean;
   /** Takes the standby copy of a single volume if its node is down or removed. */
   readonly orStandby: boolean;
+  /** For a single volume: takes this entry of its history. */
+  readonly point?: string | undefined;
+  /** For a single volume: takes the copy on this node, or else the standby copy there. */
+  readonly nodeId?: string | undefined;
 }
 
+type WantedVolume = Pick<Volume, "name" | "isCreated" | "standby">;
 type FoundVolume = VolumeFacts & { readonly name: string };
 
 /**
@@ -46,18 +59,21 @@ export class VolumeExport {
 
   /** The volumes from one instant, if their node can do that. The caller must read each archive before it asks for the next. */
   async *readTogether(request: ExportRequest): AsyncGenerator<ExportedVolume, void> {
-    const volumes = await Promise.all(request.names.map((name) => this.#requireExportable(name)));
+    const [name, ...others] = request.names;
+    const other =
+      name === undefined || others.length > 0
+        ? undefined
+        : await findOtherCopy(this.#context, name, request);
+    if (name !== undefined && other !== undefined) {
+      for await (const volume of this.#readOther(other, request)) yield { ...volume, name };
+      return;
+    }
+    const volumes = await Promise.all(request.names.map((each) => this.#requireExportable(each)));
     const [first] = volumes;
     if (first === undefined) return;
     if (volumes.some(({ nodeId }) => nodeId !== first.nodeId))
       throw new ExportError("conflict", `volumes ${request.names.join(", ")} are not on one node`);
-
-    const mayUseStandby = request.orStandby && volumes.length === 1;
-    const standby = mayUseStandby ? await this.#standbyIfNodeIsLost(first) : undefined;
-    if (standby === undefined) yield* this.#readFromNode(first.nodeId, volumes, request);
-    else
-      for await (const volume of this.#snapshot.read(standby, [first.name]))
-        yield { ...volume, standbyAtMs: standby.atMs };
+    yield* this.#readFromNode(first.nodeId, volumes, request);
   }
 
   /** Deletes what the export has left on nodes. Never rejects. */
@@ -65,9 +81,35 @@ export class VolumeExport {
     return this.#snapshot.remove();
   }
 
+  async *#readOther(copy: OtherCopy, request: ExportRequest): AsyncGenerator<ExportedVolume, void> {
+    const { nodeId, name, store } = copy;
+    if (store === undefined) {
+      yield* this.#readFromNode(nodeId, [{ name, isCreated: true }], request);
+      return;
+    }
+    const { storeId, pointId, atMs, isAskedFor } = store;
+    const time = isAskedFor ? { pointAtMs: atMs } : { standbyAtMs: atMs };
+    const volumes =
+      pointId === undefined
+        ? this.#snapshot.read({ nodeId, storeId }, [name], { check: "all" })
+        : this.#snapshot.read(await this.#copyPoint(nodeId, { storeId, pointId, name }), [name]);
+    for await (const volume of volumes) yield { ...volume, ...time };
+  }
+
+  async #copyPoint(nodeId: string, point: PointRequest): Promise<VolumeStore> {
+    const {
+      node,
+      access: { points },
+    } = await this.#context.open(nodeId);
+    if (points === undefined)
+      throw new ExportError("conflict", `node ${hostnameOf(node)} cannot read its points`);
+    const copies = { changes: () => points.read(point) };
+    return this.#snapshot.take({ node, copies }, { names: [point.name], maxPauseMs: 0 });
+  }
+
   async *#readFromNode(
     nodeId: string,
-    volumes: readonly Volume[],
+    volumes: readonly WantedVolume[],
     request: ExportRequest,
   ): AsyncGenerator<ExportedVolume, void> {
     const { node, access } = await this.#context.open(nodeId);
@@ -93,21 +135,13 @@ export class VolumeExport {
     if (volume.nodeId !== "" && !isInPlace(volume)) return volume;
     throw new ExportError("conflict", `volume ${name} was released, or is being imported`);
   }
-
-  async #standbyIfNodeIsLost({ name, nodeId }: Volume): Promise<StandbyCopy | undefined> {
-    const { control } = this.#context;
-    const { standby } = await control.getVolume(name);
-    const [home] = await control.listNodes({ idPrefixes: [nodeId] });
-    const isLost = home === undefined || home.node.status.state === "down";
-    return isLost ? standby?.copy : undefined;
-  }
 }
 
 /** Leaves out the volumes that no task has created yet. */
 async function inspectAll(
   node: Node,
   access: VolumeAccess,
-  volumes: readonly Volume[],
+  volumes: readonly WantedVolume[],
 ): Promise<FoundVolume[]> {
   const found: FoundVolume[] = [];
   for (const { name, isCreated } of volumes) {
@@ -141,7 +175,7 @@ async function requireStillUnused(access: VolumeAccess, names: readonly string[]
   }
 }
 
-function defaultPauseMs(volumes: readonly Volume[]): number {
+function defaultPauseMs(volumes: readonly WantedVolume[]): number {
   const [settings] = volumes.flatMap(({ standby }) => standby?.settings ?? []);
   return Math.floor(settings?.maxPauseMs ?? EXPORT_PAUSE_MS);
 }

@@ -90,3 +90,9 @@ export const SURVEY_AGAIN_MS = 60_000;
 
 /** Copies, and nodes without an answer, that the survey of a volume stores. */
 export const SURVEYED_NODES_MAX = 20;
+
+/** Time for a node to list the points in time of a store. */
+export const HISTORY_ASK_MS_MAX = 8_000;
+
+/** Time for the leader to begin a restore or a failover, which first asks the nodes. */
+export const HISTORY_ANSWER_MS = 20_000;

@@ -5,7 +5,9 @@ import { precondition } from "../../errors.ts";
 import { mayStillRun } from "../../planner/task-facts.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
 import { anyText, requestId } from "../../requests.ts";
-import { REMOVAL_MS_MAX } from "./limits.ts";
+import { historyOf } from "./history.ts";
+import { beginRestore, restorationsOf, validateRestore } from "./restore/begin.ts";
+import { HISTORY_ANSWER_MS, REMOVAL_MS_MAX } from "./limits.ts";
 import { cancelCompanions } from "./moving.ts";
 import { removeVolume } from "./remove.ts";
 import { listVolumes, nodesWith, volumeView } from "./views.ts";
@@ -13,7 +15,11 @@ import { setNode, stopUsers } from "./writes.ts";
 import type { ReadMethods, WriteMethods } from "../../control/method.ts";
 import { notPinned } from "./validate.ts";
 import type {
+  VolumeFailoverRequest,
   VolumeFailovers,
+  VolumeHistories,
+  VolumeRestoreRequest,
+  VolumeRestores,
   VolumeMoveRequest,
   VolumeReads,
   VolumeRemovals,
@@ -60,12 +66,53 @@ export const volumeRemovals: WriteMethods<VolumeRemovals> = {
 
 export const volumeFailovers: WriteMethods<VolumeFailovers> = {
   failoverVolume: {
-    request: record({ name: anyText }),
+    request: record<VolumeFailoverRequest>({
+      name: anyText,
+      storeId: optional(requestId),
+      allowDamage: optional(flag),
+    }),
     answer: volumeSchema,
-    run: async ({ store, newId, caller }, { name }) => {
+    timeoutMs: HISTORY_ANSWER_MS,
+    run: async (context, request) => {
+      const { store, newId, caller } = context;
       if (isRestricted(caller)) throw refusal(caller, "start a service from a standby copy");
-      await store.update((tx) => beginFailover(tx, requireVolume(tx, name), newId));
-      return requireVolume(store.view(), name);
+      const history = await historyOf(context, store.view(), request.name);
+      await store.update((tx) => beginFailover(tx, request, { history, newId }));
+      return requireVolume(store.view(), request.name);
+    },
+  },
+};
+
+export const volumeHistories: ReadMethods<VolumeHistories> = {
+  getVolumeHistory: async (view, name, context) => {
+    const history = await historyOf(context, view, name);
+    const isUnknown = history.entries.length + history.warnings.length === 0;
+    if (isUnknown) requireVolume(view, name);
+    return history;
+  },
+};
+
+export const volumeRestores: WriteMethods<VolumeRestores> = {
+  restoreVolume: {
+    request: record<VolumeRestoreRequest>({
+      name: anyText,
+      point: optional(anyText),
+      uploadId: optional(requestId),
+      into: optional(anyText),
+      nodeId: optional(requestId),
+      only: optional(flag),
+    }),
+    answer: volumeSchema,
+    timeoutMs: HISTORY_ANSWER_MS,
+    run: async (context, request) => {
+      const { store, newId } = context;
+      const { name, into = name, nodeId, uploadId: groupId = newId() } = request;
+      validateRestore(request);
+      const history = await historyOf(context, store.view(), name);
+      await store.update((tx) => {
+        beginRestore(tx, restorationsOf(tx, request, history), { groupId, nodeId, newId });
+      });
+      return requireVolume(store.view(), into);
     },
   },
 };

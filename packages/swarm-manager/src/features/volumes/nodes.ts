@@ -1,4 +1,4 @@
-import { TaskAccessError, VOLUME_COPIES_FEATURE } from "@waggle/swarm-state";
+import { TaskAccessError, VOLUME_COPIES_FEATURE, VOLUME_POINTS_FEATURE } from "@waggle/swarm-state";
 import type { Node, VolumeAccess, VolumeDeparture } from "@waggle/swarm-state";
 import { chooseCopyWay } from "@waggle/swarm-state/internal";
 import type { OpenVolumes } from "../../ports/volumes.ts";
@@ -6,6 +6,11 @@ import type { OpenVolumes } from "../../ports/volumes.ts";
 /** Whether the node reports that it knows stores. This needs no call, but only `chooseCopyWay` shows whether it can use them. */
 export function offersCopies({ description }: Node): boolean {
   return description?.engine.features?.includes(VOLUME_COPIES_FEATURE) === true;
+}
+
+/** Whether the node reports that it knows points in time, and restores. */
+export function offersPoints({ description }: Node): boolean {
+  return description?.engine.features?.includes(VOLUME_POINTS_FEATURE) === true;
 }
 
 /** Marks a volume that has left this node as an old copy. A node that copies through its Engine cannot do that. */

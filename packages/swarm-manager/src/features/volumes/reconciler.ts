@@ -110,13 +110,13 @@ class VolumeReconciler implements LeaderReconciler {
     });
   }
 
-  /** Tells the former node of a volume that has moved. After a failover, the state remembers to do that. Never rejects. */
+  /** Tells the former node of a volume that has moved. After a failover or a restore, the state remembers to do that. Never rejects. */
   async #markOldCopy({ name, nodeId, sinceMs, move }: MovingVolume): Promise<void> {
     const { store, clock, open } = this.#context;
     const view = store.view();
     const node = view.get("node", nodeId);
     const hasMoved = nodeId !== move.toNodeId && volumeNamed(view, name)?.nodeId === move.toNodeId;
-    if (node === undefined || !hasMoved || move.failover !== undefined) return;
+    if (node === undefined || !hasMoved || (move.failover ?? move.restore) !== undefined) return;
     const departure = { sinceMs, to: nodeArgument(view, move.toNodeId) };
     try {
       await withDeadline(clock, MOVE_SILENCE_MS, async (signal) =>
@@ -139,8 +139,9 @@ class VolumeReconciler implements LeaderReconciler {
     const hasArrived = nodeId === move.toNodeId && failure === undefined;
     // The stage of such a move may have the only whole data.
     const wasOverwriting = partialImportId === move.id;
-    // A temporary store has the id of the first move of its group, and an import has none.
-    const mayHaveStore = groupIdOf(move) === move.id && move.source.name === name;
+    // A temporary store has the id of the first move of its group. A restore has one for each volume, and an import has none.
+    const isRestore = move.restore !== undefined;
+    const mayHaveStore = isRestore || (groupIdOf(move) === move.id && move.source.name === name);
     try {
       await withDeadline(clock, MOVE_SILENCE_MS, async (signal) => {
         const target = open(node, signal);
@@ -153,7 +154,8 @@ class VolumeReconciler implements LeaderReconciler {
         // This finishes a swap that was interrupted.
         if (wasOverwriting) await target.inspect(name);
       });
-      if (!wasOverwriting) return;
+      // The volumes of a restore may be from different times now, so a user must decide.
+      if (!wasOverwriting || isRestore) return;
       // The node has whole data now, or no volume, and then rejects the tasks.
       await store.update((tx) => {
         const volume = volumeNamed(tx, name);
@@ -174,6 +176,8 @@ function aftermathOf(view: View, volume: MovingVolume, isFinal: boolean): string
   const { move, partialImportId } = volume;
   if (move.source === undefined || move.failover !== undefined) return "";
   const { name: target } = namedNode(view, move.toNodeId);
+  if (partialImportId === move.id && move.restore !== undefined)
+    return `. It had begun to replace data, but has deleted none. Restore a point of \`swarm-node volume history ${volume.name}\``;
   if (partialImportId === move.id)
     return `. The old data may be gone. Node ${target} keeps volume ${stageName(move.id)}, which has the upload or the old data`;
   if (isInPlace(volume)) return partialImportId === undefined ? ". The old data are unchanged" : "";

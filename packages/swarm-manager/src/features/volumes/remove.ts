@@ -1,15 +1,17 @@
 import { hasEnded, TaskAccessError, volumeNamed } from "@waggle/swarm-state";
 import type { Node, Transaction, View } from "@waggle/swarm-state";
-import { pathOfPin, withDeadline } from "@waggle/swarm-state/internal";
+import { pathOfPin, storeIdOf, storeVolumeName, withDeadline } from "@waggle/swarm-state/internal";
 import type { ControlContext } from "../../control/method.ts";
 import { ControlError, precondition } from "../../errors.ts";
 import { wasAssigned } from "../../planner/task-facts.ts";
 import { copiesOf, mayDiffer } from "../../planner/volumes/copies.ts";
 import { requireObject } from "../../require.ts";
 import { isRestricted, refusal } from "../../rules/ownership.ts";
+import { foundStoresOf } from "../../rules/stores.ts";
 import { placeOf } from "../../rules/volume-advice.ts";
 import { namedNode, nodeNames } from "../../rules/words.ts";
 import { REMOVAL_MS_MAX } from "./limits.ts";
+import { removeStore } from "./remove-store.ts";
 import { NO_STANDBY, withStandby } from "./standby/fields.ts";
 import { nodesWith, servicesOf } from "./views.ts";
 import { setNode } from "./writes.ts";
@@ -21,6 +23,8 @@ export async function removeVolume(
 ): Promise<void> {
   const { store, caller } = context;
   if (isRestricted(caller)) throw refusal(caller, "delete a volume");
+  const storeId = storeIdOf(name);
+  if (storeId !== undefined) return removeStore(context, storeId);
   const nodes = await store.update((tx) =>
     nodeId === undefined ? allCopies(tx, name) : [oldCopy(tx, name, nodeId)],
   );
@@ -31,8 +35,13 @@ export async function removeVolume(
 
 function allCopies(view: View, name: string): Node[] {
   const nodes = pathOfPin(name) === undefined ? nodesWith(view, name) : [];
-  if (nodes.length === 0 && volumeNamed(view, name) === undefined)
-    throw new ControlError("not-found", `no node has a volume ${name}`);
+  if (nodes.length === 0 && volumeNamed(view, name) === undefined) {
+    const [found] = foundStoresOf(view, name);
+    const advice = found
+      ? `. To delete its standby copy, run \`swarm-node volume rm ${storeVolumeName(found.storeId)}\``
+      : "";
+    throw new ControlError("not-found", `no node has a volume ${name}${advice}`);
+  }
   const services = servicesOf(view, name).map(({ spec }) => spec.name);
   if (services.length > 0)
     throw precondition(
@@ -105,7 +114,7 @@ function forget(tx: Transaction, name: string, nodeId: string | undefined): void
     tx.update({ ...stored, formerNodeIds: stored.formerNodeIds?.filter((id) => id !== nodeId) });
     return;
   }
-  const volume = withStandby(stored, NO_STANDBY);
+  const volume = withStandby(stored, { ...NO_STANDBY, earlier: undefined });
   const mustStay = tx.countBy("task", "volume", name) > 0 || volume.standby !== undefined;
   if (!mustStay) {
     tx.delete("volume", volume.id);

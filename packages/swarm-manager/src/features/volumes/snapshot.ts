@@ -1,5 +1,11 @@
 import { hostnameOf, TaskAccessError } from "@waggle/swarm-state";
-import type { Node, VolumeAccess, VolumeCopies, VolumeStore } from "@waggle/swarm-state";
+import type {
+  Node,
+  UnpackOptions,
+  VolumeAccess,
+  VolumeCopies,
+  VolumeStore,
+} from "@waggle/swarm-state";
 import { copyVolumes, stageName } from "@waggle/swarm-state/internal";
 import { type ExportContext, type ExportedVolume, ExportError } from "./export-context.ts";
 import { EXPORT_NODES_MAX } from "./limits.ts";
@@ -9,7 +15,8 @@ import { offersCopies } from "./nodes.ts";
 /** The node that has the volumes. */
 interface Source {
   readonly node: Node;
-  readonly copies: VolumeCopies;
+  /** A point in time has only `changes`. */
+  readonly copies: Pick<VolumeCopies, "changes"> & Partial<Pick<VolumeCopies, "copyHere">>;
 }
 
 interface SnapshotRequest {
@@ -46,13 +53,18 @@ export class Snapshot {
         await this.remove();
       }
     }
-    throw noConsistentCopy(request.names, errors);
+    if (source.copies.copyHere !== undefined) throw noConsistentCopy(request.names, errors);
+    throw new ExportError(
+      "conflict",
+      `the point cannot be read: ${causesOf(errors)}. Nothing changed.`,
+    );
   }
 
   /** The volumes of a store. It can be one that {@link take} has made, or that of a standby. */
   async *read(
     { nodeId, storeId }: VolumeStore,
     names: readonly string[],
+    options?: UnpackOptions,
   ): AsyncGenerator<ExportedVolume, void> {
     const context = this.#context;
     const { node, access } = await context.open(nodeId);
@@ -62,7 +74,7 @@ export class Snapshot {
     const stages = names.map((name) => ({ name, moveId: context.newId(), attempt: 0 }));
     for (const { moveId } of stages)
       this.#leftovers.push({ node, remove: (later) => later.discard(stageName(moveId), moveId) });
-    await copies.unpack(storeId, stages, () => context.progress("preparing the files"));
+    await copies.unpack(storeId, stages, () => context.progress("preparing the files"), options);
     for (const { name, moveId } of stages)
       yield { name, node, isConsistent: true, archive: files.pack(stageName(moveId)) };
   }
@@ -96,7 +108,8 @@ export class Snapshot {
     const progress = (): void => context.progress(`making a copy on node ${hostnameOf(node)}`);
     this.#leftovers.push({ node, remove: async ({ copies }) => copies?.remove(storeId) });
     progress();
-    if (node === source.node) await source.copies.copyHere(request, progress);
+    if (node === source.node && source.copies.copyHere !== undefined)
+      await source.copies.copyHere(request, progress);
     else {
       const { copies: target } = (await context.open(node.id)).access;
       if (target === undefined)
@@ -108,13 +121,16 @@ export class Snapshot {
 }
 
 function noConsistentCopy(names: readonly string[], errors: readonly unknown[]): ExportError {
-  const causes = new Set(errors.map((error) => messageOf(error).replace(/\.$/, "")));
   const pauseAdvice = errors.some(isPauseTooShort) ? " --max-pause allows a longer pause." : "";
   return new ExportError(
     "conflict",
-    `no consistent copy of ${names.join(", ")} is possible: ${[...causes].join("; ")}. Nothing changed.${pauseAdvice}` +
+    `no consistent copy of ${names.join(", ")} is possible: ${causesOf(errors)}. Nothing changed.${pauseAdvice}` +
       " --as-is takes the files as they are, which is no backup of a running database.",
   );
+}
+
+function causesOf(errors: readonly unknown[]): string {
+  return [...new Set(errors.map((error) => messageOf(error).replace(/\.$/, "")))].join("; ");
 }
 
 function isDiskFull(error: unknown): boolean {

@@ -6,8 +6,9 @@ import {
   type VolumeCopies,
 } from "@waggle/swarm-state";
 import { chooseCopyWay, copyVolumes, imageRequestOf } from "@waggle/swarm-state/internal";
+import { asideIdOf, asideNameOf } from "./history.ts";
 import { EARLY_COPIES_MAX, EARLY_REST_BYTES } from "./limits.ts";
-import { groupIdOf, type MovingVolume } from "./moving.ts";
+import { failed, groupIdOf, type MovingVolume } from "./moving.ts";
 import { copiedOf, pinsOf } from "./standby/fields.ts";
 import type { TransferContext } from "./transfer.ts";
 
@@ -114,10 +115,12 @@ export class StoreTransfer {
     volumes: readonly MovingVolume[],
   ): Pick<CopyRequest, "storeId" | "maxPauseMs" | "isTemporary"> {
     const [{ move, standby }] = volumes as [MovingVolume];
-    const { target, settings, problem } = standby ?? {};
+    const { target, settings, problem, copy } = standby ?? {};
     const isOnTarget = target?.nodeId === move.toNodeId && target.pins === pinsOf(volumes);
     const isWorking = settings !== undefined && problem === undefined && !this.#avoidsStandby;
-    if (isOnTarget && isWorking)
+    // A store with points in time would have to copy its files while the tasks are stopped.
+    const hasPoints = settings?.keepMs !== undefined || copy?.points !== undefined;
+    if (isOnTarget && isWorking && !hasPoints)
       return { storeId: target.storeId, maxPauseMs: settings.maxPauseMs, isTemporary: false };
     return { storeId: groupIdOf(move), maxPauseMs: 0, isTemporary: true };
   }
@@ -142,17 +145,31 @@ export async function stageFailover(
   for (const volume of copied) states.set(volume, await files.stateOf(volume.move.id));
   // An earlier attempt begins to swap only after it has made all stages, of one instant.
   const hasBegunToSwap = [...states.values()].includes("swapping");
+  const check = failover?.allowsDamage === true ? "none" : "all";
   if (!hasBegunToSwap)
-    await copies.unpack(failover?.storeId ?? "", copied.map(stageOf), () => context.progress(0));
+    await copies
+      .unpack(failover?.storeId ?? "", copied.map(stageOf), () => context.progress(0), { check })
+      .catch((error: unknown) => {
+        throw withAdviceOnDamage(error, first.name);
+      });
   return async () => {
     for (const volume of volumes) {
       const { name, move } = volume;
-      const as = `${name.slice(0, 200)}-before-failover-${move.id.slice(0, 8)}`;
+      const as = asideNameOf(name, asideIdOf("failover", groupIdOf(move)));
       if (states.get(volume) !== "swapping") await copies.setAside(name, { moveId: move.id, as });
       if (states.has(volume)) await files.swap(move.id, { replaces: false });
       context.progress(0);
     }
   };
+}
+
+/** Without its source, a damaged copy does not get better by waiting. */
+function withAdviceOnDamage(error: unknown, name: string): unknown {
+  if (!(error instanceof TaskAccessError) || error.reason !== "damaged") return error;
+  return failed(
+    `${error.message}. No volume was changed. Restore a point of \`swarm-node volume history ${name}\` or a backup,` +
+      " or add --allow-damage to start from the copy as it is",
+  );
 }
 
 function stageOf({ name, move }: MovingVolume): CopyStage {

@@ -71,7 +71,7 @@ export function validateTarget(view: View, name: string, node: Node): void {
 /** Tasks have started and services have changed since an early move began. A `ControlError` is worth a retry. */
 export function validateStop(view: View, { name, move }: MovingVolume): void {
   const [other] = companionsOf(view, name, move.toNodeId);
-  if (other !== undefined)
+  if (other !== undefined && move.restore === undefined)
     throw failed(`a user of volume ${name} has got ${other.name} meanwhile. Move the volume again`);
   validateTarget(view, name, requireObject(view, "node", move.toNodeId));
 }

@@ -1,5 +1,5 @@
 import { hasEnded, replicaKey, STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
-import type { Node, Service, Task, View, Volume } from "@waggle/swarm-state";
+import type { Labels, Node, Service, Task, View, Volume } from "@waggle/swarm-state";
 import { mountedKey, pathOfPin, volumeId, taskReasonOf } from "@waggle/swarm-state/internal";
 import { byAge, type ReplicaName } from "../../planner/replicas.ts";
 import { isLive } from "../../planner/task-facts.ts";
@@ -9,6 +9,7 @@ import { usersOf } from "../../planner/volumes/pins.ts";
 import { createGroupNamer } from "../../planner/volumes/users.ts";
 import { NAMED_VOLUMES_MAX } from "../../rules/limits.ts";
 import { standbyOf } from "../../rules/standby.ts";
+import { foundStoresOf } from "../../rules/stores.ts";
 import type { VolumeListRequest, VolumeView, WaitingTask } from "./api.ts";
 import type { Asker } from "./measure.ts";
 import { withMeasuredCopies } from "./measured-copies.ts";
@@ -24,7 +25,7 @@ export async function listVolumes(
   const pinned = Array.from(view.list("volume"), (volume) =>
     volumeView(asker, view, volume, groupNameOf),
   );
-  const listed = [...pinned.filter(isWorthListing), ...(all ? unpinnedVolumes(view) : [])];
+  const listed = [...pinned.filter(isWorthListing), ...unpinnedVolumes(view, { all })];
   const views = listed.filter(({ services }) => stack === undefined || services.some(isOfStack));
   return withSizes ? withMeasuredCopies(asker, view, views) : views;
 }
@@ -36,16 +37,23 @@ export function volumeView(
   groupNameOf: (volume: Volume) => string = createGroupNamer(view),
 ): VolumeView {
   const services = servicesOf(view, volume.name);
-  const mounts = services.flatMap(({ spec }) => spec.task.container.mounts ?? []);
+  const otherStores = [...(volume.standby?.earlier ?? []), ...foundStoresOf(view, volume.name)];
   return {
     volume,
     group: volume.nodeId === "" ? undefined : groupNameOf(volume),
     standby: standbyOf(view, volume, clock?.now() ?? Date.now()),
     waiting: waitingTasksOf(view, volume),
-    labels: mounts.find(({ source }) => source === volume.name)?.volume?.labels,
+    labels: labelsOf(services, volume.name),
+    otherStores: otherStores.length === 0 ? undefined : otherStores,
     services: services.map(({ spec }) => spec.name).sort(),
     copies: nodesWith(view, volume.name).map(({ id }) => ({ nodeId: id })),
   };
+}
+
+/** The labels with which one of these services would create the volume. */
+export function labelsOf(services: readonly Service[], name: string): Labels | undefined {
+  const mounts = services.flatMap(({ spec }) => spec.task.container.mounts ?? []);
+  return mounts.find(({ source }) => source === name)?.volume?.labels;
 }
 
 /** The services that mount the volume. */
@@ -89,16 +97,26 @@ export function nodesWith(view: View, name: string): Node[] {
 }
 
 /** A removed volume keeps its object while ended tasks name it. */
-function isWorthListing({ volume, services, standby, copies = [] }: VolumeView): boolean {
+function isWorthListing({
+  volume,
+  services,
+  standby,
+  otherStores,
+  copies = [],
+}: VolumeView): boolean {
   const { nodeId, move, failure } = volume;
-  const hasStatus = move !== undefined || failure !== undefined || standby !== undefined;
+  const hasStatus =
+    move !== undefined || failure !== undefined || (standby ?? otherStores) !== undefined;
   return nodeId !== "" || hasStatus || services.length > 0 || copies.length > 0;
 }
 
-function unpinnedVolumes(view: View): VolumeView[] {
+/** Without `all`, only those of which a node has a standby copy. A user who has lost a swarm must see these. */
+function unpinnedVolumes(view: View, { all }: { readonly all: boolean }): VolumeView[] {
   const names = new Set<string>();
-  for (const { description } of view.list("node"))
-    for (const { name } of description?.engine.volumes?.items ?? []) names.add(name);
+  for (const { description } of view.list("node")) {
+    const { items = [], stored = [] } = description?.engine.volumes ?? {};
+    for (const { name } of all ? [...items, ...stored] : stored) names.add(name);
+  }
   const meta = { kind: "volume", version: 0, createdAtMs: 0, updatedAtMs: 0 } as const;
   return [...names]
     .filter((name) => volumeNamed(view, name) === undefined)

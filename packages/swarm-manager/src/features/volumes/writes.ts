@@ -1,4 +1,11 @@
-import { hasEnded, type Transaction, type Volume } from "@waggle/swarm-state";
+import {
+  hasEnded,
+  type Transaction,
+  type Volume,
+  type VolumeMove,
+  volumeNamed,
+} from "@waggle/swarm-state";
+import { volumeId } from "@waggle/swarm-state/internal";
 import { causeToLeave, isLive, wasAssigned } from "../../planner/task-facts.ts";
 import { offersVolumes } from "../../planner/volumes/filters.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
@@ -15,6 +22,14 @@ export function stopUsers(tx: Transaction, name: string): void {
       : (causeToLeave(tx, task) ?? "node-unsuitable");
     tx.update({ ...task, desiredState: "shutdown", startAfterMs: undefined, stopCause });
   }
+}
+
+/** Begins a move. A volume without an object gets one. */
+export function writeMove(tx: Transaction, name: string, move: VolumeMove): void {
+  const stored = volumeNamed(tx, name);
+  const unpinned = { kind: "volume", id: volumeId(name), name, nodeId: "" } as const;
+  if (stored === undefined) tx.create<Volume>({ ...unpinned, sinceMs: 0, isCreated: false, move });
+  else tx.update({ ...stored, move, failure: undefined });
 }
 
 /** Gives the volume another node, or none. This ends its move. */
@@ -43,7 +58,7 @@ export function setNode(
   });
 }
 
-/** Whether an import overwrites the volume on its own node. There is no way back from that. */
+/** Whether an import or a restore overwrites the volume on its own node. There is no way back from that. */
 export function isInPlace({ nodeId, move }: Volume): boolean {
   return move?.toNodeId === nodeId;
 }

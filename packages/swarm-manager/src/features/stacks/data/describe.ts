@@ -11,7 +11,7 @@ import { unknownNodesText } from "./locate.ts";
 import { newerCopyWarnings } from "./newer-copies.ts";
 import { type Place, placesOf } from "./places.ts";
 import { spreadReaderWarnings } from "./readers.ts";
-import { plannedStandbys } from "./standbys.ts";
+import { endingStandbyWarnings, plannedStandbys } from "./standbys.ts";
 
 /** The section of a plan on data. */
 export interface DataSection {
@@ -73,8 +73,17 @@ export async function describeData(
       startsEmpty,
       bytes: bytesOf(answer),
       standbyEveryMs: standbys.everyMs.get(name),
+      standbyKeepMs: standbys.keepMs.get(name),
     };
   });
+  const own = new Set(content.services.map(({ spec }) => spec.name));
+  // A service of another stack may go on asking for the standby of a shared volume.
+  for (const { name } of places.filter((place) =>
+    own.has(volumeNamed(before, place.name)?.standby?.askedBy ?? ""),
+  )) {
+    const wish = { isWanted: standbys.wanted.has(name), keepMs: standbys.keepMs.get(name) };
+    warnings.push(...endingStandbyWarnings(before, name, wish));
+  }
   const empty = data.filter(({ kind, startsEmpty }) => kind !== "path" && startsEmpty);
   const unknown = empty.length > 0 && unknownNodesText(before);
   if (unknown)

@@ -11,7 +11,9 @@ import { NAMED_NODES_MAX } from "../../../rules/limits.ts";
 import { changeText } from "../../../rules/newer-copies.ts";
 import { waysOfPath } from "../../../rules/volume-advice.ts";
 import { firstFew, namedNode, nodeArgument, nodeNames, sizeText } from "../../../rules/words.ts";
-import { type Answer, type Asker, bytesOf, isEmpty, measure } from "../../volumes/measure.ts";
+import type { HistoryAsker } from "../../volumes/history.ts";
+import { type Answer, bytesOf, isEmpty, measure } from "../../volumes/measure.ts";
+import { requireNoFoundCopy } from "./found-copies.ts";
 import { type Place, placesOf, type Replica } from "./places.ts";
 
 /** What the nodes said about data that has no pin yet. */
@@ -31,12 +33,13 @@ interface Finding {
  * data are on several nodes.
  */
 export async function locateData(
-  asker: Asker,
+  asker: HistoryAsker,
   view: View,
   content: RevisionSpec,
 ): Promise<Located> {
   const homes = new VolumePins(view);
   const places = placesOf(view, content);
+  await requireNoFoundCopy(asker, view, places);
   for (const place of places) if (place.isExternal) requireExternal(homes, place);
   const questions = places.flatMap((place) =>
     nodesToAsk(homes, place).map((node) => ({

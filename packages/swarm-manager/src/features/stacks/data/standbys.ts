@@ -1,22 +1,34 @@
-import type { RevisionSpec, View } from "@waggle/swarm-state";
+import { type RevisionSpec, type View, volumeNamed } from "@waggle/swarm-state";
 import { meetsConstraints } from "../../../planner/placement.ts";
+import { STANDBY_UNWANTED_MS } from "../../../rules/limits.ts";
 import { standbySettingsOf } from "../../../rules/standby.ts";
+import { placeOf } from "../../../rules/volume-advice.ts";
+import { durationText } from "../../../rules/words.ts";
 import type { Place } from "./places.ts";
 
-/** For each volume of a revision that gets a standby copy, how old that may be. And why a service gets none. */
+/** For each volume of a revision that gets a standby copy, how old that may be, and how long points are kept. And why a service gets none. */
 export function plannedStandbys(
   view: View,
   { services }: RevisionSpec,
   places: readonly Place[],
-): { readonly everyMs: ReadonlyMap<string, number>; readonly warnings: readonly string[] } {
+): {
+  readonly everyMs: ReadonlyMap<string, number>;
+  readonly keepMs: ReadonlyMap<string, number>;
+  /** The places whose services ask for a standby, also those that cannot get one now. */
+  readonly wanted: ReadonlySet<string>;
+  readonly warnings: readonly string[];
+} {
   const asking = services
     .flatMap(({ spec }) => {
       const settings = standbySettingsOf(spec);
-      return settings === undefined ? [] : [{ name: spec.name, ms: settings.everyMs }];
+      return settings === undefined
+        ? []
+        : [{ name: spec.name, ms: settings.everyMs, keeps: settings.keepMs ?? 0 }];
     })
     .sort((a, b) => a.ms - b.ms);
   const open = new Set(places.filter(({ getsPin }) => getsPin));
   const everyMs = new Map<string, number>();
+  const keepMs = new Map<string, number>();
   const warnings: string[] = [];
   for (const { name, ms } of asking) {
     const group: Place[] = [];
@@ -31,9 +43,19 @@ export function plannedStandbys(
       }
     const obstacle = group.length === 0 ? undefined : obstacleOf(view, group);
     if (obstacle === undefined) for (const place of group) everyMs.set(place.name, ms);
-    else warnings.push(`${name} gets no standby copy ${obstacle}.`);
+    const keeps = Math.max(
+      ...asking.filter((each) => members.has(each.name)).map((each) => each.keeps),
+    );
+    const getsPoints = keeps > 0 && group.every(({ path }) => path === undefined);
+    if (getsPoints) for (const place of group) keepMs.set(place.name, keeps);
+    const meanwhile = getsPoints ? " Until then, its points in time are on its own node." : "";
+    if (obstacle !== undefined)
+      warnings.push(`${name} gets no standby copy ${obstacle}.${meanwhile}`);
   }
-  return { everyMs, warnings };
+  const wanted = new Set(
+    places.filter((place) => place.getsPin && !open.has(place)).map(({ name }) => name),
+  );
+  return { everyMs, keepMs, wanted, warnings };
 }
 
 function obstacleOf(view: View, group: readonly Place[]): string | undefined {
@@ -46,4 +68,29 @@ function obstacleOf(view: View, group: readonly Place[]): string | undefined {
     specs.every((spec) => meetsConstraints(node, spec)),
   );
   return suitable.length > 1 ? undefined : "until a second node meets the placement constraints";
+}
+
+/** What the revision takes from the present standby of a volume. `keepMs` and `isWanted` are what it asks for. */
+export function endingStandbyWarnings(
+  view: View,
+  name: string,
+  { isWanted, keepMs }: { readonly isWanted: boolean; readonly keepMs: number | undefined },
+): string[] {
+  const { settings, copy } = volumeNamed(view, name)?.standby ?? {};
+  if (settings === undefined || copy === undefined) return [];
+  const present = copy.points?.keepMs;
+  if (!isWanted) {
+    const stays = durationText(Math.max(STANDBY_UNWANTED_MS, present ?? 0));
+    return [
+      `Volume ${name} gets no more standby copies. The last one, on ${placeOf(view, copy.nodeId)}, stays for ${stays}. To keep the standby, write \`x-standby\` in the Compose file.`,
+    ];
+  }
+  if (present === undefined || (keepMs ?? 0) >= present) return [];
+  return keepMs === undefined
+    ? [
+        `Volume ${name} gets no more points in time. The present ones stay for ${durationText(present)}.`,
+      ]
+    : [
+        `The points in time of volume ${name} that are older than ${durationText(keepMs)} are deleted.`,
+      ];
 }

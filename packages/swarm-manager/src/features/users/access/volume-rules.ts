@@ -63,7 +63,8 @@ function whyOwnedByOthers({ view, caller }: Scope, name: string): string | undef
 /** Whether a deployment of the user may write this pin: it gives a volume of the stack its node, its owner or its first data. */
 export function isOwnPin(scope: Scope, before: Volume | undefined, after: Volume): boolean {
   if (whyForeignName(scope, after.replica?.service ?? after.name) !== undefined) return false;
-  if (after.move !== undefined && before?.move === undefined) return isFirstImport(scope, after);
+  if (after.move !== undefined && before?.move === undefined)
+    return isFirstImport(scope, after) || isOwnRestore(scope, after);
   if (before === undefined) return true;
   if (before.owner !== undefined && !ownsStack(scope.caller, before.owner)) return false;
   if (deepEqual({ ...before, owner: after.owner }, after)) return true;
@@ -76,4 +77,10 @@ function isFirstImport(scope: Scope, { name, move }: Volume): boolean {
   const { isCreated } = new VolumePins(scope.view).homeOf(name);
   const isNew = !isCreated && copiesOf(scope.view, name).length === 0;
   return isNew && volumeName(name, scope) === undefined;
+}
+
+/** Whether the move is a restore between volumes that the user may mount. It sets the replaced data aside, so nothing is lost. */
+function isOwnRestore(scope: Scope, { name, move }: Volume): boolean {
+  if (move?.restore === undefined || move.source === undefined) return false;
+  return [name, move.source.name].every((each) => volumeName(each, scope) === undefined);
 }

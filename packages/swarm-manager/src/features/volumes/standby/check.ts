@@ -1,9 +1,10 @@
 import type { Node } from "@waggle/swarm-state";
 import { chooseCopyWay } from "@waggle/swarm-state/internal";
 import { namedNode } from "../../../rules/words.ts";
+import { STANDBY_ASK_MS_MAX } from "../limits.ts";
 import { offersCopies } from "../nodes.ts";
 import { recordStoreCheck } from "./record.ts";
-import { askNode, CopyBlockedError, type StandbyRun } from "./run.ts";
+import { askNode, CopyBlockedError, type StandbyRun, whileAdvancing } from "./run.ts";
 
 /** Checks that the node can send and receive changes, which a standby needs. @throws CopyBlockedError, TaskAccessError */
 export async function checkNode(run: StandbyRun, node: Node): Promise<void> {
@@ -27,16 +28,18 @@ export async function canKeepCopies(run: StandbyRun, node: Node): Promise<boolea
   }
 }
 
-/** Asks for each store of the group, and records which have vanished. Returns false if one is lost or damaged. */
+/** Lets the node of each store of the group check a part of it, and records which are damaged or gone. Returns false if the present one is. */
 export async function checkStores(run: StandbyRun): Promise<boolean> {
-  const copies = run.group.volumes.flatMap(({ standby }) => standby?.copy ?? []);
-  const nodeIdsByStore = new Map(copies.map(({ storeId, nodeId }) => [storeId, nodeId]));
+  const standbys = run.group.volumes.flatMap(({ standby }) => standby ?? []);
+  const copies = standbys.flatMap(({ copy }) => copy ?? []);
+  const stores = [...copies, ...standbys.flatMap(({ earlier = [] }) => earlier)];
+  const nodeIdsByStore = new Map(stores.map(({ storeId, nodeId }) => [storeId, nodeId]));
   let areWhole = true;
   for (const [storeId, nodeId] of nodeIdsByStore) {
     const state = await stateOfStore(run, nodeId, storeId);
     if (state === "unknown") continue;
-    if (state !== "whole") areWhole = false;
-    await recordStoreCheck(run, storeId, { isLost: state === "lost" });
+    if (state !== "whole" && copies.some((copy) => copy.storeId === storeId)) areWhole = false;
+    await recordStoreCheck(run, storeId, state);
   }
   return areWhole;
 }
@@ -46,6 +49,10 @@ type StoreState = "whole" | "damaged" | "lost" | "unknown";
 async function stateOfStore(run: StandbyRun, nodeId: string, storeId: string): Promise<StoreState> {
   const node = run.store.view().get("node", nodeId);
   if (node?.status.state !== "ready") return "unknown";
+  // The store notes what this finds, and says so below.
+  await whileAdvancing(run, STANDBY_ASK_MS_MAX, async (signal, progress) =>
+    run.open(node, signal).points?.check(storeId, progress),
+  ).catch(() => undefined);
   try {
     return await askNode<StoreState>(run, node, async ({ copies }) => {
       if (copies === undefined) return "unknown";

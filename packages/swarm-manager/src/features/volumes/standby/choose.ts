@@ -1,8 +1,9 @@
 import type { Node, Volume } from "@waggle/swarm-state";
 import { isAvailable } from "../../../planner/task-facts.ts";
 import { requireObject } from "../../../require.ts";
+import { SUITABLE_NODE, usableCopyOf } from "../../../rules/standby.ts";
 import { STANDBY_CANDIDATES_MAX, STANDBY_REPLACE_MS } from "../limits.ts";
-import { offersCopies } from "../nodes.ts";
+import { offersCopies, offersPoints } from "../nodes.ts";
 import { canKeepCopies, checkNode } from "./check.ts";
 import { pinsOf, type StandbyTarget } from "./fields.ts";
 import { suits } from "./group.ts";
@@ -13,15 +14,21 @@ export function presentTarget(
   { store, group }: StandbyRun,
   volume: Volume,
 ): StandbyTarget | undefined {
-  const target = volume.standby?.target;
+  const { target, copy } = volume.standby ?? {};
   if (target?.pins !== pinsOf(group.created)) return undefined;
+  const keepsPoints = group.settings?.keepMs !== undefined;
+  // The next copy would end the points of this store at once. As an earlier store, it keeps them for their time.
+  if (!keepsPoints && copy?.storeId === target.storeId && copy.points !== undefined)
+    return undefined;
+  if (target.nodeId === volume.nodeId) return keepsPoints ? target : undefined;
   const node = store.view().get("node", target.nodeId);
   return node !== undefined && suits(node, group) ? target : undefined;
 }
 
 /**
  * Chooses the store that gets the next copy. The present one stays, unless its node has failed and another node can take
- * its place. `failedNodeIds` collects the nodes that have failed, with the latest one last.
+ * its place. If no other node can, points in time are kept on the volume's own. `failedNodeIds` collects the nodes that have
+ * failed, with the latest one last.
  * @throws CopyBlockedError, TaskAccessError
  */
 export async function chooseTarget(
@@ -30,20 +37,55 @@ export async function chooseTarget(
   failedNodeIds: Set<string>,
 ): Promise<StandbyTarget> {
   const present = presentTarget(run, volume);
-  if (present === undefined) return findTarget(run, volume, [...failedNodeIds]);
+  const local = localTarget(run, volume, present);
+  if (present === undefined || present === local) {
+    const candidates = candidatesOf(run, [...failedNodeIds]);
+    // Trying a failed node again would interrupt the points that the own node keeps.
+    const untried = candidates.filter(({ id }) => present === undefined || !failedNodeIds.has(id));
+    try {
+      return await findTarget(run, volume, untried);
+    } catch (error) {
+      if (local === undefined || !(error instanceof CopyBlockedError)) throw error;
+      return local;
+    }
+  }
   const node = requireObject(run.store.view(), "node", present.nodeId);
-  const hasFailed = isUnfit(volume, node) || (await isGone(run, volume, node));
+  const lacksPoints =
+    run.group.settings?.keepMs !== undefined && offersCopies(node) && !offersPoints(node);
+  const hasFailed = lacksPoints || isUnfit(volume, node) || (await isGone(run, volume, node));
   if (!hasFailed) return present;
   // Moves the node to the end of the set.
   failedNodeIds.delete(node.id);
   failedNodeIds.add(node.id);
-  try {
-    const found = await findTarget(run, volume, [...failedNodeIds]);
-    // On the same node, the present store is better than a new one, because it has most of the data.
-    return found.nodeId === present.nodeId ? present : found;
-  } catch {
-    return present;
-  }
+  const found = await findTarget(run, volume, candidatesOf(run, [...failedNodeIds])).catch(
+    () => undefined,
+  );
+  // On the same node, the present store is better than a new one, because it has most of the data.
+  return found === undefined || found.nodeId === present.nodeId ? (local ?? present) : found;
+}
+
+/** Whether the points are on the volume's own node, and another node has joined since the last one. */
+export function hasNewCandidate(run: StandbyRun, { nodeId, standby }: Volume): boolean {
+  const copy = standby?.copy;
+  if (copy?.nodeId !== nodeId) return false;
+  return candidatesOf(run, []).some(({ createdAtMs }) => createdAtMs > copy.atMs);
+}
+
+/** A store on the volume's own node, for points in time. It never takes the place of a copy that a failover could use. */
+function localTarget(
+  { store, group, newId }: StandbyRun,
+  volume: Volume,
+  present: StandbyTarget | undefined,
+): StandbyTarget | undefined {
+  const { nodeId, standby } = volume;
+  if (present?.nodeId === nodeId) return present;
+  if (group.settings?.keepMs === undefined || usableCopyOf(store.view(), volume)) return undefined;
+  const copy = standby?.copy;
+  const isInCopy = (each: Volume): boolean =>
+    each.standby?.copy?.storeId === copy?.storeId &&
+    each.standby?.copy?.source?.sinceMs === each.sinceMs;
+  const storeId = copy?.nodeId === nodeId && group.created.every(isInCopy) ? copy.storeId : newId();
+  return { nodeId, storeId, pins: pinsOf(group.created) };
 }
 
 /**
@@ -68,7 +110,7 @@ async function isGone(run: StandbyRun, volume: Volume, node: Node): Promise<bool
 async function findTarget(
   run: StandbyRun,
   volume: Volume,
-  failedNodeIds: readonly string[],
+  candidates: readonly Node[],
 ): Promise<StandbyTarget> {
   const identityOn = async (node: Node): Promise<string> => {
     const facts = await askNode(run, node, (access) => access.inspect(volume.name));
@@ -76,7 +118,7 @@ async function findTarget(
   };
   const homeIdentity = await identityOn(requireObject(run.store.view(), "node", volume.nodeId));
   let lastRefusal = "";
-  for (const node of candidatesOf(run, failedNodeIds))
+  for (const node of candidates)
     try {
       await checkNode(run, node);
       const sharesEngine = homeIdentity !== "" && (await identityOn(node)) === homeIdentity;
@@ -85,13 +127,10 @@ async function findTarget(
     } catch (error) {
       if (error instanceof CopyBlockedError) lastRefusal = ` ${error.message}`;
     }
-  throw new CopyBlockedError(
-    "No other node can keep the copy. It must be active, run this release as root with a Docker Engine of its own," +
-      ` have room, and meet the constraints of the services.${lastRefusal}`,
-  );
+  throw new CopyBlockedError(`No other node can keep the copy. ${SUITABLE_NODE}${lastRefusal}`);
 }
 
-/** The nodes to ask. Those that have not failed come first, then managers, then nodes with few standbys. */
+/** The nodes to ask. Those that have not failed come first, then those that know points in time, then managers, then nodes with few standbys. */
 function candidatesOf({ store, group }: StandbyRun, failedNodeIds: readonly string[]): Node[] {
   const view = store.view();
   const failureRank = ({ id }: Node): number => failedNodeIds.indexOf(id);
@@ -102,6 +141,7 @@ function candidatesOf({ store, group }: StandbyRun, failedNodeIds: readonly stri
     .sort(
       (a, b) =>
         failureRank(a) - failureRank(b) ||
+        Number(offersPoints(b)) - Number(offersPoints(a)) ||
         roleRank(a) - roleRank(b) ||
         standbysOn(a) - standbysOn(b),
     )

@@ -1,11 +1,18 @@
-import type { CopiedVolume, Volume, VolumeStandby, VolumeStore } from "@waggle/swarm-state";
+import type {
+  CopiedVolume,
+  EarlierStore,
+  Volume,
+  VolumeStandby,
+  VolumeStore,
+} from "@waggle/swarm-state";
 import { volumeId } from "@waggle/swarm-state/internal";
+import { STANDBY_UNWANTED_MS } from "../../../rules/limits.ts";
 import { STANDBY_LEFTOVERS_MAX } from "../limits.ts";
 
 /** The store that gets the next copy of a standby. */
 export type StandbyTarget = NonNullable<VolumeStandby["target"]>;
 
-/** The change that ends a standby, and deletes its stores. */
+/** The change that ends a standby. Its present stores are deleted, unless they become `earlier` ones. */
 export const NO_STANDBY: VolumeStandby = {
   settings: undefined,
   askedBy: undefined,
@@ -30,7 +37,8 @@ export function copiedOf(volumes: readonly Volume[]): CopiedVolume[] {
 
 /** Applies a change to the standby. The stores that it drops become obsolete. */
 export function withStandby<T extends Volume>(volume: T, change: VolumeStandby): T {
-  const changed = { ...volume.standby, ...change };
+  const merged = { ...volume.standby, ...change };
+  const changed = { ...merged, earlier: lastFew(merged.earlier) };
   const obsolete = new Map<string, VolumeStore>();
   for (const { nodeId, storeId } of [...(changed.obsolete ?? []), ...storesOf(volume.standby)])
     obsolete.set(storeId, { nodeId, storeId });
@@ -44,28 +52,56 @@ export function withStandby<T extends Volume>(volume: T, change: VolumeStandby):
   return { ...volume, standby: isEmpty ? undefined : standby };
 }
 
-/** The volume after the data of its move or failover have arrived. */
-export function afterArrival<T extends Volume>(volume: T): T {
+/** The earlier stores of the volume, with that of its last copy. That one stays for its points, and at least until `untilMs`. */
+export function withCopyAsEarlier({ standby }: Volume, untilMs = 0): readonly EarlierStore[] {
+  const { copy, earlier = [] } = standby ?? {};
+  if (copy === undefined || copy.isLost === true) return earlier;
+  const pointsEndMs = copy.points === undefined ? 0 : copy.atMs + copy.points.keepMs;
+  const kept = {
+    nodeId: copy.nodeId,
+    storeId: copy.storeId,
+    untilMs: Math.max(untilMs, pointsEndMs),
+  };
+  return kept.untilMs === 0 ? earlier : [...earlier, kept];
+}
+
+/** The volume after the data of its move, failover or restore have arrived. */
+export function afterArrival<T extends Volume>(volume: T, nowMs: number): T {
   const { name, nodeId, sinceMs, move } = volume;
   if (move === undefined) return volume;
-  const isFailover = move.failover !== undefined;
+  const { failover, restore, toNodeId } = move;
   const isCopiedMove = move.source?.name === name;
-  if (!isFailover && !isCopiedMove) return volume;
-  const { copy, departures = [] } = volume.standby ?? {};
-  // A store on the new node may share its files with the volume, so it is no copy of them.
-  const isCopyOnNewNode = copy?.nodeId === move.toNodeId;
-  const leavesOldCopy = isFailover && nodeId !== "";
-  return withStandby(volume, {
+  if ((failover ?? restore) === undefined && !isCopiedMove) return volume;
+  const { copy, departures = [], obsolete = [] } = volume.standby ?? {};
+  const leavesOldCopy = (failover ?? restore) !== undefined && nodeId !== "" && nodeId !== toNodeId;
+  const change = {
     target: undefined,
-    copy: isCopyOnNewNode ? undefined : copy,
     problem: undefined,
     departures: leavesOldCopy ? [...departures, { nodeId, sinceMs }] : departures,
-  });
+  };
+  const usesOtherStore = failover !== undefined && failover.storeId !== copy?.storeId;
+  if (restore !== undefined || usesOtherStore) {
+    // The user has chosen other data than those of the copy, and may regret that.
+    const untilMs = nowMs + STANDBY_UNWANTED_MS;
+    const earlier = withCopyAsEarlier(volume, untilMs).filter(
+      ({ storeId }) => storeId !== failover?.storeId,
+    );
+    const used =
+      failover === undefined ? [] : [{ nodeId: toNodeId, storeId: failover.storeId, untilMs }];
+    const leftovers =
+      failover?.hasPoints === true
+        ? { earlier: [...earlier, ...used] }
+        : { earlier, obsolete: [...obsolete, ...used] };
+    return withStandby(volume, { ...change, ...leftovers, copy: undefined });
+  }
+  // A store on the new node is no standby. Without points, it may even share its files with the volume.
+  if (copy?.nodeId !== toNodeId) return withStandby(volume, change);
+  return withStandby(volume, { ...change, copy: undefined, earlier: withCopyAsEarlier(volume) });
 }
 
 /** The stores that a standby uses. */
-function storesOf({ target, copy }: VolumeStandby = {}): VolumeStore[] {
-  return [target, copy].filter((store) => store !== undefined);
+function storesOf({ target, copy, earlier = [] }: VolumeStandby = {}): VolumeStore[] {
+  return [target, copy, ...earlier].filter((store) => store !== undefined);
 }
 
 function lastFew<T>(items: readonly T[] = []): T[] | undefined {

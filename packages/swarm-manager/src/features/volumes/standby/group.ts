@@ -1,8 +1,14 @@
 import type { Node, StandbySettings, View, Volume, VolumeUser } from "@waggle/swarm-state";
-import { conditionsOf, pathOfPin } from "@waggle/swarm-state/internal";
+import {
+  conditionsOf,
+  pathOfPin,
+  POINTS_SINCE,
+  understoodVersion,
+} from "@waggle/swarm-state/internal";
 import { hasPlatform, meetsConstraints } from "../../../planner/placement.ts";
 import { doubtOf } from "../../../planner/volumes/filters.ts";
 import { allUsersOf, volumesOf } from "../../../planner/volumes/users.ts";
+import { wantedPointFor } from "../../../rules/deployment-points.ts";
 import { standbySettingsOf, usableCopyOf } from "../../../rules/standby.ts";
 import { isNodeLost, placeOf, waysOut } from "../../../rules/volume-advice.ts";
 import { nodeNames } from "../../../rules/words.ts";
@@ -14,7 +20,7 @@ export interface Group {
   /** The volumes that have data. */
   readonly created: readonly Volume[];
   readonly users: readonly VolumeUser[];
-  /** The shortest times that the services ask for. `undefined` if none asks for a standby. */
+  /** What the services, or a deployment in progress, ask for. `undefined` if none asks for a standby. */
   readonly settings: StandbySettings | undefined;
   /** The first by name of the services that ask. */
   readonly askedBy: string | undefined;
@@ -24,14 +30,19 @@ export function readGroup(view: View, volumes: readonly Volume[]): Group {
   const users = volumes.flatMap(({ name }) => allUsersOf(view, name));
   const created = volumes.filter(({ isCreated }) => isCreated);
   const wishes = wishesOf(view, users);
-  if (wishes.length === 0)
-    return { volumes, created, users, settings: undefined, askedBy: undefined };
-  const settings = {
-    everyMs: Math.min(...wishes.map(({ everyMs }) => everyMs)),
-    maxPauseMs: Math.min(...wishes.map(({ maxPauseMs }) => maxPauseMs)),
-  };
   const [askedBy] = wishes.map(({ service }) => service).sort();
-  return { volumes, created, users, settings, askedBy };
+  const keepsPoints = wishes.some(({ keepMs }) => keepMs !== undefined);
+  const names = created.map(({ name }) => name);
+  const ofDeployment = keepsPoints ? undefined : wantedPointFor(view, names)?.settings;
+  const all = ofDeployment === undefined ? wishes : [...wishes, ofDeployment];
+  if (all.length === 0) return { volumes, created, users, settings: undefined, askedBy };
+  const keepMs = Math.max(...all.map((each) => each.keepMs ?? 0));
+  const settings = {
+    everyMs: Math.min(...all.map(({ everyMs }) => everyMs)),
+    maxPauseMs: Math.min(...all.map(({ maxPauseMs }) => maxPauseMs)),
+    ...(keepMs > 0 && understoodVersion(view) >= POINTS_SINCE && { keepMs }),
+  };
+  return { volumes, created, users, settings, askedBy: askedBy ?? users[0]?.service.name };
 }
 
 /** The settings of each service of these users that asks for a standby. */
@@ -51,7 +62,7 @@ function wishesOf(
 export function isNeededByMove({ move, standby }: Volume): boolean {
   if (move === undefined) return false;
   const stopsTasks = move.isEarly !== true;
-  return stopsTasks || move.toNodeId === standby?.target?.nodeId;
+  return stopsTasks || move.restore !== undefined || move.toNodeId === standby?.target?.nodeId;
 }
 
 /**
@@ -63,7 +74,11 @@ export function isTurnedOff(view: View, { volumes }: Group, volume: Volume): boo
   if (service === undefined) return false;
   const mounted = volumesOf(view, service);
   if (!volumes.some(({ name }) => mounted.includes(name))) return false;
-  if (volume.standby?.copy === undefined) return true;
+  return volume.standby?.copy === undefined || isAtHome(view, volume);
+}
+
+/** Whether the volume's node is ready, and has its data. Otherwise a copy may be the last one. */
+export function isAtHome(view: View, volume: Volume): boolean {
   const home = nodesWith(view, volume.name).find(({ id }) => id === volume.nodeId);
   return home?.status.state === "ready" && doubtOf(volume) === undefined;
 }

@@ -1,12 +1,15 @@
-import { TaskAccessError, volumeNamed } from "@waggle/swarm-state";
+import { hostnameOf, TaskAccessError, volumeNamed } from "@waggle/swarm-state";
 import type { StandbyCopy, StandbySettings, Volume } from "@waggle/swarm-state";
 import { requireObject } from "../../../require.ts";
+import type { WantedPoint } from "../../../rules/deployment-points.ts";
 import { MOVE_ERROR_CHARS_MAX, STANDBY_CHECK_MS } from "../limits.ts";
+import { failed } from "../moving.ts";
 import { checkNode, checkStores } from "./check.ts";
-import { chooseTarget, presentTarget } from "./choose.ts";
+import { chooseTarget, hasNewCandidate, presentTarget } from "./choose.ts";
 import { copyGroup } from "./copy.ts";
 import { failoverAdvice, whyNoSource } from "./group.ts";
-import { recordCopy, recordProblem, recordSettings, recordTarget } from "./record.ts";
+import { askForPoints, awaitedPoint } from "./points.ts";
+import { recordCopy, recordExpiry, recordProblem, recordSettings, recordTarget } from "./record.ts";
 import { CopyBlockedError, type StandbyRun } from "./run.ts";
 import { firstRetryMs, isComparisonDue, nextCopyAtMs, type RetryState } from "./schedule.ts";
 
@@ -16,6 +19,8 @@ interface WantedStandby {
   readonly volume: Volume;
   readonly settings: StandbySettings;
   readonly retries: RetryState;
+  /** The point that a deployment waits for. */
+  readonly point: WantedPoint | undefined;
 }
 
 /** Does what is due for the standby of a group. Returns the time of the next run. */
@@ -23,32 +28,37 @@ export async function keepStandby(run: StandbyRun, retries: RetryState): Promise
   const { store, clock, group } = run;
   await recordSettings(run);
 
+  const [volume] = group.created;
+  const point = volume && awaitedPoint(run, volume);
   let areStoresWhole = true;
-  if (retries.checkStoresAtMs <= clock.now()) {
+  // A deployment must not wait for a check.
+  if (retries.checkStoresAtMs <= clock.now() && point === undefined) {
+    await recordExpiry(run);
     areStoresWhole = await checkStores(run);
     retries.checkStoresAtMs = clock.now() + STANDBY_CHECK_MS;
   }
 
   const { settings } = group;
-  const [volume] = group.created;
   if (settings === undefined || volume === undefined) return retries.checkStoresAtMs;
-  const standby = { volume, settings, retries };
-  retries.noteSetup({ settings, storeId: presentTarget(run, volume)?.storeId });
+  const standby = { volume, settings, retries, point };
+  retries.noteSetup({ settings, point, storeId: presentTarget(run, volume)?.storeId });
   try {
     const obstacle = whyNoSource(store.view(), group);
     if (obstacle !== undefined) throw new CopyBlockedError(obstacle);
 
-    const goodCopy = areStoresWhole ? goodCopyOf(run, volume) : undefined;
+    const goodCopy = areStoresWhole && point === undefined ? goodCopyOf(run, volume) : undefined;
     const dueAtMs = goodCopy === undefined ? 0 : nextCopyAtMs(goodCopy, settings);
     const startAtMs = Math.max(dueAtMs, retries.retryAtMs);
-    if (startAtMs > clock.now()) return Math.min(startAtMs, retries.checkStoresAtMs);
+    if (startAtMs > clock.now())
+      return point ? startAtMs : Math.min(startAtMs, retries.checkStoresAtMs);
 
     await makeCopy(run, standby);
     retries.noteSuccess();
     return clock.now();
   } catch (error) {
     if (wasInterrupted(run)) return clock.now();
-    await noteProblem(run, standby, error);
+    const isStoreRead = error instanceof TaskAccessError && error.reason === "store-is-read";
+    if (!isStoreRead) await noteProblem(run, standby, error);
     return clock.now() + firstRetryMs(settings);
   }
 }
@@ -56,7 +66,7 @@ export async function keepStandby(run: StandbyRun, retries: RetryState): Promise
 /** The steps of one copy: choose a store, check its node, copy, and record the result. @throws CopyBlockedError, TaskAccessError */
 async function makeCopy(run: StandbyRun, standby: WantedStandby): Promise<void> {
   const { store, clock } = run;
-  const { volume, settings, retries } = standby;
+  const { volume, settings, retries, point } = standby;
   const startMs = clock.now();
   // The choice asks this node too.
   const source = requireObject(store.view(), "node", volume.nodeId);
@@ -75,16 +85,30 @@ async function makeCopy(run: StandbyRun, standby: WantedStandby): Promise<void> 
     storeId,
     maxPauseMs: settings.maxPauseMs,
     isThorough: comparedAtMs === undefined,
+    keepMs: settings.keepMs,
+    name: point?.name,
   };
   const copy = await copyGroup(run, { source, target }, options);
 
-  await recordCopy(run, chosen, copy, { startMs, comparedAtMs });
+  const kept = await askForPoints(run, { node: target, storeId }, settings);
+  if (point !== undefined && kept === undefined)
+    throw failed(`node ${hostnameOf(target)} keeps no points in time. It needs this release`);
+  const askedAtMs = point?.askedAtMs ?? volume.standby?.copy?.points?.askedAtMs;
+  await recordCopy(run, chosen, copy, {
+    startMs,
+    comparedAtMs,
+    points: kept && { ...kept, askedAtMs },
+  });
 }
 
 /** The last copy, unless something is wrong with it or with its store. */
 function goodCopyOf(run: StandbyRun, volume: Volume): StandbyCopy | undefined {
   const { copy, problem } = volume.standby ?? {};
   if (copy === undefined || copy.isLost === true || problem !== undefined) return undefined;
+  const isOfEarlierPin = run.group.created.some(
+    ({ standby, sinceMs }) => (standby?.copy?.source?.sinceMs ?? sinceMs) !== sinceMs,
+  );
+  if (isOfEarlierPin || copy.isDamaged === true || hasNewCandidate(run, volume)) return undefined;
   const isInPresentStore = copy.storeId === presentTarget(run, volume)?.storeId;
   const isNodeDown = run.store.view().get("node", copy.nodeId)?.status.state === "down";
   return isInPresentStore && !isNodeDown ? copy : undefined;
@@ -98,12 +122,12 @@ function validComparisonAtMs({ standby }: Volume, storeId: string): number | und
 
 /** Whether the reconciler has ended the run: a move has begun, a pin has changed, or a node is down. */
 function wasInterrupted({ ended: { signal } }: StandbyRun): boolean {
-  return signal.aborted && !(signal.reason instanceof TaskAccessError);
+  return signal.aborted;
 }
 
 /** Records the problem for users. After a copy that has failed, it also delays the next one. Throws unexpected errors again. */
 async function noteProblem(run: StandbyRun, standby: WantedStandby, error: unknown): Promise<void> {
-  const { volume, settings, retries } = standby;
+  const { volume, settings, retries, point } = standby;
   if (error instanceof CopyBlockedError) {
     await recordProblem(run, { message: error.message.slice(0, MOVE_ERROR_CHARS_MAX) });
     return;
@@ -112,7 +136,7 @@ async function noteProblem(run: StandbyRun, standby: WantedStandby, error: unkno
   const view = run.store.view();
   // This run may have chosen another store.
   const storeId = volumeNamed(view, volume.name)?.standby?.target?.storeId;
-  retries.noteFailure(error, { settings, storeId }, run.clock.now());
+  retries.noteFailure(error, { settings, point, storeId }, run.clock.now());
   const cause = error.message.slice(0, MOVE_ERROR_CHARS_MAX).replace(/\.$/, "");
   const advice = error.code === "not-found" ? failoverAdvice(view, volume) : "";
   const message = `The last attempt failed: ${cause}.${advice}`;

@@ -1,5 +1,5 @@
 import { STANDBY_EVERY_LABEL, volumeNamed } from "@waggle/swarm-state";
-import type { Change, Node, Service, View, Volume } from "@waggle/swarm-state";
+import type { Change, Node, Service, Stack, View, Volume } from "@waggle/swarm-state";
 import {
   forwardAbort,
   type Place,
@@ -9,6 +9,7 @@ import {
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";
 import { groupOf, volumesOf } from "../../../planner/volumes/users.ts";
+import { wantedPointOf } from "../../../rules/deployment-points.ts";
 import { changesOnlyStandby } from "../../../rules/standby.ts";
 import { STANDBY_CHECK_MS, STANDBY_COPIES_AT_ONCE_MAX } from "../limits.ts";
 import { noVolumes } from "../nodes.ts";
@@ -57,11 +58,13 @@ class StandbyReconciler implements LeaderReconciler {
   allKeys(view: View): string[] {
     const asking = [...view.listBy("service", "label", STANDBY_EVERY_LABEL)];
     const names = Array.from(view.listBy("volume", "state", "standby"), ({ name }) => name);
-    return [...names, ...asking.flatMap((service) => volumesOf(view, service))];
+    const wanted = [...view.list("stack")].flatMap((stack) => wantedPointOf(stack)?.volumes ?? []);
+    return [...names, ...wanted, ...asking.flatMap((service) => volumesOf(view, service))];
   }
 
   keysOf(change: Change, view: View): string[] {
     const { object } = change;
+    if (object.kind === "stack") return keysOfStack(object, change);
     if (object.kind === "task" || !hasStandbys(view)) return [];
     // An update never changes the kind of an object.
     const previous = change.type === "update" ? change.previous : undefined;
@@ -148,4 +151,12 @@ function keysOfService(view: View, service: Service, previous: Service | undefin
   if (previous === undefined) return volumesOf(view, service);
   if (deepEqual(previous.spec, service.spec)) return [];
   return [...volumesOf(view, previous), ...volumesOf(view, service)];
+}
+
+/** The volumes of which a deployment has begun or ceased to want a point. */
+function keysOfStack(stack: Stack, change: Change): string[] {
+  const wanted = wantedPointOf(stack);
+  const before = change.type === "update" ? wantedPointOf(change.previous as Stack) : undefined;
+  if (wanted?.askedAtMs === before?.askedAtMs) return [];
+  return [...(wanted?.volumes ?? []), ...(before?.volumes ?? [])];
 }

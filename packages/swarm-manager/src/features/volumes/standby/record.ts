@@ -1,24 +1,56 @@
 // All writes of a standby's run. Each one changes all volumes of the group in one transaction.
-import type { StandbyProblem, Volume, VolumeStandby } from "@waggle/swarm-state";
+import type {
+  EarlierStore,
+  StandbyCopy,
+  StandbyProblem,
+  Volume,
+  VolumeStandby,
+} from "@waggle/swarm-state";
+import { POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
+import { STANDBY_UNWANTED_MS } from "../../../rules/limits.ts";
 import type { ArrivedCopy } from "./copy.ts";
-import { NO_STANDBY, pinsOf, type StandbyTarget, withStandby } from "./fields.ts";
-import { isNeededByMove, isTurnedOff } from "./group.ts";
+import {
+  NO_STANDBY,
+  pinsOf,
+  type StandbyTarget,
+  withCopyAsEarlier,
+  withStandby,
+} from "./fields.ts";
+import { isAtHome, isNeededByMove, isTurnedOff } from "./group.ts";
 import type { StandbyRun } from "./run.ts";
 
-/** Records what the services ask for. If none asks, a volume keeps its last copy, unless a user has turned the standby off. */
+/** Records what the services ask for. If none asks, a volume keeps its last copy. If a user has turned the standby off, for some days only. */
 export async function recordSettings(run: StandbyRun): Promise<void> {
-  const { store, group } = run;
+  const { store, clock, group } = run;
   const { settings, askedBy } = group;
   if (settings !== undefined) {
     await writeStandbys(run, () => ({ settings, askedBy }));
     return;
   }
-  const turnedOff = group.volumes.filter((volume) => isTurnedOff(store.view(), group, volume));
-  const turnedOffIds = new Set(turnedOff.map(({ id }) => id));
-  await writeStandbys(run, ({ id }) =>
-    turnedOffIds.has(id) ? NO_STANDBY : { settings: undefined, problem: undefined },
+  // Earlier managers could not store an earlier store, so the copy stays as it is until all are updated.
+  const canEnd = ({ standby }: Volume): boolean =>
+    standby?.copy === undefined || understoodVersion(store.view()) >= POINTS_SINCE;
+  const turnedOff = group.volumes.filter(
+    (volume) => isTurnedOff(store.view(), group, volume) && canEnd(volume),
   );
+  const turnedOffIds = new Set(turnedOff.map(({ id }) => id));
+  await writeStandbys(run, (volume) =>
+    turnedOffIds.has(volume.id)
+      ? { ...NO_STANDBY, earlier: withCopyAsEarlier(volume, clock.now() + STANDBY_UNWANTED_MS) }
+      : { settings: undefined, problem: undefined },
+  );
+}
+
+/** Gives up the earlier stores whose time is over. They stay while their volume is not safe on its node. */
+export async function recordExpiry(run: StandbyRun): Promise<void> {
+  const view = run.store.view();
+  await writeStandbys(run, (volume) => {
+    const mayExpire = isAtHome(view, volume);
+    const isKept = ({ nodeId, untilMs }: EarlierStore): boolean =>
+      view.get("node", nodeId) !== undefined && (!mayExpire || untilMs > run.clock.now());
+    return { earlier: volume.standby?.earlier?.filter(isKept) };
+  });
 }
 
 /** Records the store before it is created, so that it can be deleted after a crash. Returns false if the run is outdated. */
@@ -26,15 +58,18 @@ export function recordTarget(run: StandbyRun, target: StandbyTarget): Promise<bo
   return writeStandbys(run, () => ({ target }));
 }
 
-/** Records whether the node of a store still has it. */
+/** Records whether the node of a store still has it, and whether it is whole. */
 export async function recordStoreCheck(
   run: StandbyRun,
   storeId: string,
-  { isLost }: { readonly isLost: boolean },
+  state: "whole" | "damaged" | "lost",
 ): Promise<void> {
+  const isLost = state === "lost" || undefined;
+  const isDamaged =
+    (state === "damaged" && understoodVersion(run.store.view()) >= POINTS_SINCE) || undefined;
   await writeStandbys(run, ({ standby }) => {
-    if (standby?.copy?.storeId !== storeId) return {};
-    return { copy: { ...standby.copy, isLost: isLost ? true : undefined } };
+    if (standby?.copy?.storeId === storeId) return { copy: { ...standby.copy, isLost, isDamaged } };
+    return isLost ? { earlier: standby?.earlier?.filter((each) => each.storeId !== storeId) } : {};
   });
 }
 
@@ -46,7 +81,11 @@ export async function recordCopy(
   {
     startMs,
     comparedAtMs,
-  }: { readonly startMs: number; readonly comparedAtMs?: number | undefined },
+    points,
+  }: Pick<StandbyCopy, "points"> & {
+    readonly startMs: number;
+    readonly comparedAtMs?: number | undefined;
+  },
 ): Promise<void> {
   const nowMs = run.clock.now();
   const copy = {
@@ -58,12 +97,16 @@ export async function recordCopy(
     pauseMs,
     tookMs: nowMs - startMs,
     comparedAtMs: comparedAtMs ?? nowMs,
+    ...(points && { points }),
   };
-  await writeStandbys(run, ({ name, sinceMs }) => {
+  await writeStandbys(run, (volume) => {
+    const { name, sinceMs, standby } = volume;
     const copied = volumes.find((each) => each.name === name);
     if (copied === undefined) return { problem: undefined };
     const source = { sinceMs, identity: copied.identity };
-    return { problem: undefined, copy: { ...copy, source } };
+    const earlier =
+      standby?.copy?.storeId === storeId ? standby.earlier : withCopyAsEarlier(volume);
+    return { problem: undefined, copy: { ...copy, source }, earlier };
   });
 }
 

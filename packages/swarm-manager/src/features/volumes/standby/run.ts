@@ -1,5 +1,5 @@
-import type { Node, VolumeAccess } from "@waggle/swarm-state";
-import { withDeadline } from "@waggle/swarm-state/internal";
+import { type Node, TaskAccessError, type VolumeAccess } from "@waggle/swarm-state";
+import { forwardAbort, withDeadline } from "@waggle/swarm-state/internal";
 import type { MoveContext } from "../attempt.ts";
 import { STANDBY_ASK_MS_MAX } from "../limits.ts";
 import type { Group } from "./group.ts";
@@ -28,4 +28,29 @@ export function askNode<T>(
     async (signal) => call(open(node, signal)),
     ended.signal,
   );
+}
+
+/** Runs long work on nodes. It ends if it does not call `progress` for `silenceMs`. @throws TaskAccessError */
+export async function whileAdvancing<T>(
+  { clock, ended }: StandbyRun,
+  silenceMs: number,
+  work: (signal: AbortSignal, progress: () => void) => Promise<T>,
+): Promise<T> {
+  const own = new AbortController();
+  const unlink = forwardAbort(ended.signal, own);
+  const noProgress = new TaskAccessError("unavailable", `no progress for ${silenceMs / 1_000} s`);
+  const startDeadline = (): (() => void) => clock.setTimer(silenceMs, () => own.abort(noProgress));
+  let cancelDeadline = startDeadline();
+  try {
+    return await work(own.signal, () => {
+      cancelDeadline();
+      cancelDeadline = startDeadline();
+    });
+  } catch (error) {
+    throw own.signal.reason === noProgress ? noProgress : error;
+  } finally {
+    cancelDeadline();
+    unlink();
+    own.abort();
+  }
 }

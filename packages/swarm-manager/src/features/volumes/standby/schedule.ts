@@ -1,4 +1,9 @@
-import type { StandbyCopy, StandbySettings, TaskAccessError } from "@waggle/swarm-state";
+import type {
+  DeploymentPoint,
+  StandbyCopy,
+  StandbySettings,
+  TaskAccessError,
+} from "@waggle/swarm-state";
 import { Backoff } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import {
@@ -31,6 +36,7 @@ export function firstRetryMs({ everyMs }: StandbySettings): number {
 interface CopySetup {
   readonly settings: StandbySettings;
   readonly storeId: string | undefined;
+  readonly point?: DeploymentPoint | undefined;
 }
 
 /** A copy that has reached its nodes may have paused the tasks, so its failure has longer delays. */
@@ -55,7 +61,7 @@ export class RetryState {
     return this.#failure?.retryAtMs ?? 0;
   }
 
-  /** Ends the delay if the settings or the store have changed, because the next copy may then succeed. */
+  /** Ends the delay if the settings or the store have changed, because the next copy may then succeed. A deployment gets an attempt too. */
   noteSetup(setup: CopySetup): void {
     if (!deepEqual(this.#failure?.setup, setup)) this.#failure = undefined;
   }

@@ -1,0 +1,53 @@
+import type { Deployment, DeploymentFailure, Stack } from "@waggle/swarm-state";
+import { deepEqual } from "../../internal/deep-equal.ts";
+import { deadlineOfPoint, neededPoint, volumesWithoutPoint } from "./data/point-first.ts";
+import { advanceData, dataProgressText } from "./data/rollback-steps.ts";
+import { awaitedJobs } from "./earlier-jobs.ts";
+import type { Rollout } from "./rollout.ts";
+import type { Times } from "./verdict.ts";
+import type { Writing } from "./write-service.ts";
+
+/** The next step of what a deployment does with data. */
+export type DataStep =
+  | { readonly type: "record"; readonly change: Pick<Deployment, "point" | "data"> }
+  | { readonly type: "wait"; readonly untilMs: number }
+  | { readonly type: "fail"; readonly failure: DeploymentFailure };
+
+/** A deployment takes a point, and a rollback restores its data, before either writes a service. `undefined` when that is done. */
+export function dataStep(writing: Writing, stack: Stack, times: Times): DataStep | undefined {
+  const { rollout } = writing;
+  const { data, point, skipsPoint } = stack.deployment;
+  if (data !== undefined && data.phase !== "done") {
+    const next = advanceData(writing, data, times.beganAtMs);
+    if (typeof next === "string")
+      return { type: "fail", failure: { service: stack.name, message: next } };
+    return deepEqual(next, data)
+      ? { type: "wait", untilMs: Infinity }
+      : { type: "record", change: { data: next } };
+  }
+  if (skipsPoint === true || point?.isTaken === true) return undefined;
+  if (point === undefined) {
+    const isUntouched = stack.progress.every(({ state }) => state === "waiting");
+    // A point in the middle of an earlier migration would be of little use.
+    const isItsTurn = isUntouched && awaitedJobs(rollout).length === 0;
+    const needed = isItsTurn ? neededPoint(rollout, times.nowMs) : undefined;
+    return needed && { type: "record", change: { point: needed } };
+  }
+  const [first] = volumesWithoutPoint(rollout.view, point)
+    .map((volume) => deadlineOfPoint(stack, volume, times))
+    .sort((a, b) => a.atMs - b.atMs);
+  if (first === undefined)
+    return { type: "record", change: { point: { ...point, isTaken: true } } };
+  return first.atMs > times.nowMs
+    ? { type: "wait", untilMs: first.atMs }
+    : { type: "fail", failure: first.failure };
+}
+
+/** What the services of a deployment wait for meanwhile. */
+export function dataWaitText({ view }: Rollout, { point, data }: Deployment): string | undefined {
+  if (data !== undefined && data.phase !== "done") return dataProgressText(view, data);
+  if (point === undefined || point.isTaken === true) return undefined;
+  const problem = volumesWithoutPoint(view, point).find(({ standby }) => standby?.problem)?.standby
+    ?.problem;
+  return `waits for a point in time of ${point.volumes.join(", ")}${problem ? `. ${problem.message.replace(/\.$/, "")}` : ""}`;
+}

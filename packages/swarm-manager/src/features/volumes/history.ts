@@ -1,0 +1,146 @@
+import { volumeNamed } from "@waggle/swarm-state";
+import type { StoreHistory, View, VolumeStore } from "@waggle/swarm-state";
+import { withDeadline } from "@waggle/swarm-state/internal";
+import type { ControlContext } from "../../control/method.ts";
+import { groupOf } from "../../planner/volumes/users.ts";
+import { allStoresOf } from "../../rules/stores.ts";
+import { placeOf } from "../../rules/volume-advice.ts";
+import { exactTimeText } from "../../rules/exact-time.ts";
+import { namedNode } from "../../rules/words.ts";
+import type { HistoryEntry, VolumeHistory } from "./api.ts";
+import { HISTORY_ASK_MS_MAX } from "./limits.ts";
+import { bytesOf, measure } from "./measure.ts";
+import { messageOf } from "./moving.ts";
+import { nodesWith } from "./views.ts";
+
+/** How a manager reaches the copies on nodes. */
+export type HistoryAsker = Pick<ControlContext, "clock" | "openData" | "openVolumes">;
+
+/** Ends the name of a volume with the data that a restore or a failover has replaced. */
+const ASIDE = /^before-(?:restore|failover)-[\da-z]{8}$/;
+
+/** The id of the data that a move has set aside. It is the same for all volumes of the move. */
+export function asideIdOf(kind: "restore" | "failover", groupId: string): string {
+  return `before-${kind}-${groupId.slice(0, 8)}`;
+}
+
+export function asideNameOf(name: string, asideId: string): string {
+  return `${name.slice(0, 200)}-${asideId}`;
+}
+
+/** Asks the nodes for all copies of a volume but the one in use. The state says only whom to ask. Never rejects. */
+export async function historyOf(
+  asker: HistoryAsker,
+  view: View,
+  name: string,
+): Promise<VolumeHistory> {
+  const [volumes, ...answers] = await Promise.all([
+    otherVolumesOf(asker, view, name),
+    ...allStoresOf(view, name).map((store) => pointsIn(asker, view, { ...store, name })),
+  ]);
+  const entries = [...answers.flatMap((answer) => answer.entries), ...volumes];
+  return {
+    entries: entries.sort((a, b) => (b.atMs ?? 0) - (a.atMs ?? 0)),
+    warnings: [...new Set(answers.flatMap(({ warnings }) => warnings))],
+    isIncomplete: answers.some(({ isIncomplete }) => isIncomplete) || undefined,
+  };
+}
+
+async function pointsIn(
+  asker: HistoryAsker,
+  view: View,
+  { nodeId, storeId, name }: VolumeStore & { readonly name: string },
+): Promise<VolumeHistory> {
+  const place = placeOf(view, nodeId);
+  const answer = await askStore(asker, view, { nodeId, storeId });
+  if (typeof answer === "string")
+    return {
+      entries: [],
+      warnings: [`The points on ${place} are not listed${answer}.`],
+      isIncomplete: true,
+    };
+  if (answer?.names.includes(name) !== true) return { entries: [], warnings: [] };
+  const others = companionsAmong(view, name, answer.names);
+  const entries = answer.points.map((point): HistoryEntry => ({
+    ...point,
+    nodeId,
+    storeId,
+    isWholeCopy: point === answer.points.at(-1),
+    volume: name,
+    others,
+  }));
+  if (answer.gaveUpAtMs === undefined) return { entries, warnings: [] };
+  const when = exactTimeText(answer.gaveUpAtMs);
+  return {
+    entries,
+    warnings: [`The disk of ${place} was full at ${when}, so old points were given up.`],
+  };
+}
+
+/** A text says why there is no answer. It continues a sentence that has named the node and its state. */
+async function askStore(
+  { clock, openVolumes }: HistoryAsker,
+  view: View,
+  { nodeId, storeId }: VolumeStore,
+): Promise<StoreHistory | undefined | string> {
+  const node = view.get("node", nodeId);
+  if (node === undefined) return undefined;
+  if (node.status.state === "down") return "";
+  if (clock === undefined || openVolumes === undefined) return ": this manager cannot reach it";
+  try {
+    return await withDeadline(clock, HISTORY_ASK_MS_MAX, async (signal) => {
+      const { points } = openVolumes(node, signal);
+      if (points === undefined) return ": it needs this release, and a running Docker Engine";
+      return points.history(storeId);
+    });
+  } catch (error) {
+    return `: ${messageOf(error)}`;
+  }
+}
+
+/** The data that restores and failovers have set aside, and the old copies on other nodes. */
+async function otherVolumesOf(
+  asker: HistoryAsker,
+  view: View,
+  name: string,
+): Promise<HistoryEntry[]> {
+  const prefix = asideNameOf(name, "");
+  const pinnedId = volumeNamed(view, name)?.nodeId ?? "";
+  const holders = nodesWith(view, name);
+  const nodes = new Set([...holders, ...[view.get("node", pinnedId) ?? []].flat()]);
+  const questions = [...nodes].flatMap((node) => {
+    const names = node.description?.engine.volumes?.items.map((item) => item.name) ?? [];
+    const asides = names
+      .filter((each) => each.startsWith(prefix) && ASIDE.test(each.slice(prefix.length)))
+      .map((place) => {
+        const id = place.slice(prefix.length);
+        const ending = `-${id}`;
+        const together = names.filter((each) => each.endsWith(ending));
+        return { node, place, id, together: together.map((each) => each.slice(0, -ending.length)) };
+      });
+    if (node.id === pinnedId || !holders.includes(node)) return asides;
+    return [
+      ...asides,
+      { node, place: name, id: `on-${namedNode(view, node.id).name}`, together: names },
+    ];
+  });
+  return (await measure(asker, questions))
+    .filter(({ answer }) => answer !== "missing")
+    .map(({ node, place, id, together, answer }) => ({
+      id,
+      nodeId: node.id,
+      volume: place,
+      atMs: typeof answer === "object" ? answer.changedAtMs : undefined,
+      bytes: bytesOf(answer),
+      others: volumeNamed(view, name) ? companionsAmong(view, name, together) : [],
+    }));
+}
+
+/** Those of `names` that go back together with the volume: all that its services use too. Without a pin, that is not known, so all do. */
+function companionsAmong(view: View, name: string, names: readonly string[]): string[] {
+  const volume = volumeNamed(view, name);
+  const group = volume && volume.nodeId !== "" ? groupOf(view, volume) : undefined;
+  return names.filter(
+    (other) => other !== name && (group?.some((each) => each.name === other) ?? true),
+  );
+}

@@ -1,0 +1,68 @@
+import { TaskAccessError, type View } from "@waggle/swarm-state";
+import { storeVolumeName, withDeadline } from "@waggle/swarm-state/internal";
+import type { ControlContext } from "../../control/method.ts";
+import { ControlError, precondition } from "../../errors.ts";
+import { requireObject } from "../../require.ts";
+import { isNodeLost, placeOf } from "../../rules/volume-advice.ts";
+import { REMOVAL_MS_MAX } from "./limits.ts";
+import { movingVolumes } from "./moving.ts";
+import { withStandby } from "./standby/fields.ts";
+
+/** Deletes a store that gets no further copies, with all its volumes and points. @throws ControlError */
+export async function removeStore(
+  { store, clock, openVolumes }: ControlContext,
+  storeId: string,
+): Promise<void> {
+  if (openVolumes === undefined || clock === undefined)
+    throw new ControlError("unimplemented", "this manager cannot reach the volumes of nodes");
+  const node = await store.update((tx) => requireObject(tx, "node", nodeOfUnused(tx, storeId)));
+  try {
+    await withDeadline(clock, REMOVAL_MS_MAX, async (signal) => {
+      const { copies } = openVolumes(node, signal);
+      if (copies === undefined)
+        throw new TaskAccessError("failed", "it cannot reach its Docker Engine");
+      await copies.remove(storeId);
+    });
+  } catch (cause) {
+    if (!(cause instanceof TaskAccessError)) throw cause;
+    const code = cause.code === "unavailable" ? "unavailable" : "failed-precondition";
+    const message = `deleting ${storeVolumeName(storeId)} failed on ${placeOf(store.view(), node.id)}: ${cause.message}.`;
+    throw new ControlError(code, message, { cause });
+  }
+  await store.update((tx) => {
+    for (const volume of [...tx.listBy("volume", "standby", storeId)]) {
+      const earlier = volume.standby?.earlier?.filter((each) => each.storeId !== storeId);
+      tx.update(withStandby(volume, { earlier }));
+    }
+  });
+}
+
+function nodeOfUnused(view: View, storeId: string): string {
+  const name = storeVolumeName(storeId);
+  const volumes = [...view.listBy("volume", "standby", storeId)];
+  const owner = volumes.find(({ standby }) =>
+    [standby?.copy?.storeId, standby?.target?.storeId].includes(storeId),
+  );
+  if (owner !== undefined)
+    throw precondition(
+      `${name} is the standby copy of volume ${owner.name}. Nothing changed. Turn that standby off first, or remove the volume.`,
+    );
+  if (
+    movingVolumes(view).some(
+      ({ move }) => (move.failover ?? move.restore?.point)?.storeId === storeId,
+    )
+  )
+    throw precondition(`a volume is being restored from ${name}. Nothing changed.`);
+  const earlier = volumes.flatMap(({ standby }) => standby?.earlier ?? []);
+  const nodeId =
+    earlier.find((each) => each.storeId === storeId)?.nodeId ??
+    [...view.list("node")].find(({ description }) =>
+      description?.engine.volumes?.stored?.some((each) => each.storeId === storeId),
+    )?.id;
+  if (nodeId === undefined) throw new ControlError("not-found", `no node has a copy ${name}`);
+  if (isNodeLost(view, nodeId))
+    throw precondition(
+      `${name} is on ${placeOf(view, nodeId)}, and cannot be deleted there now. Nothing changed.`,
+    );
+  return nodeId;
+}

@@ -1,0 +1,23 @@
+import { type Transaction, type Volume, volumeNamed } from "@waggle/swarm-state";
+import { groupOf } from "../../../planner/volumes/users.ts";
+import type { MovingVolume } from "../moving.ts";
+import { afterArrival, pinsOf, withStandby } from "../standby/fields.ts";
+import { isInPlace, setNode } from "../writes.ts";
+
+/**
+ * Ends the restore of a volume with a new pin. A new pin usually needs a new store. But the data are on the same node as
+ * before, so no late copy of other data can arrive. The standby keeps its store then, and its points stay in one line.
+ */
+export function arriveRestored(tx: Transaction, volume: MovingVolume): void {
+  const createdInGroup = (member: Volume): Volume[] =>
+    groupOf(tx, member).filter(({ isCreated }) => isCreated);
+  const target = volume.standby?.target;
+  const keepsStore = isInPlace(volume) && target?.pins === pinsOf(createdInGroup(volume));
+  const arrived = keepsStore ? volume : afterArrival(volume, tx.nowMs);
+  setNode(tx, arrived, { nodeId: volume.move.toNodeId, isCreated: true });
+  const restored = volumeNamed(tx, volume.name);
+  if (!keepsStore || restored === undefined) return;
+  const group = createdInGroup(restored);
+  for (const member of group)
+    tx.update(withStandby(member, { target: { ...target, pins: pinsOf(group) } }));
+}

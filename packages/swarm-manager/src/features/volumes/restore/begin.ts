@@ -1,0 +1,155 @@
+import { volumeNamed } from "@waggle/swarm-state";
+import type { Transaction, View, Volume, VolumeMove, VolumeRestore } from "@waggle/swarm-state";
+import { isVolumeName, pathOfPin, stageName } from "@waggle/swarm-state/internal";
+import { ControlError, invalid, precondition } from "../../../errors.ts";
+import { VolumePins } from "../../../planner/volumes/pins.ts";
+import { requireObject } from "../../../require.ts";
+import { isNodeLost, placeOf } from "../../../rules/volume-advice.ts";
+import type { HistoryEntry, VolumeHistory, VolumeRestoreRequest } from "../api.ts";
+import { requireFewMoves, requireResting } from "../begin-move.ts";
+import { cancelCompanions } from "../moving.ts";
+import { offersPoints } from "../nodes.ts";
+import { validateTarget } from "../validate.ts";
+import { writeMove } from "../writes.ts";
+
+/** The `point` that means the data as they are now. */
+export const PRESENT = "now";
+
+/** One volume that a restore replaces. */
+export interface Restoration {
+  readonly name: string;
+  readonly source: NonNullable<VolumeMove["source"]>;
+  readonly restore: VolumeRestore;
+}
+
+/** @throws ControlError `invalid-argument` */
+export function validateRestore({
+  name,
+  into = name,
+  point,
+  uploadId,
+}: VolumeRestoreRequest): void {
+  for (const each of [name, into]) {
+    if (pathOfPin(each) !== undefined)
+      throw invalid(
+        `${each} is a path of the host, of which Waggle keeps no points. Nothing changed.`,
+      );
+    if (!isVolumeName(each))
+      throw invalid("a volume's name has 2 to 255 letters, digits and signs _.-");
+  }
+  if ((point === undefined) === (uploadId === undefined))
+    throw invalid("a restore needs either a point or an upload. Nothing changed.");
+  if (point === PRESENT && into === name)
+    throw invalid("the present data can go only into another volume. Nothing changed.");
+}
+
+/** The volumes that a request replaces, and where their data are. @throws ControlError */
+export function restorationsOf(
+  view: View,
+  { name, into = name, point = "", uploadId, nodeId = "", only = false }: VolumeRestoreRequest,
+  history: VolumeHistory,
+): Restoration[] {
+  if (uploadId !== undefined)
+    return [{ name: into, source: { nodeId, name: stageName(uploadId) }, restore: {} }];
+  if (point === PRESENT) return [{ name: into, source: presentDataOf(view, name), restore: {} }];
+  const entry = requireEntry(history, name, point);
+  const others = only || into !== name ? [] : entry.others;
+  return [
+    { ...restorationOf(entry, name, name), name: into },
+    ...others.map((other) => restorationOf(entry, name, other)),
+  ];
+}
+
+/** `entry` is from the history of the volume `listed`, and has the volume `name` too. */
+export function restorationOf(entry: HistoryEntry, listed: string, name: string): Restoration {
+  const { nodeId, storeId, id, atMs, volume } = entry;
+  // Volumes that were set aside together have the same ending.
+  const source = { nodeId, name: name + volume.slice(listed.length) };
+  return {
+    name,
+    source,
+    restore: { atMs, point: storeId === undefined ? undefined : { storeId, id } },
+  };
+}
+
+/** @throws ControlError `not-found` */
+export function requireEntry(history: VolumeHistory, name: string, id: string): HistoryEntry {
+  const entry = history.entries.find((each) => each.id === id);
+  if (entry !== undefined) return entry;
+  throw new ControlError(
+    "not-found",
+    [
+      `volume ${name} has no point ${id}. Nothing changed. See \`swarm-node volume history ${name}\`.`,
+      ...history.warnings,
+    ].join(" "),
+  );
+}
+
+/**
+ * Stores one move for all restorations, whose id is `groupId`. Each volume stays on its node. Only if that is lost, or the
+ * volume is new, it goes to `nodeId`, or else to where its data are. @throws ControlError
+ */
+export function beginRestore(
+  tx: Transaction,
+  restorations: readonly Restoration[],
+  { groupId, nodeId, newId }: { groupId: string; nodeId?: string | undefined; newId: () => string },
+): void {
+  requireFewMoves(tx);
+  for (const [at, { name, source, restore }] of restorations.entries()) {
+    endStrandedMove(tx, volumeNamed(tx, name));
+    requireResting(tx, volumeNamed(tx, name));
+    if (isNodeLost(tx, source.nodeId))
+      throw precondition(`these data are on ${placeOf(tx, source.nodeId)}. Nothing changed.`);
+    const target = requireObject(tx, "node", homeOf(tx, name, nodeId) ?? nodeId ?? source.nodeId);
+    validateTarget(tx, name, target);
+    if (!offersPoints(target))
+      throw precondition(
+        `${placeOf(tx, target.id)} needs this release to restore a volume. Nothing changed.`,
+      );
+    writeMove(tx, name, {
+      id: at === 0 ? groupId : newId(),
+      groupId,
+      toNodeId: target.id,
+      source,
+      restore,
+      replaces: true,
+      isEarly: true,
+      attempt: 0,
+      phase: "checking",
+      copiedBytes: 0,
+    });
+  }
+}
+
+/** A move cannot end without its source. */
+function endStrandedMove(tx: Transaction, volume: Volume | undefined): void {
+  if (volume === undefined || !isNodeLost(tx, volume.move?.source?.nodeId ?? "")) return;
+  cancelCompanions(tx, volume);
+  tx.update({ ...volume, move: undefined });
+}
+
+/** The node that has the volume, unless that is lost. @throws ControlError if the user has asked for another one. */
+function homeOf(view: View, name: string, wantedId: string | undefined): string | undefined {
+  const { nodeIds, copies = [] } = new VolumePins(view).homeOf(name);
+  if (nodeIds.length + copies.length > 1 && wantedId === undefined)
+    throw precondition(
+      `several nodes have a volume ${name}. Nothing changed. Choose one with --node.`,
+    );
+  const [homeId] = nodeIds;
+  if (homeId === undefined || nodeIds.length > 1 || isNodeLost(view, homeId)) return undefined;
+  if (wantedId === undefined || wantedId === homeId) return homeId;
+  throw precondition(
+    `volume ${name} is on ${placeOf(view, homeId)}, and a restore does not move it. Nothing changed. Leave out --node.`,
+  );
+}
+
+function presentDataOf(view: View, name: string): Restoration["source"] {
+  const { nodeIds, isCreated, partialImportId, move } = new VolumePins(view).homeOf(name);
+  const [nodeId] = nodeIds;
+  const isSettled = partialImportId === undefined && move === undefined;
+  if (nodeId !== undefined && nodeIds.length === 1 && isCreated && isSettled)
+    return { nodeId, name };
+  throw precondition(
+    `volume ${name} is not on one node now, or its data are in doubt. Nothing changed. See \`swarm-node volume ls --all\`.`,
+  );
+}

@@ -1,0 +1,44 @@
+// What a standby's run does for points in time.
+import type { Node, StandbyPoints, StandbySettings, Volume } from "@waggle/swarm-state";
+import { type WantedPoint, wantedPointFor } from "../../../rules/deployment-points.ts";
+import { askNode, type StandbyRun } from "./run.ts";
+
+/** The point that a deployment waits for. */
+export function awaitedPoint(
+  { store, group }: StandbyRun,
+  volume: Volume,
+): WantedPoint | undefined {
+  const names = group.created.map(({ name }) => name);
+  const wanted = wantedPointFor(store.view(), names);
+  return wanted !== undefined && !hasPoint(volume, wanted) && wanted.isTaken !== true
+    ? wanted
+    : undefined;
+}
+
+export function hasPoint(
+  { standby }: Volume,
+  { askedAtMs }: Pick<WantedPoint, "askedAtMs">,
+): boolean {
+  return (standby?.copy?.points?.askedAtMs ?? -Infinity) >= askedAtMs;
+}
+
+/** What the store has after a copy. `undefined` if it keeps no points. @throws TaskAccessError */
+export async function askForPoints(
+  run: StandbyRun,
+  { node, storeId }: { readonly node: Node; readonly storeId: string },
+  { keepMs }: StandbySettings,
+): Promise<StandbyPoints | undefined> {
+  if (keepMs === undefined) return undefined;
+  const history = await askNode(run, node, async ({ points }) => points?.history(storeId));
+  const [oldest] = history?.points ?? [];
+  if (history === undefined || oldest === undefined) return undefined;
+  const { points, gaveUpAtMs } = history;
+  return {
+    keepMs,
+    count: points.length,
+    oldestAtMs: oldest.atMs,
+    bytes: points.slice(0, -1).reduce((sum, { ownBytes }) => sum + ownBytes, 0),
+    gaveUpAtMs,
+    damagedAtMs: points.findLast(({ damage }) => damage !== undefined)?.atMs,
+  };
+}
