@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
-import { addAbortSignal } from "node:stream";
+import { addAbortSignal, type Readable } from "node:stream";
 import type { Client, NodeSpecJson } from "@waggle/client";
 import { writeWhole } from "@waggle/client/internal";
 import { systemDisk } from "@waggle/node/internal";
@@ -125,15 +125,9 @@ export async function sendBackup(
   io: CliIo,
 ): Promise<Restored> {
   const { file, keyFile } = options;
-  if (file === "-" && (keyFile ?? "-") === "-")
-    throw refusal(
-      "with the backup on standard input, --key-file must name a file. Nothing changed.",
-    );
-  const usesUnlockKey = file !== "-" && (await checkFile(file)).usesUnlockKey;
-  const key =
-    keyFile === undefined ? await askForKey(io, usesUnlockKey) : await readKeyFile(keyFile, io);
+  const { content, key } = await openBackupFile(file, keyFile, io);
   const how = { key, signal: io.signal, timeoutMs: RESTORE_TIMEOUT_MS, say: progressLines(io) };
-  const restored = await restoreSwarm(client, addAbortSignal(io.signal, await openArchive(file)), {
+  const restored = await restoreSwarm(client, content, {
     ...options,
     ...how,
   }).catch(explainInterrupt(io, "interrupted. Run the command again to continue."));
@@ -144,6 +138,22 @@ export async function sendBackup(
         "With a backup that has volumes, run this command again to continue, if necessary with --node NODE.",
     );
   return restored;
+}
+
+/** The bytes of a backup, and its key from a file or from the user. */
+export async function openBackupFile(
+  file: string,
+  keyFile: string | undefined,
+  io: CliIo,
+): Promise<{ readonly content: Readable; readonly key: string }> {
+  if (file === "-" && (keyFile ?? "-") === "-")
+    throw refusal(
+      "with the backup on standard input, --key-file must name a file. Nothing changed.",
+    );
+  const usesUnlockKey = file !== "-" && (await checkFile(file)).usesUnlockKey;
+  const key =
+    keyFile === undefined ? await askForKey(io, usesUnlockKey) : await readKeyFile(keyFile, io);
+  return { key, content: addAbortSignal(io.signal, await openArchive(file)) };
 }
 
 async function askForKey(io: CliIo, usesUnlockKey: boolean): Promise<string> {

@@ -2,11 +2,17 @@ import { type Command, InvalidArgumentError } from "commander";
 import type { Filters } from "@waggle/client";
 import type { CliIo } from "../io/cli-io.ts";
 
-const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
+const UNIT_MS: Readonly<Record<string, number>> = {
+  ms: 1,
+  s: 1_000,
+  m: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+};
 
 /** Reads a duration with units, such as `1m30s` or `0.5s`, as milliseconds. `undefined` for other texts. */
 export function readDurationMs(text: string): number | undefined {
-  const parts = [...text.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h)/gy)];
+  const parts = [...text.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h|d)/gy)];
   if (text === "" || parts.map(([part]) => part).join("") !== text) return undefined;
   return parts.reduce((sum, [, count, unit = ""]) => sum + Number(count) * (UNIT_MS[unit] ?? 0), 0);
 }

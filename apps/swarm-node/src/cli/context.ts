@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connectFailure } from "@waggle/node/internal";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { type Client, ClientError, createClient, isClientError } from "@waggle/client";
+import { type FullClient, ClientError, createClient, isClientError } from "@waggle/client";
 import { type Context, currentContext, findContext, onAbort } from "@waggle/client/internal";
 import { isDataDirectoryLocked, sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
 import { codeOf, messageOf } from "../errors.ts";
@@ -131,7 +131,7 @@ export class CliCommand extends Command {
   /** The action of a command that reads data from the node, and prints them as text or as JSON. */
   printAction<T>(
     render: (data: T, options: TableOptions) => string,
-    read: (client: Client, ...args: never[]) => Promise<T>,
+    read: (client: FullClient, ...args: never[]) => Promise<T>,
   ): this {
     return this.formatOption().clientAction(async (client, ...args) =>
       print(await read(client, ...args), render, this.opts(), this.#io),
@@ -139,7 +139,7 @@ export class CliCommand extends Command {
   }
 
   /** Like `action`, with a client of the node before the arguments and options. Short names arrive as full names. */
-  clientAction(run: (client: Client, ...args: never[]) => Promise<void>): this {
+  clientAction(run: (client: FullClient, ...args: never[]) => Promise<void>): this {
     return this.action(() =>
       withClient(this, this.#io, async (client) => {
         await expandArguments(this, client, this.#io);
@@ -156,7 +156,7 @@ export class CliCommand extends Command {
 export async function withClient<T>(
   command: Command,
   io: CliIo,
-  use: (client: Client) => Promise<T>,
+  use: (client: FullClient) => Promise<T>,
 ): Promise<T> {
   const options = command.optsWithGlobals<GlobalOptions>();
   const context = selectContext(options, io);
@@ -173,7 +173,7 @@ export async function withClient<T>(
 async function withLocalClient<T>(
   options: GlobalOptions,
   io: CliIo,
-  use: (client: Client) => Promise<T>,
+  use: (client: FullClient) => Promise<T>,
 ): Promise<T> {
   const path = clientSocketPath(options, io);
   await awaitStartingNode(path, directoryOf(options, path, io), io);

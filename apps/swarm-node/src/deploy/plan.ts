@@ -6,7 +6,7 @@ import type {
   StackPlanJson,
 } from "@waggle/client";
 import type { Project } from "@waggle/compose";
-import type { FolderPlan, VolumeFill } from "@waggle/deploy";
+import type { DeployResult, FolderPlan, VolumeFill } from "@waggle/deploy";
 import { counted, renderLines, sizeText } from "../io/output.ts";
 import { sourceText } from "../io/revisions.ts";
 import { outageLines } from "./outage.ts";
@@ -16,11 +16,17 @@ const SIGNS = { create: "+", update: "~", remove: "-", run: ">" } as const;
 /** One line for each object that changes, with its differences below it. */
 export function renderPlan(name: string, plan: StackPlanJson, source?: RevisionSourceJson): string {
   const { Changes: changes } = plan;
-  if (changes.length === 0) return `No changes: the stack ${name} is up to date.\n`;
+  if (changes.length === 0)
+    return plan.Restores
+      ? `No service of the stack ${name} changes.\n`
+      : `No changes: the stack ${name} is up to date.\n`;
   const restarts = changes.reduce((sum, change) => sum + change.Restarts, 0);
   const lines = [
     `Plan for the stack ${name}:`,
     ...sourceLines(plan, source),
+    ...(plan.Point
+      ? [`  > take the point ${plan.Point.Name} of ${plan.Point.Volumes.join(", ")}`]
+      : []),
     ...changes.flatMap(linesOf),
     `${counted(changes.length, "change")}; ${restarts === 0 ? "nothing restarts" : counted(restarts, "task restarts", "tasks restart")}.`,
   ];
@@ -66,7 +72,16 @@ function subjectOf({ Kind, Name, Target, Services }: StackDataJson): string {
 }
 
 function factsOf(
-  { Pinned, Node, Forecast, OtherNodes, StartsEmpty, Bytes, StandbyEveryMs }: StackDataJson,
+  {
+    Pinned,
+    Node,
+    Forecast,
+    OtherNodes,
+    StartsEmpty,
+    Bytes,
+    StandbyEveryMs,
+    StandbyKeepMs,
+  }: StackDataJson,
   fill: VolumeFill | undefined,
 ): string[] {
   // A fill pins the volume to the node of the plan.
@@ -79,16 +94,30 @@ function factsOf(
     ...(StartsEmpty ? [start] : Bytes === undefined ? [] : [sizeText(Bytes)]),
     ...(OtherNodes.length === 0 ? [] : [`${others} ${OtherNodes.join(", ")}`]),
     ...(StandbyEveryMs === undefined ? [] : [`standby copy every ${everyText(StandbyEveryMs)}`]),
+    ...(StandbyKeepMs === undefined ? [] : [`points in time for ${everyText(StandbyKeepMs)}`]),
   ];
 }
 
 /** Unlike an age, a setting is not rounded. */
 function everyText(ms: number): string {
-  return ms % 3_600_000 === 0
-    ? `${ms / 3_600_000} h`
-    : ms % 60_000 === 0
-      ? `${ms / 60_000} min`
-      : `${ms / 1_000} s`;
+  if (ms > 86_400_000 && ms % 86_400_000 === 0) return `${ms / 86_400_000} days`;
+  if (ms % 3_600_000 === 0) return `${ms / 3_600_000} h`;
+  return ms % 60_000 === 0 ? `${ms / 60_000} min` : `${ms / 1_000} s`;
+}
+
+/** Names the data that a rollback has restored, as the managers have recorded them. */
+export async function describeRestoredData(
+  { stacks }: Client,
+  { stack, revision }: Pick<DeployResult, "stack" | "revision">,
+): Promise<string> {
+  const { RestoredData: restored = [] } =
+    (await stacks.history(stack)).find(({ Number }) => Number === revision) ?? {};
+  return renderLines(
+    restored.map(
+      ({ Volume, Time, Replaced }) =>
+        `Volume ${Volume} has its data of ${Time.replace(/\.\d+/, "")}. The later ones are kept as ${Replaced} in \`swarm-node volume history ${Volume}\`.`,
+    ),
+  );
 }
 
 /** Names the volumes that the plan could not know: only a node sees the `VOLUME`s of an image. */

@@ -6,7 +6,7 @@ import { type ApplyOptions, deployProject, type DeployResult, rollBackStack } fr
 import { repeatWhileDown } from "@waggle/deploy/internal";
 import type { CliIo } from "../io/cli-io.ts";
 import { describeAddresses, printRoutes, type StackIo } from "./addresses.ts";
-import { describeNewVolumes, describeSharedVolumes } from "./plan.ts";
+import { describeNewVolumes, describeRestoredData, describeSharedVolumes } from "./plan.ts";
 import { createProgressPrinter } from "./progress.ts";
 
 /** The options that both commands have. */
@@ -21,8 +21,14 @@ export interface ApplyFlags {
 export interface DeployFlags extends ApplyFlags {
   readonly message?: string;
   readonly rollback: boolean;
+  readonly point: boolean;
   /** In nanoseconds. */
   readonly timeout?: number;
+}
+
+/** The options of `stack rollback`. */
+export interface RollbackFlags extends ApplyFlags {
+  readonly withData: boolean;
 }
 
 export async function runDeploy(
@@ -36,6 +42,7 @@ export async function runDeploy(
   const result = await deployProject(client, project, {
     ...optionsOf(flags, io),
     message: flags.message,
+    withoutPoint: !flags.point,
     onFailure: flags.rollback ? "rollback" : "stop",
     timeoutMs: flags.timeout && flags.timeout / 1e6,
     onEvent: (event) => {
@@ -50,12 +57,21 @@ export async function runDeploy(
 export async function runRollback(
   client: Client,
   stack: string,
-  flags: ApplyFlags & { readonly revision?: number | undefined },
+  flags: RollbackFlags & { readonly revision?: number | undefined },
   io: CliIo,
 ): Promise<void> {
   const emit = createProgressPrinter(stack, io);
-  const options = { ...optionsOf(flags, io), revision: flags.revision, onEvent: emit };
-  await printResult({ ...io, client, emit }, await rollBackStack(client, stack, options), flags);
+  const options = {
+    ...optionsOf(flags, io),
+    revision: flags.revision,
+    withData: flags.withData,
+    onEvent: emit,
+  };
+  const result = await rollBackStack(client, stack, options);
+  const stackIo = { ...io, client, emit };
+  if (flags.withData && !flags.detach && result.revision !== undefined)
+    io.out(await repeatWhileDown(stackIo, () => describeRestoredData(client, result)));
+  await printResult(stackIo, result, flags);
 }
 
 /** @throws InvalidArgumentError if the plan could not be confirmed. */

@@ -16,8 +16,13 @@ export function sourceText(name: string, source: RevisionSourceJson | undefined)
   return text === "" ? name : `${name}, ${text}`;
 }
 
-export function stateOf({ State: state, RollbackTo: restored }: RevisionJson): string {
-  return restored === undefined ? state : `${state} (rollback to ${restored})`;
+export function stateOf({
+  State: state,
+  RollbackTo: restored,
+  RestoredData: data,
+}: RevisionJson): string {
+  if (restored === undefined) return state;
+  return `${state} (rollback to ${restored}${data === undefined ? "" : ", with data"})`;
 }
 
 /** The table of `stack history`. */

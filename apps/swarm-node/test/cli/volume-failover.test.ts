@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { PinnedVolumeJson, VolumeStandbyJson } from "@waggle/client";
+import type { PinnedVolumeJson, VolumeHistoryEntryJson, VolumeStandbyJson } from "@waggle/client";
 import { confirmFailover } from "../../src/cli/commands/volume-failover.ts";
 
 const Copy = {
@@ -17,20 +17,27 @@ const Copy = {
 interface Case {
   readonly state?: string;
   readonly standby?: VolumeStandbyJson;
+  readonly entries?: readonly VolumeHistoryEntryJson[];
   readonly yes?: boolean;
   /** Absent without a terminal. */
   readonly answer?: boolean;
 }
 
 /** Resolves to what the user has read. */
-async function ask({ state = "down", standby, yes = false, answer }: Case): Promise<string> {
+async function ask({
+  state = "down",
+  standby,
+  yes = false,
+  answer,
+  entries = [],
+}: Case): Promise<string> {
   const volume = (Name: string, ID: string): PinnedVolumeJson => ({
     ...{ Name, Services: [ID === "1" ? "db" : "web"], FormerNodes: [] },
     Node: { ID: "a", Hostname: "a", State: state },
     Standby: standby ?? { State: "late", Copy: { ...Copy, ID } },
   });
   const volumes = {
-    inspect: (name: string) => Promise.resolve(volume(name, "1")),
+    history: () => Promise.resolve({ Entries: entries, Warnings: [] }),
     list: () => Promise.resolve([volume("rows", "1"), volume("log", "1"), volume("files", "2")]),
   };
   let text = "";
@@ -46,6 +53,16 @@ test("a failover first shows the copy, its other volumes, and the loss", async (
       "These volumes are in the same copy, and come too: log.\n" +
       "db will start on b, without all that was written after that time.\n",
   );
+});
+
+test.each([
+  ["the time that the node reports for the standby's copy", undefined],
+  ["a copy that the swarm has only found", { State: "starting" }],
+])("a failover shows %s", async (_title, standby) => {
+  const entry = { ...Copy, Time: "2026-05-04T03:04:00Z", Volume: "rows", Others: [] };
+  const entries = [{ ...entry, Store: "waggle-copy-1", WholeCopy: true }];
+  const text = await ask({ yes: true, entries, ...(standby && { standby }) });
+  expect(text).toContain("is on node b. It is from 2026-05-04 03:04:00 UTC");
 });
 
 test("a failover from a node that runs names the move", async () => {

@@ -30,7 +30,7 @@ async function deploy({ takenOn = "", replicas = 1, hasTask = true, isRouteClose
   let printed = "";
   const print = (text: string) => void (printed += text);
   const io = { out: print, err: print, env: {}, signal: AbortSignal.any([]) };
-  const flags = { yes: true, dryRun: false, detach: false, force: false };
+  const flags = { yes: true, dryRun: false, detach: false, force: false, withData: false };
   await runRollback(client, "shop", flags, io).catch((error: unknown) =>
     print(`error: ${messageOf(error)}`),
   );

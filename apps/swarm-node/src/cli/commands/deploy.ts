@@ -18,6 +18,7 @@ export function addDeployCommand(program: CliCommand, io: CliIo): void {
       "describes the revision in `stack history` (default: the subject of the Git commit)",
     )
     .option("--no-rollback", "leave a failed deployment as it is, to look into it")
+    .option("--no-point", "take no point in time of the volumes first")
     .option("--timeout <duration>", "how long each service may take to become ready", duration)
     .clientAction(async (client, flags: DeployFlags) => {
       const { runDeploy } = await import("../../deploy/run.ts");

@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError } from "commander";
 import type { Client, RevisionJson } from "@waggle/client";
 import { servicesOfStack, STACK_LABEL } from "@waggle/client/internal";
-import type { ApplyFlags } from "../../deploy/run.ts";
+import type { RollbackFlags } from "../../deploy/run.ts";
 import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
 import { ago, byName, renderLines } from "../../io/output.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
@@ -71,10 +71,16 @@ export function addStackCommands(program: CliCommand, io: CliIo): void {
 
 function addRollbackCommand(stack: CliCommand, io: CliIo): void {
   const rollback = withStackArgument(withApplyOptions(stack.command("rollback")))
-    .description("return to an earlier revision. Data in volumes stay as they are")
+    .description(
+      "return to an earlier revision. Data in volumes stay as they are, unless you add --with-data",
+    )
+    .flag(
+      "--with-data",
+      "also return the volumes to their last point in time of that revision; later writes are kept aside",
+    )
     .argument("[revision]", "its number (default: the last good one before this)", readRevision);
   rollback.clientAction(
-    async (client, given: Name, number: number | undefined, flags: ApplyFlags) => {
+    async (client, given: Name, number: number | undefined, flags: RollbackFlags) => {
       const { requireConsent, runRollback } = await import("../../deploy/run.ts");
       requireConsent(flags, io);
       // A single number is a revision, unless a stack has this name.

@@ -2,11 +2,15 @@ import { InvalidArgumentError, Option } from "commander";
 import { type CliIo, progressLines } from "../../io/cli-io.ts";
 import { readDurationMs } from "../arguments.ts";
 import type { CliCommand } from "../context.ts";
+import { NODE_NAME, resolveSelf } from "../objects.ts";
+import { findEntry, POINT } from "./volume-history.ts";
 
 interface ExportOptions {
   readonly output?: string;
   readonly maxPause?: number;
   readonly asIs: boolean;
+  readonly point?: string;
+  readonly node?: string;
 }
 
 export function maxPauseOption(): Option {
@@ -24,12 +28,30 @@ export function addExportCommand(volume: CliCommand, nameHelp: string, io: CliIo
     .subcommand("export", "write the content of a volume at one instant as a tar archive")
     .argument("<volume>", nameHelp)
     .option("-o, --output <file>", "a new file (default: standard output)")
+    .option("--point <point>", `take earlier data: ${POINT}`)
+    .addOption(
+      new Option(
+        "--node <node>",
+        `take the old copy or the standby copy on this node: ${NODE_NAME}`,
+      ).conflicts("point"),
+    )
     .addOption(maxPauseOption())
     .flag("--as-is", "make no copy and no pause, and take the files while they change")
     .clientAction(async (client, name: string, options: ExportOptions) => {
       const { saveArchive } = await import("../../io/archives.ts");
       const { exportVolume } = await import("@waggle/node/internal/backups");
-      const how = { maxPauseMs: options.maxPause, asIs: options.asIs, signal: io.signal };
+      const point =
+        options.point === undefined
+          ? undefined
+          : findEntry(await client.volumes.history(name), name, options.point).ID;
+      const node = options.node && (await resolveSelf(client, options.node));
+      const how = {
+        point,
+        node,
+        maxPauseMs: options.maxPause,
+        asIs: options.asIs,
+        signal: io.signal,
+      };
       await saveArchive(exportVolume(client, name, how, progressLines(io)), options.output);
     });
 }

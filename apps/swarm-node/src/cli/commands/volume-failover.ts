@@ -1,38 +1,99 @@
 import { InvalidArgumentError } from "commander";
-import type { Client } from "@waggle/client";
+import type { FullClient, PinnedVolumeJson, VolumeHistoryEntryJson } from "@waggle/client";
+import { isNotFound } from "@waggle/client/internal";
 import type { CliIo } from "../../io/cli-io.ts";
 import { formatAge, renderLines } from "../../io/output.ts";
+import type { CliCommand } from "../context.ts";
+import { DETACH, follow } from "./volume-follow.ts";
 
-/** Shows what a failover of the volume would lose, and asks. Without a copy, the managers refuse with the reason. */
+interface FailoverOptions {
+  readonly allowDamage: boolean;
+  readonly yes: boolean;
+  readonly detach: boolean;
+}
+
+/** The copy that a failover would use. `Store` is absent if it is the standby's own. */
+type Copy = Pick<VolumeHistoryEntryJson, "Node" | "Time" | "AgeMs" | "Others" | "Store">;
+
+/** `volume failover` */
+export function addFailoverCommand(volume: CliCommand, nameHelp: string, io: CliIo): void {
+  volume
+    .subcommand(
+      "failover",
+      "start the tasks of a volume from its standby copy, after its node was lost. Writes since that copy are lost",
+    )
+    .argument("<volume>", nameHelp)
+    .flag("--allow-damage", "use the copy also if some of its files differ from their originals")
+    .flag("-y, --yes", "do not ask; needed without a terminal")
+    .flag("-d, --detach", DETACH)
+    .clientAction(async (client, name: string, options: FailoverOptions) => {
+      const store = await confirmFailover(client, { name, yes: options.yes }, io);
+      // Managers of earlier releases refuse the parameter.
+      const allowDamage = options.allowDamage || undefined;
+      await follow(
+        client,
+        await client.volumes.failover(name, { store, allowDamage }),
+        options,
+        io,
+      );
+    });
+}
+
+/** Shows what a failover of the volume would lose, and asks. Resolves to the store that it has shown, unless that is the standby's own. */
 export async function confirmFailover(
-  { volumes }: { readonly volumes: Pick<Client["volumes"], "inspect" | "list"> },
+  { volumes }: { readonly volumes: Pick<FullClient["volumes"], "history" | "list"> },
   { name, yes }: { readonly name: string; readonly yes: boolean },
   io: Pick<CliIo, "err" | "confirm">,
-): Promise<void> {
-  const { Node: node, Standby: standby } = await volumes.inspect(name);
-  const copy = standby?.Copy;
+): Promise<string | undefined> {
+  const all = await volumes.list();
+  const { Node: node, Standby: standby } = all.find(({ Name }) => Name === name) ?? {};
+  // Managers of earlier releases have no history.
+  const history = await volumes.history(name).catch((error: unknown) => {
+    if (!isNotFound(error)) throw error;
+  });
+  const copy = copyOf(name, all, history?.Entries ?? []);
   if (copy === undefined) {
-    const reason = standby?.Problem ?? "See `swarm-node volume ls` for other copies.";
+    const reason =
+      history?.Warnings[0] ?? standby?.Problem ?? "See `swarm-node volume ls` for other copies.";
     throw new Error(`volume ${name} has no standby copy. Nothing changed. ${reason}`);
   }
-  const group = (await volumes.list()).filter(({ Standby }) => Standby?.Copy?.ID === copy.ID);
-  const others = group.map(({ Name }) => Name).filter((other) => other !== name);
+  const { Others: others, Time = "", AgeMs = 0 } = copy;
+  const group = all.filter(({ Name }) => Name === name || others.includes(Name));
   const services = [...new Set(group.flatMap(({ Services }) => Services))].join(", ");
-  const [to, time] = [copy.Node.Hostname, copy.Time.replace("T", " ").slice(0, 19)];
+  const [to, time] = [copy.Node.Hostname, Time.replace("T", " ").slice(0, 19)];
+  const isElsewhere = node !== undefined && node.ID !== copy.Node.ID;
   const lines = [
-    `The standby copy of ${name} is on node ${to}. It is from ${time} UTC, ${formatAge(copy.AgeMs)} ago.`,
+    `The standby copy of ${name} is on node ${to}. It is from ${time} UTC, ${formatAge(AgeMs)} ago.`,
     others.length > 0 && `These volumes are in the same copy, and come too: ${others.join(", ")}.`,
     `${services || "The next task"} will start on ${to}, without all that was written after that time.`,
-    node !== undefined &&
+    isElsewhere &&
       !["down", "removed"].includes(node.State) &&
       `Warning: node ${node.Hostname} is not down. If it has the data, this loses no write: \`swarm-node volume move ${name} ${to}\`.`,
+    ...(copy.Store === undefined ? [] : (history?.Warnings ?? [])),
   ];
   io.err(renderLines(lines.filter((line) => line !== false)));
-  if (yes) return;
-  if (io.confirm === undefined)
+  if (!yes && io.confirm === undefined)
     throw new InvalidArgumentError(
       "there is no terminal to confirm the failover. Nothing changed. Add --yes to start it.",
     );
-  if (!(await io.confirm("Start from this copy?")))
+  if (!yes && !(await io.confirm?.("Start from this copy?")))
     throw new Error("the failover was not started. Nothing changed.");
+  return copy.Store;
+}
+
+/** The copy of the standby, with the time that its node reports. Without one, the newest that a node has. */
+function copyOf(
+  name: string,
+  all: readonly PinnedVolumeJson[],
+  entries: readonly VolumeHistoryEntryJson[],
+): Copy | undefined {
+  const copies = entries.filter(({ WholeCopy }) => WholeCopy === true);
+  const recorded = all.find(({ Name }) => Name === name)?.Standby?.Copy;
+  if (recorded === undefined) return copies[0];
+  const others = all.filter(
+    ({ Name, Standby }) => Name !== name && Standby?.Copy?.ID === recorded.ID,
+  );
+  const { Node, Time, AgeMs } =
+    copies.find(({ Store }) => Store?.endsWith(recorded.ID)) ?? recorded;
+  return { Node, Time, AgeMs, Others: others.map(({ Name }) => Name) };
 }

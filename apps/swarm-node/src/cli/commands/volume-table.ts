@@ -12,7 +12,7 @@ const CELLS = {
   "FORMER NODES": (volume) => formerNodesOf(volume).map(nodeText).join(", "),
   "OTHER COPIES": otherCopiesText,
   CHANGED: changeTimesText,
-  STATUS: (volume) => (volume.Unpinned === true ? "not pinned" : statusOf(volume)),
+  STATUS: (volume) => (volume.Unpinned === true ? unpinnedText(volume) : statusOf(volume)),
 } satisfies Record<string, (volume: PinnedVolumeJson) => string>;
 
 type Heading = keyof typeof CELLS;
@@ -51,7 +51,9 @@ export function renderVolumes(
 
 /** The status comes last, because only the last column is never cut. */
 function terminalHead(volumes: readonly PinnedVolumeJson[]): Heading[] {
-  const hasStandbys = volumes.some(({ Standby }) => Standby !== undefined);
+  const hasStandbys = volumes.some(
+    ({ Standby, OtherStores }) => (Standby ?? OtherStores) !== undefined,
+  );
   const standby: Heading[] = hasStandbys ? ["STANDBY"] : [];
   // The time matters only in comparison with another copy.
   const hasOtherCopies = volumes.some((volume) => otherCopiesOf(volume).length > 0);
@@ -121,9 +123,16 @@ function otherCopiesText(volume: PinnedVolumeJson): string {
     .join(", ");
 }
 
-function standbyText({ Standby: standby }: PinnedVolumeJson): string {
+function standbyText({ Standby: standby, OtherStores: [other] = [] }: PinnedVolumeJson): string {
+  if (standby === undefined && other !== undefined)
+    return `${nodeText(other.Node)}, ${other.Until === undefined ? "found" : `kept until ${other.Until.slice(0, 10)}`}`;
   if (standby?.Copy === undefined) return standby?.State ?? "";
   return `${nodeText(standby.Copy.Node)}, ${formatAge(standby.Copy.AgeMs)} old`;
+}
+
+function unpinnedText({ Name, Copies = [], OtherStores }: PinnedVolumeJson): string {
+  if (Copies.length > 0 || OtherStores === undefined) return "not pinned";
+  return `not pinned; to use the standby copy: swarm-node volume failover ${Name}`;
 }
 
 export function nodeText(node: VolumeNodeJson | undefined): string {
@@ -138,6 +147,8 @@ export function statusOf(volume: PinnedVolumeJson): string {
       move.Problem === undefined || move.Phase !== "checking"
         ? ""
         : ` (last attempt: ${move.Problem})`;
+    if (move.Restore === true)
+      return `restoring on ${nodeText(move.To)}: ${move.Phase}${move.TasksRun === true ? " while its tasks run" : ""}${copied}${problem}`;
     const verb = move.Failover === true ? "failing over" : "moving";
     const early =
       move.Phase === "copying" ? " while its tasks run" : " the nodes, and loading images";

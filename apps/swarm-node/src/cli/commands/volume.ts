@@ -1,7 +1,6 @@
 import { Option } from "commander";
-import type { Client, PinnedVolumeJson } from "@waggle/client";
-import { type CliIo, explainInterrupt } from "../../io/cli-io.ts";
-import { byName, oneLine } from "../../io/output.ts";
+import type { CliIo } from "../../io/cli-io.ts";
+import { byName } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
 import { NODE_NAME, removeEach, resolveSelf } from "../objects.ts";
 import {
@@ -12,10 +11,12 @@ import {
   SKIP_QUESTION,
 } from "./confirm-deletion.ts";
 import { addExportCommand } from "./volume-export.ts";
-import { confirmFailover } from "./volume-failover.ts";
+import { addFailoverCommand } from "./volume-failover.ts";
+import { DETACH, follow } from "./volume-follow.ts";
 import { measureCopies, newerDataWarnings, releaseText } from "./volume-newer.ts";
-import { nodeText, renderVolumes, statusOf } from "./volume-table.ts";
-import { removeVolume, untilUsersRun } from "./volume-tasks.ts";
+import { addRestoreCommands } from "./volume-restore.ts";
+import { renderVolumes } from "./volume-table.ts";
+import { removeVolume } from "./volume-tasks.ts";
 
 interface MoveOptions {
   readonly replace: boolean;
@@ -28,9 +29,8 @@ interface MoveOptions {
 }
 
 const NAME = "its name, or its key in the Compose project of this folder";
-const DETACH = "do not wait; the managers go on, and `volume ls` shows how far they are";
 
-/** `volume ls | rm | move | failover | export | import | release` */
+/** `volume ls | rm | move | failover | history | restore | export | import | release` */
 export function addVolumeCommands(program: CliCommand, io: CliIo): void {
   const volume = program.subcommand("volume", "manage the local volumes that are pinned to a node");
   volume
@@ -77,7 +77,8 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
       for (const warning of newerDataWarnings(before, move)) io.err(`Warning: ${warning}\n`);
       await follow(client, begun, options, io);
     });
-  addFailoverCommand(volume, io);
+  addFailoverCommand(volume, NAME, io);
+  addRestoreCommands(volume, NAME, io);
   addArchiveCommands(volume, io);
   volume
     .subcommand(
@@ -88,21 +89,6 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
     .clientAction(async (client, name: string) => {
       await client.volumes.release(name);
       io.out(releaseText(name, await measureCopies(client)));
-    });
-}
-
-function addFailoverCommand(volume: CliCommand, io: CliIo): void {
-  volume
-    .subcommand(
-      "failover",
-      "start the tasks of a volume from its standby copy, after its node was lost. Writes since that copy are lost",
-    )
-    .argument("<volume>", NAME)
-    .flag("-y, --yes", "do not ask; needed without a terminal")
-    .flag("-d, --detach", DETACH)
-    .clientAction(async (client, name: string, options: MoveOptions) => {
-      await confirmFailover(client, { name, yes: options.yes }, io);
-      await follow(client, await client.volumes.failover(name), options, io);
     });
 }
 
@@ -132,49 +118,4 @@ function addArchiveCommands(volume: CliCommand, io: CliIo): void {
       const begun = await client.volumes.import(name, await openArchive(file), how);
       await follow(client, begun, options, io);
     });
-}
-
-/** Shows the progress of a move until it has ended, and its tasks run again. */
-async function follow(
-  client: Client,
-  begun: PinnedVolumeJson,
-  { detach }: MoveOptions,
-  io: CliIo,
-): Promise<void> {
-  const { Name: name } = begun;
-  for (const warning of begun.Warnings ?? []) io.err(`Warning: ${oneLine(warning)}\n`);
-  if (detach) {
-    io.out(`${name}\n`);
-    return;
-  }
-  const group = begun.Move?.GroupID;
-  const others = (group === undefined ? [] : await client.volumes.list())
-    .filter(({ Name, Move }) => Name !== name && Move?.GroupID === group)
-    .map(({ Name }) => Name);
-  const isFailover = begun.Move?.Failover === true;
-  if (others.length > 0 && !isFailover)
-    io.err(`${name}: its services also mount ${others.join(", ")}, so all move together\n`);
-  let shown = "";
-  const onProgress = (volume: PinnedVolumeJson): void => {
-    const line = `${name}: ${oneLine(statusOf(volume))}\n`;
-    if (line !== shown) io.err((shown = line));
-  };
-  const { Node: node } = await client.volumes
-    .waitForMove(begun, { onProgress, signal: io.signal })
-    .catch(explainInterrupt(io, "interrupted. The managers go on: see `swarm-node volume ls`."));
-  for (const each of [name, ...others]) io.out(`Volume ${each} is on node ${nodeText(node)}.\n`);
-  // After a restore, the former node of a volume may never have had it.
-  const hadCopy = begun.Copies?.some(({ Node }) => Node.ID === begun.Node?.ID) ?? true;
-  if (
-    hadCopy &&
-    begun.Node !== undefined &&
-    begun.Node.State !== "removed" &&
-    begun.Node.ID !== node?.ID
-  )
-    io.out(
-      isFailover
-        ? `The later writes stay on node ${nodeText(begun.Node)}. No task uses them, also if that node returns.\n`
-        : `Node ${nodeText(begun.Node)} keeps its copy, which no task uses.\n`,
-    );
-  if (begun.Move !== undefined) await untilUsersRun(client, [name, ...others], io);
 }

@@ -1,0 +1,203 @@
+import { type Command, InvalidArgumentError } from "commander";
+import type { FullClient, PinnedVolumeJson } from "@waggle/client";
+import type { CliIo } from "../../io/cli-io.ts";
+import { ago, renderLines } from "../../io/output.ts";
+import type { CliCommand } from "../context.ts";
+import { NODE_NAME, resolveSelf } from "../objects.ts";
+import { expandNames } from "../short-names.ts";
+import { DETACH, follow } from "./volume-follow.ts";
+import { describeEntry, findEntry, POINT, renderVolumeHistory } from "./volume-history.ts";
+
+interface RestoreOptions {
+  readonly into?: string | undefined;
+  readonly backup?: string;
+  readonly keyFile?: string;
+  readonly node?: string;
+  readonly only: boolean;
+  readonly yes: boolean;
+  readonly detach: boolean;
+}
+
+/** The data that a restore brings. */
+interface Source {
+  /** Continues "gets the data of". */
+  readonly text: string;
+  /** The volumes that go back too. */
+  readonly others: readonly string[];
+  readonly warning?: string | undefined;
+  begin(node: string | undefined): Promise<PinnedVolumeJson>;
+}
+
+/** `volume history | restore` */
+export function addRestoreCommands(volume: CliCommand, nameHelp: string, io: CliIo): void {
+  volume
+    .subcommand(
+      "history",
+      "list the points in time of a volume, and its other copies, as their nodes report them",
+    )
+    .argument("<volume>", nameHelp)
+    .tableOption()
+    .printAction(renderVolumeHistory, ({ volumes }, name: string) => volumes.history(name));
+  volume
+    .subcommand(
+      "restore",
+      "give a volume earlier data, from a point in time or a backup file. Its tasks stop for a moment, and the replaced data are kept aside",
+    )
+    .argument("<volume>", nameHelp)
+    .argument("[point]", `${POINT} (default, with --into: the present data)`)
+    .option(
+      "--into <volume>",
+      "give the data to this volume, which need not exist; the first one is not touched",
+    )
+    .option(
+      "--backup <file>",
+      "take the volume from a file of `backup --all`, or - for standard input",
+    )
+    .option(
+      "--key-file <path>",
+      "file with the key of the backup (default: read the key from standard input)",
+    )
+    .option(
+      "--node <node>",
+      `for a new volume, or one whose node is lost: ${NODE_NAME} (default: the one with the data)`,
+    )
+    .flag(
+      "--only",
+      "leave the other volumes of its services as they are (default: they go back too)",
+    )
+    .flag("-y, --yes", "do not ask; needed without a terminal")
+    .flag("-d, --detach", DETACH)
+    .clientAction(
+      async (
+        client,
+        name: string,
+        point: string | undefined,
+        options: RestoreOptions,
+        command: Command,
+      ) => {
+        if (options.into === "")
+          throw new InvalidArgumentError("the name after --into is empty. Nothing changed.");
+        const [into] = await expandNames(
+          command,
+          "volume",
+          options.into === undefined ? [] : [options.into],
+          { client, io },
+        );
+        await restore(client, { name, point }, { ...options, into }, io);
+      },
+    );
+}
+
+async function restore(
+  client: FullClient,
+  { name, point }: { readonly name: string; readonly point: string | undefined },
+  options: RestoreOptions,
+  io: CliIo,
+): Promise<void> {
+  const { into = name, backup } = options;
+  if (backup !== undefined && point !== undefined)
+    throw new InvalidArgumentError("name either a point or --backup. Nothing changed.");
+  const source =
+    backup === undefined
+      ? await pointSource(client, { name, point }, options)
+      : await backupSource(client, name, { ...options, backup }, io);
+  const names = [into, ...source.others];
+  const before = (await client.volumes.list({ all: true })).filter(({ Name }) =>
+    names.includes(Name),
+  );
+  await confirm(source, { names, before }, options, io);
+
+  const begun = await source.begin(options.node && (await resolveSelf(client, options.node)));
+  const hadData = before.some(({ Copies = [] }) => Copies.length > 0);
+  await follow(client, begun, options, io, ({ Node: node }) => {
+    const aside = `before-restore-${(begun.Move?.GroupID ?? "").slice(0, 8)}`;
+    const wasHere = before.some(({ Copies }) => Copies?.some((copy) => copy.Node.ID === node?.ID));
+    return renderLines([
+      ...names.map(
+        (each) => `Volume ${each} on node ${node?.Hostname} has the data of ${source.text}.`,
+      ),
+      ...(hadData && wasHere
+        ? [
+            `The replaced data are kept in ${names.map((each) => `${each}-${aside}`).join(", ")}, until you run \`swarm-node volume rm\`.`,
+            `To undo this: swarm-node volume restore ${into} ${aside}`,
+          ]
+        : []),
+    ]);
+  });
+}
+
+async function pointSource(
+  { volumes }: FullClient,
+  { name, point }: { readonly name: string; readonly point: string | undefined },
+  { into, only }: RestoreOptions,
+): Promise<Source> {
+  if (point === undefined && into === undefined)
+    throw new InvalidArgumentError(
+      `name a point or a time, or add --backup. Nothing changed. \`swarm-node volume history ${name}\` lists the points.`,
+    );
+  if (point === undefined || point === "now")
+    return {
+      text: `${name} as it is now`,
+      others: [],
+      begin: (node) => volumes.restore(name, "now", { into, node }),
+    };
+  const entry = findEntry(await volumes.history(name), name, point);
+  const isInPlace = (into ?? name) === name;
+  return {
+    text: isInPlace ? describeEntry(entry) : `${name} at ${describeEntry(entry)}`,
+    others: isInPlace && !only ? entry.Others : [],
+    warning:
+      entry.Damage &&
+      `Warning: ${entry.Damage}. If that affects these files, the restore fails, and changes nothing.`,
+    begin: (node) => volumes.restore(name, entry.ID, { into, node, only }),
+  };
+}
+
+async function backupSource(
+  { volumes }: FullClient,
+  name: string,
+  { backup, keyFile, into = name }: RestoreOptions & { readonly backup: string },
+  io: CliIo,
+): Promise<Source> {
+  const { openBackupFile } = await import("../../backup.ts");
+  const { readVolumeOfBackup } = await import("@waggle/node/internal/backups");
+  const { content, key } = await openBackupFile(backup, keyFile, io);
+  const { atMs, archive } = await readVolumeOfBackup(content, key, name);
+  const time = new Date(atMs).toISOString().replace(/\.\d+/, "");
+  return {
+    text: `${name} in the backup of ${time}, ${ago(time)}`,
+    others: [],
+    begin: (node) => {
+      io.err(`${into}: uploading\n`);
+      return volumes.restoreArchive(into, archive, { node, signal: io.signal });
+    },
+  };
+}
+
+/** Shows what the restore replaces, and asks. A new volume replaces nothing, so it needs no answer. */
+async function confirm(
+  { text, warning }: Source,
+  {
+    names,
+    before,
+  }: { readonly names: readonly string[]; readonly before: readonly PinnedVolumeJson[] },
+  { yes }: RestoreOptions,
+  io: CliIo,
+): Promise<void> {
+  const services = [...new Set(before.flatMap(({ Services }) => Services))];
+  const lines = [
+    `${names.join(", ")} will get the data of ${text}.`,
+    services.length > 0 &&
+      `${services.join(", ")} will stop for a moment, and start without all other writes.`,
+    before.length > 0 && "The present data are kept aside, so you can undo this.",
+    warning,
+  ];
+  io.err(renderLines(lines.filter((line) => typeof line === "string")));
+  if (yes || before.length === 0) return;
+  if (io.confirm === undefined)
+    throw new InvalidArgumentError(
+      "there is no terminal to confirm the restore. Nothing changed. Add --yes to start it.",
+    );
+  if (!(await io.confirm("Restore these data?")))
+    throw new Error("the restore was not started. Nothing changed.");
+}
