@@ -45,6 +45,7 @@ import {
 } from "./volumes/methods.ts";
 import { createVolumeReconciler } from "./volumes/reconciler.ts";
 import { createStandbyCleaner } from "./volumes/standby/cleaner.ts";
+import { createStandbyImageLoader } from "./volumes/standby/images.ts";
 import { createStandbyReconciler } from "./volumes/standby/reconciler.ts";
 
 /** The reads that the features add to the control API. */
@@ -83,6 +84,7 @@ const FEATURES = [
   { writes: since(10, volumeRemovals) },
   { writes: since(13, volumeFailovers), reconciler: createStandbyReconciler },
   { reconciler: createStandbyCleaner },
+  { reconciler: createStandbyImageLoader },
   { reconciler: createPinConfirmer },
   { writes: since(14, backupWrites) },
   { reads: volumeHistories, writes: since(14, volumeRestores) },

@@ -96,3 +96,12 @@ export const HISTORY_ASK_MS_MAX = 8_000;
 
 /** Time for the leader to begin a restore or a failover, which first asks the nodes. */
 export const HISTORY_ANSWER_MS = 20_000;
+
+/** Volumes whose images the nodes of their standby copies load at the same time. */
+export const STANDBY_IMAGES_AT_ONCE_MAX = 2;
+
+/** Time for the node of a standby copy to load the images of one volume. */
+export const STANDBY_IMAGE_MS_MAX = 1_800_000;
+
+/** How often that node is asked again to load the same images. For a tag without a digest, it asks the registry each time. */
+export const STANDBY_IMAGE_AGAIN_MS = 3_600_000;

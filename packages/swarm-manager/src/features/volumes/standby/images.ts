@@ -1,0 +1,79 @@
+import { executorFor, volumeNamed } from "@waggle/swarm-state";
+import type { ImageRequest, Node, View } from "@waggle/swarm-state";
+import { imageRequestOf, withDeadline } from "@waggle/swarm-state/internal";
+import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";
+import { usersOf } from "../../../planner/volumes/pins.ts";
+import { usableCopyOf } from "../../../rules/standby.ts";
+import { namedNode } from "../../../rules/words.ts";
+import {
+  STANDBY_CHECK_MS,
+  STANDBY_IMAGE_AGAIN_MS,
+  STANDBY_IMAGE_MS_MAX,
+  STANDBY_IMAGES_AT_ONCE_MAX,
+} from "../limits.ts";
+import { noVolumes, offersCopies } from "../nodes.ts";
+
+/**
+ * Loads the images of a volume's tasks on the node of its standby copy. So a failover needs no registry, and does not wait
+ * for a pull. A key is the name of a volume.
+ */
+export function createStandbyImageLoader({
+  store,
+  clock,
+  openVolumes: open = noVolumes,
+}: LeaderContext): LeaderReconciler {
+  /** By volume: what was loaded where, and when. A cron job may delete unused images, so that counts only for a while. */
+  const loaded = new Map<string, { readonly what: string; readonly atMs: number }>();
+
+  async function reconcile(name: string, signal: AbortSignal): Promise<number | undefined> {
+    const view = store.view();
+    const node = standbyNodeOf(view, name);
+    if (node === undefined) {
+      loaded.delete(name);
+      return undefined;
+    }
+    const images = imagesOf(view, name);
+    const what = [node.id, ...images.map(({ image }) => image)].join();
+    const last = loaded.get(name);
+    const isDue = last?.what !== what || clock.now() - last.atMs >= STANDBY_IMAGE_AGAIN_MS;
+    if (isDue && node.status.state === "ready" && offersCopies(node)) {
+      const load = async (own: AbortSignal): Promise<void> => {
+        for (const image of images) await open(node, own).copies?.loadImage(image, () => undefined);
+      };
+      await withDeadline(clock, STANDBY_IMAGE_MS_MAX, load, signal);
+      loaded.set(name, { what, atMs: clock.now() });
+    }
+    return clock.now() + STANDBY_CHECK_MS;
+  }
+
+  return {
+    name: "standby-images",
+    parallelMax: STANDBY_IMAGES_AT_ONCE_MAX,
+    retry: { minMs: STANDBY_CHECK_MS, maxMs: STANDBY_IMAGE_AGAIN_MS },
+    describe: (name, view) =>
+      `load the images for a failover of volume ${name} on node ${namedNode(view, standbyNodeOf(view, name)?.id ?? "").name}`,
+    concerns: (name, { services }, view) =>
+      usersOf(view, name).some(({ serviceId }) => services.some(({ id }) => id === serviceId)),
+    allKeys: (view) => Array.from(view.listBy("volume", "state", "standby"), ({ name }) => name),
+    // Each copy changes its volume.
+    keysOf: ({ object }) =>
+      object.kind === "volume" && object.standby !== undefined ? [object.name] : [],
+    reconcile,
+  };
+}
+
+function standbyNodeOf(view: View, name: string): Node | undefined {
+  const volume = volumeNamed(view, name);
+  const copy = volume?.standby?.settings && usableCopyOf(view, volume);
+  return copy && view.get("node", copy.nodeId);
+}
+
+/** The images of the containers that run with the volume. */
+function imagesOf(view: View, name: string): ImageRequest[] {
+  const running = usersOf(view, name).filter(
+    (task) =>
+      task.status.state === "running" && executorFor(task.spec.container.image) === "docker",
+  );
+  const requests = new Map(running.map(imageRequestOf).map((request) => [request.image, request]));
+  return [...requests.values()].sort((a, b) => a.image.localeCompare(b.image));
+}
