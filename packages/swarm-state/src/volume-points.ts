@@ -23,6 +23,8 @@ export interface StoreHistory {
   readonly names: readonly string[];
   /** Oldest first. The last one is the whole copy. */
   readonly points: readonly VolumePoint[];
+  /** By volume, the latest modification time in the whole copy, as `DataFacts` has it. Copies of earlier releases have none. */
+  readonly changedAtMs?: Readonly<Record<string, number>> | undefined;
   /** When a full disk last made the store give up points. */
   readonly gaveUpAtMs?: number | undefined;
 }

@@ -10,11 +10,20 @@ import {
 } from "../../src/cli/commands/confirm-deletion.ts";
 
 const nodeOf = (name: string) => ({ ID: name, Hostname: name, State: "active" });
-const Copy = { ID: "1", Node: nodeOf("c"), Time: "", AgeMs: 0, PauseMs: 0, Bytes: 0, SentBytes: 0 };
+const Copy = {
+  ID: "1",
+  Node: nodeOf("c"),
+  Time: "",
+  AgeMs: 0,
+  PauseMs: 0,
+  Bytes: 41e6,
+  SentBytes: 0,
+};
+const Points = { Node: nodeOf("c"), Count: 3, Oldest: "", Bytes: 4e6 };
 const onA = { Node: nodeOf("a"), Services: [], FormerNodes: [] };
 const VOLUMES: PinnedVolumeJson[] = [
   {
-    ...{ ...onA, Name: "rows", Group: "log", Standby: { State: "fresh", Copy } },
+    ...{ ...onA, Name: "rows", Group: "log", Standby: { State: "fresh", Copy, Points } },
     Copies: [
       { Node: nodeOf("a"), Bytes: 41_200_000 },
       { Node: nodeOf("b"), Bytes: 3_000_000 },
@@ -56,7 +65,7 @@ test.for<[string, Command, string[]]>([
   [
     "volume rm",
     (asking) => confirmVolumeRemoval(asking, ["rows", "db.1:/srv"]),
-    [PRESENT, OLD, "the standby copy of rows on c, with its earlier points in time"],
+    [PRESENT, OLD, "the standby copy of rows on c, with 3 points in time, 45.0 MB"],
   ],
   ["volume rm --node", (asking) => confirmCopyRemoval(asking, ["rows"], "b"), [OLD]],
   [

@@ -1,4 +1,9 @@
-import type { PinnedVolumeJson, VolumeCopyJson, VolumeNodeJson } from "@waggle/client";
+import type {
+  OtherStoreJson,
+  PinnedVolumeJson,
+  VolumeCopyJson,
+  VolumeNodeJson,
+} from "@waggle/client";
 
 /** Data with which a waiting volume can go on. */
 export interface Choice {
@@ -38,6 +43,12 @@ export function choicesOf(volume: PinnedVolumeJson, backupAtMs?: number): Choice
     Data: copyText(copy),
     Command: `swarm-node volume move ${name} ${argumentOf(copy.Node, copies)} --no-copy`,
   }));
+  const found = foundStandbyOf(volume);
+  if (found !== undefined)
+    choices.push({
+      Data: `a point of the standby copy on node ${nameOf(found.Node)}, as \`swarm-node volume history ${name}\` lists them`,
+      Command: `swarm-node volume restore ${name} latest`,
+    });
   if (standby?.Copy !== undefined)
     choices.push({
       Data: `the standby copy on node ${nameOf(standby.Copy.Node)}, made ${inSeconds(Date.parse(standby.Copy.Time))}`,
@@ -70,4 +81,9 @@ function argumentOf({ ID, Hostname }: VolumeNodeJson, copies: readonly VolumeCop
 
 function inSeconds(unixMs: number): string {
   return new Date(unixMs).toISOString().replace(/\.\d+/, "");
+}
+
+/** A standby copy that a node has, and the restored state does not know of. It was begun after the backup, or by another swarm. */
+export function foundStandbyOf({ OtherStores }: PinnedVolumeJson): OtherStoreJson | undefined {
+  return OtherStores?.find(({ Until }) => Until === undefined);
 }

@@ -29,7 +29,8 @@ export async function* exportVolume(
       }
     }
   } catch (error) {
-    if (!isUnknownRoute(error)) throw error;
+    const wantsOtherCopy = (options.point ?? options.node) !== undefined;
+    if (!isUnknownRoute(error) || wantsOtherCopy) throw error;
     say(CHANGING);
   }
   // The manager is of an earlier release, or this request says why there are no data.

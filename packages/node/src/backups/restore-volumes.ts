@@ -3,7 +3,13 @@ import { isNotFound } from "@waggle/client/internal";
 import { messageOf, NodeError } from "../base/errors.ts";
 import type { BackupHeader } from "../membership/backup/backup-file.ts";
 import { askNodes } from "./ask-nodes.ts";
-import { choicesOf, copyText, doubtAboutNodes, newerThanBackup } from "./choices.ts";
+import {
+  choicesOf,
+  copyText,
+  doubtAboutNodes,
+  foundStandbyOf,
+  newerThanBackup,
+} from "./choices.ts";
 import type { RestoreSwarmOptions } from "./options.ts";
 import {
   lacksData,
@@ -123,8 +129,9 @@ function doubtOf(volume: PinnedVolumeJson, { createdAtMs }: BackupHeader): strin
   const { Name: name, AwaitsBackup: awaited, Blocked: isBlocked, Standby: standby } = volume;
   const ofNodes = doubtAboutNodes(newerThanBackup(volume, createdAtMs), volume.SilentNodes);
   if (ofNodes !== undefined) return ofNodes;
-  if (standby?.Copy !== undefined)
-    return `the standby copy on node ${standby.Copy.Node.Hostname} may be newer: \`swarm-node volume failover ${name}\``;
+  const found = standby?.Copy ?? foundStandbyOf(volume);
+  if (found !== undefined)
+    return `the standby copy on node ${found.Node.Hostname} may be newer: \`swarm-node volume failover ${name}\``;
   if (awaited === undefined)
     return isBlocked === true ? "another node may have newer data" : undefined;
   // The other volumes of its services may have come from the awaited backup.

@@ -6,7 +6,7 @@ import { PREVIEW_MS_MAX } from "./limits.ts";
 
 export interface ForkWork extends Pick<
   ControlContext,
-  "newId" | "nextTime" | "clock" | "openData" | "openVolumes"
+  "newId" | "nextTime" | "clock" | "systemClock" | "openData" | "openVolumes"
 > {
   readonly fork: StateFork;
   /** The user whose change is tried. */

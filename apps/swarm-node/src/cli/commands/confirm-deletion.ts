@@ -1,7 +1,7 @@
 // In a terminal, each command that deletes data names them with their size, and asks. Scripts are not asked.
-import type { Client, PinnedVolumeJson, VolumeCopyJson } from "@waggle/client";
+import type { Client, VolumeRestores, PinnedVolumeJson, VolumeCopyJson } from "@waggle/client";
 import type { CliIo } from "../../io/cli-io.ts";
-import { oneLine, renderLines, sizeText } from "../../io/output.ts";
+import { counted, oneLine, renderLines, sizeText } from "../../io/output.ts";
 import { copiesOf, nodeText } from "./volume-table.ts";
 
 /** The help of `--yes`. */
@@ -10,7 +10,7 @@ export const SKIP_QUESTION = "do not ask in a terminal";
 /** What the questions need of a command. */
 export interface Asking {
   readonly client: {
-    readonly volumes: Pick<Client["volumes"], "list">;
+    readonly volumes: Pick<Client["volumes"], "list"> & Partial<Pick<VolumeRestores, "history">>;
     readonly nodes: Pick<Client["nodes"], "inspect">;
   };
   readonly io: Pick<CliIo, "err" | "confirm">;
@@ -29,9 +29,11 @@ export async function confirmVolumeRemoval(
   names: readonly string[],
   question = "Delete these data?",
 ): Promise<boolean> {
-  const lines = (await measuredVolumes(asking))
+  const volumes = await measuredVolumes(asking);
+  const lines = volumes
     .filter(({ Name }) => names.includes(Name) && !isPath(Name))
-    .flatMap((volume) => [...copyLines(volume), ...standbyLines(volume)]);
+    .flatMap((volume) => [...copyLines(volume), ...standbyLines(volume), ...earlierLines(volume)]);
+  lines.push(...(await storeLines(asking, volumes, names)));
   await confirm(asking, { heading: "This deletes for good:", lines, question });
   return lines.length > 0;
 }
@@ -156,9 +158,46 @@ function lineOf({ Name, Node: home }: PinnedVolumeJson, { Node, Bytes }: VolumeC
 }
 
 function standbyLines({ Name, Standby }: PinnedVolumeJson): string[] {
-  const copy = Standby?.Copy;
-  if (copy === undefined) return [];
-  return [`the standby copy of ${Name} on ${nodeText(copy.Node)}, with its earlier points in time`];
+  const { Copy: copy, Points: points } = Standby ?? {};
+  const ofPoints = points && `${counted(points.Count, "point")} in time`;
+  if (copy === undefined)
+    return points ? [`${ofPoints} of ${Name} on ${nodeText(points.Node)}`] : [];
+  const size = sizeText(copy.Bytes + (points?.Bytes ?? 0));
+  return [
+    `the standby copy of ${Name} on ${nodeText(copy.Node)}${points ? `, with ${ofPoints}` : ""}, ${size}`,
+  ];
+}
+
+/** Copies that the swarm has only found stay. */
+function earlierLines({ Name, OtherStores = [] }: PinnedVolumeJson): string[] {
+  return OtherStores.filter(({ Until }) => Until !== undefined).map(
+    ({ Node }) =>
+      `an earlier standby copy of ${Name} on ${nodeText(Node)}, with its points in time`,
+  );
+}
+
+/** For the names that mean a standby copy, such as `waggle-copy-ID`. */
+async function storeLines(
+  { client }: Asking,
+  volumes: readonly PinnedVolumeJson[],
+  names: readonly string[],
+): Promise<string[]> {
+  const lines: string[] = [];
+  for (const store of names) {
+    const owners = volumes.filter(({ OtherStores }) =>
+      OtherStores?.some(({ Name }) => Name === store),
+    );
+    const [first] = owners;
+    if (first === undefined) continue;
+    const { Entries: entries = [] } = (await client.volumes.history?.(first.Name)) ?? {};
+    const points = entries.filter(({ Store }) => Store === store);
+    const size = sizeText(points.reduce((sum, { OwnBytes = 0 }) => sum + OwnBytes, 0));
+    const copied = owners.map(({ Name }) => Name).join(", ");
+    lines.push(
+      `${store}, a standby copy of ${copied} with ${counted(points.length, "point")} in time, ${size}`,
+    );
+  }
+  return lines;
 }
 
 /** The pin of a path of the host. No command deletes its files. */

@@ -130,8 +130,8 @@ function standbyText({ Standby: standby, OtherStores: [other] = [] }: PinnedVolu
   return `${nodeText(standby.Copy.Node)}, ${formatAge(standby.Copy.AgeMs)} old`;
 }
 
-function unpinnedText({ Name, Copies = [], OtherStores }: PinnedVolumeJson): string {
-  if (Copies.length > 0 || OtherStores === undefined) return "not pinned";
+function unpinnedText({ Name, OtherStores }: PinnedVolumeJson): string {
+  if (OtherStores === undefined) return "not pinned";
   return `not pinned; to use the standby copy: swarm-node volume failover ${Name}`;
 }
 

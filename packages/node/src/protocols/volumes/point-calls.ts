@@ -17,6 +17,7 @@ const point = z.object({
 const history = z.object({
   names: z.array(name).readonly(),
   points: z.array(point).readonly(),
+  changedAtMs: z.record(z.string(), z.number()).optional(),
   gaveUpAtMs: z.number().optional(),
 });
 

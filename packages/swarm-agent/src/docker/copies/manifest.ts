@@ -1,3 +1,4 @@
+import { COPY_BLOCK_BYTES } from "./limits.ts";
 import { type Change, type Entry, type Head, readRecords } from "./records.ts";
 
 /** The first record of a manifest. */
@@ -10,6 +11,8 @@ export interface Summary extends Head {
   /** That instant by the clock of the store. Present if that keeps points in time; see `nextStoreMs`. */
   readonly storeMs?: number | undefined;
   readonly name?: string | undefined;
+  /** By volume, the latest modification time of its entries. Earlier releases wrote none. */
+  readonly changedAtMs?: Readonly<Record<string, number>> | undefined;
 }
 
 /** The size and the digest of a content. */
@@ -69,7 +72,18 @@ export class Manifest {
     this.forgetUnusedContents();
     let bytes = 0;
     for (const { size } of this.files.values()) bytes += size;
-    return { ...head, isWhole, files: this.files.size, bytes };
+    const changes = new Map<string, number>();
+    for (const [path, { mtime }] of this.entries) {
+      const [volume = ""] = path.split("/", 1);
+      changes.set(volume, Math.max(changes.get(volume) ?? 0, Math.floor(Number(mtime) * 1_000)));
+    }
+    return {
+      ...head,
+      isWhole,
+      files: this.files.size,
+      bytes,
+      changedAtMs: Object.fromEntries(changes),
+    };
   }
 
   *records(summary: Summary): Generator<object> {
@@ -82,7 +96,7 @@ export class Manifest {
 
 /** `undefined` if the manifest is missing, or does not begin with a summary. */
 export async function readSummary(path: string): Promise<Summary | undefined> {
-  const records = readRecords<Summary>(path);
+  const records = readRecords<Summary>(path, COPY_BLOCK_BYTES);
   const first = await records.next().catch(() => undefined);
   await records.return(undefined);
   return first?.done === false && Array.isArray(first.value.volumes) ? first.value : undefined;

@@ -113,8 +113,11 @@ export async function writeRecords(
   }
 }
 
-export async function* readRecords<T>(path: string): AsyncGenerator<T> {
-  yield* decoded<T>(collected(createReadStream(path, { highWaterMark: COPY_STEP_BYTES / 4 })));
+export async function* readRecords<T>(
+  path: string,
+  partBytes: number = COPY_STEP_BYTES / 4,
+): AsyncGenerator<T> {
+  yield* decoded<T>(collected(createReadStream(path, { highWaterMark: partBytes })));
 }
 
 /** Joins records into parts, and compresses each. */

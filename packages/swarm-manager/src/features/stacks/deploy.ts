@@ -36,7 +36,8 @@ export async function deployStack(
     const proposal = await propose(work, request);
     const isSame = latest !== undefined && deepEqual(contentOf(view, latest), proposal.content);
     const addsForce = request.force === true && latest?.isForced !== true;
-    if (isSame && latest.state === "deploying" && !addsForce) return { latest };
+    const addsData = request.withData === true && latest?.data === undefined;
+    if (isSame && latest.state === "deploying" && !addsForce && !addsData) return { latest };
     const awaited = awaitedDeployment(view, request, proposal.content);
     if (awaited !== undefined) {
       requireVersion(name, awaited.number, request.version);

@@ -97,7 +97,8 @@ export async function planStack(
       `Revision ${latest.number} is still being deployed, and would ${waitsFor === undefined ? "be replaced" : "end first"}.`,
     );
   if (data !== undefined)
-    for (const text of rollbackDataWarnings(data, time.nowMs)) warnings.add(text);
+    for (const text of rollbackDataWarnings(data, work.systemClock?.now() ?? time.nowMs))
+      warnings.add(text);
   else if (proposal.restores !== undefined)
     warnings.add("A rollback runs no jobs and undoes none: data stay as they are.");
   for (const service of written.flatMap(({ id }) => view.get("service", id) ?? []))

@@ -134,6 +134,8 @@ export interface HistoryEntry extends Pick<VolumePoint, "name" | "damage"> {
   readonly storeId?: string | undefined;
   /** Whether it is the latest point of its store, which a failover would use. */
   readonly isWholeCopy?: boolean | undefined;
+  /** Of a whole copy or a whole volume: the latest modification time of its files, if that is known. */
+  readonly changedAtMs?: number | undefined;
   /** The name under which the node has the data. */
   readonly volume: string;
   /** The volumes that go back together with this one. */

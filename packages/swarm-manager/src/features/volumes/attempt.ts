@@ -126,8 +126,10 @@ export class Attempt {
     );
     await this.#enter("copying");
     for (const steps of all) await steps.stage();
+    // No task is stopped for a rollback that has ended meanwhile.
+    this.#isCleared();
     await this.#stopTasks();
-    await this.#untilCleared();
+    while (!this.#isCleared()) await this.#untilChanged();
     await this.#setOverwriting(this.#volumes, true);
     try {
       for (const steps of all) await steps.swap();
@@ -150,16 +152,13 @@ export class Attempt {
     };
   }
 
-  /** The rollback of a stack first stops its other services. */
-  async #untilCleared(): Promise<void> {
+  /** Whether a restore may swap. The rollback of a stack first stops its other services. @throws if that rollback has ended. */
+  #isCleared(): boolean {
     const [{ move }] = this.#volumes as [MovingVolume];
-    for (;;) {
-      this.#ended.signal.throwIfAborted();
-      const clearance = clearanceOf(this.#context.store.view(), move);
-      if (clearance === "go") return;
-      if (clearance === "ended") throw failed("its rollback has ended");
-      await this.#untilChanged();
-    }
+    this.#ended.signal.throwIfAborted();
+    const clearance = clearanceOf(this.#context.store.view(), move);
+    if (clearance === "ended") throw failed("its rollback has ended");
+    return clearance === "go";
   }
 
   async #untilChanged(): Promise<void> {
@@ -173,7 +172,7 @@ export class Attempt {
   async #arrive(hasData: (volume: MovingVolume) => boolean): Promise<void> {
     const created = new Set(this.#volumes.filter(hasData).map(({ id }) => id));
     await updateMoves(this.#context.store, this.#volumes, (tx, volume) => {
-      setNode(tx, afterArrival(volume, tx.nowMs), {
+      setNode(tx, afterArrival(tx, volume), {
         nodeId: volume.move.toNodeId,
         isCreated: created.has(volume.id),
       });

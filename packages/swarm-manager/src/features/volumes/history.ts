@@ -9,12 +9,15 @@ import { exactTimeText } from "../../rules/exact-time.ts";
 import { namedNode } from "../../rules/words.ts";
 import type { HistoryEntry, VolumeHistory } from "./api.ts";
 import { HISTORY_ASK_MS_MAX } from "./limits.ts";
-import { bytesOf, measure } from "./measure.ts";
+import { type Answer, bytesOf, measure } from "./measure.ts";
 import { messageOf } from "./moving.ts";
 import { nodesWith } from "./views.ts";
 
 /** How a manager reaches the copies on nodes. */
-export type HistoryAsker = Pick<ControlContext, "clock" | "openData" | "openVolumes">;
+export type HistoryAsker = Pick<
+  ControlContext,
+  "clock" | "systemClock" | "openData" | "openVolumes"
+>;
 
 /** Ends the name of a volume with the data that a restore or a failover has replaced. */
 const ASIDE = /^before-(?:restore|failover)-[\da-z]{8}$/;
@@ -65,7 +68,10 @@ async function pointsIn(
     ...point,
     nodeId,
     storeId,
-    isWholeCopy: point === answer.points.at(-1),
+    ...(point === answer.points.at(-1) && {
+      isWholeCopy: true,
+      changedAtMs: answer.changedAtMs?.[name],
+    }),
     volume: name,
     others,
   }));
@@ -130,10 +136,16 @@ async function otherVolumesOf(
       id,
       nodeId: node.id,
       volume: place,
-      atMs: typeof answer === "object" ? answer.changedAtMs : undefined,
+      atMs: changeOf(answer),
+      changedAtMs: changeOf(answer),
       bytes: bytesOf(answer),
       others: volumeNamed(view, name) ? companionsAmong(view, name, together) : [],
     }));
+}
+
+/** An empty folder has a time too, but no data. */
+function changeOf(answer: Answer): number | undefined {
+  return typeof answer === "object" && answer.isEmpty !== true ? answer.changedAtMs : undefined;
 }
 
 /** Those of `names` that go back together with the volume: all that its services use too. Without a pin, that is not known, so all do. */

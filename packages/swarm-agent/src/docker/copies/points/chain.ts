@@ -68,7 +68,8 @@ export class Chain {
       if (summary.id !== latest.id) points.push(pointOf(summary, bytes, damage));
     }
     const gaveUpAtMs = (await statOf(join(this.folder, GAVE_UP_FILE)))?.mtimeMs;
-    return { names: latest.volumes.map(({ name }) => name), points: points.reverse(), gaveUpAtMs };
+    const names = latest.volumes.map(({ name }) => name);
+    return { names, changedAtMs: latest.changedAtMs, points: points.reverse(), gaveUpAtMs };
   }
 
   isDamaged({ path }: Pick<Link, "path">): Promise<boolean> {

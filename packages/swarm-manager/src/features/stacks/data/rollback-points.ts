@@ -1,5 +1,5 @@
 // Which points in time `stack rollback --with-data` restores.
-import type { Deployment, View } from "@waggle/swarm-state";
+import type { View } from "@waggle/swarm-state";
 import { POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { precondition } from "../../../errors.ts";
 import { volumesOf } from "../../../planner/volumes/users.ts";
@@ -41,13 +41,17 @@ export async function rollbackDataOf(
     throw precondition(
       `the revision after ${restores.number} is not in the history, so it is unknown when that ended. Nothing changed.`,
     );
+  // Points have the time of the system. The clock of the state can be ahead of that.
+  const { clock, systemClock = clock } = asker;
+  const aheadMs = Math.max(0, (clock?.now() ?? 0) - (systemClock?.now() ?? 0));
+  const span = { fromMs: restores.createdAtMs - aheadMs, toMs: next.createdAtMs - aheadMs };
   const names = contentOf(view, restores).services.flatMap(({ spec }) =>
     volumesOf(view, { id: view.byName("service", spec.name)?.id ?? "", spec }),
   );
   const found = await Promise.all(
     [...new Set(names)].sort().map(async (name) => {
       const history = await historyOf(asker, view, name);
-      const point = lastPointOf(history.entries, restores, next);
+      const point = lastPointOf(history.entries, span, pointNameOf(next.number));
       // Restoring only some of the volumes, or an older point than there is, would not be what the user has asked for.
       if (history.isIncomplete === true && point?.name !== pointNameOf(next.number))
         throw precondition(
@@ -59,7 +63,7 @@ export async function rollbackDataOf(
   const points = found.flatMap(({ point }) => point ?? []);
   if (points.length === 0)
     throw precondition(
-      `no volume of stack ${stack.name} has a point in time from revision ${restores.number}, which ended at ${exactTimeText(next.createdAtMs)}.` +
+      `no volume of stack ${stack.name} has a point in time from revision ${restores.number}, which ended at ${exactTimeText(span.toMs)}.` +
         " Nothing changed. Only volumes with `x-standby: { keep: … }` have points. See `swarm-node volume history NAME`, or roll back without --with-data.",
     );
   return { points, unchanged: found.filter(({ point }) => !point).map(({ name }) => name) };
@@ -68,14 +72,14 @@ export async function rollbackDataOf(
 /** `entries` are latest first. */
 function lastPointOf(
   entries: readonly HistoryEntry[],
-  restores: Deployment,
-  next: Deployment,
+  { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number },
+  wantedName: string,
 ): HistoryEntry | undefined {
   // A stack that was removed and deployed again repeats its numbers.
-  const points = entries.filter(({ storeId, atMs = 0 }) => storeId && atMs >= restores.createdAtMs);
+  const points = entries.filter(({ storeId, atMs = 0 }) => storeId !== undefined && atMs >= fromMs);
   return (
-    points.findLast(({ name }) => name === pointNameOf(next.number)) ??
-    points.find(({ atMs = 0 }) => atMs <= next.createdAtMs)
+    points.findLast(({ name }) => name === wantedName) ??
+    points.find(({ atMs = 0 }) => atMs <= toMs)
   );
 }
 

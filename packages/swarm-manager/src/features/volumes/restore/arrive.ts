@@ -13,7 +13,7 @@ export function arriveRestored(tx: Transaction, volume: MovingVolume): void {
     groupOf(tx, member).filter(({ isCreated }) => isCreated);
   const target = volume.standby?.target;
   const keepsStore = isInPlace(volume) && target?.pins === pinsOf(createdInGroup(volume));
-  const arrived = keepsStore ? volume : afterArrival(volume, tx.nowMs);
+  const arrived = keepsStore ? volume : afterArrival(tx, volume);
   setNode(tx, arrived, { nodeId: volume.move.toNodeId, isCreated: true });
   const restored = volumeNamed(tx, volume.name);
   if (!keepsStore || restored === undefined) return;

@@ -1,4 +1,4 @@
-import type { CopyRequest, CopyResult, Node, Volume } from "@waggle/swarm-state";
+import type { CopyRequest, CopyResult, Node, Volume, VolumeCopies } from "@waggle/swarm-state";
 import { copyVolumes } from "@waggle/swarm-state/internal";
 import { STANDBY_SILENCE_MS } from "../limits.ts";
 import { failed } from "../moving.ts";
@@ -16,7 +16,7 @@ export function copyGroup(
   nodes: { readonly source: Node; readonly target: Node },
   options: Pick<CopyRequest, "storeId" | "maxPauseMs" | "isThorough" | "keepMs" | "name">,
 ): Promise<ArrivedCopy> {
-  const { clock, open, group } = run;
+  const { systemClock, open, group } = run;
   const isRestored = ({ standby, sinceMs }: Volume): boolean =>
     standby?.copy?.storeId === options.storeId && standby.copy.source?.sinceMs !== sinceMs;
   const request: CopyRequest = {
@@ -24,7 +24,7 @@ export function copyGroup(
     names: group.created.map(({ name }) => name),
     known: copiedOf(group.created),
     restored: group.created.filter(isRestored).map(({ name }) => name),
-    nowMs: clock.now(),
+    nowMs: systemClock.now(),
     isTemporary: false,
   };
   // The source sends nothing while the tasks are paused.
@@ -36,10 +36,17 @@ export function copyGroup(
     if (nodes.source.id === nodes.target.id)
       return { ...(await target.copyHere(request, progress)), sentBytes: 0 };
     let sentBytes = 0;
-    const result = await copyVolumes({ source, target }, request, (bytes) => {
-      sentBytes += bytes;
-      progress();
-    });
+    // The store is inspected first, which can take seconds. A point must not seem older than it is.
+    const receive: VolumeCopies["receive"] = (_request, ...rest) =>
+      target.receive({ ...request, nowMs: systemClock.now() }, ...rest);
+    const result = await copyVolumes(
+      { source, target: { ...target, receive } },
+      request,
+      (bytes) => {
+        sentBytes += bytes;
+        progress();
+      },
+    );
     return { ...result, sentBytes };
   });
 }

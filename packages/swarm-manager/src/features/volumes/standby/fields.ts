@@ -1,11 +1,12 @@
 import type {
   CopiedVolume,
   EarlierStore,
+  Transaction,
   Volume,
   VolumeStandby,
   VolumeStore,
 } from "@waggle/swarm-state";
-import { volumeId } from "@waggle/swarm-state/internal";
+import { POINTS_SINCE, understoodVersion, volumeId } from "@waggle/swarm-state/internal";
 import { STANDBY_UNWANTED_MS } from "../../../rules/limits.ts";
 import { STANDBY_LEFTOVERS_MAX } from "../limits.ts";
 
@@ -62,16 +63,25 @@ export function withCopyAsEarlier({ standby }: Volume, untilMs = 0): readonly Ea
     storeId: copy.storeId,
     untilMs: Math.max(untilMs, pointsEndMs),
   };
-  return kept.untilMs === 0 ? earlier : [...earlier, kept];
+  const isKeptLonger = earlier.some(
+    (each) => each.storeId === kept.storeId && each.untilMs >= kept.untilMs,
+  );
+  if (kept.untilMs === 0 || isKeptLonger) return earlier;
+  return [...earlier.filter(({ storeId }) => storeId !== kept.storeId), kept];
 }
 
 /** The volume after the data of its move, failover or restore have arrived. */
-export function afterArrival<T extends Volume>(volume: T, nowMs: number): T {
+export function afterArrival<T extends Volume>(tx: Transaction, volume: T): T {
   const { name, nodeId, sinceMs, move } = volume;
   if (move === undefined) return volume;
   const { failover, restore, toNodeId } = move;
   const isCopiedMove = move.source?.name === name;
-  if ((failover ?? restore) === undefined && !isCopiedMove) return volume;
+  // The user has chosen other data than those of the copy, and may regret that.
+  const untilMs = tx.nowMs + STANDBY_UNWANTED_MS;
+  if ((failover ?? restore) === undefined && !isCopiedMove)
+    return understoodVersion(tx) < POINTS_SINCE
+      ? volume
+      : withStandby(volume, { earlier: withCopyAsEarlier(volume, untilMs) });
   const { copy, departures = [], obsolete = [] } = volume.standby ?? {};
   const leavesOldCopy = (failover ?? restore) !== undefined && nodeId !== "" && nodeId !== toNodeId;
   const change = {
@@ -81,8 +91,6 @@ export function afterArrival<T extends Volume>(volume: T, nowMs: number): T {
   };
   const usesOtherStore = failover !== undefined && failover.storeId !== copy?.storeId;
   if (restore !== undefined || usesOtherStore) {
-    // The user has chosen other data than those of the copy, and may regret that.
-    const untilMs = nowMs + STANDBY_UNWANTED_MS;
     const earlier = withCopyAsEarlier(volume, untilMs).filter(
       ({ storeId }) => storeId !== failover?.storeId,
     );
@@ -96,7 +104,10 @@ export function afterArrival<T extends Volume>(volume: T, nowMs: number): T {
   }
   // A store on the new node is no standby. Without points, it may even share its files with the volume.
   if (copy?.nodeId !== toNodeId) return withStandby(volume, change);
-  return withStandby(volume, { ...change, copy: undefined, earlier: withCopyAsEarlier(volume) });
+  const others = volume.standby?.earlier?.filter(({ storeId }) => storeId !== copy.storeId);
+  const earlier =
+    copy.points === undefined && failover !== undefined ? others : withCopyAsEarlier(volume);
+  return withStandby(volume, { ...change, copy: undefined, earlier });
 }
 
 /** The stores that a standby uses. */

@@ -1,5 +1,6 @@
 import { type Node, TaskAccessError, type VolumeAccess } from "@waggle/swarm-state";
 import { forwardAbort, withDeadline } from "@waggle/swarm-state/internal";
+import type { Clock } from "../../../clock.ts";
 import type { MoveContext } from "../attempt.ts";
 import { STANDBY_ASK_MS_MAX } from "../limits.ts";
 import type { Group } from "./group.ts";
@@ -7,6 +8,8 @@ import type { Group } from "./group.ts";
 /** One run of the reconciler for one group of volumes. A run makes at most one copy. */
 export interface StandbyRun extends MoveContext {
   readonly newId: () => string;
+  /** For the times of points, which users compare with their own clocks. */
+  readonly systemClock: Pick<Clock, "now">;
   /** The group as it was when the run began. */
   readonly group: Group;
   /** Aborting it ends all calls of this run to nodes. */
