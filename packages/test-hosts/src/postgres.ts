@@ -9,6 +9,7 @@ const FILES = [
   "bin/postgres",
   "bin/initdb",
   "bin/psql",
+  "bin/pg_dump",
   "bin/pg_isready",
   "lib/plpgsql.so",
   "lib/dict_snowball.so",
@@ -36,7 +37,7 @@ export function findPostgres(): string | undefined {
 }
 
 /**
- * Loads an image of this machine's PostgreSQL onto hosts with Engines, and resolves to its id. It has busybox, `psql` and
+ * Loads an image of this machine's PostgreSQL onto hosts with Engines, and resolves to its id. It has busybox, `psql`, `pg_dump` and
  * `pg_isready` too. Its data are in the `VOLUME` `/var/lib/postgresql/data`. The user `postgres` needs no password.
  */
 export async function loadPostgresImage(
