@@ -39,7 +39,8 @@ export function contentTooNew(
   if (understood < WILDCARDS_SINCE && hasLabel(name, request, isWildcardLabel))
     return { kind: "service", stateVersion: WILDCARDS_SINCE, path: "wildcards" };
   const stored = asStored(view, name, request);
-  const content = since > 1 ? { stateVersion: since, path: "" } : schema.newest?.(stored as never);
+  const content =
+    since > understood ? { stateVersion: since, path: "" } : schema.newest?.(stored as never);
   if (content === undefined || content.stateVersion <= understood) return undefined;
   return { kind: kindOf(name), ...content };
 }

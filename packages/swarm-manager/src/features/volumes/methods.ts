@@ -1,5 +1,5 @@
 import { type Transaction, type View, type Volume, volumeNamed } from "@waggle/swarm-state";
-import { isVolumeName, pathOfPin } from "@waggle/swarm-state/internal";
+import { isVolumeName, pathOfPin, POINTS_SINCE } from "@waggle/swarm-state/internal";
 import { flag, optional, record, volumeSchema } from "@waggle/swarm-state/schema";
 import { precondition } from "../../errors.ts";
 import { mayStillRun } from "../../planner/task-facts.ts";
@@ -68,7 +68,8 @@ export const volumeFailovers: WriteMethods<VolumeFailovers> = {
   failoverVolume: {
     request: record<VolumeFailoverRequest>({
       name: anyText,
-      storeId: optional(requestId),
+      // An earlier leader would start from another copy than the one that the user has chosen.
+      storeId: optional(requestId, { since: POINTS_SINCE }),
       allowDamage: optional(flag),
     }),
     answer: volumeSchema,

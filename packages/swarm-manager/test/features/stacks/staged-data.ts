@@ -93,8 +93,8 @@ export class StagedData {
     });
   }
 
-  static async start(): Promise<StagedData> {
-    const data = new StagedData(await StagedStack.start());
+  static async start(options?: { stateVersion: number }): Promise<StagedData> {
+    const data = new StagedData(await StagedStack.start(options));
     for (const name of NODES) await data.report(name);
     return data;
   }
