@@ -31,6 +31,12 @@ export function asideNameOf(name: string, asideId: string): string {
   return `${name.slice(0, 200)}-${asideId}`;
 }
 
+/** The volume whose earlier data a volume of this name has, if the name says so. */
+export function volumeOfAside(name: string): string | undefined {
+  const at = name.lastIndexOf("-before-");
+  return at > 0 && ASIDE.test(name.slice(at + 1)) ? name.slice(0, at) : undefined;
+}
+
 /** Asks the nodes for all copies of a volume but the one in use. The state says only whom to ask. Never rejects. */
 export async function historyOf(
   asker: HistoryAsker,

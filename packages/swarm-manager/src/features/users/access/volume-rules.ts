@@ -3,6 +3,7 @@ import { mountedKey, stageName } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import { copiesOf } from "../../../planner/volumes/copies.ts";
 import { VolumePins } from "../../../planner/volumes/pins.ts";
+import { volumeOfAside } from "../../volumes/history.ts";
 import type { Rule } from "./field-rules.ts";
 import { owns, ownsStack, type Scope, whyForeignName } from "../../../rules/ownership.ts";
 
@@ -27,6 +28,10 @@ export const volumeName: Rule<string> = (source, scope) => {
     const reason =
       whyMounted(scope, name) ?? (isInStack ? undefined : whyOwnedByOthers(scope, name));
     if (reason !== undefined) return `the volume ${name}, which ${reason}`;
+    // Data that were set aside have neither a label nor a pin, so their name tells the owner.
+    const original = isInStack ? undefined : volumeOfAside(name);
+    const refused = original && volumeName(original, scope);
+    if (refused !== undefined) return `the earlier data of ${refused}`;
   }
   return undefined;
 };

@@ -36,6 +36,16 @@ test.each([
   await expect(mountAsUser(source)).rejects.toThrow(reason);
 });
 
+test.each(["restore", "failover"])(
+  "the data that a %s has set aside belong to the owner of their volume",
+  async (kind) => {
+    const aside = `shop_x-before-${kind}-0123abcd`;
+    await data.put("shop_x", { b: 1 }, { stack: "shop_admin" });
+    await data.put(aside, { b: 1 });
+    await expect(mountAsUser(aside)).rejects.toThrow("belongs to stack shop_admin");
+  },
+);
+
 test("the owner of a pin outlives its stack", async () => {
   const { swarm } = data.staged;
   const mount = named("shop_admin_data", { [STACK_LABEL]: "shop_admin" });
