@@ -14,6 +14,7 @@ import {
   executorFor,
   VOLUME_COPIES_FEATURE,
   VOLUME_FILES_FEATURE,
+  VOLUME_POINTS_FEATURE,
   taskName,
   VOLUMES_FEATURE,
   type Task,
@@ -136,11 +137,13 @@ export class SimulatedTasks {
     return this.#engineOutages > 0;
   }
 
-  /** Removes the containers that do not run, as `docker system prune` does. */
-  prune(): void {
+  /** Removes the containers that do not run, as `docker system prune` does. With `volumes`, it then removes those without a container. */
+  prune({ volumes = false }: { readonly volumes?: boolean } = {}): void {
     const running = this.running();
     for (const task of this.#prepared.values())
       if (!isProcess(task) && !running.includes(task.id)) this.#remove(task.id);
+    const used = [...this.#prepared.values()].flatMap((task) => volumesOf(task));
+    if (volumes) this.volumes.prune(used.map(({ name }) => name));
   }
 
   /** One for processes and one for containers. Neither runs a program. */
@@ -157,6 +160,7 @@ export class SimulatedTasks {
             VOLUMES_FEATURE,
             VOLUME_FILES_FEATURE,
             VOLUME_COPIES_FEATURE,
+            ...(this.volumes.knowsPoints ? [VOLUME_POINTS_FEATURE] : []),
             "process-files",
             BUNDLES_FEATURE,
           ],

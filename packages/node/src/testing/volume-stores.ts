@@ -1,16 +1,48 @@
+import { createHash } from "node:crypto";
 import { TaskAccessError } from "@waggle/swarm-state";
-import type { CopyRequest, CopyResult, CopyStage, VolumeCopies } from "@waggle/swarm-state";
+import type {
+  CopyRequest,
+  CopyResult,
+  CopyStage,
+  NodeVolumes,
+  PointRequest,
+  UnpackOptions,
+  VolumeCopies,
+  VolumePoints,
+} from "@waggle/swarm-state";
+import {
+  bytesOf,
+  DAMAGE,
+  type Files,
+  historyOf,
+  makeRoom,
+  pointsAfter,
+  pointsOf,
+  type StoredFiles,
+  verify,
+} from "./stored-copy.ts";
 
 /** Each step and each changed byte takes this long, so that a test can interrupt a small copy. */
 const STEP_MS = 100;
 
-type Files = Readonly<Record<string, { readonly content: string; readonly identity: string }>>;
+/** What follows the content of a damaged volume, if a user accepts the damage. */
+const DAMAGED_BYTE = "?";
+
+/** The end of the changes that a node sends. */
+interface Sent {
+  readonly files: Files;
+  readonly base: string;
+  readonly pauseMs: number;
+  /** Whether only the changes since the store's copy were sent. */
+  readonly isPartial?: boolean;
+}
 
 /** What the stores need of their host. */
 export interface StoreHost {
   readonly contents: ReadonlyMap<string, string>;
   /** Changes when the volume is deleted and created again. */
   birthOf(name: string): number;
+  changedAtMsOf?(name: string): number | undefined;
   usersOf(name: string): readonly string[];
   pause(ms: number): Promise<void>;
   /** Also throws if the disk of one of these volumes is not mounted. */
@@ -21,10 +53,12 @@ export interface StoreHost {
   setAside: (...call: Parameters<VolumeCopies["setAside"]>) => void;
 }
 
-/** The stores of one host. They survive its crashes. */
+/** The stores of one host. They survive its crashes, and a prune. */
 export class SimulatedStores {
-  /** The whole copies by the id of their store. `linked` has the volumes that share their files with the store. */
-  readonly copies = new Map<string, { files: Files; base: string; linked: Set<string> }>();
+  /** The whole copies by the id of their store. */
+  readonly copies: Map<string, StoredFiles> = new Map<string, StoredFiles>();
+  /** How many earlier points of each store fit on the disk. The store gives up older ones. */
+  roomForPoints: number = Infinity;
   /** The pause that a copy of a volume in use needs. */
   pauseMs = 10;
   isFull = false;
@@ -36,47 +70,88 @@ export class SimulatedStores {
   readonly #sent = new Map<string, { files: Files; base: string }>();
   /** The last call for each store. */
   readonly #turns = new Map<string, number>();
+  /** The reads of points that are under way. */
+  readonly #reads = new Set<PointRequest>();
+  readonly #now: () => number;
+  #onChange: (() => void) | undefined;
   #count = 0;
+
+  /** `now` is the clock of the host. */
+  constructor(now: () => number = () => 0) {
+    this.#now = now;
+  }
+
+  /** Changes a byte of the whole copy, or of an earlier point, as a failing disk does. */
+  damage(storeId: string, pointId?: string): void {
+    const copy = this.copies.get(storeId);
+    const point = copy && pointsOf(copy).findLast(({ id }) => id === (pointId ?? id));
+    if (point !== undefined) point.damage ??= "unnoticed";
+  }
+
+  /** What the node reports of its stores. */
+  inventory(): NodeVolumes["stored"] {
+    const stored = [...this.copies].flatMap(([storeId, { reported = [] }]) =>
+      reported.map((name) => ({ name, storeId })),
+    );
+    return stored.length === 0 ? undefined : stored;
+  }
+
+  /** Call it when the agent starts. It replaces the listener for changes of the inventory, and ends all reads. */
+  watch(onChange: () => void): void {
+    this.#onChange = onChange;
+    this.#reads.clear();
+  }
+
+  points(host: StoreHost): VolumePoints {
+    return {
+      history: async (storeId) => {
+        await host.pause(0);
+        const copy = this.copies.get(storeId);
+        return copy && historyOf(copy);
+      },
+      read: (request) => this.#read(host, request),
+      check: async (storeId, progress) => {
+        this.#requireUnread(storeId);
+        await host.pause(0);
+        progress();
+        const copy = this.copies.get(storeId);
+        if (copy === undefined) return;
+        makeRoom(copy, this.roomForPoints, this.#now());
+        for (const point of pointsOf(copy)) point.damage &&= "noticed";
+      },
+    };
+  }
 
   access(host: StoreHost): VolumeCopies {
     const begin = async (storeId: string): Promise<void> => {
-      host.requireUsable();
-      this.#turns.set(storeId, ++this.#count);
+      this.#takeTurn(host, storeId);
       await host.pause(STEP_MS);
     };
+    const baseOf = (copy: StoredFiles | undefined): string =>
+      copy === undefined || copy.damage === "noticed" ? "" : copy.base;
     return {
       inspect: async (storeId) => {
         await begin(storeId);
-        const { files, base = "", linked = [] } = this.copies.get(storeId) ?? {};
+        const copy = this.copies.get(storeId);
+        if (copy === undefined) return undefined;
+        const { files, linked } = copy;
         const isChanged = [...linked].some(
-          (name) => host.contents.get(name) !== files?.[name]?.content,
+          (name) => host.contents.get(name) !== files[name]?.content,
         );
-        return (
-          files && {
-            names: Object.keys(files),
-            base,
-            damage: isChanged ? "a file was changed" : undefined,
-          }
-        );
+        const damage = isChanged || copy.damage === "noticed" ? DAMAGE : undefined;
+        return { names: Object.keys(files), base: baseOf(copy), damage };
       },
       changes: (request) => this.#changes(host, request),
       receive: (request, changes, progress) => this.#receive(host, request, changes, progress),
       copyHere: (request, progress) => {
-        const base = this.copies.get(request.storeId)?.base ?? "";
+        const base = baseOf(this.copies.get(request.storeId));
         return this.#receive(host, request, this.#changes(host, { ...request, base }), progress);
       },
-      unpack: async (storeId, stages, progress) => {
+      unpack: async (storeId, stages, progress, options) => {
+        for (const read of this.#reads) if (read.storeId === storeId) this.#reads.delete(read);
         await begin(storeId);
         for (const stage of stages) {
-          const { name } = stage;
-          const copy = this.copies.get(storeId);
-          const file = copy?.files[name];
-          if (copy === undefined || file === undefined)
-            throw new TaskAccessError("not-found", `the store has no volume ${name}`);
-          copy.base = "";
-          if (copy.linked.has(name) && host.contents.get(name) !== file.content)
-            throw new TaskAccessError("failed", "a file of the copy was changed");
-          host.stage(stage, file.content, () => copy.linked.add(name));
+          this.#unpack(host, storeId, stage, options);
           progress();
           await host.pause(STEP_MS);
         }
@@ -88,9 +163,74 @@ export class SimulatedStores {
       },
       remove: async (storeId) => {
         await begin(storeId);
-        this.copies.delete(storeId);
+        if (this.copies.delete(storeId)) this.#onChange?.();
       },
     };
+  }
+
+  /** Ends the earlier calls that change the store. */
+  #takeTurn(host: StoreHost, storeId: string): number {
+    host.requireUsable();
+    this.#requireUnread(storeId);
+    this.#turns.set(storeId, ++this.#count);
+    return this.#count;
+  }
+
+  #requireUnread(storeId: string): void {
+    if (![...this.#reads].some((read) => read.storeId === storeId)) return;
+    throw new TaskAccessError("unavailable", "a restore or an export is reading the copy", {
+      reason: "store-is-read",
+    });
+  }
+
+  #unpack(host: StoreHost, storeId: string, stage: CopyStage, { check }: UnpackOptions = {}): void {
+    const { name, into = stage } = stage;
+    const copy = this.copies.get(storeId);
+    const file = copy?.files[name];
+    if (copy === undefined || file === undefined)
+      throw new TaskAccessError("not-found", `the store has no volume ${name}`);
+    if (check === "all" || (check === undefined && copy.damage === "noticed")) verify(copy);
+    if (copy.linked.has(name) && host.contents.get(name) !== file.content)
+      throw new TaskAccessError("failed", "a file of the copy was changed");
+    // Points build on the files of the store, so the stage needs room for its own.
+    const hasOwnFiles = copy.earlier !== undefined && !this.isFull;
+    if (!hasOwnFiles) {
+      makeRoom(copy, 0, this.#now());
+      copy.base = "";
+    }
+    const content = file.content + (copy.damage === undefined ? "" : DAMAGED_BYTE);
+    host.stage({ ...stage, name: into.name }, content, () => {
+      if (!hasOwnFiles && into.name === name) copy.linked.add(name);
+    });
+  }
+
+  /** Yields as `#changes` does. */
+  async *#read(host: StoreHost, request: PointRequest): AsyncGenerator<Uint8Array> {
+    const { storeId, pointId, name } = request;
+    host.requireUsable();
+    this.#reads.add(request);
+    try {
+      await host.pause(STEP_MS);
+      const copy = this.copies.get(storeId);
+      const point = copy && pointsOf(copy).find(({ id }) => id === pointId);
+      const file = point?.files[name];
+      if (point === undefined || file === undefined)
+        throw new TaskAccessError("not-found", `the store has no point ${pointId} of ${name}`);
+      for (let step = 0; step < file.content.length; step++) {
+        await host.pause(STEP_MS);
+        if (!this.#reads.has(request))
+          throw new TaskAccessError("unavailable", "a later call has taken the store");
+        yield Buffer.from(" ");
+      }
+      if (point.damage !== undefined)
+        throw new TaskAccessError("failed", `the point ${pointId} is damaged: ${DAMAGE}`, {
+          reason: "damaged",
+        });
+      const sent: Sent = { files: { [name]: file }, base: String(++this.#count), pauseMs: 0 };
+      yield Buffer.from(JSON.stringify(sent));
+    } finally {
+      this.#reads.delete(request);
+    }
   }
 
   /** Yields a space for each changed byte, and then all files as JSON. Without a pause, each volume shows another instant. */
@@ -106,7 +246,8 @@ export class SimulatedStores {
       const content = host.contents.get(name);
       if (content === undefined)
         throw new TaskAccessError("not-found", `there is no volume ${name}`);
-      return [name, { content, identity: String(host.birthOf(name)) }];
+      const changedAtMs = host.changedAtMsOf?.(name);
+      return [name, { content, identity: String(host.birthOf(name)), changedAtMs }];
     };
     const early = [];
     for (const name of names) {
@@ -129,18 +270,19 @@ export class SimulatedStores {
     const files = Object.fromEntries(maxPauseMs > 0 ? names.map(read) : early);
     const base = String(++this.#count);
     this.#sent.set(storeId, { files, base });
-    yield Buffer.from(JSON.stringify({ files, base, pauseMs }));
+    const end: Sent = { files, base, pauseMs, isPartial: sent?.base === request.base };
+    yield Buffer.from(JSON.stringify(end));
   }
 
   async #receive(
     host: StoreHost,
-    { storeId, known }: CopyRequest,
+    request: CopyRequest,
     changes: AsyncIterable<Uint8Array>,
     progress: () => void,
   ): Promise<CopyResult> {
-    host.requireUsable();
-    const turn = ++this.#count;
-    this.#turns.set(storeId, turn);
+    const { storeId, known = [], restored = [], nowMs = this.#now() } = request;
+    const turn = this.#takeTurn(host, storeId);
+    const startMs = this.#now();
     let text = "";
     for await (const data of changes) {
       text += Buffer.from(data).toString();
@@ -151,19 +293,45 @@ export class SimulatedStores {
       throw new TaskAccessError("unavailable", "a later call has taken the store");
     if (this.isFull)
       throw new TaskAccessError("failed", "its disk is full", { reason: "disk-full" });
-    const { files, base, pauseMs } = JSON.parse(text) as {
-      files: Files;
-      base: string;
-      pauseMs: number;
-    };
-    const before = this.copies.get(storeId)?.files;
-    for (const { name, identity } of [...(known ?? []), ...volumesIn(before)])
+    const sent = JSON.parse(text) as Sent;
+    const { files, pauseMs } = sent;
+    const own = volumesIn(this.copies.get(storeId)?.files).filter(
+      ({ name }) => !restored.includes(name),
+    );
+    for (const { name, identity } of [...known, ...own])
       if ((files[name]?.identity ?? identity) !== identity)
         throw new TaskAccessError("not-found", `volume ${name} was deleted and created again`);
-    this.copies.set(storeId, { files, base, linked: new Set() });
+    const tookMs = Math.max(this.#now() - startMs - STEP_MS, 0);
+    const copy = this.#commit(request, sent, nowMs + tookMs);
     await host.pause(STEP_MS);
-    const bytes = Object.values(files).reduce((sum, { content }) => sum + content.length, 0);
-    return { ageMs: 2 * STEP_MS, pauseMs, bytes, volumes: volumesIn(files) };
+    if (request.isThorough) verify(copy);
+    return { ageMs: 2 * STEP_MS, pauseMs, bytes: bytesOf(files), volumes: volumesIn(files) };
+  }
+
+  #commit(request: CopyRequest, { files, base, isPartial }: Sent, atMs: number): StoredFiles {
+    const { storeId, keepMs, name, names, isTemporary } = request;
+    const last = this.copies.get(storeId);
+    const copy: StoredFiles = {
+      files,
+      base,
+      linked: new Set(),
+      // Ids must also differ between the stores of a volume.
+      id: createHash("sha256")
+        .update(`${storeId} ${++this.#count}`)
+        .digest("hex")
+        .slice(0, 8),
+      atMs,
+      name,
+      // Only a copy that sends everything replaces a damaged block.
+      damage: isPartial === true ? last?.damage : undefined,
+      earlier: keepMs === undefined ? undefined : pointsAfter(last, keepMs),
+      gaveUpAtMs: last?.gaveUpAtMs,
+      reported: isTemporary ? undefined : (last?.reported ?? names),
+    };
+    makeRoom(copy, this.roomForPoints, this.#now());
+    this.copies.set(storeId, copy);
+    if (last === undefined && !isTemporary) this.#onChange?.();
+    return copy;
   }
 }
 

@@ -5,6 +5,7 @@ import type {
   NodeVolumes,
   Task,
   VolumeAccess,
+  VolumeCopies,
   MoveAttempt,
   VolumeFiles,
 } from "@waggle/swarm-state";
@@ -54,7 +55,9 @@ export class SimulatedVolumes {
   readonly contents: Map<string, string> = this.#contents;
   /** The copies that have not replaced their volume yet, by the id of their move. */
   readonly staged: Map<string, string> = new Map<string, string>();
-  readonly stores: SimulatedStores = new SimulatedStores();
+  readonly stores: SimulatedStores;
+  /** Set it to `false`, and restart the node, to simulate a release without points in time. */
+  knowsPoints = true;
   /** Set it to simulate a node that copies through its Engine, and so writes straight into a volume. */
   obstacle: string | undefined = undefined;
   /** Add the name of a volume to simulate that its disk is not mounted. No new task and no copy can use it then. */
@@ -72,6 +75,7 @@ export class SimulatedVolumes {
   /** `now` is the clock of the host, which dates the changes of volumes. */
   constructor(now: () => number = () => 0) {
     this.#contents.now = now;
+    this.stores = new SimulatedStores(now);
   }
 
   /** Measures and deletes volumes. The host has every path, and knows nothing about its files. */
@@ -101,19 +105,30 @@ export class SimulatedVolumes {
   /** Replaces the listener for changes of the inventory. */
   watch(onChange: () => void): void {
     this.#contents.onChange = onChange;
+    this.stores.watch(onChange);
+  }
+
+  /** Deletes all volumes but these, as `docker volume prune` does. Stores stay. */
+  prune(used: readonly string[]): void {
+    for (const name of this.contents.keys()) if (!used.includes(name)) this.contents.delete(name);
+    for (const moveId of this.#stages.keys()) this.#dropStage(moveId);
   }
 
   /** What the node reports. The part of a name before `_` is taken for the stack that created the volume. */
   inventory(identity: string): NodeVolumes {
     const names = [...this.contents.keys()].filter(isReportedVolume).sort();
-    return { items: names.map((name) => ({ name, identity, stack: /^(.+?)_/.exec(name)?.[1] })) };
+    const items = names.map((name) => ({ name, identity, stack: /^(.+?)_/.exec(name)?.[1] }));
+    return { items, stored: this.knowsPoints ? this.stores.inventory() : undefined };
   }
 
   /** `pause` lets virtual time pass. It does not resolve once the agent's process has ended. */
   access(pause: Pause, usersOf: (name: string) => readonly string[] = () => []): VolumeAccess {
+    const host = this.#storeHost(pause, usersOf);
+    const copies = this.stores.access(host);
     return {
       files: this.#files(pause),
-      copies: this.stores.access(this.#storeHost(pause, usersOf)),
+      copies: this.knowsPoints ? copies : withoutPoints(copies),
+      points: this.knowsPoints ? this.stores.points(host) : undefined,
       inspect: async (name) => {
         await pause(BYTE_MS);
         this.#requireDisksOf([name]);
@@ -153,6 +168,7 @@ export class SimulatedVolumes {
     return {
       contents: this.contents,
       birthOf: (name) => this.#contents.births.get(name) ?? 0,
+      changedAtMsOf: (name) => this.#contents.changedAtMs.get(name),
       usersOf,
       pause,
       loadImage: (request) => pause(BYTE_MS).then(() => this.loadImage(request)),
@@ -164,12 +180,14 @@ export class SimulatedVolumes {
         this.#begin({ target, moveId, attempt, state: "complete", onSwap });
         this.staged.set(moveId, content);
       },
-      setAside: (name, { moveId, as }) => {
+      setAside: (name, { moveId, as, keepsVolume = false }) => {
         const content = this.contents.get(name);
         if (content === undefined || this.#arrivals.get(name) === moveId) return;
         if (usersOf(name).length > 0) throw failed(`a container uses volume ${name}`);
-        this.contents.set(as, content);
+        // After a crash, the empty volume must not replace the data that were set aside.
+        if (content !== "") this.contents.set(as, content);
         this.contents.delete(name);
+        if (keepsVolume) this.contents.set(name, "");
       },
     };
   }
@@ -256,6 +274,17 @@ export class SimulatedVolumes {
     await pause(BYTE_MS * (this.#contentOf(name)?.length ?? 0));
     yield `content: ${this.#contentOf(name) ?? "none"}`;
   }
+}
+
+/** A node of an earlier release ignores the members that it does not know. */
+function withoutPoints(copies: VolumeCopies): VolumeCopies {
+  const unknown = { keepMs: undefined, name: undefined, restored: undefined };
+  return {
+    ...copies,
+    receive: (request, ...rest) => copies.receive({ ...request, ...unknown }, ...rest),
+    copyHere: (request, progress) => copies.copyHere({ ...request, ...unknown }, progress),
+    unpack: (storeId, stages, progress) => copies.unpack(storeId, stages, progress),
+  };
 }
 
 function failed(message: string): TaskAccessError {

@@ -1,0 +1,90 @@
+// What a simulated store holds: its whole copy, and the points in time before it.
+import { TaskAccessError } from "@waggle/swarm-state";
+import type { StoreHistory, VolumePoint } from "@waggle/swarm-state";
+
+export const DAMAGE = "a file differs from the original";
+
+/** The volumes of a copy, by their names. */
+export type Files = Readonly<
+  Record<
+    string,
+    {
+      readonly content: string;
+      readonly identity: string;
+      readonly changedAtMs?: number | undefined;
+    }
+  >
+>;
+
+/** The volumes of a store at one instant. */
+export interface StoredPoint {
+  files: Files;
+  id?: string | undefined;
+  atMs?: number | undefined;
+  name?: string | undefined;
+  /** A changed byte stays unnoticed until the node reads the files. */
+  damage?: "unnoticed" | "noticed" | undefined;
+}
+
+/** The whole copy of a store. */
+export interface StoredFiles extends StoredPoint {
+  base: string;
+  /** The volumes that share their files with the store. */
+  linked: Set<string>;
+  /** Oldest first. Absent if the store keeps no points. They are not thinned out. */
+  earlier?: readonly StoredPoint[] | undefined;
+  gaveUpAtMs?: number | undefined;
+  /** The volumes of its first copy, which the node reports. A temporary store has none. */
+  reported?: readonly string[] | undefined;
+}
+
+/** Oldest first. */
+export function pointsOf(copy: StoredFiles): StoredPoint[] {
+  return [...(copy.earlier ?? []), copy];
+}
+
+export function historyOf(copy: StoredFiles): StoreHistory {
+  const points = pointsOf(copy).map(({ id = "", atMs = 0, name, files, damage }): VolumePoint => {
+    const bytes = bytesOf(files);
+    const found = damage === "noticed" ? DAMAGE : undefined;
+    return { id, atMs, name, bytes, ownBytes: bytes, damage: found };
+  });
+  const { files, gaveUpAtMs } = copy;
+  const changes = Object.entries(files).map(
+    ([name, file]) => [name, file.changedAtMs ?? 0] as const,
+  );
+  return {
+    names: Object.keys(files),
+    changedAtMs: Object.fromEntries(changes),
+    points,
+    gaveUpAtMs,
+  };
+}
+
+/** The points that stay when a new copy replaces `last`. They reach back at least `keepMs` from `last`. */
+export function pointsAfter(last: StoredFiles | undefined, keepMs: number): StoredPoint[] {
+  if (last === undefined) return [];
+  const { files, id, atMs = 0, name, damage } = last;
+  const points = [...(last.earlier ?? []), { files, id, atMs, name, damage }];
+  const lastTooOld = points.findLastIndex((point) => atMs - (point.atMs ?? 0) >= keepMs);
+  return points.slice(Math.max(lastTooOld, 0));
+}
+
+/** Gives up the oldest points, until at most `room` are left. */
+export function makeRoom(copy: StoredFiles, room: number, nowMs: number): void {
+  const { earlier = [] } = copy;
+  if (earlier.length <= room) return;
+  copy.earlier = earlier.slice(earlier.length - room);
+  copy.gaveUpAtMs = nowMs;
+}
+
+/** Reads all files of the point. @throws TaskAccessError with the reason `damaged` */
+export function verify(point: StoredPoint): void {
+  if (point.damage === undefined) return;
+  point.damage = "noticed";
+  throw new TaskAccessError("unavailable", `the copy is damaged: ${DAMAGE}`, { reason: "damaged" });
+}
+
+export function bytesOf(files: Files): number {
+  return Object.values(files).reduce((sum, { content }) => sum + content.length, 0);
+}
