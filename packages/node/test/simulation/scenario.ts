@@ -13,7 +13,11 @@ import { expect, onTestFinished, vi } from "vitest";
 import { findDifference } from "./convergence.ts";
 import type { SimulatedHost } from "../../src/testing/index.ts";
 import { StateChecker } from "./state-checker.ts";
-import { createSimulatedSwarm, type SimulatedSwarm } from "../../src/testing/index.ts";
+import {
+  createSimulatedSwarm,
+  type SimulatedSwarm,
+  type SimulatedSwarmOptions,
+} from "../../src/testing/index.ts";
 
 export const replicas = (count: number) =>
   ({ mode: { type: "replicated", replicas: count } }) as const;
@@ -181,6 +185,7 @@ export async function startScenario(
   workers: number,
   seed = Number(process.env["TEST_SEED"] ?? 1),
   onWebhook?: CallWebhook,
+  onProgram: SimulatedSwarmOptions["onProgram"] = () => undefined,
 ): Promise<Scenario> {
   const violations: string[] = [];
   const everDown = new Set<string>();
@@ -191,6 +196,7 @@ export async function startScenario(
     managers,
     workers,
     onWebhook,
+    onProgram,
     onApplied: (event, view) => {
       checker.onApplied(event, view);
       for (const { object } of event.changes)

@@ -165,11 +165,11 @@ const ROUTE = {
   "waggle.route.tls": "false",
 };
 
-function volume(source: string): Mount {
+export function volume(source: string): Mount {
   return { type: "volume", source, target: `/${source}`, readOnly: false };
 }
 
-function serviceOf(
+export function serviceOf(
   name: string,
   container: Partial<ContainerSpec>,
   { labels, ...rest }: Partial<StackService["spec"]> = {},

@@ -7,6 +7,7 @@ import { requireObject } from "../../../require.ts";
 import { isNodeLost, placeOf } from "../../../rules/volume-advice.ts";
 import type { HistoryEntry, VolumeHistory, VolumeRestoreRequest } from "../api.ts";
 import { requireFewMoves, requireResting } from "../begin-move.ts";
+import { asideNameOf } from "../history.ts";
 import { cancelCompanions } from "../moving.ts";
 import { offersPoints } from "../nodes.ts";
 import { validateTarget } from "../validate.ts";
@@ -64,7 +65,7 @@ export function restorationsOf(
 export function restorationOf(entry: HistoryEntry, listed: string, name: string): Restoration {
   const { nodeId, storeId, id, atMs, volume } = entry;
   // Volumes that were set aside together have the same ending.
-  const source = { nodeId, name: name + volume.slice(listed.length) };
+  const source = { nodeId, name: volume === listed ? name : asideNameOf(name, id) };
   return {
     name,
     source,

@@ -1,0 +1,147 @@
+// The point that a deployment takes first, and rollbacks that bring it back.
+import { expect, test, vi } from "vitest";
+import type { DeployRequest } from "@waggle/swarm-manager";
+import { Bookshop, DATA, type Edition, LOG } from "../simulation/bookshop.ts";
+
+const SECOND = { version: 2, migratesTo: "second" };
+
+const namesOf = async (shop: Bookshop) => (await shop.history()).flatMap(({ name }) => name ?? []);
+
+async function rollBack(shop: Bookshop, more: Partial<DeployRequest> = {}) {
+  await shop.submit({ withData: true, ...more });
+  return shop.untilDeployed();
+}
+
+async function plan({ run }: Bookshop, request: Omit<DeployRequest, "name">) {
+  const planned = run.control.planStack({ name: "shop", ...request });
+  // Its code is loaded on demand. Virtual time must not pass meanwhile.
+  await run.advance(100);
+  await vi.dynamicImportSettled();
+  return run.settle(planned);
+}
+
+test.each<[string, Edition, Edition]>([
+  ["its job", { every: "1h" }, SECOND],
+  ["a new image of the database", { every: "1h" }, { database: 2 }],
+  ["its job, if `keep` comes with it", { every: "1h", keep: null }, SECOND],
+  ["its job, if the standby comes with it", { every: null }, SECOND],
+  ["its job, if it ends `keep`", { every: "1h" }, { ...SECOND, keep: null }],
+])("a deployment takes a point before %s", async (_, first, second) => {
+  const shop = await Bookshop.start(1, 2, first);
+  shop.write("not copied");
+  shop.onStart = () => shop.write("second");
+  const spec = shop.spec({ every: "1h", ...second });
+  expect((await plan(shop, { spec })).point).toEqual({
+    name: "before-revision-2",
+    volumes: [DATA, LOG],
+  });
+  expect((await shop.deploy({ every: "1h", ...second })).state).toBe("deployed");
+  shop.onStart = () => undefined;
+  await shop.run.advance(2_000);
+  expect(await namesOf(shop)).toEqual(["before-revision-2"]);
+
+  const { warnings } = await plan(shop, { withData: true });
+  expect(warnings.filter((each) => each.includes("goes back to the point"))).toHaveLength(2);
+  expect(await rollBack(shop)).toMatchObject({ state: "deployed", rollbackTo: 1 });
+  expect([shop.programs(), shop.texts(), shop.asides()]).toEqual([
+    ["api:1", "db:1"],
+    ["not copied", "not copied"],
+    ["second", "second"],
+  ]);
+});
+
+test("no point is taken for a change without data, without `keep`, or if the user wants none", async () => {
+  const shop = await Bookshop.start(1, 2);
+  const deployments = [
+    await shop.deploy({ version: 2 }),
+    await shop.deploy({ version: 3, migratesTo: "third" }, { withoutPoint: true }),
+    await shop.deploy({ version: 3, migratesTo: "third", keep: null }),
+    await shop.deploy({ version: 4, migratesTo: "fourth", keep: null }),
+  ];
+  expect(deployments.map(({ state, point }) => [state, point])).toEqual(
+    deployments.map(() => ["deployed", undefined]),
+  );
+  expect(await namesOf(shop)).toEqual([]);
+});
+
+test("a deployment whose point is impossible fails, and changes nothing", async () => {
+  const shop = await Bookshop.start(1, 2);
+  shop.home.tasks.volumes.stores.pauseMs = 6_000;
+  const { number, state, failure } = await shop.deploy({ ...SECOND, database: 2 });
+  expect([number, state, shop.starts, shop.texts()]).toEqual([
+    2,
+    "failed",
+    ["db:1", "api:1"],
+    ["first", "first"],
+  ]);
+  expect(failure?.message).toMatch(/no service was changed.*pause.*--no-point/);
+  expect((await shop.deploy(SECOND, { withoutPoint: true })).state).toBe("deployed");
+});
+
+test("an automatic rollback leaves the data, the next one brings them, and the job then runs again", async () => {
+  const shop = await Bookshop.start(1, 2);
+  const automatic = await shop.deploy({ ...SECOND, isApiBroken: true });
+  expect([automatic.rollbackTo, automatic.data, shop.texts()]).toEqual([
+    1,
+    undefined,
+    ["second", "second"],
+  ]);
+  expect(await rollBack(shop)).toMatchObject({ number: 4, state: "deployed", rollbackTo: 1 });
+  expect([shop.programs(), shop.texts()]).toEqual([
+    ["api:1", "db:1"],
+    ["first", "first"],
+  ]);
+  await shop.deploy(SECOND);
+  expect(shop.texts()).toEqual(["second", "second"]);
+});
+
+test("a rollback with data is refused without a point, and while the node of the points is silent", async () => {
+  const shop = await Bookshop.start(1, 2, { keep: null });
+  const { run } = shop;
+  await expect(rollBack(shop)).rejects.toThrow("no earlier good revision");
+  await shop.deploy({ ...SECOND, keep: null });
+  await shop.mark("second");
+  await expect(rollBack(shop)).rejects.toThrow("no volume of stack shop has a point in time");
+  await shop.deploy({ version: 3, migratesTo: "third" });
+  await expect(rollBack(shop, { rollbackTo: 3 })).rejects.toThrow("Nothing changed");
+  const { number } = shop.standby;
+  run.kill(number);
+  await expect(rollBack(shop)).rejects.toThrow(/cannot go back now. Nothing changed/);
+  expect([shop.deployment?.number, shop.texts()]).toEqual([3, ["third", "third"]]);
+});
+
+test("a rollback whose point is damaged, or whose restore is cancelled, stops no service", async () => {
+  const shop = await Bookshop.start(1, 2);
+  const { run } = shop;
+  await shop.deploy(SECOND);
+  const starts = [...shop.starts];
+  await shop.submit({ withData: true });
+  await run.settle(run.control.moveVolume({ name: DATA, nodeId: shop.home.nodeId! }));
+  expect((await shop.untilDeployed()).failure?.message).toMatch(
+    /cancelled. No service was changed/,
+  );
+
+  await shop.mark("later");
+  const point = (await shop.history()).find(({ name }) => name !== undefined);
+  shop.standby.tasks.volumes.stores.damage(shop.storeId, point?.id);
+  expect((await rollBack(shop)).failure?.message).toMatch(/is damaged.*No service was changed/);
+  expect([shop.starts, shop.programs(), shop.texts()]).toEqual([
+    starts,
+    ["api:2", "db:1"],
+    ["later", "later"],
+  ]);
+});
+
+test("a plan says what a revision takes from a standby", async () => {
+  const shop = await Bookshop.start(1, 2);
+  for (const [edition, warning] of [
+    [{ keep: "1d" }, /points in time of volume shop_data that are older than 24 h are deleted/],
+    [{ keep: null }, /shop_data gets no more points in time. The present ones stay for 7 d/],
+    [
+      { every: null },
+      /shop_data gets no more standby copies. The last one, on node host-\d, stays/,
+    ],
+  ] as const)
+    expect((await plan(shop, { spec: shop.spec(edition) })).warnings.join()).toMatch(warning);
+  expect((await plan(shop, { spec: shop.spec({ keep: "30d" }) })).warnings).toEqual([]);
+});
