@@ -26,6 +26,7 @@ export interface CopyOptions {
   readonly isLate?: boolean;
   readonly keepMs?: number;
   readonly nowMs?: number;
+  readonly askedAtNs?: bigint;
   readonly name?: string;
   readonly restored?: readonly string[];
   /** Runs at each step of the store. */
@@ -63,14 +64,14 @@ export async function openCopies(parent?: string) {
       resume: () =>
         Promise.resolve({ pauseMs: 1, hasHeld: true, wasLate: options.isLate ?? false }),
     };
-    const { identity = "" } = options;
+    const { identity = "", askedAtNs } = options;
     const volumes = Object.entries({ a, b }).map(([name, folder]) => ({
       name,
       folder,
       identity,
       labels: {},
     }));
-    const request = { volumes, workFolder: join(root, "work"), maxPauseMs, isThorough };
+    const request = { volumes, workFolder: join(root, "work"), maxPauseMs, isThorough, askedAtNs };
     async function* watched(base: string): AsyncGenerator<Change> {
       for await (const change of changesOf({ ...request, base }, containers, () => undefined)) {
         if (change.type === "blocks") seen.blockBytes += change.data.length;

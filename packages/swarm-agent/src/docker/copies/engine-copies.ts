@@ -58,9 +58,9 @@ export class EngineCopies {
           inThread("receive", { ...request, folder }, { signal: lockSignal, progress, input }),
         ),
       copyHere: (request, progress) =>
-        this.#fillStore(request, signal, async (folder, lockSignal) => {
+        this.#fillStore(request, signal, async (folder, lockSignal, askedAtNs) => {
           const { source, containers } = await openSource(this.#parts, request);
-          const job = { ...request, ...source, folder };
+          const job = { ...request, ...source, folder, askedAtNs };
           return inThread("copyHere", job, { signal: lockSignal, progress, containers });
         }),
       unpack: (storeId, stages, progress, options) =>
@@ -134,15 +134,16 @@ export class EngineCopies {
   async #fillStore(
     request: CopyRequest,
     signal: AbortSignal,
-    receive: (folder: string, signal: AbortSignal) => Promise<Received>,
+    receive: (folder: string, signal: AbortSignal, askedAtNs: bigint) => Promise<Received>,
   ): Promise<CopyResult> {
     // The sender starts no earlier than this, so the copy never seems newer than it is.
     const startMs = performance.now();
+    const askedAtNs = process.hrtime.bigint();
     const { afterMs, ...result } = await this.#withLock(
       request.storeId,
       { signal, kind: "change" },
       async (lockSignal) =>
-        receive(await this.#volumes.provide(request.storeId, request), lockSignal),
+        receive(await this.#volumes.provide(request.storeId, request), lockSignal, askedAtNs),
     );
     return { ...result, ageMs: performance.now() - startMs - afterMs };
   }
@@ -202,10 +203,12 @@ export class EngineCopies {
     request: CopyRequest & { readonly base: string },
     signal: AbortSignal,
   ): AsyncGenerator<Uint8Array> {
+    const askedAtNs = process.hrtime.bigint();
     await this.#requireUsable().catch(rethrow);
     const { source, containers } = await openSource(this.#parts, request).catch(rethrow);
+    const job = { ...request, ...source, askedAtNs };
     yield* outputOf((output) =>
-      inThread("send", { ...request, ...source }, { signal, containers, output }).catch(rethrow),
+      inThread("send", job, { signal, containers, output }).catch(rethrow),
     );
   }
 

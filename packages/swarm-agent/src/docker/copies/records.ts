@@ -49,7 +49,7 @@ export type Change =
   | {
       readonly type: "end";
       readonly isWhole: boolean;
-      /** From the start of the sender until the instant of the copy. An age would miss the time that this record waits in queues. */
+      /** From the call of the sender until the instant of the copy. An age would miss the time that this record waits in queues. */
       readonly afterMs: number;
       readonly pauseMs: number;
     };

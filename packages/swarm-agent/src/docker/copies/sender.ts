@@ -33,7 +33,15 @@ export interface Source {
   readonly workFolder: string;
 }
 
-type Request = Source & Pick<CopyRequest, "maxPauseMs" | "isThorough"> & { readonly base: string };
+/** The time of a copy counts from the moment at which the node was asked for it. */
+export interface Asked {
+  /** By `process.hrtime`, which all threads share. Default: the start of the sender. */
+  readonly askedAtNs?: bigint | undefined;
+}
+
+type Request = Source &
+  Asked &
+  Pick<CopyRequest, "maxPauseMs" | "isThorough"> & { readonly base: string };
 
 /**
  * The records that change the copy `base` into one of the present. Their data are valid until the next record. It sends what
@@ -44,9 +52,10 @@ export async function* changesOf(
   containers: Containers,
   progress: Progress,
 ): AsyncGenerator<Change> {
-  const { workFolder, volumes, base } = request;
+  const { workFolder, volumes, base, askedAtNs = process.hrtime.bigint() } = request;
   const id = randomUUID();
-  const startMs = performance.now();
+  // On a busy node, the calls to the Engine and the start of this thread have taken seconds.
+  const startMs = performance.now() - Number(process.hrtime.bigint() - askedAtNs) / 1e6;
   const scratch = join(workFolder, `${id}.work`);
   try {
     const baseIndex = await openWorkFolder(workFolder, base);

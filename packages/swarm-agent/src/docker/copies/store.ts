@@ -22,7 +22,7 @@ import { type Note, readNote, writeNote } from "./note.ts";
 import { thinOut } from "./points/thin-out.ts";
 import { type Change, readRecords } from "./records.ts";
 
-/** `afterMs` is the time from the start of the sender until the instant of the copy. */
+/** `afterMs` is the time from the call of the sender until the instant of the copy. */
 export type Received = Omit<CopyResult, "ageMs"> & { readonly afterMs: number };
 
 /** The copy in a store, with what only this node needs to know of it. */

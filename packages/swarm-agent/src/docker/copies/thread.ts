@@ -18,7 +18,7 @@ import {
 } from "@waggle/swarm-state/internal";
 import { collected } from "../../system/collect.ts";
 import { COPY_HEAP_MB_MAX } from "./limits.ts";
-import type { Containers, Source } from "./sender.ts";
+import type { Asked, Containers, Source } from "./sender.ts";
 import type { Received } from "./store.ts";
 import type { Unpacked } from "./unpack.ts";
 
@@ -31,9 +31,9 @@ const FILE = new URL(
 /** `folder` is that of a store. */
 export interface Jobs {
   inspect(request: InStore): Promise<StoredCopy | undefined>;
-  send(request: CopyRequest & Source & { readonly base: string }): Promise<void>;
+  send(request: CopyRequest & Source & Asked & { readonly base: string }): Promise<void>;
   receive(request: InStore<CopyRequest>): Promise<Received>;
-  copyHere(request: InStore<CopyRequest & Source>): Promise<Received>;
+  copyHere(request: InStore<CopyRequest & Source & Asked>): Promise<Received>;
   unpack(
     request: InStore<UnpackOptions & { readonly stages: readonly CopyStage[] }>,
   ): Promise<Unpacked[]>;

@@ -153,6 +153,13 @@ for line in sys.stdin: pages[0] = int(line); print(flush=True)`;
     }
   });
 
+  test("is not dated before its writes, however late its sender starts", async () => {
+    const { copy, points } = await openCopies();
+    const askedAtNs = process.hrtime.bigint() - 3_600n * 1_000_000_000n;
+    await copy({ nowMs: 0, askedAtNs });
+    expect((await points())[0]?.atMs).toBeGreaterThanOrEqual(3_600_000);
+  });
+
   test("refuses a huge file of holes at once", async () => {
     const { copy, sh } = await openCopies();
     sh("truncate -s 1T a/sparse");
