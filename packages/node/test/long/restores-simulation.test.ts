@@ -87,6 +87,23 @@ test("`into` fills another volume with a point or the present data, and stops no
   await shop.run.timeUntil(() => leftovers(shop).length === 0);
 });
 
+test("the data that were set aside come back after the volume has left their node", async () => {
+  const shop = await Bookshop.start(1, 2);
+  const { run, home, standby } = shop;
+  const name = "staging";
+  await shop.restore({ point: "now", into: name, nodeId: home.nodeId });
+  shop.write("later");
+  await shop.restore({ point: "now", into: name });
+  await run.settle(run.control.moveVolume({ name, nodeId: standby.nodeId! }));
+  await shop.untilMoved(name);
+  home.tasks.volumes.contents.delete(name);
+  await run.advance(60_000);
+  const history = await shop.history(name);
+  expect(history).toMatchObject([{ nodeId: home.nodeId }]);
+  expect(await shop.restore({ name, point: history[0]?.id })).toBeUndefined();
+  expect(textOf(shop, name)).toBe("first");
+});
+
 test("the data that were set aside for a volume with a long name come back", async () => {
   const shop = await Bookshop.start(1, 2);
   const into = "x".repeat(240);

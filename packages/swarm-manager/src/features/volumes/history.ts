@@ -119,8 +119,8 @@ async function otherVolumesOf(
   const prefix = asideNameOf(name, "");
   const pinnedId = volumeNamed(view, name)?.nodeId ?? "";
   const holders = nodesWith(view, name);
-  const nodes = new Set([...holders, ...[view.get("node", pinnedId) ?? []].flat()]);
-  const questions = [...nodes].flatMap((node) => {
+  // What was set aside stays on its node when the volume leaves.
+  const questions = [...view.list("node")].flatMap((node) => {
     const names = node.description?.engine.volumes?.items.map((item) => item.name) ?? [];
     const asides = names
       .filter((each) => each.startsWith(prefix) && ASIDE.test(each.slice(prefix.length)))
