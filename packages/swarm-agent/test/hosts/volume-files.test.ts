@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
-import { stageName } from "@waggle/swarm-state/internal";
+import { stageName, storeVolumeName } from "@waggle/swarm-state/internal";
 import { createHosts, type Host, type Hosts, loadTestImage } from "@waggle/test-hosts";
 import { type Header, pack } from "tar-stream";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
@@ -270,6 +270,49 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
     expect(await linesOf("kept-aside", "first")).toBeGreaterThan(first);
     expect(await host.docker(["volume", "ls", "-q"])).not.toContain("waggle-copy-");
   });
+
+  test.each([0, 1, 2, 3])(
+    "the standby of an earlier release outlives a prune, also after a crash at step %i of its upgrade",
+    async (count) => {
+      const name = `guarded${count}`;
+      const { access } = await start(name);
+      const copies = access.copies!;
+      const storeId = id(name);
+      const request = {
+        storeId,
+        names: [name],
+        maxPauseMs: 1,
+        isTemporary: false,
+        isThorough: true,
+      };
+      await copies.copyHere(request, () => undefined);
+      const copy = await copies.inspect(storeId);
+      const [store, spare] = [storeVolumeName(storeId), `${storeVolumeName(storeId)}-spare`];
+      const standby = ["--label", "waggle.volume-store=standby"];
+      const guards = [`--label=waggle.volume-store.of=${name}`, "-otype=tmpfs", "-odevice=tmpfs"];
+      const move = async (from: string, to: string) =>
+        rename(join(await folderOf(from), "store-1"), join(await folderOf(to), "store-1"));
+      await move(store, name);
+      await host.docker(["volume", "rm", store]);
+      await host.docker(["volume", "create", ...standby, store]);
+      await move(name, store);
+
+      const steps = [
+        () => host.docker(["volume", "create", ...standby, ...guards, spare]),
+        () => move(store, spare),
+        () => host.docker(["volume", "rm", store]),
+      ];
+      for (const step of steps.slice(0, count)) await step();
+      await copies.inspect(storeId);
+      const prune = ["volume", "prune", "--force", "--filter=label=waggle.volume-store"];
+      // Before Engine 23, this option did not exist, and named volumes were pruned without it.
+      await host.docker([...prune, "--all"]).catch(() => host.docker(prune));
+      expect(await copies.inspect(storeId)).toEqual(copy);
+      const listed = ["volume", "ls", "-q", `--filter=label=waggle.volume-store.of=${name}`];
+      expect(await host.docker(listed)).toBe(`${store}\n`);
+      await copies.remove(storeId);
+    },
+  );
 
   test("a stage can be filled, compared and read through the Engine, as earlier releases do", async () => {
     const { access, files, options, stage } = await start("mixed");
