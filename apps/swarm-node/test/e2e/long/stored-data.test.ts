@@ -28,3 +28,20 @@ test("a stored swarm keeps its standby copy and its webhook", async () => {
     ]);
   expect(await alerts.inspect()).toMatchObject({ Webhook: "http://127.0.0.1:23939" });
 });
+
+test("a stored swarm keeps its points, its rollback with data and its last backup", async () => {
+  const flags = ["--no-overlay", "--listen-addr=10.88.0.1:2377"];
+  const swarm = await openStoredSwarm("state-14", ["m1"], () => flags, ["10.88.0.1"]);
+  onTestFinished(() => swarm.close());
+  const { client } = swarm.nodes[0]!;
+  const Standby = { KeepMs: 7 * 86_400_000, Points: { Node: { Hostname: "m1" } } };
+  await expect.poll(() => client.volumes.list()).toMatchObject([{ Name: "shop_rows", Standby }]);
+  expect((await client.stacks.inspect("shop")).Revision).toMatchObject({
+    RollbackTo: 1,
+    RestoredData: [{ Time: "2026-12-31T16:42:23.742Z", Replaced: "before-restore-97h45brv" }],
+  });
+  expect(await client.swarm.inspect()).toMatchObject({
+    Spec: { ExpectBackup: 86_400e9 },
+    LastBackup: { WithVolumesTime: "2026-12-31T16:42:52.474Z" },
+  });
+});
