@@ -59,8 +59,12 @@ export function findEntry(
   const found = points.find(({ Time = "" }) => Math.floor(Date.parse(Time) / 1_000) <= seconds);
   if (found !== undefined && Incomplete !== true) return found;
   const oldest = points.at(-1);
+  const unknown =
+    Incomplete === true
+      ? `the nodes that answer have no point ${text} of volume ${volume}`
+      : `volume ${volume} has no point ${text}`;
   const cause = Number.isNaN(seconds)
-    ? `volume ${volume} has no point ${text}, and that is no time such as 1h or 2026-11-22T12:00:00Z.`
+    ? `${unknown}, and that is no time such as 1h or 2026-11-22T12:00:00Z.`
     : Incomplete === true
       ? `not all points of volume ${volume} can be seen, so name one.`
       : oldest === undefined
