@@ -1,5 +1,5 @@
 // `npm run bench`: measures how fast swarms react, and how fast their containers communicate. See docs/BENCHMARKS.md.
-//   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,deaths,endpoints,networks,relay,routes,dashboard,deploy,volumes,small,idle,workers,thousand,memory] [--rounds 5] [--agents COUNT] [--megabytes SIZE] [--quick] [--json]
+//   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,deaths,endpoints,networks,relay,routes,dashboard,deploy,volumes,points,small,idle,workers,thousand,memory] [--rounds 5] [--agents COUNT] [--megabytes SIZE] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
@@ -25,7 +25,12 @@ import { measureStart } from "./bench/start.ts";
 import { measureTaskDeaths, missingForTaskDeaths } from "./bench/task-deaths.ts";
 import { measureThousand, missingForThousand } from "./bench/thousand.ts";
 import { measureTraffic, missingForTraffic } from "./bench/traffic.ts";
-import { measureVolumes, missingForVolumes } from "./bench/volumes.ts";
+import {
+  measurePointsAlone,
+  measureVolumes,
+  missingForPoints,
+  missingForVolumes,
+} from "./bench/volumes.ts";
 import { measureWorkers, missingForWorkers } from "./bench/workers.ts";
 import { parseOrExit } from "./support/arguments.ts";
 
@@ -33,7 +38,7 @@ interface Part {
   readonly measure: (options: PartOptions) => Promise<Report>;
   /** Returns why this machine cannot run the part, or undefined if it can. */
   readonly missing?: () => string | undefined;
-  /** It takes more than 20 minutes, and runs only if `--only` names it. */
+  /** It takes more than 20 minutes, or another part includes it. It runs only if `--only` names it. */
   readonly isLong?: boolean;
 }
 
@@ -53,6 +58,7 @@ const parts = new Map<string, Part>([
   ["dashboard", { measure: measureDashboard, missing: missingForDashboard }],
   ["deploy", { measure: measureDeploy, missing: missingForDeploy }],
   ["volumes", { measure: measureVolumes, missing: missingForVolumes }],
+  ["points", { measure: measurePointsAlone, missing: missingForPoints, isLong: true }],
   ["small", { measure: measureSmall, missing: missingForSmall }],
   ["containers", { measure: measureContainers, missing: missingForContainers }],
   ["idle", { measure: measureIdle, missing: missingForIdle, isLong: true }],

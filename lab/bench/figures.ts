@@ -22,10 +22,19 @@ export function seconds(ms: number): string {
   return `${(ms / 1000).toFixed(2)} s`;
 }
 
+export function megabytesOf(bytes: number): string {
+  return `${(bytes / 1e6).toFixed(1)} MB`;
+}
+
+/** Renders a line of the final table. */
+export function textRow(what: string, text: string): string {
+  return `${`${what}:`.padEnd(44)} ${text}`;
+}
+
 /** Renders a line of the final table for times in milliseconds. */
 export function row(what: string, times: readonly number[]): string {
   const { median: middle, worst } = summary(times);
-  return `${`${what}:`.padEnd(44)} median ${seconds(middle)}, worst ${seconds(worst)}`;
+  return textRow(what, `median ${seconds(middle)}, worst ${seconds(worst)}`);
 }
 
 /** The result of a part of the benchmark, as text lines and as an object for JSON. */
@@ -38,7 +47,7 @@ export interface PartOptions {
   readonly rounds: number;
   /** The size of the swarm in `fleet` and `idle` (default: 5,000), in `workers` (default: 200), and in `thousand` (default: 1,000). */
   readonly agents?: number | undefined;
-  /** The size of the database in `volumes`. Default: 1,000, or 100 with `isQuick`. */
+  /** The size of the database in `volumes` and `points`. Default: 1,000, or 100 with `isQuick`. */
   readonly megabytes?: number | undefined;
   /** Only checks that the benchmark works: `orchestration`, `fleet` and `dials` then use small swarms. */
   readonly isQuick: boolean;

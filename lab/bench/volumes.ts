@@ -4,8 +4,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Machine, waitUntil } from "@waggle/local-swarm/testing";
 import { findPostgres, missingForHosts } from "@waggle/test-hosts";
 import { STORE_PREFIX, volumeFolder } from "../support/stores.ts";
-import { type PartOptions, type Report, row, seconds } from "./figures.ts";
+import { megabytesOf, type PartOptions, type Report, row, seconds, textRow } from "./figures.ts";
 import { measureBytes, TRANSACTIONS } from "./volumes/bytes.ts";
+import { measurePoints } from "./volumes/points.ts";
 import { Postgres } from "./volumes/postgres.ts";
 import { Site, WAIT } from "./volumes/site.ts";
 import { watchDowns } from "./watch-downs.ts";
@@ -15,14 +16,19 @@ const FILES = 50_000;
 const BETWEEN_COPIES_MS = 10_000;
 
 export function missingForVolumes(): string | undefined {
+  const programs = { curl: "curl", "mkfs.xfs": "xfsprogs", rsync: "rsync" };
+  return missingForPoints() ?? missingForHosts({ engines: true, programs });
+}
+
+export function missingForPoints(): string | undefined {
   if (findPostgres() === undefined) return "it needs PostgreSQL: apt-get install postgresql";
   return missingForHosts({
     engines: true,
-    programs: { curl: "curl", "mkfs.xfs": "xfsprogs", rsync: "rsync" },
+    programs: { restic: "restic" },
   });
 }
 
-/** Measures standby copies and moves of PostgreSQL, beside rsync and the moves of an earlier release. */
+/** Measures standby copies, points in time and moves of PostgreSQL, beside rsync, restic and the moves of an earlier release. */
 export async function measureVolumes(options: PartOptions): Promise<Report> {
   const { isQuick, say, megabytes = isQuick ? 100 : 1_000 } = options;
   await using opened = new AsyncDisposableStack();
@@ -39,15 +45,14 @@ export async function measureVolumes(options: PartOptions): Promise<Report> {
   say("two moves");
   const moves = await measureMoves(site, plain.postgres);
   await site.remove(plain.postgres.name);
+  const points = await measurePoints(site, { ...options, megabytes });
   say(`${FILES} files`);
   const files = await measureFiles(site, options);
 
   const elections = (await term()) - firstTerm;
   const verdicts = { down: downs(), dead: await countDead(site) };
-  const line = (what: string, text: string): string => `${`${what}:`.padEnd(44)} ${text}`;
-  const mb = (count: number): string => `${(count / 1e6).toFixed(1)} MB`;
   const memory = (what: string, { sourceMb, standbyMb, leaderMb }: typeof files.memory): string =>
-    line(
+    textRow(
       `more memory, ${what}`,
       `source ${sourceMb} MB, standby ${standbyMb} MB, leader ${leaderMb} MB`,
     );
@@ -55,29 +60,50 @@ export async function measureVolumes(options: PartOptions): Promise<Report> {
   return {
     rows: [
       ...databases.flatMap(({ fileSystem, size, firstMs, reportedMs, seenMs }) => [
-        line(`first copy of ${mb(size)} on ${fileSystem}`, seconds(firstMs)),
+        textRow(`first copy of ${megabytesOf(size)} on ${fileSystem}`, seconds(firstMs)),
         row(`pause on ${fileSystem}, as the node reports it`, reportedMs),
         row(`pause on ${fileSystem}, as the container sees it`, seenMs),
       ]),
       row(`pause for ${FILES} unchanged files`, files.pausesMs),
-      line(
+      textRow(
         `bytes for ${TRANSACTIONS} transactions`,
-        `${mb(bytes.waggle)}; rsync ${mb(bytes.rsync)}; rsync -z ${mb(bytes.rsyncCompressed)}`,
+        `${megabytesOf(bytes.waggle)}; rsync ${megabytesOf(bytes.rsync)}; rsync -z ${megabytesOf(bytes.rsyncCompressed)}`,
       ),
-      line(
+      textRow(
         "away during a move",
         `${seconds(moves.awayMs)}; earlier release ${seconds(moves.earlierAwayMs)}; ${(moves.awayMs / moves.earlierAwayMs).toFixed(2)} of that`,
       ),
+      ...points.rows,
       ...databases.map((each) => memory(`copies on ${each.fileSystem}`, each.memory)),
       memory("move", moves.memory),
       memory(`${FILES} files`, files.memory),
-      line(
+      textRow(
         "elections and false verdicts",
         `${elections} elections; ${verdicts.down} nodes down, ${verdicts.dead} dead in gossip`,
       ),
     ],
-    json: { volumes: { megabytes, databases, files, bytes, moves, elections, verdicts } },
+    json: {
+      volumes: {
+        megabytes,
+        databases,
+        files,
+        bytes,
+        moves,
+        points: points.json,
+        elections,
+        verdicts,
+      },
+    },
   };
+}
+
+/** Only the points in time of {@link measureVolumes}. */
+export async function measurePointsAlone(options: PartOptions): Promise<Report> {
+  const { isQuick, megabytes = isQuick ? 100 : 1_000 } = options;
+  await using opened = new AsyncDisposableStack();
+  const site = await Site.startPair(opened);
+  const { rows, json } = await measurePoints(site, { ...options, megabytes });
+  return { rows, json: { points: json } };
 }
 
 async function measurePauses(

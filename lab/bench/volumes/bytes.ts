@@ -39,10 +39,7 @@ export async function measureBytes(site: Site, postgres: Postgres) {
       WAIT,
     );
 
-  // Only the transactions may change the files.
-  await postgres.query("alter system set autovacuum = off");
-  await postgres.query("select pg_reload_conf()");
-  await postgres.query("checkpoint");
+  await postgres.rest();
   await site.copy(postgres.name);
   await target.run(["mkdir", mirrors]);
   for (const name of ["plain", "compressed"])

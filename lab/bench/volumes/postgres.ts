@@ -66,6 +66,13 @@ export class Postgres {
     return this.#run("psql", "-XAtq", "-c", sql);
   }
 
+  /** From now on, only transactions change the files. */
+  async rest(): Promise<void> {
+    await this.query("alter system set autovacuum = off");
+    await this.query("select pg_reload_conf()");
+    await this.query("checkpoint");
+  }
+
   /** Runs so many transactions as fast as it can, and writes their changes to the tables. */
   async transact(count: number): Promise<void> {
     await this.#run("pgbench", "--no-vacuum", `--transactions=${count}`);

@@ -1,8 +1,12 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Client, ServiceSpecJson, StandbyCopyJson } from "@waggle/client";
+import type { FullClient, ServiceSpecJson, StandbyCopyJson } from "@waggle/client";
 import { HostSwarm, type Machine, waitUntil } from "@waggle/local-swarm/testing";
-import { STANDBY_EVERY_LABEL, STANDBY_MAX_PAUSE_LABEL } from "@waggle/swarm-state";
+import {
+  STANDBY_EVERY_LABEL,
+  STANDBY_KEEP_LABEL,
+  STANDBY_MAX_PAUSE_LABEL,
+} from "@waggle/swarm-state";
 import { loadPostgresImage } from "@waggle/test-hosts";
 import { buildCommit } from "../../support/build-commit.ts";
 import { volumeFolder } from "../../support/stores.ts";
@@ -14,14 +18,16 @@ const EARLIER_RELEASE = "216e4022";
 /** So long that a slow pause is measured, and does not fail. */
 const MAX_PAUSE = "2m";
 const [OFTEN_MS, RARELY_MS] = [2_000, 86_400_000];
-const WORKERS = { plain: "h4", xfs: "h5", standby: "h6", earlier: "h7" } as const;
+const WORKERS = { plain: "h4", standby: "h5", xfs: "h6", earlier: "h7" } as const;
 
 export const WAIT = { timeoutMs: 1_800_000, pollMs: 250 };
 
 /** Three managers without Engines, and a worker for each role. Each service has one volume, which has its name. */
 export class Site {
   readonly swarm: HostSwarm;
-  readonly api: Client;
+  readonly api: FullClient;
+  /** For how long the next copies keep points in time. Default: they keep none. */
+  keep: string | undefined;
 
   private constructor(swarm: HostSwarm) {
     this.swarm = swarm;
@@ -52,6 +58,20 @@ export class Site {
     // The Engine binds its whole folder onto itself, which would hide a mount below it.
     await host.run(["mount", "-o", "loop", file, join(volumeFolder(host), "..")]);
     await host.startEngine();
+    await Promise.all([swarm.start(), loadPostgresImage(swarm.workers.map((each) => each.host))]);
+    return site;
+  }
+
+  /** As {@link start}, with only the workers `plain` and `standby`. */
+  static async startPair(opened: AsyncDisposableStack): Promise<Site> {
+    const engines = [WORKERS.plain, WORKERS.standby];
+    const swarm = await HostSwarm.create({
+      managers: 3,
+      workers: 2,
+      engines,
+      program: installNode,
+    });
+    const site = new Site(opened.use(swarm));
     await Promise.all([swarm.start(), loadPostgresImage(swarm.workers.map((each) => each.host))]);
     return site;
   }
@@ -95,9 +115,10 @@ export class Site {
   /** Without `every`, the service has no standby. */
   async setEvery(service: string, every?: string): Promise<void> {
     const standby = every && { [STANDBY_EVERY_LABEL]: every, [STANDBY_MAX_PAUSE_LABEL]: MAX_PAUSE };
+    const points = this.keep && { [STANDBY_KEEP_LABEL]: this.keep };
     await this.api.services.update(service, (spec) => ({
       ...spec,
-      Labels: { "waggle.pin-volumes": "true", ...standby },
+      Labels: { "waggle.pin-volumes": "true", ...standby, ...points },
     }));
   }
 
