@@ -11,9 +11,10 @@
 //   npm run soak -- --only cluster [--seconds 60] [--first SEED]
 //   npm run soak -- --only gossip-fuzz [--seconds 600] [--first SEED]
 //
-// The campaign on five hosts, and the recovery of real databases from standby copies, run only by name and have their own options:
-//   npm run soak -- --only hosts [--minutes 20] [--seed SEED] [--faults kill,reboot] [--without prune]
+// The campaign on five hosts, and the recovery of real databases from standby copies and points in time, run only by name and have their own options:
+//   npm run soak -- --only hosts [--minutes 20] [--seed SEED] [--faults kill,reboot] [--without prune] [--once]
 //   npm run soak -- --only copies [--count 100] [--databases postgres,mariadb]
+//   npm run soak -- --only points [--count 50] [--databases postgres,sqlite-wal]
 import { spawn } from "node:child_process";
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
@@ -36,8 +37,8 @@ const usage = `usage: npm run soak -- [--seeds COUNT] [--first SEED] [--only ${o
                         [--swarm-seeds COUNT]     for swarm, if the others have another number
                         [--jobs COUNT] [--coverage] [--seconds SECONDS]     seconds are for cluster and gossip-fuzz
        npm run soak -- --only ${replayable} --replay SEED     prints every event of one seed
-       npm run soak -- --only hosts [--minutes MINUTES] [--seed SEED] [--faults NAME,…] [--without NAME,…] [--earlier COMMIT]
-       npm run soak -- --only copies [--count COUNT] [--databases NAME,…]`;
+       npm run soak -- --only hosts [--minutes MINUTES] [--seed SEED] [--faults NAME,…] [--without NAME,…] [--earlier COMMIT] [--once]
+       npm run soak -- --only copies|points [--count COUNT] [--databases NAME,…]`;
 
 /** Seeds that a worker gets at a time. They take a few seconds. */
 const SEEDS_PER_ORDER = 20;
@@ -195,8 +196,9 @@ function soakOwn(name: (typeof ownNames)[number], options: Options): Promise<num
 }
 
 const named = parseArgs({ options: { only: { type: "string" } }, strict: false }).values.only;
-if (named === "hosts" || named === "copies") {
-  const file = new URL(`./soak-${named}.ts`, import.meta.url).pathname;
+if (named === "hosts" || named === "copies" || named === "points") {
+  const script = named === "hosts" ? "./soak-hosts.ts" : "./soak-copies.ts";
+  const file = new URL(script, import.meta.url).pathname;
   process.exit(await runOwn(file, ...process.argv.slice(2)));
 }
 const options = parseOrExit(usage, parse);

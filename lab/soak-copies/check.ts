@@ -1,17 +1,14 @@
 import { type HostSwarm, waitUntil } from "@waggle/local-swarm/testing";
 import { messageOf } from "@waggle/node/internal";
 import { STANDBY_EVERY_LABEL } from "@waggle/swarm-state";
-import type { Host } from "@waggle/test-hosts";
 import { median } from "../bench/figures.ts";
-import { startOn } from "../bench/start-on.ts";
 import { takeCopy } from "../support/stores.ts";
-import { type Database, IMAGE, recover, writerOf } from "./databases.ts";
+import { type Database, recover, volumesOf } from "./databases.ts";
+import { startWriter, TRAVEL_MS } from "./writer.ts";
 
 export const CHECKER = "checker";
 
 const EVERY = "5s";
-/** The managers compute the time of a copy from its age, so they are late by the time that this number travels. */
-const TRAVEL_MS = 500;
 
 /** Runs a database with a standby, and recovers `count` different copies of it. Resolves to a summary. @throws at the first wrong copy. */
 export async function checkCopies(
@@ -19,28 +16,10 @@ export async function checkCopies(
   database: Database,
   { count, signal }: { readonly count: number; readonly signal: AbortSignal },
 ): Promise<string> {
-  const { name, folders } = database;
+  const { name } = database;
   const { client } = swarm.managers[0]!.node;
-  const names = folders.map((folder) => `${name}-${folder}`);
-  const Mounts = folders.map((folder, at) => ({
-    Type: "volume" as const,
-    Source: names[at]!,
-    Target: `/${folder}`,
-  }));
-  await client.services.create({
-    Name: name,
-    Labels: { "waggle.pin-volumes": "true" },
-    TaskTemplate: {
-      ContainerSpec: {
-        Image: IMAGE,
-        Command: ["sh", "-ec", writerOf(database)],
-        Mounts,
-        StopSignal: "SIGKILL",
-      },
-      RestartPolicy: { Condition: "none" },
-    },
-  });
-  const confirmedAt = await followWriter(swarm, name, signal);
+  const names = volumesOf(database);
+  const confirmedAt = await startWriter(swarm, database, signal);
   await client.services.update(name, (spec) => ({
     ...spec,
     Labels: { ...spec.Labels, [STANDBY_EVERY_LABEL]: EVERY },
@@ -79,36 +58,4 @@ export async function checkCopies(
   await client.services.remove(name);
   const pause = `pause: median ${median(pauses).toFixed()} ms, worst ${Math.max(...pauses).toFixed()} ms`;
   return `${name}: ${count} copies recovered, the last with ${counters.at(-1)} writes; ${late} late; ${pause}`;
-}
-
-/** Resolves after the first write, to a growing map of the times at which the writes were confirmed. */
-async function followWriter(
-  { machines }: HostSwarm,
-  service: string,
-  signal: AbortSignal,
-): Promise<ReadonlyMap<number, number>> {
-  const find = async (host: Host) => {
-    const filter = `--filter=label=com.docker.swarm.service.name=${service}`;
-    return { host, id: (await host.docker(["ps", "--all", "--quiet", filter])).trim() };
-  };
-  const { host, id } = await waitUntil(
-    `${service} to start`,
-    async () => {
-      const found = (await Promise.all(machines.map((each) => find(each.host)))).find(
-        (each) => each.id !== "",
-      );
-      return found && (await found.host.docker(["logs", "--tail=1", found.id])) !== ""
-        ? found
-        : undefined;
-    },
-    { signal },
-  );
-  const confirmedAt = new Map<number, number>();
-  const logs = `exec docker --host=unix://${host.engineSocket} logs --follow --timestamps ${id} 2>/dev/null`;
-  startOn(host, ["sh", "-c", logs]).output.on("line", (line) => {
-    const [time = "", counter] = line.split(" ");
-    confirmedAt.set(Number(counter), Date.parse(time));
-  });
-  await waitUntil(`${service} to write`, () => confirmedAt.get(1), { signal });
-  return confirmedAt;
 }

@@ -9,6 +9,8 @@ const HISTORY_ROWS = 2_000;
 
 export interface Database {
   readonly name: string;
+  /** The programs that its image gets from the PATH, with their Debian packages. */
+  readonly programs: Readonly<Record<string, string>>;
   /** The folders that are volumes. */
   readonly folders: readonly string[];
   /** A script that makes the database ready for `client`. It creates one if the folders are empty, and else recovers it. */
@@ -24,6 +26,7 @@ export interface Database {
 function sqlite(mode: "wal" | "delete"): Database {
   return {
     name: mode === "wal" ? "sqlite-wal" : "sqlite-journal",
+    programs: { sqlite3: "sqlite3" },
     folders: ["data"],
     start: `[ -e /data/db ] || sqlite3 /data/db 'pragma journal_mode=${mode}' >&2`,
     client:
@@ -37,6 +40,7 @@ function sqlite(mode: "wal" | "delete"): Database {
 export const DATABASES: readonly Database[] = [
   {
     name: "postgres",
+    programs: {},
     folders: ["data", "wal"],
     start: `chown app /data /wal
       [ -e /data/db ] || su app -c 'initdb -U postgres --data-checksums --wal-segsize=1 --waldir=/wal/db /data/db' >&2
@@ -53,6 +57,7 @@ export const DATABASES: readonly Database[] = [
   },
   {
     name: "mariadb",
+    programs: { mariadbd: "mariadb-server-core", mariadb: "mariadb-client-core" },
     folders: ["data"],
     start: `mkdir -p /data/db
       mariadbd --no-defaults --user=root --datadir=/data --socket=/tmp/socket --skip-grant-tables --skip-networking --innodb-log-file-size=4M --innodb-buffer-pool-size=6M >&2 &
@@ -67,6 +72,11 @@ export const DATABASES: readonly Database[] = [
   sqlite("wal"),
   sqlite("delete"),
 ];
+
+/** The names of its volumes, in the order of its folders. */
+export function volumesOf({ name, folders }: Database): string[] {
+  return folders.map((folder) => `${name}-${folder}`);
+}
 
 /** A script that prints the counter after each confirmed transaction. */
 export function writerOf({ start, client, numbers }: Database): string {
@@ -94,10 +104,10 @@ export function writerOf({ start, client, numbers }: Database): string {
   return `${start}\n{ echo "${schema}"; awk '${transfers}'; } | ${client}`;
 }
 
-/** Recovers the database in the volumes of the host, and resolves to its counter. @throws if a check fails. */
-export async function recover(host: Host, database: Database): Promise<number> {
+/** Recovers the database in the volumes of the host, whose names begin with `prefix`, and resolves to its counter. @throws if a check fails. */
+export async function recover(host: Host, database: Database, prefix = ""): Promise<number> {
   const { name, folders, start, client, check } = database;
-  const mounts = folders.map((folder) => `--volume=${name}-${folder}:/${folder}`);
+  const mounts = folders.map((folder) => `--volume=${prefix}${name}-${folder}:/${folder}`);
   const input = `${check.sql}
     select count(*) from accounts; select sum(balance) from accounts;
     select count(*) from history; select max(n) from history; select n from counter;`;
@@ -124,14 +134,21 @@ export async function recover(host: Host, database: Database): Promise<number> {
   );
 }
 
+export function programsOf(databases: readonly Database[]): Record<string, string> {
+  return Object.fromEntries(databases.flatMap(({ programs }) => Object.entries(programs)));
+}
+
 /** Makes one image of this machine's databases. */
-export async function loadDatabases(hosts: readonly Host[]): Promise<void> {
+export async function loadDatabases(
+  hosts: readonly Host[],
+  databases: readonly Database[],
+): Promise<void> {
   const postgres = findPostgres()!;
   const programs = ["postgres", "initdb", "pg_ctl", "psql"].map((name) => `bin/${name}`);
   const modules = ["plpgsql", "dict_snowball", "amcheck"].map((name) => `lib/${name}.so`);
   await loadTestImage(hosts, {
     reference: IMAGE,
-    programs: ["mariadbd", "mariadb", "sqlite3"],
+    programs: Object.keys(programsOf(databases)),
     copies: [
       ...[...programs, ...modules].map((file) => join(postgres, file)),
       `/usr/share/postgresql/${basename(postgres)}`,
