@@ -8,7 +8,7 @@ import { parseOrExit } from "./support/arguments.ts";
 import { watchInterrupts } from "./support/interrupt.ts";
 
 const NAMES = FAULTS.map(({ name }) => name);
-const USAGE = `usage: npm run soak -- --only hosts [--minutes MINUTES] [--seed SEED] [--faults NAME,…] [--without NAME,…] [--earlier COMMIT]
+const USAGE = `usage: npm run soak -- --only hosts [--minutes MINUTES] [--seed SEED] [--faults NAME,…] [--without NAME,…] [--earlier COMMIT] [--once]
 faults: ${NAMES.join(", ")}`;
 
 const PROGRAMS = {
@@ -32,6 +32,7 @@ function readOptions(): CampaignOptions {
       faults: { type: "string" },
       without: { type: "string" },
       earlier: { type: "string" },
+      once: { type: "boolean", default: false },
     },
   });
   const [chosen, without] = [values.faults?.split(",") ?? NAMES, values.without?.split(",") ?? []];
@@ -46,6 +47,7 @@ function readOptions(): CampaignOptions {
     minutes: Number(values.minutes),
     faults,
     earlier: values.earlier,
+    playsEachOnce: values.once,
   };
 }
 

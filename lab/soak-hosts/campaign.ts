@@ -27,6 +27,8 @@ export interface CampaignOptions {
   readonly faults: readonly Fault[];
   /** A commit whose program runs as a worker on a sixth host. */
   readonly earlier: string | undefined;
+  /** Each fault gets one round, in their order, whatever time that takes. */
+  readonly playsEachOnce: boolean;
 }
 
 /** Resolves to whether it found nothing. The hosts are removed in any case. */
@@ -57,7 +59,8 @@ export async function runCampaign(
     run.say(`hosts seed ${seed} FAILED: ${finding}`);
     await saveEvidence(swarm);
     run.say(`logs: ${run.folder}`);
-    run.say(`again: npm run soak -- --only hosts --minutes ${minutes} --seed ${seed}${only}${old}`);
+    const length = options.playsEachOnce ? "--once" : `--minutes ${minutes}`;
+    run.say(`again: npm run soak -- --only hosts ${length} --seed ${seed}${only}${old}`);
   }
   if (servers !== undefined) await removeHosts(swarm, servers);
   if (!hasFailed) await rm(run.folder, { recursive: true });
@@ -67,7 +70,7 @@ export async function runCampaign(
 async function playRounds(
   swarm: Swarm,
   servers: HostSwarm,
-  { seed, minutes, faults }: CampaignOptions,
+  { seed, minutes, faults, playsEachOnce }: CampaignOptions,
 ): Promise<void> {
   const { run } = swarm;
   const random = createRandom(seed);
@@ -93,10 +96,10 @@ async function playRounds(
       run.say(`round ${++rounds} (writes so far: ${writes})`);
       await playRound(
         { swarm, users, stack, journal, alerts },
-        faults,
+        playsEachOnce ? [faults[rounds - 1]!] : faults,
         random.fork(`round ${rounds}`),
       );
-    } while (run.minutes < minutes);
+    } while (playsEachOnce ? rounds < faults.length : run.minutes < minutes);
     isOver = true;
   };
   await run.all([
@@ -104,6 +107,7 @@ async function playRounds(
     database.write(() => isOver),
     database.watch(() => isOver),
     journal.watch(() => isOver),
+    journal.watchData(() => isOver),
     stack.watchMigrations(() => isOver),
   ]);
   await run.until("the rows", () => database.checkRows());

@@ -1,5 +1,6 @@
 import { DATA_FAULTS } from "./data/faults.ts";
 import { VOLUME } from "./data/project.ts";
+import { LOST_MOUNT } from "./lost-mount.ts";
 import type { Machine } from "./machine.ts";
 import {
   join,
@@ -15,6 +16,7 @@ import type { Fault, Scene } from "./scene.ts";
 import { SHORTAGES } from "./shortages.ts";
 import { STANDBY_FAULTS } from "./standby/faults.ts";
 import { JOURNAL } from "./standby/journal.ts";
+import { POINT_FAULTS } from "./standby/point-faults.ts";
 import { MANAGERS_MIN } from "./swarm.ts";
 
 /** A fault that begins, lasts and ends. */
@@ -215,5 +217,7 @@ export const FAULTS: readonly Fault[] = [
   ...OPERATIONS,
   ...DATA_FAULTS,
   ...STANDBY_FAULTS,
+  ...POINT_FAULTS,
+  LOST_MOUNT,
   { name: "outage", hasOwnRound: true, play: playOutage },
 ];

@@ -47,7 +47,7 @@ export async function takeCopy(
   const { damage } = (await copies!.inspect(storeId)) ?? { damage: "it is empty" };
   if (damage !== undefined)
     throw new Error(`the store on ${store.host.name} has no whole copy: ${damage}`);
-  await copies!.unpack(storeId, stages, () => undefined);
+  await copies!.unpack(storeId, stages, () => undefined, { check: "all" });
   for (const { moveId } of stages) await files!.swap(moveId, { replaces: true });
   await copies!.remove(storeId);
   await to.docker(["volume", "rm", "--force", ...stages.map(({ moveId }) => stageName(moveId))]);

@@ -14,11 +14,8 @@ const QUERY_TIMEOUT_MS = 15_000;
 /** The client of the stack's PostgreSQL, and the watch over its servers. */
 export class Database {
   readonly rows = new Rows();
-  /**
-   * Managers with an old state may start the database on an old copy, until the operator has named the right one. The
-   * client writes nothing meanwhile, and each copy may have a server.
-   */
-  mayUseOldCopy = false;
+  /** While managers with an old state do not know it: the machine that has the newest data. No other may run a server. */
+  newestOn: Machine | undefined;
   readonly #swarm: Swarm;
 
   constructor(swarm: Swarm) {
@@ -29,8 +26,7 @@ export class Database {
   async write(isOver: () => boolean): Promise<void> {
     const { machines, run } = this.#swarm;
     for (let step = 0; !isOver(); step++) {
-      if (!this.mayUseOldCopy)
-        await this.writeRow(machines[step % machines.length]).catch(() => undefined);
+      await this.writeRow(machines[step % machines.length]).catch(() => undefined);
       await run.sleep(WRITE_PAUSE_MS);
     }
   }
@@ -59,15 +55,17 @@ export class Database {
     }));
   }
 
-  /** Until `isOver`, two servers at the same time are a finding. */
+  /** Until `isOver`, two servers at the same time are a finding, and so is one on older data. */
   async watch(isOver: () => boolean): Promise<void> {
     const { run } = this.#swarm;
     while (!isOver()) {
       // One may have ended and the next begun during the search.
       const servers = this.findServers().filter(({ pid }) => readProc(pid, "cmdline") !== "");
       const hosts = servers.map(({ hostName }) => hostName);
-      if (hosts.length > (this.mayUseOldCopy ? new Set(hosts).size : 1))
-        run.fail(`two writers: the database runs on ${hosts.join(" and on ")}`);
+      if (hosts.length > 1) run.fail(`two writers: the database runs on ${hosts.join(" and on ")}`);
+      const other = hosts.find((name) => name !== (this.newestOn?.name ?? name));
+      if (other !== undefined)
+        run.fail(`the database runs on older data on ${other}, and nobody has asked for that`);
       await run.sleep(WATCH_PAUSE_MS);
     }
   }

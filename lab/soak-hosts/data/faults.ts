@@ -18,7 +18,13 @@ async function move({ swarm, stack, random, hold }: Scene): Promise<void> {
       on(swarm.nextManager(), "volume", "move", VOLUME, name, "--replace"),
     );
     swarm.run.say(`    the move to ${name} ended with ${code}`);
-    if (code === 0) return;
+    if (code === 0) {
+      const holder = await findVolume(swarm);
+      refuse(
+        holder.name === name ? [] : [`the move exited with 0, but ${holder.name} has the volume`],
+      );
+      return;
+    }
     await hold();
   }
 }

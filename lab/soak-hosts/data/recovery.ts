@@ -16,17 +16,20 @@ interface Recovery {
 
 export function playRestore(scene: Scene): Promise<void> {
   const { laptop } = scene.swarm;
+  const { database } = scene.stack;
   const files = [laptop.pathOf(`backup-${Date.now()}`), "--key-file", laptop.pathOf("backup.key")];
   return playRecovery(scene, {
     keepState: (machine) => laptop.run(on(machine, "backup", "--with-layers", ...files)),
     recover: async (machine) => {
       await machine.delete(/./);
       await machine.start();
+      const { code, stderr } = await laptop.try(on(machine, "restore", ...files));
+      scene.swarm.run.say(`    the restore ended with ${code}`);
+      if (code === 0 && database.findServers().length === 0)
+        throw new Error("the restore exited with 0, but the database does not run");
       // The command fails while the volume waits for its node or for a choice, which the round makes later.
-      await laptop.run(on(machine, "restore", ...files)).catch(async (error: unknown) => {
-        const { Swarm: restored } = await machine.ask((client) => client.info());
-        if (!restored.ControlAvailable) throw error;
-      });
+      const { Swarm: restored } = await machine.ask((client) => client.info());
+      if (!restored.ControlAvailable) throw new Error(`the restore has failed: ${stderr}`);
     },
   });
 }
@@ -63,7 +66,7 @@ async function playRecovery(scene: Scene, { keepState, recover }: Recovery): Pro
   const holder = await findVolume(swarm);
   await run.until("a row that is newer than the state", () => stack.database.writeRow(holder));
 
-  stack.database.mayUseOldCopy = moves;
+  stack.database.newestOn = holder;
   const lost = managers.filter((each) => each !== machine);
   await run.all(lost.map((each) => (random.chance(0.5) ? each.powerOff() : each.end("SIGKILL"))));
   await machine.end("SIGKILL");
@@ -74,7 +77,7 @@ async function playRecovery(scene: Scene, { keepState, recover }: Recovery): Pro
   // One after the other: together, they could be a second swarm.
   for (const each of lost) await joinAgain(scene, each);
   await pinVolume(swarm, holder);
-  stack.database.mayUseOldCopy = false;
+  stack.database.newestOn = undefined;
 }
 
 async function joinAgain({ swarm }: Scene, machine: Machine): Promise<void> {

@@ -14,12 +14,12 @@ const ROLES = ["source", "standby", "leader"] as const;
 const MOMENTS = ["pause", "incoming", "complete"] as const;
 const [VOLUME] = JOURNAL_VOLUMES;
 /** Some are longer than the journal's `max_pause`. */
-const DOWN_MS = [500, 5_000, 8_000];
+export const DOWN_MS = [500, 5_000, 8_000];
 /** A node that is listed as ready has this time to stop the task of a volume that has failed over. */
 const STOP_MS = 20_000;
 
 /** Resolves to the function that brings the machine back. The signals are sent before the first wait. */
-async function strike(
+export async function strike(
   { swarm, random }: Scene,
   machine: Machine,
   when: string,
@@ -77,21 +77,23 @@ async function failOver(scene: Scene): Promise<void> {
     if (move === undefined && node?.Hostname === source.name)
       await swarm.laptop.run(on(manager, "volume", "failover", VOLUME, "--yes", "--detach"));
   };
-  await run.until("the failover to begin", begin);
-  const victim = random.chance(0.5) ? standby : await swarm.leader();
-  await run.sleep(random.range(0, 1_000));
-  if (victim !== source) {
-    const heal = await strike(scene, victim, "in the failover");
-    await run.sleep(random.pick(DOWN_MS));
-    await heal();
-  }
-  await run.until("the journal to run on the standby", async () => {
-    await begin();
-    refuse(
-      journal.findWriters().some(({ hostName }) => hostName === standby.name)
-        ? []
-        : ["it does not"],
-    );
+  await journal.whileGoingBack(async () => {
+    await run.until("the failover to begin", begin);
+    const victim = random.chance(0.5) ? standby : await swarm.leader();
+    await run.sleep(random.range(0, 1_000));
+    if (victim !== source) {
+      const heal = await strike(scene, victim, "in the failover");
+      await run.sleep(random.pick(DOWN_MS));
+      await heal();
+    }
+    await run.until("the journal to run on the standby", async () => {
+      await begin();
+      refuse(
+        journal.findWriters().some(({ hostName }) => hostName === standby.name)
+          ? []
+          : ["it does not"],
+      );
+    });
   });
   refuse(
     (await readLog(standby.host)).startsWith(copied)
@@ -127,7 +129,7 @@ async function bringBack({ swarm, journal }: Scene, source: Machine): Promise<vo
   refuse(isKept ? [] : [`the later writes on ${source.name} have changed`]);
 }
 
-const OF_JOURNAL = { hasOwnRound: true, target: "the journal" } as const;
+export const OF_JOURNAL = { hasOwnRound: true, target: "the journal" } as const;
 
 export const STANDBY_FAULTS: readonly Fault[] = [
   { name: "copy", ...OF_JOURNAL, play: interruptCopies },

@@ -1,8 +1,12 @@
 import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { PinnedVolumeJson, StandbyCopyJson } from "@waggle/client";
-import { STANDBY_EVERY_LABEL, STANDBY_MAX_PAUSE_LABEL } from "@waggle/swarm-state";
+import type { PinnedVolumeJson, StandbyCopyJson, VolumeHistoryEntryJson } from "@waggle/client";
+import {
+  STANDBY_EVERY_LABEL,
+  STANDBY_KEEP_LABEL,
+  STANDBY_MAX_PAUSE_LABEL,
+} from "@waggle/swarm-state";
 import type { Host } from "@waggle/test-hosts";
 import { readProc } from "../../support/processes.ts";
 import { STORE_PREFIX, takeCopy, volumeFolder } from "../../support/stores.ts";
@@ -16,14 +20,15 @@ import type { Swarm } from "../swarm.ts";
 export const JOURNAL = "journal";
 export const JOURNAL_VOLUMES = ["journal-first", "journal-second"] as const;
 
-/** Is in the name of an old copy that a failover has found on its node. */
-const SET_ASIDE = "-before-failover-";
+/** Is in the name of a copy that a failover or a restore has set aside. */
+const SET_ASIDE = "-before-";
 const MAX_PAUSE_MS = 3_000;
 /** For this process, which may see the end of a pause late. */
 const WATCH_SLACK_MS = 1_000;
 const WATCH_PAUSE_MS = 100;
+const WATCH_DATA_MS = 500;
 /** The managers compute the time of a copy from its age. That travels to them, also over bad networks. */
-const TRAVEL_MS = 10_000;
+export const TRAVEL_MS = 10_000;
 
 /** Appends the time to a log in each volume, one after the other. Its changes of a larger file make a pause long enough to hit. */
 const COMMAND = [
@@ -48,11 +53,15 @@ export interface Writer {
   isFrozen(): boolean;
 }
 
-/** A service that writes to two volumes all the time, and has a standby. */
+/** A service that writes to two volumes all the time, and has a standby with points in time. */
 export class Journal {
   /** The node that a failover has left may write until it has met the managers again. */
   cutOff: Machine | undefined;
+  /** Points from before this time may be from data that the operator has given up. */
+  wentBackAtMs = 0;
   readonly #swarm: Swarm;
+  /** The first log, as a writer last had it. `undefined` while the operator asks for older data. */
+  #newestLog: string | undefined = "";
 
   constructor(swarm: Swarm) {
     this.#swarm = swarm;
@@ -71,6 +80,7 @@ export class Journal {
         Labels: {
           "waggle.pin-volumes": "true",
           [STANDBY_EVERY_LABEL]: "6s",
+          [STANDBY_KEEP_LABEL]: "1h",
           [STANDBY_MAX_PAUSE_LABEL]: `${MAX_PAUSE_MS}ms`,
         },
         TaskTemplate: {
@@ -88,6 +98,51 @@ export class Journal {
 
   inspect(): Promise<PinnedVolumeJson> {
     return this.#swarm.ask(({ volumes }) => volumes.inspect(JOURNAL_VOLUMES[0]));
+  }
+
+  /** Latest first. */
+  listPoints(): Promise<VolumeHistoryEntryJson[]> {
+    return this.#swarm.run.until("the points of the journal", async () => {
+      const history = await this.#swarm.ask(({ volumes }) => volumes.history(JOURNAL_VOLUMES[0]));
+      refuse(history.Incomplete === true ? history.Warnings : []);
+      return history.Entries.filter(({ Store }) => Store !== undefined);
+    });
+  }
+
+  /** During `work`, the operator asks for older data. */
+  async whileGoingBack<T>(work: () => Promise<T>): Promise<T> {
+    this.#newestLog = undefined;
+    const result = await work();
+    this.#newestLog = "";
+    this.wentBackAtMs = Date.now();
+    return result;
+  }
+
+  /** Call it when a command has exited with 0, and no fault can have ended the writer since. */
+  requireWriterOn({ name }: Machine, command: string): void {
+    const hosts = this.findWriters().map(({ hostName }) => hostName);
+    if (hosts.join() !== name)
+      throw new Error(`${command} exited with 0, but the journal does not run on ${name}`);
+  }
+
+  /** Until `isOver`, a writer that lacks the lines of an earlier one is a finding, unless the operator has asked for that. */
+  async watchData(isOver: () => boolean): Promise<void> {
+    const { run, machines } = this.#swarm;
+    while (!isOver()) {
+      await run.sleep(WATCH_DATA_MS);
+      const writer = this.findWriters().find(({ hostName }) => hostName !== this.cutOff?.name);
+      const machine = machines.find(({ name }) => name === writer?.hostName);
+      const before = this.#newestLog;
+      if (machine === undefined || before === undefined) continue;
+      // A new volume has no log at first.
+      const log = await readLog(machine.host).catch(() => "");
+      if (this.#newestLog !== before) continue;
+      if (!log.startsWith(before))
+        run.fail(
+          `the journal runs on older data on ${machine.name}, and nobody has asked for that`,
+        );
+      this.#newestLog = log;
+    }
   }
 
   /** Asks the kernel, not the nodes or their Engines. */
@@ -158,7 +213,7 @@ export class Journal {
     return first;
   }
 
-  /** Also deletes its data. The operator deletes what failovers have set aside, and the stores of nodes that have left the swarm. */
+  /** Also deletes its data. The operator deletes what failovers and restores have set aside, and the stores of nodes that have left the swarm. */
   async remove(): Promise<void> {
     const { run, machines } = this.#swarm;
     await this.#swarm.ask(({ services }) => services.remove(JOURNAL));
@@ -180,7 +235,7 @@ export class Journal {
   }
 }
 
-/** The first logs that the host has: in the volume, and in those that failovers have set aside. */
+/** The first logs that the host has: in the volume, and in those that failovers and restores have set aside. */
 export async function readAllLogs(host: Host): Promise<string[]> {
   const names = await listVolumes(host, JOURNAL_VOLUMES[0]);
   return Promise.all(names.map((name) => readLog(host, name)));
