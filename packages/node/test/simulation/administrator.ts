@@ -93,6 +93,13 @@ export class Administrator {
       await this.#try(host.manager.control, () => this.#options.keeper.act(host, mayImport));
   }
 
+  /** Gives a volume earlier data, and waits for the end. Never rejects. */
+  async restoreVolume(): Promise<void> {
+    const host = this.#host();
+    if (host?.manager)
+      await this.#try(host.manager.control, () => this.#options.keeper.restore(host));
+  }
+
   /**
    * Makes it possible again that every service runs: all nodes are active, no update stays paused, and
    * services have no limits that could prevent it. Returns whether nothing had to be changed.

@@ -1,4 +1,4 @@
-import type { ChangeEvent, View, Volume } from "@waggle/swarm-state";
+import type { ChangeEvent, View, Volume, VolumeMove } from "@waggle/swarm-state";
 import type { ProgramEvent, SimulatedHost } from "../../src/testing/index.ts";
 import { BACKUP, CACHE, SHARED_VOLUME } from "./shop.ts";
 
@@ -16,6 +16,12 @@ interface Account {
   isAstray: boolean;
   /** For each text that was confirmed: the numbers of the write that made it, and of the one that replaced it. */
   readonly spans: Map<string, { readonly from: number; to: number }>;
+  /** The texts from before a restore. Later writes can make them again, so they belong to no one instant. */
+  readonly earlierTexts: Set<string>;
+  /** What restores and failovers have put on the disk, by the id of their group. */
+  readonly arrivals: Map<string, string>;
+  /** Whether a user has chosen a copy after a recovery. */
+  isChosen: boolean;
   stored: Volume | undefined;
   /** The index of the entry that last gave it another node. */
   movedAt: number;
@@ -32,6 +38,10 @@ export class DataLedger {
   readonly #running = new Map<string, { host: SimulatedHost; program: ProgramEvent }>();
   /** The index of the entry that created each task. */
   readonly #createdAt = new Map<string, number>();
+  /** The volumes that a user has asked to restore, and `stack` for a rollback with data. */
+  readonly #askedFor = new Set<string>();
+  /** The tasks from before a recovery, and the hosts that stayed in the swarm. */
+  #recovery: { taskIds: ReadonlySet<string>; members: readonly SimulatedHost[] } | undefined;
   #index = 0;
   #writes = 0;
   /** Whether a volume has begun to move while there was no job to show that it belongs with another. */
@@ -68,8 +78,44 @@ export class DataLedger {
     this.#accountOf(name).imports.set(moveId, text);
   }
 
-  /** Call it when the entries after this index are lost. */
+  /** Call it before a user asks for earlier data of these volumes. `stack` stands for all volumes of a rollback. */
+  expectRestore(...names: readonly string[]): void {
+    for (const name of names) this.#askedFor.add(name);
+  }
+
+  /** Call it before a user chooses the copy of a volume. */
+  expectChoice(name: string): void {
+    this.#accountOf(name).isChosen = this.isRewound;
+  }
+
+  /** What a restore or a failover has put into the volume. `undefined` if it has not arrived. */
+  arrivalOf(name: string, groupId: string): string | undefined {
+    return this.#accountOf(name).arrivals.get(groupId);
+  }
+
+  /** Whether the host has the latest data of a volume, or is about to get them. */
+  dependsOn({ nodeId, tasks }: SimulatedHost): boolean {
+    return [...this.#accounts].some(
+      ([name, { stored, text }]) =>
+        [stored?.nodeId, stored?.move?.toNodeId].includes(nodeId) ||
+        tasks.volumes.contents.get(name) === text,
+    );
+  }
+
+  /** Whether a move compares the volumes with a store of this host. Later damage would be that of the volumes themselves. */
+  isMovingTo({ nodeId }: SimulatedHost): boolean {
+    const moves = [...this.#accounts.values()].flatMap(({ stored }) => stored?.move ?? []);
+    return moves.some(({ toNodeId, failover }) => toNodeId === nodeId && failover === undefined);
+  }
+
+  get isRewound(): boolean {
+    return this.#recovery !== undefined;
+  }
+
+  /** Call it when the entries after this index are lost, and the lost managers have left the swarm. */
   rewind(index: number): void {
+    const members = this.hosts.filter(({ nodeId }) => nodeId !== undefined);
+    this.#recovery = { taskIds: new Set(this.#createdAt.keys()), members };
     for (const account of this.#accounts.values()) account.isAstray ||= account.movedAt > index;
   }
 
@@ -83,6 +129,7 @@ export class DataLedger {
     this.#running.delete(task.id);
     if (type === "start") {
       this.#checkAlone(host, program);
+      this.#checkNewest(host, program);
       this.#running.set(task.id, { host, program });
     }
     if (type !== "kill") this.#write(host, program);
@@ -122,7 +169,9 @@ export class DataLedger {
 
   /** Whether the volumes had these texts at one instant. A text that no program has written fits every instant. */
   isOneInstant(texts: readonly (readonly [name: string, text: string])[]): boolean {
-    const spans = texts.flatMap(([name, text]) => this.#accountOf(name).spans.get(text) ?? []);
+    const spans = texts
+      .filter(([name, text]) => !this.#accountOf(name).earlierTexts.has(text))
+      .flatMap(([name, text]) => this.#accountOf(name).spans.get(text) ?? []);
     return spans.every(({ from }) => spans.every(({ to }) => from < to));
   }
 
@@ -140,7 +189,7 @@ export class DataLedger {
 
   #follow(volume: Volume, view: View): void {
     const account = this.#accountOf(volume.name);
-    const { nodeId = "", move } = account.stored ?? {};
+    const { nodeId = "", move, sinceMs } = account.stored ?? {};
     account.stored = volume;
     account.firstPin ??= { index: this.#index, nodeId: volume.nodeId };
     if (volume.move && !move && !view.byName("service", BACKUP)) this.hasMovedAlone = true;
@@ -151,14 +200,43 @@ export class DataLedger {
         account.givenUp.set(nodeId, this.#index);
     }
     const hasArrived = !volume.move && !volume.failure && volume.nodeId === move?.toNodeId;
-    if (hasArrived && move.failover !== undefined) {
-      // The user has given up the later writes. `StandbyChecker` checks the copy.
-      const host = this.hosts.find((each) => each.nodeId === volume.nodeId);
-      account.text = host?.tasks.volumes.contents.get(volume.name) ?? "";
-      account.spans.clear();
-    }
+    const goesBack = (move?.failover ?? move?.restore) !== undefined;
+    if (hasArrived && goesBack && volume.sinceMs !== sinceMs) this.#goBack(volume, move);
     const imported = hasArrived ? account.imports.get(move.id) : undefined;
     if (imported !== undefined && !account.isAstray) account.text = imported;
+  }
+
+  /** The user has given up the later writes. `StandbyChecker` and `OutcomeChecker` check what has arrived. */
+  #goBack({ name, nodeId }: Volume, { id, groupId = id, restore }: VolumeMove): void {
+    if (restore !== undefined && !this.#askedFor.has(restore.stack === undefined ? name : "stack"))
+      this.#fail(`volume ${name} has got older data, and nobody has asked for that`);
+    const account = this.#accountOf(name);
+    const host = this.hosts.find((each) => each.nodeId === nodeId);
+    account.text = host?.tasks.volumes.contents.get(name) ?? "";
+    account.arrivals.set(groupId, account.text);
+    if (/[^a-z\d]/i.test(account.text))
+      this.#fail(`volume ${name} has got the damaged data "${account.text}"`);
+    if (restore !== undefined)
+      for (const text of account.spans.keys()) account.earlierTexts.add(text);
+    account.spans.clear();
+  }
+
+  /** No service starts on older data unasked. `#write` checks that too, but not for a volume that a recovery has led astray. */
+  #checkNewest({ name: where, tasks }: SimulatedHost, { task, volumes }: ProgramEvent): void {
+    for (const { name } of volumes) {
+      if (tasks.volumes.unmounted.has(name))
+        this.#fail(`task ${task.id} starts on ${where} without the disk of volume ${name}`);
+      const { isAstray, isChosen, text } = this.#accountOf(name);
+      if (!isAstray || isChosen || this.#recovery?.taskIds.has(task.id) !== false) continue;
+      const found = tasks.volumes.contents.get(name) ?? "";
+      const holder = this.#recovery.members.find(
+        (host) => host.tasks.volumes.contents.get(name) === text,
+      );
+      if (holder !== undefined && found !== text && text.startsWith(found))
+        this.#fail(
+          `task ${task.id} starts on "${found}" in volume ${name}, but ${holder.name} has "${text}"`,
+        );
+    }
   }
 
   #checkAlone(host: SimulatedHost, { task, volumes }: ProgramEvent): void {
@@ -209,6 +287,9 @@ export class DataLedger {
       imports: new Map(),
       givenUp: new Map(),
       spans: new Map(),
+      earlierTexts: new Set(),
+      arrivals: new Map(),
+      isChosen: false,
       isAstray: false,
       stored: undefined,
       movedAt: 0,

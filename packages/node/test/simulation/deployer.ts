@@ -3,6 +3,7 @@ import type { DeployRequest, FullControlApi } from "@waggle/swarm-manager";
 import { type Caller, type Deployment, STACK_LABEL, type View } from "@waggle/swarm-state";
 import type { RunningManager } from "../../src/manager/manager.ts";
 import type { SimulatedSwarm } from "../../src/testing/index.ts";
+import type { DataLedger } from "./data-ledger.ts";
 import { pack } from "./pack.ts";
 import {
   BACKUP,
@@ -24,15 +25,26 @@ export class Deployer {
   readonly #swarm: SimulatedSwarm;
   readonly #random: Random;
   readonly #count: (what: string) => void;
+  readonly #ledger: DataLedger;
   /** Whether a user with the role `deploy` does it, and not an administrator. */
   readonly #isAda: boolean;
   #wish: Wish | undefined;
 
-  constructor(swarm: SimulatedSwarm, random: Random, count: (what: string) => void) {
+  constructor(
+    swarm: SimulatedSwarm,
+    random: Random,
+    count: (what: string) => void,
+    ledger: DataLedger,
+  ) {
+    this.#ledger = ledger;
     this.#swarm = swarm;
     this.#random = random;
     this.#count = count;
     this.#isAda = random.chance(0.3);
+  }
+
+  get wantsPoints(): boolean {
+    return this.#wish?.hasStandby === true && this.#wish.hasPoints;
   }
 
   /** Deploys the first revision. */
@@ -45,13 +57,13 @@ export class Deployer {
   async act(manager: RunningManager): Promise<void> {
     const { control } = manager;
     const random = this.#random;
-    const deploy = () => this.#deploy(manager, this.#nextWish(), random.chance(0.15));
+    const deploy = () => this.#deploy(manager, this.#nextWish(), { force: random.chance(0.15) });
     const [what, run] = random.pick<readonly [string, () => Promise<unknown>]>([
       ["deploy a stack", deploy],
       ["deploy a stack", deploy],
       ["deploy a stack", deploy],
       ["two deployments at once", () => Promise.all([deploy(), deploy()])],
-      ["roll back a stack", () => this.#submit(control, { name })],
+      ["roll back a stack", () => this.#rollBack(control)],
       ["deploy, and roll back", () => this.#regret(control, deploy())],
       ["scale the database to 0 and 1", () => this.#bounce(control)],
       random.chance(0.5)
@@ -68,7 +80,11 @@ export class Deployer {
     const [stack] = await manager.control.listStacks();
     if (stack?.deployment.state === "deploying") return false;
     if (stack?.deployment.rollbackTo !== undefined) this.#count("rolled back");
-    return (await this.#deploy(manager, { ...this.#wish, flaw: undefined })).state === "deployed";
+    // Some hosts can keep no points.
+    const { state, point } = stack?.deployment ?? {};
+    const withoutPoint = state === "failed" && point !== undefined && point.isTaken !== true;
+    const wish = { ...this.#wish, flaw: undefined };
+    return (await this.#deploy(manager, wish, { withoutPoint })).state === "deployed";
   }
 
   async runBackup(control: FullControlApi): Promise<void> {
@@ -123,7 +139,9 @@ export class Deployer {
       hasRoute: random.chance(0.3),
       hasStoredImage: random.chance(0.3),
       hasStandby: random.chance(0.6),
+      hasPoints: random.chance(0.7),
       ...before,
+      ...(random.chance(0.1) && { hasPoints: random.chance(0.5) }),
       ...(random.chance(0.1) && { hasStandby: random.chance(0.5) }),
       ...(random.chance(0.15) && { database: random.pick(["shop_db", "shop_postgres"] as const) }),
       version,
@@ -135,7 +153,11 @@ export class Deployer {
     };
   }
 
-  async #deploy({ artifacts, control }: RunningManager, wish: Wish, force = false) {
+  async #deploy(
+    { artifacts, control }: RunningManager,
+    wish: Wish,
+    options: Pick<DeployRequest, "force" | "withoutPoint"> = {},
+  ) {
     this.#wish = wish;
     if (wish.hasStoredImage && !(await artifacts.has(IMAGE.digest))) {
       this.#count("store an image");
@@ -149,7 +171,7 @@ export class Deployer {
     const request = { digest: IMAGE.digest };
     if (wish.hasStoredImage && this.#isAda)
       await control.writeAs({ caller: ADA, method: "shareArtifact", request });
-    return this.#submit(control, { name, spec: specOf(wish), force });
+    return this.#submit(control, { name, spec: specOf(wish), ...options });
   }
 
   async #submit(control: FullControlApi, order: DeployRequest): Promise<Deployment> {
@@ -161,7 +183,14 @@ export class Deployer {
   async #regret(control: FullControlApi, deployment: Promise<unknown>): Promise<void> {
     await deployment;
     await this.#swarm.sleep(this.#random.range(0, this.#random.pick([300, 3_000])));
-    await this.#submit(control, { name });
+    await this.#rollBack(control);
+  }
+
+  async #rollBack(control: FullControlApi): Promise<void> {
+    const withData = this.wantsPoints && this.#random.chance(0.7);
+    if (withData) this.#ledger.expectRestore("stack");
+    const { data } = await this.#submit(control, { name, withData });
+    if (data !== undefined) this.#count("roll back with data");
   }
 
   async #bounce(control: FullControlApi): Promise<void> {

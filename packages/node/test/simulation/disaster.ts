@@ -29,13 +29,15 @@ export async function loseManagers(options: DisasterOptions): Promise<void> {
   const recovers = managers.length >= 3 && random.chance(0.6);
   const last = random.pick(recovers ? followers : managers);
   count(recovers ? "force a new cluster" : "restore a backup");
-  await swarm.settle(administrator.moveVolume({ mayImport: false }));
+  const knowsOfMove = random.chance(0.5);
+  if (knowsOfMove) await swarm.settle(administrator.moveVolume({ mayImport: false }));
   await swarm.advance(random.range(0, 3_000));
   const { index } = last.manager!.store.view();
   if (recovers) swarm.cutOff(last);
   const backup = recovers
     ? undefined
     : await swarm.settle(last.membership.backup!(KEY, { withLayers: true }).then(buffer));
+  if (!knowsOfMove) void administrator.moveVolume({ mayImport: false });
   if (random.chance(0.3)) void administrator.deploy();
   await swarm.advance(random.range(0, 15_000));
   ledger.work();

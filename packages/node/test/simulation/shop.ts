@@ -10,6 +10,7 @@ import {
   SCHEDULE_LABEL,
   type StackService,
   STANDBY_EVERY_LABEL,
+  STANDBY_KEEP_LABEL,
 } from "@waggle/swarm-state";
 import { COMPOSE_LABEL, storedImageName } from "@waggle/swarm-state/internal";
 import { networkSpec } from "./service-specs.ts";
@@ -42,6 +43,8 @@ export interface Wish {
   readonly hasStoredImage: boolean;
   /** Whether the database and the cache ask for standby copies. */
   readonly hasStandby: boolean;
+  /** Whether these copies are kept as points in time. */
+  readonly hasPoints: boolean;
   /** What always fails in this revision. */
   readonly flaw: "migration" | "api" | undefined;
 }
@@ -72,7 +75,8 @@ export function specOf(wish: Wish): StackSpec {
   const env = [`VERSION=${wish.version}`];
   const image = wish.hasStoredImage ? storedImageName("api", IMAGE.digest) : "nginx";
   const file = { name: "password", uid: "0", gid: "0", mode: 0o444 };
-  const labels = wish.hasStandby ? { [STANDBY_EVERY_LABEL]: "5s" } : {};
+  const keep = wish.hasPoints ? { [STANDBY_KEEP_LABEL]: "30d" } : {};
+  const labels = wish.hasStandby ? { [STANDBY_EVERY_LABEL]: "5s", ...keep } : {};
   const db = serviceOf(
     database,
     {

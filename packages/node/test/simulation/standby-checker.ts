@@ -9,12 +9,15 @@ export class StandbyChecker {
   readonly #volumes = new Map<string, Volume>();
   /** By volume: the content of its store when the copy was recorded. */
   readonly #shown = new Map<string, string>();
-  /** The data that a failover has left on the former host. */
+  /** By volume: what restores have brought since that record. A later copy builds on one of these. */
+  readonly #restored = new Map<string, string[]>();
+  /** The data that a failover or a restore has replaced. They stay on their host. */
   #left: { readonly host: SimulatedHost; readonly name: string; readonly text: string }[] = [];
   #index = 0;
   /** A state that a recovery brings back can name stores that were deleted since. */
   isOutdated = false;
   failovers = 0;
+  restores = 0;
 
   constructor(ledger: DataLedger, fail: (text: string) => void) {
     this.#ledger = ledger;
@@ -52,9 +55,12 @@ export class StandbyChecker {
           ([each, found]) => each.startsWith(name) && found.startsWith(text),
         )
       )
-        this.#fail(
-          `${host.name} has lost the data "${text}" that a failover left in volume ${name}`,
-        );
+        this.#fail(`${host.name} has lost the data "${text}" that were replaced in volume ${name}`);
+  }
+
+  /** Call it when a user deletes the old copies on this host. */
+  forgetOldCopies(host: SimulatedHost): void {
+    this.#left = this.#left.filter((each) => each.host !== host);
   }
 
   /** The volume whose copy is not as new as asked, although a host could keep it. */
@@ -68,9 +74,12 @@ export class StandbyChecker {
       const isPossible = usable.length > 1 && usable.some(({ nodeId }) => nodeId === volume.nodeId);
       const view = swarm.leader!.manager!.store.view();
       const isAsked = services.some((name) => asks(view, name));
+      if (isAsked && standby?.state === "fresh" && this.#copyOf(volume)?.damage !== undefined)
+        return `the standby copy of ${volume.name} is still damaged`;
       if (
         isAsked &&
         volume.isCreated &&
+        standby?.state !== "local" &&
         standby?.state !== "fresh" &&
         (isPossible || !standby?.problem)
       )
@@ -81,13 +90,17 @@ export class StandbyChecker {
 
   #follow(before: Volume, volume: Volume): void {
     const { name, nodeId, move, standby } = volume;
-    const hasArrived = nodeId !== before.nodeId && nodeId === before.move?.toNodeId;
-    if (move?.replaces === true)
+    const isRestored = before.move?.restore !== undefined && volume.sinceMs !== before.sinceMs;
+    const hasArrived = (nodeId !== before.nodeId || isRestored) && nodeId === before.move?.toNodeId;
+    if (move?.replaces === true && move.restore === undefined)
       this.#left = this.#left.filter(
         (each) => each.name !== name || each.host.nodeId !== move.toNodeId,
       );
-    if (standby?.copy !== undefined && standby.copy.atMs !== before.standby?.copy?.atMs)
+    if (standby?.copy !== undefined && standby.copy.atMs !== before.standby?.copy?.atMs) {
       this.#shown.set(name, this.#filesOf(volume)[name]?.content ?? "");
+      this.#restored.delete(name);
+    }
+    if (hasArrived && isRestored) this.#noteRestore(before, volume);
     if (before.standby?.copy && !standby?.copy && standby?.settings && !hasArrived)
       this.#fail(`volume ${name} has lost the record of its standby copy`);
     if (!hasArrived || before.move.failover === undefined || !before.move.source) return;
@@ -96,17 +109,31 @@ export class StandbyChecker {
       this.#hostOf(nodeId)?.tasks.volumes.contents.get(name),
       this.#shown.get(name),
     ];
-    if (found?.startsWith(shown) === false)
+    const starts = [shown, ...(this.#restored.get(name) ?? [])];
+    if (found !== undefined && !starts.some((start) => found.startsWith(start)))
       this.#fail(`a failover of ${name} brought "${found}", but the copy had "${shown}"`);
     const host = this.#hostOf(before.nodeId);
     const text = host?.tasks.volumes.contents.get(name);
     if (host !== undefined && text !== undefined) this.#left.push({ host, name, text });
   }
 
-  #filesOf({ standby: { copy } = {} }: Volume) {
-    return (
-      this.#hostOf(copy?.nodeId)?.tasks.volumes.stores.copies.get(copy?.storeId ?? "")?.files ?? {}
-    );
+  /** The ledger must not have seen this entry yet. */
+  #noteRestore(before: Volume, { name, nodeId }: Volume): void {
+    this.restores += 1;
+    const found = this.#hostOf(nodeId)?.tasks.volumes.contents.get(name) ?? "";
+    this.#restored.set(name, [...(this.#restored.get(name) ?? []), found]);
+    const host = this.#hostOf(before.nodeId);
+    const isInDoubt = ![undefined, before.move?.id].includes(before.partialImportId);
+    if (host !== undefined && !isInDoubt)
+      this.#left.push({ host, name, text: this.#ledger.textOf(name) });
+  }
+
+  #copyOf({ standby: { copy } = {} }: Volume) {
+    return this.#hostOf(copy?.nodeId)?.tasks.volumes.stores.copies.get(copy?.storeId ?? "");
+  }
+
+  #filesOf(volume: Volume) {
+    return this.#copyOf(volume)?.files ?? {};
   }
 
   #hostOf(id: string | undefined): SimulatedHost | undefined {

@@ -11,6 +11,7 @@ import { StackChecker } from "./stack-checker.ts";
 import { NameChecker } from "./name-checker.ts";
 import { OneOffChecker, runOneOff } from "./one-off-user.ts";
 import { Operator } from "./operator.ts";
+import { OutcomeChecker } from "./outcome-checker.ts";
 import { runWithoutManagers } from "./outage.ts";
 import { StandbyChecker } from "./standby-checker.ts";
 import { StateChecker } from "./state-checker.ts";
@@ -31,6 +32,8 @@ const NEW_KEYS_MS = 120_000;
 const STORE_RETRY_MS = 30_000;
 /** The share of runs with a webhook. Their check takes minutes of virtual time. */
 const ALERTS_SHARE = 0.1;
+/** The time after a recovery until users look at the swarm. */
+const UNATTENDED_MS = 15_000;
 const POLL_MS = 500;
 const REPAIR_INTERVAL_MS = 2_000;
 /** After that, users try another manager: one that has crashed or stopped never answers. */
@@ -69,18 +72,23 @@ class Run {
       swarm.record("run", what);
     };
     this.#count = count;
-    const { fail, ledger } = state;
-    const deployer = new Deployer(swarm, random.fork("stack"), count);
+    const { fail, ledger, outcomes } = state;
+    const deployer = new Deployer(swarm, random.fork("stack"), count, ledger);
     this.#deployer = deployer;
     this.#administrator = new Administrator({
       swarm,
       count,
       fail,
       deployer,
-      keeper: new VolumeKeeper({ swarm, count, ledger, random: random.fork("volumes") }),
+      keeper: new VolumeKeeper({ swarm, count, ledger, outcomes, random: random.fork("volumes") }),
       random: random.fork("users"),
     });
-    this.#troublemaker = new Troublemaker({ swarm, count, random: random.fork("trouble") });
+    this.#troublemaker = new Troublemaker({
+      ...state,
+      swarm,
+      count,
+      random: random.fork("trouble"),
+    });
     this.#operator = new Operator({ ...state, swarm, count, random: random.fork("operator") });
   }
 
@@ -102,6 +110,9 @@ class Run {
       this.#runOneOffs();
       if (this.#random.chance(0.6))
         void this.#repeat(5_000, () => this.#administrator.moveVolume());
+      if (this.#random.chance(0.6))
+        void this.#repeat(5_000, () => this.#administrator.restoreVolume());
+      void this.#repeat(5_000, () => this.#troublemaker.harmData());
     }
     void this.#repeat(2_500, () => this.#troublemaker.act());
     void this.#repeat(4_000, () => this.#operator.act());
@@ -173,12 +184,17 @@ class Run {
     await this.#advance(500);
     await this.#swarm.settle(this.#deployer.runBackup(manager.control));
     await this.#advance(3_500);
+    for (let round = 0; round < 3 && this.#deployer.wantsPoints; round++) {
+      this.#state.ledger.work();
+      await this.#advance(3_000);
+    }
   }
 
   /** After the delays that follow failed copies, each copy stays as new as asked. */
   async #checkStandbys(): Promise<void> {
     const { standbys, ledger } = this.#state;
     if (standbys.failovers > 0) this.#count("a failover has ended");
+    if (standbys.restores > 0) this.#count("a restore has ended");
     const endMs = this.#swarm.nowMs + CONVERGENCE_MS;
     while (this.#swarm.nowMs < endMs && (await standbys.findLate(this.#swarm)) !== undefined)
       await this.#advance(REPAIR_INTERVAL_MS);
@@ -195,6 +211,8 @@ class Run {
     standbys.isOutdated = true;
     const parts = { swarm: this.#swarm, administrator: this.#administrator, count: this.#count };
     await loseManagers({ ...parts, ledger, random: this.#random.fork("disaster") });
+    // A user who chose a copy at once would hide a task that starts on the older one.
+    await this.#advance(UNATTENDED_MS);
     await this.#converge();
   }
 
@@ -285,6 +303,7 @@ interface RunState {
   readonly checker: StateChecker;
   readonly ledger: DataLedger;
   readonly standbys: StandbyChecker;
+  readonly outcomes: OutcomeChecker;
   readonly oneOffs: OneOffChecker;
   readonly receiver: AlertReceiver;
   readonly unlockKeys: Set<string>;
@@ -309,6 +328,7 @@ export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
     checker,
     ledger,
     standbys: new StandbyChecker(ledger, fail),
+    outcomes: new OutcomeChecker(ledger, fail),
     oneOffs: new OneOffChecker(fail),
     receiver: new AlertReceiver(fail),
     unlockKeys: new Set(),
@@ -337,6 +357,7 @@ export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
       wiretap.onApplied(event);
       state.standbys.onApplied(event);
       for (const each of [stacks, ledger, migrations, names]) each.onApplied(event, view);
+      state.outcomes.onApplied(event);
       for (const { object } of event.changes) {
         if (object.kind === "cluster" && object.keys?.unlock !== undefined)
           state.unlockKeys.add(object.keys.unlock);

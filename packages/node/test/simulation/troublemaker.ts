@@ -4,6 +4,8 @@ import {
   type SimulatedHost,
   type SimulatedSwarm,
 } from "../../src/testing/index.ts";
+import type { DataLedger } from "./data-ledger.ts";
+import type { StandbyChecker } from "./standby-checker.ts";
 
 const MINUTE_MS = 60_000;
 const CLOCK_JUMPS_MS = [1, -1, 10, -10, 60, -60, 24 * 60, -24 * 60, 5 * 24 * 60].map(
@@ -14,6 +16,8 @@ export interface TroublemakerOptions {
   readonly swarm: SimulatedSwarm;
   readonly random: Random;
   readonly count: (what: string) => void;
+  readonly ledger: DataLedger;
+  readonly standbys: StandbyChecker;
 }
 
 /** Makes trouble for hosts, their disks, their clocks and their network. */
@@ -60,6 +64,18 @@ export class Troublemaker {
     await run();
   }
 
+  /** Does one of the troubles that need volumes. */
+  async harmData(): Promise<void> {
+    const { random, count } = this.#options;
+    const [name, run] = random.pick<readonly [string, () => Promise<void> | void]>([
+      ["prune volumes", () => this.#pruneVolumes(this.#pick())],
+      ["lost mount", () => this.#loseMount(this.#pick())],
+      ["damaged copy", () => this.#damageCopy()],
+    ]);
+    count(name);
+    await run();
+  }
+
   /** Ends all troubles, and starts the hosts that are down. */
   async mend(): Promise<void> {
     const { swarm } = this.#options;
@@ -68,6 +84,7 @@ export class Troublemaker {
       host.clockAheadMs = 0;
       host.starve(0);
       host.disk.isFull = false;
+      host.tasks.volumes.unmounted.clear();
     }
     await Promise.all(swarm.hosts.map((host) => this.#repairDisk(host)));
     await Promise.all(swarm.hosts.map((host) => this.#startIfDown(host)));
@@ -88,6 +105,38 @@ export class Troublemaker {
     host.crash("process");
     await host.disk.byHand().remove(`${DATA_DIRECTORY}/agent/tasks`);
     await this.#startLater(host);
+  }
+
+  /** Nothing protects a volume without a container, so this spares the hosts with the latest data. */
+  #pruneVolumes(host: SimulatedHost): void {
+    const { ledger, standbys } = this.#options;
+    if (ledger.dependsOn(host)) return;
+    standbys.forgetOldCopies(host);
+    host.tasks.prune({ volumes: true });
+  }
+
+  /** The disk of the volumes is missing after a reboot, until somebody mounts it. */
+  async #loseMount(host: SimulatedHost): Promise<void> {
+    const { random, swarm } = this.#options;
+    const { contents, unmounted } = host.tasks.volumes;
+    if (!host.isRunning || !contents.has("shop_data")) return;
+    unmounted.add("shop_data");
+    await this.#crash(host, "power");
+    await swarm.sleep(random.range(100, 15_000));
+    unmounted.clear();
+  }
+
+  #damageCopy(): void {
+    const { random, swarm, ledger } = this.#options;
+    const stores = swarm.hosts
+      .filter((host) => !ledger.isMovingTo(host))
+      .flatMap(({ tasks: { volumes } }) =>
+        Array.from(volumes.stores.copies, ([id, copy]) => ({ id, copy, on: volumes.stores })),
+      )
+      .filter(({ copy }) => copy.reported !== undefined);
+    if (stores.length === 0) return;
+    const { id, copy, on } = random.pick(stores);
+    on.damage(id, random.pick([copy, copy, ...(copy.earlier ?? []).slice(-1)]).id);
   }
 
   async #powerLossOfManagers(): Promise<void> {

@@ -1,11 +1,13 @@
 import { Readable } from "node:stream";
+import type { PinnedVolumeJson } from "@waggle/client";
 import type { Random } from "@waggle/simkit";
 import type { FullControlApi } from "@waggle/swarm-manager";
 import type { Node, Volume } from "@waggle/swarm-state";
-import { stageName } from "@waggle/swarm-state/internal";
+import { stageName, unconfirmedSince } from "@waggle/swarm-state/internal";
 import { connectVolumes } from "../../src/protocols/volumes/client.ts";
 import type { SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
 import type { DataLedger } from "./data-ledger.ts";
+import { type OutcomeChecker, pointsOn } from "./outcome-checker.ts";
 
 const UPLOAD_TIMEOUT_MS = 20_000;
 
@@ -13,10 +15,11 @@ export interface VolumeKeeperOptions {
   readonly swarm: SimulatedSwarm;
   readonly random: Random;
   readonly ledger: DataLedger;
+  readonly outcomes: OutcomeChecker;
   readonly count: (what: string) => void;
 }
 
-/** An administrator who moves, imports and fails over volumes. The argument `via` is the host of any manager. */
+/** An administrator who moves, imports, restores and fails over volumes. The argument `via` is the host of any manager. */
 export class VolumeKeeper {
   readonly #options: VolumeKeeperOptions;
   /** The volumes for which a copy was chosen after a recovery. */
@@ -42,7 +45,10 @@ export class VolumeKeeper {
     const copied = volumes.filter(({ standby }) => standby?.copy !== undefined);
     if (mayImport && copied.length > 0 && random.chance(0.5)) {
       count("fail over");
-      await control.failoverVolume!({ name: random.pick(copied).volume.name });
+      const { volumes: client } = via.client;
+      const begun = await client.failover(random.pick(copied).volume.name);
+      await client.waitForMove(begun);
+      this.#options.outcomes.expectArrival(begun.Name, groupIdOf(begun));
       return;
     }
     const { name, nodeId, move } = random.pick(volumes).volume;
@@ -59,6 +65,47 @@ export class VolumeKeeper {
     }
   }
 
+  /** Restores a point, or undoes a restore. It uses the client, because that decides what counts as success. */
+  async restore(via: SimulatedHost): Promise<void> {
+    const { swarm, random, ledger, outcomes, count } = this.#options;
+    const { control } = via.manager!;
+    const volumes = (await control.listVolumes()).filter(({ standby }) => standby !== undefined);
+    if (volumes.length === 0) return;
+    const { name, nodeId } = random.pick(volumes).volume;
+    // The old copies on other nodes are left out, because a move can replace them meanwhile.
+    const history = await control.getVolumeHistory!(name);
+    const entries = history.entries.filter(({ id }) => !id.startsWith("on-"));
+    if (entries.length === 0) return;
+    const entry = random.pick(entries);
+    const only = random.chance(0.2);
+    const names = [name, ...(only ? [] : entry.others)];
+    const holder = swarm.hosts.find((host) => host.nodeId === entry.nodeId);
+    const point = pointsOn(swarm.hosts).find(({ id }) => id === entry.id);
+    const wanted = names.map(
+      (each) =>
+        point?.files[each]?.content ?? holder?.tasks.volumes.contents.get(`${each}-${entry.id}`),
+    );
+    count(entry.storeId === undefined ? "undo a restore or a failover" : "restore a point");
+    this.#hasChosen = true;
+    // The group of the volume can grow until the request arrives.
+    ledger.expectRestore(
+      name,
+      ...(only ? [] : [...entry.others, ...Object.keys(point?.files ?? {})]),
+    );
+    const { volumes: client } = via.client;
+    const begun = await client.restore(name, entry.id, { only });
+    const cancel = async (): Promise<unknown> => {
+      await swarm.sleep(random.range(0, 2_000));
+      return control.moveVolume({ name, nodeId });
+    };
+    if (random.chance(0.15)) void cancel().catch(() => undefined);
+    await client.waitForMove(begun);
+    count("a restore has reported success");
+    for (const [at, each] of names.entries())
+      if (at === 0 || ledger.arrivalOf(each, groupIdOf(begun)) !== undefined)
+        outcomes.expectArrival(each, groupIdOf(begun), wanted[at]);
+  }
+
   /** Takes the documented ways out for volumes whose node is gone. Returns whether no volume needs that, or moves. */
   async repair(via: SimulatedHost): Promise<boolean> {
     if (via.manager === undefined) return false;
@@ -72,7 +119,11 @@ export class VolumeKeeper {
     const open = volumes.filter(
       (volume) => volume.move ?? volume.partialImportId ?? !isHome(volume),
     );
-    for (const volume of open) if (!volume.move) await this.#rescue(via, control, volume, nodes);
+    // A user has nothing to choose from until the nodes have been asked.
+    const isAsking = (volume: Volume): boolean =>
+      unconfirmedSince(volume) !== undefined && volume.survey === undefined;
+    for (const volume of open)
+      if (!volume.move && !isAsking(volume)) await this.#rescue(via, control, volume, nodes);
     return open.length === 0 && (await this.#reunite(control, volumes));
   }
 
@@ -96,6 +147,7 @@ export class VolumeKeeper {
     const { swarm, ledger, count } = this.#options;
     if (ledger.isInUse(name)) return;
     this.#hasChosen = true;
+    ledger.expectChoice(name);
     const text = ledger.textOf(name);
     const hosts = swarm.hosts.filter(({ tasks }) => tasks.volumes.contents.get(name) === text);
     // Otherwise the import would hide a loss.
@@ -126,4 +178,8 @@ export class VolumeKeeper {
     ledger.expectImport(name, uploadId, text);
     await manager.control.moveVolume({ name, nodeId: node.id, replace: true, uploadId });
   }
+}
+
+function groupIdOf({ Move: move }: PinnedVolumeJson): string {
+  return move?.GroupID ?? move?.ID ?? "";
 }
