@@ -58,7 +58,7 @@ export class SimulatedStores {
   /** The whole copies by the id of their store. */
   readonly copies: Map<string, StoredFiles> = new Map<string, StoredFiles>();
   /** How many earlier points of each store fit on the disk. The store gives up older ones. */
-  roomForPoints: number = Infinity;
+  roomForPoints = Infinity;
   /** The pause that a copy of a volume in use needs. */
   pauseMs = 10;
   isFull = false;
@@ -216,7 +216,7 @@ export class SimulatedStores {
       const file = point?.files[name];
       if (point === undefined || file === undefined)
         throw new TaskAccessError("not-found", `the store has no point ${pointId} of ${name}`);
-      for (let step = 0; step < file.content.length; step++) {
+      for (let left = file.content.length; left > 0; left--) {
         await host.pause(STEP_MS);
         if (!this.#reads.has(request))
           throw new TaskAccessError("unavailable", "a later call has taken the store");

@@ -5,7 +5,7 @@ import { type Scenario, startScenario } from "../simulation/scenario.ts";
 async function start(managers: number, workers: number): Promise<[Scenario, AlertReceiver]> {
   const violations: string[] = [];
   const receiver = new AlertReceiver((text) => violations.push(text));
-  const run = await startScenario(managers, workers, undefined, receiver.onWebhook);
+  const run = await startScenario(managers, workers, undefined, { onWebhook: receiver.onWebhook });
   const urls = { Webhook: ALERT_URLS.webhook, Heartbeat: ALERT_URLS.heartbeat };
   await run.call(1, ({ alerts }) => alerts.set(urls));
   onTestFinished(() => {

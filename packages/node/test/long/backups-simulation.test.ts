@@ -394,9 +394,11 @@ test("a backup with volumes fills those that a restore of the state has left wit
 
 test("a late backup is an alert until the next one, and a restored backup counts as the last", async () => {
   const posted: string[] = [];
-  const run = await startScenario(1, 2, undefined, ({ json = "" }) => {
-    posted.push(json);
-    return Promise.resolve(200);
+  const run = await startScenario(1, 2, undefined, {
+    onWebhook: ({ json = "" }) => {
+      posted.push(json);
+      return Promise.resolve(200);
+    },
   });
   await run.call(NEW, ({ swarm }) => swarm.leave());
   await run.call(MANAGER, ({ nodes }) => nodes.remove("host-3", { force: true }));

@@ -59,7 +59,7 @@ test("`only` and an upload replace one volume, and the standby goes on", async (
   expect([shop.texts(), shop.asides()]).toEqual([["good", "later"], ["later"]]);
 
   const archive = Readable.from([Buffer.from("backup")]);
-  await run.call(1, ({ volumes }) => volumes.restoreArchive(LOG, archive));
+  await run.settle(run.host(1).client.volumes.restoreArchive(LOG, archive));
   expect(await shop.untilMoved(LOG)).toBeUndefined();
   expect([shop.texts(), shop.asides()]).toEqual([
     ["good", "backup"],

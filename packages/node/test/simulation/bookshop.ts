@@ -41,8 +41,10 @@ export class Bookshop {
   /** The database is on a worker, or on the only node. It begins with the text `first`. */
   static async start(managers: number, workers: number, first: Edition = {}) {
     const opened: Bookshop[] = [];
-    const run = await startScenario(managers, workers, undefined, undefined, (host, event) => {
-      for (const each of opened) each.#onProgram(host, event);
+    const run = await startScenario(managers, workers, undefined, {
+      onProgram: (host, event) => {
+        for (const each of opened) each.#onProgram(host, event);
+      },
     });
     const shop = new Bookshop(run);
     opened.push(shop);

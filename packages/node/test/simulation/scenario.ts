@@ -1,5 +1,5 @@
 import type { Client } from "@waggle/client";
-import type { CallWebhook, FullControlApi } from "@waggle/swarm-manager";
+import type { FullControlApi } from "@waggle/swarm-manager";
 import {
   type ClusterSpec,
   defaultServiceSpec,
@@ -184,8 +184,7 @@ export async function startScenario(
   managers: number,
   workers: number,
   seed = Number(process.env["TEST_SEED"] ?? 1),
-  onWebhook?: CallWebhook,
-  onProgram: SimulatedSwarmOptions["onProgram"] = () => undefined,
+  listeners: Pick<SimulatedSwarmOptions, "onWebhook" | "onProgram"> = {},
 ): Promise<Scenario> {
   const violations: string[] = [];
   const everDown = new Set<string>();
@@ -195,8 +194,7 @@ export async function startScenario(
     seed,
     managers,
     workers,
-    onWebhook,
-    onProgram,
+    ...listeners,
     onApplied: (event, view) => {
       checker.onApplied(event, view);
       for (const { object } of event.changes)

@@ -3,6 +3,7 @@ import type { StoreHistory, View, VolumeStore } from "@waggle/swarm-state";
 import { withDeadline } from "@waggle/swarm-state/internal";
 import type { ControlContext } from "../../control/method.ts";
 import { groupOf } from "../../planner/volumes/users.ts";
+import { isAsideId } from "../../rules/asides.ts";
 import { allStoresOf } from "../../rules/stores.ts";
 import { placeOf } from "../../rules/volume-advice.ts";
 import { exactTimeText } from "../../rules/exact-time.ts";
@@ -19,9 +20,6 @@ export type HistoryAsker = Pick<
   "clock" | "systemClock" | "openData" | "openVolumes"
 >;
 
-/** Ends the name of a volume with the data that a restore or a failover has replaced. */
-const ASIDE = /^before-(?:restore|failover)-[\da-z]{8}$/;
-
 /** The id of the data that a move has set aside. It is the same for all volumes of the move. */
 export function asideIdOf(kind: "restore" | "failover", groupId: string): string {
   return `before-${kind}-${groupId.slice(0, 8)}`;
@@ -29,12 +27,6 @@ export function asideIdOf(kind: "restore" | "failover", groupId: string): string
 
 export function asideNameOf(name: string, asideId: string): string {
   return `${name.slice(0, 200)}-${asideId}`;
-}
-
-/** The volume whose earlier data a volume of this name has, if the name says so. */
-export function volumeOfAside(name: string): string | undefined {
-  const at = name.lastIndexOf("-before-");
-  return at > 0 && ASIDE.test(name.slice(at + 1)) ? name.slice(0, at) : undefined;
 }
 
 /** Asks the nodes for all copies of a volume but the one in use. The state says only whom to ask. Never rejects. */
@@ -123,7 +115,7 @@ async function otherVolumesOf(
   const questions = [...view.list("node")].flatMap((node) => {
     const names = node.description?.engine.volumes?.items.map((item) => item.name) ?? [];
     const asides = names
-      .filter((each) => each.startsWith(prefix) && ASIDE.test(each.slice(prefix.length)))
+      .filter((each) => each.startsWith(prefix) && isAsideId(each.slice(prefix.length)))
       .map((place) => {
         const id = place.slice(prefix.length);
         const ending = `-${id}`;

@@ -3,7 +3,7 @@ import { mountedKey, stageName } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import { copiesOf } from "../../../planner/volumes/copies.ts";
 import { VolumePins } from "../../../planner/volumes/pins.ts";
-import { volumeOfAside } from "../../volumes/history.ts";
+import { volumeOfAside } from "../../../rules/asides.ts";
 import type { Rule } from "./field-rules.ts";
 import { owns, ownsStack, type Scope, whyForeignName } from "../../../rules/ownership.ts";
 
