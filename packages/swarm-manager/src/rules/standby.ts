@@ -112,7 +112,7 @@ export function standbyOf(view: View, volume: Volume, nowMs: number): StandbySta
 }
 
 /** What the node of a standby needs. It continues a sentence about that node. */
-export const SUITABLE_NODE: string =
+export const SUITABLE_NODE =
   "It must be active, run this release as root with a Docker Engine of its own, have room, and meet the constraints of the services.";
 
 /** What is wrong with a store that gets its copies in time. */

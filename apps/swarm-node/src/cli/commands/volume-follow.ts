@@ -6,13 +6,18 @@ import { untilUsersRun } from "./volume-tasks.ts";
 
 export const DETACH = "do not wait; the managers go on, and `volume ls` shows how far they are";
 
-/** Shows the progress of a move until it has ended, and its tasks run again. `describe` replaces the lines about its result. */
+interface FollowOptions {
+  readonly detach: boolean;
+  /** Replaces the lines about the result. */
+  readonly describe?: (arrived: PinnedVolumeJson) => string;
+}
+
+/** Shows the progress of a move until it has ended, and its tasks run again. */
 export async function follow(
   client: Client,
   begun: PinnedVolumeJson,
-  { detach }: { readonly detach: boolean },
+  { detach, describe }: FollowOptions,
   io: CliIo,
-  describe?: (arrived: PinnedVolumeJson) => string,
 ): Promise<void> {
   const { Name: name } = begun;
   for (const warning of begun.Warnings ?? []) io.err(`Warning: ${oneLine(warning)}\n`);

@@ -1,4 +1,4 @@
-import { type Command, InvalidArgumentError } from "commander";
+import { InvalidArgumentError } from "commander";
 import type { FullClient, PinnedVolumeJson } from "@waggle/client";
 import type { CliIo } from "../../io/cli-io.ts";
 import { ago, renderLines } from "../../io/output.ts";
@@ -38,11 +38,11 @@ export function addRestoreCommands(volume: CliCommand, nameHelp: string, io: Cli
     .argument("<volume>", nameHelp)
     .tableOption()
     .printAction(renderVolumeHistory, ({ volumes }, name: string) => volumes.history(name));
-  volume
-    .subcommand(
-      "restore",
-      "give a volume earlier data, from a point in time or a backup file. Its tasks stop for a moment, and the replaced data are kept aside",
-    )
+  const command = volume.subcommand(
+    "restore",
+    "give a volume earlier data, from a point in time or a backup file. Its tasks stop for a moment, and the replaced data are kept aside",
+  );
+  command
     .argument("<volume>", nameHelp)
     .argument("[point]", `${POINT} (default, with --into: the present data)`)
     .option(
@@ -68,21 +68,11 @@ export function addRestoreCommands(volume: CliCommand, nameHelp: string, io: Cli
     .flag("-y, --yes", "do not ask; needed without a terminal")
     .flag("-d, --detach", DETACH)
     .clientAction(
-      async (
-        client,
-        name: string,
-        point: string | undefined,
-        options: RestoreOptions,
-        command: Command,
-      ) => {
+      async (client, name: string, point: string | undefined, options: RestoreOptions) => {
         if (options.into === "")
           throw new InvalidArgumentError("the name after --into is empty. Nothing changed.");
-        const [into] = await expandNames(
-          command,
-          "volume",
-          options.into === undefined ? [] : [options.into],
-          { client, io },
-        );
+        const given = options.into === undefined ? [] : [options.into];
+        const [into] = await expandNames(command, "volume", given, { client, io });
         await restore(client, { name, point }, { ...options, into }, io);
       },
     );
@@ -108,22 +98,22 @@ async function restore(
   await confirm(source, { names, before }, options, io);
 
   const begun = await source.begin(options.node && (await resolveSelf(client, options.node)));
-  const hadData = before.some(({ Copies = [] }) => Copies.length > 0);
-  await follow(client, begun, options, io, ({ Node: node }) => {
+  const describe = ({ Node: node }: PinnedVolumeJson): string => {
     const aside = `before-restore-${(begun.Move?.GroupID ?? "").slice(0, 8)}`;
     const wasHere = before.some(({ Copies }) => Copies?.some((copy) => copy.Node.ID === node?.ID));
     return renderLines([
       ...names.map(
         (each) => `Volume ${each} on node ${node?.Hostname} has the data of ${source.text}.`,
       ),
-      ...(hadData && wasHere
+      ...(wasHere
         ? [
             `The replaced data are kept in ${names.map((each) => `${each}-${aside}`).join(", ")}, until you run \`swarm-node volume rm\`.`,
             `To undo this: swarm-node volume restore ${into} ${aside}`,
           ]
         : []),
     ]);
-  });
+  };
+  await follow(client, begun, { ...options, describe }, io);
 }
 
 async function pointSource(

@@ -24,15 +24,15 @@ import { describeData, leftVolumeWarnings } from "./data/describe.ts";
 import { locateData } from "./data/locate.ts";
 import { findNewPaths } from "./data/new-paths.ts";
 import { pinAhead } from "./data/pin-ahead.ts";
+import { placesOf } from "./data/places.ts";
 import { neededPoint } from "./data/point-first.ts";
 import { rollbackDataOf, rollbackDataWarnings } from "./data/rollback-points.ts";
-import { placesOf } from "./data/places.ts";
 import { recordsSource } from "./deployments.ts";
 import { earlierImageWarnings } from "./earlier-images.ts";
 import { jobWarnings } from "./earlier-jobs.ts";
 import { socketWarnings } from "./engine-socket.ts";
 import { movedTagWarnings } from "./moved-tags.ts";
-import { propose } from "./proposal.ts";
+import { type Proposal, propose } from "./proposal.ts";
 import { plannedRollout, rehearse } from "./rehearse.ts";
 import { awaitedDeployment } from "./turns.ts";
 
@@ -48,17 +48,9 @@ export async function planStack(
   if (request.spec !== undefined)
     fork.update((tx) => assumeUploaded(tx, proposal.content, work.caller?.stacks));
   const waitsFor = awaitedDeployment(view, request, proposal.content)?.number;
-  const warnings = new Set(
-    waitsFor === undefined ? jobWarnings(plannedRollout(work, request, proposal), time.nowMs) : [],
-  );
-  if (request.spec !== undefined)
-    for (const text of movedTagWarnings(view, proposal.content)) warnings.add(text);
-  if (request.withData !== true)
-    for (const text of earlierImageWarnings(view, request.name, proposal)) warnings.add(text);
-  const point =
-    request.withoutPoint === true
-      ? undefined
-      : neededPoint(plannedRollout(work, request, proposal), time.nowMs);
+  const mustWait = waitsFor !== undefined;
+  const warnings = new Set(warningsBeforeRehearsal(work, request, proposal, mustWait));
+  const point = plannedPoint(work, request, proposal);
   const data = await rollbackDataOf(work, work.stored(), request, proposal);
   const simulation = new Simulation(work);
   await simulation.prepare();
@@ -75,26 +67,23 @@ export async function planStack(
   const written = changes
     .filter(({ kind }) => kind === "service" || kind === "job")
     .flatMap(({ name }) => view.byName("service", name) ?? []);
-  // A trial run shows whether the tasks of a scheduled job would fit.
-  for (const job of written.filter(isScheduledJob).filter(isBetweenRuns))
-    fork.update((tx) => tx.update(startRun(job, { nowMs: tx.nowMs, systemMs: tx.nowMs })));
+  startTrialRuns(work, written);
   // Tasks that still stop with the data only delay the new ones.
   for (const { name } of placesOf(view, proposal.content))
     for (const task of formerUsersOf(view, name)) simulation.include(task);
   await simulation.run();
   const views = { before: work.stored(), after: view };
   const section = await describeData(work, views, proposal.content, { ...located, newPaths });
-  const removed = changes.filter(({ kind, action }) => kind === "service" && action === "remove");
-  const left = leftVolumeWarnings(
-    view,
-    removed.map(({ name }) => name),
-  );
+  const removed = changes
+    .filter(({ kind, action }) => kind === "service" && action === "remove")
+    .map(({ name }) => name);
+  const left = leftVolumeWarnings(view, removed);
   for (const text of [...located.warnings, ...section.warnings, ...left]) warnings.add(text);
   if (changes.length > 0)
     for (const text of socketWarnings(view, proposal.content)) warnings.add(text);
   if (latest?.state === "deploying" && changes.length > 0)
     warnings.add(
-      `Revision ${latest.number} is still being deployed, and would ${waitsFor === undefined ? "be replaced" : "end first"}.`,
+      `Revision ${latest.number} is still being deployed, and would ${mustWait ? "end first" : "be replaced"}.`,
     );
   if (data !== undefined)
     for (const text of rollbackDataWarnings(data, work.systemClock?.now() ?? time.nowMs))
@@ -119,6 +108,32 @@ export async function planStack(
     keepsPoints: understoodVersion(view) >= POINTS_SINCE,
     keepsStandbys: understoodVersion(view) >= STANDBYS_SINCE,
   };
+}
+
+/** What only the state before the deployment shows. */
+function warningsBeforeRehearsal(
+  work: ForkWork,
+  request: DeployRequest,
+  proposal: Proposal,
+  mustWait: boolean,
+): string[] {
+  const view = work.fork.view();
+  return [
+    ...(mustWait ? [] : jobWarnings(plannedRollout(work, request, proposal), work.time.nowMs)),
+    ...(request.spec === undefined ? [] : movedTagWarnings(view, proposal.content)),
+    ...(request.withData === true ? [] : earlierImageWarnings(view, request.name, proposal)),
+  ];
+}
+
+function plannedPoint(work: ForkWork, request: DeployRequest, proposal: Proposal) {
+  if (request.withoutPoint === true) return undefined;
+  return neededPoint(plannedRollout(work, request, proposal), work.time.nowMs);
+}
+
+/** A trial run shows whether the tasks of a scheduled job would fit. */
+function startTrialRuns({ fork }: ForkWork, services: readonly Service[]): void {
+  for (const job of services.filter(isScheduledJob).filter(isBetweenRuns))
+    fork.update((tx) => tx.update(startRun(job, { nowMs: tx.nowMs, systemMs: tx.nowMs })));
 }
 
 /** The planners keep the data of a service only if its stack exists. */

@@ -89,7 +89,7 @@ function chooseCopy(
   if (
     volume !== undefined &&
     recorded !== undefined &&
-    (storeId ?? recorded.storeId) === recorded.storeId
+    (storeId === undefined || storeId === recorded.storeId)
   ) {
     const atMs = copies.find((each) => each.storeId === recorded.storeId)?.atMs ?? recorded.atMs;
     if (storeId === undefined && newest !== undefined && (newest.atMs ?? 0) > atMs)
