@@ -83,7 +83,10 @@ it.each([
 });
 
 it.each([
-  [["history"], "(Did you mean swarm-node stack history or swarm-node job history?)"],
+  [
+    ["history"],
+    "(Did you mean swarm-node stack history or swarm-node job history or swarm-node volume history?)",
+  ],
   [["up", "-d"], expect.stringContaining("`swarm-node deploy`")],
   [["-p", "staging", "down"], expect.stringContaining("`swarm-node stack rm STACK`")],
   [["stop", "web"], expect.stringContaining("`swarm-node service scale web=0`")],
