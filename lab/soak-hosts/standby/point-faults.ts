@@ -56,11 +56,8 @@ async function goBack(scene: Scene): Promise<void> {
 /** Waits until the managers have begun the work of the command, or the command has ended. */
 async function untilMoves({ swarm, journal }: Scene, command: Promise<unknown>): Promise<void> {
   const ended = command.then(() => true);
-  for (let hasBegun = false; !hasBegun; await swarm.run.sleep(POLL_MS))
-    hasBegun = await Promise.race([
-      ended,
-      journal.inspect().then(({ Move }) => Move !== undefined),
-    ]);
+  const isMoving = async (): Promise<boolean> => (await journal.inspect()).Move !== undefined;
+  while (!(await Promise.race([ended, isMoving()]))) await swarm.run.sleep(POLL_MS);
 }
 
 /** The log must have the original until the time of the point, and after that only new lines. */
