@@ -55,6 +55,8 @@ const ABOUT_SHOP: Readonly<Record<string, readonly [path: string, body?: object]
   "HEAD /containers/:id/archive": ["/containers/shop_web.1/archive?path=/"],
   "GET /containers/:id/archive": ["/containers/shop_web.1/archive?path=/"],
   "PUT /containers/:id/archive": ["/containers/shop_web.1/archive?path=/"],
+  // It needs nodes with data. The simulation of restores tests the role for both volumes.
+  "POST /swarm/volumes/:name/restore": null,
   "GET /containers/:id/json": null,
   "POST /exec/:id/start": null,
   "POST /exec/:id/resize": null,
@@ -142,6 +144,7 @@ test("each handler declares a role, and the role read has only these", () => {
       "GET /swarm/managers",
       "GET /swarm/volumes",
       "GET /swarm/volumes/:name",
+      "GET /swarm/volumes/:name/history",
       "GET /tasks",
       "GET /tasks/:id",
       "GET /tasks/:id/explain",

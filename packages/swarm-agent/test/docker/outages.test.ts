@@ -117,7 +117,14 @@ test("the loss of an Engine is reported, and so is the next Engine", async () =>
       { type: "Network", name: "bridge" },
       { type: "Log", name: "json-file" },
     ],
-    features: ["host-access", "go-templates", "volumes", "volume-files", "volume-copies", "volume-points"],
+    features: [
+      "host-access",
+      "go-templates",
+      "volumes",
+      "volume-files",
+      "volume-copies",
+      "volume-points",
+    ],
   });
   await engine.stop();
   await untilKnown(setup, false);
