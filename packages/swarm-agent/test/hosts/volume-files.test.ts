@@ -255,8 +255,6 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
     const aside = { moveId: options.moveId, as: "kept-aside" };
     await expect(copies.setAside("kept", aside)).rejects.toThrow("Remove it first");
     await task.terminate();
-    // The Engine's list can show a killed container as running for a moment.
-    await expect.poll(() => host.docker(["ps", "-q", "--filter=volume=kept"])).toBe("");
     await copies.setAside("kept", aside);
     await files.swap(options.moveId, { replaces: false });
     await copies.setAside("kept", aside);

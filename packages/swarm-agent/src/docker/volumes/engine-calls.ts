@@ -2,7 +2,7 @@ import { type Labels, TaskAccessError, type MoveAttempt } from "@waggle/swarm-st
 import { textAt } from "../../base/json.ts";
 import { lacksSpace, textOf } from "../../errors.ts";
 import type { EngineClient } from "../engine/client.ts";
-import { listContainers, removeContainer } from "../engine/containers.ts";
+import { inspectContainer, listContainers, removeContainer } from "../engine/containers.ts";
 import { isEngineAway } from "../engine/errors.ts";
 import { deleteVolume } from "../engine/volumes.ts";
 import { TASK_LABEL } from "../labels.ts";
@@ -15,15 +15,17 @@ export const RUNNING: readonly string[] = ["running", "paused", "restarting"];
 /** The ids of the containers that have mounted the volume. @throws TaskAccessError if one runs, or is not the swarm's. */
 export async function removableUsers(engine: EngineClient, name: string): Promise<string[]> {
   const containers = await listContainers(engine, { volume: [name] });
-  const kept = containers.find(
-    ({ status, labels }) =>
-      RUNNING.includes(status) || !(labels.has(TASK_LABEL) || labels.has(HOLDER_LABEL)),
-  );
-  if (kept === undefined) return containers.map(({ id }) => id);
-  throw new TaskAccessError(
-    "failed",
-    `container ${kept.id.slice(0, 12)} on the target has mounted volume ${name}. Remove it first`,
-  );
+  for (const { id, status, labels } of containers) {
+    const isOurs = labels.has(TASK_LABEL) || labels.has(HOLDER_LABEL);
+    // The list can show a container as running for a moment after its end.
+    const runs = RUNNING.includes(status) && (await inspectContainer(engine, id))?.isRunning;
+    if (runs === true || !isOurs)
+      throw new TaskAccessError(
+        "failed",
+        `container ${id.slice(0, 12)} on the target has mounted volume ${name}. Remove it first`,
+      );
+  }
+  return containers.map(({ id }) => id);
 }
 
 /** The ended tasks of the history still mount it, and the Engine removes no volume that is mounted. */
