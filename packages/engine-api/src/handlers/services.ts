@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { FullControlApi, ServiceView } from "@waggle/swarm-manager";
 import type { NetworkAddress, Service, ServiceSpec } from "@waggle/swarm-state";
-import { imageRepository } from "@waggle/swarm-state/internal";
+import { imageRepository, localSourcesOf } from "@waggle/swarm-state/internal";
 import { isRestricted } from "../access/access.ts";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError } from "../errors.ts";
@@ -90,14 +90,18 @@ async function create(exchange: Exchange): Promise<Reply> {
   return json({ ID: service.id, Warnings: warnings.length > 0 ? warnings : null }, 201);
 }
 
-/** Reads the setting of the swarm only if it matters. If that fails, the warnings stand. */
+/** Reads the setting of the swarm and its pins only if they matter. If that fails, the warnings stand. */
 async function warningsOfVolumes(
   control: FullControlApi,
   { spec }: Service,
 ): Promise<readonly string[]> {
   if (serviceWarnings(spec) === null) return [];
   const cluster = await control.getCluster().catch(() => undefined);
-  return serviceWarnings(spec, cluster?.spec.pinVolumes) ?? [];
+  const pins = await Promise.all(
+    localSourcesOf(spec.task).map((name) => control.getVolume(name).catch(() => undefined)),
+  );
+  const names = pins.flatMap((pin) => (pin?.volume.nodeId ? pin.volume.name : []));
+  return serviceWarnings(spec, { byDefault: cluster?.spec.pinVolumes, names }) ?? [];
 }
 
 /** The service was written, so a failure to read its warnings must not fail the request. */

@@ -1,20 +1,30 @@
-import { PIN_VOLUMES_LABEL, type ServiceSpec } from "@waggle/swarm-state";
+import { PIN_VOLUMES_LABEL, type ServiceSpec, STANDBY_EVERY_LABEL } from "@waggle/swarm-state";
 import { localSourcesOf } from "@waggle/swarm-state/internal";
 
-/**
- * Warnings for a valid service that may not do what the user expects. Null if there are none.
- * @param pinsByDefault The setting of the swarm.
- */
+/** What the swarm does for a service that has no label for pins. */
+interface Pins {
+  /** The setting of the swarm. */
+  readonly byDefault?: boolean | undefined;
+  /** The volumes that have a pin already. */
+  readonly names?: readonly string[];
+}
+
+/** Warnings for a valid service that may not do what the user expects. Null if there are none. */
 export function serviceWarnings(
   { name, labels, task }: ServiceSpec,
-  pinsByDefault = false,
+  { byDefault = false, names = [] }: Pins = {},
 ): readonly string[] | null {
-  const isPinned =
-    (labels[PIN_VOLUMES_LABEL] ?? String(pinsByDefault)) === "true" ||
-    task.placement.constraints.some((text) => /^node\.(id|hostname) *==/.test(text));
-  const local = localSourcesOf(task);
-  if (isPinned || local.length === 0) return null;
-  return local.map(
+  const label = labels[PIN_VOLUMES_LABEL];
+  const getsPins =
+    label === undefined ? byDefault || STANDBY_EVERY_LABEL in labels : label === "true";
+  const staysOnNode = task.placement.constraints.some((text) =>
+    /^node\.(id|hostname) *==/.test(text),
+  );
+  const loose = localSourcesOf(task).filter(
+    (source) => label === "false" || !names.includes(source),
+  );
+  if (getsPins || staysOnNode || loose.length === 0) return null;
+  return loose.map(
     (source) =>
       `The data of volume ${source} stay on the node that the task runs on: if ${name} moves to another node, it starts there` +
       ` without them. Use the label ${PIN_VOLUMES_LABEL}=true, or a volume on shared storage.`,

@@ -29,6 +29,14 @@ test.each([
   ["another driver", service({ volume: { driver: { name: "rexray", options: {} } } })],
   ["a bind mount", service({ type: "bind", source: "/srv" })],
   ["a service that stays on its node", service({}, ["node.hostname==db1"])],
+  ["a standby", { ...service({}), labels: { "waggle.standby.every": "5m" } }],
 ])("%s causes no warning", (_name, spec) => {
   expect(serviceWarnings(spec)).toBeNull();
+});
+
+test("a volume that has a pin causes a warning only for a service that ignores pins", () => {
+  const pins = { names: ["data"] };
+  expect(serviceWarnings(service({}), pins)).toBeNull();
+  const ignoring = { ...service({}), labels: { "waggle.pin-volumes": "false" } };
+  expect(serviceWarnings(ignoring, pins)).toHaveLength(1);
 });

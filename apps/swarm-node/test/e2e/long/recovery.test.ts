@@ -108,10 +108,11 @@ test("a table is gone, and comes back while the database runs", async () => {
   const startedAt = () => sql("select pg_postmaster_start_time()");
   const before = await startedAt();
   await sql("drop table orders");
-  await type("A table is gone", {
+  const output = await type("A table is gone", {
     "1h": "before-revision-2",
-    "postgres:17": `--health-interval 1s ${IMAGE}`,
+    "postgres:17": `--health-interval 1s ${IMAGE} 2>&1`,
   });
+  expect(output).not.toContain("waggle.pin-volumes");
   expect([await orders(), await startedAt()]).toEqual(["1|honey", before]);
 });
 
