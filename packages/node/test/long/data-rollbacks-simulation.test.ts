@@ -14,6 +14,8 @@ async function rollBack(shop: Bookshop, more: Partial<DeployRequest> = {}) {
 
 async function plan({ run }: Bookshop, request: Omit<DeployRequest, "name">) {
   const planned = run.control.planStack({ name: "shop", ...request });
+  // A refusal can come before anything waits for it.
+  planned.catch(() => undefined);
   // Its code is loaded on demand. Virtual time must not pass meanwhile.
   await run.advance(100);
   await vi.dynamicImportSettled();
@@ -93,6 +95,31 @@ test("an automatic rollback leaves the data, the next one brings them, and the j
   ]);
   await shop.deploy(SECOND);
   expect(shop.texts()).toEqual(["second", "second"]);
+});
+
+test("a rollback with data stops a running migration only with force", async () => {
+  const shop = await Bookshop.start(1, 2);
+  await shop.submit({ spec: shop.spec({ ...SECOND, migrationMs: 3_600_000 }) });
+  await shop.run.timeUntil(() => shop.texts()[0] === "second");
+  await shop.run.advance(2_000);
+  const running = shop.programs();
+  const refusal = /is running.*Nothing changed.*--force/;
+  await expect(plan(shop, { withData: true })).rejects.toThrow(refusal);
+  await expect(rollBack(shop)).rejects.toThrow(refusal);
+  await shop.run.advance(10_000);
+  expect([shop.deployment?.number, shop.programs(), shop.volume()?.move]).toEqual([
+    2,
+    running,
+    undefined,
+  ]);
+
+  const { warnings } = await plan(shop, { withData: true, force: true });
+  expect(warnings).toContainEqual(expect.stringMatching(/is running, and is stopped half way/));
+  expect(await rollBack(shop, { force: true })).toMatchObject({ state: "deployed", rollbackTo: 1 });
+  expect([shop.programs(), shop.texts()]).toEqual([
+    ["api:1", "db:1"],
+    ["first", "first"],
+  ]);
 });
 
 test("a rollback with data is refused without a point, and while the node of the points is silent", async () => {

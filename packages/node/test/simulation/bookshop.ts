@@ -18,6 +18,8 @@ export interface Edition {
   readonly version?: number;
   /** The text that the migration of this revision writes. Default: it has no migration. */
   readonly migratesTo?: string;
+  /** How long the migration runs. Default: 100. */
+  readonly migrationMs?: number;
   /** The tag of the database's image. Default: 1. */
   readonly database?: number;
   /** Default: `10s`. With `null`, there is no standby. */
@@ -173,7 +175,11 @@ export class Bookshop {
     const task = { ...db.spec.task, placement: { ...db.spec.task.placement, constraints } };
     const flaw = edition.isApiBroken ? ["SIMULATED_RUN_MS=100", "SIMULATED_EXIT_CODE=1"] : [];
     const migration = serviceOf("shop_job", {
-      env: [...env, "SIMULATED_RUN_MS=100", `MIGRATES_TO=${edition.migratesTo}`],
+      env: [
+        ...env,
+        `SIMULATED_RUN_MS=${edition.migrationMs ?? 100}`,
+        `MIGRATES_TO=${edition.migratesTo}`,
+      ],
     });
     return {
       services: [

@@ -189,7 +189,8 @@ export class Deployer {
   async #rollBack(control: FullControlApi): Promise<void> {
     const withData = this.wantsPoints && this.#random.chance(0.7);
     if (withData) this.#ledger.expectRestore("stack");
-    const { data } = await this.#submit(control, { name, withData });
+    const force = withData && this.#random.chance(0.3);
+    const { data } = await this.#submit(control, { name, withData, force });
     if (data !== undefined) this.#count("roll back with data");
   }
 

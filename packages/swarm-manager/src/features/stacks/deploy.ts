@@ -11,10 +11,12 @@ import { pinAhead } from "./data/pin-ahead.ts";
 import { type RollbackData, rollbackDataOf } from "./data/rollback-points.ts";
 import { beginRestoringData } from "./data/rollback-steps.ts";
 import { beginDeployment, recordsSource } from "./deployments.ts";
+import { requireNoAwaitedJob } from "./earlier-jobs.ts";
 import { writeFile } from "./files.ts";
 import { DEPLOYMENT_TIMEOUT_MS } from "./limits.ts";
 import { type Proposal, propose, runningContent } from "./proposal.ts";
 import { rehearse } from "./rehearse.ts";
+import { Rollout } from "./rollout.ts";
 import { awaitedDeployment, notItsTurn } from "./turns.ts";
 
 /**
@@ -132,6 +134,8 @@ function writeDeployment(
       data: data && beginRestoringData(tx, name, data, newId),
     },
   );
+  if (stack !== undefined && data !== undefined)
+    requireNoAwaitedJob(Rollout.of(tx, { ...stack, ...begun }), tx.nowMs);
   if (stack === undefined) tx.create<Stack>({ kind: "stack", id: newId(), name, ...begun });
   else tx.update({ ...stack, ...begun, isRemoving: undefined });
   return begun.deployment;

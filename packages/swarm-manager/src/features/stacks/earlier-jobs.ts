@@ -1,7 +1,7 @@
 // Jobs that a deployment finds, and has not started. One that has begun ends first. One that has not begun is cancelled.
 import { hasEnded, type Service, type Task, type Transaction } from "@waggle/swarm-state";
 import { isJob } from "../../control/methods/service.ts";
-import { isControlError } from "../../errors.ts";
+import { isControlError, precondition } from "../../errors.ts";
 import { isLive, wasAssigned } from "../../planner/task-facts.ts";
 import { LOST_TASK_WAIT_MS } from "../../rules/limits.ts";
 import { isScheduled } from "../../rules/schedules/labels.ts";
@@ -50,6 +50,15 @@ export function jobWarnings(rollout: Rollout, nowMs: number): string[] {
         : `The job ${job.spec.name} of the earlier revision starts no further task.`,
     ),
   ];
+}
+
+/** A rollback with data cannot wait for a job as others do, because its restore stops the job's database. @throws ControlError */
+export function requireNoAwaitedJob(rollout: Rollout, nowMs: number): void {
+  const job = awaitedJobs(rollout).find((each) => !mustBeCancelled(rollout, each, nowMs));
+  if (job !== undefined)
+    throw precondition(
+      `the job ${job.spec.name} is running, and a rollback with data would stop it half way. Nothing changed. Try again when it has ended, or stop it with --force.`,
+    );
 }
 
 function earlierJobs({ view, name, progress, isRollback }: Rollout): Service[] {

@@ -29,18 +29,17 @@ import { neededPoint } from "./data/point-first.ts";
 import { rollbackDataOf, rollbackDataWarnings } from "./data/rollback-points.ts";
 import { recordsSource } from "./deployments.ts";
 import { earlierImageWarnings } from "./earlier-images.ts";
-import { jobWarnings } from "./earlier-jobs.ts";
+import { jobWarnings, requireNoAwaitedJob } from "./earlier-jobs.ts";
 import { socketWarnings } from "./engine-socket.ts";
 import { movedTagWarnings } from "./moved-tags.ts";
 import { type Proposal, propose } from "./proposal.ts";
 import { plannedRollout, rehearse } from "./rehearse.ts";
 import { awaitedDeployment } from "./turns.ts";
 
+type PlanWork = ForkWork & { readonly stored: () => View };
+
 /** Rehearses the deployment, and then runs the planners on the fork to see which tasks would not fit. */
-export async function planStack(
-  work: ForkWork & { readonly stored: () => View },
-  request: DeployRequest,
-): Promise<StackPlan> {
+export async function planStack(work: PlanWork, request: DeployRequest): Promise<StackPlan> {
   const { fork, time, pause } = work;
   const view = fork.view();
   const latest = findStack(view, request.name)?.deployment;
@@ -51,7 +50,7 @@ export async function planStack(
   const mustWait = waitsFor !== undefined;
   const warnings = new Set(warningsBeforeRehearsal(work, request, proposal, mustWait));
   const point = plannedPoint(work, request, proposal);
-  const data = await rollbackDataOf(work, work.stored(), request, proposal);
+  const data = await plannedData(work, request, proposal);
   const simulation = new Simulation(work);
   await simulation.prepare();
   const changes = await rehearse(work, request.name, proposal);
@@ -128,6 +127,13 @@ function warningsBeforeRehearsal(
 function plannedPoint(work: ForkWork, request: DeployRequest, proposal: Proposal) {
   if (request.withoutPoint === true) return undefined;
   return neededPoint(plannedRollout(work, request, proposal), work.time.nowMs);
+}
+
+async function plannedData(work: PlanWork, request: DeployRequest, proposal: Proposal) {
+  const data = await rollbackDataOf(work, work.stored(), request, proposal);
+  if (data !== undefined)
+    requireNoAwaitedJob(plannedRollout(work, request, proposal), work.time.nowMs);
+  return data;
 }
 
 /** A trial run shows whether the tasks of a scheduled job would fit. */
