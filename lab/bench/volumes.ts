@@ -8,7 +8,7 @@ import { megabytesOf, type PartOptions, type Report, row, seconds, textRow } fro
 import { measureBytes, TRANSACTIONS } from "./volumes/bytes.ts";
 import { measurePoints } from "./volumes/points.ts";
 import { Postgres } from "./volumes/postgres.ts";
-import { Site, WAIT } from "./volumes/site.ts";
+import { Site } from "./volumes/site.ts";
 import { watchDowns } from "./watch-downs.ts";
 
 const FILES = 50_000;
@@ -138,10 +138,11 @@ async function measureMoves(site: Site, postgres: Postgres) {
   const { volumes } = site.api;
   const { name } = postgres;
   const [standby, earlier] = [site.worker("standby"), site.worker("earlier")];
+  const { ID: storeId } = (await volumes.inspect(name)).Standby!.Copy!;
   await site.setEvery(name);
-  const hasNoStore = async () =>
-    !(await standby.host.docker(["volume", "ls"])).includes(STORE_PREFIX) || undefined;
-  await waitUntil("the standby copy to be deleted", hasNoStore, WAIT);
+  await waitUntil("the standby copy to be deleted", () =>
+    volumes.remove(STORE_PREFIX + storeId).then(() => true),
+  );
   await site.allow(name, earlier);
   const move = ({ host }: Machine): Promise<number> =>
     postgres.underLoad(() =>

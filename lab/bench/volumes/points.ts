@@ -62,7 +62,7 @@ function measurePauses(site: Site, postgres: Postgres, { rounds, say }: Rounds):
   });
 }
 
-/** Restores and moves take turns. Each move finds a fresh standby copy on its target, which is its best case. */
+/** Restores and moves take turns. Each move goes to the standby's node. */
 async function measureOutages(site: Site, postgres: Postgres, { rounds, say }: Rounds) {
   const { volumes } = site.api;
   const { name } = postgres;

@@ -88,7 +88,8 @@ export class Site {
   ): Promise<string> {
     const { Args, EndpointSpec } = spec;
     const Mounts = [{ Type: "volume" as const, Source: Name, Target: "/var/lib/postgresql/data" }];
-    await this.allow(Name, source);
+    // An earlier service of this name may have been allowed elsewhere.
+    for (const worker of this.swarm.workers) await this.allow(Name, worker, worker === source);
     await this.api.services.create({
       Name,
       Labels: { "waggle.pin-volumes": "true" },
@@ -105,10 +106,10 @@ export class Site {
     return container;
   }
 
-  async allow(service: string, { host }: Machine): Promise<void> {
+  async allow(service: string, { host }: Machine, isAllowed = true): Promise<void> {
     await this.api.nodes.update(host.name, (spec) => ({
       ...spec,
-      Labels: { ...spec.Labels, [service]: "true" },
+      Labels: { ...spec.Labels, [service]: String(isAllowed) },
     }));
   }
 
