@@ -6,7 +6,7 @@ import type { Fault, Scene } from "./scene.ts";
 import { MARK } from "./services.ts";
 
 const SERVICE = "archive";
-/** Adds a line at each start. As a database does, it begins anew in an empty folder. */
+/** Adds a line at each start. As a database does, it starts without data in an empty folder. */
 const COMMAND = [
   "sh",
   "-ec",
@@ -40,7 +40,7 @@ async function loseMount(scene: Scene): Promise<void> {
   if (restartsNode) await machine.start();
   const requireNoStart = async (): Promise<void> => {
     if ((await host.run(["ls", "-A", mountPoint])) !== "")
-      run.fail(`the ${SERVICE} has begun anew without its disk`);
+      run.fail(`the ${SERVICE} has started empty, without its disk`);
   };
   await run.until("explain to name the disk", async () => {
     await requireNoStart();

@@ -65,7 +65,9 @@ export class Database {
       if (hosts.length > 1) run.fail(`two writers: the database runs on ${hosts.join(" and on ")}`);
       const other = hosts.find((name) => name !== (this.newestOn?.name ?? name));
       if (other !== undefined)
-        run.fail(`the database runs on older data on ${other}, and nobody has asked for that`);
+        run.fail(
+          `the database runs on older data on ${other}, although no command has chosen them`,
+        );
       await run.sleep(WATCH_PAUSE_MS);
     }
   }

@@ -139,7 +139,7 @@ export class Journal {
       if (this.#newestLog !== before) continue;
       if (!log.startsWith(before))
         run.fail(
-          `the journal runs on older data on ${machine.name}, and nobody has asked for that`,
+          `the journal runs on older data on ${machine.name}, although no command has chosen them`,
         );
       this.#newestLog = log;
     }

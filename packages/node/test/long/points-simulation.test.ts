@@ -84,7 +84,7 @@ test.each([
   await run.timeUntil(() => !storeIds(shop).includes(storeId), 1_000);
 });
 
-test("a full disk gives up the oldest points, and says so", async () => {
+test("a store on a full disk deletes its oldest points, and reports that", async () => {
   const shop = await Bookshop.start(1, 2);
   const oldest = await shop.mark("a");
   shop.standby.tasks.volumes.stores.roomForPoints = 1;

@@ -209,7 +209,7 @@ export class DataLedger {
   /** The user has given up the later writes. `StandbyChecker` and `OutcomeChecker` check what has arrived. */
   #goBack({ name, nodeId }: Volume, { id, groupId = id, restore }: VolumeMove): void {
     if (restore !== undefined && !this.#askedFor.has(restore.stack === undefined ? name : "stack"))
-      this.#fail(`volume ${name} has got older data, and nobody has asked for that`);
+      this.#fail(`volume ${name} has got older data, although no command has chosen them`);
     const account = this.#accountOf(name);
     const host = this.hosts.find((each) => each.nodeId === nodeId);
     account.text = host?.tasks.volumes.contents.get(name) ?? "";

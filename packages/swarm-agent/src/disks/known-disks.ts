@@ -1,4 +1,4 @@
-// The mount point of a missing disk is an ordinary folder, and a database would begin anew in it. Nothing in that folder
+// The mount point of a missing disk is an ordinary folder, and a database would start empty in it. Nothing in that folder
 // shows the loss, since it may have stray files or an old copy. So the node remembers which mount had the data.
 import { resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";

@@ -55,7 +55,7 @@ export async function locate(machine: Machine, path: string): Promise<Sight> {
   // The look at the content has made the system mount a disk that it mounts on demand.
   if (mountAt(mounts, realPath)?.type === "autofs") mounts = await machine.mounts();
   const top = mountAt(mounts, realPath);
-  // If the placeholder is still on top, the system could not mount the disk.
+  // If the automounter's own entry is still on top, the system could not mount the disk.
   const mount = top?.type === "autofs" ? mountAt(mounts, dirname(top.directory)) : top;
   const { directory: mountPoint = "/", type = "" } = mount ?? {};
   const hasIdentity = !REMOTE_TYPE.test(type) && !MEMORY_TYPE.test(type);

@@ -53,7 +53,7 @@ test("a link to a missing disk waits, until it leads to other files", async () =
   expect(await check("link")).toBeUndefined();
 });
 
-test("a mount that shows the root disk, or a placeholder of the automounter, is not the disk", async () => {
+test("a mount that shows the root disk, or an entry of the automounter, is not the disk", async () => {
   const { at, check, fill, mount } = await usedDisk();
   for (const disk of [
     { device: "8:1", root: at("disk") },

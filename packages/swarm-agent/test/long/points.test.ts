@@ -98,25 +98,29 @@ test("a check rests after its part, and finds a damaged point in the next", asyn
   expect(await all()).toEqual([expect.stringContaining("is damaged"), ...instants.slice(1)]);
 });
 
-test("a full disk gives up the oldest points, and says so", { tags: ["mount"] }, async () => {
-  const { root, sh, store, copy, describe, points, restored } = await openCopies();
-  sh("mkdir store; mount -t tmpfs -o size=10m tmpfs store");
-  try {
-    const instants = [];
-    for (let round = 0; round < 10; round++) {
-      sh("head -c 1000000 /dev/urandom >a/db");
-      instants.push(describe());
-      await copy(KEEP);
+test(
+  "a store on a full disk deletes its oldest points, and reports that",
+  { tags: ["mount"] },
+  async () => {
+    const { root, sh, store, copy, describe, points, restored } = await openCopies();
+    sh("mkdir store; mount -t tmpfs -o size=10m tmpfs store");
+    try {
+      const instants = [];
+      for (let round = 0; round < 10; round++) {
+        sh("head -c 1000000 /dev/urandom >a/db");
+        instants.push(describe());
+        await copy(KEEP);
+      }
+      const kept = await points();
+      expect(kept.length).toBeGreaterThan(3);
+      expect(kept.length).toBeLessThan(9);
+      expect(await restored(kept[0]!.id)).toBe(instants.at(-kept.length));
+      expect((await new Chain(store).history())!.gaveUpAtMs).toBeDefined();
+    } finally {
+      run(root, "umount", store);
     }
-    const kept = await points();
-    expect(kept.length).toBeGreaterThan(3);
-    expect(kept.length).toBeLessThan(9);
-    expect(await restored(kept[0]!.id)).toBe(instants.at(-kept.length));
-    expect((await new Chain(store).history())!.gaveUpAtMs).toBeDefined();
-  } finally {
-    run(root, "umount", store);
-  }
-});
+  },
+);
 
 test("a copy without `keep`, as by an earlier release, ends the points instead of spoiling them", async () => {
   const { sh, store, copy, describe, all } = await withPoints();
