@@ -83,7 +83,7 @@ export class Engine {
     const containerdFile = join(runDirectory, "containerd", "containerd.pid");
     const pid = Number(await readFile(containerdFile, "utf8").catch(() => ""));
     if (pid > 0) {
-      const isGone = async (): Promise<boolean> => !(await isAlive(pid));
+      const isGone = async (): Promise<boolean> => !(await isContainerdIn(runDirectory, pid));
       await poll(`the former containerd of ${host.name} to end`, REMOVAL_TIMEOUT_MS, isGone);
     }
     await rm(containerdFile, { force: true });
@@ -126,4 +126,11 @@ function answersPing(socketPath: string): Promise<boolean> {
       resolve(response.statusCode === 200);
     }).on("error", () => resolve(false));
   });
+}
+
+/** The pid in a file may belong to another process by now. A process that is ending has a name, but no arguments. */
+async function isContainerdIn(runDirectory: string, pid: number): Promise<boolean> {
+  const read = (file: string) => readFile(`/proc/${pid}/${file}`, "utf8").catch(() => "");
+  const [name, args] = await Promise.all([read("comm"), read("cmdline")]);
+  return name === "containerd\n" && (args === "" || args.includes(runDirectory)) && isAlive(pid);
 }

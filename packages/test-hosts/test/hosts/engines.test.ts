@@ -110,6 +110,9 @@ describe("hosts with Engines", () => {
     expect(await other.docker(isRunning)).toBe("true\n");
     expect(await crashed.run(["ip", "-brief", "link"])).toMatch(/^lo .*\neth0@.*\n$/);
     await crashed.reconnect();
+    // Another process may have got the pid of the former containerd.
+    const pidFile = join(crashed.directory, "../run/containerd/containerd.pid");
+    await writeFile(pidFile, String(process.pid));
     await crashed.startEngine();
     await crashed.run(["busybox", "ping", "-c", "1", "-W", "5", other.address]);
     expect(await crashed.docker(isRunning)).toBe("false\n");
