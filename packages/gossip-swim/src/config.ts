@@ -18,6 +18,11 @@ export interface SwimConfig {
    * successor, so it needs `neighbourProbe`. Default 1.
    */
   readonly restingProbeRounds?: number;
+  /**
+   * From this number of members, probes, state exchanges and attempts to reach the dead take two intervals, and one more each time
+   * that the number doubles. Deadlines stay as they are. Default: never.
+   */
+  readonly rareProbesFrom?: number;
   /** Whether to start a probe while others are in flight. memberlist skips the interval instead. */
   readonly parallelProbes: boolean;
   /** A relay sends a nack after this time without an ack. It must arrive before the requester gives its verdict. */
@@ -38,6 +43,11 @@ export interface SwimConfig {
   readonly suspicionConfirmations: number;
   /** Whether a node that hears of a suspicion probes the suspect itself, so that confirmations arrive sooner. */
   readonly confirmAtOnce: boolean;
+  /**
+   * Among more than 32 members, a suspicion goes only to the suspect and to a few members that check it, and a slow member
+   * reports that in its acks. The others get no event `suspect`, only the verdict. Default false.
+   */
+  readonly localSuspicions?: boolean;
   /** Whether to gossip confirmations to all members, as memberlist does. Otherwise they go directly to the accuser. */
   readonly gossipConfirmations: boolean;
   /** Whether to ping a suspect once more before declaring it dead. */

@@ -16,6 +16,11 @@ export interface SwimHooks {
   readonly userState?: (isJoin: boolean) => Uint8Array;
   /** Receives the application bytes of a peer's state exchange. */
   readonly mergeUserState?: (state: Uint8Array, isJoin: boolean) => void;
+  /**
+   * Returns the names of a few reliable members, in the same order on all. Among more than 32 members, the first that is alive sends
+   * joins, verdicts and refutations in batches, once to each member. Gossip takes over when it fails. Default: none.
+   */
+  readonly distributors?: () => readonly string[];
   /** Returns bytes to add to each ack. They share its packet, so keep them short. Default: none. */
   readonly ackPayload?: () => Uint8Array;
   /** Reports the round-trip time of an acknowledged direct ping, and the bytes from the peer's `ackPayload`. */

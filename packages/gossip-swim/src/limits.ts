@@ -79,6 +79,12 @@ export const membersMaxDefault = 100_000;
 /** Up to this number of members, each interval exchanges the whole state, and no news waits for a shared packet. */
 export const smallClusterMembersMax = 32;
 
+/** Packets that each member gets in one batch of a distributor. Failure mode: further news wait for the next batch. */
+export const batchPacketsMax = 8;
+
+/** Packets of a batch that a distributor sends without a pause: a few milliseconds of work. */
+export const batchPacketsPerTurnMax = 128;
+
 /**
  * Maximum incarnation. It is a 32-bit number on the wire; the last value stays free, so that a node can always refute.
  */

@@ -3,7 +3,7 @@ import type { StreamMessage } from "./codec/wire-messages.ts";
 import type { SwimConfig } from "./config.ts";
 import type { Effect, StreamId, Timer } from "./core/effects.ts";
 import type { SuspicionStory } from "./core/members/stories.ts";
-import type { Member } from "./member.ts";
+import type { Member, MemberState } from "./member.ts";
 
 /** Counters since the start, and current sizes. @sealed */
 export interface SwimCounts {
@@ -19,6 +19,10 @@ export interface SwimCounts {
   readonly health: number;
   /** Intervals and deadlines are this many times longer, because the CPU is short. 1 is normal. */
   readonly slowdown?: number;
+  /** Probes are this many times rarer, because the cluster is large. See `rareProbesFrom`. */
+  readonly stretch: number;
+  /** The number of members in each state, including this node. */
+  readonly members: Readonly<Record<MemberState, number>>;
 }
 
 /** How to broadcast an application message. */
@@ -51,6 +55,8 @@ export interface SwimCore {
   handleStreamFailure(streamId: StreamId, nowMs: number): void;
   /** Handles a scheduled timer. Outdated timers are ignored. */
   handleTimer(timer: Timer, nowMs: number): void;
+  /** Whether this is the timeout of a probe that has ended. A driver may cancel it, and saves a wake-up. */
+  isAnswered(timer: Timer): boolean;
   /**
    * Requests a state exchange with each address except the local one. Returns the streams. The core remembers the
    * seeds, and retries those where no member is known, each time with their current IP addresses.

@@ -7,6 +7,8 @@ import type { Effect, Purpose, Timer } from "./effects.ts";
 import { encodeMessage } from "../codec/message/encode-message.ts";
 import { assert } from "../internal/assert.ts";
 import { ipBytes } from "../ip.ts";
+import { smallClusterMembersMax } from "../limits.ts";
+import { Batches } from "./dissemination/batches.ts";
 import { BroadcastQueue } from "./dissemination/queue.ts";
 import { UserMessages } from "./dissemination/user-messages.ts";
 import { announcedMeta } from "./members/announcement.ts";
@@ -26,6 +28,7 @@ export class Context {
   readonly order: MemberOrder;
   /** Messages about members that wait for gossip, by member name. */
   readonly rumours: BroadcastQueue;
+  readonly batches: Batches = new Batches(this);
   readonly userMessages: UserMessages = new UserMessages((key) => {
     this.notify({ type: "message-spread", key });
   });
@@ -61,6 +64,21 @@ export class Context {
     return !this.roster.isActive(this.roster.self);
   }
 
+  get isLarge(): boolean {
+    return this.roster.size > smallClusterMembersMax;
+  }
+
+  /** Whether suspicions and slowness are no news for all; see `localSuspicions`. */
+  get keepsDoubtsLocal(): boolean {
+    return this.config.localSuspicions === true && this.isLarge;
+  }
+
+  /** How many times rarer periodic work is, because of the size of the cluster; see `rareProbesFrom`. */
+  get stretch(): number {
+    const share = this.roster.activeCount / (this.config.rareProbesFrom ?? Infinity);
+    return share < 1 ? 1 : 2 + Math.floor(Math.log2(share));
+  }
+
   /** See {@link Pace.slowdown}. */
   get slowdown(): number {
     return this.pace.slowdown(this.nowMs);
@@ -69,7 +87,8 @@ export class Context {
   /** The slowdown for all that concerns one member. It is the largest if the member announces that it is slow. */
   slowdownWith(slot: Slot): number {
     const isSlow = this.roster.announcementOf(slot).extensions === SLOW;
-    return isSlow ? this.config.healthFactorMax : this.slowdown;
+    if (isSlow) return this.config.healthFactorMax;
+    return Math.max(this.slowdown, this.pace.slowdownOf(slot, this.nowMs));
   }
 
   /** Draws whether a member gets a packet or a stream. A slow one gets them as often as if all members were as slow. */
@@ -104,9 +123,17 @@ export class Context {
     return effects;
   }
 
-  /** Queues a message about a member for gossip. It replaces an older one about the same member. */
+  /** Queues a message about a member for all others. It replaces an older one about the same member. */
   broadcast(name: string, rumour: RumourMessage, isPatient = false): void {
-    this.rumours.put(name, encodeMessage(rumour), isPatient);
+    const part = encodeMessage(rumour);
+    this.dropNews(name);
+    const isCollected = rumour.type !== "suspect" && this.batches.collect(name, part, isPatient);
+    if (!isCollected) this.rumours.put(name, part, isPatient);
+  }
+
+  /** Stops spreading the message about a member. Returns it, unless a batch has spread it already. */
+  dropNews(name: string): Uint8Array | undefined {
+    return this.batches.remove(name) ?? this.rumours.remove(name);
   }
 
   /** A random number in [0, below), for delays. */

@@ -5,9 +5,13 @@ import type { CoreEvent, MemberEvent } from "../events.ts";
 /** Identifies a stream that the core requested. Ids are not reused. */
 export type StreamId = number;
 
+/** The timers that repeat. */
+export type RoundKind = "gossip" | "batch" | "probe-round" | "sync" | "reconnect";
+
 /** The purpose of a timer. The core ignores outdated timers, which it recognises by `turn` or `sequence`. */
 export type Purpose =
-  | { readonly kind: "gossip" | "probe-round" | "sync" | "reconnect"; readonly turn: number }
+  | { readonly kind: RoundKind; readonly turn: number }
+  | { readonly kind: "batch-missing" }
   | {
       readonly kind: "probe-timeout" | "probe-deadline" | "nacks-due" | "relay-timeout";
       readonly sequence: number;
@@ -34,6 +38,6 @@ export type Effect =
     }
   /** Resolve the host name of a seed, then call `join` with the result. */
   | { readonly type: "resolve"; readonly seed: Address }
-  /** Call `handleTimer(timer)` after the delay. Timers are never cancelled. */
+  /** Call `handleTimer(timer)` after the delay. No timer has to be cancelled; see `isAnswered`. */
   | { readonly type: "schedule"; readonly timer: Timer; readonly delayMs: number }
   | { readonly type: "notify"; readonly event: MemberEvent | CoreEvent };

@@ -1,5 +1,6 @@
 import type { SwimConfig } from "../config.ts";
 import type { Timer } from "./effects.ts";
+import type { Slot } from "./members/directory.ts";
 
 /** The pressure falls by half in this many probe intervals. */
 const HALF_LIFE_INTERVALS = 10;
@@ -24,6 +25,8 @@ export class Pace {
   /** Timers that were due before this time are late for a reason that is counted already. */
   #noticedMs = -Infinity;
   #refutedMs = -Infinity;
+  /** The members whose last ack had a slowdown. */
+  readonly #acked = new Map<Slot, { readonly slowdown: number; readonly atMs: number }>();
 
   constructor(config: SwimConfig) {
     this.#config = config;
@@ -32,6 +35,18 @@ export class Pace {
   /** The whole number by which intervals and deadlines are multiplied. It is 1 while the CPU suffices. */
   slowdown(nowMs: number): number {
     return this.#pressure < 2 ? 1 : Math.max(1, Math.floor(this.#add(0, nowMs)));
+  }
+
+  /** The slowdown in a member's last ack. It fades as the own one does. */
+  slowdownOf(slot: Slot, nowMs: number): number {
+    const acked = this.#acked.get(slot);
+    return acked === undefined ? 1 : Math.ceil(this.#faded(acked.slowdown, nowMs - acked.atMs));
+  }
+
+  noticeAck(slot: Slot, slowdown: number, atMs: number): void {
+    if (slowdown <= 1) this.#acked.delete(slot);
+    else
+      this.#acked.set(slot, { slowdown: Math.min(slowdown, this.#config.healthFactorMax), atMs });
   }
 
   /** Whether the last shortage is long over: about 40 probe intervals after a severe one. */
@@ -60,10 +75,13 @@ export class Pace {
     this.#add(REFUTATION, nowMs);
   }
 
+  #faded(value: number, afterMs: number): number {
+    return value / 2 ** (afterMs / (HALF_LIFE_INTERVALS * this.#config.probeIntervalMs));
+  }
+
   #add(amount: number, nowMs: number): number {
-    const { probeIntervalMs, healthFactorMax } = this.#config;
-    const halvings = (nowMs - this.#pressureAtMs) / (HALF_LIFE_INTERVALS * probeIntervalMs);
-    this.#pressure = Math.min(this.#pressure / 2 ** halvings + amount, healthFactorMax + 0.99);
+    const left = this.#faded(this.#pressure, nowMs - this.#pressureAtMs);
+    this.#pressure = Math.min(left + amount, this.#config.healthFactorMax + 0.99);
     this.#pressureAtMs = nowMs;
     return this.#pressure;
   }

@@ -1,12 +1,13 @@
 import type { Context } from "./context.ts";
+import type { RoundKind } from "./effects.ts";
 
 /** A repeated timer. Scheduling it again makes the earlier one outdated. */
 export class Round {
   readonly #ctx: Context;
-  readonly #kind: "gossip" | "probe-round" | "sync" | "reconnect";
+  readonly #kind: RoundKind;
   #turn = 0;
 
-  constructor(ctx: Context, kind: "gossip" | "probe-round" | "sync" | "reconnect") {
+  constructor(ctx: Context, kind: RoundKind) {
     this.#ctx = ctx;
     this.#kind = kind;
   }

@@ -21,7 +21,7 @@ import {
 } from "../options.ts";
 import { Context } from "./context.ts";
 import { Gossip } from "./dissemination/gossip.ts";
-import { sendPacket } from "./dissemination/packets.ts";
+import { NO_GOSSIP, sendPacket } from "./dissemination/packets.ts";
 import { Membership } from "./members/membership.ts";
 import { Self } from "./members/self.ts";
 import { Prober } from "./probe/prober.ts";
@@ -30,7 +30,7 @@ import { Streams } from "./sync/streams.ts";
 import { Sync } from "./sync/sync.ts";
 
 /** All other timers decide that an answer is missing. */
-const ROUNDS = new Set<Timer["kind"]>(["gossip", "probe-round", "sync", "reconnect"]);
+const ROUNDS = new Set<Timer["kind"]>(["gossip", "batch", "probe-round", "sync", "reconnect"]);
 
 /**
  * Creates a core. Call {@link SwimCore.start} to start it.
@@ -58,8 +58,9 @@ class Swim implements SwimCore {
     this.#suspicions = new Suspicions(ctx);
     this.#self = new Self(ctx);
     this.#membership = new Membership(ctx, this.#suspicions, this.#self, {
-      onAccused: (slot) => {
-        this.#prober.maybeConfirm(slot);
+      onAccused: (slot, isAsked) => {
+        if (isAsked && !ctx.hasLeft) this.#prober.probe(slot);
+        else this.#prober.maybeConfirm(slot);
       },
       onMetaMissing: (name) => {
         this.#sync.metaFetches.want(name);
@@ -76,7 +77,7 @@ class Swim implements SwimCore {
       if (change === "added") ctx.order.add(slot);
       if (change === "forgotten") {
         ctx.order.remove(slot);
-        ctx.rumours.remove(ctx.roster.nameOf(slot));
+        ctx.dropNews(ctx.roster.nameOf(slot));
         ctx.largeMeta.forget(slot);
         this.#prober.forget(slot);
       }
@@ -116,7 +117,9 @@ class Swim implements SwimCore {
     try {
       const { messages, dropped } = decodePacket(bytes);
       this.#ctx.malformed += dropped;
-      for (const message of messages) this.#handleMessage(from, message);
+      const [first] = messages;
+      const needsGossip = first?.type !== NO_GOSSIP.type || first.sequence !== NO_GOSSIP.sequence;
+      for (const message of messages) this.#handleMessage(from, message, needsGossip);
     } catch (error) {
       if (!isCodecError(error)) throw error;
       this.#ctx.malformed += 1;
@@ -167,6 +170,10 @@ class Swim implements SwimCore {
       }
     }
     this.#fire(timer);
+  }
+
+  isAnswered(timer: Timer): boolean {
+    return timer.kind === "probe-timeout" && !this.#prober.awaits(timer.sequence);
   }
 
   join(seeds: readonly Seed[], nowMs: number): StreamId[] {
@@ -271,6 +278,8 @@ class Swim implements SwimCore {
       malformed: this.#ctx.malformed,
       stalls: this.#ctx.pace.stalls,
       slowdown: this.#ctx.slowdown,
+      stretch: this.#ctx.stretch,
+      members: this.#ctx.roster.counts(),
       queued: rumours.size + userMessages.size,
       suspects: this.#suspicions.size,
       health: health.score,
@@ -288,7 +297,7 @@ class Swim implements SwimCore {
     return slot === roster.self ? undefined : slot;
   }
 
-  #handleMessage(from: Address, message: PacketMessage): void {
+  #handleMessage(from: Address, message: PacketMessage, needsGossip: boolean): void {
     switch (message.type) {
       case "ping":
         this.#prober.answer(from, message);
@@ -304,12 +313,14 @@ class Swim implements SwimCore {
         return;
       case "alive":
         this.#membership.handleAlive(message.announcement);
+        if (!needsGossip) this.#ctx.batches.received(message);
         return;
       case "suspect":
-        this.#membership.handleSuspect(message);
+        this.#membership.handleSuspect(message, "accused", !needsGossip);
         return;
       case "dead":
         this.#membership.handleDead(message);
+        if (!needsGossip) this.#ctx.batches.received(message);
         return;
       case "user":
         this.#ctx.notify({ type: "user-message", payload: message.payload });
@@ -320,6 +331,12 @@ class Swim implements SwimCore {
     switch (timer.kind) {
       case "gossip":
         this.#gossip.onTimer(timer.turn);
+        return;
+      case "batch":
+        this.#ctx.batches.onTimer(timer.turn);
+        return;
+      case "batch-missing":
+        this.#ctx.batches.takeBack(timer.dueMs);
         return;
       case "probe-round":
         if (this.#ctx.pace.isCalm(this.#ctx.nowMs)) this.#self.setSlow(false);
@@ -376,7 +393,7 @@ class Swim implements SwimCore {
       this.#prober.stop();
       this.#prober.start();
     }
-    if (this.#ctx.slowdown > 1) this.#self.setSlow(true);
+    if (this.#ctx.slowdown > 1 && !this.#ctx.keepsDoubtsLocal) this.#self.setSlow(true);
     this.#suspicions.prolong(lateMs);
     this.#ctx.notify({ type: "stalled", lateMs });
   }

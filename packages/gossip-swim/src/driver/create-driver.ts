@@ -39,6 +39,8 @@ class Driver implements SwimDriver {
   readonly #streams: Streams;
   readonly #served = new Map<number, (body: Uint8Array) => Uint8Array | undefined>();
   readonly #timers = new Set<() => void>();
+  /** Those of `#timers` that an ack makes needless. */
+  readonly #probeTimeouts = new Map<Timer, () => void>();
   readonly #stopped = new AbortController();
   /** Resolves when the leave message was broadcast often enough, or the wait for it ends. */
   readonly #leaveSpread: PromiseWithResolvers<void> = withResolvers();
@@ -207,6 +209,7 @@ class Driver implements SwimDriver {
     this.#packetsReceived += 1;
     this.#core.handlePacket(from, data, this.#clock.now());
     this.#pump();
+    this.#cancelAnsweredTimeouts();
   }
 
   acceptStream(connection: StreamConnection): void {
@@ -311,19 +314,31 @@ class Driver implements SwimDriver {
   }
 
   #scheduleTimer(timer: Timer, delayMs: number): void {
-    this.#setTimer(delayMs, () => {
+    const cancel = this.#setTimer(delayMs, () => {
+      this.#probeTimeouts.delete(timer);
       this.#act((nowMs) => {
         this.#core.handleTimer(timer, nowMs);
       });
     });
+    if (timer.kind === "probe-timeout") this.#probeTimeouts.set(timer, cancel);
   }
 
-  #setTimer(delayMs: number, run: () => void): void {
+  #cancelAnsweredTimeouts(): void {
+    for (const [timer, cancel] of this.#probeTimeouts) {
+      if (!this.#core.isAnswered(timer)) continue;
+      cancel();
+      this.#timers.delete(cancel);
+      this.#probeTimeouts.delete(timer);
+    }
+  }
+
+  #setTimer(delayMs: number, run: () => void): () => void {
     const cancel = this.#clock.setTimer(delayMs, () => {
       this.#timers.delete(cancel);
       run();
     });
     this.#timers.add(cancel);
+    return cancel;
   }
 
   #notify(event: MemberEvent | CoreEvent): void {

@@ -8,7 +8,9 @@ export function guardHooks(
   guard: <T>(call: () => T) => T | undefined,
 ): SwimHooks {
   const { mayJoin, mayMerge, userState, mergeUserState, ackPayload, onRoundTrip } = hooks;
+  const { distributors } = hooks;
   return {
+    ...(distributors && { distributors: () => guard(distributors) ?? [] }),
     ...(mayJoin && { mayJoin: (member: Member) => guard(() => mayJoin(member)) ?? false }),
     ...(mayMerge && {
       mayMerge: (members: readonly Member[]) => guard(() => mayMerge(members)) ?? false,

@@ -52,7 +52,7 @@ export function createMeter(driver: SwimDriver, metrics: Metrics): Meter {
   const queued = (): number => driver.counts().queued;
   metrics.gauge("swim_queued_messages", "Messages that wait for gossip", queued);
   for (const state of STATES) {
-    const read = (): number => driver.members().filter((member) => member.state === state).length;
+    const read = (): number => driver.counts().members[state];
     metrics.gauge(`swim_members_${state}`, `Members in state ${state}, including this node`, read);
   }
   const counters = new Map<string, { add(by: number): void }>();

@@ -25,7 +25,7 @@ export interface SerfMemberOptions extends Omit<
   "meta" | "applicationVersions" | "hooks"
 > {
   /** SWIM hooks. The others are used by Serf itself. */
-  readonly hooks?: Pick<SwimHooks, "mayJoin" | "mayMerge"> | undefined;
+  readonly hooks?: Pick<SwimHooks, "mayJoin" | "mayMerge" | "distributors"> | undefined;
   /** Default: none. */
   readonly tags?: Tags | undefined;
   /** Answers a query with up to 800 bytes, or undefined for no response. Default: no response. */

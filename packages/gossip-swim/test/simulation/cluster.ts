@@ -27,6 +27,7 @@ export interface ClusterOptions {
   readonly seed: number;
   readonly profile?: SwimProfile;
   readonly config?: Partial<SwimConfig>;
+  readonly distributors?: readonly string[];
   readonly faults?: Partial<NetworkFaults>;
   /** Sees every event at the node where it happens. */
   readonly onEvent?: (at: string, event: MemberEvent | CoreEvent) => void;
@@ -75,6 +76,7 @@ export function createCluster(options: ClusterOptions) {
   const exchanges = new Map<number, (answer: StreamMessage) => void>();
   let lastExchange = 0;
   let packetBytesLargest = 0;
+  let bytesSent = 0;
 
   /** Gives an input to a node, unless it died meanwhile; later if it stands still. */
   function input(
@@ -106,6 +108,8 @@ export function createCluster(options: ClusterOptions) {
   }
 
   function fire(node: SimulatedNode, life: number, timer: Timer): void {
+    // As the driver does.
+    if (node.core?.isAnswered(timer) === true) return;
     const cost = { costMs: COSTS_MS.timer, isTimer: true };
     input(node, life, (core) => core.handleTimer(timer, scheduler.now()), cost);
   }
@@ -119,6 +123,7 @@ export function createCluster(options: ClusterOptions) {
     switch (effect.type) {
       case "send-packet":
         packetBytesLargest = Math.max(packetBytesLargest, effect.bytes.length);
+        bytesSent += effect.bytes.length;
         charge(node, costOf(effect.bytes));
         packets.send(name, nameAt(effect.to), effect.bytes);
         return;
@@ -197,6 +202,7 @@ export function createCluster(options: ClusterOptions) {
       address: addressOf(name),
       meta,
       random: random.fork(`${name}/${node.life}`),
+      hooks: { distributors: () => options.distributors ?? [] },
       profile: options.profile ?? "lan",
       ...(options.config && { config: options.config }),
     });
@@ -282,6 +288,7 @@ export function createCluster(options: ClusterOptions) {
     isUp: (name: string): boolean => nodes.get(name)?.core !== undefined,
     stateAt: (at: string, name: string): MemberState | undefined =>
       nodes.get(at)?.core?.member(name)?.state,
+    bytesSent: () => bytesSent,
     packetBytesLargest: () => packetBytesLargest,
     /** Runs until the condition holds; false if it does not within the time. */
     runUntilTrue: (condition: () => boolean, withinMs: number): boolean => {

@@ -21,7 +21,8 @@ interface Scenario {
 const probeIntervalMs = 1000;
 
 function drawScenario(random: Random): Scenario {
-  const count = 2 + random.integer(7);
+  // Only a large cluster has batches and local suspicions.
+  const count = (random.fork("size").chance(0.1) ? 33 : 2) + random.integer(7);
   return {
     names: Array.from({ length: count }, (_, index) => `n${index + 1}`),
     plan: drawFaultPlan(random.fork("plan"), { periodMs: 10_000, delayMsMeanMax: 60 }),
@@ -79,7 +80,8 @@ class Simulation {
     this.#random = random;
     this.cluster = createCluster({
       seed,
-      config: { streamProbe: scenario.streamProbe },
+      config: { streamProbe: scenario.streamProbe, localSuspicions: true, rareProbesFrom: 36 },
+      distributors: scenario.names.slice(0, 3),
       faults: scenario.plan.network,
       onEvent: (at, event) => this.#onEvent(at, event),
     });

@@ -8,13 +8,44 @@ import {
   packParts,
   partOverheadBytes,
 } from "../../codec/packet/pack-parts.ts";
-import { retransmitLimit } from "./queue.ts";
+import { type BroadcastQueue, retransmitLimit } from "./queue.ts";
+
+/**
+ * The first message of a packet whose news need no gossip, because the sender informs all that it concerns. No probe has this
+ * number, so memberlist and earlier releases ignore the message, and gossip the news as usual.
+ */
+export const NO_GOSSIP = { type: "nack", sequence: 0 } as const;
 
 /** Sends messages in one packet and fills it with queued gossip. */
 export function sendPacket(ctx: Context, to: Address, messages: readonly PacketMessage[]): void {
   const parts = messages.map(encodeMessage);
   fill(ctx, parts, { counts: ctx.config.countRides, isUsersTurn: false });
-  send(ctx, to, parts, false);
+  sendParts(ctx, to, parts);
+}
+
+/** Sends news that concern only the receiver. */
+export function sendWithoutGossip(ctx: Context, to: Address, message: PacketMessage): void {
+  sendParts(ctx, to, [NO_GOSSIP, message].map(encodeMessage));
+}
+
+/** Takes as many messages out of the queue as fit into one packet of a batch. */
+export function packBatch(ctx: Context, queue: BroadcastQueue): Uint8Array {
+  const parts = [encodeMessage(NO_GOSSIP)];
+  queue.take(parts, roomBeside(ctx, parts), 1);
+  return pack(ctx, parts, ctx.config.crc);
+}
+
+/** Sends one packet with messages of this queue, and returns their number. Each leaves it when it was sent `limit` times. */
+export function sendQueued(
+  ctx: Context,
+  to: Address,
+  queue: BroadcastQueue,
+  limit: number,
+): number {
+  const parts: Uint8Array[] = [];
+  queue.take(parts, roomBeside(ctx, parts), limit);
+  sendParts(ctx, to, parts);
+  return parts.length;
 }
 
 /** Sends a packet with queued gossip only, if there is any. */
@@ -22,13 +53,28 @@ export function sendGossip(ctx: Context, to: Address): void {
   const parts: Uint8Array[] = [];
   const isUsersTurn = ctx.userMessages.size > 0 && ctx.random.next() < 1 / 3;
   fill(ctx, parts, { counts: true, isUsersTurn });
-  if (parts.length > 0) send(ctx, to, parts, ctx.config.crc);
+  if (parts.length > 0) sendParts(ctx, to, parts, ctx.config.crc);
 }
 
-function send(ctx: Context, to: Address, parts: readonly Uint8Array[], crc: boolean): void {
+/** Sends encoded messages in one packet, and nothing else. */
+export function sendParts(
+  ctx: Context,
+  to: Address,
+  parts: readonly Uint8Array[],
+  crc = false,
+): void {
+  ctx.emit({ type: "send-packet", to, bytes: pack(ctx, parts, crc) });
+}
+
+function pack(ctx: Context, parts: readonly Uint8Array[], crc: boolean): Uint8Array {
   const packed = packParts(parts);
-  const compress = packed.length >= ctx.config.compressFromBytes;
-  ctx.emit({ type: "send-packet", to, bytes: finishPacket(packed, { crc, compress }) });
+  return finishPacket(packed, { crc, compress: packed.length >= ctx.config.compressFromBytes });
+}
+
+function roomBeside({ config }: Context, parts: readonly Uint8Array[]): number {
+  let leftBytes = config.packetBytesMax - compoundOverheadBytes;
+  for (const part of parts) leftBytes -= part.length + partOverheadBytes;
+  return leftBytes;
 }
 
 /**
@@ -43,8 +89,7 @@ function fill(
   const { config, roster, rumours, userMessages } = ctx;
   if (rumours.size + userMessages.size === 0) return;
   const limit = counts ? retransmitLimit(roster.size, config) : undefined;
-  let leftBytes = config.packetBytesMax - compoundOverheadBytes;
-  for (const part of parts) leftBytes -= part.length + partOverheadBytes;
+  let leftBytes = roomBeside(ctx, parts);
   const queues = isUsersTurn ? [userMessages, rumours] : [rumours, userMessages];
   for (const queue of queues) leftBytes = queue.take(parts, leftBytes, limit);
 }

@@ -68,12 +68,14 @@ export class BroadcastQueue {
     this.#tierOf(broadcast).set(key, broadcast);
   }
 
-  remove(key: string): void {
+  /** Returns the removed message. */
+  remove(key: string): Uint8Array | undefined {
     const broadcast = this.#byKey.get(key);
-    if (broadcast === undefined) return;
+    if (broadcast === undefined) return undefined;
     this.#tierOf(broadcast).delete(key);
     this.#byKey.delete(key);
     this.#patient.delete(key);
+    return broadcast.part;
   }
 
   /** Drops the message that was sent most often; among equals, the oldest. */

@@ -11,16 +11,16 @@ import type { Context } from "../context.ts";
 import type { Suspicions } from "../suspicion/suspicions.ts";
 import type { Slot } from "./directory.ts";
 import type { Self } from "./self.ts";
-import { incarnationMax, smallClusterMembersMax, storiesMax } from "../../limits.ts";
-import { sendPacket } from "../dissemination/packets.ts";
+import { incarnationMax, storiesMax } from "../../limits.ts";
+import { sendPacket, sendWithoutGossip } from "../dissemination/packets.ts";
 import { isAtSameAddress, isMarker, isSameMeta, toAddress, toMember } from "./announcement.ts";
 import { judgeAccusation } from "./precedence.ts";
 import type { SuspicionStory } from "./stories.ts";
 
 /** Callbacks to other parts of the core. */
 export interface MembershipHooks {
-  /** Another member suspects this member. */
-  readonly onAccused: (slot: Slot) => void;
+  /** Another member suspects this member. `isAsked`: it asks this node to confirm that. */
+  readonly onAccused: (slot: Slot, isAsked: boolean) => void;
   /** A member has large meta that must be fetched. */
   readonly onMetaMissing: (name: string) => void;
 }
@@ -68,7 +68,8 @@ export class Membership {
     else if (received.incarnation === roster.incarnationOf(slot)) this.#compare(slot, received);
   }
 
-  handleSuspect(rumour: SuspectMessage, reason: SuspicionReason = "accused"): void {
+  /** A suspicion that `isLocal` is not passed on to all members. */
+  handleSuspect(rumour: SuspectMessage, reason: SuspicionReason, isLocal: boolean): void {
     const { roster, nowMs } = this.#ctx;
     const { name, incarnation, from } = rumour;
     const slot = roster.find(name);
@@ -87,17 +88,19 @@ export class Membership {
     roster.setIncarnation(slot, incarnation);
     roster.setState(slot, "suspect", nowMs);
     this.#suspicions.start(slot, from);
-    this.#ctx.broadcast(name, rumour);
+    if (!isLocal) this.#ctx.broadcast(name, rumour);
+    else if (from === this.#ctx.localName) this.#askWitnesses(slot, rumour);
     if (isNew) {
       this.#ctx.notify({ type: "suspect", member: this.memberAt(slot), by: from, reason });
     }
-    if (from !== this.#ctx.localName) this.#hooks.onAccused(slot);
+    if (from !== this.#ctx.localName) this.#hooks.onAccused(slot, isLocal);
   }
 
   /** Suspects a member because of this node's own observation. */
   suspect(slot: Slot, incarnation: number, reason: SuspicionReason): void {
     const { roster, localName: from } = this.#ctx;
-    this.handleSuspect({ type: "suspect", name: roster.nameOf(slot), incarnation, from }, reason);
+    const rumour = { type: "suspect", name: roster.nameOf(slot), incarnation, from } as const;
+    this.handleSuspect(rumour, reason, this.#ctx.keepsDoubtsLocal);
   }
 
   handleDead(rumour: DeadMessage): void {
@@ -133,7 +136,8 @@ export class Membership {
     if (state === "left") this.handleDead({ type: "dead", name, incarnation, from: name });
     else if (state !== "alive") {
       const from = this.#ctx.config.confirmBySync ? this.#ctx.localName : "";
-      this.handleSuspect({ type: "suspect", name, incarnation, from }, "exchanged");
+      const isLocal = state === "suspect" && this.#ctx.keepsDoubtsLocal;
+      this.handleSuspect({ type: "suspect", name, incarnation, from }, "exchanged", isLocal);
     }
   }
 
@@ -143,6 +147,7 @@ export class Membership {
     if (!roster.has(slot) || roster.stateOf(slot) !== "suspect") return;
     const about = { name: roster.nameOf(slot), incarnation: roster.incarnationOf(slot) };
     this.handleDead({ type: "dead", ...about, from });
+    this.#ctx.batches.handOver(about.name);
   }
 
   /** Stores fetched large meta. Returns false if it does not match the member's announcement. */
@@ -190,6 +195,15 @@ export class Membership {
   #informReturnedMember(slot: Slot): void {
     const { roster, config, nowMs } = this.#ctx;
     if (nowMs - roster.changedMsOf(slot) > config.gossipToTheDeadMs) this.#requestRefutation(slot);
+  }
+
+  /** Sends a suspicion to the suspect, and to twice as many members as have to confirm it. */
+  #askWitnesses(slot: Slot, suspicion: SuspectMessage): void {
+    const { roster, order, config } = this.#ctx;
+    const count = 2 * config.suspicionConfirmations;
+    const witnesses = order.sample(count, (other) => roster.isAlive(other));
+    for (const member of [slot, ...witnesses])
+      sendWithoutGossip(this.#ctx, roster.addressOf(member), suspicion);
   }
 
   /** Sends a confirmation directly to the members that accused the suspect. They decide, and wait for confirmations. */
@@ -251,6 +265,8 @@ export class Membership {
     const isSame = isAtSameAddress(known, received) && isSameMeta(known, received);
     const isOfPace = isSame && previous === "alive" && known.extensions !== received.extensions;
     this.#spreadAnnouncement(slot, isOfPace);
+    if (suspectedMs !== undefined && this.#ctx.keepsDoubtsLocal)
+      this.#ctx.batches.handOver(received.name);
     const member = this.memberAt(slot);
     if (isBack) this.#ctx.notify({ type: "join", member, previous });
     if (suspectedMs !== undefined) this.#ctx.notify({ type: "refuted", member, suspectedMs });
@@ -259,9 +275,8 @@ export class Membership {
 
   /** Passes a member's new announcement on, and fetches its meta if that is large. */
   #spreadAnnouncement(slot: Slot, mayWait = false): void {
-    const { config, roster } = this.#ctx;
+    const { config, roster, isLarge } = this.#ctx;
     const announcement = roster.announcementOf(slot);
-    const isLarge = roster.size > smallClusterMembersMax;
     const isPatient = mayWait && isLarge && (config.joinGossipRounds ?? 1) > 1;
     this.#ctx.broadcast(announcement.name, { type: "alive", announcement }, isPatient);
     if (!isMarker(announcement.meta)) this.#ctx.largeMeta.forget(slot);

@@ -56,6 +56,12 @@ export class Roster {
     return this.#count(NUMBERS.dead);
   }
 
+  /** Number of members in each state, including the local one. */
+  counts(): Record<MemberState, number> {
+    const [, alive = 0, suspect = 0, dead = 0, left = 0] = this.#counts;
+    return { alive, suspect, dead, left };
+  }
+
   /** Returns the slot of a known member. */
   find(name: string): Slot | undefined {
     const slot = this.directory.find(name);

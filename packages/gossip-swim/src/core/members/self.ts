@@ -1,9 +1,10 @@
 import type { Address } from "../../address.ts";
 import type { Announcement, DeadMessage, SuspectMessage } from "../../codec/wire-messages.ts";
 import type { Context } from "../context.ts";
+import type { Slot } from "./directory.ts";
 import { ipBytes } from "../../ip.ts";
 import { incarnationMax } from "../../limits.ts";
-import { sendGossip } from "../dissemination/packets.ts";
+import { sendGossip, sendPacket } from "../dissemination/packets.ts";
 import { SLOW } from "../pace.ts";
 import { isAtSameAddress, isSameMeta, toAddress } from "./announcement.ts";
 
@@ -41,16 +42,17 @@ export class Self {
   handleAccusation({ incarnation, from }: SuspectMessage | DeadMessage): void {
     const own = this.announcement;
     if (this.#ctx.hasLeft) return;
+    const { roster, rumours, slowdown } = this.#ctx;
+    const accuser = roster.find(from);
     if (incarnation < own.incarnation) {
       // The sender has not received the refutation yet.
-      if (!this.#ctx.rumours.has(own.name)) this.announce();
+      if (!this.#answerDirectly(accuser) && !rumours.has(own.name)) this.announce();
       return;
     }
-    const { roster, slowdown } = this.#ctx;
-    const accuser = roster.find(from);
     this.#raise(incarnation, slowdown > 1 ? SLOW : own.extensions);
     // The next round of gossip may be too late for an accuser that is not slowed down. The packet carries the refutation.
-    if (slowdown > 1 && accuser !== undefined) sendGossip(this.#ctx, roster.addressOf(accuser));
+    if (!this.#answerDirectly(accuser) && slowdown > 1 && accuser !== undefined)
+      sendGossip(this.#ctx, roster.addressOf(accuser));
     this.#ctx.health.worsen();
     this.#ctx.notify({ type: "accused", by: from, incarnation: this.announcement.incarnation });
   }
@@ -81,10 +83,21 @@ export class Self {
     this.#ctx.broadcast(name, { type: "dead", name, incarnation, from: name });
   }
 
+  /** A refutation that waits for a batch does not ride on acks, so each accuser gets it in a packet of its own. */
+  #answerDirectly(accuser: Slot | undefined): boolean {
+    const { roster, batches } = this.#ctx;
+    if (accuser === undefined || accuser === roster.self || batches.distributor === undefined)
+      return false;
+    const { announcement } = this;
+    sendPacket(this.#ctx, roster.addressOf(accuser), [{ type: "alive", announcement }]);
+    return true;
+  }
+
   #raise(received: number, extensions = this.announcement.extensions): void {
     const own = this.announcement;
     const incarnation = Math.min(Math.max(own.incarnation, received) + 1, incarnationMax);
     this.#replaceAnnouncement({ ...own, incarnation, extensions });
+    this.#ctx.batches.handOver(own.name);
   }
 
   #replaceAnnouncement(announcement: Announcement): void {

@@ -15,8 +15,16 @@ export class Neighbour {
 
   /** Undefined if this node is alone. */
   get(): Slot | undefined {
-    if (this.#slot === undefined || !this.#roster.isActive(this.#slot)) this.#slot = this.#find();
+    if (this.#slot === undefined || !this.#roster.isActive(this.#slot))
+      this.#slot = this.#find((slot) => this.#roster.isActive(slot));
     return this.#slot;
+  }
+
+  /** The nearest successor that is not suspect. Its own predecessor may be dead, and then no other member watches it. */
+  firstAlive(): Slot | undefined {
+    const next = this.get();
+    if (next === undefined || this.#roster.isAlive(next)) return next;
+    return this.#find((slot) => this.#roster.isAlive(slot));
   }
 
   /** Called when a member was added or forgotten. */
@@ -27,11 +35,11 @@ export class Neighbour {
     if (this.#distance(slot) < this.#distance(this.#slot)) this.#slot = slot;
   }
 
-  #find(): Slot | undefined {
+  #find(isWanted: (slot: Slot) => boolean): Slot | undefined {
     const roster = this.#roster;
     let nearest: Slot | undefined;
     roster.each((slot) => {
-      if (slot === roster.self || !roster.isActive(slot)) return;
+      if (slot === roster.self || !isWanted(slot)) return;
       if (nearest === undefined || this.#distance(slot) < this.#distance(nearest)) nearest = slot;
     });
     return nearest;

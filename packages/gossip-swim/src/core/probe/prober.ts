@@ -14,13 +14,12 @@ import type { Membership } from "../members/membership.ts";
 import type { Suspicions } from "../suspicion/suspicions.ts";
 import type { Streams } from "../sync/streams.ts";
 import { noBytes } from "../../codec/bytes.ts";
-import { isSameBytes } from "../../internal/bytes.ts";
 import { ipText } from "../../ip.ts";
 import { probesMax, relaysMax } from "../../limits.ts";
 import { sendPacket } from "../dissemination/packets.ts";
 import { toAddress } from "../members/announcement.ts";
 import { Round } from "../round.ts";
-import { shortDigest } from "../sync/digest.ts";
+import { ackPayload, hasSameView, slowdownIn } from "./ack-payload.ts";
 import { Neighbour } from "./neighbour.ts";
 
 /** Index of the highest protocol version that a member understands. */
@@ -77,7 +76,12 @@ export class Prober {
 
   /** Starts or restarts the rounds after a random part of the interval. */
   start(): void {
-    this.#round.set(this.#ctx.jitter(this.#ctx.slowdown * this.#ctx.config.probeIntervalMs));
+    this.#round.set(this.#ctx.jitter(this.#intervalMs()));
+  }
+
+  #intervalMs(): number {
+    const { config, slowdown, stretch } = this.#ctx;
+    return Math.max(slowdown, stretch) * config.probeIntervalMs;
   }
 
   /** Ends the rounds and drops all probes without a verdict. */
@@ -90,7 +94,7 @@ export class Prober {
   round(turn: number): void {
     if (!this.#round.isDue(turn)) return;
     const { config, order, roster, slowdown } = this.#ctx;
-    this.#round.set(slowdown * config.probeIntervalMs);
+    this.#round.set(this.#intervalMs());
     if (!config.parallelProbes && this.#probed.size > 0) return;
     const onLap = (): void => {
       this.#parts.membership.reap();
@@ -102,6 +106,19 @@ export class Prober {
     }
     const next = config.neighbourProbe ? this.neighbour.get() : undefined;
     if (next !== undefined) this.#begin(next);
+    this.#probeBeyondSuspects();
+  }
+
+  /** A local suspicion does not make all members probe more. So this node takes over the watch of a suspect successor. */
+  #probeBeyondSuspects(): void {
+    if (!this.#ctx.keepsDoubtsLocal || !this.#ctx.config.neighbourProbe) return;
+    const next = this.neighbour.firstAlive();
+    if (next !== undefined && next !== this.neighbour.get()) this.#begin(next);
+  }
+
+  /** Whether a ping of this node still waits for its ack. */
+  awaits(sequence: number): boolean {
+    return this.#probes.has(sequence);
   }
 
   /** Probes a member on request. Returns true if a probe of it is in flight. */
@@ -205,6 +222,7 @@ export class Prober {
     if (probe.nacksExpected === 0) health.worsen();
     this.#ctx.schedule({ kind: "nacks-due", sequence }, this.#ctx.slowdown * config.lateNacksMs);
     this.#parts.membership.suspect(probe.slot, probe.incarnation, "no-answer");
+    this.#probeBeyondSuspects();
   }
 
   /** Counts missing nacks against this node's own health: silent relays suggest that its own connection is bad. */
@@ -226,13 +244,13 @@ export class Prober {
     const probe = this.#probes.get(sequence);
     if (probe !== undefined) {
       this.#probes.delete(sequence);
+      this.#ctx.pace.noticeAck(probe.slot, slowdownIn(payload), nowMs);
       // Even after the verdict, an ack shows that the suspect is alive.
       this.#parts.suspicions.answered(probe.slot);
       if (probe.isOver) return;
       this.#probed.delete(probe.slot);
       health.improve();
-      if (probe.slot === this.#inTurn)
-        this.#ctx.isViewShared = payload.length > 0 && isSameBytes(payload, shortDigest(this.#ctx));
+      this.#compareViews(probe.slot, payload);
       const isDirect = nowMs - probe.startedMs <= this.#ctx.config.probeTimeoutMs;
       if (isDirect && hooks.onRoundTrip !== undefined) {
         hooks.onRoundTrip(roster.nameOf(probe.slot), nowMs - probe.startedMs, payload);
@@ -245,6 +263,14 @@ export class Prober {
     sendPacket(this.#ctx, relay.requester, [ack]);
   }
 
+  #compareViews(slot: Slot, payload: Uint8Array): void {
+    const { batches, config } = this.#ctx;
+    const isSame = hasSameView(this.#ctx, payload);
+    if (slot === this.#inTurn) this.#ctx.isViewShared = isSame;
+    if (!isSame) batches.repeatFor(slot);
+    else if (!config.neighbourProbe || slot === this.neighbour.get()) batches.forgetReceived();
+  }
+
   /**
    * Answers a ping, unless it is for another node. A pinging member that is suspect or dead here learns this with the
    * answer.
@@ -254,7 +280,7 @@ export class Prober {
     if (ping.target !== "" && ping.target !== localName) return;
     const sender = ping.source === undefined ? undefined : roster.find(ping.source.name);
     const isKin = sender !== undefined && roster.announcementOf(sender).extensions > 0;
-    const payload = hooks.ackPayload?.() ?? (isKin ? shortDigest(this.#ctx) : noBytes);
+    const payload = hooks.ackPayload?.() ?? (isKin ? ackPayload(this.#ctx) : noBytes);
     const messages: PacketMessage[] = [{ type: "ack", sequence: ping.sequence, payload }];
     if (sender !== undefined && this.#ctx.config.lastPing)
       messages.push(...this.#accusation(sender));
@@ -311,8 +337,9 @@ export class Prober {
     return { name, ip, port };
   }
 
+  /** Never 0, which is that of `NO_GOSSIP`. */
   #nextSequence(): number {
-    this.#sequence = (this.#sequence + 1) % 2 ** 32;
+    this.#sequence = (this.#sequence % (2 ** 32 - 1)) + 1;
     return this.#sequence;
   }
 }

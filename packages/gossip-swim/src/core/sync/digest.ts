@@ -19,17 +19,6 @@ export function digestMessage({ roster }: Context): ExtensionMessage {
 }
 
 /**
- * The payload of acks between nodes of this package: `Extension.digest`, and four bytes for the whole view. Empty if the
- * application uses the payload, or has a state of its own.
- */
-export function shortDigest({ roster, config, hooks }: Context): Uint8Array {
-  if (!config.syncDigests || (hooks.ackPayload ?? hooks.onRoundTrip ?? hooks.userState))
-    return noBytes;
-  const { total } = roster.digest;
-  return Uint8Array.of(Extension.digest, total >>> 24, total >>> 16, total >>> 8, total);
-}
-
-/**
  * Answers a digest with the members of the groups that differ; empty if none does. Returns undefined if the digest is
  * invalid.
  */

@@ -61,7 +61,9 @@ export class Sync {
   syncRound(turn: number): void {
     if (!this.#syncRound.isDue(turn)) return;
     const { config, hooks, roster, order, random, rumours, slowdown, isViewShared } = this.#ctx;
-    this.#syncRound.set(this.#spread(slowdown * config.syncIntervalMs));
+    this.#syncRound.set(
+      this.#spread(Math.max(slowdown, this.#ctx.stretch) * config.syncIntervalMs),
+    );
     this.metaFetches.retry();
     this.#ctx.isViewShared = false;
     // A stream costs as much as a hundred packets, if it has a TLS handshake.
@@ -79,7 +81,8 @@ export class Sync {
 
   reconnectRound(turn: number): void {
     if (!this.#reconnectRound.isDue(turn)) return;
-    this.#reconnectRound.set(this.#spread(this.#ctx.config.reconnectIntervalMs));
+    const { config, stretch } = this.#ctx;
+    this.#reconnectRound.set(this.#spread(stretch * config.reconnectIntervalMs));
     this.#membership.reap();
     const seed = this.#reconnection.choose();
     if (seed?.ips !== undefined) this.#ctx.emit({ type: "resolve", seed });
@@ -90,6 +93,9 @@ export class Sync {
   answer(message: PushPullMessage): PushPullMessage {
     const own = stateMessage(this.#ctx, { isJoin: message.isJoin });
     mergeState(this.#ctx, this.#membership, message);
+    const [sender] = message.entries;
+    if (message.isJoin && sender !== undefined)
+      this.#ctx.batches.handOver(sender.announcement.name);
     return own;
   }
 
@@ -132,9 +138,11 @@ export class Sync {
    * The members of a large cluster are news only to a newcomer. To pass them on would take minutes, and delay real news.
    */
   #dropRumours({ entries }: PushPullMessage): void {
-    const { rumours, localName } = this.#ctx;
+    const { batches, localName } = this.#ctx;
     for (const { announcement, state } of entries)
-      if (state === "alive" && announcement.name !== localName) rumours.remove(announcement.name);
+      if (state === "alive" && announcement.name !== localName)
+        this.#ctx.dropNews(announcement.name);
+    batches.handOver(localName);
   }
 
   #compare(to: Address): void {
