@@ -64,6 +64,21 @@ export const SESSION_STABLE_MS = 1_000;
  */
 export const MANAGER_SILENCE_MS = 15_000;
 
+/** The same for a manager that seems dead in gossip: one heartbeat is missing. */
+export const DEAD_MANAGER_SILENCE_MS = 6_000;
+
+/** How often an agent checks whether its silent manager seems dead by now. */
+export const SILENCE_CHECK_MS = 1_000;
+
+/** Longest time between two heartbeats of an agent. It answers those of its manager, so at rest this timer wakes no node. */
+export const HEARTBEAT_GAP_MS = 6_000;
+
+/** The same in a small swarm, which can afford more heartbeats. Its nodes may then freeze for longer before they count as silent. */
+export const SMALL_SWARM_HEARTBEAT_GAP_MS = 2_600;
+
+/** Nodes of such a swarm. */
+export const SMALL_SWARM_NODES_MAX = 32;
+
 /** Time without a manager that has a quorum after which the agent is alone, and restarts its tasks itself. */
 export const ALONE_AFTER_MS = 10_000;
 
@@ -137,6 +152,9 @@ export const LEFTOVERS_INTERVAL_MS = 30_000;
 
 /** Interval at which the disks of the agent and of a local Docker Engine are checked. */
 export const DISK_CHECK_INTERVAL_MS = 5_000;
+
+/** While all is well, only one in this many checks writes a file. That would be much of the work of an idle node. */
+export const DISK_CHECKS_PER_WRITE = 6;
 
 /** A disk with less free space is full. It counts as full until it has twice as much. */
 export const DISK_FREE_BYTES_MIN: number = 1024 * 1024;

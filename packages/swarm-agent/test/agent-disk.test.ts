@@ -1,13 +1,14 @@
 import { mkdir, readFile, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import type { AgentMessage, NodeCondition } from "@waggle/swarm-state";
 import type { Executor, RecordFiles } from "../src/index.ts";
 import { diskProblemOf } from "../src/system/disk-problem.ts";
 import { DISK_CHECK_INTERVAL_MS, DISK_TIMEOUT_MS, LEFTOVERS_INTERVAL_MS } from "../src/limits.ts";
 import { nodeRecordFiles } from "../src/system/record-files.ts";
+import { DiskWatch } from "../src/worker/disk-watch.ts";
 import { setup, untilState } from "./support/agent.ts";
-import { settle } from "./support/clock.ts";
+import { createManualClock, settle } from "./support/clock.ts";
 import { createScriptedController } from "./support/controllers.ts";
 import { testFolder } from "./support/folder.ts";
 import { id, testTask } from "./support/tasks.ts";
@@ -67,6 +68,39 @@ test("a disk that hangs is a condition, and does not block statuses forever", as
   await clock.advance(2 * DISK_TIMEOUT_MS);
   expect(agent.taskStatuses()[0]?.status.state).toBe("running");
   expect(lastConditions(manager.received)[0]?.message).toContain("did not answer within 15 s");
+});
+
+function watchDisk(problemOf: NonNullable<RecordFiles["problemOf"]>, lagMs = 0) {
+  const clock = createManualClock();
+  const watch = new DiskWatch({
+    directory: "agent",
+    files: { ...nodeRecordFiles, problemOf },
+    clock: { ...clock, setTimer: (ms, run) => clock.setTimer(ms + lagMs, run) },
+    logger: { debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() },
+    onChange: vi.fn(),
+    onWritable: vi.fn(),
+  });
+  void watch.watch(new AbortController().signal);
+  return { clock, watch };
+}
+
+test("a node that waits for the CPU does not blame its disk", async () => {
+  const { clock, watch } = watchDisk(() => new Promise(() => undefined), 3_000);
+  await clock.advance(2 * DISK_TIMEOUT_MS);
+  expect(watch.conditions()).toEqual([]);
+});
+
+test("a healthy disk is written every 30 s, and at once after a failed write", async () => {
+  let writes = 0;
+  const { clock, watch } = watchDisk((_folder, _hadProblem, isBrief) => {
+    if (isBrief !== true) writes += 1;
+    return Promise.resolve(undefined);
+  });
+  await clock.advance(40_000);
+  expect(writes).toBe(2);
+  watch.checkNow();
+  await settle();
+  expect(writes).toBe(3);
 });
 
 test("the check of a real folder writes to it, and leaves nothing", async () => {

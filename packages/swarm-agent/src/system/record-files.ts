@@ -1,4 +1,4 @@
-import { mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
+import { access, constants, mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { AgentError } from "../errors.ts";
 import { TASK_RECORD_BYTES_MAX } from "../limits.ts";
@@ -20,9 +20,9 @@ export interface RecordFiles {
   sync?(folder: string): Promise<void>;
   /**
    * Says why the disk of a folder cannot be written and what to do, e.g. `is full: free some space`. Called every few
-   * seconds; must not reject. Without it, the agent reports no condition `disk`.
+   * seconds; must not reject. Without it, the agent reports no condition `disk`. A check that `isBrief` need not write.
    */
-  problemOf?(folder: string, hadProblem: boolean): Promise<string | undefined>;
+  problemOf?(folder: string, hadProblem: boolean, isBrief?: boolean): Promise<string | undefined>;
 }
 
 /** The file system of this machine. */
@@ -35,7 +35,12 @@ export const nodeRecordFiles: RecordFiles = {
   replace: writeFileAtomically,
   removeFolder: (path) => rm(path, { recursive: true, force: true }),
   sync: syncEntries,
-  problemOf: (folder, hadProblem) => diskProblemOf(folder, () => tryWrite(folder), hadProblem),
+  problemOf: (folder, hadProblem, isBrief = false) =>
+    diskProblemOf(
+      folder,
+      () => (isBrief ? access(folder, constants.W_OK) : tryWrite(folder)),
+      hadProblem,
+    ),
 };
 
 async function tryWrite(folder: string): Promise<void> {

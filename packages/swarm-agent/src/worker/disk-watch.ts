@@ -2,8 +2,10 @@ import type { NodeCondition } from "@waggle/swarm-state";
 import { forwardAbort, orTimeout, sleep } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
-import { DISK_CHECK_INTERVAL_MS, DISK_TIMEOUT_MS } from "../limits.ts";
+import { DISK_CHECK_INTERVAL_MS, DISK_CHECKS_PER_WRITE, DISK_TIMEOUT_MS } from "../limits.ts";
 import type { RecordFiles } from "../system/record-files.ts";
+
+const TIMEOUT_STEP_MS = 250;
 
 export interface DiskWatchOptions {
   readonly directory: string;
@@ -20,6 +22,7 @@ export class DiskWatch {
   readonly #options: DiskWatchOptions;
   #pause: AbortController | undefined;
   #problem: string | undefined;
+  #checks = 0;
 
   constructor(options: DiskWatchOptions) {
     this.#options = options;
@@ -39,6 +42,7 @@ export class DiskWatch {
 
   /** Call it when a write has failed, so that the managers send no more tasks. */
   checkNow(): void {
+    this.#checks = 0;
     if (this.#problem === undefined) this.#pause?.abort();
   }
 
@@ -49,15 +53,25 @@ export class DiskWatch {
 
   /** Waits for a disk that hangs, because each further check would block another thread. */
   async #check(signal: AbortSignal): Promise<void> {
-    const { directory, files, clock, onWritable } = this.#options;
-    const found = files.problemOf?.(directory, this.#problem !== undefined);
-    if (found !== undefined && (await orTimeout(clock, DISK_TIMEOUT_MS, found)) === "timeout") {
+    const { directory, files, onWritable } = this.#options;
+    const hadProblem = this.#problem !== undefined;
+    const isBrief = this.#checks++ % DISK_CHECKS_PER_WRITE !== 0 && !hadProblem;
+    const found = files.problemOf?.(directory, hadProblem, isBrief);
+    if (found !== undefined && (await this.#hangs(found))) {
       this.#learn(`did not answer within ${DISK_TIMEOUT_MS / 1000} s: check the disk`);
     }
     const problem = await found;
     if (signal.aborted) return;
     this.#learn(problem);
     if (problem === undefined) onWritable();
+  }
+
+  /** The time is counted in steps, so that a node that waits for the CPU does not blame its disk. */
+  async #hangs(check: Promise<unknown>): Promise<boolean> {
+    for (let waitedMs = 0; waitedMs < DISK_TIMEOUT_MS; waitedMs += TIMEOUT_STEP_MS)
+      if ((await orTimeout(this.#options.clock, TIMEOUT_STEP_MS, check)) !== "timeout")
+        return false;
+    return true;
   }
 
   #learn(problem: string | undefined): void {
