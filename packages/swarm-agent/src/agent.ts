@@ -116,6 +116,7 @@ class NodeAgent implements Agent {
       onTrust: options.onTrust,
       swarmSize: options.swarmSize,
       slowdown: options.slowdown,
+      seemsDead: options.seemsDead,
       onAssignments: (assignments) => {
         this.#dependencies.apply(assignments);
         this.#worker?.apply(assignments);

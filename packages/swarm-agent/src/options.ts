@@ -44,6 +44,8 @@ export interface AgentOptions {
   readonly swarmSize?: () => number;
   /** How many times longer than usual a manager may need to answer, because the CPU is short. Default: 1. */
   readonly slowdown?: (managerId: string) => number;
+  /** Whether another source, such as gossip, takes a manager for dead. The agent then leaves it at its first missing heartbeat. Default: no. */
+  readonly seemsDead?: (managerId: string) => boolean;
   /** Which tasks start again after a reboot, while no manager can be reached. Default: `none`. */
   readonly resumeTasks?: ResumeTasks | undefined;
   /** Whether the node reaches no other node. It then restarts no task that must not run twice. Default: never. */

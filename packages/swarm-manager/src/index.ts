@@ -107,6 +107,7 @@ export { createDispatcher } from "./dispatcher/dispatcher.ts";
 export type { Dispatcher, DispatcherOptions } from "./dispatcher/dispatcher.ts";
 export type { SessionChannel, SessionPeer } from "./dispatcher/session-channel.ts";
 export type {
+  LateSessions,
   LeaderPort,
   ReportedStatus,
   SessionClosed,

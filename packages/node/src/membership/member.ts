@@ -166,6 +166,7 @@ export class Member {
       advertise: parseAddress(advertiseAddress),
       network,
       seeds: () => this.#peers.seeds(knownPeers.addresses()),
+      managerIds: () => this.identity.managers.map((manager) => manager.nodeId),
       folders: () => [context.dataDirectory, this.#docker?.rootFolder?.() ?? ""].filter(Boolean),
       meta: isResumed ? STARTING_NOTICE : undefined,
       platform,
@@ -322,10 +323,8 @@ export class Member {
     if (identity.credentials !== before.credentials) this.#agent?.retrySession();
   }
 
-  /** Gossip detects a failed manager before the connection to it fails. */
   #followGossip(gossip: GossipNetwork, agent: Agent): void {
     gossip.subscribe((nodeId) => {
-      if (gossip.stateOf(nodeId) === "dead") agent.leaveManager(nodeId);
       if (this.#peers.hasMoved(nodeId)) agent.retrySession();
     });
   }

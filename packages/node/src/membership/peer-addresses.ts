@@ -37,8 +37,8 @@ export class PeerAddresses {
 
   /** Whether the node is a manager that announces another IP address than the known one. */
   hasMoved(nodeId: string): boolean {
-    const announced = this.#sources.announcedBy(nodeId);
     const known = this.#sources.managers().find((manager) => manager.nodeId === nodeId);
+    const announced = known && this.#sources.announcedBy(nodeId);
     if (announced === undefined || known === undefined) return false;
     // A host name is resolved at each connection.
     const isName = isIP(parseAddress(known.address).host) === 0;

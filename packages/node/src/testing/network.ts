@@ -4,7 +4,7 @@ import { sleep } from "@waggle/swarm-state/internal";
 import { type Address, type Connection, type Transport, TransportError } from "@waggle/transport";
 import { createMemoryNetwork, type MemoryNetwork } from "@waggle/transport/memory";
 import { isLoopback, isUnspecified } from "../base/addresses.ts";
-import { codeOf } from "../base/errors.ts";
+import { codeOf, messageOf } from "../base/errors.ts";
 import type { NetworkPort } from "../base/platform.ts";
 import { DIAL_TIMEOUT_MS } from "../peer/limits.ts";
 import { CertificateChannels, type SentFrame } from "./channel.ts";
@@ -112,7 +112,12 @@ export class SimulatedNetwork {
         const dials = probes.map(async (transport) =>
           (await transport.dial(address, { protocol: "probe/1" })).destroy(),
         );
-        await Promise.any(dials).catch(() => dials[0]);
+        try {
+          await Promise.any(dials).catch(() => dials[0]);
+        } catch (error) {
+          if (codeOf(error) !== "refused") throw error;
+          throw Object.assign(new Error(messageOf(error)), { code: "ECONNREFUSED" });
+        }
       },
     };
   }

@@ -37,7 +37,7 @@ export interface StartAgentOptions extends NodeContext {
   readonly usesCertificates: boolean;
   readonly network: NodeNetwork;
   readonly initialManagers: () => readonly ManagerPeer[];
-  readonly gossip: Pick<GossipNetwork, "addressOf" | "summary" | "slowdown">;
+  readonly gossip: Pick<GossipNetwork, "addressOf" | "stateOf" | "summary" | "slowdown">;
   readonly managerPorts: () => Pick<NodeDescription, "dashboardPort" | "userPorts">;
   readonly containerNetworks: NodeNetworks;
   readonly relay: RunningRelay;
@@ -78,6 +78,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
     },
     swarmSize: () => identity.current.trust?.swarmSize ?? 0,
     slowdown: (managerId) => gossip.slowdown?.(managerId) ?? 1,
+    seemsDead: (managerId) => gossip.stateOf(managerId) === "dead",
     onNetworks: (update) => {
       options.traffic.update(update);
       options.attachments.update(update);

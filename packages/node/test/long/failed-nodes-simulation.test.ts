@@ -66,11 +66,18 @@ describe("one node that fails", () => {
     expect(await run.timeUntil(isReplaced(run, 2))).toBeLessThan(3_500);
   });
 
-  test("is answered as soon as gossip declares it dead, if another node is heard", async () => {
-    const run = await startScenario(1, 2);
-    await run.serve(replicas(3));
-    run.cutOff(2);
-    expect(await run.timeUntil(isReplaced(run, 2))).toBeLessThan(12_000);
+  test.each([
+    ["the leader", 1],
+    ["a follower", 2],
+    ["another follower", 3],
+    ["a worker", 4],
+  ])("is answered within 15 s if it falls silent: %s", async (_, host) => {
+    const run = await startScenario(3, 2);
+    await run.serve(replicas(5));
+    run.cutOff(host);
+    expect(await run.timeUntil(() => run.processes().length === 6)).toBeLessThan(15_000);
+    await run.advance(30_000);
+    expect(run.everDown.size).toBe(1);
   });
 
   test.each(["crash", "cut"])("gets the time that the swarm sets: %s", async (fault) => {

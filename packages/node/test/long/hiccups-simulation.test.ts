@@ -1,6 +1,7 @@
 // What a swarm must not notice. Real nodes cannot show this, because a stall of the machine is another fault.
 import { expect, test } from "vitest";
 import { type Scenario, startScenario } from "../simulation/scenario.ts";
+import { beginShortage } from "../simulation/shortage.ts";
 
 const ELECTION_TIMEOUT_MS = 500;
 
@@ -57,15 +58,33 @@ test("a manager that reconnects does not disturb the leader", async () => {
   ]);
 });
 
-test("a worker that is frozen for 2 s is never down, and no task moves", async () => {
-  const run = await startScenario(3, 2);
-  const before = await run.serve({ mode: { type: "replicated", replicas: 10 } });
-  run.host(5).freeze(2_000);
-  await run.advance(2_000);
+test.each([
+  ["three workers", [7, 8, 9]],
+  ["a follower and a worker", [2, 9]],
+  ["the leader and two workers", [1, 8, 9]],
+])("%s that suddenly answer 4 to 8 s late keep their tasks", async (_, numbers) => {
+  const run = await startScenario(3, 6);
+  const before = await run.serve({ mode: { type: "replicated", replicas: 9 } });
+  const slow = numbers.map((number) => run.host(number));
+  const end = beginShortage(run.swarm, slow, 4_000);
+  await run.advance(30_000);
+  end();
   await run.heal();
-  expect(run.everDown.size).toBe(0);
   expect(run.processes()).toEqual(before);
 });
+
+test.each([2_000, 10_000])(
+  "a worker that is frozen for %i ms is never down, and no task moves",
+  async (ms) => {
+    const run = await startScenario(3, 2);
+    const before = await run.serve({ mode: { type: "replicated", replicas: 10 } });
+    run.host(5).freeze(ms);
+    await run.advance(ms);
+    await run.heal();
+    expect(run.everDown.size).toBe(0);
+    expect(run.processes()).toEqual(before);
+  },
+);
 
 test("workers that get less and less CPU are never down, and no task moves", async () => {
   const run = await startScenario(1, 4);

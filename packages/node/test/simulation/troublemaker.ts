@@ -5,6 +5,7 @@ import {
   type SimulatedSwarm,
 } from "../../src/testing/index.ts";
 import type { DataLedger } from "./data-ledger.ts";
+import { beginShortage } from "./shortage.ts";
 import type { StandbyChecker } from "./standby-checker.ts";
 
 const MINUTE_MS = 60_000;
@@ -47,6 +48,7 @@ export class Troublemaker {
       ["set a clock", () => this.#setClock()],
       ["freeze", () => this.#freeze(this.#pick())],
       ["starved CPU", () => this.#starve(this.#pick())],
+      ["sudden shortage", () => this.#starveMany()],
       ["full disk", () => this.#fillDisk(this.#pick())],
       ["read-only disk", () => this.#breakDisk(this.#pick())],
       ["dead Engine", () => this.#pick().tasks.stopEngine("kill", random.range(100, 5_000))],
@@ -205,6 +207,14 @@ export class Troublemaker {
     host.starve(random.range(50, 3_000));
     await swarm.sleep(random.range(1_000, 20_000));
     host.starve(0);
+  }
+
+  async #starveMany(): Promise<void> {
+    const { random, swarm } = this.#options;
+    const slow = swarm.hosts.filter(() => random.chance(0.4));
+    const end = beginShortage(swarm, slow, random.range(300, 4_000));
+    await swarm.sleep(random.range(1_000, 20_000));
+    end();
   }
 
   /** As with a real disk, only a reboot ends it. */

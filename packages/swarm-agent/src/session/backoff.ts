@@ -1,5 +1,9 @@
 import { backoffMs } from "@waggle/swarm-state/internal";
-import { SESSION_BACKOFF_MS_MAX, SESSION_BACKOFF_MS_MIN } from "../limits.ts";
+import {
+  RECONNECT_SPREAD_MS_PER_NODE,
+  SESSION_BACKOFF_MS_MAX,
+  SESSION_BACKOFF_MS_MIN,
+} from "../limits.ts";
 
 /**
  * The delay before the next attempt. The first retry is immediate, so that nodes reconnect quickly when their manager
@@ -13,4 +17,10 @@ export function reconnectDelayMs(
   if (failuresInARow <= 1) return 0;
   const full = backoffMs(failuresInARow - 2, { minMs: SESSION_BACKOFF_MS_MIN, maxMs: longestMs });
   return full * (0.5 + random() / 2);
+}
+
+/** A random delay, so that the agents of a lost manager do not all connect to the others at once. */
+export function reconnectSpreadMs(swarmSize: number, random: () => number): number {
+  const spreadMs = Math.min(swarmSize * RECONNECT_SPREAD_MS_PER_NODE, SESSION_BACKOFF_MS_MAX);
+  return spreadMs === 0 ? 0 : random() * spreadMs;
 }

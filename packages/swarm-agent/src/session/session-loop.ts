@@ -16,19 +16,20 @@ import {
   ASSIGNED_TASKS_MAX,
   DESCRIPTION_REFRESH_MS,
   DIAL_TIMEOUT_MS_PER_NODE,
-  MANAGER_SILENCE_MS,
-  MANAGER_SILENCE_MS_PER_NODE,
-  RECONNECT_SPREAD_MS_PER_NODE,
+  HEARTBEAT_GAP_MS,
   SESSION_BACKOFF_MS_MAX,
   SESSION_NEXT_MANAGER_MS_MAX,
   SESSION_OPEN_TIMEOUT_MS,
   SESSION_STABLE_MS,
+  SMALL_SWARM_HEARTBEAT_GAP_MS,
+  SMALL_SWARM_NODES_MAX,
 } from "../limits.ts";
 import { AppliedIndex } from "./applied-index.ts";
-import { reconnectDelayMs } from "./backoff.ts";
+import { reconnectDelayMs, reconnectSpreadMs } from "./backoff.ts";
 import type { ManagerList } from "./manager-list.ts";
 import { runSession, type Session, type SessionMessage, type SessionOutcome } from "./session.ts";
 import type { DialManager } from "./session.ts";
+import { SilenceWatch } from "./silence-watch.ts";
 import type { StatusReporter } from "./status-reporter.ts";
 
 export interface SessionLoopOptions {
@@ -44,10 +45,11 @@ export interface SessionLoopOptions {
   readonly onAssignments: (assignments: Assignments) => void;
   /** Called with each message that only a manager with a quorum sends. */
   readonly onContact?: () => void;
-  /** `AgentOptions` describes this member and the next two. */
+  /** `AgentOptions` describes this member and the next three. */
   readonly onTrust?: ((trust: Trust, options: { readonly isFirst: boolean }) => void) | undefined;
   readonly swarmSize?: (() => number) | undefined;
   readonly slowdown?: ((managerId: string) => number) | undefined;
+  readonly seemsDead?: ((managerId: string) => boolean) | undefined;
 }
 
 interface PartialSet {
@@ -72,7 +74,7 @@ export class SessionLoop {
   #current: Attempt | undefined;
   /** An attempt with another manager while the current one is silent. It replaces the current one if it is accepted. */
   #alternative: Attempt | undefined;
-  #silenceTimer: AgentTimer | undefined;
+  readonly #silence: SilenceWatch;
   readonly #applied = new AppliedIndex();
   /** Ends the current pause between two attempts. */
   #pause = new AbortController();
@@ -87,6 +89,11 @@ export class SessionLoop {
 
   constructor(options: SessionLoopOptions) {
     this.#options = options;
+    this.#silence = new SilenceWatch({
+      ...options,
+      swarmSize: () => this.#swarmSize(),
+      tryOther: (manager) => void this.#tryAlternative(manager),
+    });
   }
 
   /** Resolves when the loop has ended. */
@@ -155,9 +162,8 @@ export class SessionLoop {
       fatal = outcome?.kind === "refused" && outcome.fatal;
       const isRoundOpen = outcome !== undefined && !wasOpen && managers.hasUntried();
       longestMs = isRoundOpen ? SESSION_NEXT_MANAGER_MS_MAX : SESSION_BACKOFF_MS_MAX;
-      const spreadMs = this.#swarmSize() * RECONNECT_SPREAD_MS_PER_NODE;
-      if (wasOpen && spreadMs > 0)
-        await this.#wait(random() * Math.min(spreadMs, SESSION_BACKOFF_MS_MAX));
+      const spreadMs = wasOpen ? reconnectSpreadMs(this.#swarmSize(), random) : 0;
+      if (spreadMs > 0) await this.#wait(spreadMs);
     }
   }
 
@@ -212,18 +218,20 @@ export class SessionLoop {
     const description = describe();
     const abandon = new AbortController();
     const release = forwardAbort(this.#stopped.signal, abandon);
+    const helloTimeoutMs = SESSION_OPEN_TIMEOUT_MS * (slowdown?.(manager.nodeId) ?? 1);
     const outcome = runSession({
       manager,
       nodeId,
       description,
       dial,
-      dialTimeoutMs:
-        SESSION_OPEN_TIMEOUT_MS * (slowdown?.(manager.nodeId) ?? 1) +
-        this.#swarmSize() * DIAL_TIMEOUT_MS_PER_NODE,
+      dialTimeoutMs: helloTimeoutMs + this.#swarmSize() * DIAL_TIMEOUT_MS_PER_NODE,
+      helloTimeoutMs,
+      heartbeatGapMs: () =>
+        this.#swarmSize() > SMALL_SWARM_NODES_MAX ? HEARTBEAT_GAP_MS : SMALL_SWARM_HEARTBEAT_GAP_MS,
       clock,
       signal: abandon.signal,
       onOpened: (session, accepted) => this.#opened(attempt, session, accepted),
-      onMessage: (session, message) => this.#take(session, message),
+      onMessage: (session, message) => this.#take(manager, session, message),
     }).finally(release);
     const attempt = { manager, describedAs: JSON.stringify(description), abandon, outcome };
     return attempt;
@@ -254,28 +262,11 @@ export class SessionLoop {
     this.#options.onContact?.();
     this.#learn(accepted.managers);
     this.#scheduleDescription();
-    this.#watchSilence();
-  }
-
-  /**
-   * A silent manager may be stale, or of an earlier release, or the swarm has no quorum. So the session stays until another
-   * manager accepts one, which it does only if it follows the log. `turn` selects the manager to ask.
-   */
-  #watchSilence(turn?: number): void {
-    const { clock, random, managers } = this.#options;
-    const silenceMs = MANAGER_SILENCE_MS + this.#swarmSize() * MANAGER_SILENCE_MS_PER_NODE;
-    this.#silenceTimer?.cancel();
-    this.#silenceTimer = clock.setTimer(silenceMs * (1 + random() / 3), () => {
-      const ownId = this.#current?.manager.nodeId;
-      const others = managers.current().filter(({ nodeId }) => nodeId !== ownId);
-      const at = turn ?? Math.floor(random() * others.length);
-      this.#watchSilence(at + 1);
-      const other = others[at % others.length];
-      if (other !== undefined && this.#alternative === undefined) void this.#tryAlternative(other);
-    });
+    this.#silence.heard(manager.nodeId);
   }
 
   async #tryAlternative(manager: ManagerPeer): Promise<void> {
+    if (this.#alternative !== undefined) return;
     try {
       const attempt = this.#begin(manager);
       this.#alternative = attempt;
@@ -289,7 +280,7 @@ export class SessionLoop {
     }
   }
 
-  #take(session: Session, message: SessionMessage): void {
+  #take(manager: ManagerPeer, session: Session, message: SessionMessage): void {
     switch (message.type) {
       case "assignments":
         this.#assigned(session, message);
@@ -297,7 +288,7 @@ export class SessionLoop {
       case "status-acknowledged":
         this.#options.reporter.acknowledged(message.sequence);
         this.#options.onContact?.();
-        if (message.heartbeat === true) this.#watchSilence();
+        if (message.heartbeat === true) this.#silence.heard(manager.nodeId);
         return;
       case "trust":
         this.#options.onTrust?.(message.trust, { isFirst: !this.#hasTrust });
@@ -358,7 +349,7 @@ export class SessionLoop {
     this.#complete = false;
     this.#hasTrust = false;
     this.#partial = undefined;
-    this.#silenceTimer?.cancel();
+    this.#silence.stop();
     this.#options.reporter.detach();
     this.#descriptionTimer?.cancel();
     this.#descriptionTimer = undefined;

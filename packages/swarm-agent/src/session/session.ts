@@ -9,7 +9,6 @@ import type {
 import { onAbort, orAborted, withDeadline } from "@waggle/swarm-state/internal";
 import type { AgentClock, AgentTimer } from "../clock.ts";
 import { AgentError, textOf } from "../errors.ts";
-import { SESSION_OPEN_TIMEOUT_MS } from "../limits.ts";
 
 /** Messages of an open session. */
 export type SessionMessage = Exclude<DispatcherMessage, { readonly type: "accepted" | "refused" }>;
@@ -24,6 +23,10 @@ export interface SessionOptions {
   readonly description: NodeDescription;
   readonly dial: DialManager;
   readonly dialTimeoutMs: number;
+  /** Time for the reply to `hello`. */
+  readonly helloTimeoutMs: number;
+  /** Returns the longest time between two heartbeats of the agent. */
+  readonly heartbeatGapMs: () => number;
   readonly clock: AgentClock;
   readonly onOpened: (session: Session, accepted: SessionAccepted) => void;
   readonly onMessage: (session: Session, message: SessionMessage) => void;
@@ -65,6 +68,8 @@ export class Session {
   #outcome: SessionOutcome | undefined;
   #sending: Promise<void> = Promise.resolve();
   #answerTimer: AgentTimer | undefined;
+  /** Only if the manager wants heartbeats. */
+  #heartbeatTimer: AgentTimer | undefined;
 
   constructor(options: SessionOptions, connection: SessionConnection) {
     this.#options = options;
@@ -72,12 +77,10 @@ export class Session {
   }
 
   async run(): Promise<SessionOutcome> {
-    const { clock, signal, nodeId, description } = this.#options;
+    const { clock, signal, nodeId, description, helloTimeoutMs } = this.#options;
     const release = onAbort(signal, () => this.abandon("the agent ended the session"));
-    this.#answerTimer = clock.setTimer(SESSION_OPEN_TIMEOUT_MS, () =>
-      this.abandon("no reply to hello"),
-    );
-    this.send({ type: "hello", nodeId, description });
+    this.#answerTimer = clock.setTimer(helloTimeoutMs, () => this.abandon("no reply to hello"));
+    this.send({ type: "hello", nodeId, description, offersHeartbeats: true });
     try {
       for await (const frame of this.#connection.frames) {
         if (this.#outcome !== undefined) break;
@@ -88,6 +91,7 @@ export class Session {
       return this.#outcome ?? this.#lost(textOf(error));
     } finally {
       this.#answerTimer.cancel();
+      this.#heartbeatTimer?.cancel();
       release();
       this.#connection.destroy();
     }
@@ -119,6 +123,7 @@ export class Session {
         if (this.#opened) throw protocolError("accepted twice");
         this.#opened = true;
         this.#answerTimer?.cancel();
+        if (message.wantsHeartbeats === true) this.#scheduleHeartbeat();
         this.#options.onOpened(this, message);
         return;
       case "refused":
@@ -127,8 +132,22 @@ export class Session {
         return;
       default:
         if (!this.#opened) throw protocolError(`${message.type} before accepted`);
+        if (message.type === "status-acknowledged" && message.heartbeat === true)
+          this.#sendHeartbeat();
         this.#options.onMessage(this, message);
     }
+  }
+
+  #sendHeartbeat(): void {
+    if (this.#heartbeatTimer === undefined || this.#outcome !== undefined) return;
+    this.send({ type: "status", sequence: 0, statuses: [], heartbeat: true });
+    this.#scheduleHeartbeat();
+  }
+
+  #scheduleHeartbeat(): void {
+    const { clock, heartbeatGapMs } = this.#options;
+    this.#heartbeatTimer?.cancel();
+    this.#heartbeatTimer = clock.setTimer(heartbeatGapMs(), () => this.#sendHeartbeat());
   }
 
   #lost(reason: string): SessionOutcome {

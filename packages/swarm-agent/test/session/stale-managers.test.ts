@@ -82,3 +82,32 @@ test("an older state is not applied, unless no other manager has a newer one", a
   expect(fake.dialled).toEqual(["m0", "m1", "m0", "m1"].map(id));
   expect(agent.taskStatuses()).toEqual([]);
 });
+
+test("an agent keeps a manager that seems dead until a heartbeat is missing", async () => {
+  const { clock, fake, session } = await setup({ seemsDead: (nodeId) => nodeId === id("m0") });
+  const first = await session(0);
+  first.accept();
+  for (let beat = 0; beat < 10; beat++) {
+    await clock.advance(5_000);
+    first.send(HEARTBEAT);
+  }
+  expect(fake.dialled).toEqual([id("m0")]);
+  await clock.advance(6_000);
+  expect(fake.dialled).toEqual([id("m0"), id("m1")]);
+});
+
+test.each([
+  [true, 3],
+  [undefined, 0],
+])(
+  "an agent sends heartbeats only if its manager wants them: %s",
+  async (wantsHeartbeats, count) => {
+    const { clock, session } = await setup({ swarmSize: () => 64 });
+    const first = await session(0);
+    first.send({ type: "accepted", sessionId: "s", managers: [], wantsHeartbeats });
+    // One answer, and two more because the manager is silent.
+    first.send(HEARTBEAT);
+    await clock.advance(13_000);
+    expect(first.received.filter(({ type }) => type === "status")).toHaveLength(count);
+  },
+);

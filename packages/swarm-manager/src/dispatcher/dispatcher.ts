@@ -22,6 +22,7 @@ import { deepEqual } from "../internal/deep-equal.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import { silentLogger, type Logger } from "../logger.ts";
 import { AssignmentSource } from "./assignments.ts";
+import { LateSessionWatch } from "./late-sessions.ts";
 import type { LeaderPort } from "./leader-port.ts";
 import { DESCRIPTIONS_REPEAT_MS, SESSION_STEPS_PER_TURN_MAX, SESSIONS_MAX } from "./limits.ts";
 import type { SessionChannel, SessionPeer } from "./session-channel.ts";
@@ -102,6 +103,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
   readonly #assignments: AssignmentSource;
   readonly #batcher: StatusBatcher;
   readonly #reporter: SessionReporter;
+  readonly #late: LateSessionWatch;
   readonly #unsubscribe: () => void;
   /** All connections, including those that have not sent `hello` yet. */
   readonly #sessions = new Map<Session, Promise<void>>();
@@ -126,6 +128,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     this.#assignments = new AssignmentSource(() => options.store.view());
     this.#batcher = new StatusBatcher(leader, clock, logger);
     this.#reporter = new SessionReporter({ managerId, leader, clock, stateVersion });
+    this.#late = new LateSessionWatch(options);
     this.#managers = options.managers();
     this.#stateVersion = stateVersionOf(options.store.view());
     this.#unsubscribe = options.store.subscribe((event) => this.#onEvent(event));
@@ -227,8 +230,10 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
       hello.description,
     );
     const { index } = this.#options.store.view();
+    const wantsHeartbeats = hello.offersHeartbeats;
+    if (wantsHeartbeats === true) this.#late.add(session);
     session.accept(
-      { sessionId: this.#options.newId(), managers: this.#managers, index },
+      { sessionId: this.#options.newId(), managers: this.#managers, index, wantsHeartbeats },
       assignments,
     );
     this.#byNode.set(hello.nodeId, session);
@@ -239,6 +244,10 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
 
   report(report: PendingReport): Promise<void> {
     return this.#batcher.add(report);
+  }
+
+  heard(session: Session): void {
+    this.#late.heard(session);
   }
 
   trustOf({ nodeId, peer }: Session): Trust | undefined {
@@ -252,7 +261,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
   ended(session: Session, reason: "bye" | "lost"): void {
     const { nodeId, sessionId } = session;
     if (this.#byNode.get(nodeId) === session) this.#byNode.delete(nodeId);
-    this.#reporter.closed(sessionId, reason);
+    this.#reporter.closed(sessionId, { reason, silentMs: this.#late.remove(session) });
   }
 
   #onEvent(event: ChangeEvent): void {

@@ -13,6 +13,7 @@ import {
 import { ControlError } from "../errors.ts";
 import { requestId } from "../requests.ts";
 import type {
+  LateSessions,
   LeaderPort,
   ReportedStatus,
   SessionClosed,
@@ -26,7 +27,7 @@ export type LeaderCall = keyof LeaderPort;
 
 /** The calls from dispatchers to the leader. */
 export const DISPATCHER_CALLS: {
-  readonly [K in LeaderCall]: { readonly request: Schema<Parameters<LeaderPort[K]>[0]> };
+  readonly [K in LeaderCall]: { readonly request: Schema<Parameters<Required<LeaderPort>[K]>[0]> };
 } = {
   reportStatuses: {
     request: record<Parameters<LeaderPort["reportStatuses"]>[0]>({
@@ -51,6 +52,20 @@ export const DISPATCHER_CALLS: {
       nodeId: requestId,
       sessionId: requestId,
       reason: oneOf(["bye", "lost"]),
+      silentMs: optional(integer(0)),
+    }),
+  },
+  reportLateSessions: {
+    request: record<LateSessions>({
+      managerId: requestId,
+      sessions: list(
+        record<LateSessions["sessions"][number]>({
+          nodeId: requestId,
+          sessionId: requestId,
+          silentMs: integer(0),
+        }),
+        ANNOUNCED_SESSIONS_MAX,
+      ),
     }),
   },
   announceSessions: {
@@ -74,7 +89,7 @@ export const LEADER_CALLS: readonly LeaderCall[] = Object.keys(DISPATCHER_CALLS)
  */
 export function createRemoteLeader(
   call: (method: LeaderCall, params: unknown) => Promise<unknown>,
-): LeaderPort {
+): Required<LeaderPort> {
   const forward =
     (method: LeaderCall) =>
     async (params: unknown): Promise<void> => {
@@ -85,6 +100,7 @@ export function createRemoteLeader(
     sessionOpened: forward("sessionOpened"),
     sessionClosed: forward("sessionClosed"),
     announceSessions: forward("announceSessions"),
+    reportLateSessions: forward("reportLateSessions"),
   };
 }
 
@@ -98,5 +114,7 @@ export async function dispatchLeaderCall(
   method: string,
   params: unknown,
 ): Promise<void> {
-  await createServer(DISPATCHER_CALLS, service, ControlError)(method, params);
+  // The service need not have the optional calls.
+  const handlers = createRemoteLeader(async (name, checked) => service[name]?.(checked as never));
+  await createServer(DISPATCHER_CALLS, handlers, ControlError)(method, params);
 }

@@ -25,6 +25,19 @@ export interface SessionClosed {
   readonly sessionId: string;
   /** `bye`: the agent shut down. `lost`: any other reason. */
   readonly reason: "bye" | "lost";
+  /** For how long the agent had been silent. Absent if it sent no heartbeats, as those of earlier releases. */
+  readonly silentMs?: number | undefined;
+}
+
+/** The sessions of one manager that are late, or were until now. Also sent without any, to show that the manager runs. */
+export interface LateSessions {
+  readonly managerId: string;
+  readonly sessions: readonly {
+    readonly nodeId: string;
+    readonly sessionId: string;
+    /** Time since the agent's last message. 0 if it has answered. */
+    readonly silentMs: number;
+  }[];
 }
 
 /** All sessions of one manager. Sessions that are not listed are closed. */
@@ -47,4 +60,6 @@ export interface LeaderPort {
   sessionOpened(session: SessionOpened): Promise<void>;
   sessionClosed(session: SessionClosed): Promise<void>;
   announceSessions(announcement: SessionsAnnounced): Promise<void>;
+  /** Default: the leader learns only of the end of a session. */
+  reportLateSessions?(report: LateSessions): Promise<void>;
 }

@@ -6,6 +6,7 @@ import { deepEqual } from "../internal/deep-equal.ts";
 import { isTooLarge, writeHalved } from "../internal/write-halved.ts";
 import { RESTARTING_MESSAGE } from "../rules/node-restart.ts";
 import type {
+  LateSessions,
   LeaderPort,
   ReportedStatus,
   SessionClosed,
@@ -20,6 +21,7 @@ export interface SessionObserver {
   sessionOpened(session: Pick<SessionOpened, "managerId" | "nodeId" | "sessionId">): void;
   sessionClosed(session: SessionClosed): void;
   sessionsAnnounced(announcement: SessionsAnnounced): void;
+  sessionsLate?(report: LateSessions): void;
 }
 
 /** Options of {@link createLeaderService}. */
@@ -36,7 +38,7 @@ export interface LeaderServiceOptions {
  * Creates the service that stores the reports of all dispatchers. It can be created on every manager; on followers
  * every call fails with `no-leader`.
  */
-export function createLeaderService(options: LeaderServiceOptions): LeaderPort {
+export function createLeaderService(options: LeaderServiceOptions): Required<LeaderPort> {
   const { store, sessions, now, onAnnounced } = options;
 
   return {
@@ -50,6 +52,10 @@ export function createLeaderService(options: LeaderServiceOptions): LeaderPort {
     },
     sessionClosed: async (session) => {
       sessions.sessionClosed(session);
+      return Promise.resolve();
+    },
+    reportLateSessions: async (report) => {
+      sessions.sessionsLate?.(report);
       return Promise.resolve();
     },
     announceSessions: async (announcement) => {

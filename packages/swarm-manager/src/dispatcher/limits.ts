@@ -103,6 +103,15 @@ export const STATUSES_PER_TRANSACTION_MAX = 200;
 export const REPORT_RETRY_DELAY_MS_MIN = 50;
 export const REPORT_RETRY_DELAY_MS_MAX = 1_000;
 
+/** The step in which the silence of sessions is counted. */
+export const SILENCE_TICK_MS = 500;
+
+/** Silence after which a session is late. Agents send a heartbeat at least every 6 s. */
+export const SESSION_LATE_MS = 7_500;
+
+/** Time between two reports to the leader while no session is late. */
+export const LATE_REPORT_INTERVAL_MS = 2_000;
+
 /** Attempts to report the end of a session. After them a list of all open sessions is sent instead. */
 export const CLOSE_REPORT_ATTEMPTS_MAX = 15;
 

@@ -18,6 +18,8 @@ interface SessionReporterOptions {
   readonly stateVersion?: (() => number) | undefined;
 }
 
+type Ending = Pick<SessionClosed, "reason" | "silentMs">;
+
 interface Entry {
   readonly session: ReportedSession;
   /** Settles when no report about this session is pending. */
@@ -46,11 +48,11 @@ export class SessionReporter {
   }
 
   /** Reports the end of a session. Does nothing for one that was never opened. */
-  closed(sessionId: string, reason: SessionClosed["reason"]): void {
+  closed(sessionId: string, ending: Ending): void {
     const entry = this.#entries.get(sessionId);
     if (entry === undefined) return;
     this.#entries.delete(sessionId);
-    void entry.reported.then(() => this.#reportClosed(entry.session, reason));
+    void entry.reported.then(() => this.#reportClosed(entry.session, ending));
   }
 
   /**
@@ -91,12 +93,12 @@ export class SessionReporter {
   }
 
   /** If many attempts fail, reports all open sessions instead; the ended one is not among them. */
-  async #reportClosed(session: ReportedSession, reason: SessionClosed["reason"]): Promise<void> {
+  async #reportClosed(session: ReportedSession, ending: Ending): Promise<void> {
     const { nodeId, sessionId } = session;
     const { leader, managerId } = this.#options;
     let attempts = 0;
     const isReported = await this.#retryUntilReported(
-      () => leader.sessionClosed({ managerId, nodeId, sessionId, reason }),
+      () => leader.sessionClosed({ managerId, nodeId, sessionId, ...ending }),
       () => ++attempts < CLOSE_REPORT_ATTEMPTS_MAX,
     );
     if (!isReported && this.#announcing === 0) await this.announce();

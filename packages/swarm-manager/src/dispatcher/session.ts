@@ -35,6 +35,8 @@ export interface SessionHooks {
   admit(session: Session, hello: SessionHello): Promise<void>;
   /** Forwards statuses; resolves when there is room for more. */
   report(report: PendingReport): Promise<void>;
+  /** Called for each message of the agent. */
+  heard(session: Session): void;
   trustOf(session: Session): Trust | undefined;
   described(session: Session, description: NodeDescription): void;
   /** Called once when the session ends. `bye`: the agent shut down. */
@@ -97,6 +99,7 @@ export class Session {
     let reason: "bye" | "lost" = "lost";
     try {
       for await (const frame of this.channel.frames) {
+        this.#hooks.heard(this);
         await this.#hooks.turns.pause();
         const message = decodeAgentMessage(frame);
         if (message.type === "bye") {
@@ -163,7 +166,7 @@ export class Session {
     if (message.type === "description") {
       this.#description = message.description;
       this.#hooks.described(this, message.description);
-    } else if (message.type === "status") {
+    } else if (message.type === "status" && message.heartbeat !== true) {
       const { sequence, statuses } = message;
       await this.#hooks.report({
         statuses: statuses.map((status) => ({ nodeId: this.#nodeId, ...status })),

@@ -117,7 +117,13 @@ function* liveness(view: View, node: Node, suspicion: Suspicion | undefined): Ge
   if (suspicion?.outcome === "open" || suspicion?.outcome === "failed") {
     const { startedAtMs: atMs } = suspicion;
     const text = "It does not answer the other nodes in gossip.";
-    yield problem("node-suspected", text, { atMs, advice: [doctor] });
+    const details =
+      suspicion.outcome === "failed"
+        ? [
+            "its tasks get no traffic, but stay while it answers its manager; it may be short of CPU or memory",
+          ]
+        : [];
+    yield problem("node-suspected", text, { atMs, details, advice: [doctor] });
     yield* votesOn(view, node.id, { atMs, ...accusersOf(suspicion) });
   } else yield* votesOn(view, node.id, outage);
   if (outage !== undefined) {

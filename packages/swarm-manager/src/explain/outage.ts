@@ -17,13 +17,16 @@ const CAUSES: Readonly<Record<keyof typeof DOWN_MESSAGES, string>> = {
 /** Why the tasks of a node that is down are not replaced yet. */
 export function heldFinding(view: View, { id, outage }: Node): Finding {
   const node = namedNode(view, id);
-  const text = `Node ${node.name} is down, but its tasks are not replaced yet, because many nodes failed at once.`;
+  const text = `Node ${node.name} is down, but its tasks are not replaced yet, because many nodes have failed or answer late.`;
   const drain = `docker node update --availability drain ${nodeArgument(view, id)}`;
   return problem("replacement-held", text, {
     details: [
-      `the network is the likely cause, so replacement waits ${durationText(HOLD_MS)}, and then goes slowly, node by node`,
+      `the network or an overload is the likely cause, so replacement waits ${durationText(HOLD_MS)}, and then goes slowly, node by node`,
     ],
-    advice: ["Check the network between the nodes.", `Replace its tasks now: \`${drain}\`.`],
+    advice: [
+      "Check the network between the nodes, and their load.",
+      `Replace its tasks now: \`${drain}\`.`,
+    ],
     atMs: outage?.atMs,
     related: [node],
   });

@@ -1,39 +1,20 @@
-import type { Node, SwarmStore, Transaction } from "@waggle/swarm-state";
+import type { Node, SwarmStore } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
 import type { Logger } from "../logger.ts";
-import { wasShutDown } from "../planner/causes.ts";
 import { isHeld } from "../planner/task-facts.ts";
-import { seemsFailed, type NodeFacts } from "./decide.ts";
 import {
-  AT_ONCE_MS,
-  FAILED_SHARE_MAX,
   HOLD_MS,
+  OVERLOADED_RELEASE_INTERVAL_MS,
   RELEASE_ALL_MS,
   RELEASE_INTERVAL_MS,
 } from "./limits.ts";
 import type { OwnTrouble } from "./own-trouble.ts";
 
-/** Whether so many nodes fail at once that the network is the likely cause. Nodes that failed earlier do not count. */
-export function isMassFailure(tx: Transaction, factsOf: (node: Node) => NodeFacts): boolean {
-  let failed = 0;
-  let others = 0;
-  for (const node of tx.list("node")) {
-    if (node.description === undefined) continue;
-    const { status, outage } = node;
-    if (status.state !== "down") {
-      if (seemsFailed(factsOf(node))) failed++;
-      else others++;
-    } else if (!wasShutDown(status)) {
-      if (isHeld(node) || tx.nowMs - (outage?.atMs ?? 0) < AT_ONCE_MS) failed++;
-    }
-  }
-  return failed >= 2 && failed > (failed + others) * FAILED_SHARE_MAX;
-}
-
 interface BrakeOptions {
   readonly store: SwarmStore;
   readonly clock: Clock;
   readonly trouble: OwnTrouble;
+  readonly isOverloaded: () => boolean;
   readonly logger: Logger;
 }
 
@@ -69,11 +50,13 @@ export class Brake {
 
   /** A node stays first until its release is stored, so a failed write is repeated. */
   #advance(): void {
-    const { clock, trouble } = this.#options;
+    const { clock, trouble, isOverloaded } = this.#options;
     const [first] = this.#heldSinceMs;
     if (first === undefined) return;
     const [nodeId, sinceMs] = first;
-    const intervalMs = Math.min(RELEASE_INTERVAL_MS, Math.ceil(RELEASE_ALL_MS / this.#mostHeld));
+    const intervalMs = isOverloaded()
+      ? OVERLOADED_RELEASE_INTERVAL_MS
+      : Math.min(RELEASE_INTERVAL_MS, Math.ceil(RELEASE_ALL_MS / this.#mostHeld));
     const dueAtMs = Math.max(
       sinceMs + HOLD_MS,
       this.#releasedAtMs + intervalMs,

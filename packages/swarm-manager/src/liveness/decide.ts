@@ -1,7 +1,7 @@
 import { DEFAULT_NODE_DOWN_MS, DEFAULT_NODE_RESTART_MS, type NodeState } from "@waggle/swarm-state";
 import { DOWN_MESSAGES } from "../planner/causes.ts";
 import type { GossipState } from "../ports/gossip.ts";
-import type { LivenessOptions } from "./options.ts";
+import { type LivenessOptions, silenceMsOf } from "./options.ts";
 import { RESTARTING_MESSAGE } from "../rules/node-restart.ts";
 
 /** What the leader knows of one node. Times are from the leader's clock. */
@@ -11,6 +11,10 @@ export interface NodeFacts {
   /** Whether the node has ever had a session, also under earlier leaders. */
   readonly described: boolean;
   readonly sessionOpen: boolean;
+  /** For how long its open session has been silent, or 0 if it is not late. Default: its manager does not report that. */
+  readonly sessionSilentMs?: number | undefined;
+  /** When a node without a session last gave a sign of life, if it may only be slow. Default: its process has ended. */
+  readonly heardAtMs?: number | undefined;
   /** When its newest session was opened. `undefined` if this leader does not know of any. */
   readonly sessionOpenedAtMs: number | undefined;
   /** When its last session ended. `undefined` while one is open, or if this leader does not know of any. */
@@ -43,7 +47,7 @@ const KEEP: Verdict = { type: "keep", wakeAtMs: undefined };
 /**
  * Decides whether a node is down. A pure function. Two sources count: the node's session with a manager, and gossip. If
  * only one of them fails, the node is not down yet. It is down when both fail, when its agent has shut down, or after a
- * long time without a session. A node that freezes for a moment keeps its session, and gossip reports it alive again.
+ * long time without a session. A session fails by a long silence, or by the end of the node's process.
  * For a node that restarts, only the time counts.
  */
 export function decideNodeLiveness(
@@ -68,17 +72,38 @@ export function decideNodeLiveness(
     : { type: "down", message: RESTARTING_MESSAGE, isRestart: true };
 }
 
-/** Whether gossip misses the node, and no newer session contradicts that. */
+/** Whether its session is late, or gossip misses the node and no newer session contradicts that. */
 export function seemsFailed(facts: NodeFacts): boolean {
+  if ((facts.sessionSilentMs ?? 0) > 0) return true;
   if (facts.gossip === "alive" || facts.gossip === "left") return false;
   return !facts.sessionOpen || isGossipNewerThanSession(facts);
 }
 
 function decideBySources(facts: NodeFacts, nowMs: number, options: LivenessOptions): Verdict {
-  if ((facts.gossip === "dead" || facts.gossip === "left") && isGossipNewerThanSession(facts)) {
+  const { gossip, heardAtMs = -Infinity } = facts;
+  if (gossip === "left" && isGossipNewerThanSession(facts))
     return decideDeadInGossip(facts, nowMs, options);
-  }
-  if (facts.sessionOpen) return KEEP;
+  const silenceMs = silenceMsOf(options);
+  if (facts.sessionOpen) return decideWithSession(facts, nowMs, silenceMs);
+  const verdict = decideWithoutSession(facts, nowMs, options);
+  if (gossip === "alive" || verdict.type === "keep") return verdict;
+  return downAt(heardAtMs + silenceMs, nowMs, verdict.message);
+}
+
+function decideWithSession(facts: NodeFacts, nowMs: number, silenceMs: number): Verdict {
+  const { gossip, sessionSilentMs } = facts;
+  if (gossip === "alive") return KEEP;
+  const message = gossip === "dead" ? DOWN_MESSAGES.declaredDead : DOWN_MESSAGES.unreachable;
+  if (sessionSilentMs !== undefined)
+    return sessionSilentMs < silenceMs ? KEEP : { type: "down", message };
+  // A manager that reports nothing may not report the end of the session either. A slow node refutes its death in this time.
+  const isDead = gossip === "dead" && isGossipNewerThanSession(facts);
+  return isDead ? downAt(facts.gossipSinceMs + silenceMs, nowMs, message) : KEEP;
+}
+
+function decideWithoutSession(facts: NodeFacts, nowMs: number, options: LivenessOptions): Verdict {
+  if (facts.gossip === "dead" && isGossipNewerThanSession(facts))
+    return decideDeadInGossip(facts, nowMs, options);
   const { gossip, sessionLostAtMs, leadingSinceMs } = facts;
   if (sessionLostAtMs === undefined) {
     // This leader knows of no session. If gossip sees the node alive, its stored state stays.

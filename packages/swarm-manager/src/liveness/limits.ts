@@ -13,6 +13,21 @@ export const NODES_PER_TURN_MAX = 250;
 /** Delay before a failed write is tried again. */
 export const WRITE_RETRY_DELAY_MS = 500;
 
+/** Silence after which a node is down. It leaves time to start the replacements within 15 s. */
+export const SESSION_SILENCE_MS = 13_500;
+
+/** A shortage of CPU makes that at most this many times longer. */
+export const SILENCE_SLOWDOWN_MAX = 4;
+
+/** Silence after which the leader probes a node itself. */
+export const PROBE_AFTER_SILENCE_MS = 11_000;
+
+/** A node may have been silent for this time before it fails. */
+export const HEARTBEAT_GAP_MS = 5_000;
+
+/** Time without a report after which a manager is silent. It sends one every 2 s. */
+export const MANAGER_SILENCE_MS = 4_000;
+
 /** Time without any gossip after which a leader takes itself for cut off. Otherwise two packets arrive per second. */
 export const SILENCE_MS = 2_000;
 
@@ -25,6 +40,21 @@ export const AT_ONCE_MS = 10_000;
 /** If at least two nodes and more than this share of all fail at once, their tasks are held. */
 export const FAILED_SHARE_MAX: number = 1 / 3;
 
+/** The same share holds tasks if at least three nodes fail one after the other within this time, and stay down. */
+export const TRICKLE_MS = 300_000;
+
+/** The time in which replacements are counted for their rate, and for which a node that has answered late counts as slow. */
+export const RATE_WINDOW_MS = 60_000;
+
+/** The share of the nodes whose tasks are replaced in that time without a wait. */
+export const REPLACED_SHARE_MAX = 0.1;
+
+/** The number of such nodes in a small swarm. */
+export const REPLACED_NODES_MIN = 5;
+
+/** If at least two nodes and this share of all are slow, the swarm is overloaded. Silent nodes then keep their tasks. */
+export const SLOW_SHARE_MAX = 0.1;
+
 /** The shortest time for which tasks are held. */
 export const HOLD_MS = 30_000;
 
@@ -33,6 +63,9 @@ export const RELEASE_INTERVAL_MS = 10_000;
 
 /** The interval is shorter if all held nodes would take longer than this. */
 export const RELEASE_ALL_MS = 300_000;
+
+/** The interval while the swarm is overloaded, however many nodes are held. */
+export const OVERLOADED_RELEASE_INTERVAL_MS = 30_000;
 
 /** The shortest value of the settings `nodeDownMs` and `nodeRestartMs` of a swarm. */
 export const NODE_WAIT_MS_MIN = 1_000;

@@ -2,16 +2,27 @@ import type { ChangeEvent, Node, SwarmStore, Transaction } from "@waggle/swarm-s
 import { type Clock, nextTurn } from "../clock.ts";
 import { ControlError } from "../errors.ts";
 import type { SessionObserver } from "../dispatcher/leader-service.ts";
-import type { SessionClosed, SessionOpened, SessionsAnnounced } from "../dispatcher/leader-port.ts";
+import type {
+  LateSessions,
+  SessionClosed,
+  SessionOpened,
+  SessionsAnnounced,
+} from "../dispatcher/leader-port.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { getOrInsert } from "../internal/maps.ts";
 import { writeHalved } from "../internal/write-halved.ts";
 import { silentLogger, type Logger } from "../logger.ts";
 import { ifStorable, wasShutDown } from "../planner/causes.ts";
-import { Brake, isMassFailure } from "./brake.ts";
+import { Brake } from "./brake.ts";
 import { decideNodeLiveness, type NodeFacts, type Verdict } from "./decide.ts";
+import { isOverloaded, replacementsLeft } from "./failures.ts";
 import type { GossipPort, Suspicion } from "../ports/gossip.ts";
-import { NODES_PER_TURN_MAX, NODES_PER_TRANSACTION_MAX, WRITE_RETRY_DELAY_MS } from "./limits.ts";
+import {
+  NODES_PER_TURN_MAX,
+  NODES_PER_TRANSACTION_MAX,
+  PROBE_AFTER_SILENCE_MS,
+  WRITE_RETRY_DELAY_MS,
+} from "./limits.ts";
 import { NodeRecord } from "./node-record.ts";
 import { accusersOf } from "./outage.ts";
 import {
@@ -21,6 +32,7 @@ import {
   type LivenessOptions,
 } from "./options.ts";
 import { OwnTrouble } from "./own-trouble.ts";
+import { SessionHolders } from "./session-holders.ts";
 
 /** Options of {@link createNodeMonitor}. */
 export interface NodeMonitorOptions {
@@ -38,6 +50,7 @@ export interface NodeMonitorOptions {
  * @sealed
  */
 export interface NodeMonitor extends SessionObserver {
+  sessionsLate(report: LateSessions): void;
   /** Call it when this manager becomes the leader. Knowledge from an earlier term is dropped. */
   start(): void;
   /** Call it when this manager is no longer the leader. */
@@ -48,8 +61,6 @@ export interface NodeMonitor extends SessionObserver {
 export function createNodeMonitor(options: NodeMonitorOptions): NodeMonitor {
   return new Monitor(options);
 }
-
-const NONE: ReadonlySet<string> = new Set();
 
 /** Whether the node is a manager: a member of the Raft group, or about to be recorded as one. */
 function isManager(node: Node | undefined): boolean {
@@ -65,10 +76,7 @@ class Monitor implements NodeMonitor {
   readonly #trouble: OwnTrouble;
   readonly #brake: Brake;
   readonly #records = new Map<string, NodeRecord>();
-  /** Managers that have or had sessions. Lets a failed worker skip the search for its sessions as a manager. */
-  readonly #managerIds = new Set<string>();
-  /** For each manager that is dead in gossip, the sessions that it had: their nodes by session id. */
-  readonly #sessionsOfDead = new Map<string, Map<string, string>>();
+  readonly #holders: SessionHolders;
   /** Nodes that are down or restart, but are not stored as such yet. */
   readonly #downIds = new Set<string>();
   /** Nodes that wait for their check, because there were too many for one turn of the event loop. */
@@ -88,7 +96,19 @@ class Monitor implements NodeMonitor {
     this.#times = this.#options;
     this.#logger = logger;
     this.#trouble = new OwnTrouble(clock, gossip, this.#options);
-    this.#brake = new Brake({ store, clock, trouble: this.#trouble, logger });
+    this.#brake = new Brake({
+      store,
+      clock,
+      logger,
+      trouble: this.#trouble,
+      isOverloaded: () => isOverloaded(this.#records, clock.now()),
+    });
+    this.#holders = new SessionHolders({
+      clock,
+      gossip,
+      records: this.#records,
+      onChanged: (nodeIds) => void this.#checkInTurns(nodeIds),
+    });
   }
 
   start(): void {
@@ -111,8 +131,7 @@ class Monitor implements NodeMonitor {
     for (const record of this.#records.values()) record.cancelTimer();
     this.#brake.stop();
     this.#records.clear();
-    this.#managerIds.clear();
-    this.#sessionsOfDead.clear();
+    this.#holders.stop();
     this.#downIds.clear();
     this.#uncheckedIds.clear();
   }
@@ -123,11 +142,12 @@ class Monitor implements NodeMonitor {
     if (this.#open(session.managerId, session)) this.#check(session.nodeId);
   }
 
-  sessionClosed({ nodeId, sessionId, reason }: SessionClosed): void {
+  sessionClosed({ nodeId, sessionId, reason, silentMs = Infinity }: SessionClosed): void {
     this.#requireLeading();
-    for (const sessions of this.#sessionsOfDead.values()) sessions.delete(sessionId);
+    this.#holders.ended(sessionId);
     if (this.#store.view().get("node", nodeId) === undefined) return;
-    this.#recordOf(nodeId).closed(sessionId, reason, this.#clock.now());
+    const nowMs = this.#clock.now();
+    this.#recordOf(nodeId).closed(sessionId, reason, nowMs, nowMs - silentMs);
     if (reason === "lost") this.#gossip.probeNow(nodeId);
     this.#check(nodeId);
   }
@@ -135,15 +155,29 @@ class Monitor implements NodeMonitor {
   sessionsAnnounced({ managerId, sessions }: SessionsAnnounced): void {
     this.#requireLeading();
     this.#requireManager(managerId);
-    this.#closeAllAt(managerId, new Set(sessions.map(({ sessionId }) => sessionId)));
+    this.#holders.add(managerId);
+    this.#holders.closeAll(managerId, new Set(sessions.map(({ sessionId }) => sessionId)));
     const opened = sessions.filter((session) => this.#open(managerId, session));
     void this.#checkInTurns(opened.map(({ nodeId }) => nodeId));
+  }
+
+  sessionsLate({ managerId, sessions }: LateSessions): void {
+    this.#requireLeading();
+    this.#requireManager(managerId);
+    this.#holders.heard(managerId);
+    for (const { nodeId, sessionId, silentMs } of sessions) {
+      this.#records.get(nodeId)?.late(sessionId, silentMs, this.#clock.now());
+      // In a large swarm, the verdict of gossip may take longer than the silence.
+      if (silentMs >= PROBE_AFTER_SILENCE_MS && this.#gossip.stateOf(nodeId) === "alive")
+        this.#gossip.probeNow(nodeId);
+    }
+    void this.#checkInTurns(sessions.map(({ nodeId }) => nodeId));
   }
 
   /** Returns whether the node exists. */
   #open(managerId: string, { nodeId, sessionId }: SessionsAnnounced["sessions"][number]): boolean {
     if (this.#store.view().get("node", nodeId) === undefined) return false;
-    this.#managerIds.add(managerId);
+    this.#holders.add(managerId);
     this.#recordOf(nodeId).opened(sessionId, managerId, this.#clock.now());
     return true;
   }
@@ -160,39 +194,13 @@ class Monitor implements NodeMonitor {
     throw new ControlError("unavailable", `node ${nodeId} is not a manager`);
   }
 
-  /** With `mayReturn`, {@link #reopenAt} can undo it. */
-  #closeAllAt(managerId: string, still: ReadonlySet<string>, mayReturn = false): void {
-    if (!this.#managerIds.has(managerId)) return;
-    const nowMs = this.#clock.now();
-    const closed = new Map<string, string>();
-    for (const [nodeId, record] of this.#records)
-      for (const id of record.closedAt(managerId, still, nowMs)) closed.set(id, nodeId);
-    if (mayReturn) this.#sessionsOfDead.set(managerId, closed);
-    else this.#sessionsOfDead.delete(managerId);
-    void this.#checkInTurns([...closed.values()]);
-  }
-
-  /** A manager that was only slow still has its sessions. It does not report them again, unless it was marked as down. */
-  #reopenAt(managerId: string): void {
-    const sessions = [...(this.#sessionsOfDead.get(managerId) ?? [])];
-    this.#sessionsOfDead.delete(managerId);
-    const living = sessions.filter(([, id]) =>
-      ["alive", "suspect"].includes(this.#gossip.stateOf(id)),
-    );
-    for (const [sessionId, nodeId] of living) this.#open(managerId, { nodeId, sessionId });
-    void this.#checkInTurns(living.map(([, nodeId]) => nodeId));
-  }
-
   /**
    * Closes the sessions of managers that were demoted or removed, since they may not be able to report it themselves.
    */
   #closeAtFormer(managerIds: Iterable<string>): void {
     const view = this.#store.view();
-    for (const managerId of managerIds) {
-      if (isManager(view.get("node", managerId))) continue;
-      this.#closeAllAt(managerId, NONE);
-      this.#managerIds.delete(managerId);
-    }
+    for (const managerId of managerIds)
+      if (!isManager(view.get("node", managerId))) this.#holders.remove(managerId);
   }
 
   #onGossip(nodeId: string): void {
@@ -200,9 +208,7 @@ class Monitor implements NodeMonitor {
     const node = this.#store.view().get("node", nodeId);
     if (node === undefined) return;
     this.#recordOf(nodeId).heard(state, this.#clock.now());
-    // A dead manager cannot report the end of its sessions.
-    if (state === "dead" || state === "left") this.#closeAllAt(nodeId, NONE, state === "dead");
-    else if (this.#sessionsOfDead.has(nodeId)) this.#reopenAt(nodeId);
+    this.#holders.review(nodeId);
     this.#check(nodeId);
     // A node is usually down before gossip declares it dead. Then its outage is completed.
     if (state !== "dead" || node.status.state !== "down") return;
@@ -212,14 +218,14 @@ class Monitor implements NodeMonitor {
 
   #onEvent({ changes, restored }: ChangeEvent): void {
     if (restored) {
-      this.#closeAtFormer(this.#managerIds);
+      this.#closeAtFormer(this.#holders.ids());
       this.#checkAll();
       return;
     }
     for (const { type, object } of changes) {
       if (object.kind === "cluster" && this.#hasNewSettings()) this.#checkAll();
       if (object.kind !== "node") continue;
-      if (this.#managerIds.has(object.id)) this.#closeAtFormer([object.id]);
+      if (this.#holders.has(object.id)) this.#closeAtFormer([object.id]);
       if (type === "delete") this.#forget(object.id);
       else this.#check(object.id);
     }
@@ -264,7 +270,10 @@ class Monitor implements NodeMonitor {
   }
 
   #factsOf(node: Node): NodeFacts {
-    return this.#recordOf(node.id).facts(node, this.#leadingSinceMs);
+    const facts = this.#recordOf(node.id).facts(node, this.#leadingSinceMs, (id) =>
+      this.#holders.isReporting(id),
+    );
+    return this.#gossip.isPortClosed === undefined ? { ...facts, heardAtMs: undefined } : facts;
   }
 
   #decide(node: Node): Verdict {
@@ -281,11 +290,27 @@ class Monitor implements NodeMonitor {
     if (node === undefined) return;
     this.#recordOf(nodeId).stored(node);
     this.#brake.stored(nodeId, node);
+    if (node.status.state === "ready") void this.#askPort(nodeId);
     const verdict = this.#decide(node);
     this.#wake(nodeId, verdict.type === "keep" ? verdict.wakeAtMs : undefined);
     if (verdict.type === "keep") return;
     this.#downIds.add(nodeId);
     void this.#writeDown();
+  }
+
+  /** Finds out whether the process of a missing node has ended. A manager may have its session with itself, and nothing reports that end. */
+  async #askPort(nodeId: string): Promise<void> {
+    const record = this.#recordOf(nodeId);
+    if (record.port !== "unknown" || (record.hasSession && !this.#holders.has(nodeId))) return;
+    if (this.#gossip.stateOf(nodeId) === "alive") return;
+    record.port = "asked";
+    const isClosed = (await this.#gossip.isPortClosed?.(nodeId)) === true;
+    // The node may have returned meanwhile, or this leadership has ended.
+    if (this.#records.get(nodeId)?.port !== "asked") return;
+    record.port = isClosed ? "closed" : "unknown";
+    if (!isClosed) return;
+    this.#holders.review(nodeId);
+    this.#check(nodeId);
   }
 
   #wake(nodeId: string, atMs: number | undefined): void {
@@ -305,10 +330,7 @@ class Monitor implements NodeMonitor {
       for (const id of nodeIds) this.#downIds.delete(id);
       try {
         await writeHalved(nodeIds, (part) =>
-          this.#store.update((tx) => {
-            const isMass = isMassFailure(tx, (node) => this.#factsOf(node));
-            for (const id of part) this.#markDown(tx, id, isMass);
-          }),
+          this.#store.update((tx) => this.#markAllDown(tx, part)),
         );
       } catch (error) {
         for (const id of nodeIds) this.#downIds.add(id);
@@ -323,7 +345,15 @@ class Monitor implements NodeMonitor {
     this.#writing = false;
   }
 
-  #markDown(tx: Transaction, nodeId: string, isMass: boolean): void {
+  #markAllDown(tx: Transaction, nodeIds: readonly string[]): void {
+    let left = replacementsLeft(tx, (node) => this.#factsOf(node));
+    const holdsSilent = isOverloaded(this.#records, this.#clock.now());
+    const mayReplace = (nodeId: string): boolean =>
+      (!holdsSilent || this.#recordOf(nodeId).port === "closed") && left-- > 0;
+    for (const id of nodeIds) this.#markDown(tx, id, mayReplace);
+  }
+
+  #markDown(tx: Transaction, nodeId: string, mayReplace: (nodeId: string) => boolean): void {
     const node = tx.get("node", nodeId);
     if (node === undefined) return;
     const accusers = accusersOf(this.#currentSuspicion(nodeId));
@@ -348,7 +378,7 @@ class Monitor implements NodeMonitor {
       message,
       sessionLostAtMs: this.#factsOf(node).sessionLostAtMs,
       ...accusers,
-      ...(isMass && !wasShutDown({ message }) && { isHeld: true }),
+      ...(!wasShutDown({ message }) && !mayReplace(nodeId) && { isHeld: true }),
     });
     tx.update({ ...node, status: { ...node.status, state: "down", message }, outage });
   }

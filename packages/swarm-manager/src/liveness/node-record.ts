@@ -4,29 +4,43 @@ import type { GossipState } from "../ports/gossip.ts";
 import { SESSIONS_PER_NODE_MAX } from "./limits.ts";
 import { isRestartExpected } from "../rules/node-restart.ts";
 
+interface OpenSession {
+  readonly managerId: string;
+  /** 0 unless its manager reports it as late. */
+  silentMs: number;
+}
+
 /** What the current leader knows of one node. Not stored. */
 export class NodeRecord {
-  /** The manager of each session, by session id, oldest first. */
-  readonly #sessions = new Map<string, string>();
+  /** By session id, oldest first. */
+  readonly #sessions = new Map<string, OpenSession>();
   #openedAtMs: number | undefined;
   #lostAtMs: number | undefined;
+  /** Its last sign of life outside of an open session. */
+  #heardAtMs: number;
   #bye = false;
   #hasHeard = false;
   #gossip: GossipState;
   #gossipSinceMs: number;
   #suspectedAtMs: number | undefined;
   #restartingSinceMs: number | undefined;
+  /** What a connection to its port has shown since its last sign of life. */
+  port: "unknown" | "asked" | "closed" = "unknown";
+  /** When a late session last answered. */
+  answeredLateAtMs: number | undefined;
   /** Cancels the timer for the next decision. */
   cancelTimer: () => void = () => undefined;
 
   constructor(gossip: GossipState, nowMs: number) {
     this.#gossip = gossip;
     this.#gossipSinceMs = nowMs;
+    this.#heardAtMs = nowMs;
   }
 
   opened(sessionId: string, managerId: string, nowMs: number): void {
     if (!this.#sessions.has(sessionId)) this.#openedAtMs = nowMs;
-    this.#sessions.set(sessionId, managerId);
+    this.#sessions.set(sessionId, { managerId, silentMs: 0 });
+    this.port = "unknown";
     this.#lostAtMs = undefined;
     this.#bye = false;
     const oldest = this.#sessions.keys().next().value;
@@ -35,18 +49,37 @@ export class NodeRecord {
     }
   }
 
+  get hasSession(): boolean {
+    return this.#sessions.size > 0;
+  }
+
+  late(sessionId: string, silentMs: number, nowMs: number): void {
+    const session = this.#sessions.get(sessionId);
+    if (session === undefined) return;
+    session.silentMs = silentMs;
+    if (silentMs === 0) this.answeredLateAtMs = nowMs;
+  }
+
   /** `bye` counts even if this leader did not know the session, unless the node has another one. */
-  closed(sessionId: string, reason: "bye" | "lost", nowMs: number): void {
+  closed(sessionId: string, reason: "bye" | "lost", nowMs: number, heardAtMs: number): void {
     const known = this.#sessions.delete(sessionId);
+    this.#heardAtMs = Math.max(this.#heardAtMs, heardAtMs);
     if (this.#sessions.size > 0) return;
     if (reason === "bye") this.#bye = true;
     if (known || reason === "bye") this.#lostAtMs ??= nowMs;
   }
 
   /** Closes the sessions of one manager, except those in `still`. Returns their ids. */
-  closedAt(managerId: string, still: ReadonlySet<string>, nowMs: number): string[] {
-    const gone = [...this.#sessions].filter(([id, at]) => at === managerId && !still.has(id));
-    for (const [id] of gone) this.closed(id, "lost", nowMs);
+  closedAt(
+    managerId: string,
+    still: ReadonlySet<string>,
+    nowMs: number,
+    reportedAtMs: number,
+  ): string[] {
+    const gone = [...this.#sessions].filter(
+      ([id, at]) => at.managerId === managerId && !still.has(id),
+    );
+    for (const [id, { silentMs }] of gone) this.closed(id, "lost", nowMs, reportedAtMs - silentMs);
     return gone.map(([id]) => id);
   }
 
@@ -56,6 +89,10 @@ export class NodeRecord {
     const isSeen = this.#gossip === "suspect" && gossip === "dead" && this.#hasHeard;
     this.#suspectedAtMs = isSeen ? this.#gossipSinceMs : undefined;
     this.#hasHeard = true;
+    if (gossip === "alive") {
+      this.#heardAtMs = nowMs;
+      this.port = "unknown";
+    }
     this.#gossip = gossip;
     this.#gossipSinceMs = nowMs;
   }
@@ -66,11 +103,20 @@ export class NodeRecord {
     else this.#restartingSinceMs = undefined;
   }
 
-  facts(node: Node, leadingSinceMs: number): NodeFacts {
+  facts(
+    node: Node,
+    leadingSinceMs: number,
+    isReporting: (managerId: string) => boolean,
+  ): NodeFacts {
+    const silences = [...this.#sessions.values()]
+      .filter(({ managerId }) => isReporting(managerId))
+      .map(({ silentMs }) => silentMs);
     return {
       state: node.status.state,
       described: node.description !== undefined,
-      sessionOpen: this.#sessions.size > 0,
+      sessionOpen: this.hasSession,
+      sessionSilentMs: silences.length > 0 ? Math.min(...silences) : undefined,
+      heardAtMs: this.port === "closed" ? undefined : this.#heardAtMs,
       sessionOpenedAtMs: this.#openedAtMs,
       sessionLostAtMs: this.#lostAtMs,
       bye: this.#bye,

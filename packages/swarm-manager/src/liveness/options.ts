@@ -1,11 +1,14 @@
 import { clusterOf, DEFAULT_NODE_DOWN_MS, DEFAULT_NODE_RESTART_MS } from "@waggle/swarm-state";
 import type { View } from "@waggle/swarm-state";
 import { invalid } from "../errors.ts";
+import { HEARTBEAT_GAP_MS, SESSION_SILENCE_MS, SILENCE_SLOWDOWN_MAX } from "./limits.ts";
 
 /** After which time the leader marks silent nodes as down. All in milliseconds. Settings of the swarm come first. */
 export interface LivenessOptions {
-  /** For a node whose session ended and that is not alive in gossip. Default 2,500. */
+  /** For a node whose process has ended, counted from the end of its session. Default 2,500. */
   readonly sessionLossGraceMs: number;
+  /** For any other node that is not alive in gossip, counted from its last message. Default 13,500. */
+  readonly sessionSilenceMs?: number;
   /** For a node without a session that is alive in gossip. Default 15,000. */
   readonly sessionAbsenceMs: number;
   /** For a node without session and gossip, counted from the start of a new leader. Default 30,000. */
@@ -17,6 +20,7 @@ export interface LivenessOptions {
 /** Defaults of {@link LivenessOptions}. */
 export const LIVENESS_DEFAULTS: LivenessOptions = {
   sessionLossGraceMs: DEFAULT_NODE_DOWN_MS,
+  sessionSilenceMs: SESSION_SILENCE_MS,
   sessionAbsenceMs: 15_000,
   // Longer than the reconnection of all agents. While there was no leader, their delay between attempts has grown to 8 s, and
   // an attempt with a lost manager takes 3 s.
@@ -49,6 +53,7 @@ export function withSwarmSettings(options: LivenessOptions, view: View): Livenes
   } = cluster?.spec ?? {};
   return {
     sessionLossGraceMs: nodeDownMs,
+    sessionSilenceMs: Math.max(nodeDownMs + HEARTBEAT_GAP_MS, silenceMsOf(options)),
     sessionAbsenceMs: Math.max(nodeDownMs, options.sessionAbsenceMs),
     adoptionGraceMs: Math.max(nodeDownMs, options.adoptionGraceMs),
     restartGraceMs: Math.max(nodeDownMs, nodeRestartMs),
@@ -62,6 +67,14 @@ export function slowedDown(options: LivenessOptions, factor: number): LivenessOp
   return {
     ...options,
     sessionLossGraceMs: Math.max(options.sessionLossGraceMs, factor * sessionLossGraceMs),
+    sessionSilenceMs: Math.max(
+      silenceMsOf(options),
+      Math.min(factor, SILENCE_SLOWDOWN_MAX) * SESSION_SILENCE_MS,
+    ),
     sessionAbsenceMs: Math.max(options.sessionAbsenceMs, factor * sessionAbsenceMs),
   };
+}
+
+export function silenceMsOf(options: LivenessOptions): number {
+  return options.sessionSilenceMs ?? SESSION_SILENCE_MS;
 }

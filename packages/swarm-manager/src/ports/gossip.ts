@@ -36,6 +36,11 @@ export interface GossipPort {
   subscribe(listener: (nodeId: string) => void): () => void;
   /** Probes the node immediately. The result arrives as a state change. */
   probeNow(nodeId: string): void;
+  /**
+   * Whether the node's machine refuses connections to its port, so that the node cannot be merely slow. Must not reject. Default: the
+   * end of its session shows that.
+   */
+  isPortClosed?(nodeId: string): Promise<boolean>;
   /** The open or last suspicion of the node. Default: none is known. */
   suspicionOf?(nodeId: string): Suspicion | undefined;
   /** How many times longer than usual the node may need to answer, because it or this node is short of CPU. Default 1. */

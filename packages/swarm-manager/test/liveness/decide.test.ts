@@ -27,8 +27,11 @@ describe("a node with a session", () => {
     expect(at({ gossip: "suspect", gossipSinceMs: START + 1 }, 1e9).type).toBe("keep");
   });
 
-  test("is down when gossip finds it dead after the session was opened", () => {
-    expect(at({ gossip: "dead", gossipSinceMs: START + 5_000 }, 5_000).type).toBe("down");
+  test("is down only if the session is silent, and gossip misses the node too", () => {
+    const dead = { gossip: "dead", gossipSinceMs: START + 5_000 } as const;
+    expect(at({ ...dead, sessionSilentMs: 13_000 }, 1e9).type).toBe("keep");
+    expect(at({ sessionSilentMs: 13_500 }, 1e9).type).toBe("keep");
+    expect(at({ ...dead, sessionSilentMs: 13_500 }, 13_500).type).toBe("down");
   });
 
   test("is kept if gossip considered it dead before the session was opened", () => {
@@ -52,6 +55,12 @@ describe("a node whose session was lost", () => {
 
   test("is down at once when gossip then finds it dead", () => {
     expect(at({ ...lost, gossip: "dead", gossipSinceMs: START + 10 }, 10).type).toBe("down");
+  });
+
+  test("must also have been silent for long, if it may only be slow", () => {
+    const slow = { ...lost, gossip: "dead", gossipSinceMs: START + 10, heardAtMs: START } as const;
+    expect(at(slow, 10)).toEqual({ type: "keep", wakeAtMs: START + 13_500 });
+    expect(at(slow, 13_500).type).toBe("down");
   });
 
   test("gets more time if gossip sees it alive", () => {

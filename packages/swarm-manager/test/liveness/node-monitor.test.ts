@@ -89,13 +89,6 @@ describe("a worker that is killed", () => {
     await settle();
     expect(statusOf(N1)).toMatch(/^down/);
   });
-
-  test("is down when gossip finds it dead although its session is still open", async () => {
-    await settled();
-    gossip.say(N1, "dead");
-    await settle();
-    expect(statusOf(N1)).toMatch(/^down/);
-  });
 });
 
 describe("a node with a temporary problem", () => {
@@ -352,6 +345,7 @@ describe("a new leader", () => {
 test("a verdict that could not be written is written later, if it still holds", async () => {
   await settled();
   store.stopLeading();
+  close();
   gossip.say(N1, "dead");
   gossip.say(M2, "dead");
   await settle();

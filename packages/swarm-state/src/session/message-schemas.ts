@@ -60,12 +60,14 @@ export const agentMessageSchema: Schema<AgentMessage> = variants<AgentMessage, "
       type: oneOf(["hello"]),
       nodeId: objectId,
       description: nodeDescriptionSchema,
+      offersHeartbeats: optional(flag),
     }),
   },
   status: {
     schema: record<StatusReport>({
       type: oneOf(["status"]),
       sequence: count,
+      heartbeat: optional(flag),
       statuses: list(
         record<StatusReport["statuses"][number]>({ taskId: objectId, status: taskStatusSchema }),
         SESSION_ITEMS_MAX,
@@ -91,6 +93,7 @@ export const dispatcherMessageSchema: Schema<DispatcherMessage> = variants<
       sessionId: shortText,
       index: optional(count),
       managers: peers,
+      wantsHeartbeats: optional(flag),
     }),
   },
   refused: {

@@ -8,6 +8,8 @@ export interface SessionHello {
   readonly type: "hello";
   readonly nodeId: string;
   readonly description: NodeDescription;
+  /** Whether the agent sends heartbeats if the manager wants them. Absent from earlier releases. */
+  readonly offersHeartbeats?: boolean | undefined;
 }
 
 /** New task statuses, agent → manager. Repeated until acknowledged. */
@@ -16,6 +18,8 @@ export interface StatusReport {
   /** Increases by one per report in a session. */
   readonly sequence: number;
   readonly statuses: readonly { readonly taskId: string; readonly status: TaskStatus }[];
+  /** Whether this report only shows that the agent runs. It then has the sequence 0 and no statuses, and is not acknowledged. */
+  readonly heartbeat?: boolean | undefined;
 }
 
 /** The node's description changed, agent → manager. */
@@ -50,6 +54,8 @@ export interface SessionAccepted {
   readonly managers: readonly ManagerPeer[];
   /** The last log index that the manager has applied. Absent from earlier releases. */
   readonly index?: number | undefined;
+  /** Whether the manager takes the agent's offer of heartbeats. */
+  readonly wantsHeartbeats?: boolean | undefined;
 }
 
 /** A manager that the agent can connect to. */

@@ -9,7 +9,7 @@ import { createSwimDriver, type SwimDriver } from "@waggle/gossip-swim/driver";
 import type { GossipPort, Silence, Suspicion } from "@waggle/swarm-manager";
 import { onAbort, sleep } from "@waggle/swarm-state/internal";
 import type { Address } from "@waggle/transport";
-import { messageOf } from "../../base/errors.ts";
+import { codeOf, messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
 import type { Platform } from "../../base/platform.ts";
 import { type Family, Registry } from "../../base/registry.ts";
@@ -22,10 +22,15 @@ import { recordSuspicions } from "./suspicion-log.ts";
 /** As `Silence.endedAgoMs` defines it. */
 const SILENCE_MS = 2_000;
 
-/** Gossip that is slowed down sends fewer packets, so a silence is shorter by this factor. */
-function slowdownOf(driver: SwimDriver, nodeId = driver.name): number {
+function slowdownOf(driver: SwimDriver, nodeId: string): number {
   const isSlow = nodeId !== driver.name && driver.member(nodeId)?.isSlow === true;
   return isSlow ? profileConfig("lan").healthFactorMax : (driver.counts().slowdown ?? 1);
+}
+
+/** How many times fewer packets than usual this node gets. A silence counts as shorter by this factor. */
+function rarityOf(driver: SwimDriver): number {
+  const { slowdown = 1, stretch } = driver.counts();
+  return Math.max(slowdown, stretch);
 }
 
 /** Passes the packets of gossip to the driver, and notes their times. Returns `GossipPort.silence`. */
@@ -37,12 +42,12 @@ function receivePackets(network: NodeNetwork, driver: SwimDriver): () => Silence
   network.onDatagram((from, data) => {
     const nowMs = now();
     const silentMs = nowMs - heardAtMs;
-    if (silentMs >= SILENCE_MS && silentMs >= SILENCE_MS * slowdownOf(driver)) endedAtMs = nowMs;
+    if (silentMs >= SILENCE_MS && silentMs >= SILENCE_MS * rarityOf(driver)) endedAtMs = nowMs;
     heardAtMs = nowMs;
     driver.handleDatagram(from, data);
   });
   return () => ({
-    currentMs: (now() - heardAtMs) / slowdownOf(driver),
+    currentMs: (now() - heardAtMs) / rarityOf(driver),
     endedAgoMs: now() - endedAtMs,
   });
 }
@@ -59,14 +64,7 @@ async function keepJoined(
   { seeds, logger, platform }: GossipNetworkOptions,
   signal: AbortSignal,
 ): Promise<void> {
-  let companion: string | undefined;
-  const isAlone = (): boolean => {
-    // Saves a pass through all members.
-    if (companion !== undefined && driver.member(companion)?.state === "alive") return false;
-    const members = driver.members();
-    companion = members.find(({ name, state }) => name !== driver.name && state === "alive")?.name;
-    return companion === undefined;
-  };
+  const isAlone = (): boolean => driver.counts().members.alive <= 1;
   let wake = (): void => undefined;
   driver.subscribe(() => wake());
   onAbort(signal, () => wake());
@@ -84,14 +82,16 @@ async function keepJoined(
 }
 
 /**
- * Settings of the swarm's gossip. It detects failures faster than the default: the swarm replaces a node's tasks only
- * after this, and is usually small. At rest, a node probes its successor each second, and another member every 5 s.
+ * Settings of the swarm's gossip. It detects failures faster than the default: a verdict only takes traffic away,
+ * which can be undone. At rest, a node of a small swarm probes its successor each second, and another member every 5 s.
  * Joins may spread slowly, because the managers learn of them from the nodes themselves. Compression would take a fifth of
  * the CPU time, and save no packet.
  */
 const SWARM_GOSSIP = {
   suspicionScaleMin: 2,
   restingProbeRounds: 5,
+  rareProbesFrom: 128,
+  localSuspicions: true,
   joinGossipRounds: 8,
   compressFromBytes: Infinity,
 };
@@ -105,6 +105,8 @@ export interface GossipNetworkOptions {
   readonly network: NodeNetwork;
   /** Addresses of other nodes. */
   readonly seeds: () => readonly Address[];
+  /** Ids of the managers, which distribute the news of a large swarm. Default: none. */
+  readonly managerIds?: () => readonly string[];
   /** What this node announces at first. Default: nothing. */
   readonly meta?: Uint8Array | undefined;
   /** The folders whose free space counts in the load of this node. Default: none. */
@@ -152,6 +154,7 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
     meta: options.meta,
     incarnation: incarnationAt(clock.now()),
     config: SWARM_GOSSIP,
+    hooks: { distributors: () => options.managerIds?.().toSorted() ?? [] },
     metrics,
     // The driver needs timers that are never early. Those of Node count whole milliseconds.
     clock: { now: clock.awake, setTimer: (ms, run) => clock.setTimer(Math.ceil(ms) + 1, run) },
@@ -193,14 +196,14 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
       if (driver.status() === "running") driver.update({ meta });
     },
     probeNow: (id) => void driver.probeNow(id),
+    isPortClosed: (id) => isPortClosed(platform, driver.member(id)),
     ...suspicions,
     silence,
     slowdown: (id) => slowdownOf(driver, id),
     metrics: metrics.families,
     summary: () => {
-      const members = { alive: 0, suspect: 0, dead: 0, left: 0 };
-      for (const { state } of driver.members()) members[state] += 1;
-      return { health: driver.counts().health, members };
+      const { health, members } = driver.counts();
+      return { health, members };
     },
     loads: () => exchange.loads(),
     leave: (signal) => driver.leave({ signal }),
@@ -209,6 +212,11 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
       driver.stop();
     },
   };
+}
+
+async function isPortClosed({ network }: Platform, member: Member | undefined): Promise<boolean> {
+  const error = member && (await network.probe(member.address).then(() => undefined, codeOf));
+  return error === "ECONNREFUSED";
 }
 
 function membersOf(

@@ -1,0 +1,136 @@
+// Slow nodes keep their tasks, and failed ones lose them in time. Users change nothing here, so each move has a known cause.
+import { createRandom, type Random } from "@waggle/simkit";
+import { createSimulatedSwarm, type SimulatedSwarm } from "../../src/testing/index.ts";
+import { findDifference } from "./convergence.ts";
+import { beginShortage } from "./shortage.ts";
+import { StateChecker } from "./state-checker.ts";
+import type { SwarmOutcome } from "./swarm-simulation.ts";
+
+/** The share of swarms that are large enough for batches and local suspicions. They take much longer. */
+const LARGE_SHARE = 0.04;
+const CONVERGENCE_MS = 240_000;
+/** After a shortage, the leader may still mark a node as down within this time. */
+const AFTERMATH_MS = 15_000;
+/** By the kind of failure. */
+const REPLACED_WITHIN_MS = { process: 3_500, power: 15_000 };
+
+class Run {
+  readonly coverage = new Map<string, number>();
+  readonly #swarm: SimulatedSwarm;
+  readonly #random: Random;
+
+  constructor(swarm: SimulatedSwarm, random: Random) {
+    this.#swarm = swarm;
+    this.#random = random;
+  }
+
+  async go(): Promise<void> {
+    const [swarm, random] = [this.#swarm, this.#random];
+    const Mode = { Replicated: { Replicas: swarm.hosts.length } };
+    const TaskTemplate = { ContainerSpec: { Image: "nginx" } };
+    const EndpointSpec = { Ports: [{ TargetPort: 80, PublishedPort: 8080 }] };
+    const spec = { Name: "web", TaskTemplate, Mode, EndpointSpec };
+    await swarm.settle(swarm.host(1).client.services.create(spec));
+    await this.#converge();
+    await swarm.advance(random.range(0, 5_000));
+    if (random.chance(0.3)) await this.#loseWorker(random.pick(["process", "power"] as const));
+    const before = this.#running();
+    const hasPartition = random.chance(0.25);
+    await this.#starve(hasPartition);
+    await this.#converge();
+    const moved = before.filter((id) => !this.#running().includes(id));
+    // A node that is slow and then cut off may be silent for too long.
+    if (moved.length > 0 && !hasPartition) throw new Error(`${moved.length} healthy tasks moved`);
+  }
+
+  async #loseWorker(kind: "process" | "power"): Promise<void> {
+    const swarm = this.#swarm;
+    const host = swarm.hosts.at(-1)!;
+    this.#count(`loss of a ${kind}`);
+    // Its manager must not see the end of the connection.
+    if (kind === "power") swarm.cutOff(host);
+    else host.crash(kind);
+    await swarm.advance(REPLACED_WITHIN_MS[kind]);
+    const elsewhere = swarm.hosts.slice(0, -1).flatMap(({ tasks }) => tasks.running());
+    if (elsewhere.length < swarm.hosts.length) throw new Error(`no replacement in time: ${kind}`);
+    host.crash("power");
+    swarm.network.heal();
+    await swarm.settle(host.start());
+    await this.#converge();
+  }
+
+  async #starve(hasPartition: boolean): Promise<void> {
+    const [swarm, random] = [this.#swarm, this.#random];
+    const { hosts, network } = swarm;
+    const some = () => random.shuffle(hosts).slice(random.integer(hosts.length));
+    const slow = some();
+    const lagMs = random.range(300, 4_000);
+    this.#count(slow.includes(swarm.leader!) ? "shortage with the leader" : "shortage");
+    swarm.record("run", `${slow.map(({ name }) => name).join()} are ${lagMs.toFixed(0)} ms late`);
+    const end = beginShortage(swarm, slow, lagMs);
+    if (random.chance(0.3)) {
+      this.#count("packet loss");
+      const share = random.range(0.01, 0.2);
+      for (const to of some()) for (const from of hosts) network.lose(from, to, share);
+    }
+    await swarm.advance(random.range(5_000, 40_000));
+    if (hasPartition) {
+      this.#count("partition");
+      const side = some();
+      for (const a of hosts)
+        for (const b of hosts) if (side.includes(a) !== side.includes(b)) network.cut(a, b);
+      await swarm.advance(random.range(1_000, 25_000));
+    }
+    end();
+    network.heal();
+    await swarm.advance(AFTERMATH_MS);
+  }
+
+  /** Until all tasks run, and get their traffic. */
+  async #converge(): Promise<void> {
+    const endMs = this.#swarm.nowMs + CONVERGENCE_MS;
+    for (;;) {
+      await this.#swarm.advance(1_000);
+      const difference = findDifference(this.#swarm);
+      if (difference === undefined) return;
+      if (this.#swarm.nowMs > endMs) throw new Error(`not converged: ${difference}`);
+    }
+  }
+
+  #running(): string[] {
+    return this.#swarm.hosts.flatMap(({ tasks }) => tasks.running());
+  }
+
+  #count(what: string): void {
+    this.coverage.set(what, (this.coverage.get(what) ?? 0) + 1);
+    this.#swarm.record("run", what);
+  }
+}
+
+/** Runs one seed: any share of a swarm is suddenly short of CPU, with lost packets, partitions and failed workers. */
+export async function runShortageSeed(seed: number): Promise<SwarmOutcome> {
+  const random = createRandom(seed).fork("shortage");
+  const violations: string[] = [];
+  const fail = (text: string): void => void violations.push(text);
+  let record: (what: string) => void = () => undefined;
+  const checker = new StateChecker({ record: (what) => record(what), fail });
+  const swarm = await createSimulatedSwarm({
+    seed,
+    managers: random.pick([1, 3]),
+    workers: random.chance(LARGE_SHARE) ? 34 : 2 + random.integer(6),
+    onApplied: (event, view) => checker.onApplied(event, view),
+  });
+  record = (what) => swarm.record("state", what);
+  const run = new Run(swarm, random);
+  await run.go().catch((error: unknown) => fail(String(error)));
+  const facts = { digest: swarm.digest(), coverage: run.coverage, trace: swarm.trace };
+  const [violation] = violations;
+  return violation === undefined
+    ? { ok: true, events: checker.index, facts }
+    : { ok: false, violation, facts };
+}
+
+/** The same as lines of text. */
+export async function traceShortageSeed(seed: number): Promise<string[]> {
+  return [...(await runShortageSeed(seed)).facts.trace];
+}

@@ -1,0 +1,96 @@
+import type { Clock } from "../clock.ts";
+import type { LeaderPort } from "./leader-port.ts";
+import { LATE_REPORT_INTERVAL_MS, SESSION_LATE_MS, SILENCE_TICK_MS } from "./limits.ts";
+
+interface Watched {
+  readonly nodeId: string;
+  readonly sessionId: string;
+}
+
+interface LateSessionWatchOptions {
+  readonly managerId: string;
+  readonly leader: Pick<LeaderPort, "reportLateSessions">;
+  readonly clock: Clock;
+}
+
+/** Measures how long each agent has been silent, and reports the late ones to the leader. */
+export class LateSessionWatch {
+  readonly #options: LateSessionWatchOptions;
+  /** The first tick after the last message of each session, oldest first. */
+  readonly #heardAtMs = new Map<Watched, number>();
+  /** Sessions that the leader may take for late. */
+  readonly #reported = new Set<Watched>();
+  /** The sum of all ticks. Not a clock: a manager that is frozen or slow must not blame its agents for that time. */
+  #tickedMs = 0;
+  #reportedAtMs = -Infinity;
+  #isReporting = false;
+  #cancelTimer: (() => void) | undefined;
+
+  constructor(options: LateSessionWatchOptions) {
+    this.#options = options;
+  }
+
+  /** Call it for a new session whose agent sends heartbeats. */
+  add(session: Watched): void {
+    this.#heardAtMs.set(session, this.#tickedMs + SILENCE_TICK_MS);
+    if (this.#cancelTimer === undefined) this.#schedule();
+  }
+
+  heard(session: Watched): void {
+    if (this.#heardAtMs.delete(session)) this.add(session);
+  }
+
+  /** Returns how long the session had been silent, if it was watched. */
+  remove(session: Watched): number | undefined {
+    if (!this.#heardAtMs.has(session)) return undefined;
+    const silentMs = this.#silenceOf(session);
+    this.#heardAtMs.delete(session);
+    this.#reported.delete(session);
+    if (this.#heardAtMs.size === 0) {
+      this.#cancelTimer?.();
+      this.#cancelTimer = undefined;
+    }
+    return silentMs;
+  }
+
+  #silenceOf(session: Watched): number {
+    return Math.max(0, this.#tickedMs - (this.#heardAtMs.get(session) ?? Infinity));
+  }
+
+  #isLate(session: Watched): boolean {
+    return this.#silenceOf(session) >= SESSION_LATE_MS;
+  }
+
+  #schedule(): void {
+    this.#cancelTimer = this.#options.clock.setTimer(SILENCE_TICK_MS, () => {
+      this.#tickedMs += SILENCE_TICK_MS;
+      this.#schedule();
+      if (!this.#isReporting) void this.#report();
+    });
+  }
+
+  async #report(): Promise<void> {
+    const { leader, managerId, clock } = this.#options;
+    for (const session of this.#heardAtMs.keys()) {
+      if (!this.#isLate(session)) break;
+      this.#reported.add(session);
+    }
+    if (this.#reported.size === 0 && clock.now() - this.#reportedAtMs < LATE_REPORT_INTERVAL_MS)
+      return;
+    this.#reportedAtMs = clock.now();
+    const answered = [...this.#reported].filter((session) => !this.#isLate(session));
+    const sessions = Array.from(this.#reported, (session) => ({
+      nodeId: session.nodeId,
+      sessionId: session.sessionId,
+      silentMs: this.#isLate(session) ? this.#silenceOf(session) : 0,
+    }));
+    this.#isReporting = true;
+    try {
+      await leader.reportLateSessions?.({ managerId, sessions });
+      for (const session of answered) this.#reported.delete(session);
+    } catch {
+      // The next tick reports again. A leader of an earlier release refuses the call, and decides by gossip.
+    }
+    this.#isReporting = false;
+  }
+}

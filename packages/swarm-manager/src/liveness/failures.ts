@@ -1,0 +1,45 @@
+import type { Node, Transaction } from "@waggle/swarm-state";
+import { wasShutDown } from "../planner/causes.ts";
+import { isHeld } from "../planner/task-facts.ts";
+import { type NodeFacts, seemsFailed } from "./decide.ts";
+import {
+  AT_ONCE_MS,
+  FAILED_SHARE_MAX,
+  RATE_WINDOW_MS,
+  REPLACED_NODES_MIN,
+  REPLACED_SHARE_MAX,
+  SLOW_SHARE_MAX,
+  TRICKLE_MS,
+} from "./limits.ts";
+import type { NodeRecord } from "./node-record.ts";
+
+/**
+ * How many more nodes may have their tasks replaced now. None may if so many fail that the network or an overload is the likely
+ * cause. Nodes that failed long ago do not count.
+ */
+export function replacementsLeft(tx: Transaction, factsOf: (node: Node) => NodeFacts): number {
+  const counts = { healthy: 0, atOnce: 0, earlier: 0, replaced: 0 };
+  for (const node of tx.list("node")) {
+    if (node.description === undefined) continue;
+    const { status, outage } = node;
+    const agoMs = outage === undefined || wasShutDown(outage) ? Infinity : tx.nowMs - outage.atMs;
+    if (agoMs < RATE_WINDOW_MS && outage?.isHeld !== true) counts.replaced++;
+    if (status.state !== "down") counts[seemsFailed(factsOf(node)) ? "atOnce" : "healthy"]++;
+    else if (isHeld(node) || agoMs < AT_ONCE_MS) counts.atOnce++;
+    else if (agoMs < TRICKLE_MS) counts.earlier++;
+  }
+  const { healthy, atOnce, earlier, replaced } = counts;
+  const areMany = (failed: number, least: number): boolean =>
+    failed >= least && failed > (failed + healthy) * FAILED_SHARE_MAX;
+  if (areMany(atOnce, 2) || areMany(atOnce + earlier, 3)) return 0;
+  const share = Math.ceil((healthy + atOnce + earlier) * REPLACED_SHARE_MAX);
+  return Math.max(REPLACED_NODES_MIN, share) - replaced;
+}
+
+/** Whether many nodes have just answered late. Silent ones are then likely to answer too, and replacements would add load. */
+export function isOverloaded(records: ReadonlyMap<string, NodeRecord>, nowMs: number): boolean {
+  let slow = 0;
+  for (const { answeredLateAtMs = -Infinity } of records.values())
+    if (nowMs - answeredLateAtMs < RATE_WINDOW_MS) slow++;
+  return slow >= Math.max(2, records.size * SLOW_SHARE_MAX);
+}

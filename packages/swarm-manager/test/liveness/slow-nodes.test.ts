@@ -1,0 +1,125 @@
+import { describe, expect, test } from "vitest";
+import { createNodeMonitor } from "../../src/index.ts";
+import { createFakeGossip } from "../support/fake-gossip.ts";
+import { createManualClock } from "../support/manual-clock.ts";
+import { create, openStore } from "../support/open-store.ts";
+import { idOf, managerNode, node } from "../support/samples.ts";
+
+const managerId = idOf("m1");
+
+/** A leader that has led for long. All nodes have their session with one other manager. */
+async function lead(workers: number) {
+  const clock = createManualClock();
+  const store = openStore(() => clock.now());
+  const killed = new Set<string>();
+  const isPortClosed = (id: string) => Promise.resolve(killed.has(id));
+  const gossip = Object.assign(createFakeGossip(), { isPortClosed });
+  const monitor = createNodeMonitor({ store, clock, gossip });
+  const nodes = Array.from({ length: workers }, (_, at) => node(`w${at}x`));
+  await create(store, managerNode("m1", 1), ...nodes);
+  const ids = nodes.map(({ id }) => id);
+  const sessionOf = (nodeId: string) => ({ managerId, nodeId, sessionId: nodeId });
+  monitor.start();
+  for (const id of [managerId, ...ids]) monitor.sessionOpened(sessionOf(id));
+  await clock.advance(60_000);
+  const report = (some: readonly string[], silentMs: number) =>
+    monitor.sessionsLate({
+      managerId,
+      sessions: some.map((id) => ({ ...sessionOf(id), silentMs })),
+    });
+  const close = (id: string) =>
+    monitor.sessionClosed({ ...sessionOf(id), reason: "lost", silentMs: 0 });
+  const losePower = async (...some: string[]) => {
+    for (const id of some) gossip.say(id, "dead");
+    report(some, 13_500);
+    await clock.advance(1);
+  };
+  const stateOf = (id: string) => {
+    const { status, outage } = store.view().get("node", id)!;
+    return outage?.isHeld === true ? "held" : status.state;
+  };
+  return { clock, gossip, ids, first: ids[0]!, killed, report, close, losePower, stateOf };
+}
+
+test("a node that is dead in gossip stays until its session is silent too", async () => {
+  const { clock, gossip, first, report, losePower, stateOf } = await lead(3);
+  gossip.say(first, "dead");
+  for (let count = 0; count < 30; count++) {
+    report([], 0);
+    await clock.advance(2_000);
+  }
+  expect(stateOf(first)).toBe("ready");
+  await losePower(first);
+  expect(stateOf(first)).toBe("down");
+});
+
+test("a session at a manager that has stopped reporting does not keep a dead node for ever", async () => {
+  const { clock, gossip, first, report, stateOf } = await lead(3);
+  report([], 0);
+  gossip.say(first, "dead");
+  await clock.advance(13_499);
+  expect(stateOf(first)).toBe("ready");
+  await clock.advance(1);
+  expect([managerId, first].map(stateOf)).toEqual(["ready", "down"]);
+});
+
+test.each([
+  ["closed", 2_500],
+  ["open", 13_500],
+])("a missing node without a session whose port is %s is down after %i ms", async (port, ms) => {
+  const { clock, gossip, first, killed, close, stateOf } = await lead(3);
+  if (port === "closed") killed.add(first);
+  close(first);
+  gossip.say(first, "suspect");
+  await clock.advance(ms - 1);
+  expect(stateOf(first)).toBe("ready");
+  await clock.advance(1);
+  expect(stateOf(first)).toBe("down");
+});
+
+test("a manager that is dead in gossip keeps its sessions while it reports", async () => {
+  const { clock, gossip, first, report, stateOf } = await lead(3);
+  for (let count = 0; count < 30; count++) {
+    report([], 0);
+    gossip.say(managerId, "dead");
+    await clock.advance(2_000);
+  }
+  await clock.advance(11_499);
+  expect([managerId, first].map(stateOf)).toEqual(["ready", "ready"]);
+  await clock.advance(1);
+  expect([managerId, first].map(stateOf)).toEqual(["down", "ready"]);
+});
+
+describe("the brake", () => {
+  test("holds when verdicts trickle in", async () => {
+    const { clock, ids, losePower, stateOf } = await lead(8);
+    for (const id of ids.slice(0, 4)) {
+      await clock.advance(40_000);
+      await losePower(id);
+    }
+    expect(ids.slice(0, 4).map(stateOf)).toEqual(["down", "down", "down", "held"]);
+  });
+
+  test("lets a tenth of the nodes pass in a minute", async () => {
+    const { clock, ids, losePower, stateOf } = await lead(99);
+    await losePower(...ids.slice(0, 12));
+    expect(ids.filter((id) => stateOf(id) === "down")).toHaveLength(10);
+    await clock.advance(60_000);
+    await losePower(ids[12]!);
+    expect(ids.filter((id) => stateOf(id) === "down")).toHaveLength(13);
+  });
+
+  test("is slower while many sessions answer late, but not for a killed process", async () => {
+    const { clock, gossip, ids, first, killed, report, close, losePower, stateOf } = await lead(19);
+    const silent = ids.slice(1, 3);
+    report(ids.slice(-2), 0);
+    await losePower(...silent);
+    killed.add(first);
+    close(first);
+    gossip.say(first, "dead");
+    await clock.advance(2_500);
+    expect([first, ...silent].map(stateOf)).toEqual(["down", "held", "held"]);
+    await clock.advance(55_000);
+    expect(silent.map(stateOf)).toEqual(["down", "held"]);
+  });
+});
