@@ -1,5 +1,5 @@
 // `npm run bench`: measures how fast swarms react, and how fast their containers communicate. See docs/BENCHMARKS.md.
-//   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,deaths,endpoints,networks,relay,routes,dashboard,deploy,volumes,points,small,idle,workers,thousand,memory] [--rounds 5] [--agents COUNT] [--megabytes SIZE] [--quick] [--json]
+//   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,deaths,endpoints,networks,relay,routes,dashboard,deploy,volumes,points,small,idle,workers,thousand,memory] [--rounds 5] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
@@ -66,7 +66,7 @@ const parts = new Map<string, Part>([
   ["thousand", { measure: measureThousand, missing: missingForThousand, isLong: true }],
   ["memory", { measure: measureMemory, missing: missingForMemory, isLong: true }],
 ]);
-const USAGE = `usage: npm run bench [-- --only ${[...parts.keys()].join()}] [--rounds COUNT] [--agents COUNT] [--megabytes SIZE] [--quick] [--json]`;
+const USAGE = `usage: npm run bench [-- --only ${[...parts.keys()].join()}] [--rounds COUNT] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--quick] [--json]`;
 const usualParts = [...parts].flatMap(([name, { isLong }]) => (isLong === true ? [] : [name]));
 
 function parse() {
@@ -75,6 +75,8 @@ function parse() {
       only: { type: "string", default: usualParts.join(",") },
       rounds: { type: "string", default: "5" },
       agents: { type: "string" },
+      killed: { type: "string" },
+      rest: { type: "string" },
       megabytes: { type: "string" },
       quick: { type: "boolean", default: false },
       json: { type: "boolean", default: false },
@@ -84,10 +86,15 @@ function parse() {
   const unknown = only.find((name) => !parts.has(name));
   if (unknown !== undefined) throw new RangeError(`--only does not know "${unknown}"`);
   const rounds = countOf("--rounds", values.rounds);
-  const agents = values.agents === undefined ? undefined : countOf("--agents", values.agents);
-  const megabytes =
-    values.megabytes === undefined ? undefined : countOf("--megabytes", values.megabytes);
-  return { only, rounds, agents, megabytes, quick: values.quick, json: values.json };
+  const optional = (name: "agents" | "killed" | "rest" | "megabytes"): number | undefined =>
+    values[name] === undefined ? undefined : countOf(`--${name}`, values[name]);
+  const sizes = {
+    agents: optional("agents"),
+    killed: optional("killed"),
+    restSeconds: optional("rest"),
+    megabytes: optional("megabytes"),
+  };
+  return { only, rounds, sizes, quick: values.quick, json: values.json };
 }
 
 function countOf(option: string, text: string): number {
@@ -96,7 +103,7 @@ function countOf(option: string, text: string): number {
   throw new RangeError(`${option} takes a whole number above 0`);
 }
 
-const { agents, json, megabytes, only, quick, rounds } = parseOrExit(USAGE, parse);
+const { json, only, quick, rounds, sizes } = parseOrExit(USAGE, parse);
 const say = (text: string): void => {
   if (!json) console.log(text);
 };
@@ -104,8 +111,7 @@ const reports: Report[] = [];
 for (const [name, { measure, missing }] of parts) {
   if (!only.includes(name)) continue;
   const reason = missing?.();
-  if (reason === undefined)
-    reports.push(await measure({ rounds, agents, megabytes, isQuick: quick, say }));
+  if (reason === undefined) reports.push(await measure({ ...sizes, rounds, isQuick: quick, say }));
   else console.error(`skipped ${name}: ${reason}`);
 }
 if (json) {

@@ -7,20 +7,17 @@ import { watchDowns } from "./watch-downs.ts";
 import { takeNotes } from "./workers/notes.ts";
 import { MANAGERS } from "./workers/watched-swarm.ts";
 
-/** The start of a program blocks all nodes of its process. */
-const TASKS_AT_ONCE = 25;
-
 export function missingForThousand(): string | undefined {
   return missingForHosts({ engines: false, programs: { curl: "curl" } });
 }
 
-/** Whole nodes, many in each process, join, run a service, rest for 10 minutes, and lose a tenth of their number. */
-export async function measureThousand({ agents, isQuick, say }: PartOptions): Promise<Report> {
+/** Whole nodes, many in each process, join, start all their tasks at once, rest, and lose some of their number. */
+export async function measureThousand(options: PartOptions): Promise<Report> {
+  const { agents, isQuick, say, restSeconds = isQuick ? 60 : 600 } = options;
   const count = agents ?? (isQuick ? 20 : 1_000);
-  const minutes = isQuick ? 1 : 10;
   await using opened = new AsyncDisposableStack();
   say(`starting ${MANAGERS} managers and ${count} workers`);
-  const swarm = await CrowdedSwarm.start(count, opened);
+  const swarm = await CrowdedSwarm.start(count, options.killed ?? Math.ceil(count / 10), opened);
   const downs = watchDowns(swarm.api);
 
   const { figures, rows, note } = takeNotes(say);
@@ -40,6 +37,7 @@ export async function measureThousand({ agents, isQuick, say }: PartOptions): Pr
     const verdicts = `${dead} dead in gossip, ${downs() - killed} down`;
     const accused = sum(metric("swim_accused_total"));
     note(`${name}: false verdicts so far`, `${verdicts}; ${accused} accusations`);
+    note(`${name}: healthy tasks replaced so far`, String(await swarm.replacedOnLiving()));
   };
 
   const joined = swarm.join(say);
@@ -48,8 +46,8 @@ export async function measureThousand({ agents, isQuick, say }: PartOptions): Pr
     "all know each other": joined.then(() => swarm.untilKnown("alive", MANAGERS + count)),
   });
   note("join: failed attempts", String(swarm.joinAttempts - count));
-  await step("service", { "a replica runs on each": swarm.runService(TASKS_AT_ONCE) });
-  await step("rest", { time: sleep(minutes * 60_000) });
+  await step("service", { "a replica runs on each": swarm.runService(count) });
+  await step("rest", { time: sleep(restSeconds * 1_000) });
   const killed = await swarm.kill();
   const afterKill = {
     "all are down": swarm.untilReady(),

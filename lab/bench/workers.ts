@@ -13,7 +13,7 @@ const TASKS_AT_ONCE = 10;
 /** What happens to both kinds of nodes. */
 interface Script {
   readonly killed: number;
-  readonly isQuick: boolean;
+  readonly restSeconds: number;
   readonly note: (what: string, figure: string) => void;
 }
 
@@ -22,14 +22,15 @@ export function missingForWorkers(): string | undefined {
 }
 
 /** Real workers join, run a service, rest, and lose a tenth of their number. Then as many Serf agents do that, without the service. */
-export async function measureWorkers({ agents, isQuick, say }: PartOptions): Promise<Report> {
+export async function measureWorkers(options: PartOptions): Promise<Report> {
+  const { agents, isQuick, say, restSeconds = isQuick ? 30 : 120 } = options;
   const count = agents ?? (isQuick ? 10 : 200);
   await using opened = new AsyncDisposableStack();
   say(`starting ${MANAGERS} managers and ${count} workers`);
   const swarm = await LargeSwarm.start(count, opened);
   const { machines } = swarm;
   const { figures, rows, note } = takeNotes(say);
-  const script = { killed: Math.ceil(count / 10), isQuick };
+  const script = { killed: options.killed ?? Math.ceil(count / 10), restSeconds };
   const joinsMs = await runWorkers(swarm, say, { ...script, note });
   for (const { node } of swarm.machines) node.signal("SIGKILL");
   const hosts = machines.map(({ host }) => host);
@@ -104,10 +105,10 @@ function stopwatch({ note }: Script) {
   };
 }
 
-async function rest(pids: readonly number[], { isQuick, note }: Script): Promise<void> {
+async function rest(pids: readonly number[], { restSeconds, note }: Script): Promise<void> {
   // The nodes pass on their last news, and collect the garbage of their start.
-  await sleep(isQuick ? 30_000 : 120_000);
-  const costs = await idleCosts(pids, isQuick ? 1 : 2);
+  await sleep(restSeconds * 1_000);
+  const costs = await idleCosts(pids, restSeconds / 60);
   for (const [name, choose] of Object.entries({ median, highest })) {
     const of = (key: keyof IdleCost): number => choose(costs.map((cost) => cost[key]));
     const [cpu, megabytes] = [of("cpuPercent").toFixed(3), of("megabytes").toFixed(0)];

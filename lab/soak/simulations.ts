@@ -1,4 +1,8 @@
 import {
+  runShortageSeed,
+  traceShortageSeed,
+} from "../../packages/node/test/simulation/shortage-simulation.ts";
+import {
   runSwarmSeed,
   traceSwarmSeed,
 } from "../../packages/node/test/simulation/swarm-simulation.ts";
@@ -27,7 +31,7 @@ interface Simulation {
   readonly trace: (seed: number) => string[] | Promise<string[]>;
 }
 
-export type SimulationName = "raft" | "replica" | "gossip" | "swarm";
+export type SimulationName = "raft" | "replica" | "gossip" | "swarm" | "shortage";
 
 /** The simulations of the protocol cores, of whole Raft members and of whole swarms, by their names in `npm run soak`. */
 export const simulations: Readonly<Record<SimulationName, Simulation>> = {
@@ -35,6 +39,13 @@ export const simulations: Readonly<Record<SimulationName, Simulation>> = {
   replica: { run: runReplicaSeed, trace: traceReplicaSeed },
   gossip: { run: runSwimSeed, trace: traceSwimSeed },
   swarm: { run: runSwarmSeed, trace: traceSwarmSeed },
+  shortage: { run: runShortageSeed, trace: traceShortageSeed },
 };
 
-export const simulationNames: readonly SimulationName[] = ["raft", "replica", "gossip", "swarm"];
+export const simulationNames: readonly SimulationName[] = [
+  "raft",
+  "replica",
+  "gossip",
+  "swarm",
+  "shortage",
+];

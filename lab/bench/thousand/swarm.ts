@@ -6,8 +6,8 @@ import { countJoins } from "../workers/notes.ts";
 import { MANAGERS, WatchedSwarm } from "../workers/watched-swarm.ts";
 import { type Crowd, type CrowdNode, startCrowd } from "./crowd.ts";
 
-/** Processes of workers. The last one has a tenth of them, and is killed. */
-const CROWDS = ["c1", "c2", "c3", "c4"];
+/** Workers in one process. */
+const CROWD_NODES_MAX = 300;
 /** Nodes that join at the same time. */
 const JOINING = 4;
 
@@ -24,9 +24,17 @@ export class CrowdedSwarm extends WatchedSwarm {
   }
 
   /** Starts all nodes. Only the managers are in the swarm afterwards. The hosts are removed with `opened`. */
-  static async start(workers: number, opened: AsyncDisposableStack): Promise<CrowdedSwarm> {
+  static async start(
+    workers: number,
+    killed: number,
+    opened: AsyncDisposableStack,
+  ): Promise<CrowdedSwarm> {
+    const staying = workers - killed;
+    const others = Math.ceil(staying / CROWD_NODES_MAX);
+    // The last process has those that are killed.
+    const names = Array.from({ length: others + 1 }, (_, at) => `c${at + 1}`);
     const swarm = await HostSwarm.create({
-      ...{ managers: MANAGERS, workers: 0, clients: CROWDS, engines: [], program: installNode },
+      ...{ managers: MANAGERS, workers: 0, clients: names, engines: [], program: installNode },
       nodeOptions: ({ host }) => ({ flags: ["--no-overlay", `--metrics-addr=${host.address}`] }),
     });
     const nodeIds = new Set<string>();
@@ -36,10 +44,8 @@ export class CrowdedSwarm extends WatchedSwarm {
         for (const path of await foldersInMemory(id)) await rm(path, { recursive: true });
     });
     opened.use(swarm);
-    const staying = workers - Math.ceil(workers / 10);
-    const others = CROWDS.length - 1;
-    const starting = CROWDS.map((name, at) => {
-      const count = at === others ? workers - staying : Math.floor((staying + at) / others);
+    const starting = names.map((name, at) => {
+      const count = at === others ? killed : Math.floor((staying + at) / others);
       return startCrowd(swarm.hosts.get(name), count);
     });
     const crowds = await Promise.all(starting);

@@ -62,11 +62,7 @@ export abstract class WatchedSwarm {
 
   /** Waits until so many replicas run on living workers. */
   async untilRunning(replicas: number): Promise<true> {
-    const names = new Set(this.living.map(({ hostname }) => hostname));
-    const nodes = await this.api.nodes.list();
-    const ids = new Set(
-      nodes.filter((node) => names.has(node.Description.Hostname ?? "")).map(({ ID }) => ID),
-    );
+    const ids = await this.#livingIds();
     const look = async (): Promise<true | undefined> => {
       const running = (await this.api.tasks.list()).filter(
         ({ Status, NodeID }) => Status.State === "running" && ids.has(NodeID ?? ""),
@@ -74,6 +70,22 @@ export abstract class WatchedSwarm {
       return running.length === replicas || undefined;
     };
     return waitUntil(`${replicas} replicas to run`, look, WAIT);
+  }
+
+  /** The number of tasks that the leader has given up, although their worker lives. */
+  async replacedOnLiving(): Promise<number> {
+    const ids = await this.#livingIds();
+    const tasks = await this.api.tasks.list();
+    return tasks.filter(
+      ({ DesiredState, NodeID }) => DesiredState !== "running" && ids.has(NodeID ?? ""),
+    ).length;
+  }
+
+  async #livingIds(): Promise<Set<string>> {
+    const names = new Set(this.living.map(({ hostname }) => hostname));
+    const nodes = await this.api.nodes.list();
+    const living = nodes.filter((node) => names.has(node.Description.Hostname ?? ""));
+    return new Set(living.map(({ ID }) => ID));
   }
 
   /** Waits until each living node has at least so many members in this state in its gossip. */
