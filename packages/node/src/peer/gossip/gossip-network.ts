@@ -90,7 +90,7 @@ async function keepJoined(
 const SWARM_GOSSIP = {
   suspicionScaleMin: 2,
   restingProbeRounds: 5,
-  rareProbesFrom: 128,
+  rareProbesFrom: 50,
   localSuspicions: true,
   joinGossipRounds: 8,
   compressFromBytes: Infinity,
