@@ -28,6 +28,11 @@ const VERSIONS = ["HTTP/1.1", "HTTP/2"] as const;
 const CONNECTIONS_PER_ROUTE = 10;
 /** Addresses from which the idle connections come. */
 const CLIENTS = 20;
+/**
+ * V8 needs about six seconds of load to compile each process of the relay. One long load would leave the second process
+ * cold: it starts under load, and gets only new connections.
+ */
+const WARM_UP_LOADS = 5;
 
 type Setup = Omit<ProxyOptions, "opened">;
 
@@ -123,8 +128,9 @@ async function compare(
   const args = LOADS[version];
   say(`measuring ${version}`);
   const runs = new Map(proxies.map((proxy) => [proxy, [] as Figures[]]));
-  // V8 needs about six seconds of load to compile the relay.
-  if (!isQuick) for (const proxy of proxies) await runLoad(proxy, [...args, "--duration=8"]);
+  for (const proxy of proxies)
+    for (let load = 0; load < (isQuick ? 0 : WARM_UP_LOADS); load++)
+      await runLoad(proxy, [...args, size]);
   for (let round = 0; round < (isQuick ? 1 : rounds); round++)
     for (const [proxy, all] of runs) all.push(await runLoad(proxy, [...args, size]));
   for (const [{ name }, all] of runs) {
