@@ -177,6 +177,16 @@ class Http1Exchange extends Exchange {
 
   protected override sendEnd(trailers: Fields | undefined): void {
     if (trailers !== undefined) this.#response.addTrailers(trailers);
-    this.#response.end();
+    // Invalid bytes in the same read would close the connection before a refusal or an early answer has left.
+    if (this.observer === undefined || !this.isComplete) {
+      this.#response.end();
+      return;
+    }
+    // The answers of one turn of the event loop leave in a row, which takes less CPU time.
+    this.client.socket.cork();
+    setImmediate(() => {
+      this.#response.end();
+      this.client.socket.uncork();
+    });
   }
 }

@@ -91,10 +91,14 @@ export class Call implements Receiver, ExchangeObserver {
     );
   }
 
+  /** Begins when the event loop has read all ready sockets. Writes in a row take less CPU time than writes between reads. */
   start(): void {
-    const { held, route } = this.#options;
-    if (held.hasLine(route.id)) this.#hold();
-    else this.#tryNext();
+    setImmediate(() => {
+      const { held, route } = this.#options;
+      if (this.#exchange.state !== "waiting") return;
+      if (held.hasLine(route.id)) this.#hold();
+      else this.#tryNext();
+    });
   }
 
   /** Sends the request to the next target. */
