@@ -314,9 +314,11 @@ export interface MonitoringPort {
 export interface ArtifactsPort {
   /** Those of the blobs that this manager lacks. It keeps the others for another day. */
   missing(digests: readonly string[]): Promise<readonly string[]>;
+  /** @param bases - Those that unpack `content`, if the upload is packed. */
   upload(
     blob: { readonly digest: string; readonly size: number },
     content: AsyncIterable<Uint8Array>,
+    bases?: UploadBases,
   ): Promise<void>;
   /** Resolves when a majority of the managers has the uploaded manifest and its blobs, and specs may name it. */
   create(digest: string): Promise<void>;

@@ -107,7 +107,7 @@ async function upload(exchange: Exchange, bases?: UploadBases): Promise<void> {
   // The space stays claimed meanwhile.
   limitIdleUpload(request, UPLOAD_IDLE_MS_MAX);
   const body = request.iterator({ destroyOnReturn: false });
-  await store.upload(blob, bases?.unpack(body) ?? body).finally(() => socket.setTimeout(0));
+  await store.upload(blob, bases?.unpack(body) ?? body, bases).finally(() => socket.setTimeout(0));
 }
 
 async function readDigests({ request }: Exchange): Promise<string[]> {

@@ -4,7 +4,7 @@ import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { storedImageName } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
-import { BASE_CHUNKS_MAX } from "../../src/manager/artifacts/limits.ts";
+import { BASE_CHUNKS_MAX, DELTA_BYTES_MAX } from "../../src/manager/artifacts/limits.ts";
 import { DATA_DIRECTORY, type SimulatedHost } from "../../src/testing/host.ts";
 import { Database } from "../simulation/database.ts";
 import { pack } from "../simulation/pack.ts";
@@ -207,6 +207,44 @@ test("a packed upload copies from anywhere in a layer that is larger than the ma
   });
   expect(await run.settle(holds(run.host(1), next))).toBe(true);
 });
+
+test.each([
+  { base: "intact", added: 10, wholeCopies: 0 },
+  { base: "damaged", added: 10, wholeCopies: 1 },
+  { base: "intact", added: DELTA_BYTES_MAX, wholeCopies: 2 },
+])(
+  "other managers rebuild a layer from a small packed upload, or copy it whole: %j",
+  async ({ base, added, wholeCopies }) => {
+    const run = await startScenario(3, 0);
+    const bytes = createHash("shake128", { outputLength: 3_000_000 + added }).digest();
+    const [image, next] = [imageOf(bytes, 3_000_000), imageOf(bytes, bytes.length)];
+    await upload(run, image);
+    await run.advance(5_000);
+    if (base === "damaged") {
+      const host = run.host(3);
+      await run.settle(host.stop());
+      await host.disk.byHand().replace(`${BLOBS}/${image.layer.name}`, "x".repeat(3_000_000));
+      await run.settle(host.start());
+      await run.advance(5_000);
+    }
+    let sent = 0;
+    run.swarm.network.onFrame = ({ protocol, bytes: { length } }) => {
+      if (protocol === "blobs/1") sent += length;
+    };
+    const query = { bases: image.digest, size: bytes.length };
+    await run.call(1, async (client) => {
+      const index = client.stream("POST", "/blobs/pieces", { query, body: [] });
+      const content = Readable.from([await buffer(pack(bytes, index))]);
+      await client.request("PUT", `/blobs/${next.layer.digest}/packed`, { query, content });
+    });
+    for (const host of [run.host(2), run.host(3)]) {
+      await run.timeUntil(() => holds(host, next.layer));
+      const stored = await run.settle(host.tasks.readBlob(next.digest, next.layer.digest));
+      expect(bytes.equals(stored)).toBe(true);
+    }
+    expect(Math.round(sent / bytes.length)).toBe(wholeCopies);
+  },
+);
 
 test("a manager compresses blobs only for a node behind a slow link", async () => {
   const run = await startScenario(1, 1);

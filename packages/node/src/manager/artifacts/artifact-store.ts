@@ -1,4 +1,6 @@
-import type { ArtifactsPort } from "@waggle/engine-api";
+import { createHash } from "node:crypto";
+import { Readable } from "node:stream";
+import type { ArtifactsPort, UploadBases } from "@waggle/engine-api";
 import type { FullControlApi } from "@waggle/swarm-manager";
 import { type BlobReference, findArtifact, hostnameOf, type SwarmStore } from "@waggle/swarm-state";
 import { withResolvers } from "@waggle/swarm-state/internal";
@@ -9,6 +11,7 @@ import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { type BlobDialer, type RemoteHolder, remoteHolder } from "../../protocols/blobs/client.ts";
 import { fetchBlob } from "../../protocols/blobs/fetch.ts";
+import type { StoredDelta } from "../../protocols/blobs/messages.ts";
 import { createBlobServer } from "../../protocols/blobs/server.ts";
 import { Bases } from "./bases.ts";
 import { BlobFiles } from "./blob-files.ts";
@@ -49,13 +52,7 @@ export class ArtifactStore implements ArtifactsPort {
     this.#files = files;
     this.own = own;
     this.#keeper = new ArtifactKeeper({ ...options, files, own, others, clock, signal });
-    const copy = (blobs: readonly BlobReference[], from: string): Promise<void> =>
-      this.#watchingRoom(
-        own.fetch(
-          blobs,
-          others().filter((other) => other.nodeId === from),
-        ),
-      );
+    const copy = this.#copy.bind(this);
     network.serve(PROTOCOLS.blobs.name, createBlobServer({ store, own, copy, platform }));
   }
 
@@ -68,13 +65,18 @@ export class ArtifactStore implements ArtifactsPort {
     return missing;
   }
 
-  async upload(blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void> {
+  async upload(
+    blob: BlobReference,
+    content: AsyncIterable<Uint8Array>,
+    bases?: UploadBases,
+  ): Promise<void> {
     await this.#watchingRoom(this.#files.write(blob, content));
     this.own.want(blob.digest);
     if (blob.size < EARLY_COPY_BYTES_MIN) return;
+    const delta = bases instanceof Bases ? await this.#storeDelta(blob, bases) : undefined;
     // They copy it while the client sends the next one. `create` reports failures.
     for (const other of this.#others())
-      other.copy([blob], this.own.nodeId, this.#stopped.signal).catch(() => undefined);
+      other.copy([blob], this.own.nodeId, this.#stopped.signal, delta).catch(() => undefined);
   }
 
   basesOf(digests: readonly string[]): Bases {
@@ -144,6 +146,31 @@ export class ArtifactStore implements ArtifactsPort {
         ? []
         : remoteHolder(this.#options, { nodeId: id, address: manager.address }),
     );
+  }
+
+  /** Stores a small packed upload, from which the other managers rebuild its blob. No artifact names it, so it stays for a day. */
+  async #storeDelta(
+    { size }: BlobReference,
+    { artifacts, delta }: Bases,
+  ): Promise<StoredDelta | undefined> {
+    if (delta === undefined || delta.length > size / 2 || this.#others().length === 0)
+      return undefined;
+    const digest = `sha256:${createHash("sha256").update(delta).digest("hex")}`;
+    this.own.want(digest);
+    return this.#files.writeChecked({ digest, size: delta.length }, Readable.from([delta])).then(
+      () => ({ digest, bases: artifacts }),
+      // The others then copy the whole blob.
+      () => undefined,
+    );
+  }
+
+  #copy(blobs: readonly BlobReference[], from: string, delta?: StoredDelta): Promise<void> {
+    const holders = this.#others().filter(({ nodeId }) => nodeId === from);
+    const source = { holders, clock: this.#options.platform.clock, signal: this.#stopped.signal };
+    const rebuild =
+      delta &&
+      (() => this.basesOf(delta.bases).unpack(fetchBlob({ digest: delta.digest }, source)));
+    return this.#watchingRoom(this.own.fetch(blobs, holders, rebuild));
   }
 
   /** A write changes the room, or finds that there is none. */

@@ -10,7 +10,7 @@ import { type BlobReference, findArtifact, type View } from "@waggle/swarm-state
 import { NodeError } from "../../base/errors.ts";
 import { BLOB_CHUNK_BYTES } from "../../protocols/blobs/limits.ts";
 import type { BlobFiles } from "./blob-files.ts";
-import { BASE_CHUNKS_MAX } from "./limits.ts";
+import { BASE_CHUNKS_MAX, DELTA_BYTES_MAX } from "./limits.ts";
 
 interface PlacedBlob extends BlobReference {
   readonly position: number;
@@ -25,12 +25,16 @@ interface Chunk {
 
 /** The images and bundles from which an upload takes the pieces that have not changed. */
 export class Bases {
+  readonly artifacts: readonly string[];
+  /** The upload that `unpack` has read to its end, unless it was large. */
+  delta: Uint8Array | undefined;
   readonly #files: BlobFiles;
   readonly #blobs: PlacedBlob[] = [];
   /** The latest first. Most pieces follow each other, but a file that exists twice leads elsewhere and back. */
   #chunks: Chunk[] = [];
 
   constructor(files: BlobFiles, view: View, artifacts: readonly string[]) {
+    this.artifacts = artifacts;
     this.#files = files;
     let position = 0;
     for (const blob of artifacts.flatMap((digest) => findArtifact(view, digest)?.blobs ?? [])) {
@@ -47,12 +51,25 @@ export class Bases {
   /** The content of a packed upload. @throws NodeError `invalid-argument`, `unavailable` */
   async *unpack(packed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     try {
-      yield* applyDelta(blocksIn(packed), (position, bytesMax) => this.#at(position, bytesMax));
+      const blocks = blocksIn(this.#keeping(packed));
+      yield* applyDelta(blocks, (position, bytesMax) => this.#at(position, bytesMax));
     } catch (cause) {
       if (!(cause instanceof RangeError)) throw cause;
       const message = `the upload cannot be unpacked: ${cause.message}. Nothing was stored.`;
       throw new NodeError("invalid-argument", message, { cause });
     }
+  }
+
+  async *#keeping(packed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    // Only its filled pages take memory.
+    const kept = Buffer.allocUnsafe(DELTA_BYTES_MAX);
+    let bytes = 0;
+    for await (const chunk of packed) {
+      if (bytes + chunk.length <= kept.length) kept.set(chunk, bytes);
+      bytes += chunk.length;
+      yield chunk;
+    }
+    this.delta = bytes <= kept.length ? kept.subarray(0, bytes) : undefined;
   }
 
   *#open(skipped: Set<string>): Generator<IndexedBlob> {

@@ -7,6 +7,9 @@ export const BLOB_SYNC_BYTES: number = 16 * 1024 * 1024;
 /** Bytes from which other managers copy a blob right after its upload. For smaller ones, asking them costs more than it saves. */
 export const EARLY_COPY_BYTES_MIN: number = 1024 * 1024;
 
+/** Bytes of a packed upload that a manager keeps in memory, to pass it on. After a larger one, the others copy the whole blob. */
+export const DELTA_BYTES_MAX: number = 2 * 1024 * 1024;
+
 /** Blobs of one artifact that a manager fetches at the same time. A small change has three: manifest, configuration and layer. */
 export const BLOB_FETCHES_AT_ONCE = 3;
 

@@ -1,5 +1,6 @@
 import type { BlobReference } from "@waggle/swarm-state";
 import type { Clock } from "../../base/clock.ts";
+import { messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
 import { fetchBlob } from "../../protocols/blobs/fetch.ts";
 import type { BlobHolder, OpenBlob, WantedBlob } from "../../protocols/blobs/messages.ts";
@@ -66,9 +67,16 @@ export class OwnBlobs implements BlobHolder {
     this.#timesOf(digest).wantedAtMs = this.#options.clock.monotonic();
   }
 
-  /** Fetches those of the blobs that are missing. */
-  async fetch(blobs: readonly BlobReference[], holders: readonly BlobHolder[]): Promise<void> {
-    const { files, clock, signal } = this.#options;
+  /**
+   * Fetches those of the blobs that are missing.
+   * @param rebuild - A cheaper source of the content. If it fails, or gives other bytes, the holders are asked.
+   */
+  async fetch(
+    blobs: readonly BlobReference[],
+    holders: readonly BlobHolder[],
+    rebuild?: () => AsyncIterable<Uint8Array>,
+  ): Promise<void> {
+    const { files, clock, logger, signal } = this.#options;
     const waiting = [...blobs];
     const work = async (): Promise<void> => {
       for (let blob; (blob = waiting.shift());) await fetchOne(blob);
@@ -78,6 +86,18 @@ export class OwnBlobs implements BlobHolder {
       this.want(digest);
       return shared(this.#fetches, digest, async () => {
         if (await files.has(blob)) return;
+        try {
+          if (rebuild !== undefined) {
+            await files.write(blob, rebuild());
+            return;
+          }
+        } catch (error) {
+          signal.throwIfAborted();
+          logger.info("cannot rebuild a blob; it is fetched whole", {
+            digest,
+            error: messageOf(error),
+          });
+        }
         await files.writeChecked(blob, fetchBlob({ digest }, { holders, clock, signal }));
       });
     };

@@ -9,7 +9,13 @@ import { dialMoved } from "../../peer/network/dial.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { BLOB_SILENCE_MS } from "./limits.ts";
-import { answerSchema, type BlobHolder, type BlobRequest, encode } from "./messages.ts";
+import {
+  answerSchema,
+  type BlobHolder,
+  type BlobRequest,
+  encode,
+  type StoredDelta,
+} from "./messages.ts";
 
 /** How to reach other managers. */
 export interface BlobDialer {
@@ -20,7 +26,12 @@ export interface BlobDialer {
 /** The blobs of a manager on another node. */
 export interface RemoteHolder extends BlobHolder {
   /** Resolves when it has these blobs on its disk. It fetches them from the manager `from`. */
-  copy(blobs: readonly BlobReference[], from: string, signal: AbortSignal): Promise<void>;
+  copy(
+    blobs: readonly BlobReference[],
+    from: string,
+    signal: AbortSignal,
+    delta?: StoredDelta,
+  ): Promise<void>;
 }
 
 export function remoteHolder(dialer: BlobDialer, manager: ManagerPeer): RemoteHolder {
@@ -45,7 +56,7 @@ export function remoteHolder(dialer: BlobDialer, manager: ManagerPeer): RemoteHo
       return { size, chunks: collected(chunks()) };
     },
     verify: (blob, signal) => call({ type: "verify", ...blob }, signal),
-    copy: (blobs, from, signal) => call({ type: "copy", from, blobs }, signal),
+    copy: (blobs, from, signal, delta) => call({ type: "copy", from, blobs, delta }, signal),
   };
 }
 

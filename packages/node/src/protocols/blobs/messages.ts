@@ -14,6 +14,12 @@ const isPacked = z.boolean().optional();
 /** `artifact`: the reason why a worker may have the blob. Managers need none. */
 const wanted = { digest, artifact: digest.optional() };
 
+/** A packed upload, stored as a blob of its own, and the artifacts that it copies from. */
+export interface StoredDelta {
+  readonly digest: string;
+  readonly bases: readonly string[];
+}
+
 export const requestSchema = z.discriminatedUnion("type", [
   z.object({ type: z.literal("read"), ...wanted, offset: size, isPacked }),
   /** The bytes did not match the digest: check the file, and replace it if it is damaged. */
@@ -23,6 +29,8 @@ export const requestSchema = z.discriminatedUnion("type", [
     type: z.literal("copy"),
     from: z.string(),
     blobs: z.array(z.object({ digest, size })).readonly(),
+    /** It gives the only blob. Earlier releases ignore it, and fetch the whole blob. */
+    delta: z.object({ digest, bases: z.array(digest).readonly() }).optional(),
   }),
 ]);
 

@@ -15,13 +15,23 @@ import {
   BLOB_READER_IDLE_MS,
   BLOB_REQUESTS_PER_WORKER_MAX,
 } from "./limits.ts";
-import { type BlobHolder, type BlobRequest, encode, requestSchema } from "./messages.ts";
+import {
+  type BlobHolder,
+  type BlobRequest,
+  encode,
+  requestSchema,
+  type StoredDelta,
+} from "./messages.ts";
 
 export interface BlobServerOptions {
   readonly store: Pick<SwarmStore, "view">;
   readonly own: BlobHolder;
   /** Fetches blobs from the manager with this id. */
-  readonly copy: (blobs: readonly BlobReference[], from: string) => Promise<void>;
+  readonly copy: (
+    blobs: readonly BlobReference[],
+    from: string,
+    delta?: StoredDelta,
+  ) => Promise<void>;
   readonly platform: Pick<Platform, "clock" | "load">;
 }
 
@@ -77,7 +87,7 @@ async function serve(
     if (worker !== undefined) assertNeeded(store.view(), worker, request);
     if (request.type === "read") return own.read(request, request.offset, ended.signal);
     if (request.type === "verify") await own.verify(request, ended.signal);
-    else await copy(request.blobs, request.from);
+    else await copy(request.blobs, request.from, request.delta);
     return undefined;
   };
   const result = await whileBusy(connection, clock, work()).catch(messageOf);
