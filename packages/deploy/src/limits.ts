@@ -31,6 +31,9 @@ export const UPLOAD_TIMEOUT_MS = 3_600_000;
 /** Bytes from which a layer is packed. A link of 20 Mbit/s takes 26 ms for these, which is less than one more request. */
 export const PACK_FROM_BYTES: number = 64 * 1024;
 
+/** Bytes of an exported layer after which the manager lists its pieces. The size of an image may count compressed layers, and so hide a large change. */
+export const LARGE_LAYER_BYTES: number = 4 * 1024 * 1024;
+
 /** Images and bundles from which one upload takes unchanged pieces. Managers refuse more. */
 export const UPLOAD_BASES_MAX = 16;
 

@@ -24,7 +24,10 @@ export class EarlyBuilds implements BegunBuilds {
   readonly #builders: Builders;
   readonly #stop = new AbortController();
   /** By the name of the source. */
-  readonly #builds = new Map<string, { key: string; take: () => Promise<string> }>();
+  readonly #builds = new Map<
+    string,
+    { key: string; take: (onUnpacking?: () => void) => Promise<string> }
+  >();
   readonly #running: Promise<unknown>[] = [];
   readonly #begun: Promise<void>;
 
@@ -35,12 +38,16 @@ export class EarlyBuilds implements BegunBuilds {
   }
 
   /** If the source is being built with a wrong assumption, all early builds end. */
-  async take(order: BuildOrder, signal: AbortSignal): Promise<string | undefined> {
+  async take(
+    order: BuildOrder,
+    signal: AbortSignal,
+    onUnpacking?: () => void,
+  ): Promise<string | undefined> {
     await this.#begun;
     const early = this.#builds.get(order.source.name);
     if (early === undefined) return undefined;
     if (early.key === keyOf(order) && !this.#stop.signal.aborted)
-      return early.take().finally(onAbort(signal, () => this.#stop.abort()));
+      return early.take(onUnpacking).finally(onAbort(signal, () => this.#stop.abort()));
     await this.end();
     return undefined;
   }
@@ -85,9 +92,13 @@ export class EarlyBuilds implements BegunBuilds {
     shipment.signal.throwIfAborted();
     const held: DeployEvent[] = [];
     let emit = (event: DeployEvent): void => void held.push(event);
-    const built = carryOut({ ...shipment, emit: (event) => emit(event) }, order);
+    let onUnpacking: (() => void) | undefined;
+    const built = carryOut({ ...shipment, emit: (event) => emit(event) }, order, () =>
+      onUnpacking?.(),
+    );
     this.#running.push(built.catch(() => undefined));
-    const take = (): Promise<string> => {
+    const take = (listener?: () => void): Promise<string> => {
+      onUnpacking = listener;
       emit = shipment.emit;
       held.splice(0).forEach(emit);
       return built;

@@ -178,7 +178,11 @@ export interface BuildOrder {
 /** Builds that have begun before the shipment. */
 export interface BegunBuilds {
   /** Resolves to a name of the image, if one of them is this build. `signal` ends them all. */
-  take(order: BuildOrder, signal: AbortSignal): Promise<string | undefined>;
+  take(
+    order: BuildOrder,
+    signal: AbortSignal,
+    onUnpacking?: () => void,
+  ): Promise<string | undefined>;
 }
 
 /** A shipment with the Engines that its images need. */

@@ -9,6 +9,7 @@ import { createGunzip } from "node:zlib";
 import type { DigestCache } from "../artifacts/digest-cache.ts";
 import type { BlobReference } from "../artifacts/names.ts";
 import { type ArtifactUpload, type Descriptor, LAYER_TYPE } from "../artifacts/upload.ts";
+import { LARGE_LAYER_BYTES } from "../limits.ts";
 
 const GZIP = "1f8b";
 const ZSTD = "28b52ffd";
@@ -40,6 +41,11 @@ export class ImageLayers {
 
   isStored(id: string): boolean {
     return this.#stored.has(id);
+  }
+
+  /** Whether the file with this name in `docker save` is known to be a stored layer. */
+  isStoredAs(name: string): boolean {
+    return this.isStored(this.#cache.get(`saved ${name}`)?.digest ?? "");
   }
 
   /** Whether a layer must be uploaded. */
@@ -89,8 +95,12 @@ export class ImageLayers {
   /**
    * Takes something that may be a layer, and may be compressed. It passes through a file, because its digest is known only at its end.
    * Node 20 cannot unpack zstd, so such a blob is uploaded as it is, and the caller must `record` it.
+   * @param name - Its name in `docker save`, by which a later run recognises it.
    */
-  async takeUnknown(content: AsyncIterable<Buffer>): Promise<BlobReference & { isZstd: boolean }> {
+  async takeUnknown(
+    content: AsyncIterable<Buffer>,
+    name?: string,
+  ): Promise<BlobReference & { isZstd: boolean }> {
     const { magic, whole } = await peek(content);
     const folder = await mkdtemp(join(tmpdir(), "waggle-layer-"));
     const file = join(folder, "layer");
@@ -98,13 +108,18 @@ export class ImageLayers {
     try {
       const unpack = magic.startsWith(GZIP) ? [createGunzip({ chunkSize: 256 * 1024 })] : [];
       const hash = createHash("sha256");
-      const hashing = new PassThrough().on("data", (chunk: Buffer) => hash.update(chunk));
       const output = createWriteStream(file, { highWaterMark: FILE_BUFFER_BYTES });
+      const hashing = new PassThrough().on("data", (chunk: Buffer) => {
+        hash.update(chunk);
+        if (output.bytesWritten > LARGE_LAYER_BYTES && this.isLacking())
+          this.#upload.expect(output.bytesWritten);
+      });
       await pipeline([whole, ...unpack, hashing, output]);
       const blob = { digest: `sha256:${hash.digest("hex")}`, size: output.bytesWritten };
       if (this.ids.includes(blob.digest)) await this.takePlain(blob, read);
       else if (magic === ZSTD && (await this.#upload.missing([blob.digest])).size > 0)
         await this.#upload.sendLayer(blob, read());
+      if (name !== undefined && this.isStored(blob.digest)) this.#cache.set(`saved ${name}`, blob);
       return { ...blob, isZstd: magic === ZSTD };
     } finally {
       await rm(folder, { recursive: true, force: true });

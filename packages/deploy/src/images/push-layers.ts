@@ -66,15 +66,25 @@ function createReceiver(
     if (!pathname.startsWith(blobs)) response.writeHead(pathname === "/v2/" ? 200 : 404);
     else if (method === "POST") response.writeHead(202, { location });
     else if (method === "PATCH" || method === "PUT") {
-      const { size } = await layers.takeUnknown(request);
       const digest = searchParams.get("digest") ?? "";
+      // The image store of containerd sends a whole blob with its digest. The classic store names it in an empty request.
+      const { size } = await layers.takeUnknown(
+        request,
+        digest === "" ? undefined : savedNameOf(digest),
+      );
       received.add(digest);
       const headers = { location, range: `0-${size}`, "docker-content-digest": digest };
       response.writeHead(method === "PUT" ? 201 : 202, headers);
     } else {
-      const isHere = received.has(pathname.slice(blobs.length));
+      const digest = pathname.slice(blobs.length);
+      const isHere =
+        received.has(digest) || layers.isStored(digest) || layers.isStoredAs(savedNameOf(digest));
       response.writeHead(isHere ? 200 : 404, { "content-length": 0 });
     }
     response.end();
   };
+}
+
+function savedNameOf(digest: string): string {
+  return `blobs/${digest.replace(":", "/")}`;
 }

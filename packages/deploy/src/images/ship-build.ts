@@ -12,14 +12,27 @@ import {
   inspectImage,
   isSamePlatform,
 } from "./engines.ts";
-import { repositoryOf, shipImage } from "./ship-image.ts";
+import { repositoryOf, shipImage, shipLayers } from "./ship-image.ts";
+
+/** The line of buildx for the last step in the image store of containerd. */
+const UNPACKING = /^#\d+ unpacking to /m;
 
 /** Builds an image, stores it on the managers, and returns its name there. */
 export async function shipBuild(shipment: ImageShipment, source: BuildSource): Promise<string> {
   const order = await orderFor(shipment, source);
-  const built =
-    (await shipment.early?.take(order, shipment.signal)) ?? (await carryOut(shipment, order));
-  return shipImage(shipment, source.name, order.engine, await inspectImage(order.engine, built));
+  const { engine } = order;
+  let ahead: Promise<unknown> | undefined;
+  const onUnpacking = (): void => {
+    ahead ??= inspectImage(engine, repositoryOf(source.name))
+      .then((image) => shipLayers(shipment, source.name, engine, image))
+      // `shipImage` uploads what is still missing, and reports failures.
+      .catch(() => undefined);
+  };
+  const build = async (): Promise<string> =>
+    (await shipment.early?.take(order, shipment.signal, onUnpacking)) ??
+    carryOut(shipment, order, onUnpacking);
+  const built = await build().finally(() => ahead);
+  return shipImage(shipment, source.name, engine, await inspectImage(engine, built));
 }
 
 export async function orderFor(shipment: BuildShipment, source: BuildSource): Promise<BuildOrder> {
@@ -46,15 +59,26 @@ export async function orderFor(shipment: BuildShipment, source: BuildSource): Pr
   return { source, engine, platform };
 }
 
-/** Resolves to a name of the image in the Engine. */
-export async function carryOut(shipment: BuildShipment, order: BuildOrder): Promise<string> {
+/**
+ * Resolves to a name of the image in the Engine.
+ * @param onUnpacking - Called, perhaps repeatedly, if the image has its name and can be exported before the build ends.
+ */
+export async function carryOut(
+  shipment: BuildShipment,
+  order: BuildOrder,
+  onUnpacking: () => void,
+): Promise<string> {
   const { source, engine, platform } = order;
   const { name, build, image } = source;
   const onManager = engine.host === undefined;
   const usesBuildx = !onManager && (await shipment.builders.hasBuildx());
   shipment.emit({ type: "building", source: name, onManager });
   const tags = [repositoryOf(name), ...(image ? [image] : []), ...(build.tags ?? [])] as const;
-  return withOutput(shipment, name, (onOutput) => {
+  return withOutput(shipment, name, (show) => {
+    const onOutput = (text: string): void => {
+      show(text);
+      if (UNPACKING.test(text)) onUnpacking();
+    };
     const isNative = platform === engine.platform;
     const plan: BuildPlan = { build, tags, platform: isNative ? undefined : platform, onOutput };
     return usesBuildx ? buildWithBuildx(shipment, plan) : buildWithEngine(shipment, engine, plan);

@@ -46,6 +46,21 @@ export async function shipImage(
   engine: Engine,
   image: EngineImage,
 ): Promise<string> {
+  const { upload, layers } = await shipLayers(shipment, name, engine, image);
+  const config = { mediaType: CONFIG_TYPE, content: configOf(image) };
+  const { digest } = await upload.finish(config, layers.descriptors());
+  const reference = nameFor(digest, name, shipment.currentImages);
+  shipment.onPlatforms?.(reference, [{ OS: image.Os, Architecture: image.Architecture }]);
+  return reference;
+}
+
+/** Uploads the layers that the manager lacks. A second call finds them there. */
+export async function shipLayers(
+  shipment: Shipment,
+  name: string,
+  engine: Engine,
+  image: EngineImage,
+): Promise<{ upload: ArtifactUpload; layers: ImageLayers }> {
   const ids = image.RootFS.Layers ?? [];
   const running = [...new Set(shipment.currentImages)]
     .filter((each) => each.startsWith(storedImageName(repositoryOf(name), "")))
@@ -62,11 +77,7 @@ export async function shipImage(
   if (!layers.isComplete() && isSmallChange && mayPush)
     await pushLayers(shipment, engine, image, layers);
   if (!layers.isComplete()) await saveLayers(shipment, engine, image, layers);
-  const config = { mediaType: CONFIG_TYPE, content: configOf(image) };
-  const { digest } = await upload.finish(config, layers.descriptors());
-  const reference = nameFor(digest, name, shipment.currentImages);
-  shipment.onPlatforms?.(reference, [{ OS: image.Os, Architecture: image.Architecture }]);
-  return reference;
+  return { upload, layers };
 }
 
 /** An image that runs already keeps its name. Otherwise its services would restart when another one becomes its first user. */
@@ -95,7 +106,7 @@ const MAY_BE_LAYER = /^(?:blobs\/sha256\/[\da-f]{64}|[\da-f]{64}(?:\/layer)?\.ta
 
 /** Reads the archive of `docker save` until it has had all layers. Its list of contents comes last, so they are recognised by their digests. */
 async function saveLayers(
-  { cache, signal }: Shipment,
+  { signal }: Shipment,
   { api }: Engine,
   image: EngineImage,
   layers: ImageLayers,
@@ -115,10 +126,9 @@ async function saveLayers(
     const bySize = name.endsWith("/layer.tar") ? layers.idBySize(size) : undefined;
     const digest = bySize ?? name.replace("blobs/sha256/", "sha256:");
     if (layers.ids.includes(digest)) return layers.takePlain({ digest, size }, () => content);
-    if (layers.isStored(cache.get(`saved ${name}`)?.digest ?? "")) return;
-    const { isZstd, ...blob } = await layers.takeUnknown(content);
+    if (layers.isStoredAs(name)) return;
+    const { isZstd, ...blob } = await layers.takeUnknown(content, name);
     if (isZstd) withZstd.set(name, blob);
-    else if (layers.isStored(blob.digest)) cache.set(`saved ${name}`, blob);
   };
   let names: readonly string[] = [];
   try {

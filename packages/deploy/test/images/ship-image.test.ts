@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { writeFile } from "node:fs/promises";
+import { rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
@@ -10,6 +10,7 @@ import { pack } from "tar-stream";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { buildxArguments } from "../../src/images/build-with-buildx.ts";
 import { ImageDetails } from "../../src/images/image-details.ts";
+import { PUSH_FROM_BYTES } from "../../src/limits.ts";
 import { createLaptop, createManager, digestOf, folderWith } from "../shipping.ts";
 
 type Layout = "old" | "plain" | "compressed" | "zstd";
@@ -47,12 +48,27 @@ async function startEngine(layout: Layout, Architecture = "amd64") {
     layers: [Buffer.alloc(300_000, "base"), Buffer.from("code")],
     saves: 0,
     isPulled: true,
+    pushed: [] as string[],
+  };
+  /** As the image store of containerd does. */
+  const push = async (name: string): Promise<void> => {
+    const blobs = `http://${name.replace("/", "/v2/")}/blobs`;
+    for (const layer of engine.layers) {
+      const body = encode(layout, layer);
+      if ((await fetch(`${blobs}/${digestOf(body)}`, { method: "HEAD" })).ok) continue;
+      engine.pushed.push(digestOf(layer));
+      await fetch(`${blobs}/uploads/1?digest=${digestOf(body)}`, { method: "PUT", body });
+    }
   };
   const server = createServer(({ url = "", headers }, response) => {
     const RootFS = { Layers: engine.layers.map(digestOf) };
     const Id = digestOf(Buffer.concat(engine.layers));
     engine.isPulled ||= url.includes("/images/create");
-    if (url.includes("/distribution/"))
+    const [, pushedName] = /images\/(.*)\/push/.exec(url) ?? [];
+    const image = { Id, Architecture, RootFS, RepoTags: ["web"], Size: 0 };
+    if (pushedName !== undefined)
+      void Promise.allSettled([push(pushedName)]).then(() => response.end());
+    else if (url.includes("/distribution/"))
       response
         .writeHead("x-registry-auth" in headers ? 200 : 401)
         .end(JSON.stringify({ Descriptor: { digest: DIGEST } }));
@@ -60,7 +76,7 @@ async function startEngine(layout: Layout, Architecture = "amd64") {
     else if (url.endsWith("/get")) {
       engine.saves++;
       void save(layout, engine.layers).then((archive) => response.end(archive));
-    } else response.end(JSON.stringify({ Id, Os: "linux", Arch: "amd64", Architecture, RootFS }));
+    } else response.end(JSON.stringify({ ...image, Os: "linux", Arch: "amd64" }));
   });
   await once(server.listen(path), "listening");
   onTestFinished(() => void server.close());
@@ -115,6 +131,40 @@ test("a changed layer sends only what differs from the running image", async () 
   await (await createLaptop(client, engine.env)).ship(LOCAL, { currentImages: [image] });
   expect(link.packedBytes).toBeLessThan(70_000);
   expect(link.indexed).toEqual([digestOf(code)]);
+});
+
+test.runIf(process.platform === "linux").each(["plain", "compressed"] as const)(
+  "an Engine pushes only the new ones of its %s layers",
+  async (layout) => {
+    const engine = await startEngine(layout);
+    engine.layers[0] = Buffer.alloc(PUSH_FROM_BYTES + 1);
+    const { ship } = await createLaptop(createManager().client, engine.env);
+    await ship(LOCAL);
+    const added = [Buffer.from("one"), Buffer.from("two")];
+    for (const layer of added) {
+      engine.layers.push(layer);
+      await ship(LOCAL);
+    }
+    expect([engine.pushed, engine.saves]).toEqual([added.map(digestOf), 1]);
+  },
+);
+
+test("layers are uploaded while buildx unpacks the image, but only the finished image counts", async () => {
+  const [engine, manager] = [await startEngine("compressed"), createManager()];
+  const docker = `#!/bin/sh
+    [ "$2" = build ] || exit 0
+    echo "#7 unpacking to docker.io/library/shop_web:latest"
+    while [ -e "$0" ]; do /bin/sleep 0.05; done`;
+  const context = await folderWith({ docker });
+  const { ship } = await createLaptop(manager.client, { ...engine.env, PATH: context });
+  const shipping = ship({ kind: "build", name: "shop_web", build: { context } });
+  await expect
+    .poll(() => manager.uploads, { timeout: 30_000 })
+    .toEqual(engine.layers.map(digestOf));
+  engine.layers[1] = Buffer.from("other code");
+  await rm(join(context, "docker"));
+  const { layers } = manager.manifestOf(await shipping);
+  expect(layers.map(({ digest }) => digest)).toEqual(engine.layers.map(digestOf));
 });
 
 test("layers with zstd are stored as they are", async () => {
