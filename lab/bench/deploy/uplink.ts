@@ -28,7 +28,7 @@ export async function measureUplink(options: UplinkOptions) {
   const { waggle, registry, alone, rounds, megabytes, say } = options;
   const sides = [waggle, registry];
   const packages = await realPackages(megabytes);
-  const added = packages.takeOne();
+  const added = Array.from({ length: rounds }, packages.takeOne);
   const [code, dependencies] = [packages.take(megabytes / 4), packages.take(megabytes * 0.75)];
   for (const side of sides) {
     side.endRequests();
@@ -52,8 +52,11 @@ export async function measureUplink(options: UplinkOptions) {
   await measure(`first deployment of ${megabytes} MB`, 3);
   for (let round = 0; round < rounds; round += 1)
     await measure(`one line in a layer of ${megabytes / 4} MB`, 1);
-  for (const side of sides) await install(side, [...dependencies, added]);
-  await measure("one new package", 1);
+  for (const one of added) {
+    dependencies.push(one);
+    for (const side of sides) await install(side, dependencies);
+    await measure("one new package", 1);
+  }
   for (const { laptop } of sides)
     await laptop.host.run(["tc", "qdisc", "del", "dev", "eth0", "root"]);
   const rows = [...samples].flatMap(([what, lists]) => rowsOf(what, lists));
