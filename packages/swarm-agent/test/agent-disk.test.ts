@@ -76,7 +76,7 @@ function watchDisk(problemOf: NonNullable<RecordFiles["problemOf"]>, lagMs = 0) 
     directory: "agent",
     files: { ...nodeRecordFiles, problemOf },
     clock: { ...clock, setTimer: (ms, run) => clock.setTimer(ms + lagMs, run) },
-    logger: { debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() },
+    logger: { info: vi.fn(), warn: vi.fn() },
     onChange: vi.fn(),
     onWritable: vi.fn(),
   });

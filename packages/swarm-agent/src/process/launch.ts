@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { open } from "node:fs/promises";
 import { devNull } from "node:os";
 import { startFailed, textOf } from "../errors.ts";
+import { launchTurns } from "../execution/turns.ts";
 import { splitForShell } from "./environment.ts";
 import { READ_START_TIME } from "./identity.ts";
 import type { Invocation } from "./invocation.ts";
@@ -52,6 +53,7 @@ export async function launch(files: TaskFiles, what: Launch, onExit: () => void)
   const stdout = await open(what.keepsOutput ? files.stdout : devNull, "a");
   const stderr = await open(what.keepsOutput ? files.stderr : devNull, "a");
   try {
+    await launchTurns.pause();
     const child = spawn("/bin/sh", args, {
       cwd,
       env: shell,

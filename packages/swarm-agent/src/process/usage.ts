@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { readdir } from "node:fs/promises";
-import { logTurns } from "../execution/log-turns.ts";
+import { logTurns } from "../execution/turns.ts";
 import type { UsageReading } from "../executor.ts";
 import { readProcNow } from "../system/processes.ts";
 import { statFields } from "./identity.ts";
@@ -56,9 +56,24 @@ function isAssignedBetween(pid: number, after: number, last: number): boolean {
 /** Linux counts CPU time for programs in hundredths of a second, on all architectures that Node supports. */
 const TICK_MS = 10;
 
+function readLastPid(): number {
+  return Number(readFileSync("/proc/loadavg", "utf8").split(" ").at(-1));
+}
+
+let listed = { lastPid: 0, pids: [] as readonly number[] };
+
+/** Reads the list again only if the machine has a new process. So it may name some that have ended. */
+async function listPids(): Promise<readonly number[]> {
+  const lastPid = readLastPid();
+  // Some sandboxes always report 0.
+  if (lastPid === 0 || lastPid !== listed.lastPid)
+    listed = { lastPid, pids: (await readdir("/proc")).map(Number).filter(Number.isInteger) };
+  return listed.pids;
+}
+
 const membersOf = createSessionIndex({
-  list: async () => (await readdir("/proc")).map(Number).filter(Number.isInteger),
-  lastPid: () => Promise.resolve(Number(readFileSync("/proc/loadavg", "utf8").split(" ").at(-1))),
+  list: listPids,
+  lastPid: () => Promise.resolve(readLastPid()),
   sessionOf: async (pid) => Number(statFields(await read(pid, "stat"))[3]),
   now: () => performance.now(),
 });

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import { ExecutorError } from "../../errors.ts";
-import { logTurns } from "../../execution/log-turns.ts";
+import { logTurns } from "../../execution/turns.ts";
 import type { LogLine, LogOptions } from "../../executor.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { cutOff } from "../engine/connection.ts";

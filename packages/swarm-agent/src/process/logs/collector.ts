@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { oneAtATime } from "@waggle/swarm-state/internal";
 import { integer, record } from "@waggle/swarm-state/schema";
 import type { AgentClock } from "../../clock.ts";
-import { logTurns } from "../../execution/log-turns.ts";
+import { logTurns } from "../../execution/turns.ts";
 import type { LogLine } from "../../executor.ts";
 import { LOG_LINE_BYTES_MAX } from "../../limits.ts";
 import { ignoreMissing, readText } from "../../system/files.ts";

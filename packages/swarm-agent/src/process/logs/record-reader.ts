@@ -1,5 +1,5 @@
 import type { FileHandle } from "node:fs/promises";
-import { logTurns } from "../../execution/log-turns.ts";
+import { logTurns } from "../../execution/turns.ts";
 import type { LogLine } from "../../executor.ts";
 import { LOG_CHUNK_BYTES, LOG_RECORD_BYTES_MAX } from "../limits.ts";
 import { RECORD_HEADER_BYTES, decodeLogRecord, recordHeaderAt } from "./record.ts";
