@@ -121,6 +121,18 @@ describe("many nodes that fail at once", () => {
     expect(await run.timeUntil(() => replaced() === 4)).toBeLessThan(45_000);
   });
 
+  test("keep them for longer while they return one after the other", async () => {
+    const run = await startScenario(1, 5);
+    const before = await run.serve(replicas(6));
+    for (const away of [[4, 5, 6], [5, 6], [6]]) {
+      run.swarm.network.heal();
+      run.cutOff(...away);
+      await run.advance(20_000);
+    }
+    await run.heal();
+    expect(run.processes()).toEqual(before);
+  });
+
   test("lose them at once when the user drains them", async () => {
     const run = await startScenario(1, 2);
     await run.serve(replicas(3));

@@ -4,6 +4,7 @@ import type { Logger } from "../logger.ts";
 import { isHeld } from "../planner/task-facts.ts";
 import {
   HOLD_MS,
+  HOLD_MS_MAX,
   OVERLOADED_RELEASE_INTERVAL_MS,
   RELEASE_ALL_MS,
   RELEASE_INTERVAL_MS,
@@ -25,6 +26,7 @@ export class Brake {
   readonly #heldSinceMs = new Map<string, number>();
   #mostHeld = 0;
   #releasedAtMs = -Infinity;
+  #returnedAtMs = -Infinity;
   #cancelTimer: (() => void) | undefined;
 
   constructor(options: BrakeOptions) {
@@ -33,6 +35,8 @@ export class Brake {
 
   /** Call it for each stored version of a node; with `undefined` for a removed one. */
   stored(nodeId: string, node: Node | undefined): void {
+    if (node?.status.state === "ready" && this.#heldSinceMs.has(nodeId))
+      this.#returnedAtMs = this.#options.clock.now();
     if (node === undefined || !isHeld(node)) this.#heldSinceMs.delete(nodeId);
     else if (!this.#heldSinceMs.has(nodeId))
       this.#heldSinceMs.set(nodeId, this.#options.clock.now());
@@ -59,6 +63,8 @@ export class Brake {
       : Math.min(RELEASE_INTERVAL_MS, Math.ceil(RELEASE_ALL_MS / this.#mostHeld));
     const dueAtMs = Math.max(
       sinceMs + HOLD_MS,
+      // While held nodes return, the others are likely to follow.
+      Math.min(this.#returnedAtMs + HOLD_MS, sinceMs + HOLD_MS_MAX),
       this.#releasedAtMs + intervalMs,
       trouble.recoveredAtMs(),
     );

@@ -58,6 +58,9 @@ export const SLOW_SHARE_MAX = 0.1;
 /** The shortest time for which tasks are held. */
 export const HOLD_MS = 30_000;
 
+/** It begins again when a held node returns, up to this total. */
+export const HOLD_MS_MAX = 120_000;
+
 /** After that, time between the replacement of the tasks of one node and the next. */
 export const RELEASE_INTERVAL_MS = 10_000;
 
