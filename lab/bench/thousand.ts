@@ -1,11 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { waitUntil } from "@waggle/local-swarm/testing";
 import { missingForHosts } from "@waggle/test-hosts";
 import { residentKib, statusOf } from "../support/processes.ts";
 import { type PartOptions, type Report, seconds } from "./figures.ts";
 import { CrowdedSwarm } from "./thousand/swarm.ts";
 import { watchDowns } from "./watch-downs.ts";
 import { takeNotes } from "./workers/notes.ts";
-import { MANAGERS } from "./workers/watched-swarm.ts";
+import { MANAGERS, WAIT } from "./workers/watched-swarm.ts";
 
 export function missingForThousand(): string | undefined {
   return missingForHosts({ engines: false, programs: { curl: "curl" } });
@@ -48,11 +49,18 @@ export async function measureThousand(options: PartOptions): Promise<Report> {
   note("join: failed attempts", String(swarm.joinAttempts - count));
   await step("service", { "a replica runs on each": swarm.runService(count) });
   await step("rest", { time: sleep(restSeconds * 1_000) });
+  const downsBefore = downs();
   const killed = await swarm.kill();
+  // Lists of all nodes and tasks would take the CPU that gossip needs.
+  const allDown = waitUntil(
+    "the verdicts",
+    () => downs() >= downsBefore + killed || undefined,
+    WAIT,
+  ).then(() => swarm.untilReady());
   const afterKill = {
-    "all are down": swarm.untilReady(),
+    "all are down": allDown,
     "all nodes know it": swarm.untilKnown("dead", killed),
-    "all replicas run again": swarm.untilRunning(count),
+    "all replicas run again": allDown.then(() => swarm.untilRunning(count)),
   };
   await step(`${killed} are killed`, afterKill, killed);
   return { rows: [`${count} whole nodes:`, ...rows], json: { thousand: figures } };

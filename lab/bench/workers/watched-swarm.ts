@@ -99,7 +99,7 @@ export abstract class WatchedSwarm {
       behind = behind.filter((_, at) => known[at]! < count);
       return behind.length === 0 || undefined;
     };
-    return waitUntil(`all nodes to know ${count} ${state} members`, look, WAIT);
+    return waitUntil(`all nodes to know ${count} ${state} members`, look, { ...WAIT, pollMs: 200 });
   }
 
   /** Reads the gossip's metrics of the living nodes. The function returns the value of one metric on each. */
@@ -116,6 +116,6 @@ export abstract class WatchedSwarm {
   }
 
   #nodes(): readonly WatchedNode[] {
-    return [...this.managers.map(watchedNode), ...this.living];
+    return [...this.living, ...this.managers.map(watchedNode)];
   }
 }
