@@ -8,7 +8,7 @@ import { encodeMessage } from "../codec/message/encode-message.ts";
 import { assert } from "../internal/assert.ts";
 import { ipBytes } from "../ip.ts";
 import { smallClusterMembersMax } from "../limits.ts";
-import { Batches } from "./dissemination/batches.ts";
+import { BatchedNews } from "./dissemination/batched-news.ts";
 import { BroadcastQueue } from "./dissemination/queue.ts";
 import { UserMessages } from "./dissemination/user-messages.ts";
 import { announcedMeta } from "./members/announcement.ts";
@@ -28,7 +28,7 @@ export class Context {
   readonly order: MemberOrder;
   /** Messages about members that wait for gossip, by member name. */
   readonly rumours: BroadcastQueue;
-  readonly batches: Batches = new Batches(this);
+  readonly batched: BatchedNews = new BatchedNews();
   readonly userMessages: UserMessages = new UserMessages((key) => {
     this.notify({ type: "message-spread", key });
   });
@@ -66,6 +66,16 @@ export class Context {
 
   get isLarge(): boolean {
     return this.roster.size > smallClusterMembersMax;
+  }
+
+  /** The first of the application's distributors that is alive. A small cluster has none. */
+  get distributor(): Slot | undefined {
+    if (!this.isLarge) return undefined;
+    for (const name of this.hooks.distributors?.() ?? []) {
+      const slot = this.roster.find(name);
+      if (slot !== undefined && this.roster.isAlive(slot)) return slot;
+    }
+    return undefined;
   }
 
   /** Whether suspicions and slowness are no news for all; see `localSuspicions`. */
@@ -125,15 +135,15 @@ export class Context {
 
   /** Queues a message about a member for all others. It replaces an older one about the same member. */
   broadcast(name: string, rumour: RumourMessage, isPatient = false): void {
-    const part = encodeMessage(rumour);
     this.dropNews(name);
-    const isCollected = rumour.type !== "suspect" && this.batches.collect(name, part, isPatient);
-    if (!isCollected) this.rumours.put(name, part, isPatient);
+    const isCollected = rumour.type !== "suspect" && this.distributor === this.roster.self;
+    const queue = isCollected ? this.batched.collected : this.rumours;
+    queue.put(name, encodeMessage(rumour), isPatient);
   }
 
   /** Stops spreading the message about a member. Returns it, unless a batch has spread it already. */
   dropNews(name: string): Uint8Array | undefined {
-    return this.batches.remove(name) ?? this.rumours.remove(name);
+    return this.batched.remove(name) ?? this.rumours.remove(name);
   }
 
   /** A random number in [0, below), for delays. */

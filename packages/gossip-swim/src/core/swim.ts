@@ -20,6 +20,8 @@ import {
   validatePort,
 } from "../options.ts";
 import { Context } from "./context.ts";
+import { noteBatched, takeBack } from "./dissemination/batches.ts";
+import { Distribution } from "./dissemination/distribution.ts";
 import { Gossip } from "./dissemination/gossip.ts";
 import { NO_GOSSIP, sendPacket } from "./dissemination/packets.ts";
 import { Membership } from "./members/membership.ts";
@@ -49,12 +51,14 @@ class Swim implements SwimCore {
   readonly #streams: Streams;
   readonly #sync: Sync;
   readonly #gossip: Gossip;
+  readonly #distribution: Distribution;
   #isStarted = false;
 
   constructor(options: ResolvedSwimOptions) {
     const ctx = new Context(options);
     this.#ctx = ctx;
     this.#gossip = new Gossip(ctx);
+    this.#distribution = new Distribution(ctx);
     this.#suspicions = new Suspicions(ctx);
     this.#self = new Self(ctx);
     this.#membership = new Membership(ctx, this.#suspicions, this.#self, {
@@ -288,6 +292,7 @@ class Swim implements SwimCore {
 
   drain(): Effect[] {
     if (this.#isStarted) this.#gossip.wake();
+    this.#distribution.wake();
     return this.#ctx.drain();
   }
 
@@ -313,14 +318,14 @@ class Swim implements SwimCore {
         return;
       case "alive":
         this.#membership.handleAlive(message.announcement);
-        if (!needsGossip) this.#ctx.batches.received(message);
+        if (!needsGossip) noteBatched(this.#ctx, message);
         return;
       case "suspect":
         this.#membership.handleSuspect(message, "accused", !needsGossip);
         return;
       case "dead":
         this.#membership.handleDead(message);
-        if (!needsGossip) this.#ctx.batches.received(message);
+        if (!needsGossip) noteBatched(this.#ctx, message);
         return;
       case "user":
         this.#ctx.notify({ type: "user-message", payload: message.payload });
@@ -333,10 +338,10 @@ class Swim implements SwimCore {
         this.#gossip.onTimer(timer.turn);
         return;
       case "batch":
-        this.#ctx.batches.onTimer(timer.turn);
+        this.#distribution.onTimer(timer.turn);
         return;
       case "batch-missing":
-        this.#ctx.batches.takeBack(timer.dueMs);
+        takeBack(this.#ctx, timer.dueMs);
         return;
       case "probe-round":
         if (this.#ctx.pace.isCalm(this.#ctx.nowMs)) this.#self.setSlow(false);

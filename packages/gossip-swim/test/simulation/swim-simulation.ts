@@ -22,11 +22,13 @@ const probeIntervalMs = 1000;
 
 function drawScenario(random: Random): Scenario {
   // Only a large cluster has batches and local suspicions.
-  const count = (random.fork("size").chance(0.1) ? 33 : 2) + random.integer(7);
+  const isLarge = random.fork("size").chance(0.1);
+  const count = (isLarge ? 33 : 2) + random.integer(7);
   return {
     names: Array.from({ length: count }, (_, index) => `n${index + 1}`),
     plan: drawFaultPlan(random.fork("plan"), { periodMs: 10_000, delayMsMeanMax: 60 }),
-    streamProbe: random.chance(0.7),
+    // Without it, heavy loss makes a large cluster refute something every second, and its views are never all equal.
+    streamProbe: random.chance(0.7) || isLarge,
     chaosMs: random.range(10_000, 40_000),
     isCpuShort: random.chance(0.3),
   };

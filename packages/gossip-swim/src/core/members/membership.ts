@@ -12,6 +12,7 @@ import type { Suspicions } from "../suspicion/suspicions.ts";
 import type { Slot } from "./directory.ts";
 import type { Self } from "./self.ts";
 import { incarnationMax, storiesMax } from "../../limits.ts";
+import { handOver } from "../dissemination/batches.ts";
 import { sendPacket, sendWithoutGossip } from "../dissemination/packets.ts";
 import { isAtSameAddress, isMarker, isSameMeta, toAddress, toMember } from "./announcement.ts";
 import { judgeAccusation } from "./precedence.ts";
@@ -147,7 +148,7 @@ export class Membership {
     if (!roster.has(slot) || roster.stateOf(slot) !== "suspect") return;
     const about = { name: roster.nameOf(slot), incarnation: roster.incarnationOf(slot) };
     this.handleDead({ type: "dead", ...about, from });
-    this.#ctx.batches.handOver(about.name);
+    handOver(this.#ctx, about.name);
   }
 
   /** Stores fetched large meta. Returns false if it does not match the member's announcement. */
@@ -265,8 +266,7 @@ export class Membership {
     const isSame = isAtSameAddress(known, received) && isSameMeta(known, received);
     const isOfPace = isSame && previous === "alive" && known.extensions !== received.extensions;
     this.#spreadAnnouncement(slot, isOfPace);
-    if (suspectedMs !== undefined && this.#ctx.keepsDoubtsLocal)
-      this.#ctx.batches.handOver(received.name);
+    if (suspectedMs !== undefined && this.#ctx.keepsDoubtsLocal) handOver(this.#ctx, received.name);
     const member = this.memberAt(slot);
     if (isBack) this.#ctx.notify({ type: "join", member, previous });
     if (suspectedMs !== undefined) this.#ctx.notify({ type: "refuted", member, suspectedMs });

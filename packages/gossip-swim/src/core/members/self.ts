@@ -4,6 +4,7 @@ import type { Context } from "../context.ts";
 import type { Slot } from "./directory.ts";
 import { ipBytes } from "../../ip.ts";
 import { incarnationMax } from "../../limits.ts";
+import { handOver } from "../dissemination/batches.ts";
 import { sendGossip, sendPacket } from "../dissemination/packets.ts";
 import { SLOW } from "../pace.ts";
 import { isAtSameAddress, isSameMeta, toAddress } from "./announcement.ts";
@@ -85,9 +86,8 @@ export class Self {
 
   /** A refutation that waits for a batch does not ride on acks, so each accuser gets it in a packet of its own. */
   #answerDirectly(accuser: Slot | undefined): boolean {
-    const { roster, batches } = this.#ctx;
-    if (accuser === undefined || accuser === roster.self || batches.distributor === undefined)
-      return false;
+    const { roster, distributor } = this.#ctx;
+    if (accuser === undefined || accuser === roster.self || distributor === undefined) return false;
     const { announcement } = this;
     sendPacket(this.#ctx, roster.addressOf(accuser), [{ type: "alive", announcement }]);
     return true;
@@ -97,7 +97,7 @@ export class Self {
     const own = this.announcement;
     const incarnation = Math.min(Math.max(own.incarnation, received) + 1, incarnationMax);
     this.#replaceAnnouncement({ ...own, incarnation, extensions });
-    this.#ctx.batches.handOver(own.name);
+    handOver(this.#ctx, own.name);
   }
 
   #replaceAnnouncement(announcement: Announcement): void {

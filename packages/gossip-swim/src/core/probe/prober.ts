@@ -16,6 +16,7 @@ import type { Streams } from "../sync/streams.ts";
 import { noBytes } from "../../codec/bytes.ts";
 import { ipText } from "../../ip.ts";
 import { probesMax, relaysMax } from "../../limits.ts";
+import { repeatBatches } from "../dissemination/batches.ts";
 import { sendPacket } from "../dissemination/packets.ts";
 import { toAddress } from "../members/announcement.ts";
 import { Round } from "../round.ts";
@@ -264,11 +265,11 @@ export class Prober {
   }
 
   #compareViews(slot: Slot, payload: Uint8Array): void {
-    const { batches, config } = this.#ctx;
+    const { batched, config } = this.#ctx;
     const isSame = hasSameView(this.#ctx, payload);
     if (slot === this.#inTurn) this.#ctx.isViewShared = isSame;
-    if (!isSame) batches.repeatFor(slot);
-    else if (!config.neighbourProbe || slot === this.neighbour.get()) batches.forgetReceived();
+    if (!isSame) repeatBatches(this.#ctx, slot);
+    else if (!config.neighbourProbe || slot === this.neighbour.get()) batched.forgetReceived();
   }
 
   /**

@@ -9,6 +9,7 @@ import type { StreamId } from "../effects.ts";
 import type { Membership } from "../members/membership.ts";
 import type { Streams } from "./streams.ts";
 import { noBytes } from "../../codec/bytes.ts";
+import { handOver } from "../dissemination/batches.ts";
 import { Round } from "../round.ts";
 import { encodeText } from "../../codec/text.ts";
 import { isSameBytes } from "../../internal/bytes.ts";
@@ -94,8 +95,7 @@ export class Sync {
     const own = stateMessage(this.#ctx, { isJoin: message.isJoin });
     mergeState(this.#ctx, this.#membership, message);
     const [sender] = message.entries;
-    if (message.isJoin && sender !== undefined)
-      this.#ctx.batches.handOver(sender.announcement.name);
+    if (message.isJoin && sender !== undefined) handOver(this.#ctx, sender.announcement.name);
     return own;
   }
 
@@ -138,11 +138,11 @@ export class Sync {
    * The members of a large cluster are news only to a newcomer. To pass them on would take minutes, and delay real news.
    */
   #dropRumours({ entries }: PushPullMessage): void {
-    const { batches, localName } = this.#ctx;
+    const { localName } = this.#ctx;
     for (const { announcement, state } of entries)
       if (state === "alive" && announcement.name !== localName)
         this.#ctx.dropNews(announcement.name);
-    batches.handOver(localName);
+    handOver(this.#ctx, localName);
   }
 
   #compare(to: Address): void {

@@ -1,0 +1,70 @@
+import type { Context } from "../context.ts";
+import type { Slot } from "../members/directory.ts";
+import { batchPacketsMax, batchPacketsPerTurnMax } from "../../limits.ts";
+import { Round } from "../round.ts";
+import { packBatch } from "./packets.ts";
+
+/** Time between two parts of a delivery, in which the distributor does other work. */
+const PAUSE_MS = 20;
+
+interface Delivery {
+  readonly packets: readonly Uint8Array[];
+  readonly receivers: Slot[];
+}
+
+/** The work of a distributor: it sends the news that it has collected in batches, once to each member. */
+export class Distribution {
+  readonly #ctx: Context;
+  readonly #round: Round;
+  #delivery: Delivery | undefined;
+  #deliveredMs = -Infinity;
+  #dueMs = Infinity;
+
+  constructor(ctx: Context) {
+    this.#ctx = ctx;
+    this.#round = new Round(ctx, "batch");
+  }
+
+  /** Called after every input. After a quiet time, a batch leaves at once. */
+  wake(): void {
+    const { size, patientSize } = this.#ctx.batched.collected;
+    if (size === 0 || this.#delivery !== undefined) return;
+    const { config, nowMs, slowdown, stretch } = this.#ctx;
+    const intervals = size > patientSize ? 1 : (config.joinGossipRounds ?? 1);
+    const gapMs = config.gossipIntervalMs * Math.max(intervals, slowdown, stretch);
+    const dueMs = Math.max(nowMs, this.#deliveredMs + gapMs);
+    if (dueMs >= this.#dueMs) return;
+    this.#dueMs = dueMs;
+    this.#round.set(dueMs - nowMs);
+  }
+
+  onTimer(turn: number): void {
+    if (!this.#round.isDue(turn)) return;
+    const { roster, nowMs } = this.#ctx;
+    const { packets, receivers } = (this.#delivery ??= this.#nextDelivery());
+    for (const slot of receivers.splice(0, batchPacketsPerTurnMax / packets.length)) {
+      if (!roster.isActive(slot)) continue;
+      const to = roster.addressOf(slot);
+      for (const bytes of packets) this.#ctx.emit({ type: "send-packet", to, bytes });
+    }
+    if (receivers.length > 0) {
+      this.#round.set(PAUSE_MS);
+      return;
+    }
+    this.#delivery = undefined;
+    this.#deliveredMs = nowMs;
+    this.#dueMs = Infinity;
+  }
+
+  #nextDelivery(): Delivery {
+    const { roster } = this.#ctx;
+    const packets: Uint8Array[] = [];
+    while (this.#ctx.batched.collected.size > 0 && packets.length < batchPacketsMax)
+      packets.push(packBatch(this.#ctx, this.#ctx.batched.collected));
+    const receivers: Slot[] = [];
+    roster.each((slot) => {
+      if (slot !== roster.self) receivers.push(slot);
+    });
+    return { packets, receivers };
+  }
+}
