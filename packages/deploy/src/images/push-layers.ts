@@ -48,7 +48,9 @@ export async function pushLayers(
   }
   clearTimeout(timer);
   stopListening();
-  server.close().closeAllConnections();
+  // On Node 20.8, `close` does not return the server.
+  server.close();
+  server.closeAllConnections();
   await Promise.all(requests);
   if (name !== undefined) await api.request("DELETE", `/images/${name}`).catch(() => undefined);
 }
