@@ -90,7 +90,7 @@ async function keepJoined(
 const SWARM_GOSSIP = {
   suspicionScaleMin: 2,
   restingProbeRounds: 5,
-  rareProbesFrom: 50,
+  rareProbesFrom: 56,
   localSuspicions: true,
   joinGossipRounds: 8,
   compressFromBytes: Infinity,
