@@ -93,7 +93,7 @@ export const ATTACHMENTS_RETRY_MS_MAX = 10_000;
 /** Time for a program that changes the network inside of an attached container. */
 export const CONTAINER_NETWORK_COMMAND_MS = 30_000;
 
-/** First interval at which the Engine is asked whether a command of `docker exec` has ended. It doubles each time. */
+/** First interval at which the Engine is asked whether a command of `docker exec` has started or ended. It doubles each time. */
 export const EXEC_POLL_MS_MIN = 10;
 
 /** Longest such interval. */
@@ -164,6 +164,9 @@ export const THAW_MARGIN_MS = 200;
 
 /** Interval at which a pause looks whether its containers are frozen. */
 export const FREEZE_POLL_MS = 2;
+
+/** How long a pause waits for a command that is starting in one of its containers. */
+export const PAUSE_DELAY_MS_MAX = 10_000;
 
 /** Pauses that are remembered for each container. Health checks that failed in them do not count. */
 export const PAUSES_KEPT_MAX = 100;

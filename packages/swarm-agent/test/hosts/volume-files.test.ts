@@ -11,6 +11,7 @@ import { type Header, pack } from "tar-stream";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { pauseContainers } from "../../src/docker/copies/pause.ts";
 import { findFreezer, freezerState } from "../../src/docker/pauses/freezer.ts";
+import { run as runIn } from "../support/access.ts";
 import { ATTRIBUTES, FILL, run, SHOW } from "../support/file-kinds.ts";
 import { collectAll, testFolder } from "../support/folder.ts";
 import { pauseParts } from "../support/pauses.ts";
@@ -270,6 +271,33 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
     expect(await linesOf("kept-aside", "first")).toBeGreaterThan(first);
     expect(await host.docker(["volume", "ls", "-q"])).not.toContain("waggle-copy-");
   });
+
+  test("commands run in a task that is paused for one copy after the other", async () => {
+    const { executor, access } = await start("busy");
+    const mounts = [{ type: "volume", source: "busy", target: "/data", readOnly: false }] as const;
+    const command = ["sh", "-c", "while :; do echo >>/data/log; usleep 1000; done"];
+    const container = { image: await loadTestImage(host), command, mounts };
+    const inTask = await (await startTask(executor, { container })).access!({ signal: never });
+    const storeId = id("busy");
+    onTestFinished(() => access.copies!.remove(storeId));
+    const request = {
+      storeId,
+      names: ["busy"],
+      maxPauseMs: 30_000,
+      isTemporary: false,
+      isThorough: false,
+    };
+    let copiesLeft = 10;
+    const copy = async () => {
+      for (; copiesLeft > 0; copiesLeft--) await access.copies!.copyHere(request, () => undefined);
+    };
+    const outputs = new Set<string>();
+    const exec = async () => {
+      while (copiesLeft > 0) outputs.add((await runIn(inTask, "echo ran")).stdout);
+    };
+    await Promise.all([copy(), exec(), exec(), exec()]);
+    expect([...outputs]).toEqual(["ran\n"]);
+  }, 180_000);
 
   test.each([0, 1, 2, 3])(
     "the standby of an earlier release outlives a prune, also after a crash at step %i of its upgrade",

@@ -2,17 +2,19 @@ import type { Socket } from "node:net";
 import { Readable } from "node:stream";
 import type { Exec, ExecCommand, ExecOutput, TerminalSize } from "@waggle/swarm-state";
 import { Backoff, onAbort, sleep } from "@waggle/swarm-state/internal";
-import { at, textAt } from "../../base/json.ts";
+import { at, numberAt, textAt } from "../../base/json.ts";
 import type { AgentClock } from "../../clock.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { EXEC_POLL_MS_MAX, EXEC_POLL_MS_MIN } from "../limits.ts";
 import { framedPayloads } from "../logs/payloads.ts";
+import type { Pauses } from "../pauses/pauses.ts";
 
 export interface ContainerContext {
   readonly engine: EngineClient;
   /** Name of the container. */
   readonly name: string;
   readonly clock: AgentClock;
+  readonly pauses: Pauses;
   /** Closes the streams. As in Docker, the command continues. */
   readonly signal: AbortSignal;
 }
@@ -34,18 +36,35 @@ export async function execInContainer(
   };
   const created = await engine.call("POST", `/containers/${name}/exec`, { body, signal });
   const path = `/exec/${textAt(created, "Id")}`;
-  let socket: Socket | undefined;
-  if (stdin || stdout || stderr) {
+  const socket = await betweenPauses(context, path, async () => {
+    if (!stdin && !stdout && !stderr) {
+      await engine.call("POST", `${path}/start`, { body: { Tty: tty, Detach: true }, signal });
+      return undefined;
+    }
     const options = { body: { Tty: tty }, upgrade: true, signal };
-    ({ socket } = await engine.stream("POST", `${path}/start`, options));
-    connect(socket, stdin ? input : undefined, signal);
-  } else {
-    await engine.call("POST", `${path}/start`, { body: { Tty: tty, Detach: true }, signal });
-  }
+    return (await engine.stream("POST", `${path}/start`, options)).socket;
+  });
+  if (socket !== undefined) connect(socket, stdin ? input : undefined, signal);
   const resize = (next: TerminalSize): Promise<void> =>
     tty ? resizeAt(context, path, next) : Promise.resolve();
   if (size !== undefined) await resize(size);
-  return { output: outputOf(socket, tty), resize, exitCode: () => untilExit(context, path) };
+  const exitCode = async () => numberAt(await until(context, path, hasExited), "ExitCode");
+  return { output: outputOf(socket, tty), resize, exitCode };
+}
+
+/** The runtime refuses a command while the container is frozen for a copy of its volumes. */
+async function betweenPauses<T>(
+  context: ContainerContext,
+  path: string,
+  start: () => Promise<T>,
+): Promise<T> {
+  const { engine, pauses, signal } = context;
+  const exec = await engine.call("GET", `${path}/json`, { signal });
+  const release = await pauses.holdOff(textAt(exec, "ContainerID"), signal);
+  const answer = start();
+  // The Engine hands over the streams before it asks the runtime.
+  void answer.then(() => until(context, path, hasStarted)).then(release, release);
+  return answer;
 }
 
 /** `path` is that of a container or of a command in one. */
@@ -81,20 +100,28 @@ export async function* outputOf(
     if (!tty) yield* framedPayloads(socket);
     else for await (const data of socket as AsyncIterable<Buffer>) yield { stream: "stdout", data };
   } catch {
-    // The Engine resets the connection if the command leaves input unread. Other failures show in `untilExit`.
+    // The Engine resets the connection if the command leaves input unread. Other failures show in `exitCode`.
   }
 }
 
-/** The Engine has no call that waits for a command. */
-async function untilExit(
+function hasStarted(exec: unknown): boolean {
+  return numberAt(exec, "Pid") > 0 || hasExited(exec);
+}
+
+function hasExited(exec: unknown): boolean {
+  return at(exec, "Running") !== true && typeof at(exec, "ExitCode") === "number";
+}
+
+/** Resolves to the Engine's description of a command, once that meets the condition. The Engine has no call that waits. */
+async function until(
   { engine, clock, signal }: ContainerContext,
   path: string,
-): Promise<number> {
+  condition: (exec: unknown) => boolean,
+): Promise<unknown> {
   const backoff = new Backoff(EXEC_POLL_MS_MIN, EXEC_POLL_MS_MAX);
   for (;;) {
     const exec = await engine.call("GET", `${path}/json`, { signal });
-    const exitCode = at(exec, "ExitCode");
-    if (at(exec, "Running") !== true && typeof exitCode === "number") return exitCode;
+    if (condition(exec)) return exec;
     await sleep(clock, backoff.next(), signal);
     signal.throwIfAborted();
   }

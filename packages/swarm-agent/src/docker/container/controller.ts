@@ -217,8 +217,8 @@ export class ContainerController implements Controller {
 
   async access({ signal }: StepOptions): Promise<TaskAccess> {
     const { createContainerAccess } = await import("../access/container-access.ts");
-    const { engine, clock } = this.#preparation.parts;
-    return createContainerAccess({ engine, clock, name: this.#name, signal });
+    const { engine, clock, pauses } = this.#preparation.parts;
+    return createContainerAccess({ engine, clock, pauses, name: this.#name, signal });
   }
 
   usage(options: StepOptions): Promise<UsageReading | undefined> {

@@ -86,7 +86,7 @@ function untilFirstResult(
 
 /** The Engine cannot end a command. So this waits for a check that hangs, and starts no second one. */
 async function passes(
-  { task, parts: { engine, clock } }: Preparation,
+  { task, parts: { engine, clock, pauses } }: Preparation,
   container: Container | undefined,
   signal: AbortSignal,
 ): Promise<boolean> {
@@ -98,7 +98,7 @@ async function passes(
   const { execInContainer } = await import("../access/exec.ts");
   const streams = { tty: false, stdin: false, stdout: true, stderr: true };
   const exec = await execInContainer(
-    { engine, clock, name: taskNameOf(task), signal },
+    { engine, clock, pauses, name: taskNameOf(task), signal },
     { ...streams, argv, env: [], user: "", dir: "", privileged: false },
     Readable.from([]),
   );

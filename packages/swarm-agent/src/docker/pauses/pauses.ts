@@ -1,13 +1,13 @@
 import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { withDeadline } from "@waggle/swarm-state/internal";
+import { orAborted, orTimeout, withDeadline } from "@waggle/swarm-state/internal";
 import { atMost, untilAborted } from "../../base/waits.ts";
 import type { AgentClock } from "../../clock.ts";
 import { readText } from "../../system/files.ts";
 import type { EngineClient } from "../engine/client.ts";
 import type { Period } from "../engine/container.ts";
 import { inspectContainer } from "../engine/containers.ts";
-import { LOOK_AGAIN_MS, PAUSES_KEPT_MAX, PAUSES_KEPT_MS } from "../limits.ts";
+import { LOOK_AGAIN_MS, PAUSE_DELAY_MS_MAX, PAUSES_KEPT_MAX, PAUSES_KEPT_MS } from "../limits.ts";
 
 /** A container, and the file of its control group that freezes it. */
 export interface Freezer {
@@ -35,6 +35,7 @@ export class Pauses {
   readonly #path: string | undefined;
   readonly #turns = new Map<string, { stop: AbortController; over: Promise<void> }>();
   readonly #stopping = new Set<string>();
+  readonly #holds = new Set<{ id: string; over: Promise<void> }>();
   readonly #inOrder = atMost(1);
   #histories = new Map<string, History>();
 
@@ -59,19 +60,35 @@ export class Pauses {
     return this.#histories.get(id)?.periods ?? [];
   }
 
-  /** Waits until no other pause has one of the containers. */
+  /** Waits until no other pause has one of the containers, and for a limited time until nobody holds pauses off. */
   async take(ids: readonly string[]): Promise<PauseTurn> {
     const other = ids.map((id) => this.#turns.get(id)).find((turn) => turn !== undefined);
     if (other !== undefined) return other.over.then(() => this.take(ids));
     const [stop, over] = [new AbortController(), new AbortController()];
     for (const id of ids) this.#turns.set(id, { stop, over: untilAborted(over.signal) });
     if (ids.some((id) => this.#stopping.has(id))) stop.abort();
+    const holds = [...this.#holds].filter(({ id }) => ids.includes(id)).map((hold) => hold.over);
+    await orTimeout(this.#parts.clock, PAUSE_DELAY_MS_MAX, Promise.all(holds));
     let released: Promise<boolean> | undefined;
     const free = (): void => {
       for (const id of ids) this.#turns.delete(id);
       over.abort();
     };
     return { signal: stop.signal, release: () => (released ??= this.#finish(ids).finally(free)) };
+  }
+
+  /** Waits until a pause of the container is over. The next one waits for a call of the result. @throws the reason of `signal` */
+  async holdOff(id: string, signal: AbortSignal): Promise<() => void> {
+    const turn = this.#turns.get(id);
+    if (turn !== undefined)
+      return orAborted(turn.over, signal).then(() => this.holdOff(id, signal));
+    const over = new AbortController();
+    const hold = { id, over: untilAborted(over.signal) };
+    this.#holds.add(hold);
+    return () => {
+      this.#holds.delete(hold);
+      over.abort();
+    };
   }
 
   /** Call it before the containers are frozen. @throws the system's error */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { Pauses } from "../../../src/docker/pauses/pauses.ts";
 import { EngineClient } from "../../../src/docker/engine/client.ts";
-import { LOOK_AGAIN_MS } from "../../../src/docker/limits.ts";
+import { LOOK_AGAIN_MS, PAUSE_DELAY_MS_MAX } from "../../../src/docker/limits.ts";
 import { settle } from "../../support/clock.ts";
 import { setupDocker } from "../../support/docker.ts";
 import { testFolder } from "../../support/folder.ts";
@@ -93,4 +93,38 @@ test("a stop ends the pause of its container, and allows no further one", async 
     await second.release();
   });
   expect((await pauses.take(["a"])).signal.aborted).toBe(false);
+});
+
+test("a pause waits for commands that are starting, and later commands wait for the pause", async () => {
+  const { earlier: pauses } = await running();
+  const [first, second] = [await pauses.holdOff("a", never), await pauses.holdOff("a", never)];
+  const events: string[] = [];
+  const turn = pauses.take(["a", "b"]).finally(() => events.push("pause"));
+  for (const id of ["b", "c"]) void pauses.holdOff(id, never).then(() => events.push(id));
+  first();
+  await settle();
+  expect(events).toEqual(["c"]);
+  second();
+  await settle();
+  expect(events).toEqual(["c", "pause"]);
+  await (await turn).release();
+  await settle();
+  expect(events).toEqual(["c", "pause", "b"]);
+});
+
+test("a command whose start hangs delays a pause only for a limited time", async () => {
+  const { clock, earlier: pauses } = await running();
+  await pauses.holdOff("a", never);
+  const turn = pauses.take(["a"]);
+  await clock.advance(PAUSE_DELAY_MS_MAX);
+  expect((await turn).signal.aborted).toBe(false);
+});
+
+test("a command stops waiting for a pause when its client leaves", async () => {
+  const { earlier: pauses } = await running();
+  await pauses.take(["a"]);
+  const client = new AbortController();
+  const waiting = pauses.holdOff("a", client.signal);
+  client.abort(new Error("the client has left"));
+  await expect(waiting).rejects.toThrow("the client has left");
 });
