@@ -4,7 +4,6 @@ const PORT = 2377;
 const tag = `lab${process.pid}`;
 const subnet = `10.${200 + (process.pid % 50)}.${Math.floor(process.pid / 50) % 250}`;
 const namespace = (index: number): string => `${tag}n${index}`;
-const cable = (index: number): string => `${tag}v${index}`;
 
 /** The command that starts the n-th node's process in the lab, and its listen address. */
 export function labHost(index: number): { launcher: readonly string[]; listenAddress: string } {
@@ -21,22 +20,21 @@ export function createNetworkLab(hosts: number): { remove(): void } {
     for (const undo of made.reverse()) undo();
     made.length = 0;
   };
+  const addNamespace = (name: string): void => {
+    ip("netns", "add", name);
+    made.push(() => ip("netns", "del", name));
+  };
   try {
-    ip("link", "add", tag, "type", "bridge");
-    made.push(() => ip("link", "del", tag));
-    ip("link", "set", tag, "up");
+    // The bridge has one too: the browser of another test drops its requests when the machine's devices change.
+    addNamespace(tag);
+    ip("-n", tag, "link", "add", "switch", "up", "type", "bridge");
     for (let index = 0; index < hosts; index += 1) {
-      ip("netns", "add", namespace(index));
-      made.push(() => ip("netns", "del", namespace(index)));
-      const inside = `${tag}p${index}`;
-      ip("link", "add", cable(index), "type", "veth", "peer", "name", inside);
-      // The kernel deletes the devices of a namespace only later, and the next lab uses the same names.
-      made.push(() => ip("link", "del", cable(index)));
-      ip("link", "set", inside, "netns", namespace(index));
-      ip("link", "set", cable(index), "master", tag, "up");
+      addNamespace(namespace(index));
+      const cable = ["type", "veth", "peer", "name", "eth0", "netns", namespace(index)];
+      ip("-n", tag, "link", "add", `port${index}`, "master", "switch", "up", ...cable);
       const within = ["-n", namespace(index)];
-      ip(...within, "addr", "add", `${subnet}.${index + 1}/24`, "dev", inside);
-      ip(...within, "link", "set", inside, "up");
+      ip(...within, "addr", "add", `${subnet}.${index + 1}/24`, "dev", "eth0");
+      ip(...within, "link", "set", "eth0", "up");
       ip(...within, "link", "set", "lo", "up");
     }
   } catch (error) {
