@@ -60,7 +60,7 @@ export class Pauses {
     return this.#histories.get(id)?.periods ?? [];
   }
 
-  /** Waits until no other pause has one of the containers, and for a limited time until nobody holds pauses off. */
+  /** Waits until no other pause has one of the containers. Then waits, with a deadline, for commands that are starting in them. */
   async take(ids: readonly string[]): Promise<PauseTurn> {
     const other = ids.map((id) => this.#turns.get(id)).find((turn) => turn !== undefined);
     if (other !== undefined) return other.over.then(() => this.take(ids));
@@ -77,7 +77,7 @@ export class Pauses {
     return { signal: stop.signal, release: () => (released ??= this.#finish(ids).finally(free)) };
   }
 
-  /** Waits until a pause of the container is over. The next one waits for a call of the result. @throws the reason of `signal` */
+  /** Waits for the current pause, and delays the next until the returned function is called. @throws the reason of `signal` */
   async holdOff(id: string, signal: AbortSignal): Promise<() => void> {
     const turn = this.#turns.get(id);
     if (turn !== undefined)
