@@ -58,6 +58,8 @@ export async function createMachine(
   const powerOn = host.command([
     ...["qemu-system-x86_64", "-daemonize", "-nodefaults", "-display", "none"],
     ...["-accel", "tcg", "-cpu", "Nehalem", "-m", "2048", "-device", "virtio-rng-pci"],
+    // If there can be only one processor, QEMU 7 leaves out memory barriers, and a machine may wait for its disk for ever.
+    ...["-smp", "1,maxcpus=2"],
     ...["-kernel", join(BUILT, "kernel"), "-initrd", join(BUILT, "initrd")],
     ...["-append", kernelArguments.join(" ")],
     ...["-drive", `file=${disk},if=virtio,cache=unsafe`],
