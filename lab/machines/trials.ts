@@ -79,7 +79,9 @@ async function cutCopy(site: Site, victim: "source" | "standby"): Promise<void> 
     untilOn(site, places.standby, `((${received} > ${before} + 4 * 2 ** 20))`),
   ]);
   await cutAndBoot(site, places[victim]);
-  const sums = "find /var/lib/docker/volumes/waggle-copy-* -size +1M -exec md5sum {} +";
+  // What has only arrived in `incoming` is no part of the copy yet.
+  const sums =
+    "find /var/lib/docker/volumes/waggle-copy-* -path '*/store-1/data/*' -size +1M -exec md5sum {} +";
   await untilOn(site, places.standby, `${sums} | grep ${sum.slice(0, 32)}`, 10);
   await untilServed(site);
 }
