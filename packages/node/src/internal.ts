@@ -18,3 +18,4 @@ export { fitProcessToMemory } from "./system/own-memory.ts";
 export { isFreeForTcp, LockedPorts } from "./system/port-claims.ts";
 export { isRoot } from "./system/shared-socket.ts";
 export { connectFailure } from "./system/socket-path.ts";
+export { OPEN_FIREWALLS } from "./protocols/doctor/fixes.ts";

@@ -71,7 +71,7 @@ test("finds a port that another program uses, and a manager that is none", async
 
 test.each([
   ["ECONNREFUSED", "start the node there"],
-  ["ETIMEDOUT", "ufw allow 2377"],
+  ["ETIMEDOUT", "machine add USER@HOST --open-ports"],
 ])("advises on a manager with %s", (error, advice) => {
   const finding = checkManagerPort({ type: "no-connection", address: "10.0.0.2:2377", error });
   expect(finding).toMatchObject({

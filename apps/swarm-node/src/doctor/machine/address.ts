@@ -1,4 +1,4 @@
-import { type Finding, type Host, systemDisk } from "@waggle/node/internal";
+import { type Finding, type Host, OPEN_FIREWALLS, systemDisk } from "@waggle/node/internal";
 import { describeLostAddress, isLost, readAddressRecord } from "@waggle/node/maintenance";
 import { reportOn } from "./report.ts";
 import type { Subject } from "./subject.ts";
@@ -15,4 +15,17 @@ export async function checkAddress(
   if (record === undefined || !isLost(record, addresses, host)) return [];
   const message = describeLostAddress(record, addresses, host);
   return message === undefined ? [] : [reportOn("address").fault(message.replace(/\.$/, ""))];
+}
+
+/** A manager that has followed a new address may be shut out by firewalls that know only the former one. */
+export function checkAddressIsKnown({
+  running,
+  address,
+}: Pick<Subject, "running" | "address">): Finding[] {
+  const { NodeID: id, RemoteManagers: managers, Error: error } = running?.swarm ?? {};
+  const known = managers?.find(({ NodeID }) => NodeID === id)?.Addr;
+  if (!error || address === undefined || known === undefined || known === address) return [];
+  const message = `this manager has moved to ${address}, but the swarm still has it at ${known}`;
+  const fix = `let the new address into the firewalls of the other nodes. For ufw and firewalld: ${OPEN_FIREWALLS}`;
+  return [reportOn("address").fault(message, fix)];
 }

@@ -14,7 +14,7 @@ import {
 import { formatAddress } from "@waggle/transport";
 import { DOCTOR_CLOCK_WARNING_MS, DOCTOR_MANAGERS_MAX } from "../../limits.ts";
 import { checkEncryption } from "../check-encryption.ts";
-import { checkAddress } from "./address.ts";
+import { checkAddress, checkAddressIsKnown } from "./address.ts";
 import { checkCertificates } from "./certificates.ts";
 import { checkEngineView } from "./confined-engine.ts";
 import { checkDisk } from "./disk.ts";
@@ -60,6 +60,7 @@ export async function checkMachine(options: MachineOptions): Promise<readonly Fi
   return [
     ...subject.findings,
     ...(await checkAddress(subject, options.dataDirectory, systemNetwork)),
+    ...checkAddressIsKnown(subject),
     ...checkVersions(running),
     ...checkManagerCount(running?.swarm.Managers),
     port,

@@ -7,6 +7,7 @@ import {
   isBehindNat,
   isLoopback,
   LOOPBACK,
+  OPEN_FIREWALLS,
   outsideAddresses,
 } from "@waggle/node/internal";
 import {
@@ -95,7 +96,8 @@ export function checkManagerPort(probe: ManagerProbe): Finding {
   const fix =
     probe.error === "ECONNREFUSED"
       ? "start the node there: systemctl start swarm-node"
-      : `check that the machine runs, and that firewalls allow TCP and UDP port ${port}, such as with \`ufw allow ${port}\``;
+      : `check that the machine runs, and that firewalls allow TCP and UDP port ${port} between the nodes.` +
+        ` For ufw and firewalld, also if a node has a new address: ${OPEN_FIREWALLS}`;
   return fault(`no connection (${probe.error})`, fix);
 }
 

@@ -21,6 +21,9 @@ interface Opening {
 /** The node looks at its host only when it starts. Its tasks continue meanwhile. */
 export const RESTART = "systemctl restart swarm-node";
 
+/** Opens all ports that nodes need in ufw and firewalld, and only for nodes. */
+export const OPEN_FIREWALLS = "swarm-node machine add USER@HOST --open-ports";
+
 /** The bridges of all overlay networks are trusted. The table `waggle` still isolates them. */
 const TRUST_BRIDGES = "--zone=trusted --add-interface=wgl-+";
 
@@ -64,7 +67,8 @@ export function openPort(
   };
   const between = `allow ${protocol.toUpperCase()} port ${port} in the firewalls between the nodes, such as a security group`;
   if (node.firewall !== undefined) return open(node, opening) ?? between;
-  return `${between}, and on ${node.name}: ${iptablesCommand("iptables", "filter", "INPUT", opening)}`;
+  const plain = onNode(node, iptablesCommand("iptables", "filter", "INPUT", opening));
+  return `${between}. For ufw and firewalld, run \`${OPEN_FIREWALLS}\`. For plain iptables, ${plain}`;
 }
 
 /** How to let VXLAN pass inside of WireGuard. `undefined` unless the node has ufw or firewalld. */

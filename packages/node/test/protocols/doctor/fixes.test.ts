@@ -37,3 +37,9 @@ it("opens a port of ufw only for the node that needs it", () => {
     "on a: ufw allow from 10.0.0.2 to any port 2377 proto tcp",
   );
 });
+
+it("does not rely on iptables for a node that cannot be asked for its firewall", () => {
+  expect(openPort({ name: "a", firewall: undefined }, "tcp", 2377)).toMatch(
+    /firewalld.*machine add USER@HOST --open-ports.*on a: iptables/,
+  );
+});
