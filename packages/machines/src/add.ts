@@ -162,7 +162,16 @@ async function enter(machine: Installed, manager: Client): Promise<void> {
   };
   const lost = await retireFormerNodes(manager, marks, session);
   const listenAddr = options.listenAddr ?? setup.besideDocker?.listenAddr;
-  const entrant = { ...options, login, nodeId: id, addresses, listenAddr };
+  const entrant = {
+    ...options,
+    login,
+    nodeId: id,
+    nodeAddress: own.NodeAddr,
+    addresses,
+    listenAddr,
+  };
+  // A machine that joins at the same time may not have opened its firewall for this one yet.
+  const earlier = new Set((await manager.nodes.list()).map(({ ID }) => ID));
   const node = await admit(entrant, mover, async (reopen) => {
     if (id === "") await join(machine, mover, reopen);
     else await moveNode(login, { ...options, besideDocker: setup.besideDocker }, mover);
@@ -173,7 +182,7 @@ async function enter(machine: Installed, manager: Client): Promise<void> {
   const machines = node.Spec.Role === "manager" ? [ssh.address] : [];
   await addToContext({ name: session.context, machines }, session.env);
   options.onContext?.();
-  await checkPorts(manager, node, session);
+  await checkPorts(manager, node, earlier, session);
   await warnOfManagerCount(manager, session);
   if (login.isRoot) await warnOfClearText(manager, node, session);
   report(node, machine);

@@ -4,7 +4,7 @@ import { messageOf } from "@waggle/client/internal";
 import type { Login } from "../install/login.ts";
 import type { Session } from "../session.ts";
 import { type Addresses, portOf, resolveAddress } from "../swarm/addresses.ts";
-import { isReady } from "../swarm/roles.ts";
+import { isReadyAt } from "../swarm/roles.ts";
 import { findSources, isAddress, listPeers, otherSources, recordPeer } from "./peers.ts";
 import { changeFirewall, readFirewalls } from "./programs.ts";
 import { portsOf } from "./rules.ts";
@@ -15,6 +15,8 @@ export interface Entrant {
   readonly login: Login;
   /** Empty before it joins. */
   readonly nodeId: string;
+  /** As its node reports it. */
+  readonly nodeAddress: string;
   readonly addresses: Addresses;
   /** What the user has chosen for its node, or Docker Swarm has made necessary. */
   readonly advertiseAddr?: string | undefined;
@@ -29,7 +31,7 @@ export interface Entrant {
  * @param enter - Gets a function to call when another node has moved.
  */
 export async function admit(
-  { login, nodeId, addresses, advertiseAddr, listenAddr, openPorts }: Entrant,
+  { login, nodeId, nodeAddress, addresses, advertiseAddr, listenAddr, openPorts }: Entrant,
   { manager, session }: { readonly manager: Client; readonly session: Session },
   enter: (reopen: () => Promise<void>) => Promise<NodeJson>,
 ): Promise<NodeJson> {
@@ -47,7 +49,7 @@ export async function admit(
     const others = peers.filter((peer) => peer.node !== node);
     candidates.push(...(await findSources(login, others)));
     const keepsAddress =
-      node && isReady(node) && (!isAddress(chosen) || chosen === node.Status.Addr);
+      node && isReadyAt(node, nodeAddress) && (!isAddress(chosen) || chosen === node.Status.Addr);
     if (keepsAddress) return;
     const ports = { ...portsOf(node), ...(port !== undefined && { node: Number(port) }) };
     const machines = [{ node, login, ports, addresses: candidates }, ...others];

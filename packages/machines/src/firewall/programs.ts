@@ -13,6 +13,13 @@ mark() { printf '\n%s\n' "$shown" | sed "2,\$s/^/${LINE_MARK}$1 /"; }
 if command -v ufw; then shown=$(${SHOW_UFW}); mark ufw; fi
 if [ -d /run/firewalld ] && firewall-cmd --state 2>/dev/null; then shown=$(${SHOW_FIREWALLD}); mark firewalld; fi`;
 
+/**
+ * ufw reads its rules before it takes its own lock, so one of two calls at the same time loses its change. Only root can open
+ * this file.
+ */
+const TAKE_TURN =
+  "if [ -r /etc/ufw/before.rules ] && command -v flock; then exec 9</etc/ufw/before.rules; flock 9; fi";
+
 /** Needs root. Finds ufw also while it is off, and firewalld only while it runs. @throws MachineFailure */
 export async function readFirewalls(login: Login): Promise<Firewall[]> {
   const output = await run(login, SHOW);
@@ -52,6 +59,6 @@ function run(login: Login, script: string): Promise<string> {
   return login.run(
     `LC_ALL=C LANGUAGE=C PATH=$PATH:/usr/sbin:/sbin timeout ${seconds} sh -e; code=$?;` +
       ` [ $code != 124 ] || echo "the firewall did not finish in ${seconds} s" >&2; exit $code`,
-    [`{ ${script}\n} </dev/null\n`],
+    [`{ ${TAKE_TURN}\n${script}\n} </dev/null\n`],
   );
 }

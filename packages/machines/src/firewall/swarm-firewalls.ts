@@ -104,7 +104,8 @@ export class SwarmFirewalls {
     const unknown = nodes.filter((node) => mayHaveFirewall(node) && !this.#logins.has(node.ID));
     const surveyed = await mapLimited(unknown, MACHINES_AT_ONCE, async (node) => {
       const address = sshAddressOf(node);
-      if (address === undefined) return { node };
+      // A node that is just being added gets its label soon.
+      if (address === undefined) return [];
       const ssh = new Ssh(address, session.env, "never");
       const asked = surveyIfFiltered(ssh, node, session);
       // A manager that is not known to have a firewall is worth no warning.
@@ -112,7 +113,7 @@ export class SwarmFirewalls {
       return { node, ssh, survey: await survey };
     });
     // One after the other, because each may ask for a password.
-    for (const { node, ssh, survey } of surveyed) {
+    for (const { node, ssh, survey } of surveyed.flat()) {
       const login = survey && (await this.#attempt(ssh, Login.open(ssh, survey, session)));
       this.#logins.set(node.ID, login);
     }

@@ -7,10 +7,18 @@ import { type Session, withProgress } from "../session.ts";
 import { nameOf } from "./inventory.ts";
 import { isManager, isReady } from "./roles.ts";
 
-/** Sends probes between the node and some others, managers first. @throws if a port is blocked. */
-export async function checkPorts(client: Client, node: NodeJson, session: Session): Promise<void> {
+/**
+ * Sends probes between the node and some others, managers first. @throws if a port is blocked.
+ * @param among - The ids of the others to choose from.
+ */
+export async function checkPorts(
+  client: Client,
+  node: NodeJson,
+  among: ReadonlySet<string>,
+  session: Session,
+): Promise<void> {
   const others = (await client.nodes.list())
-    .filter((other) => other.ID !== node.ID && isReady(other))
+    .filter((other) => other.ID !== node.ID && among.has(other.ID) && isReady(other))
     .sort((a, b) => Number(isManager(b)) - Number(isManager(a)))
     .slice(0, CHECKED_PATHS_MAX);
   if (others.length === 0) return;

@@ -1,10 +1,12 @@
 // Changes of a node's state that the commands wait for.
+import { isIP } from "node:net";
 import type { Client, NodeJson } from "@waggle/client";
 import { managerCountWarning, waitFor } from "@waggle/client/internal";
 import { type Ssh, withMachines } from "@waggle/client/internal/machines";
 import { MachineError } from "../errors.ts";
 import { DRAIN_WAIT_MS, NODE_WAIT_MS } from "../limits.ts";
 import { type Session, withProgress } from "../session.ts";
+import { hostOf } from "./addresses.ts";
 import { nameOf } from "./inventory.ts";
 
 export function isManager({ ManagerStatus }: NodeJson): boolean {
@@ -19,12 +21,21 @@ export function isReady({ Spec, Status, ManagerStatus }: NodeJson): boolean {
   );
 }
 
+/**
+ * A node that has moved stays ready at its former address for a while.
+ * @param own - The address that the node itself reports.
+ */
+export function isReadyAt(node: NodeJson, own: string): boolean {
+  const host = hostOf(own);
+  return isReady(node) && (isIP(host) === 0 || host === node.Status.Addr);
+}
+
 export function awaitReady(ssh: Ssh, manager: Client, session: Session): Promise<NodeJson> {
   return withMachines([ssh], session.signal, async (machine) => {
     const { NodeID: id } = (await machine.info()).Swarm;
     const ready = await waitFor({ signal: session.signal, timeoutMs: NODE_WAIT_MS }, async () => {
       // After a restart, the manager's view may still be that of before.
-      const { LocalNodeState: state } = (await machine.info()).Swarm;
+      const { LocalNodeState: state, NodeAddr: address } = (await machine.info()).Swarm;
       if (state === "locked")
         throw new MachineError(
           "locked",
@@ -32,7 +43,7 @@ export function awaitReady(ssh: Ssh, manager: Client, session: Session): Promise
         );
       if (state !== "active") return undefined;
       const node = await manager.nodes.inspect(id).catch(() => undefined);
-      return node !== undefined && isReady(node) ? node : undefined;
+      return node !== undefined && isReadyAt(node, address) ? node : undefined;
     });
     if (ready !== undefined) return ready;
     throw new MachineError(

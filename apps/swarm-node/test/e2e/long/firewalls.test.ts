@@ -28,6 +28,7 @@ services:
     deploy: { mode: global }
 `;
 
+const START_UFW = "ufw logging off; ufw allow 22/tcp; ufw --force enable";
 const START_FIREWALLD = `mkdir -p /run/dbus; dbus-daemon --system --fork
 setsid firewalld --nofork >/dev/null 2>&1 &`;
 
@@ -50,7 +51,7 @@ describe("machines whose firewalls allow only ssh", { tags, timeout: 600_000 }, 
     laptop = await createLaptop({ servers: 2, engines: false });
     await writeFile(join(laptop.host.directory, "compose.yaml"), PROJECT);
     await on("h2", START_FIREWALLD);
-    await on("h1", "ufw logging off; ufw allow 22/tcp; ufw --force enable");
+    await on("h1", START_UFW);
     await on("h2", "until firewall-cmd --state; do sleep 0.2; done");
     before = await rules();
   });
@@ -88,6 +89,9 @@ describe("machines whose firewalls allow only ssh", { tags, timeout: 600_000 }, 
     await expect.poll(() => on("h2", "cat /var/lib/waggle/address.json")).toContain("10.88.0.22");
     await run("context rm default ssh://root@h2");
     await run("context add default ssh://root@10.88.0.22");
+    expect(await run("doctor").catch(String)).toMatch(
+      /moved to 10.88.0.22:2377, but the swarm still has it at 10.88.0.2:2377.*--open-ports/,
+    );
     const added = await run("machine add root@10.88.0.22 --open-ports");
     expect(added).toContain("Removed the rules for 10.88.0.2 from ufw");
     expect(added).toContain("h2 is a manager of the swarm, at 10.88.0.22");
@@ -103,3 +107,21 @@ describe("machines whose firewalls allow only ssh", { tags, timeout: 600_000 }, 
     expect(await rules()).toEqual(before);
   });
 });
+
+test(
+  "machines that are added at the same time lose no rule",
+  { tags, timeout: 600_000 },
+  async () => {
+    await using laptop = await createLaptop({ servers: 3, engines: false });
+    const hosts = ["h1", "h2", "h3"].map((name) => laptop.hosts.get(name));
+    await Promise.all(hosts.map((host) => host.run(["sh", "-ec", START_UFW])));
+    const add = (line: string) =>
+      laptop.shell(`swarm-node machine add --open-ports ${line} 2>&1`, { timeoutMs: 300_000 });
+    await add("root@h1");
+    const outputs = await Promise.all([add("root@h2 --role worker"), add("root@h3 --role worker")]);
+    // A lost rule would be added again.
+    expect(outputs.join().match(/Added .* root@h1/g)).toHaveLength(2);
+    for (const host of hosts)
+      expect((await host.run(["ufw", "show", "added"])).match(/allow from/g)).toHaveLength(4);
+  },
+);
