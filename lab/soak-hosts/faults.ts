@@ -1,5 +1,6 @@
 import { DATA_FAULTS } from "./data/faults.ts";
 import { VOLUME } from "./data/project.ts";
+import { FIREWALL } from "./firewall.ts";
 import { LOST_MOUNT } from "./lost-mount.ts";
 import type { Machine } from "./machine.ts";
 import { NEW_ADDRESS } from "./new-address.ts";
@@ -221,5 +222,6 @@ export const FAULTS: readonly Fault[] = [
   ...POINT_FAULTS,
   LOST_MOUNT,
   NEW_ADDRESS,
+  FIREWALL,
   { name: "outage", hasOwnRound: true, play: playOutage },
 ];

@@ -12,6 +12,9 @@ const ENGINE_PROGRAMS = ["dockerd\n", "containerd\n"];
  * containers, networks, devices, rules, processes, and the files of tasks.
  */
 export async function recordHost(machine: Machine): Promise<() => Promise<string[]>> {
+  // iptables creates this chain at its first use and keeps it, so the fault `firewall` would leave it.
+  for (const program of ["iptables", "ip6tables"])
+    await machine.host.run([program, "-w", "-P", "INPUT", "ACCEPT"]);
   const before = await readTraces(machine);
   return async () => {
     const { host, node } = machine;

@@ -1,5 +1,5 @@
 // A machine returns from a reboot with another address, and gets its own back while it runs.
-import { refuse } from "./run.ts";
+import { untilReachedAt } from "./reached.ts";
 import type { Fault, Scene } from "./scene.ts";
 import { MOVING_HOSTS } from "./swarm.ts";
 
@@ -18,19 +18,6 @@ async function changeAddress(scene: Scene): Promise<void> {
   await hold();
   await replace(other, host.address);
   await untilReachedAt(scene, host.address);
-}
-
-/** The swarm has stored the address, and the probes of `doctor network` pass between this node and each other one. */
-function untilReachedAt({ swarm, machine, nodeId }: Scene, address: string): Promise<void> {
-  return swarm.run.until(`${machine.name} to be reached at ${address}`, async () => {
-    const { Status: status } = await swarm.ask(({ nodes }) => nodes.inspect(nodeId));
-    const isThere = status.State === "ready" && status.Addr === address;
-    refuse(isThere ? [] : [`it is ${status.State} at ${status.Addr}`]);
-    for (const { ID: id } of (await swarm.nodes()).filter(({ ID }) => ID !== nodeId)) {
-      const checks = await swarm.ask(({ nodes }) => nodes.checkPath(nodeId, id));
-      refuse(checks.filter(({ level }) => level === "fault").map(({ message }) => message));
-    }
-  });
 }
 
 export const NEW_ADDRESS: Fault = {
