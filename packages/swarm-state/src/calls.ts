@@ -3,6 +3,7 @@
  * they receive.
  * @packageDocumentation
  */
+import { dropPromise, messageOf } from "./base/values.ts";
 import type { Schema } from "./schema/schema.ts";
 
 /** Checks a received value. A `Schema` keeps unknown fields, so they can be passed on. Parsers such as Zod's also fit. */
@@ -83,10 +84,8 @@ export function createServer<T extends CallTable<T>>(
 
 function checked(check: Check<unknown>, value: unknown, path: string): unknown {
   if ("parse" in check) return check.parse(value);
-  check.check(value, path);
+  // An async check would let the value pass before it has looked at it.
+  const schema: { check(value: unknown, path: string): unknown } = check;
+  if (dropPromise(schema.check(value, path))) throw new TypeError("check() must be synchronous");
   return value;
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

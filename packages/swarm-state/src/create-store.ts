@@ -1,17 +1,16 @@
-import { assert } from "./base/assert.ts";
-import { Capture } from "./capture.ts";
 import { decodeEntry, timeOf } from "./codec/entry.ts";
+import { swarmModel, type SwarmPosition } from "./codec/swarm-model.ts";
+import { CommittedState } from "./core/committed.ts";
+import { Watchers } from "./core/watch.ts";
 import { changesOf } from "./entry-changes.ts";
 import { StoreError } from "./errors.ts";
 import { Fork } from "./fork.ts";
-import { CAPTURED_OBJECTS_PER_ENTRY, FORKS_MAX } from "./limits.ts";
+import { FORKS_MAX } from "./limits.ts";
+import type { SwarmObject } from "./objects/object.ts";
 import { type ResolvedOptions, resolveOptions, type SwarmStoreOptions } from "./options.ts";
 import { Pipeline } from "./pipeline.ts";
-import { readSnapshot, snapshotOf } from "./snapshot.ts";
 import type { ChangeEvent, FullSwarmStore, StateFork, Transaction, View } from "./store.ts";
-import { createTables } from "./tables/tables.ts";
 import { TablesView } from "./view.ts";
-import { Watchers } from "./watch.ts";
 
 /**
  * Creates an empty store. It is a follower until `startLeading()` is called.
@@ -35,21 +34,18 @@ export function createSwarmStore(options: SwarmStoreOptions): FullSwarmStore {
   return new ReplicatedStore(options);
 }
 
+class SwarmState extends CommittedState<SwarmObject, SwarmPosition> implements SwarmPosition {
+  lineage = 0;
+  timeUs = 0;
+}
+
 class ReplicatedStore implements FullSwarmStore {
   /** The pipeline reads it too. */
-  readonly #state = {
-    tables: createTables(),
-    index: 0,
-    lineage: 0,
-    writtenAtMs: -Infinity,
-    timeUs: 0,
-  };
+  readonly #state = new SwarmState(swarmModel);
   #pipeline: Pipeline;
   readonly #options: ResolvedOptions;
-  readonly #watchers: Watchers;
+  readonly #watchers: Watchers<ChangeEvent>;
   readonly #forks = new Set<Fork>();
-  /** States of snapshots that are not complete yet. */
-  readonly #captures = new Set<Capture>();
   #leading = false;
   #now: () => number;
 
@@ -105,24 +101,15 @@ class ReplicatedStore implements FullSwarmStore {
   }
 
   apply(index: number, data: Uint8Array): void {
-    assert(
-      Number.isSafeInteger(index) && index > this.#state.index,
-      "entries are applied in order",
-    );
+    this.#state.checkEntry(index, data);
     const own = this.#pipeline.ownEntry(data);
     const entry = own ?? decodeEntry(data);
     const effective = entry.after === this.#state.lineage;
     const context = { tables: this.#state.tables, index, isOwn: own !== undefined };
     const changes = effective ? changesOf(entry, context) : [];
-    for (const { type, object } of changes) {
-      for (const fork of this.#forks) fork.keep(object.kind, object.id);
-      for (const capture of this.#captures) capture.keep(object.kind, object.id);
-      if (type === "delete") this.#state.tables[object.kind].remove(object.id);
-      else this.#state.tables[object.kind].put(object);
-      this.#state.writtenAtMs = Math.max(this.#state.writtenAtMs, object.updatedAtMs);
-    }
-    this.#collect();
-    this.#state.index = index;
+    for (const fork of this.#forks)
+      for (const { object } of changes) fork.keep(object.kind, object.id);
+    this.#state.commit(index, changes);
     if (effective) {
       this.#state.lineage = entry.token;
       this.#state.timeUs = timeOf(entry, this.#state.timeUs);
@@ -133,43 +120,19 @@ class ReplicatedStore implements FullSwarmStore {
   }
 
   snapshot(): AsyncIterable<Uint8Array> {
-    const capture = new Capture(this.#state.tables);
-    this.#captures.add(capture);
-    this.#collect();
-    const { index, lineage, timeUs } = this.#state;
-    return snapshotOf(capture, { index, lineage, timeUs });
+    const { lineage, timeUs } = this.#state;
+    return this.#state.snapshot({ lineage, timeUs });
   }
 
-  /** Advances the captures, so that also one that is never read comes to an end. */
-  #collect(): void {
-    for (const capture of this.#captures)
-      if (capture.collect(CAPTURED_OBJECTS_PER_ENTRY)) this.#captures.delete(capture);
-  }
-
-  async restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    const before = { index: this.#state.index, tables: this.#state.tables };
-    const { header, tables, writtenAtMs } = await readSnapshot(chunks);
-    if (header.index > index || !Number.isSafeInteger(index))
-      throw new StoreError(
-        "damaged",
-        `the snapshot has index ${header.index}, which is after ${index}`,
-      );
-    if (this.#state.index !== before.index || this.#state.tables !== before.tables)
-      throw new StoreError(
-        "misuse",
-        "the state changed during restore(); do not apply entries until it is done",
-      );
-    this.#pipeline.abandon("a snapshot replaced the state while the transaction was in flight");
-    this.#state.tables = tables;
-    // Their tables do not change any more.
-    this.#captures.clear();
-    this.#state.index = index;
-    this.#state.lineage = header.lineage;
-    this.#state.writtenAtMs = writtenAtMs;
-    this.#state.timeUs = header.timeUs ?? header.lineage * 1_000;
-    this.#pipeline = this.#newPipeline();
-    if (this.#leading) this.#pipeline.startLeading();
-    this.#publish({ index, changes: [], restored: true });
+  restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    return this.#state.restore(index, chunks, ({ lineage, timeUs }) => {
+      this.#pipeline.abandon("a snapshot replaced the state while the transaction was in flight");
+      this.#state.lineage = lineage;
+      this.#state.timeUs = timeUs;
+      this.#pipeline = this.#newPipeline();
+      if (this.#leading) this.#pipeline.startLeading();
+      this.#publish({ index, changes: [], restored: true });
+    });
   }
 
   #newPipeline(): Pipeline {

@@ -6,13 +6,12 @@ import { objectKey, type ObjectKind, type SwarmObject } from "./objects/object.t
 import { validateObject } from "./objects/validate-object.ts";
 import { ShapeError } from "./schema/schema.ts";
 import type { Change } from "./store.ts";
-import type { TableReader } from "./tables/table.ts";
-import type { TablesOf } from "./tables/tables.ts";
+import type { SwarmTables } from "./tables/tables.ts";
 
 /** Options of {@link changesOf}. */
 export interface EntryContext {
   /** The state before the entry. */
-  readonly tables: TablesOf<TableReader>;
+  readonly tables: SwarmTables;
   readonly index: number;
   /** Whether this manager wrote the entry itself, so that its objects are valid. */
   readonly isOwn: boolean;
@@ -26,7 +25,7 @@ export function changesOf(entry: LogEntry, context: EntryContext): readonly Chan
     const key = objectKey(kind, id);
     if (seen.has(key)) throw new ShapeError(`${kind}/${id}: changed twice`);
     seen.add(key);
-    return tables[kind].get(id);
+    return tables.of(kind).get(id);
   };
   try {
     return entry.changes.map((change): Change => {

@@ -1,16 +1,17 @@
+import { checkedTime } from "./core/options.ts";
+import type { Overlay } from "./core/overlay.ts";
+import { overlayTables, type PerKind } from "./core/tables.ts";
 import { StoreError } from "./errors.ts";
-import type { ObjectKind } from "./objects/object.ts";
+import type { ObjectKind, SwarmObject } from "./objects/object.ts";
 import type { Change, ChangeEvent, StateFork, Transaction, View } from "./store.ts";
-import type { Overlay } from "./tables/overlay.ts";
-import type { TableReader } from "./tables/table.ts";
-import { overlayTables, type TablesOf } from "./tables/tables.ts";
+import type { SwarmTables } from "./tables/tables.ts";
 import { OpenTransaction } from "./transaction.ts";
 import { TablesView } from "./view.ts";
 
 /** What a fork starts with. */
 export interface ForkSetup {
   /** The store's tables. The store calls {@link Fork.keep} before it changes them. */
-  readonly tables: TablesOf<TableReader>;
+  readonly tables: SwarmTables;
   readonly index: number;
   readonly now: () => number;
   readonly onClose: () => void;
@@ -19,7 +20,7 @@ export interface ForkSetup {
 /** Copies nothing at first. It holds its own writes, and the old version of each object that the store changes. */
 export class Fork implements StateFork {
   readonly #setup: ForkSetup;
-  readonly #tables: TablesOf<Overlay>;
+  readonly #tables: PerKind<Overlay<SwarmObject>>;
   readonly #listeners = new Set<(event: ChangeEvent) => void>();
   #index: number;
   #isOpen = true;
@@ -36,12 +37,12 @@ export class Fork implements StateFork {
 
   update<T>(write: (tx: Transaction) => T): T {
     if (!this.#isOpen) throw new StoreError("misuse", "the fork is closed");
-    const nowMs = this.#setup.now();
+    const nowMs = checkedTime(this.#setup.now());
     const setup = { below: this.#tables, index: this.#index, nowMs, provisionalVersion: -1 };
     const tx = new OpenTransaction(setup);
-    const result = write(tx);
+    const { result, changes: written } = tx.run(write);
     const index = ++this.#index;
-    const changes = tx.close().map((change) => this.#apply(change, index));
+    const changes = written.map((change) => this.#apply(change, index));
     for (const listener of this.#listeners) listener({ index, changes, restored: false });
     return result;
   }
@@ -58,14 +59,14 @@ export class Fork implements StateFork {
 
   /** Keeps the object as it is now, or its absence, when the store changes it. */
   keep(kind: ObjectKind, id: string): void {
-    const table = this.#tables[kind];
+    const table = this.#tables.of(kind);
     const object = table.get(id);
     if (object === undefined) table.remove(id);
     else table.put(object);
   }
 
   #apply(change: Change, version: number): Change {
-    const table = this.#tables[change.object.kind];
+    const table = this.#tables.of(change.object.kind);
     if (change.type === "delete") {
       table.remove(change.object.id);
       return change;

@@ -1,17 +1,17 @@
-import { objectKey } from "./objects/object.ts";
+import type { Overlay } from "./core/overlay.ts";
+import { overlayTables, type PerKind } from "./core/tables.ts";
+import { objectKey, type SwarmObject } from "./objects/object.ts";
 import type { Change } from "./store.ts";
-import type { Overlay } from "./tables/overlay.ts";
-import { overlayTables, type TablesOf } from "./tables/tables.ts";
-import type { TableReader } from "./tables/table.ts";
+import type { SwarmTables } from "./tables/tables.ts";
 
 /** The speculative state: the committed tables plus all transactions in flight. */
 export class Head {
-  readonly tables: TablesOf<Overlay>;
-  readonly #committed: TablesOf<TableReader>;
+  readonly tables: PerKind<Overlay<SwarmObject>>;
+  readonly #committed: SwarmTables;
   /** For each object written in flight: the last change, and the token of its transaction. */
   readonly #writers = new Map<string, { readonly change: Change; readonly token: number }>();
 
-  constructor(committed: TablesOf<TableReader>) {
+  constructor(committed: SwarmTables) {
     this.#committed = committed;
     this.tables = overlayTables(committed);
   }
@@ -20,8 +20,8 @@ export class Head {
   add(token: number, changes: readonly Change[]): void {
     for (const change of changes) {
       const { object } = change;
-      if (change.type === "delete") this.tables[object.kind].remove(object.id);
-      else this.tables[object.kind].put(object);
+      if (change.type === "delete") this.tables.of(object.kind).remove(object.id);
+      else this.tables.of(object.kind).put(object);
       this.#writers.set(keyOf(change), { change, token });
     }
   }
@@ -30,7 +30,7 @@ export class Head {
   release(token: number, changes: readonly Change[]): void {
     for (const change of changes) {
       if (this.#writers.get(keyOf(change))?.token === token) {
-        this.tables[change.object.kind].clear(change.object.id);
+        this.tables.of(change.object.kind).clear(change.object.id);
         this.#writers.delete(keyOf(change));
       } else {
         this.#resolveSpecIndex(change, token);
@@ -40,16 +40,16 @@ export class Head {
 
   /** The later change may have kept the spec of this transaction, which has its index now. */
   #resolveSpecIndex({ object: { kind, id } }: Change, token: number): void {
-    const later = this.tables[kind].get(id);
+    const later = this.tables.of(kind).get(id);
     if (later?.specIndex !== -token) return;
-    const specIndex = this.#committed[kind].get(id)?.version;
-    this.tables[kind].put(Object.freeze({ ...later, specIndex }));
+    const specIndex = this.#committed.of(kind).get(id)?.version;
+    this.tables.of(kind).put(Object.freeze({ ...later, specIndex }));
   }
 
   /** Removes all changes. */
   clear(): void {
     for (const { change } of this.#writers.values())
-      this.tables[change.object.kind].clear(change.object.id);
+      this.tables.of(change.object.kind).clear(change.object.id);
     this.#writers.clear();
   }
 }

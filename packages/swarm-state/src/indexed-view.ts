@@ -1,6 +1,7 @@
+import { createTables } from "./core/tables.ts";
 import { KINDS, OBJECT_KINDS, type ObjectKind, type SwarmObject } from "./objects/object.ts";
 import type { View } from "./store.ts";
-import { createTables } from "./tables/tables.ts";
+import { swarmIndexing } from "./tables/tables.ts";
 import { TablesView } from "./view.ts";
 
 /**
@@ -9,9 +10,9 @@ import { TablesView } from "./view.ts";
  */
 export function indexedView(view: Pick<View, "index" | "list">): View {
   if ("listBy" in view) return view as View;
-  const tables = createTables();
+  const tables = createTables(swarmIndexing);
   for (const kind of OBJECT_KINDS)
-    for (const object of listOf(view, kind)) tables[kind].put(object);
+    for (const object of listOf(view, kind)) tables.of(kind).put(object);
   return new TablesView(tables, () => view.index);
 }
 

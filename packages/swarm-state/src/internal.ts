@@ -3,9 +3,9 @@
  * @packageDocumentation
  */
 export { assert } from "./base/assert.ts";
-export { forwardAbort, onAbort, sleep, withDeadline } from "./work/abort.ts";
+export { forwardAbort, onAbort, sleep, withDeadline } from "./base/abort.ts";
 export { Backoff, backoffMs, type BackoffRange } from "./work/backoff.ts";
-export { oneAtATime, orAborted, orTimeout, withResolvers } from "./work/promises.ts";
+export { oneAtATime, orAborted, orTimeout, withResolvers } from "./base/promises.ts";
 export type { Place, Reconciler } from "./work/reconciler.ts";
 export { type Failure, WorkQueue } from "./work/work-queue.ts";
 export { indexedView } from "./indexed-view.ts";

@@ -1,3 +1,4 @@
+import { checkLimit, rejectUnhandled } from "./core/options.ts";
 import {
   IN_FLIGHT_BYTES_MAX,
   TRANSACTION_BYTES_MAX,
@@ -5,7 +6,6 @@ import {
   TRANSACTIONS_IN_FLIGHT_MAX,
   WATCH_EVENTS_MAX,
 } from "./limits.ts";
-import { StoreError } from "./errors.ts";
 import type { Proposer } from "./store.ts";
 
 /** Options of {@link createSwarmStore}. `proposer` and `now` are required. */
@@ -52,13 +52,4 @@ export function resolveOptions(options: SwarmStoreOptions): ResolvedOptions {
   checkLimit("inFlightBytesMax", resolved.inFlightBytesMax);
   checkLimit("watchEventsMax", resolved.watchEventsMax);
   return resolved;
-}
-
-function checkLimit(name: string, value: number, max: number = Number.MAX_SAFE_INTEGER): void {
-  if (Number.isSafeInteger(value) && value >= 1 && value <= max) return;
-  throw new StoreError("misuse", `${name} must be an integer from 1 to ${max}, not ${value}`);
-}
-
-function rejectUnhandled(error: unknown): void {
-  void Promise.reject(error instanceof Error ? error : new StoreError("misuse", String(error)));
 }

@@ -1,29 +1,22 @@
-import { assert } from "./base/assert.ts";
 import { equalBytes } from "./base/bytes.ts";
+import { describeValue, isRefusal } from "./base/values.ts";
 import { type Attribution, encodeEntry, eventCount, type LogEntry } from "./codec/entry.ts";
 import { COMPACT_SINCE, compactChange, wholeChange } from "./codec/logged-change.ts";
 import type { LoggedChange } from "./codec/logged-change.ts";
+import type { SwarmPosition } from "./codec/swarm-model.ts";
+import type { CommittedState } from "./core/committed.ts";
+import { checkedTime } from "./core/options.ts";
 import { StoreError } from "./errors.ts";
 import { Head } from "./head.ts";
 import { understoodVersion } from "./lookups.ts";
+import type { SwarmObject } from "./objects/object.ts";
 import type { ResolvedOptions } from "./options.ts";
 import type { Change, Transaction } from "./store.ts";
-import type { TableReader } from "./tables/table.ts";
-import type { TablesOf } from "./tables/tables.ts";
 import { OpenTransaction } from "./transaction.ts";
 import { TablesView } from "./view.ts";
 
 /** The committed state that transactions are built on. */
-export interface Committed {
-  readonly tables: TablesOf<TableReader>;
-  readonly index: number;
-  /** Token of the last entry that took effect. */
-  readonly lineage: number;
-  /** The latest `updatedAtMs` of any object. */
-  readonly writtenAtMs: number;
-  /** See `ChangeEvent.timeUs`. */
-  readonly timeUs: number;
-}
+export type Committed = Readonly<CommittedState<SwarmObject, SwarmPosition>> & SwarmPosition;
 
 interface Waiter {
   readonly resolve: () => void;
@@ -94,7 +87,7 @@ export class Pipeline {
     const token = Math.max(
       this.#token + 1,
       this.#committed.lineage + 1,
-      Math.floor(this.#options.now()),
+      Math.floor(checkedTime(this.#options.now())),
     );
     const { result, changes, attribution } = this.#write(write, token);
     const events = eventCount({ changes, ...attribution });
@@ -161,10 +154,10 @@ export class Pipeline {
   } {
     // Clocks of managers differ. A later write must not have an earlier time, or planners would mix up old and new
     // tasks.
-    const nowMs = Math.max(this.#options.now(), this.#nowMs, this.#committed.writtenAtMs);
-    assert(
-      Number.isFinite(nowMs) && Number.isSafeInteger(token),
-      "the clock returns a finite number",
+    const nowMs = Math.max(
+      checkedTime(this.#options.now()),
+      this.#nowMs,
+      this.#committed.writtenAtMs,
     );
     this.#nowMs = nowMs;
     const tx = new OpenTransaction({
@@ -173,25 +166,13 @@ export class Pipeline {
       nowMs,
       provisionalVersion: -token,
     });
-    let changes: readonly Change[] = [];
-    let result: T;
     this.#writing = true;
     try {
-      result = write(tx);
+      const { result, changes } = tx.run(write);
+      return { result, changes, attribution: tx.attribution };
     } finally {
       this.#writing = false;
-      changes = tx.close();
     }
-    if (isThenable(result)) {
-      // The rest of an async function fails because the transaction is closed. Ignore that error; the one below names
-      // the cause.
-      void Promise.resolve(result).then(undefined, () => undefined);
-      throw new StoreError(
-        "misuse",
-        "a transaction must be synchronous: do not pass an async function",
-      );
-    }
-    return { result, changes, attribution: tx.attribution };
   }
 
   /** The changes as they are logged, relative to the state before them. */
@@ -219,6 +200,8 @@ export class Pipeline {
   async #propose(entry: InFlight): Promise<void> {
     try {
       const index = await this.#options.proposer.propose(entry.data);
+      if (typeof index !== "number")
+        this.#markUnknown(entry, `propose() must resolve to an index, not ${describeValue(index)}`);
       // An applied entry has left the pipeline already. If this one has not, a snapshot that includes it was restored.
       if (index <= this.#committed.index)
         this.#markUnknown(
@@ -226,7 +209,7 @@ export class Pipeline {
           "a snapshot replaced the state while the transaction was in flight",
         );
     } catch (cause) {
-      if (outcomeOf(cause) === "refused") this.#refused(entry, cause);
+      if (isRefusal(cause)) this.#refused(entry, cause);
       else
         this.#markUnknown(
           entry,
@@ -297,20 +280,5 @@ function superseded(): StoreError {
   return new StoreError(
     "superseded",
     "another entry, which the transaction had not seen, was committed first: retry",
-  );
-}
-
-function outcomeOf(error: unknown): unknown {
-  return typeof error === "object" && error !== null && "outcome" in error
-    ? error.outcome
-    : undefined;
-}
-
-function isThenable(value: unknown): boolean {
-  return (
-    typeof value === "object" &&
-    value !== null &&
-    "then" in value &&
-    typeof value.then === "function"
   );
 }

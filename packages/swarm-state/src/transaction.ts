@@ -1,4 +1,5 @@
 import { ACTIONS_SINCE, actionSchema, type Attribution } from "./codec/entry.ts";
+import { Writes } from "./core/writes.ts";
 import { StoreError } from "./errors.ts";
 import { OBJECT_BYTES_MAX } from "./limits.ts";
 import { understoodVersion } from "./lookups.ts";
@@ -11,45 +12,34 @@ import { jsonBytes, type PlainSize } from "./schema/plain.ts";
 import type { Change, Transaction, UserAction } from "./store.ts";
 import { addressKey } from "./tables/index-keys.ts";
 import { nameOf } from "./tables/name-index.ts";
-import type { TableReader } from "./tables/table.ts";
-import { overlayTables, type TablesOf } from "./tables/tables.ts";
+import type { SwarmTables } from "./tables/tables.ts";
 import { TablesView } from "./view.ts";
 
 const ADDRESS_HOLDERS = ["task", "node", "service"] as const;
 
-/** The net change of two successive changes to one object. */
-const NET_CHANGE = {
-  create: { create: "create", update: "create" },
-  update: { create: "update", update: "update" },
-  delete: { create: "update", update: "update" },
-} as const;
-
 /** What a transaction starts with. */
 export interface TransactionSetup {
   /** The speculative state: committed objects and changes in flight. */
-  readonly below: TablesOf<TableReader>;
+  readonly below: SwarmTables;
   readonly index: number;
   readonly nowMs: number;
   /** Version of all objects that it writes until the entry has a log index. Negative, so it never equals one. */
   readonly provisionalVersion: number;
 }
 
-/** A running transaction. Its changes are visible only to itself until `close`. */
+/** A running transaction. Its changes are visible only to itself. */
 export class OpenTransaction extends TablesView implements Transaction {
   readonly #setup: TransactionSetup;
-  readonly #tables: ReturnType<typeof overlayTables>;
-  /** The net change per object, in the order of the first write. An object that was created and deleted is left out. */
-  readonly #changes = new Map<string, Change>();
-  #open = true;
+  readonly #writes: Writes<SwarmObject>;
   /** Known until the cluster is written. */
   #understood: number | undefined;
   attribution: Attribution = {};
 
   constructor(setup: TransactionSetup) {
-    const tables = overlayTables(setup.below);
-    super(tables, () => setup.index);
+    const writes = new Writes(setup.below, ({ kind, id }) => objectKey(kind, id));
+    super(writes.tables, () => setup.index);
     this.#setup = setup;
-    this.#tables = tables;
+    this.#writes = writes;
   }
 
   get nowMs(): number {
@@ -66,21 +56,16 @@ export class OpenTransaction extends TablesView implements Transaction {
       version: provisionalVersion,
     };
     this.#check(object);
-    if (this.#tables[object.kind].get(object.id) !== undefined)
-      throw new StoreError("exists", `${object.kind} ${object.id} already exists`);
+    this.#writes.assertAbsent(object);
     this.#write("create", object);
   }
 
   update(object: SwarmObject): void {
     const { nowMs, provisionalVersion } = this.#setup;
     this.#check(object);
-    const stored = this.#tables[object.kind].get(object.id);
+    const stored = this.#writes.tables.of(object.kind).get(object.id);
     if (stored === undefined) throw notFound(object.kind, object.id);
-    if (stored.version !== object.version)
-      throw new StoreError(
-        "out-of-sequence",
-        `${object.kind} ${object.id} has version ${stored.version}, not ${object.version}: read it again`,
-      );
+    this.#writes.assertVersion(object);
     const updated = {
       ...object,
       version: provisionalVersion,
@@ -104,31 +89,30 @@ export class OpenTransaction extends TablesView implements Transaction {
   }
 
   delete(kind: ObjectKind, id: string): void {
-    this.#assertOpen();
-    const stored = isObjectKind(kind) ? this.#tables[kind].get(id) : undefined;
+    this.#writes.assertOpen();
+    const stored = isObjectKind(kind) ? this.#writes.tables.of(kind).get(id) : undefined;
     if (stored === undefined) throw notFound(kind, id);
-    this.#tables[kind].remove(id);
+    this.#writes.delete(stored);
     if (kind === "cluster") this.#understood = undefined;
-    const key = objectKey(kind, id);
-    if (this.#changes.get(key)?.type === "create") this.#changes.delete(key);
-    else this.#changes.set(key, { type: "delete", object: stored });
   }
 
   attribute(user: string, action?: UserAction): void {
-    this.#assertOpen();
+    this.#writes.assertOpen();
     if (action !== undefined && understoodVersion(this) < ACTIONS_SINCE)
       throw new StoreError("managers-too-old", "some managers do not understand actions of users");
     this.attribution = { user, action: action && actionSchema.read(action, "action") };
   }
 
-  /** Ends the transaction and returns its changes. */
-  close(): readonly Change[] {
-    this.#open = false;
-    return [...this.#changes.values()];
+  /** Calls `write`, and ends the transaction. */
+  run<T>(write: (tx: Transaction) => T): {
+    readonly result: T;
+    readonly changes: readonly Change[];
+  } {
+    return { result: this.#writes.run(write, this), changes: this.#writes.changes };
   }
 
   #check(object: unknown): asserts object is SwarmObject {
-    this.#assertOpen();
+    this.#writes.assertOpen();
     let size: PlainSize;
     try {
       size = validateAndMeasure(object);
@@ -144,17 +128,14 @@ export class OpenTransaction extends TablesView implements Transaction {
     this.#checkUnderstood(object);
     this.#checkName(object);
     this.#checkAddresses(object);
-    this.#tables[object.kind].put(object);
+    this.#writes.put(type, object);
     if (object.kind === "cluster") this.#understood = undefined;
-    const key = objectKey(object.kind, object.id);
-    const before = this.#changes.get(key)?.type;
-    this.#changes.set(key, { type: NET_CHANGE[before ?? type][type], object });
   }
 
   #checkName(object: SwarmObject): void {
     const name = nameOf(object);
     if (name === undefined || !KINDS[object.kind].uniqueName) return;
-    const named = this.#tables[object.kind].named(name);
+    const named = this.#writes.tables.of(object.kind).named(name);
     for (let id = named.after(""); id !== undefined; id = named.after(id))
       if (id !== object.id)
         throw new StoreError("name-conflict", `${object.kind} ${id} already has the name ${name}`);
@@ -163,7 +144,7 @@ export class OpenTransaction extends TablesView implements Transaction {
   #checkAddresses(object: SwarmObject): void {
     const addresses = addressesOf(object);
     if (addresses.length === 0) return;
-    const before = this.#tables[object.kind].get(object.id);
+    const before = this.#writes.tables.of(object.kind).get(object.id);
     if (before !== undefined && addressesOf(before) === addresses) return;
     for (const address of addresses)
       for (const kind of ADDRESS_HOLDERS)
@@ -188,10 +169,6 @@ export class OpenTransaction extends TablesView implements Transaction {
         `${object.kind} ${object.id}${path && `, ${path},`} needs state version ${needed}; the managers share version ${understood}`,
         { newContent: { kind: object.kind, ...content } },
       );
-  }
-
-  #assertOpen(): void {
-    if (!this.#open) throw new StoreError("misuse", "the transaction has ended");
   }
 }
 

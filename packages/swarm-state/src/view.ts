@@ -1,19 +1,18 @@
-import type { ObjectKind, ObjectOf, SwarmObject } from "./objects/object.ts";
+import { InOrder } from "./core/in-order.ts";
+import type { ObjectKind, ObjectOf } from "./objects/object.ts";
 import { type Task, taskName } from "./objects/task.ts";
 import type { View } from "./store.ts";
 import { type AnnotationSearch, searchAnnotations } from "./tables/annotation-index.ts";
 import { type IndexName, replicaKey } from "./tables/index-keys.ts";
 import { foldName } from "./tables/name-index.ts";
-import type { IdCursor } from "./tables/sorted-ids.ts";
-import type { TableReader } from "./tables/table.ts";
-import type { TablesOf } from "./tables/tables.ts";
+import type { SwarmTables } from "./tables/tables.ts";
 
 /** Implements {@link View} on tables. All lists are sorted by id. */
 export class TablesView implements View {
-  readonly #tables: TablesOf<TableReader>;
+  readonly #tables: SwarmTables;
   readonly #index: () => number;
 
-  constructor(tables: TablesOf<TableReader>, index: () => number) {
+  constructor(tables: SwarmTables, index: () => number) {
     this.#tables = tables;
     this.#index = index;
   }
@@ -23,16 +22,16 @@ export class TablesView implements View {
   }
 
   get<K extends ObjectKind>(kind: K, id: string): ObjectOf<K> | undefined {
-    return this.#tables[kind].get(id) as ObjectOf<K> | undefined;
+    return this.#tables.of(kind).get(id) as ObjectOf<K> | undefined;
   }
 
   list<K extends ObjectKind>(kind: K, after = ""): Iterable<ObjectOf<K>> {
-    const table = this.#tables[kind];
+    const table = this.#tables.of(kind);
     return new InOrder<ObjectOf<K>>(table, () => table.ids(), after);
   }
 
   count(kind: ObjectKind): number {
-    return this.#tables[kind].count();
+    return this.#tables.of(kind).count();
   }
 
   byName<K extends ObjectKind>(kind: K, name: string): ObjectOf<K> | undefined {
@@ -42,12 +41,12 @@ export class TablesView implements View {
 
   listNamed<K extends ObjectKind>(kind: K, name: string): Iterable<ObjectOf<K>> {
     if (kind === "task") return this.#tasksNamed(foldName(name)) as ObjectOf<K>[];
-    const table = this.#tables[kind];
+    const table = this.#tables.of(kind);
     return new InOrder<ObjectOf<K>>(table, () => table.named(foldName(name)));
   }
 
   listByNamePrefix<K extends ObjectKind>(kind: K, prefix: string): Iterable<ObjectOf<K>> {
-    const table = this.#tables[kind];
+    const table = this.#tables.of(kind);
     const first = foldName(prefix);
     const named = (name: string) => new InOrder<ObjectOf<K>>(table, () => table.named(name));
     return {
@@ -65,12 +64,12 @@ export class TablesView implements View {
     key: string,
     after = "",
   ): Iterable<ObjectOf<K>> {
-    const table = this.#tables[kind];
+    const table = this.#tables.of(kind);
     return new InOrder<ObjectOf<K>>(table, () => table.keyed(index, key), after);
   }
 
   countBy(kind: ObjectKind, index: IndexName, key: string): number {
-    return this.#tables[kind].countKeyed(index, key);
+    return this.#tables.of(kind).countKeyed(index, key);
   }
 
   #tasksNamed(name: string): Task[] {
@@ -88,7 +87,7 @@ export class TablesView implements View {
   }
 
   servicesOfTasks(search: AnnotationSearch): ReadonlySet<string> {
-    return searchAnnotations(this.#tables.task.annotations(), search);
+    return searchAnnotations(this.#tables.of("task").summary(), search);
   }
 
   tasksOfSlot(serviceId: string, slot: number): Iterable<Task> {
@@ -97,30 +96,5 @@ export class TablesView implements View {
 
   tasksOfReplica(task: Pick<Task, "serviceId" | "slot" | "nodeId">): Iterable<Task> {
     return this.listBy("task", "replica", replicaKey(task));
-  }
-}
-
-/**
- * Can be iterated several times, and while objects are written: each object appears at most once, in its current
- * version.
- */
-class InOrder<T extends SwarmObject> implements Iterable<T> {
-  // A class, because creating a generator function for each list takes longer than reading a short list.
-  readonly #table: TableReader;
-  readonly #start: () => IdCursor;
-  readonly #after: string;
-
-  constructor(table: TableReader, start: () => IdCursor, after = "") {
-    this.#table = table;
-    this.#start = start;
-    this.#after = after;
-  }
-
-  *[Symbol.iterator](): Iterator<T> {
-    const cursor = this.#start();
-    for (let id = cursor.after(this.#after); id !== undefined; id = cursor.after(id)) {
-      const object = this.#table.get(id);
-      if (object !== undefined) yield object as T;
-    }
   }
 }

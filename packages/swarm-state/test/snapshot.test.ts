@@ -1,13 +1,13 @@
 import fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { encodeSnapshot } from "../src/codec/snapshot-writer.ts";
+import { encodeSnapshot } from "../src/core/snapshot-writer.ts";
 import { isStoreError } from "../src/errors.ts";
 import { SNAPSHOT_CHUNK_BYTES_MAX } from "../src/limits.ts";
 import type { SwarmObject } from "../src/objects/object.ts";
 import type { SwarmStore } from "../src/store.ts";
 import { createLocalProposer } from "../src/local-proposer.ts";
 import { createSwarmStore } from "../src/create-store.ts";
-import { Table } from "../src/tables/table.ts";
+import { Table } from "../src/core/table.ts";
 import { clusterDraft, idOf, nodeDraft, serviceDraft, taskDraft } from "./objects.ts";
 
 function empty(): SwarmStore {
@@ -142,7 +142,10 @@ test.each([
   const restore = async (at: number[], counted: Record<string, number>): Promise<void> => {
     const header = { index: 2, lineage: 1, timeUs: 1, counts: counted };
     const chosen = at.map((position) => objects[position]!);
-    await empty().restore(2, inChunks(Buffer.concat([...encodeSnapshot(header, chosen)]), 512));
+    await empty().restore(
+      2,
+      inChunks(Buffer.concat([...encodeSnapshot(header, chosen, JSON.stringify)]), 512),
+    );
   };
   await restore([2, 3, 4], { service: 1, task: 2 });
   await expect(restore(positions, counts)).rejects.toMatchObject({ code: "damaged" });

@@ -1,14 +1,17 @@
 import { expect, test } from "vitest";
 import type { ChangeEvent } from "../src/store.ts";
-import { Watchers } from "../src/watch.ts";
+import { Watchers } from "../src/core/watch.ts";
 
 function event(index: number, restored = false): ChangeEvent {
   return { index, changes: [], restored };
 }
 
-function setup(eventsMax = 3): { watchers: Watchers; errors: unknown[] } {
+function setup(eventsMax = 3): { watchers: Watchers<ChangeEvent>; errors: unknown[] } {
   const errors: unknown[] = [];
-  const watchers = new Watchers({ eventsMax, onListenerError: (error) => errors.push(error) });
+  const watchers = new Watchers<ChangeEvent>({
+    eventsMax,
+    onListenerError: (error) => errors.push(error),
+  });
   return { watchers, errors };
 }
 

@@ -11,7 +11,8 @@ import type {
   TaskState,
 } from "@waggle/swarm-state";
 import { defaultTaskSpec } from "@waggle/swarm-state";
-import { createTables } from "../../../swarm-state/src/tables/tables.ts";
+import { createTables } from "../../../swarm-state/src/core/tables.ts";
+import { swarmIndexing } from "../../../swarm-state/src/tables/tables.ts";
 import { TablesView } from "../../../swarm-state/src/view.ts";
 import type { ChangedIds, Plan, Planner } from "../../src/planner/planner.ts";
 
@@ -157,11 +158,11 @@ export function createIds(prefix = "t"): () => string {
 export class FakeState extends TablesView {
   nowMs = 100_000;
   onChange: (change: Change) => void = () => undefined;
-  readonly #tables: ReturnType<typeof createTables>;
+  readonly #tables: ReturnType<typeof createTables<SwarmObject>>;
   #writes: number;
 
   constructor(...objects: SwarmObject[]) {
-    const tables = createTables();
+    const tables = createTables(swarmIndexing);
     super(tables, () => this.#writes);
     this.#tables = tables;
     this.#writes = 1;
@@ -176,7 +177,7 @@ export class FakeState extends TablesView {
       version: this.#writes,
       createdAtMs: old?.createdAtMs ?? object.createdAtMs,
     };
-    this.#tables[object.kind].put(stored);
+    this.#tables.of(object.kind).put(stored);
     this.onChange({ type: old === undefined ? "create" : "update", object: stored });
   }
 

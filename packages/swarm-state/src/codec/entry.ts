@@ -1,4 +1,5 @@
 import { decodeUtf8, encodeUtf8 } from "../base/utf8.ts";
+import { isCount } from "../base/values.ts";
 import { StoreError } from "../errors.ts";
 import { TRANSACTION_BYTES_MAX, TRANSACTION_CHANGES_MAX } from "../limits.ts";
 import { isObjectId, labels, shortText } from "../objects/fields.ts";
@@ -70,7 +71,7 @@ function readEntry(data: Uint8Array): LogEntry {
   const value: unknown = JSON.parse(text);
   if (!isPlain(value)) throw new ShapeError("entry: not an object");
   const { token, after, timeUs, changes, user, action } = value;
-  if (!isToken(token) || !isToken(after) || token <= after)
+  if (!isCount(token) || !isCount(after) || token <= after)
     throw new ShapeError("entry: expected a token greater than that of the previous entry");
   const least = action === undefined ? 1 : 0;
   if (!Array.isArray(changes) || changes.length < least || changes.length > TRANSACTION_CHANGES_MAX)
@@ -78,16 +79,11 @@ function readEntry(data: Uint8Array): LogEntry {
   return {
     token,
     after,
-    timeUs: isToken(timeUs) ? timeUs : undefined,
+    timeUs: isCount(timeUs) ? timeUs : undefined,
     changes: changes.map((change) => readChange(change)),
     ...(typeof user === "string" && { user }),
     ...(action !== undefined && { action: actionSchema.read(action, "action") }),
   };
-}
-
-/** Whether `value` may be a token: a safe integer, not negative. */
-export function isToken(value: unknown): value is number {
-  return Number.isSafeInteger(value) && Number(value) >= 0;
 }
 
 function readChange(value: unknown): LoggedChange {

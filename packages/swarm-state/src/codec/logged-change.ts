@@ -3,8 +3,7 @@ import type { ObjectKind } from "../objects/object.ts";
 import type { ServiceSpec } from "../objects/service.ts";
 import { annotationsOf } from "../objects/task.ts";
 import type { Change } from "../store.ts";
-import type { TableReader } from "../tables/table.ts";
-import type { TablesOf } from "../tables/tables.ts";
+import type { SwarmTables } from "../tables/tables.ts";
 
 /** The first state version whose managers understand all of {@link LoggedChange}. */
 export const COMPACT_SINCE = 3;
@@ -45,11 +44,11 @@ export function wholeChange({ type, object }: Change): LoggedChange {
 }
 
 /** Describes a change to the state in `tables`. */
-export function compactChange(change: Change, tables: TablesOf<TableReader>): LoggedChange {
+export function compactChange(change: Change, tables: SwarmTables): LoggedChange {
   const { type, object } = change;
   const { kind, id } = object;
   if (type === "update") {
-    const stored = tables[kind].get(id);
+    const stored = tables.of(kind).get(id);
     return stored === undefined
       ? wholeChange(change)
       : { type: "change", kind, id, ...difference(fieldsOf(stored), fieldsOf(object)) };
@@ -69,11 +68,11 @@ export function compactChange(change: Change, tables: TablesOf<TableReader>): Lo
 /** Returns the whole object after the change, as a new one. @throws ShapeError if the change does not fit the state */
 export function changedObject(
   change: Exclude<LoggedChange, { readonly type: "delete" }>,
-  tables: TablesOf<TableReader>,
+  tables: SwarmTables,
 ): Record<string, unknown> {
   if (change.type === "change") {
     const { kind, id, set, unset = [] } = change;
-    const stored = tables[kind].get(id);
+    const stored = tables.of(kind).get(id);
     if (stored === undefined) throw new ShapeError(`change: no ${kind} ${id}`);
     // The stored id is in memory already, and its hash is known.
     const changed: Record<string, unknown> = { ...stored, ...set, kind, id: stored.id };
@@ -87,8 +86,8 @@ export function changedObject(
 }
 
 /** The current spec of the task's service. */
-function specOf(task: Values, tables: TablesOf<TableReader>): ServiceSpec | undefined {
-  const service = tables.service.get(String(task["serviceId"]));
+function specOf(task: Values, tables: SwarmTables): ServiceSpec | undefined {
+  const service = tables.of("service").get(String(task["serviceId"]));
   return service?.kind === "service" ? service.spec : undefined;
 }
 

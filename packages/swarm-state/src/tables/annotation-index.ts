@@ -2,7 +2,7 @@ import { assert } from "../base/assert.ts";
 import type { Annotations } from "../objects/meta.ts";
 import type { SwarmObject } from "../objects/object.ts";
 import type { Task } from "../objects/task.ts";
-import { type IdCursor, SortedIds } from "./sorted-ids.ts";
+import { type IdCursor, SortedIds } from "../core/sorted-ids.ts";
 
 /** What {@link View.servicesOfTasks} looks for in `Task.service`. */
 export type AnnotationSearch =

@@ -1,3 +1,4 @@
+import { indexEntry as anyIndexEntry } from "../core/table.ts";
 import { pinNamesOf } from "../mounts/host-paths.ts";
 import { isMountedVolume, localSourcesOf } from "../mounts/local-volumes.ts";
 import { artifactsOf } from "../objects/artifact.ts";
@@ -105,10 +106,7 @@ export function portKey(port: {
   return `${port.protocol}/${port.publishedPort}`;
 }
 
-/** The key as it is stored: a table has a single map for all of its indexes. */
-export function indexEntry(index: IndexName, key: string): string {
-  return `${index}/${key}`;
-}
+const indexEntry: (index: IndexName, key: string) => string = anyIndexEntry;
 
 /** All index entries of an object, without duplicates. */
 export function indexEntries(object: SwarmObject): readonly string[] {

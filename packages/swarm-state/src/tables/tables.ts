@@ -1,22 +1,17 @@
-import { OBJECT_KINDS, type ObjectKind } from "../objects/object.ts";
-import { Overlay } from "./overlay.ts";
-import { Table, type TableReader } from "./table.ts";
+import type { Indexing } from "../core/model.ts";
+import type { TableReader } from "../core/table.ts";
+import type { PerKind } from "../core/tables.ts";
+import type { SwarmObject } from "../objects/object.ts";
+import { AnnotationIndex } from "./annotation-index.ts";
+import { entriesToCompare, indexEntries } from "./index-keys.ts";
+import { nameOf } from "./name-index.ts";
 
-/** One table per kind of object. */
-export type TablesOf<T extends TableReader> = Readonly<Record<ObjectKind, T>>;
+/** Read access to the objects of a swarm. */
+export type SwarmTables = PerKind<TableReader<SwarmObject>>;
 
-function perKind<T extends TableReader>(make: (kind: ObjectKind) => T): TablesOf<T> {
-  // Each transaction calls this, and `Object.fromEntries` takes several times as long.
-  const tables: Partial<Record<ObjectKind, T>> = {};
-  for (const kind of OBJECT_KINDS) tables[kind] = make(kind);
-  return tables as TablesOf<T>;
-}
-
-export function createTables(): TablesOf<Table> {
-  return perKind(() => new Table());
-}
-
-/** Creates an empty overlay on each table. */
-export function overlayTables(below: TablesOf<TableReader>): TablesOf<Overlay> {
-  return perKind((kind) => new Overlay(below[kind]));
-}
+export const swarmIndexing: Indexing<SwarmObject> = {
+  entriesOf: indexEntries,
+  entriesToCompare,
+  nameOf,
+  createSummary: () => new AnnotationIndex(),
+};

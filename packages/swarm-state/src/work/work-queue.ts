@@ -1,6 +1,6 @@
 import type { ChangeEvent, SwarmStore } from "../store.ts";
 import { Turns } from "../turns.ts";
-import { startTimer, type Timers } from "./abort.ts";
+import { startTimer, type Timers } from "../base/abort.ts";
 import { backoffMs, type BackoffRange } from "./backoff.ts";
 import type { Place, Reconciler } from "./reconciler.ts";
 

@@ -4,7 +4,8 @@ import type { Node } from "../../src/objects/node.ts";
 import type { SwarmObject } from "../../src/objects/object.ts";
 import type { Task } from "../../src/objects/task.ts";
 import { jobKey } from "../../src/tables/index-keys.ts";
-import { createTables, overlayTables } from "../../src/tables/tables.ts";
+import { createTables, overlayTables } from "../../src/core/tables.ts";
+import { swarmIndexing } from "../../src/tables/tables.ts";
 import { TablesView } from "../../src/view.ts";
 import type { View } from "../../src/store.ts";
 import { idOf, nodeDraft, taskDraft } from "../objects.ts";
@@ -111,13 +112,13 @@ function answersOf(view: View): unknown {
 test("tables and nested overlays give the same results as a plain list", () => {
   fc.assert(
     fc.property(fc.array(command, { maxLength: 80, size: "max" }), (commands) => {
-      const tables = createTables();
+      const tables = createTables(swarmIndexing);
       const head = overlayTables(tables);
       const top = overlayTables(head);
       const layers = [tables, head, top] as const;
       const models = layers.map(() => new Map<string, SwarmObject | undefined>());
       for (const [step, layer, item] of commands) {
-        const table = layers[layer]![item.kind];
+        const table = layers[layer]!.of(item.kind);
         if (step === "put") table.put(item);
         else table.remove(item.id);
         models[layer]!.set(item.id, step === "put" ? item : undefined);
@@ -134,28 +135,28 @@ test("tables and nested overlays give the same results as a plain list", () => {
 });
 
 test("a cleared overlay shows the table again", () => {
-  const tables = createTables();
+  const tables = createTables(swarmIndexing);
   const head = overlayTables(tables);
   const below: Node = { ...nodeDraft("n1", "below"), ...META };
-  tables.node.put(below);
-  head.node.put({ ...below, version: 2 });
-  head.node.remove(idOf("n1"));
-  expect(head.node.get(idOf("n1"))).toBeUndefined();
-  head.node.clear(idOf("n1"));
-  expect(head.node.get(idOf("n1"))).toBe(below);
-  expect(head.node.count()).toBe(1);
+  tables.of("node").put(below);
+  head.of("node").put({ ...below, version: 2 });
+  head.of("node").remove(idOf("n1"));
+  expect(head.of("node").get(idOf("n1"))).toBeUndefined();
+  head.of("node").clear(idOf("n1"));
+  expect(head.of("node").get(idOf("n1"))).toBe(below);
+  expect(head.of("node").count()).toBe(1);
 });
 
 test("objects may be written during an iteration, and each is seen once", () => {
-  const tables = createTables();
-  for (let n = 0; n < 50; n++) tables.task.put({ ...taskDraft(`t${n}`), ...META });
+  const tables = createTables(swarmIndexing);
+  for (let n = 0; n < 50; n++) tables.of("task").put({ ...taskDraft(`t${n}`), ...META });
   const top = overlayTables(tables);
   const view = new TablesView(top, () => 0);
   const seen: string[] = [];
   for (const task of view.tasksOfService(idOf("s1"))) {
     seen.push(task.id);
-    if (seen.length % 2 === 0) top.task.remove(task.id);
-    else top.task.put({ ...task, version: 2 });
+    if (seen.length % 2 === 0) top.of("task").remove(task.id);
+    else top.of("task").put({ ...task, version: 2 });
   }
   expect(new Set(seen).size).toBe(50);
   expect(seen).toHaveLength(50);
@@ -163,20 +164,20 @@ test("objects may be written during an iteration, and each is seen once", () => 
 });
 
 test("a service is found by the name of its tasks until the last one is removed", () => {
-  const tables = createTables();
+  const tables = createTables(swarmIndexing);
   const view = new TablesView(tables, () => 0);
   const found = (namePrefix: string): string[] => [...view.servicesOfTasks({ namePrefix })];
   for (const name of ["t1", "t2"])
-    tables.task.put({ ...taskDraft(name), ...META, service: { name: "web", labels: {} } });
-  tables.task.remove(idOf("t1"));
+    tables.of("task").put({ ...taskDraft(name), ...META, service: { name: "web", labels: {} } });
+  tables.of("task").remove(idOf("t1"));
   expect([found("we"), found("db")]).toEqual([[idOf("s1")], []]);
-  tables.task.remove(idOf("t2"));
+  tables.of("task").remove(idOf("t2"));
   expect(found("")).toEqual([]);
 });
 
 test("a list can be iterated twice", () => {
-  const tables = createTables();
-  tables.task.put({ ...taskDraft("t1"), ...META });
+  const tables = createTables(swarmIndexing);
+  tables.of("task").put({ ...taskDraft("t1"), ...META });
   const list = new TablesView(tables, () => 0).list("task");
   expect([[...list].length, [...list].length]).toEqual([1, 1]);
 });

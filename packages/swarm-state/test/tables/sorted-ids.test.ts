@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { SortedIds } from "../../src/tables/sorted-ids.ts";
-import type { IdCursor } from "../../src/tables/sorted-ids.ts";
+import { SortedIds } from "../../src/core/sorted-ids.ts";
+import type { IdCursor } from "../../src/core/sorted-ids.ts";
 
 function walk(cursor: IdCursor): string[] {
   const ids: string[] = [];

@@ -2,7 +2,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Task } from "../../src/objects/task.ts";
 import { indexEntries, type IndexName } from "../../src/tables/index-keys.ts";
-import { Table } from "../../src/tables/table.ts";
+import { Table } from "../../src/core/table.ts";
+import { swarmIndexing } from "../../src/tables/tables.ts";
 import { idOf, taskDraft } from "../objects.ts";
 
 const progress = fc.record({
@@ -16,7 +17,7 @@ test("a task that is assigned and started is found by exactly its present keys",
   fc.assert(
     fc.property(fixed, fc.array(progress), (fields, steps) => {
       const first = { ...taskDraft("t1"), ...fields, version: 1, createdAtMs: 0, updatedAtMs: 0 };
-      const table = new Table();
+      const table = new Table(swarmIndexing);
       const seen = new Set<string>();
       for (const { state, ...step } of steps) {
         const task: Task = { ...first, ...step, status: { ...first.status, state } };
@@ -33,7 +34,7 @@ test("a task that is assigned and started is found by exactly its present keys",
 });
 
 test("the cursor of a key with one id finds ids that are added later", () => {
-  const table = new Table();
+  const table = new Table(swarmIndexing);
   const put = (word: string) =>
     table.put({ ...taskDraft(word), version: 1, createdAtMs: 0, updatedAtMs: 0 });
   put("a");

@@ -2,7 +2,7 @@ import type { HostRoute, NetworkSpec, SwarmStore } from "@waggle/swarm-state";
 import { findHostRoute } from "@waggle/swarm-state/internal";
 import fc from "fast-check";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { Table } from "../../../../swarm-state/src/tables/table.ts";
+import { Table } from "../../../../swarm-state/src/core/table.ts";
 import {
   contains,
   formatSubnet,

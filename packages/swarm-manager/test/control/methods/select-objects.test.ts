@@ -3,7 +3,7 @@ import type { Config, Labels, Network, Node, Task } from "@waggle/swarm-state";
 import { shownDesiredState } from "@waggle/swarm-state/internal";
 import fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { Table } from "../../../../swarm-state/src/tables/table.ts";
+import { Table } from "../../../../swarm-state/src/core/table.ts";
 import type { Page } from "../../../src/index.ts";
 import { makeNetwork, makeNode } from "../../planner/fixtures.ts";
 import { openControl } from "../../support/control.ts";

@@ -15,13 +15,9 @@ export const SNAPSHOT_MAGIC: readonly number[] = [0x57, 0x47, 0x53, 0x4e, 0x41, 
 /** Raised when the format changes. */
 export const SNAPSHOT_VERSION = 1;
 
-/** The first record of a snapshot. */
+/** The first record of a snapshot. Each store adds fields of its own. */
 export interface SnapshotHeader {
   readonly index: number;
-  /** Token of the last entry that took effect; see `codec/entry.ts`. */
-  readonly lineage: number;
-  /** Time of that entry's last change; see `ChangeEvent.timeUs`. Earlier releases ignore it and write none. */
-  readonly timeUs?: number | undefined;
   /** Number of objects of each kind. The objects follow in the same order of kinds. */
   readonly counts: Readonly<Record<string, number>>;
 }

@@ -1,37 +1,46 @@
-import type { SwarmObject } from "../objects/object.ts";
-import { AnnotationIndex } from "./annotation-index.ts";
-import { entriesToCompare, indexEntries, indexEntry, type IndexName } from "./index-keys.ts";
 import { KeyIndex } from "./key-index.ts";
-import { nameOf } from "./name-index.ts";
-import { type IdCursor, SortedIds } from "./sorted-ids.ts";
+import type { CoreObject, Indexing, Summary } from "./model.ts";
+import { type IdCursor, NO_IDS, SortedIds } from "./sorted-ids.ts";
+
+/** The key as it is stored: a table has a single map for all of its indexes. */
+export function indexEntry(index: string, key: string): string {
+  return `${index}/${key}`;
+}
 
 /** Read access to the objects of one kind. */
-export interface TableReader {
-  get(id: string): SwarmObject | undefined;
+export interface TableReader<O> {
+  readonly indexing: Indexing<O>;
+  get(id: string): O | undefined;
   count(): number;
   ids(): IdCursor;
-  /** The names of the objects, as normalised by `foldName`. May include names that no object has any more. */
+  /** The names of the objects. May include names that no object has any more. */
   names(): IdCursor;
-  /** Ids of the objects with this name, as normalised by `foldName`. */
+  /** Ids of the objects with this name. */
   named(name: string): IdCursor;
   /** Ids of the objects with this key in the index. */
-  keyed(index: IndexName, key: string): IdCursor;
+  keyed(index: string, key: string): IdCursor;
   /** Number of the objects with this key in the index. */
-  countKeyed(index: IndexName, key: string): number;
-  /** The keys of the {@link AnnotationIndex}. May include keys that no task has any more. */
-  annotations(): IdCursor;
+  countKeyed(index: string, key: string): number;
+  /** The keys of the {@link Summary}. May include keys that no object has any more. */
+  summary(): IdCursor;
 }
 
 /** The objects of one kind with their indexes. Does not validate: transactions do that before. */
-export class Table implements TableReader {
-  readonly #objects = new Map<string, SwarmObject>();
+export class Table<O extends CoreObject> implements TableReader<O> {
+  readonly indexing: Indexing<O>;
+  readonly #objects = new Map<string, O>();
   readonly #ids = new SortedIds();
   readonly #names = new KeyIndex();
   readonly #sortedNames = new SortedIds();
   readonly #keys = new KeyIndex();
-  readonly #annotations = new AnnotationIndex();
+  readonly #summary: Summary<O> | undefined;
 
-  get(id: string): SwarmObject | undefined {
+  constructor(indexing: Indexing<O>) {
+    this.indexing = indexing;
+    this.#summary = indexing.createSummary?.();
+  }
+
+  get(id: string): O | undefined {
     return this.#objects.get(id);
   }
 
@@ -56,27 +65,28 @@ export class Table implements TableReader {
     return this.#names.cursor(name);
   }
 
-  keyed(index: IndexName, key: string): IdCursor {
+  keyed(index: string, key: string): IdCursor {
     return this.#keys.cursor(indexEntry(index, key));
   }
 
-  countKeyed(index: IndexName, key: string): number {
+  countKeyed(index: string, key: string): number {
     return this.#keys.count(indexEntry(index, key));
   }
 
-  annotations(): IdCursor {
-    return this.#annotations.keys();
+  summary(): IdCursor {
+    return this.#summary?.keys() ?? NO_IDS;
   }
 
   /** Inserts or replaces an object. */
-  put(object: SwarmObject): void {
+  put(object: O): void {
+    const { entriesOf, entriesToCompare, nameOf } = this.indexing;
     const before = this.#objects.get(object.id);
     this.#objects.set(object.id, object);
     if (before === undefined) this.#ids.add(object.id);
-    this.#rename(object.id, before && nameOf(before), nameOf(object));
-    this.#annotations.replace(before, object);
+    this.#rename(object.id, before && nameOf?.(before), nameOf?.(object));
+    this.#summary?.replace(before, object);
     if (before === undefined) {
-      for (const entry of indexEntries(object)) this.#keys.add(entry, object.id);
+      for (const entry of entriesOf(object)) this.#keys.add(entry, object.id);
       return;
     }
     const [old, entries] = entriesToCompare(before, object);
@@ -88,13 +98,14 @@ export class Table implements TableReader {
 
   /** Removes an object if it exists. */
   remove(id: string): void {
+    const { entriesOf, nameOf } = this.indexing;
     const before = this.#objects.get(id);
     if (before === undefined) return;
     this.#objects.delete(id);
     this.#ids.delete(id);
-    this.#rename(id, nameOf(before), undefined);
-    this.#annotations.replace(before, undefined);
-    for (const entry of indexEntries(before)) this.#keys.delete(entry, id);
+    this.#rename(id, nameOf?.(before), undefined);
+    this.#summary?.replace(before, undefined);
+    for (const entry of entriesOf(before)) this.#keys.delete(entry, id);
   }
 
   #rename(id: string, from: string | undefined, to: string | undefined): void {

@@ -1,22 +1,23 @@
-import type { SwarmObject } from "../objects/object.ts";
-import { indexEntries, indexEntry, type IndexName } from "./index-keys.ts";
+import type { CoreObject, Indexing } from "./model.ts";
 import type { IdCursor } from "./sorted-ids.ts";
-import { Table, type TableReader } from "./table.ts";
+import { indexEntry, Table, type TableReader } from "./table.ts";
 
 /** Uncommitted writes on top of a table. Reads see both. The table below may change in the meantime. */
-export class Overlay implements TableReader {
-  readonly #below: TableReader;
-  readonly #written = new Map<string, SwarmObject>();
+export class Overlay<O extends CoreObject> implements TableReader<O> {
+  readonly indexing: Indexing<O>;
+  readonly #below: TableReader<O>;
+  readonly #written = new Map<string, O>();
   /** `#written` with its indexes. Created when a reader needs them: most transactions only read objects by id. */
-  #indexed: Table | undefined;
+  #indexed: Table<O> | undefined;
   /** Ids that were deleted here. They hide the object in the table below, as written ones do. */
   #deleted: Set<string> | undefined;
 
-  constructor(below: TableReader) {
+  constructor(below: TableReader<O>) {
+    this.indexing = below.indexing;
     this.#below = below;
   }
 
-  get(id: string): SwarmObject | undefined {
+  get(id: string): O | undefined {
     return (
       this.#written.get(id) ?? (this.#deleted?.has(id) === true ? undefined : this.#below.get(id))
     );
@@ -36,30 +37,30 @@ export class Overlay implements TableReader {
     return this.#united((table) => table.names());
   }
 
-  annotations(): IdCursor {
-    return this.#united((table) => table.annotations());
+  summary(): IdCursor {
+    return this.#united((table) => table.summary());
   }
 
   named(name: string): IdCursor {
     return this.#merged(this.#below.named(name), (written) => written.named(name));
   }
 
-  keyed(index: IndexName, key: string): IdCursor {
+  keyed(index: string, key: string): IdCursor {
     return this.#merged(this.#below.keyed(index, key), (written) => written.keyed(index, key));
   }
 
-  countKeyed(index: IndexName, key: string): number {
+  countKeyed(index: string, key: string): number {
     const written = this.#written.size === 0 ? 0 : this.#indexes().countKeyed(index, key);
     let count = this.#below.countKeyed(index, key) + written;
     const entry = indexEntry(index, key);
     for (const id of this.#hidden()) {
       const hidden = this.#below.get(id);
-      if (hidden !== undefined && indexEntries(hidden).includes(entry)) count -= 1;
+      if (hidden !== undefined && this.indexing.entriesOf(hidden).includes(entry)) count -= 1;
     }
     return count;
   }
 
-  put(object: SwarmObject): void {
+  put(object: O): void {
     this.#deleted?.delete(object.id);
     this.#written.set(object.id, object);
     this.#indexed?.put(object);
@@ -90,20 +91,20 @@ export class Overlay implements TableReader {
     else this.#indexed?.remove(id);
   }
 
-  #indexes(): Table {
+  #indexes(): Table<O> {
     if (this.#indexed === undefined) {
-      this.#indexed = new Table();
+      this.#indexed = new Table(this.indexing);
       for (const object of this.#written.values()) this.#indexed.put(object);
     }
     return this.#indexed;
   }
 
-  #united(cursorOf: (table: TableReader) => IdCursor): IdCursor {
+  #united(cursorOf: (table: TableReader<O>) => IdCursor): IdCursor {
     const below = cursorOf(this.#below);
     return { after: (last) => lower(below.after(last), cursorOf(this.#indexes()).after(last)) };
   }
 
-  #merged(below: IdCursor, cursorOf: (written: Table) => IdCursor): IdCursor {
+  #merged(below: IdCursor, cursorOf: (written: Table<O>) => IdCursor): IdCursor {
     // Hidden ids are skipped only once. Otherwise each step over a written object would skip them again.
     let skipped = "";
     return {

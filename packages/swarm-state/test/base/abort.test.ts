@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { Backoff, sleep, withDeadline } from "../../src/internal.ts";
-import { createManualClock } from "./manual-clock.ts";
+import { createManualClock } from "../work/manual-clock.ts";
 
 test("a sleep ends after its delay, or when its signal is aborted, and leaves no timer", async () => {
   const clock = createManualClock();

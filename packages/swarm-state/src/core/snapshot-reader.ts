@@ -1,10 +1,9 @@
 import { Crc32 } from "../base/crc32.ts";
 import { decodeUtf8 } from "../base/utf8.ts";
+import { isCount } from "../base/values.ts";
 import { OBJECT_BYTES_MAX, SNAPSHOT_OBJECTS_MAX } from "../limits.ts";
-import { OBJECT_KINDS, type SwarmObject } from "../objects/object.ts";
-import { validateObject } from "../objects/validate-object.ts";
 import { isPlain, ShapeError } from "../schema/schema.ts";
-import { isToken } from "./entry.ts";
+import { compareKinds, type CoreObject, type Model } from "./model.ts";
 import { SNAPSHOT_MAGIC, SNAPSHOT_VERSION, type SnapshotHeader } from "./snapshot-format.ts";
 
 /** Allows more than OBJECT_BYTES_MAX: snapshots add the version, and a later release may escape more characters. */
@@ -15,21 +14,23 @@ type Stage = "magic" | "length" | "record" | "sum" | "done";
 /**
  * Decodes a snapshot from chunks of any size. Buffers at most one record. Throws ShapeError if the snapshot is damaged.
  */
-export class SnapshotReader {
+export class SnapshotReader<O extends CoreObject, P> {
   readonly #crc = new Crc32();
   #stage: Stage = "magic";
   #piece = new Uint8Array(SNAPSHOT_MAGIC.length + 1);
   #filled = 0;
-  #header: SnapshotHeader | undefined;
-  readonly #onObject: (object: SwarmObject) => void;
-  #last: SwarmObject | undefined;
+  #header: (SnapshotHeader & P) | undefined;
+  readonly #onObject: (object: O) => void;
+  #last: O | undefined;
   #total = 0;
   readonly #counts = new Map<string, number>();
-  /** By their JSON text. */
-  readonly #taskParts = new Map<string, unknown>();
+  readonly #model: Model<O, P>;
+  readonly #decode: (value: unknown) => O;
 
   /** `onObject` gets each object when it is decoded. Discard them unless `end` succeeds. */
-  constructor(onObject: (object: SwarmObject) => void) {
+  constructor(model: Model<O, P>, onObject: (object: O) => void) {
+    this.#model = model;
+    this.#decode = model.createDecoder();
     this.#onObject = onObject;
   }
 
@@ -46,10 +47,10 @@ export class SnapshotReader {
   }
 
   /** Call this after the last chunk. */
-  end(): SnapshotHeader {
+  end(): SnapshotHeader & P {
     if (this.#stage !== "done" || this.#header === undefined)
       throw new ShapeError("snapshot: incomplete");
-    for (const kind of OBJECT_KINDS)
+    for (const kind of [...this.#counts.keys(), ...Object.keys(this.#header.counts)])
       if ((this.#counts.get(kind) ?? 0) !== (this.#header.counts[kind] ?? 0))
         throw new ShapeError(`snapshot: the ${kind} objects do not match the header's count`);
     return this.#header;
@@ -88,34 +89,27 @@ export class SnapshotReader {
   #takeRecord(bytes: Uint8Array): void {
     const text = decodeUtf8(bytes);
     if (text === undefined) throw new ShapeError("snapshot: a record is not UTF-8");
-    const value: unknown = JSON.parse(text);
+    const parsed: unknown = JSON.parse(text);
     if (this.#header === undefined) {
-      this.#header = readHeader(value);
+      this.#header = readHeader(parsed, this.#model);
       return;
     }
     if (++this.#total > SNAPSHOT_OBJECTS_MAX) throw new ShapeError("snapshot: too many objects");
-    this.#shareParts(value);
-    validateObject(value);
-    if (!isToken(value.version) || value.version > this.#header.index)
+    const value = this.#decode(parsed);
+    if (!isCount(value.version) || value.version > this.#header.index)
       throw new ShapeError("version: expected at most the index of the snapshot");
     if (!Number.isFinite(value.createdAtMs) || !Number.isFinite(value.updatedAtMs))
       throw new ShapeError("snapshot: an object has no createdAtMs or updatedAtMs");
-    if (this.#last !== undefined && !isBefore(this.#last, value))
+    if (this.#last !== undefined && !this.#isBefore(this.#last, value))
       throw new ShapeError("snapshot: an object is repeated or out of order");
     this.#last = value;
     this.#counts.set(value.kind, (this.#counts.get(value.kind) ?? 0) + 1);
     this.#onObject(value);
   }
 
-  /** Tasks of a service have the same spec and labels. Keeps them only once, as the log does. */
-  #shareParts(value: unknown): void {
-    if (!isPlain(value) || value["kind"] !== "task") return;
-    for (const field of ["spec", "service"]) {
-      const text = JSON.stringify(value[field]);
-      const known = this.#taskParts.get(text);
-      if (known === undefined) this.#taskParts.set(text, value[field]);
-      else (value as Record<string, unknown>)[field] = known;
-    }
+  /** Objects are sorted by kind, then by id. */
+  #isBefore(a: O, b: O): boolean {
+    return a.kind === b.kind ? a.id < b.id : compareKinds(this.#model.kinds, a.kind, b.kind) < 0;
   }
 
   #expect(stage: Stage, length: number): void {
@@ -131,26 +125,22 @@ function uint32(bytes: Uint8Array): number {
 
 function checkMagic(bytes: Uint8Array): void {
   if (SNAPSHOT_MAGIC.some((byte, i) => bytes[i] !== byte))
-    throw new ShapeError("snapshot: not a snapshot of a swarm's state");
+    throw new ShapeError("snapshot: not a snapshot of a store");
   if (bytes[SNAPSHOT_MAGIC.length] !== SNAPSHOT_VERSION)
     throw new ShapeError("snapshot: unknown format version");
 }
 
-function readHeader(value: unknown): SnapshotHeader {
+function readHeader<O extends CoreObject, P>(
+  value: unknown,
+  model: Model<O, P>,
+): SnapshotHeader & P {
   if (!isPlain(value) || !isPlain(value["counts"])) throw new ShapeError("header: not an object");
-  const { index, lineage, timeUs } = value;
-  if (!isToken(index) || !isToken(lineage))
-    throw new ShapeError("header: expected an index and a lineage");
+  const { index } = value;
+  if (!isCount(index)) throw new ShapeError("header: expected an index");
   const counts: Record<string, number> = {};
   for (const [kind, count] of Object.entries(value["counts"])) {
-    if (!isToken(count)) throw new ShapeError("counts: expected numbers");
+    if (!isCount(count)) throw new ShapeError("counts: expected numbers");
     counts[kind] = count;
   }
-  return { index, lineage, timeUs: isToken(timeUs) ? timeUs : undefined, counts };
-}
-
-/** Objects are sorted by kind, then by id. */
-function isBefore(a: SwarmObject, b: SwarmObject): boolean {
-  if (a.kind === b.kind) return a.id < b.id;
-  return OBJECT_KINDS.indexOf(a.kind) < OBJECT_KINDS.indexOf(b.kind);
+  return { ...model.readPosition(value), index, counts };
 }

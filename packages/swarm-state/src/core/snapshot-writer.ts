@@ -1,36 +1,26 @@
 import { Crc32 } from "../base/crc32.ts";
 import { encodeUtf8, writeUtf8 } from "../base/utf8.ts";
 import { SNAPSHOT_CHUNK_BYTES_MAX } from "../limits.ts";
-import type { SwarmObject } from "../objects/object.ts";
-import type { Task } from "../objects/task.ts";
 import { SNAPSHOT_MAGIC, SNAPSHOT_VERSION, type SnapshotHeader } from "./snapshot-format.ts";
 
 type Chunks = Generator<Uint8Array, void, undefined>;
 
 /** Encodes a snapshot as chunks of at most {@link SNAPSHOT_CHUNK_BYTES_MAX} bytes. */
-export function* encodeSnapshot(header: SnapshotHeader, objects: Iterable<SwarmObject>): Chunks {
+export function* encodeSnapshot<O>(
+  header: SnapshotHeader,
+  objects: Iterable<O>,
+  toJson: (object: O) => string,
+): Chunks {
   const writer = new ChunkWriter();
   yield* writer.write(Uint8Array.from([...SNAPSHOT_MAGIC, SNAPSHOT_VERSION]));
   yield* writer.writeRecord(JSON.stringify(header));
-  const parts = new Map<object, string>();
   for (const object of objects) {
-    const text = object.kind === "task" ? jsonOfTask(object, parts) : JSON.stringify(object);
+    const text = toJson(object);
     if (!writer.writeIfItFits(text)) yield* writer.writeRecord(text);
   }
   yield* writer.write(uint32(0));
   yield* writer.write(uint32(writer.checksum()));
   yield* writer.end();
-}
-
-/** The spec and the labels are most of a task. Tasks share them, so `parts` keeps their JSON. */
-function jsonOfTask(task: Task, parts: Map<object, string>): string {
-  const jsonOf = (part: object): string => {
-    let text = parts.get(part);
-    if (text === undefined) parts.set(part, (text = JSON.stringify(part)));
-    return text;
-  };
-  const own = JSON.stringify({ ...task, service: undefined, spec: undefined });
-  return `${own.slice(0, -1)},"service":${jsonOf(task.service)},"spec":${jsonOf(task.spec)}}`;
 }
 
 function uint32(value: number): Uint8Array {

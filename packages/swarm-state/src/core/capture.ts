@@ -1,16 +1,16 @@
-import { assert } from "./base/assert.ts";
-import { OBJECT_KINDS, type ObjectKind, type SwarmObject } from "./objects/object.ts";
-import type { Table } from "./tables/table.ts";
-import type { TablesOf } from "./tables/tables.ts";
+import { assert } from "../base/assert.ts";
+import type { CoreObject } from "./model.ts";
+import type { Table } from "./table.ts";
+import type { PerKind } from "./tables.ts";
 
 /** The objects of one table. */
-interface Part {
-  readonly table: Table;
+interface Part<O extends CoreObject> {
+  readonly table: Table<O>;
   readonly ids: readonly string[];
   /** The first ones of `ids`, as far as they are collected. */
-  readonly objects: SwarmObject[];
+  readonly objects: O[];
   /** Objects that the store has changed since, as they were before. `undefined` if there was none. */
-  readonly kept: Map<string, SwarmObject | undefined>;
+  readonly kept: Map<string, O | undefined>;
 }
 
 /**
@@ -19,14 +19,14 @@ interface Part {
  * Reading all objects at once would block the event loop. So it copies only their ids at first, and collects the objects
  * step by step. Until it is complete, the store must call {@link Capture.keep} before each change.
  */
-export class Capture implements Iterable<SwarmObject> {
+export class Capture<O extends CoreObject> implements Iterable<O> {
   readonly counts: Readonly<Record<string, number>>;
-  readonly #parts = new Map<ObjectKind, Part>();
+  readonly #parts = new Map<string, Part<O>>();
 
-  constructor(tables: TablesOf<Table>) {
+  constructor(tables: PerKind<Table<O>>, kinds: readonly string[]) {
     const counts: Record<string, number> = {};
-    for (const kind of OBJECT_KINDS) {
-      const table = tables[kind];
+    for (const kind of kinds) {
+      const table = tables.of(kind);
       counts[kind] = table.count();
       this.#parts.set(kind, { table, ids: table.copyIds(), objects: [], kept: new Map() });
     }
@@ -34,7 +34,7 @@ export class Capture implements Iterable<SwarmObject> {
   }
 
   /** Keeps the object as it is now, when the store changes it. */
-  keep(kind: ObjectKind, id: string): void {
+  keep(kind: string, id: string): void {
     const part = this.#parts.get(kind);
     if (part?.kept.has(id) === false) part.kept.set(id, part.table.get(id));
   }
@@ -50,13 +50,13 @@ export class Capture implements Iterable<SwarmObject> {
     return true;
   }
 
-  *[Symbol.iterator](): Iterator<SwarmObject> {
+  *[Symbol.iterator](): Iterator<O> {
     for (const part of this.#parts.values())
       for (let at = 0; at < part.ids.length; at++) yield part.objects[at] ?? collectNext(part);
   }
 }
 
-function collectNext({ table, ids, objects, kept }: Part): SwarmObject {
+function collectNext<O extends CoreObject>({ table, ids, objects, kept }: Part<O>): O {
   const id = ids[objects.length] ?? "";
   const object = kept.get(id) ?? table.get(id);
   assert(object !== undefined, "a deleted object was kept");

@@ -1,0 +1,89 @@
+import { describeValue, isBytes } from "../base/values.ts";
+import { StoreError } from "../errors.ts";
+import { CAPTURED_OBJECTS_PER_ENTRY } from "../limits.ts";
+import { Capture } from "./capture.ts";
+import { compareKinds, type CoreChange, type CoreObject, type Model } from "./model.ts";
+import { readSnapshot, snapshotOf } from "./snapshot.ts";
+import type { Table } from "./table.ts";
+import { createTables, type PerKind } from "./tables.ts";
+
+/** The objects after all applied entries, with their snapshots. */
+export class CommittedState<O extends CoreObject, P extends object> {
+  tables: PerKind<Table<O>>;
+  /** Log index of the last applied entry. */
+  index = 0;
+  /** The latest `updatedAtMs` of any object. */
+  writtenAtMs: number = -Infinity;
+  readonly #model: Model<O, P>;
+  /** States of snapshots that are not complete yet. */
+  readonly #captures = new Set<Capture<O>>();
+
+  constructor(model: Model<O, P>) {
+    this.#model = model;
+    this.tables = createTables(model);
+  }
+
+  /** Checks what the log passes as the next entry. */
+  checkEntry(index: number, data: Uint8Array): void {
+    if (!Number.isSafeInteger(index) || index <= this.index)
+      throw new StoreError(
+        "misuse",
+        `entries are applied in order, and only once: got ${describeValue(index)} after ${this.index}. Each start of a log needs a new store`,
+      );
+    if (!isBytes(data))
+      throw new StoreError("misuse", `entry ${index} is ${describeValue(data)}, not a Uint8Array`);
+  }
+
+  commit(index: number, changes: readonly CoreChange<O>[]): void {
+    for (const { type, object } of changes) {
+      for (const capture of this.#captures) capture.keep(object.kind, object.id);
+      if (type === "delete") this.tables.of(object.kind).remove(object.id);
+      else this.tables.of(object.kind).put(object);
+      this.writtenAtMs = Math.max(this.writtenAtMs, object.updatedAtMs);
+    }
+    this.#collect();
+    this.index = index;
+  }
+
+  snapshot(position: P): AsyncIterable<Uint8Array> {
+    const first = this.#model.kinds;
+    const used = this.tables.kinds().filter((kind) => this.tables.of(kind).count() > 0);
+    const kinds = [...new Set([...first, ...used])].sort((a, b) => compareKinds(first, a, b));
+    const capture = new Capture(this.tables, kinds);
+    this.#captures.add(capture);
+    this.#collect();
+    return snapshotOf(capture, { index: this.index, ...position }, this.#model);
+  }
+
+  /** Replaces all objects, and calls `onRestored` before any other code sees them. If it rejects, nothing has changed. */
+  async restore(
+    index: number,
+    chunks: AsyncIterable<Uint8Array>,
+    onRestored: (position: P) => void,
+  ): Promise<void> {
+    const before = { index: this.index, tables: this.tables };
+    const { header, tables, writtenAtMs } = await readSnapshot(chunks, this.#model);
+    if (header.index > index || !Number.isSafeInteger(index))
+      throw new StoreError(
+        "damaged",
+        `the snapshot has index ${header.index}, which is after ${index}`,
+      );
+    if (this.index !== before.index || this.tables !== before.tables)
+      throw new StoreError(
+        "misuse",
+        "the state changed during restore(); do not apply entries until it is done",
+      );
+    this.tables = tables;
+    // Their tables do not change any more.
+    this.#captures.clear();
+    this.index = index;
+    this.writtenAtMs = writtenAtMs;
+    onRestored(header);
+  }
+
+  /** Advances the captures, so that also one that is never read comes to an end. */
+  #collect(): void {
+    for (const capture of this.#captures)
+      if (capture.collect(CAPTURED_OBJECTS_PER_ENTRY)) this.#captures.delete(capture);
+  }
+}
