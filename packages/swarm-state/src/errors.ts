@@ -6,7 +6,7 @@ import type { NewContent } from "./schema/schema.ts";
  *
  * | code | cause | state changed | retry |
  * | --- | --- | --- | --- |
- * | `exists` | an object of that kind and id exists | no | with another id |
+ * | `exists` | an object of that kind has the id, or the unique key | no | with another one |
  * | `name-conflict` | another object of that kind has the name | no | with another name |
  * | `address-conflict` | another object has the address in the network | no | with another address |
  * | `managers-too-old` | some managers run a release that does not understand the object | no | after updating them |
@@ -19,6 +19,8 @@ import type { NewContent } from "./schema/schema.ts";
  * | `not-leader` | this manager is not the leader, or the log refused the entry | no | yes, on the leader |
  * | `superseded` | another entry, which the transaction had not seen, was committed first | no | yes |
  * | `unknown-outcome` | leadership was lost while the entry was in flight | maybe | after reading the state |
+ * | `unavailable` | no leader or majority was reached in time, the member has stopped, or the caller aborted | no | yes |
+ * | `unreadable` | a migration or an index failed on a stored object, or its format is newer than the program | no | with a corrected program |
  * | `damaged` | a log entry or snapshot cannot be decoded or does not fit the state | no | no |
  */
 export type StoreErrorCode =
@@ -35,6 +37,8 @@ export type StoreErrorCode =
   | "not-leader"
   | "superseded"
   | "unknown-outcome"
+  | "unavailable"
+  | "unreadable"
   | "damaged";
 
 const STORE_ERROR = Symbol.for("@waggle/swarm-state.StoreError");

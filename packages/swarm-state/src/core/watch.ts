@@ -41,9 +41,9 @@ export class Watchers<E extends Event> {
       if (!this.#listeners.has(listener)) continue;
       try {
         const result = listener(event);
-        if (isPromise(result)) result.then(undefined, (error: unknown) => this.#report(error));
+        if (isPromise(result)) result.then(undefined, (error: unknown) => this.report(error));
       } catch (error) {
-        this.#report(error);
+        this.report(error);
       }
     }
   }
@@ -87,7 +87,7 @@ export class Watchers<E extends Event> {
   }
 
   /** Never throws, because that would stop the log in the middle of an entry. */
-  #report(error: unknown): void {
+  report(error: unknown): void {
     try {
       this.#options.onListenerError(error);
     } catch (thrown) {

@@ -1,0 +1,25 @@
+// JavaScript callers have no compiler. Without these checks, a wrong argument would find nothing, or skip a condition.
+import { describeValue } from "../base/values.ts";
+import { StoreError } from "../errors.ts";
+import { isPlain } from "../schema/schema.ts";
+
+export function wrongArgument(name: string, expected: string, value: unknown): StoreError {
+  return new StoreError("misuse", `${name} must be ${expected}, not ${describeValue(value)}`);
+}
+
+export function checkText(name: string, value: unknown): void {
+  if (typeof value !== "string") throw wrongArgument(name, "a string", value);
+}
+
+/** Refuses a misspelt option. */
+export function checkOptions(options: unknown, names: readonly string[]): void {
+  if (!isPlain(options)) throw wrongArgument("the options", `{ ${names.join(", ")} }`, options);
+  for (const name in options)
+    if (!names.includes(name))
+      throw new StoreError("misuse", `${name} is not an option; expected ${names.join(", ")}`);
+}
+
+export function checkMethods(name: string, value: unknown, methods: readonly string[]): void {
+  if (!isPlain(value) || methods.some((method) => typeof value[method] !== "function"))
+    throw wrongArgument(name, `an object with ${methods.join(" and ")}`, value);
+}

@@ -1,0 +1,80 @@
+import { SLOTS } from "./limits.ts";
+
+/**
+ * What a transaction has read and written. Each object, each key of an index, and each kind as a whole is hashed to a
+ * slot. Two of them in the same slot only cause a needless retry.
+ */
+export interface Footprint {
+  /** Log index of the state that the transaction read. */
+  readonly base: number;
+  /** See `Catalog.layout`. */
+  readonly layout: number;
+  readonly reads: readonly number[];
+  /** The kinds whose indexes it has read. */
+  readonly searched: readonly number[];
+  readonly writes: readonly number[];
+}
+
+/** {@link Conflicts} in a snapshot. */
+export interface SavedConflicts {
+  readonly changedAt: readonly (readonly [slot: number, index: number])[];
+  readonly layout: number;
+  readonly layoutSince: number;
+}
+
+/** Decides whether a transaction takes effect. It runs no code of the user, so all members decide alike. */
+export class Conflicts {
+  /** Log index of the last write, by slot. */
+  readonly #changedAt: Map<number, number>;
+  /** All writers since `#layoutSince` had this layout. */
+  #layout: number;
+  #layoutSince: number;
+
+  constructor(saved?: SavedConflicts) {
+    this.#changedAt = new Map(saved?.changedAt);
+    this.#layout = saved?.layout ?? 0;
+    this.#layoutSince = saved?.layoutSince ?? 0;
+  }
+
+  /** Whether all that the transaction has read is unchanged. */
+  isCurrent({ base, layout, reads, searched }: Footprint): boolean {
+    const isUnchanged = (slot: number): boolean => (this.#changedAt.get(slot) ?? 0) <= base;
+    // A writer with other indexes does not name the keys that this one reads. Then each write to the kind counts.
+    const areKeysNamed = layout === this.#layout && this.#layoutSince <= base;
+    return reads.every(isUnchanged) && (areKeysNamed || searched.every(isUnchanged));
+  }
+
+  note(index: number, { layout, writes }: Footprint): void {
+    for (const slot of writes) this.#changedAt.set(slot, index);
+    if (layout === this.#layout) return;
+    this.#layout = layout;
+    this.#layoutSince = index;
+  }
+
+  save(): SavedConflicts {
+    return {
+      changedAt: [...this.#changedAt],
+      layout: this.#layout,
+      layoutSince: this.#layoutSince,
+    };
+  }
+}
+
+export function slotOfKind(kind: string): number {
+  return hashOf(kind) % SLOTS;
+}
+
+export function slotOfObject(kind: string, id: string): number {
+  return hashOf(`${kind}/${id}`) % SLOTS;
+}
+
+export function slotOfEntry(kind: string, indexEntry: string): number {
+  return hashOf(`${kind}:${indexEntry}`) % SLOTS;
+}
+
+/** FNV-1a of the UTF-16 code units, with the high half folded into the low one. Part of the format of entries. */
+export function hashOf(text: string): number {
+  let hash = 0x811c9dc5;
+  for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
+  return (hash ^ (hash >>> 16)) >>> 0;
+}

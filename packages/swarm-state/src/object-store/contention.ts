@@ -1,0 +1,81 @@
+import { orTimeout, withResolvers } from "../base/promises.ts";
+import type { Entry } from "./formats.ts";
+import { GIVE_WAY_ATTEMPTS, GIVE_WAY_MS } from "./limits.ts";
+import type { StoreClock } from "./options.ts";
+
+// Both classes only save retries. `Conflicts` alone decides which transactions take effect.
+
+/** Puts the transactions of one member in line, so that they do not conflict with each other. */
+export class Lines {
+  /** The end of the last transaction that writes a slot. */
+  readonly #last = new Map<number, Promise<void>>();
+
+  /** `ahead` has the ends of the transactions that write what this one reads. Call `leave` when it has ended. */
+  join({ reads, writes }: Entry): {
+    readonly ahead: readonly Promise<void>[];
+    readonly leave: () => void;
+  } {
+    const ahead = reads.flatMap((slot) => this.#last.get(slot) ?? []);
+    const { promise, resolve } = withResolvers<undefined>();
+    for (const slot of writes) this.#last.set(slot, promise);
+    const leave = (): void => {
+      for (const slot of writes) if (this.#last.get(slot) === promise) this.#last.delete(slot);
+      resolve(undefined);
+    };
+    return { ahead, leave };
+  }
+}
+
+interface Favoured {
+  /** Its last attempt that failed. */
+  readonly attempt: number;
+  readonly reads: ReadonlySet<number>;
+  readonly sinceMs: number;
+  readonly ended: Promise<void>;
+  readonly end: () => void;
+}
+
+/**
+ * The leader learns of each write first, so it would win every race for a busy object. But all members see failed attempts
+ * in the log. They give way to the transaction that has failed most often.
+ */
+export class RightOfWay {
+  readonly #clock: StoreClock;
+  #favoured: Favoured | undefined;
+
+  constructor(clock: StoreClock) {
+    this.#clock = clock;
+  }
+
+  /** Call it for each entry of the log. */
+  observe({ attempt, reads, searched }: Entry, tookEffect: boolean): void {
+    if (attempt < GIVE_WAY_ATTEMPTS || attempt <= (this.#current()?.attempt ?? 0)) return;
+    this.#favoured?.end();
+    this.#favoured = undefined;
+    if (tookEffect) return;
+    const { promise, resolve } = withResolvers<undefined>();
+    this.#favoured = {
+      attempt,
+      reads: new Set([...reads, ...searched]),
+      sinceMs: this.#clock.now(),
+      ended: promise,
+      end: () => resolve(undefined),
+    };
+  }
+
+  /** Returns something to wait for, if the entry would make the favoured transaction fail again. */
+  giveWay({ attempt, writes }: Entry): Promise<unknown> | undefined {
+    const favoured = this.#current();
+    if (favoured === undefined || attempt > favoured.attempt) return undefined;
+    if (!writes.some((slot) => favoured.reads.has(slot))) return undefined;
+    return orTimeout(this.#clock, GIVE_WAY_MS, favoured.ended);
+  }
+
+  /** The favour expires, because that transaction may have given up. A clock that jumps back ends it too. */
+  #current(): Favoured | undefined {
+    if (this.#favoured === undefined) return undefined;
+    const { sinceMs, attempt } = this.#favoured;
+    if (Math.abs(this.#clock.now() - sinceMs) >= attempt * GIVE_WAY_MS) this.#favoured = undefined;
+    return this.#favoured;
+  }
+}

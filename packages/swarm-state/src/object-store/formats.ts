@@ -1,0 +1,109 @@
+import { decodeUtf8, encodeUtf8 } from "../base/utf8.ts";
+import { isCount, messageOf } from "../base/values.ts";
+import type { Model } from "../core/model.ts";
+import { StoreError } from "../errors.ts";
+import { PLAIN_VALUES_MAX, TRANSACTION_BYTES_MAX, TRANSACTION_CHANGES_MAX } from "../limits.ts";
+import { freezePlain } from "../schema/plain.ts";
+import { fail, isPlain } from "../schema/schema.ts";
+import type { Catalog } from "./catalog.ts";
+import type { Footprint, SavedConflicts } from "./conflicts.ts";
+import type { StoredObject } from "./kinds.ts";
+import type { Put, Row } from "./row.ts";
+
+/** An entry is "WGOS", a byte with the version, and the JSON of {@link Entry} in UTF-8. */
+const MAGIC = [0x57, 0x47, 0x4f, 0x53];
+const VERSION = 1;
+const HEADER = [...MAGIC, VERSION];
+
+/** A transaction in the log. */
+export interface Entry extends Footprint {
+  /** Counts from 1. */
+  readonly attempt: number;
+  readonly nowMs: number;
+  /** A change without a value deletes the object. */
+  readonly changes: readonly (Put | Pick<Put, "kind" | "id">)[];
+}
+
+/** Throws StoreError `too-large`. */
+export function encodeEntry(entry: Entry): Uint8Array {
+  checkSize(entry.changes.length, TRANSACTION_CHANGES_MAX, "changes");
+  const data = encodeUtf8(JSON.stringify(entry), HEADER.length);
+  checkSize(data.length, TRANSACTION_BYTES_MAX, "bytes");
+  data.set(HEADER);
+  return data;
+}
+
+function checkSize(size: number, max: number, unit: string): void {
+  if (size > max)
+    throw new StoreError("too-large", `the transaction has ${size} ${unit}, more than ${max}`);
+}
+
+/** Returns undefined for data that no store has written. Throws StoreError `damaged`. */
+export function decodeEntry(index: number, data: Uint8Array): Entry | undefined {
+  if (MAGIC.some((byte, at) => data[at] !== byte)) return undefined;
+  try {
+    if (data[MAGIC.length] !== VERSION) fail("format", `${VERSION}; update @waggle/swarm-state`);
+    const entry: unknown = JSON.parse(decodeUtf8(data, HEADER.length) ?? fail("entry", "UTF-8"));
+    if (!isEntry(entry)) fail("entry", "a transaction");
+    for (const change of entry.changes)
+      if ("value" in change) freezePlain(change.value, PLAIN_VALUES_MAX);
+    return entry;
+  } catch (cause) {
+    throw new StoreError("damaged", `log entry ${index} cannot be decoded (${messageOf(cause)})`, {
+      cause,
+    });
+  }
+}
+
+/** Describes the user's objects to the core of the store. */
+export function modelOf(catalog: Catalog): Model<Row, SavedConflicts> {
+  return {
+    kinds: [],
+    entriesOf: (row) => row.entries,
+    entriesToCompare: (before, after) => [before.entries, after.entries],
+    createEncoder: () => (row) => JSON.stringify(row.stored),
+    createDecoder: () => (object) => {
+      if (!isChange(object) || !("value" in object)) fail("object", "a kind, an id and a value");
+      freezePlain(object.value, PLAIN_VALUES_MAX);
+      // The core checks the version and the times.
+      return catalog.rowOf(object as StoredObject);
+    },
+    readPosition({ changedAt, layout, layoutSince }) {
+      if (
+        !Array.isArray(changedAt) ||
+        !changedAt.every(isPair) ||
+        !isCount(layout) ||
+        !isCount(layoutSince)
+      )
+        fail("header", "a snapshot of an object store");
+      return { changedAt, layout, layoutSince };
+    },
+  };
+}
+
+function isEntry(entry: unknown): entry is Entry {
+  if (!isPlain(entry)) return false;
+  const { base, layout, attempt, nowMs, reads, searched, writes, changes } = entry;
+  return (
+    [[base, layout, attempt], reads, searched, writes].every(areCounts) &&
+    Number.isFinite(nowMs) &&
+    Array.isArray(changes) &&
+    changes.every(isChange)
+  );
+}
+
+function isChange(change: unknown): change is Entry["changes"][number] {
+  if (!isPlain(change)) return false;
+  const { kind, id, format, value } = change;
+  return (
+    typeof kind === "string" && typeof id === "string" && (value === undefined || isCount(format))
+  );
+}
+
+function areCounts(list: unknown): list is readonly number[] {
+  return Array.isArray(list) && list.every(isCount);
+}
+
+function isPair(list: unknown): list is readonly [number, number] {
+  return areCounts(list) && list.length === 2;
+}

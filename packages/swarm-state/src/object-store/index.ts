@@ -1,0 +1,36 @@
+/**
+ * A replicated store for your own kinds of objects: transactions, indexes, watches, snapshots and migrations.
+ * @packageDocumentation
+ */
+export { isStoreError, StoreError, type StoreErrorCode } from "../errors.ts";
+export { createObjectStore } from "./create.ts";
+export { defineKind } from "./kinds.ts";
+export type {
+  Index,
+  IndexKey,
+  IndexOf,
+  InputOf,
+  Kind,
+  Kinds,
+  ObjectOf,
+  StoredObject,
+  Validation,
+  Validator,
+  ValueOf,
+} from "./kinds.ts";
+export { createLocalLog } from "./local-log.ts";
+export type { ObjectStoreOptions, StoreClock } from "./options.ts";
+export type {
+  Expected,
+  IdRange,
+  Log,
+  ObjectChange,
+  ObjectEvent,
+  ObjectStore,
+  ObjectTransaction,
+  ObjectView,
+  StoreMachine,
+  Updated,
+  WaitOptions,
+  WatchOptions,
+} from "./store.ts";

@@ -1,0 +1,128 @@
+import { utf8Length } from "../base/utf8.ts";
+import { describeValue, dropPromise, messageOf } from "../base/values.ts";
+import { indexEntry } from "../core/table.ts";
+import { StoreError } from "../errors.ts";
+import { OBJECT_BYTES_MAX, PLAIN_VALUES_MAX } from "../limits.ts";
+import { assertPlain, freezePlain } from "../schema/plain.ts";
+import { isPlain } from "../schema/schema.ts";
+import type { IndexKey, Kinds, Validation } from "./kinds.ts";
+import { SHOWN_ISSUES_MAX } from "./limits.ts";
+
+/** Calls the user's functions of one kind, and checks what they return. `subject` names the object in errors. */
+export class KindRules {
+  /** The format of new objects. */
+  readonly format: number;
+  readonly indexNames: readonly string[];
+  readonly unique: readonly string[];
+  readonly #kind: Kinds[string];
+
+  constructor(kind: Kinds[string]) {
+    this.#kind = kind;
+    this.format = 1 + (kind.migrations?.length ?? 0);
+    this.indexNames = Object.keys(kind.indexes ?? {}).sort();
+    this.unique = kind.unique ?? [];
+  }
+
+  /** Returns the output of the schema as a frozen copy, which equals what other members read from the log. */
+  parse(subject: string, input: unknown): unknown {
+    const answer = call(subject, "the schema", () =>
+      this.#kind.schema["~standard"].validate(input),
+    );
+    if (!isValidation(answer))
+      throw new StoreError(
+        "misuse",
+        `${subject}: the schema must return a value or issues, not ${describeValue(answer)}`,
+      );
+    if (answer.issues === undefined) return frozenCopy(subject, answer.value);
+    const reasons = Array.from(answer.issues)
+      .slice(0, SHOWN_ISSUES_MAX)
+      .map(({ path = [], message }) => {
+        const keys = Array.from(path, (part) => String(typeof part === "object" ? part.key : part));
+        return keys.length === 0 ? message : `${keys.join(".")}: ${message}`;
+      });
+    throw new StoreError("invalid-object", `${subject} is invalid: ${reasons.join("; ")}`, {
+      cause: answer.issues,
+    });
+  }
+
+  /** Converts a stored value of another format. */
+  migrate(subject: string, format: number, stored: unknown): unknown {
+    if (format > this.format)
+      throw new StoreError(
+        "unreadable",
+        `${subject} has format ${format}, but this program knows only formats up to ${this.format}: update it`,
+      );
+    // A copy, so that a migration may change its argument.
+    let value: unknown = JSON.parse(JSON.stringify(stored));
+    for (const [step, migration] of (this.#kind.migrations ?? []).slice(format - 1).entries()) {
+      const name = `the migration from format ${format + step}`;
+      value = call(subject, name, () => migration(value as never));
+      if (value === undefined)
+        throw new StoreError("misuse", `${subject}: ${name} returned nothing`);
+    }
+    return this.parse(`${subject}, migrated from format ${format},`, value);
+  }
+
+  /** The entries of a value in all indexes. */
+  entriesOf(subject: string, value: unknown): readonly string[] {
+    if (this.indexNames.length === 0) return NO_ENTRIES;
+    const entries = new Set<string>();
+    for (const name of this.indexNames) {
+      const keys = call(subject, `the index ${name}`, () =>
+        this.#kind.indexes?.[name]?.(value as never),
+      );
+      for (const key of [keys ?? []].flat()) {
+        if (!isIndexKey(key))
+          throw new StoreError(
+            "misuse",
+            `${subject}: the index ${name} must return strings, numbers or booleans, not ${describeValue(key)}`,
+          );
+        entries.add(indexEntry(name, String(key)));
+      }
+    }
+    return [...entries];
+  }
+}
+
+export const NO_ENTRIES: readonly string[] = [];
+
+export function isIndexKey(key: unknown): key is IndexKey {
+  return typeof key === "string" || typeof key === "number" || typeof key === "boolean";
+}
+
+function call(subject: string, name: string, usersFunction: () => unknown): unknown {
+  let result: unknown;
+  try {
+    result = usersFunction();
+  } catch (cause) {
+    throw new StoreError("misuse", `${subject}: ${name} threw: ${messageOf(cause)}`, { cause });
+  }
+  if (dropPromise(result))
+    throw new StoreError("misuse", `${subject}: ${name} must be synchronous`);
+  return result;
+}
+
+/** Some validators answer with an array that has the property `issues`. */
+function isValidation(answer: unknown): answer is Validation<unknown> {
+  if (!isPlain(answer) && !Array.isArray(answer)) return false;
+  return "issues" in answer && answer["issues"] !== undefined
+    ? Array.isArray(answer["issues"])
+    : "value" in answer;
+}
+
+function frozenCopy(subject: string, value: unknown): unknown {
+  if (value === undefined) throw new StoreError("invalid-object", `${subject} has no value`);
+  try {
+    assertPlain(value, PLAIN_VALUES_MAX);
+  } catch (cause) {
+    const message = `${subject} is not JSON data (${messageOf(cause)}); store a Date, Map, BigInt or bytes as text`;
+    throw new StoreError("invalid-object", message, { cause });
+  }
+  const json = JSON.stringify(value);
+  const copy: unknown = JSON.parse(json);
+  // The subject has the id, which counts too.
+  const bytesMax = OBJECT_BYTES_MAX - utf8Length(JSON.stringify(subject));
+  if (freezePlain(copy, PLAIN_VALUES_MAX).bytesMax > bytesMax && utf8Length(json) > bytesMax)
+    throw new StoreError("too-large", `${subject} is larger than ${OBJECT_BYTES_MAX} bytes`);
+  return copy;
+}

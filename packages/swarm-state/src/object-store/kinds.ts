@@ -1,0 +1,91 @@
+/** A validator that follows Standard Schema, such as those of Zod, Valibot and ArkType. It must be synchronous. */
+export interface Validator<Input = unknown, Output = Input> {
+  readonly "~standard": {
+    readonly version: 1;
+    readonly vendor: string;
+    readonly validate: (value: unknown) => Validation<Output> | Promise<Validation<Output>>;
+    readonly types?: { readonly input: Input; readonly output: Output } | undefined;
+  };
+}
+
+/** The answer of a {@link Validator}. */
+export type Validation<Output> =
+  | { readonly value: Output; readonly issues?: undefined }
+  | {
+      readonly issues: readonly {
+        readonly message: string;
+        readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+      }[];
+    };
+
+/** Keys are compared as text, so `1` and `"1"` are the same key. */
+export type IndexKey = string | number | boolean;
+
+/** Returns the keys under which a value is found: one, several or none. It may depend on nothing but the value. */
+export type Index<Value> = (value: Value) => IndexKey | readonly IndexKey[] | null | undefined;
+
+/** A kind of objects. `Input` is what a transaction writes, and `Value` is what the schema makes of it. */
+export interface Kind<Input, Value, Name extends string> {
+  /** Checks each written value. Its output is stored, and must be JSON data. */
+  readonly schema: Validator<Input, Value>;
+  /** By name. When you change what an index returns, give it a new name. Default: none. */
+  readonly indexes?: Readonly<Record<Name, Index<Value>>> | undefined;
+  /** The indexes in which no two objects may have the same key. Default: none. */
+  readonly unique?: readonly NoInfer<Name>[] | undefined;
+  /**
+   * The first function converts a value of format 1 to format 2, and so on. The result of the last one goes through the
+   * schema. Only append to this list. Default: none, so new objects have format 1.
+   */
+  readonly migrations?: readonly ((earlier: never) => unknown)[] | undefined;
+}
+
+/** Returns its argument. It lets TypeScript infer the parameters and the names of the indexes. */
+export function defineKind<Input, Value, Name extends string = never>(
+  kind: Kind<Input, Value, Name>,
+): Kind<Input, Value, Name> {
+  return kind;
+}
+
+/** The kinds of a store, by name. */
+export type Kinds = Readonly<
+  Record<
+    string,
+    Omit<Kind<unknown, unknown, string>, "indexes"> & {
+      readonly indexes?: Readonly<Record<string, Index<never>>> | undefined;
+    }
+  >
+>;
+
+/** What transactions write into objects of a kind. */
+export type InputOf<K extends Kinds[string]> = NonNullable<
+  K["schema"]["~standard"]["types"]
+>["input"];
+
+/** The value in objects of a kind. */
+export type ValueOf<K extends Kinds[string]> = NonNullable<
+  K["schema"]["~standard"]["types"]
+>["output"];
+
+/** The names of the indexes of a kind. */
+export type IndexOf<K extends Kinds[string]> = keyof NonNullable<K["indexes"]> & string;
+
+/** An object of a store. It is deeply frozen. @sealed */
+export interface StoredObject<Value = unknown, Name extends string = string> {
+  readonly kind: Name;
+  readonly id: string;
+  /** Log index of the transaction that last wrote the object. Inside of that transaction it is -1. */
+  readonly version: number;
+  /** Unix milliseconds, by the clock of the member that wrote it. */
+  readonly createdAtMs: number;
+  /** Like `createdAtMs`. It never decreases. */
+  readonly updatedAtMs: number;
+  /** The format in which the value is stored. `value` has the newest one; see {@link Kind.migrations}. */
+  readonly format: number;
+  /** @throws StoreError `unreadable` if a migration fails, or if the format is newer than this program. */
+  readonly value: Value;
+}
+
+/** An object of one of the kinds `N`. */
+export type ObjectOf<K extends Kinds, N extends keyof K & string> = {
+  [Name in N]: StoredObject<ValueOf<K[Name]>, Name>;
+}[N];

@@ -1,0 +1,26 @@
+/** Bytes of the entries whose events are kept for watches that resume: 32 MiB. Older events are forgotten. */
+export const HISTORY_BYTES_MAX = 33_554_432;
+
+/** Default of the option `watchEventsMax`. */
+export const HISTORY_EVENTS_DEFAULT = 10_000;
+
+/** Default of `timeoutMs`. It outlasts several elections. */
+export const TIMEOUT_MS_DEFAULT = 10_000;
+
+/** Greatest `timeoutMs`: one day. */
+export const TIMEOUT_MS_MAX = 86_400_000;
+
+/** How long the store waits for a log that ignores its timeout. The log's own error is better, since it knows the outcome. */
+export const LOG_GRACE_MS = 1_000;
+
+/** Slots in which changes are noted; see `conflicts.ts`. Part of the formats of entries and snapshots. */
+export const SLOTS = 16_384;
+
+/** Attempts of a transaction that must fail before other transactions give way to it. */
+export const GIVE_WAY_ATTEMPTS = 3;
+
+/** How long they give way at most, for each failed attempt. So it grows until it suffices for a slow member. */
+export const GIVE_WAY_MS = 20;
+
+/** Issues of a validator that an error names. Its `cause` has all. */
+export const SHOWN_ISSUES_MAX = 5;

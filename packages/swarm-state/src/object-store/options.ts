@@ -1,0 +1,24 @@
+import type { Kinds } from "./kinds.ts";
+
+/** A source of time. Simulations use a virtual one. */
+export interface StoreClock {
+  /** Unix milliseconds. */
+  now(): number;
+  /** Calls `call` once after the delay. Returns a function that cancels the timer. */
+  setTimer(delayMs: number, call: () => void): () => void;
+}
+
+/** Options of {@link createObjectStore}. */
+export interface ObjectStoreOptions<K extends Kinds> {
+  /** Names of kinds and of indexes have up to 64 letters, digits, `_`, `-` and `.`, and begin with a letter. */
+  readonly kinds: K;
+  /** Events that are kept for watches that resume, and queued for a slow one. Default: 10 000. */
+  readonly watchEventsMax?: number | undefined;
+  /**
+   * Gets the errors that no call can throw: those of listeners, and entries of the log that no store wrote. The store
+   * continues. Default: `console.error`.
+   */
+  readonly onError?: ((error: unknown) => void) | undefined;
+  /** Default: the system's clock. */
+  readonly clock?: StoreClock | undefined;
+}

@@ -1,0 +1,62 @@
+import type { CoreObject } from "../core/model.ts";
+import type { StoreError } from "../errors.ts";
+import type { StoredObject } from "./kinds.ts";
+
+/** An object in a table, with what this program has derived from it. */
+export class Row implements CoreObject {
+  /** As it was written. It is the same on all members, and only this goes into snapshots. */
+  readonly stored: StoredObject;
+  /** What readers get: the object after its migrations. */
+  readonly shown: StoredObject;
+  /** Kept, so that an index function whose answer changes cannot damage the table. */
+  readonly entries: readonly string[];
+  /** Why the object could not be migrated or indexed. */
+  readonly failure: StoreError | undefined;
+
+  constructor(
+    stored: StoredObject,
+    shown: StoredObject,
+    entries: readonly string[],
+    failure?: StoreError,
+  ) {
+    this.stored = stored;
+    this.shown = Object.freeze(shown);
+    this.entries = entries;
+    this.failure = failure;
+  }
+
+  get kind(): string {
+    return this.stored.kind;
+  }
+
+  get id(): string {
+    return this.stored.id;
+  }
+
+  get version(): number {
+    return this.stored.version;
+  }
+
+  get createdAtMs(): number {
+    return this.stored.createdAtMs;
+  }
+
+  get updatedAtMs(): number {
+    return this.stored.updatedAtMs;
+  }
+}
+
+/** What a transaction writes into an object. */
+export type Put = Pick<StoredObject, "kind" | "id" | "format" | "value">;
+
+/** The object after a write. */
+export function written(
+  { kind, id, format, value }: Put,
+  before: Row | undefined,
+  version: number,
+  nowMs: number,
+): StoredObject {
+  const createdAtMs = before?.createdAtMs ?? nowMs;
+  const updatedAtMs = Math.max(nowMs, before?.updatedAtMs ?? nowMs);
+  return { kind, id, version, createdAtMs, updatedAtMs, format, value };
+}

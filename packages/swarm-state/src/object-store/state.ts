@@ -1,0 +1,38 @@
+import { CommittedState } from "../core/committed.ts";
+import type { Catalog } from "./catalog.ts";
+import { Conflicts, type SavedConflicts } from "./conflicts.ts";
+import { type Entry, modelOf } from "./formats.ts";
+import { type Row, written } from "./row.ts";
+import type { ObjectChange } from "./store.ts";
+
+/** What all members have in common. */
+export class ObjectState extends CommittedState<Row, SavedConflicts> {
+  conflicts: Conflicts = new Conflicts();
+  readonly #catalog: Catalog;
+
+  constructor(catalog: Catalog) {
+    super(modelOf(catalog));
+    this.#catalog = catalog;
+  }
+
+  /** Applies an entry that has no conflict. Returns the changes to the kinds that this program knows. */
+  write(index: number, entry: Entry): readonly ObjectChange[] {
+    const changes: ObjectChange<Row>[] = [];
+    for (const change of entry.changes) {
+      const previous = this.tables.of(change.kind).get(change.id);
+      if ("value" in change) {
+        const object = this.#catalog.rowOf(written(change, previous, index, entry.nowMs));
+        changes.push({ type: previous === undefined ? "create" : "update", object, previous });
+      } else if (previous !== undefined) {
+        changes.push({ type: "delete", object: previous, previous: undefined });
+      }
+    }
+    this.commit(index, changes);
+    this.conflicts.note(index, entry);
+    return changes
+      .filter(({ object }) => this.#catalog.knows(object.kind))
+      .map(({ type, object, previous }) =>
+        Object.freeze({ type, object: object.shown, previous: previous?.shown }),
+      );
+  }
+}

@@ -1,0 +1,148 @@
+import type { IndexKey, IndexOf, InputOf, Kinds, ObjectOf, StoredObject } from "./kinds.ts";
+
+/** Limits a list to some ids. */
+export interface IdRange {
+  /** Only ids that begin with this text. */
+  readonly prefix?: string | undefined;
+  /** Only greater ids. Pass the last id of a page to get the next one. */
+  readonly after?: string | undefined;
+}
+
+/** Reads the objects of this member. It copies nothing, so it is consistent only until your next `await`. @sealed */
+export interface ObjectView<K extends Kinds> {
+  /** Log index of the state. Pass it as `after` to `watch`, to get all later changes. */
+  readonly index: number;
+  get<N extends keyof K & string>(kind: N, id: string): ObjectOf<K, N> | undefined;
+  /** Sorted by id. Each object is read when you iterate to it. */
+  list<N extends keyof K & string>(kind: N, range?: IdRange): Iterable<ObjectOf<K, N>>;
+  count(kind: keyof K & string): number;
+  /**
+   * The objects with `key` in an index, sorted by id.
+   * @throws StoreError `unreadable` while the keys of any object of the kind are unknown.
+   */
+  listBy<N extends keyof K & string>(
+    kind: N,
+    index: IndexOf<K[N]>,
+    key: IndexKey,
+    range?: IdRange,
+  ): Iterable<ObjectOf<K, N>>;
+  /** The number of objects that `listBy` returns, without listing them. */
+  countBy<N extends keyof K & string>(kind: N, index: IndexOf<K[N]>, key: IndexKey): number;
+}
+
+/** The condition of a compare-and-set. */
+export interface Expected {
+  /** The version that the object must have, or 0 if it must not exist. Default: any. */
+  readonly version?: number | undefined;
+}
+
+/** A view that can write. Its reads include its own writes. @sealed */
+export interface ObjectTransaction<K extends Kinds> extends ObjectView<K> {
+  /** Unix milliseconds at the start of the transaction, by this member's clock. */
+  readonly nowMs: number;
+  /** Adds an object. @throws StoreError `exists` if the id or a unique key is in use, `invalid-object`, `too-large`. */
+  create<N extends keyof K & string>(kind: N, id: string, value: InputOf<K[N]>): void;
+  /** Adds or replaces an object. @throws StoreError `out-of-sequence` if it has another version; and like `create`. */
+  put<N extends keyof K & string>(
+    kind: N,
+    id: string,
+    value: InputOf<K[N]>,
+    expected?: Expected,
+  ): void;
+  /** Returns whether the object existed. @throws StoreError `out-of-sequence` if it has another version. */
+  delete(kind: keyof K & string, id: string, expected?: Expected): boolean;
+}
+
+/** The outcome of a transaction. @sealed */
+export interface Updated<T> {
+  /** What the function returned. */
+  readonly result: T;
+  /** The version of all objects that it wrote. If it wrote none, the index of the state that it read. */
+  readonly index: number;
+}
+
+/** A change to one object. @sealed */
+export interface ObjectChange<O = StoredObject> {
+  readonly type: "create" | "update" | "delete";
+  /** The new object, or for `delete` the last one. */
+  readonly object: O;
+  /** The object before an update. */
+  readonly previous: O | undefined;
+}
+
+/** The changes of one transaction. @sealed */
+export interface ObjectEvent<O = StoredObject> {
+  /** The same on all members. Pass it as `after` to resume a watch. */
+  readonly index: number;
+  readonly changes: readonly ObjectChange<O>[];
+  /** Changes up to `index` are missing, and `changes` is empty: read the objects again. */
+  readonly restored: boolean;
+}
+
+/** Options of {@link ObjectStore.watch}. */
+export interface WatchOptions<N extends string = string> {
+  /** The `index` of a view or an event, from any member. Default: that of this member's state. */
+  readonly after?: number | undefined;
+  /** Default: all kinds. */
+  readonly kind?: N | undefined;
+  /** Only objects whose id begins with this text. */
+  readonly prefix?: string | undefined;
+  /** Ends the iteration without an error. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Options of a call that waits for other members. */
+export interface WaitOptions {
+  /** Default: 10 000. */
+  readonly timeoutMs?: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** An ordered log that applies its entries to the store of each member. A `RaftNode` of `@waggle/raft` is one. */
+export interface Log {
+  /**
+   * Appends the data at most once. Resolves when this member has applied it, with the result from the store's `apply`.
+   * If the data is certainly not in the log, its error has the property `outcome: "refused"`.
+   */
+  submit(
+    data: Uint8Array,
+    options: WaitOptions,
+  ): Promise<{ readonly index: number; readonly result: unknown }>;
+  /** Resolves when this member has applied all entries that were committed before the call. */
+  read(options: WaitOptions): Promise<unknown>;
+}
+
+/** What a {@link Log} calls. It is a `StateMachine` of `@waggle/raft`. */
+export interface StoreMachine {
+  /** Applies committed entries, and returns one result for each. */
+  apply(
+    entries: readonly { readonly index: number; readonly data: Uint8Array }[],
+  ): readonly unknown[];
+  /** The state as bytes, with a checksum. Changes after the call are not included. */
+  snapshot(): AsyncIterable<Uint8Array>;
+  /** Replaces the state with a snapshot. @throws StoreError `damaged`; the state is then unchanged. */
+  restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void>;
+}
+
+/** One member's copy of the replicated objects. @sealed */
+export interface ObjectStore<K extends Kinds> extends StoreMachine {
+  /** Names the log whose state machine this store is. Call it once, before `update` and `read`. */
+  connect(log: Log): void;
+  /** The state of this member, at once. It may be behind that of others. */
+  view(): ObjectView<K>;
+  /** A linearizable read: the view has all writes that any member confirmed before the call. @throws StoreError `unavailable`. */
+  read(options?: WaitOptions): Promise<ObjectView<K>>;
+  /**
+   * Runs a transaction, on any member. All of its writes take effect, or none. `write` is called again if another
+   * transaction has changed what it read, so it must be synchronous and have no other effects.
+   * @throws what `write` throws. StoreError `unavailable`, `busy`, `too-large`, `misuse`: nothing changed.
+   * `unknown-outcome`: the transaction may take effect.
+   */
+  update<T>(write: (tx: ObjectTransaction<K>) => T, options?: WaitOptions): Promise<Updated<T>>;
+  /** One event for each transaction with a matching change, in order. Check {@link ObjectEvent.restored}. */
+  watch<N extends keyof K & string = keyof K & string>(
+    options?: WatchOptions<N>,
+  ): AsyncIterableIterator<ObjectEvent<ObjectOf<K, N>>>;
+  /** Calls `listener` right after each transaction, and after a restore. Returns a function that unsubscribes. */
+  subscribe(listener: (event: ObjectEvent<ObjectOf<K, keyof K & string>>) => void): () => void;
+}

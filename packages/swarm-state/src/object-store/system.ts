@@ -1,0 +1,19 @@
+// The defaults of two options. Only this file uses the platform, and only what every JavaScript runtime has.
+import type { StoreClock } from "./options.ts";
+
+declare const Date: { now(): number };
+declare const console: { error(error: unknown): void };
+declare function setTimeout(call: () => void, delayMs: number): unknown;
+declare function clearTimeout(timer: unknown): void;
+
+export const systemClock: StoreClock = {
+  now: () => Date.now(),
+  setTimer(delayMs, call) {
+    const timer = setTimeout(call, delayMs);
+    return () => clearTimeout(timer);
+  },
+};
+
+export function printError(error: unknown): void {
+  console.error(error);
+}

@@ -1,0 +1,99 @@
+import { checkedTime } from "../core/options.ts";
+import { StoreError } from "../errors.ts";
+import { TRANSACTIONS_IN_FLIGHT_MAX } from "../limits.ts";
+import type { Catalog } from "./catalog.ts";
+import { Lines, type RightOfWay } from "./contention.ts";
+import { encodeEntry } from "./formats.ts";
+import type { LogCall } from "./log-call.ts";
+import type { StoreClock } from "./options.ts";
+import type { ObjectState } from "./state.ts";
+import type { Updated } from "./store.ts";
+import { type RowTransaction, type Run, runTransaction } from "./transaction.ts";
+
+type Write<T> = (tx: RowTransaction) => T;
+
+/** What {@link Updates} needs from the store. */
+export interface UpdatePorts {
+  readonly catalog: Catalog;
+  readonly state: ObjectState;
+  readonly clock: StoreClock;
+  readonly rightOfWay: RightOfWay;
+}
+
+/** Runs each transaction on this member's state, and again until its entry meets no conflict. */
+export class Updates {
+  readonly #ports: UpdatePorts;
+  readonly #lines = new Lines();
+  #pending = 0;
+  #isWriting = false;
+
+  constructor(ports: UpdatePorts) {
+    this.#ports = ports;
+  }
+
+  async update<T>(write: Write<T>, call: LogCall): Promise<Updated<T>> {
+    if (this.#isWriting)
+      throw new StoreError("misuse", "update() cannot be called inside a transaction");
+    if (this.#pending >= TRANSACTIONS_IN_FLIGHT_MAX)
+      throw new StoreError("busy", `${this.#pending} transactions are in flight already`);
+    const first = this.#run(write, 1);
+    const { ahead, leave } = this.#lines.join(first.entry);
+    this.#pending += 1;
+    try {
+      if (ahead.length > 0) await call.waitFor(Promise.all(ahead));
+      return await this.#commit(write, first, call);
+    } finally {
+      this.#pending -= 1;
+      leave();
+    }
+  }
+
+  async #commit<T>(write: Write<T>, first: Run<T>, call: LogCall): Promise<Updated<T>> {
+    const { state, rightOfWay } = this.#ports;
+    /** Whether this member has applied all that was committed before the call. */
+    let isUpToDate = false;
+    for (let run = first; ;) {
+      if (!state.conflicts.isCurrent(run.entry)) run = this.#run(write, run.entry.attempt);
+      const { entry } = run;
+      const otherFirst = rightOfWay.giveWay(entry);
+      if (otherFirst !== undefined) {
+        await call.waitFor(otherFirst);
+      } else if (entry.changes.length > 0) {
+        const index = await call.submit(encodeEntry(entry));
+        this.#checkApplied(entry.base);
+        if (index !== undefined) return settle(run, index);
+        isUpToDate = true;
+        run = this.#run(write, entry.attempt + 1);
+      } else {
+        if (isUpToDate || entry.reads.length === 0) return settle(run, state.index);
+        // The result or the error may follow from an old state, and no entry would show that.
+        await call.read();
+        isUpToDate = true;
+      }
+    }
+  }
+
+  #run<T>(write: Write<T>, attempt: number): Run<T> {
+    const { catalog, state, clock } = this.#ports;
+    const nowMs = checkedTime(clock.now());
+    this.#isWriting = true;
+    try {
+      return runTransaction(write, { catalog, committed: state, attempt, nowMs });
+    } finally {
+      this.#isWriting = false;
+    }
+  }
+
+  #checkApplied(base: number): void {
+    if (this.#ports.state.index > base) return;
+    throw new StoreError(
+      "unknown-outcome",
+      "the log took the transaction, but did not apply it to this store: connect each store to the log whose state machine it is",
+    );
+  }
+}
+
+function settle<T>({ outcome }: Run<T>, index: number): Updated<T> {
+  if ("error" in outcome) throw outcome.error;
+  return { result: outcome.result, index };
+}
