@@ -16,6 +16,7 @@ import {
   streamBytesRange,
   versionsBytes,
 } from "./limits.ts";
+import { checkAddress } from "./parse-address.ts";
 import { lanProfile, localProfile, memberlistProfile, wanProfile } from "./profiles.ts";
 
 /** A preset of {@link SwimConfig}. `memberlist` has HashiCorp memberlist's algorithm and its LAN defaults. */
@@ -134,13 +135,8 @@ export function resolveSwimOptions(options: SwimOptions): ResolvedSwimOptions {
 
 /** @throws SwimError `invalid-argument` */
 export function validateAddress(address: Address): void {
+  checkAddress(address, "the address");
   require(ipBytes(address.host) !== undefined, `${address.host} is not an IP address`);
-  validatePort(address.port);
-}
-
-/** @throws SwimError `invalid-argument` */
-export function validatePort(port: number): void {
-  require(Number.isInteger(port) && port >= 1 && port <= 65_535, "port must be 1 to 65535");
 }
 
 /** @throws SwimError `invalid-argument` */

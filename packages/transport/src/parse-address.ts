@@ -32,9 +32,14 @@ export function parseAddress(text: string): Address {
  * @throws TransportError `invalid-argument`.
  */
 export function checkAddress(address: Address, portMin: 0 | 1): Address {
+  if (typeof (address as Partial<Address> | undefined)?.host !== "string") {
+    throw invalid('an address must be { host, port }; parseAddress makes one from "host:port"');
+  }
   const { host, port } = address;
   if (!Number.isInteger(port) || port < portMin || port > 65_535) {
-    throw invalid(`the port of an address must be ${portMin} to 65535, not ${port}`);
+    throw invalid(
+      `the port of an address must be ${portMin} to 65535, not ${JSON.stringify(port)}`,
+    );
   }
   if (host === "" || host.length > HOST_LENGTH_MAX) throw invalid("an address needs a host");
   return address;

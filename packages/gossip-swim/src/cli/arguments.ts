@@ -3,6 +3,7 @@ import type { Address } from "../address.ts";
 import type { SwimProfile } from "../options.ts";
 import type { Tags } from "../serf/core/tags.ts";
 import { ipBytes } from "../ip.ts";
+import { parseAddress } from "../parse-address.ts";
 import { UsageError } from "./usage-error.ts";
 
 /** Parsed arguments. Only their syntax is checked. */
@@ -33,7 +34,7 @@ export function parseArguments(texts: readonly string[]): AgentArguments | undef
   return {
     listen: parseListen(bind),
     name,
-    seeds: values.join.map((text) => parseAddress(text, "--join")),
+    seeds: values.join.map((text) => addressOf(text, "--join")),
     tags: Object.fromEntries(values.tag.map(parseTag)),
     isSerf: values.serf,
     key: values.key,
@@ -68,25 +69,21 @@ function isProfile(text: string): text is SwimProfile {
 }
 
 function parseListen(text: string): Address {
-  const address = parseAddress(text, "--bind");
+  const address = addressOf(text, "--bind");
   const ip = ipBytes(address.host);
   // Other members use this address, so `0.0.0.0` and `::` do not work.
   if (ip?.some((byte) => byte > 0) === true) return address;
   throw new UsageError(`--bind needs an IP address that other members can reach, not '${text}'`);
 }
 
-/** `HOST`, `HOST:PORT`, `[IPV6]:PORT` or an IPv6 address alone. */
-function parseAddress(text: string, flag: string): Address {
-  const alone = ipBytes(text) === undefined ? undefined : text;
-  const [, bracketed, plain, port = PORT_DEFAULT] =
-    /^(?:\[([^\]]+)\]|([^\s:[\]]+))(?::(\d{1,5}))?$/.exec(text) ?? [];
-  const host = alone ?? bracketed ?? plain;
+function addressOf(text: string, flag: string): Address {
+  const address = parseAddress(text, PORT_DEFAULT);
   // With port 0, the system chooses a port to listen on.
   const portMin = flag === "--bind" ? 0 : 1;
-  if (host === undefined || Number(port) < portMin || Number(port) > 65_535) {
+  if (address === undefined || address.port < portMin || address.port > 65_535) {
     throw new UsageError(`${flag} must be HOST:PORT, not '${text}'`);
   }
-  return { host, port: Number(port) };
+  return address;
 }
 
 function parseTag(text: string): [string, string] {

@@ -17,8 +17,8 @@ import {
   type SwimOptions,
   validateAddress,
   validateMeta,
-  validatePort,
 } from "../options.ts";
+import { checkAddress } from "../parse-address.ts";
 import { Context } from "./context.ts";
 import { noteBatched, takeBack } from "./dissemination/batches.ts";
 import { Distribution } from "./dissemination/distribution.ts";
@@ -181,7 +181,7 @@ class Swim implements SwimCore {
   }
 
   join(seeds: readonly Seed[], nowMs: number): StreamId[] {
-    for (const { port } of seeds) validatePort(port);
+    for (const seed of seeds) checkAddress(seed, "a seed of the core");
     this.#enter(nowMs);
     return seeds.flatMap((seed) => this.#sync.join(seed));
   }

@@ -12,7 +12,7 @@ import { createSwim } from "../core/swim.ts";
 import { SwimError } from "../errors.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
 import { streamHeaderBytes } from "../limits.ts";
-import { validatePort } from "../options.ts";
+import { parseSeeds } from "../parse-address.ts";
 import { guardHooks } from "./guard-hooks.ts";
 import { Listeners } from "./listeners.ts";
 import { createMeter, type Meter } from "./metrics.ts";
@@ -89,10 +89,10 @@ class Driver implements SwimDriver {
     this.#pump();
   }
 
-  async join(seeds: readonly Address[], options: CallOptions = {}): Promise<number> {
+  async join(seeds: readonly (Address | string)[], options: CallOptions = {}): Promise<number> {
     this.#assertRunning();
-    for (const { port } of seeds) validatePort(port);
-    const asking = Promise.all(seeds.map((seed) => this.#joinThrough(seed)));
+    const addresses = parseSeeds(seeds, this.#core.address.port);
+    const asking = Promise.all(addresses.map((seed) => this.#joinThrough(seed)));
     const asked = await orAborted(asking, options.signal);
     const outcomes = asked.flatMap((each) => each.outcomes);
     const reached = outcomes.filter(({ isUseful }) => isUseful).length;

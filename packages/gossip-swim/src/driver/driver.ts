@@ -35,11 +35,11 @@ export interface SwimDriver extends Disposable {
   /**
    * Exchanges states with each address and returns how many answered. A host name stands for all its IP addresses; the
    * local address is skipped. Addresses that did not answer, and names that could not be resolved, are retried in the
-   * background.
+   * background. A text is `"host:port"`, `"[ipv6]:port"`, or a host alone, which gets this member's port.
    * @throws SwimError `no-peers` if none answered (the message has the reasons), `invalid-argument`, `aborted`,
    * `not-running`
    */
-  join(seeds: readonly Address[], options?: CallOptions): Promise<number>;
+  join(seeds: readonly (Address | string)[], options?: CallOptions): Promise<number>;
   /**
    * Returns snapshots of all known members, the local one first. Includes dead and left ones until they are forgotten.
    */

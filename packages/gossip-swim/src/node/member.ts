@@ -7,6 +7,7 @@ import { createSwimDriver } from "../driver/create-driver.ts";
 import { SwimError } from "../errors.ts";
 import { ipBytes } from "../ip.ts";
 import { resolveConfig } from "../options.ts";
+import { checkAddress, requireHost } from "../parse-address.ts";
 import { encryptedStreamBytesMax } from "../security/limits.ts";
 import { openPacket, packetOverheadBytes, sealPacket } from "../security/packet.ts";
 import { createSecurity, type Security, type SecurityOptions } from "../security/security.ts";
@@ -44,6 +45,8 @@ export interface SwimMember {
  * stays open.
  */
 export async function startSwimMember(options: SwimMemberOptions): Promise<SwimMember> {
+  requireHost(options.listen, "'listen'");
+  if (options.advertise) checkAddress(options.advertise, "'advertise'");
   const security = createSecurity(options);
   const config = resolveConfig(options);
   let driver: SwimDriver | undefined;

@@ -32,7 +32,7 @@ export interface SerfMember {
    * Joins a cluster through some of its members. Returns how many answered.
    * @throws SwimError like `join` of the driver
    */
-  join(seeds: readonly Address[], options?: CallOptions): Promise<number>;
+  join(seeds: readonly (Address | string)[], options?: CallOptions): Promise<number>;
   /**
    * Replaces all tags.
    * @throws SwimError `invalid-argument` for more than 512 bytes, `not-running`
@@ -163,7 +163,7 @@ class SerfNode implements SerfMember {
     return this.#listeners.add(listener);
   }
 
-  async join(seeds: readonly Address[], options?: CallOptions): Promise<number> {
+  async join(seeds: readonly (Address | string)[], options?: CallOptions): Promise<number> {
     const reached = await this.driver.join(seeds, options);
     this.serf.stay();
     return reached;

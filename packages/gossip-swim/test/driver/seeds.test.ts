@@ -110,3 +110,45 @@ test("a cluster is joined through a host name", async () => {
   expect(await b.driver.join([{ host: "localhost", port: a.address.port }])).toBe(1);
   expect(b.driver.member("a")!.state).toBe("alive");
 });
+
+test.each([
+  ["192.0.2.1:1", { host: "192.0.2.1", port: 1 }],
+  ["[::1]:7946", { host: "::1", port: 7946 }],
+  ["seed.example:2", { host: "192.0.2.7", port: 2 }],
+  ["seed.example", { host: "192.0.2.7", port: 9 }],
+  ["192.0.2.1", { host: "192.0.2.1", port: 9 }],
+  ["::1", { host: "::1", port: 9 }],
+  ["[::1]", { host: "::1", port: 9 }],
+])("the seed %s is dialed at %o", async (seed, address) => {
+  resolveWith(() => Promise.resolve([{ address: "192.0.2.7" }]));
+  const dial = vi.fn(() => Promise.reject(new Error("refused")));
+  const options = { address: { host: "192.0.2.9", port: 9 }, streams: { dial } };
+  using driver = createMemoryNetwork().add("a", options);
+  driver.start();
+  await expect(driver.join([seed])).rejects.toMatchObject({ code: "no-peers" });
+  expect(dial).toHaveBeenCalledExactlyOnceWith(address, expect.anything());
+});
+
+test.each([
+  ["a:1", "the seeds must be an array, not a string"],
+  [["a:0"], 'the port of the seed "a:0" must be 1 to 65535, not 0'],
+  [["a:700000"], "must be 1 to 65535, not 700000"],
+  [["udp://a:1"], 'the seed "udp://a:1" must be "host:port"'],
+  [["a,b"], 'the seed "a,b" must be'],
+  [[""], 'the seed "" must be'],
+  [[undefined], "a seed must be { host, port }, not undefined"],
+  [[{ address: "a", port: 1 }], "a seed needs a host"],
+  [[{ host: "a", port: "1" }], "must be 1 to 65535, not a string"],
+])("the seeds %j are refused: %s", async (seeds, message) => {
+  resolveWith(() => Promise.resolve([]));
+  using driver = createMemoryNetwork().add("a");
+  driver.start();
+  await expect(driver.join(seeds as never)).rejects.toThrow(message);
+});
+
+test.each(["listen", "advertise"])("a text as %s is named as the mistake", async (option) => {
+  const options = { name: "a", listen: { host: "127.0.0.1", port: 0 }, [option]: "127.0.0.1:0" };
+  await expect(startSwimMember(options)).rejects.toThrow(
+    `'${option}' must be { host, port }, not a string`,
+  );
+});
