@@ -2,7 +2,7 @@ import type { Member } from "./member.ts";
 
 /**
  * Functions with which an application extends the protocol. They run while the core handles an input: they must be fast
- * and must not throw.
+ * and must not be async. A decision that throws or returns a promise is a refusal. Returned bytes are copied.
  */
 export interface SwimHooks {
   /** Decides whether an unknown, dead or left node may join. Default: always. */

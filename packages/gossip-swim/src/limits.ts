@@ -143,3 +143,9 @@ export const userBytesMax: number = 20 * 1024 * 1024;
 
 /** Bytes of the error text in a peer's answer. Failure mode: the answer is refused with `too-large`. */
 export const errorTextBytesMax = 4096;
+
+/** Number of different errors of the application that become warnings of the process, if it has no handler. Later ones are dropped. */
+export const warningsMax = 100;
+
+/** Bytes from the hook `ackPayload`. More are reported and left out, because an ack that UDP cannot carry makes this node look dead. */
+export const ackPayloadBytesMax = 65_000;

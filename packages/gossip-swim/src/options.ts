@@ -6,6 +6,8 @@ import type { SwimHooks } from "./hooks.ts";
 import { defaultVersions } from "./codec/message/versions.ts";
 import { encodeText } from "./codec/text.ts";
 import { SwimError } from "./errors.ts";
+import { bindHooks, guardHooks } from "./guard-hooks.ts";
+import { Guard } from "./guard.ts";
 import { ipBytes } from "./ip.ts";
 import {
   metaBytesMax,
@@ -16,6 +18,7 @@ import {
   streamBytesRange,
   versionsBytes,
 } from "./limits.ts";
+import { checkRandom, requireBytes, requireMethods, requireType } from "./mistakes.ts";
 import { checkAddress } from "./parse-address.ts";
 import { lanProfile, localProfile, memberlistProfile, wanProfile } from "./profiles.ts";
 
@@ -53,6 +56,8 @@ export interface SwimOptions {
    */
   readonly applicationVersions?: readonly [number, number, number] | undefined;
   readonly hooks?: SwimHooks | undefined;
+  /** Called when a hook throws or returns something wrong; the core continues. Default: the call into the core throws. */
+  readonly onHookError?: ((error: unknown, hook: string) => void) | undefined;
   /**
    * Members that are alive at the start, without announcement. For simulations that start with a complete cluster.
    * Default: none.
@@ -88,6 +93,7 @@ export function profileConfig(profile: SwimProfile): SwimConfig {
     wan: wanProfile,
     memberlist: memberlistProfile,
   };
+  require(profile in profiles, `profile must be one of ${Object.keys(profiles).join(", ")}`);
   return profiles[profile];
 }
 
@@ -106,6 +112,9 @@ export function resolveConfig({
 export function resolveSwimOptions(options: SwimOptions): ResolvedSwimOptions {
   const config = resolveConfig(options);
   validateConfig(config);
+  const { random, onHookError = rethrow } = options;
+  requireMethods(random, "random", ["next"]);
+  requireType(options.name, "name", "string");
   const nameBytes = encodeText(options.name).length;
   require(nameBytes >= 1 && nameBytes <= nameBytesMax, `name must have 1 to ${nameBytesMax} bytes`);
   const meta = options.meta ?? new Uint8Array(0);
@@ -124,10 +133,10 @@ export function resolveSwimOptions(options: SwimOptions): ResolvedSwimOptions {
     address: { host: options.address.host, port: options.address.port },
     meta: new Uint8Array(meta),
     incarnation,
-    random: options.random,
+    random: { next: () => checkRandom(random.next()) },
     config,
     versions,
-    hooks: options.hooks ?? {},
+    hooks: guardHooks(bindHooks(options.hooks), new Guard(onHookError), config),
     known: options.known ?? [],
     directory: options.directory,
   };
@@ -141,6 +150,7 @@ export function validateAddress(address: Address): void {
 
 /** @throws SwimError `invalid-argument` */
 export function validateMeta(meta: Uint8Array, { streamBytesMax }: SwimConfig): void {
+  requireBytes(meta, "meta");
   // Larger meta is announced by its digest and fetched over a stream.
   const bytesMax = Math.min(metaBytesMax, streamBytesMax - streamHeaderBytes);
   require(meta.length <= bytesMax, `meta exceeds ${bytesMax} bytes`);
@@ -192,6 +202,10 @@ function requireInteger(value: number, what: string, range: readonly [number, nu
   require(Number.isInteger(value) &&
     value >= range[0] &&
     value <= range[1], `${what} must be an integer from ${range[0]} to ${range[1]}`);
+}
+
+function rethrow(error: unknown): never {
+  throw error;
 }
 
 function require(condition: boolean, message: string): void {

@@ -11,6 +11,7 @@ import { decodePacket } from "../codec/packet/decode-packet.ts";
 import { isCodecError, SwimError } from "../errors.ts";
 import { assert } from "../internal/assert.ts";
 import { streamHeaderBytes, userMessageBytesMax } from "../limits.ts";
+import { mistake, ownBytes, requireBytes } from "../mistakes.ts";
 import {
   type ResolvedSwimOptions,
   resolveSwimOptions,
@@ -109,6 +110,7 @@ class Swim implements SwimCore {
 
   start(nowMs: number): void {
     assert(!this.#isStarted, "the core is started already");
+    this.#enter(nowMs);
     this.#isStarted = true;
     this.#ctx.nowMs = nowMs;
     this.#self.announce();
@@ -117,6 +119,7 @@ class Swim implements SwimCore {
   }
 
   handlePacket(from: Address, bytes: Uint8Array, nowMs: number): void {
+    requireBytes(bytes, "a packet");
     this.#enter(nowMs);
     try {
       const { messages, dropped } = decodePacket(bytes);
@@ -238,7 +241,7 @@ class Swim implements SwimCore {
     const slot = this.#findOther(name);
     if (slot === undefined) return false;
     const to = this.#ctx.roster.addressOf(slot);
-    const message = { type: "user", payload } as const;
+    const message = { type: "user", payload: new Uint8Array(payload) } as const;
     if (reliable) return this.#streams.open(to, message, { onAnswer: () => true }) !== undefined;
     sendPacket(this.#ctx, to, [message]);
     return true;
@@ -249,13 +252,18 @@ class Swim implements SwimCore {
     request: { readonly kind: number; readonly body: Uint8Array },
     nowMs: number,
   ): StreamId | undefined {
+    const body = ownBytes(
+      request.body,
+      "a request",
+      this.config.streamBytesMax - streamHeaderBytes,
+    );
     this.#enter(nowMs);
     const { roster } = this.#ctx;
     const slot = this.#findOther(name);
     if (slot === undefined || roster.announcementOf(slot).extensions === 0) return undefined;
     const onAnswer = (answer: StreamMessage | undefined): boolean => answer?.type === "extension";
     const to = roster.addressOf(slot);
-    return this.#streams.open(to, { type: "extension", ...request }, { onAnswer });
+    return this.#streams.open(to, { type: "extension", kind: request.kind, body }, { onAnswer });
   }
 
   members(): Member[] {
@@ -385,6 +393,7 @@ class Swim implements SwimCore {
 
   /** Called first for every input. */
   #enter(nowMs: number): void {
+    if (!Number.isFinite(nowMs)) throw mistake("nowMs must be a number", nowMs);
     if (nowMs > this.#ctx.nowMs) this.#ctx.nowMs = nowMs;
   }
 
@@ -405,6 +414,7 @@ class Swim implements SwimCore {
 }
 
 function checkPayload(payload: Uint8Array, bytesMax: number): void {
+  requireBytes(payload, "a message");
   if (payload.length > 0 && payload.length <= bytesMax) return;
   throw new SwimError("invalid-argument", `a message must have 1 to ${bytesMax} bytes`);
 }

@@ -2,6 +2,7 @@ import type { Address, Seed } from "../address.ts";
 import type { Effect, Timer } from "../core/effects.ts";
 import type { SuspicionStory } from "../core/members/stories.ts";
 import type { CoreEvent, MemberEvent } from "../events.ts";
+import type { Guard } from "../guard.ts";
 import type { SwimHooks } from "../hooks.ts";
 import type { Member } from "../member.ts";
 import type { BroadcastOptions, SwimCore } from "../swim.ts";
@@ -10,10 +11,13 @@ import type { SwimDriverOptions } from "./options.ts";
 import type { ClockPort, StreamConnection } from "./ports.ts";
 import { createSwim } from "../core/swim.ts";
 import { SwimError } from "../errors.ts";
+import { bindHooks } from "../guard-hooks.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
 import { streamHeaderBytes } from "../limits.ts";
-import { parseSeeds } from "../parse-address.ts";
-import { guardHooks } from "./guard-hooks.ts";
+import { isThenable, requireMethods, requireType } from "../mistakes.ts";
+import { parseSeeds, requireHost } from "../parse-address.ts";
+import { checkedClock, checkStream, isMistake } from "./check-ports.ts";
+import { createGuard } from "./create-guard.ts";
 import { Listeners } from "./listeners.ts";
 import { createMeter, type Meter } from "./metrics.ts";
 import { noPeers, reasonOf } from "./no-peers.ts";
@@ -34,6 +38,7 @@ class Driver implements SwimDriver {
   readonly #core: SwimCore;
   readonly #options: SwimDriverOptions;
   readonly #clock: ClockPort;
+  readonly #guard: Guard;
   readonly #listeners: Listeners<MemberEvent>;
   readonly #messageListeners: Listeners<Uint8Array>;
   readonly #streams: Streams;
@@ -53,22 +58,26 @@ class Driver implements SwimDriver {
   #sendErrors = 0;
 
   constructor(options: SwimDriverOptions) {
+    requireMethods(options.datagrams, "datagrams", ["send"]);
+    requireMethods(options.streams, "streams", ["dial"]);
     this.#options = options;
-    this.#clock = options.clock ?? createSystemClock();
+    this.#clock = options.clock ? checkedClock(options.clock) : createSystemClock();
+    this.#guard = createGuard(options.onListenerError);
     const random = options.random ?? { next: () => Math.random() };
-    this.#listeners = new Listeners(options.onListenerError);
-    this.#messageListeners = new Listeners(options.onListenerError);
+    this.#listeners = new Listeners(this.#guard);
+    this.#messageListeners = new Listeners(this.#guard);
     const hooks: SwimHooks = {
-      ...guardHooks(options.hooks ?? {}, (call) => this.#guard(call)),
-      onExtension: (kind, body) => this.#guard(() => this.#served.get(kind)?.(body)),
+      ...bindHooks(options.hooks),
+      onExtension: (kind, body) => this.#served.get(kind)?.(body),
     };
-    this.#core = createSwim({ ...options, random, hooks });
+    this.#core = createSwim({ ...options, random, hooks, onHookError: this.#guard.report });
     this.#streams = new Streams({
       core: this.#core,
       port: options.streams,
       clock: this.#clock,
       stopped: this.#stopped.signal,
-      act: (feed) => this.#guard(() => this.#act(feed)),
+      act: (feed) => this.#guard.call("a stream", () => this.#act(feed)),
+      onMistake: (error) => this.#guard.report(error, "a stream"),
     });
     this.#meter = options.metrics && createMeter(this, options.metrics);
   }
@@ -130,6 +139,7 @@ class Driver implements SwimDriver {
 
   serve(kind: number, answer: (body: Uint8Array) => Uint8Array | undefined): () => void {
     checkKind(kind);
+    requireType(answer, "a handler", "function");
     if (this.#served.has(kind)) {
       throw new SwimError("invalid-argument", `requests of kind ${kind} already have a handler`);
     }
@@ -206,6 +216,7 @@ class Driver implements SwimDriver {
 
   handleDatagram(from: Address, data: Uint8Array): void {
     if (!this.#isActive()) return;
+    requireHost(from, "the sender of a packet");
     this.#packetsReceived += 1;
     this.#core.handlePacket(from, data, this.#clock.now());
     this.#pump();
@@ -213,7 +224,7 @@ class Driver implements SwimDriver {
   }
 
   acceptStream(connection: StreamConnection): void {
-    if (this.#isActive()) this.#streams.accept(connection);
+    if (this.#isActive()) this.#streams.accept(checkStream(connection));
     else connection.destroy();
   }
 
@@ -255,7 +266,7 @@ class Driver implements SwimDriver {
         if (effects.length === 0) break;
         for (const effect of effects) if (this.#isActive()) this.#execute(effect);
       }
-      this.#guard(() => this.#meter?.updateCounters());
+      this.#guard.call("metrics", () => this.#meter?.updateCounters());
     } finally {
       this.#isPumping = false;
     }
@@ -304,13 +315,20 @@ class Driver implements SwimDriver {
   }
 
   #send(to: Address, bytes: Uint8Array): void {
+    const port: { send(to: Address, data: Uint8Array): unknown } = this.#options.datagrams;
     try {
-      this.#options.datagrams.send(to, bytes);
+      const result = port.send(to, bytes);
+      if (isThenable(result)) result.then(undefined, (error: unknown) => this.#sendFailed(error));
       this.#packetsSent += 1;
-    } catch {
-      // Counts as packet loss, which the protocol tolerates.
-      this.#sendErrors += 1;
+    } catch (error) {
+      this.#sendFailed(error);
     }
+  }
+
+  /** Counts as packet loss, which the protocol tolerates. */
+  #sendFailed(error: unknown): void {
+    this.#sendErrors += 1;
+    if (isMistake(error)) this.#guard.report(error, "datagrams.send");
   }
 
   #scheduleTimer(timer: Timer, delayMs: number): void {
@@ -342,7 +360,7 @@ class Driver implements SwimDriver {
   }
 
   #notify(event: MemberEvent | CoreEvent): void {
-    this.#guard(() => this.#meter?.onEvent(event));
+    this.#guard.call("metrics", () => this.#meter?.onEvent(event));
     switch (event.type) {
       case "join":
       case "update":
@@ -363,17 +381,7 @@ class Driver implements SwimDriver {
       case "name-conflict":
       case "message-spread":
     }
-    this.#guard(() => this.#options.onCoreEvent?.(event));
-  }
-
-  /** Calls an application function. Returns undefined if it throws. */
-  #guard<T>(call: () => T): T | undefined {
-    try {
-      return call();
-    } catch (error) {
-      this.#options.onListenerError?.(error);
-      return undefined;
-    }
+    this.#guard.call("onCoreEvent", () => this.#options.onCoreEvent?.(event));
   }
 }
 

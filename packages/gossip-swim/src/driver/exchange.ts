@@ -4,6 +4,8 @@ import type { ClockPort, StreamConnection } from "./ports.ts";
 import { encodeStream } from "../codec/stream/encode-stream.ts";
 import { StreamReader } from "../codec/stream/stream-reader.ts";
 import { type CodecError, isCodecError, SwimError } from "../errors.ts";
+import { requireBytes } from "../mistakes.ts";
+import { isMistake } from "./check-ports.ts";
 
 /** No answer came. `reason` is a text for users. */
 export interface NoAnswer {
@@ -21,6 +23,7 @@ async function readMessage(
   for (;;) {
     const next = await chunks.next();
     if (next.done === true) return undefined;
+    requireBytes(next.value, "a frame of a stream");
     const message = reader.push(next.value);
     if (message === undefined) continue;
     options.onDropped(reader.dropped);
@@ -34,6 +37,8 @@ interface ExchangeOptions {
   readonly bytesMax: number;
   /** Called with the number of invalid members in a message. */
   readonly onDropped: (entries: number) => void;
+  /** Called if the exchange fails by a mistake in the port. */
+  readonly onMistake: (error: unknown) => void;
   readonly compress: boolean;
   readonly timeoutMs: number;
   /** Cancels the exchange. */
@@ -84,8 +89,9 @@ export async function serveOnce(
       const reply = request && answer(request);
       if (reply !== undefined) await connection.send(encodeStream(reply, options));
       await connection.close();
-    } catch {
+    } catch (error) {
       connection.destroy();
+      throw error;
     }
   });
 }
@@ -116,7 +122,12 @@ async function withDeadline(
     onAbort(abort.signal, () => resolve(abort.signal.reason));
   });
   try {
-    return await Promise.race([cutOff, work(abort.signal).catch((error: unknown) => error)]);
+    const failure = await Promise.race([
+      cutOff,
+      work(abort.signal).catch((error: unknown) => error),
+    ]);
+    if (isMistake(failure)) options.onMistake(failure);
+    return failure;
   } finally {
     cancelTimer();
     release();

@@ -1,14 +1,18 @@
+import type { Guard } from "../guard.ts";
+import { requireType } from "../mistakes.ts";
+
 /** Calls a set of functions with each event, in order. If one throws, the others still run. */
 export class Listeners<Event> {
   readonly #all = new Set<(event: Event) => void>();
-  readonly #onError: ((error: unknown) => void) | undefined;
+  readonly #guard: Guard;
 
-  constructor(onError: ((error: unknown) => void) | undefined) {
-    this.#onError = onError;
+  constructor(guard: Guard) {
+    this.#guard = guard;
   }
 
   /** Returns an unsubscribe function. */
   add(listener: (event: Event) => void): () => void {
+    requireType(listener, "a listener", "function");
     const own = (event: Event): void => listener(event);
     this.#all.add(own);
     return () => void this.#all.delete(own);
@@ -22,12 +26,7 @@ export class Listeners<Event> {
   emit(event: Event): void {
     // A copy: listeners added meanwhile receive only later events.
     for (const listener of [...this.#all]) {
-      if (!this.#all.has(listener)) continue;
-      try {
-        listener(event);
-      } catch (error) {
-        this.#onError?.(error);
-      }
+      if (this.#all.has(listener)) this.#guard.call("a listener", () => listener(event));
     }
   }
 }

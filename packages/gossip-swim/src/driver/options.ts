@@ -7,7 +7,7 @@ import type { ClockPort, DatagramPort, StreamPort } from "./ports.ts";
 /** Options of the core, and the ports that it uses. */
 export interface SwimDriverOptions extends Omit<
   SwimOptions,
-  "random" | "hooks" | "known" | "directory"
+  "random" | "hooks" | "onHookError" | "known" | "directory"
 > {
   readonly datagrams: DatagramPort;
   readonly streams: StreamPort;
@@ -22,8 +22,8 @@ export interface SwimDriverOptions extends Omit<
   /** Called for events about this node: stalls, accusations, name conflicts. Default: ignored. */
   readonly onCoreEvent?: ((event: CoreEvent) => void) | undefined;
   /**
-   * Called with errors that a listener, a hook, `onCoreEvent`, `metrics` or a `serve` handler threw. The driver
-   * continues. Default: ignored.
+   * Called when a listener, a hook, `onCoreEvent`, `metrics` or a `serve` handler throws, rejects or returns something
+   * wrong, and for mistakes in the ports. The driver continues. Default: a warning of the process.
    */
   readonly onListenerError?: ((error: unknown) => void) | undefined;
 }

@@ -4,6 +4,7 @@ import type { Effect, StreamId } from "../core/effects.ts";
 import type { SwimCore } from "../swim.ts";
 import type { ClockPort, StreamConnection, StreamPort } from "./ports.ts";
 import { acceptedStreamsMax } from "../limits.ts";
+import { checkStream } from "./check-ports.ts";
 import { type NoAnswer, requestOnce, serveOnce } from "./exchange.ts";
 
 /** The result of a stream, and whether it was useful to the core. */
@@ -20,6 +21,7 @@ interface StreamsOptions {
   readonly stopped: AbortSignal;
   /** Passes an input to the core and executes its effects. Returns undefined if the core throws. */
   readonly act: <T>(feed: (nowMs: number) => T) => T | undefined;
+  readonly onMistake: (error: unknown) => void;
 }
 
 const STOPPED: Outcome = {
@@ -67,7 +69,7 @@ export class Streams {
     const { core, port, stopped, act } = this.#options;
     const { streamId, to, request, timeoutMs } = effect;
     const dial = async (signal: AbortSignal): Promise<StreamConnection> =>
-      await port.dial(to, { signal });
+      checkStream(await port.dial(to, { signal }));
     const answer = await requestOnce(dial, request, this.#limits(timeoutMs));
     if (stopped.aborted) return;
     const isUseful = act((nowMs) => {
@@ -96,9 +98,9 @@ export class Streams {
   }
 
   #limits(timeoutMs: number) {
-    const { core, clock, stopped: signal } = this.#options;
+    const { core, clock, onMistake, stopped: signal } = this.#options;
     const { compressStreams: compress, streamBytesMax: bytesMax } = core.config;
     const onDropped = (entries: number): void => void (this.#malformed += entries);
-    return { clock, signal, compress, timeoutMs, bytesMax, onDropped };
+    return { clock, signal, compress, timeoutMs, bytesMax, onDropped, onMistake };
   }
 }

@@ -16,6 +16,8 @@ import { isInParts } from "../internal/parts-digest.ts";
 import { decodeEntries, encodeEntries, ENTRY_BYTES_MAX } from "../table/codec.ts";
 import { hashOfPlace, TABLE_PARTS, TableStore } from "../table/store.ts";
 import { type TableChange, type TableValue, TableWatcher } from "../table/watcher.ts";
+import { checkRandom, requireBytes, requireMethods, requireType } from "../mistakes.ts";
+import { checkedClock } from "./check-ports.ts";
 import { createSystemClock } from "./system-clock.ts";
 
 /** The parts of a member that tables use. A `SwimDriver` fits. */
@@ -114,9 +116,12 @@ class MemberTables implements Tables {
   #isStopped = false;
 
   constructor(member: TablesPort, options: TablesOptions) {
+    const random = options.random ?? Math.random;
+    requireType(random, "random", "function");
+    requireMethods(member, "driver", ["serve", "request", "broadcast"]);
     this.#member = member;
-    this.#clock = options.clock ?? createSystemClock();
-    this.#random = options.random ?? Math.random;
+    this.#clock = options.clock ? checkedClock(options.clock) : createSystemClock();
+    this.#random = () => checkRandom(random());
     this.#syncIntervalMs = options.syncIntervalMs ?? 5_000;
     this.#retentionMs = options.retentionMs ?? 1_800_000;
     if (!(this.#syncIntervalMs > 0 && this.#retentionMs > 0))
@@ -143,6 +148,7 @@ class MemberTables implements Tables {
   put(topic: string, key: string, value: Uint8Array): void {
     checkName(topic, "topic");
     checkName(key, "key");
+    requireBytes(value, "a value");
     if (value.length > tableValueBytesMax) {
       throw new SwimError(
         "invalid-argument",
@@ -396,6 +402,7 @@ function tryDecode(bytes: Uint8Array, nowMs: number): readonly TableEntry[] {
 }
 
 function checkName(name: string, what: string): void {
+  requireType(name, `a ${what}`, "string");
   const { length } = encodeText(name);
   if (length > 0 && length <= tableNameBytesMax) return;
   throw new SwimError("invalid-argument", `a ${what} must have 1 to ${tableNameBytesMax} bytes`);

@@ -1,6 +1,8 @@
 import { isIP } from "node:net";
 import type { Address } from "../address.ts";
 import type { SwimConnection } from "./connection.ts";
+import type { Guard } from "../guard.ts";
+import { createGuard } from "../driver/create-guard.ts";
 import { SocketError } from "./errors.ts";
 import {
   inboundBytesMaxDefault,
@@ -18,7 +20,7 @@ export interface SwimSocketsOptions {
   readonly onPacket: (from: Address, bytes: Uint8Array) => void;
   /** Called for each stream that a peer opened. The handler must close or destroy it. */
   readonly onConnection: (connection: SwimConnection) => void;
-  /** Called with errors that the handlers throw. The sockets continue. Default: ignored. */
+  /** Called with errors that the handlers throw. The sockets continue. Default: a warning of the process. */
   readonly onHandlerError?: ((error: unknown) => void) | undefined;
   /** Timeout in milliseconds for opening a stream, for the answer, and for sending the answer. Default 10 000. */
   readonly streamTimeoutMs?: number | undefined;
@@ -30,14 +32,16 @@ export interface SwimSocketsOptions {
 
 /** Options with all defaults filled in. */
 export type SwimSocketsSettings = {
-  readonly [Name in keyof SwimSocketsOptions]-?: NonNullable<SwimSocketsOptions[Name]>;
-};
+  readonly [Name in Exclude<keyof SwimSocketsOptions, "onHandlerError">]: NonNullable<
+    SwimSocketsOptions[Name]
+  >;
+} & { readonly guard: Guard };
 
 /** @throws SocketError `invalid-argument` */
 export function resolveSocketsOptions(options: SwimSocketsOptions): SwimSocketsSettings {
   const settings: SwimSocketsSettings = {
     ...options,
-    onHandlerError: options.onHandlerError ?? (() => undefined),
+    guard: createGuard(options.onHandlerError),
     streamTimeoutMs: options.streamTimeoutMs ?? streamTimeoutMsDefault,
     inboundConnectionsMax: options.inboundConnectionsMax ?? inboundConnectionsMaxDefault,
     inboundBytesMax: options.inboundBytesMax ?? inboundBytesMaxDefault,

@@ -1,6 +1,7 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
 import type { Address } from "../address.ts";
 import { onAbort } from "../driver/or-aborted.ts";
+import { Guard } from "../guard.ts";
 import { SocketConnection, type SwimConnection } from "./connection.ts";
 import { createCounts, type SwimSocketsCounts } from "./counts.ts";
 import { isSocketError, SocketError, toSocketError } from "./errors.ts";
@@ -86,11 +87,7 @@ class Sockets implements SwimSockets {
     this.address = parts.address;
     const { settings, server, packets, counts } = parts;
     packets.receive((from, bytes) => {
-      try {
-        settings.onPacket(from, bytes);
-      } catch (error) {
-        settings.onHandlerError(error);
-      }
+      settings.guard.call("onPacket", () => settings.onPacket(from, bytes));
     });
     server.maxConnections = settings.inboundConnectionsMax;
     server.on("drop", () => (counts.connectionsRefused += 1));
@@ -156,12 +153,11 @@ class Sockets implements SwimSockets {
     const connection = new SocketConnection(socket, { remote, timeoutMs, mayBuffer: mayHold });
     this.#keep(connection);
     void connection.gone.then(() => (this.#inboundBytes -= heldBytes));
-    try {
-      settings.onConnection(connection);
-    } catch (error) {
+    const guard = new Guard((error, what) => {
       connection.destroy();
-      settings.onHandlerError(error);
-    }
+      settings.guard.report(error, what);
+    });
+    guard.call("onConnection", () => settings.onConnection(connection));
   }
 
   #keep(connection: SocketConnection): void {
@@ -171,6 +167,8 @@ class Sockets implements SwimSockets {
 }
 
 function begin({ host, port }: Address): Socket {
+  if (typeof host !== "string")
+    throw new SocketError("invalid-argument", "an address must be { host, port }");
   try {
     return connect({ host, port, noDelay: true, allowHalfOpen: true });
   } catch (error) {

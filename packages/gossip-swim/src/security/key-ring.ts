@@ -1,4 +1,5 @@
 import { createSecretKey, type CipherGCMTypes, type KeyObject } from "node:crypto";
+import { isUint8Array } from "node:util/types";
 import { SecurityError } from "./errors.ts";
 import { ringKeysMax } from "./limits.ts";
 
@@ -43,6 +44,8 @@ export interface KeyRing {
  * @throws SecurityError `invalid-argument`, `too-many-keys`
  */
 export function createKeyRing(keys: readonly KeyInput[]): KeyRing {
+  if (typeof keys !== "object" || isUint8Array(keys))
+    throw new SecurityError("invalid-argument", "createKeyRing needs an array of keys");
   if (keys.length === 0)
     throw new SecurityError("invalid-argument", "a key ring needs at least one key");
   const ring = new Ring();
@@ -103,6 +106,11 @@ function isSameKey(a: RingKey, b: RingKey): boolean {
 
 function toRingKey(input: KeyInput): RingKey {
   const bytes = typeof input === "string" ? fromBase64(input) : input;
+  if (!isUint8Array(bytes))
+    throw new SecurityError(
+      "invalid-argument",
+      "a key must be a Uint8Array, or a string in base64",
+    );
   const algorithm = algorithms[bytes.length];
   if (algorithm === undefined) {
     throw new SecurityError(

@@ -46,6 +46,10 @@ export interface Security {
  * @throws SecurityError `invalid-argument`
  */
 export function createSecurity(options: SecurityOptions = {}): Security {
+  // Anything else has no primary key, and messages would leave in the clear.
+  if (options.keyRing !== undefined && !hasPrimaryKey(options.keyRing)) {
+    throw new SecurityError("invalid-argument", "keyRing must be the result of createKeyRing");
+  }
   const label = Buffer.from(options.label ?? "");
   if (label.length > labelBytesMax) {
     throw new SecurityError("invalid-argument", `a label must not exceed ${labelBytesMax} bytes`);
@@ -60,6 +64,10 @@ export function createSecurity(options: SecurityOptions = {}): Security {
     skipInboundLabelCheck: options.skipInboundLabelCheck ?? false,
     nextNonce: createNonceSource(),
   };
+}
+
+function hasPrimaryKey(keyRing: Partial<KeyRing> | null): boolean {
+  return keyRing?.keys?.[0]?.secret !== undefined;
 }
 
 /** The key for outgoing messages; undefined if they are not encrypted. */

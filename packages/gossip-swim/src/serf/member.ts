@@ -1,16 +1,21 @@
 import type { Address } from "../address.ts";
 import type { CallOptions, SwimDriver } from "../driver/driver.ts";
 import type { CoreEvent } from "../events.ts";
+import type { Guard } from "../guard.ts";
 import { startSwimMember, type SwimMember } from "../node/member.ts";
 import type { SerfEvent, TaggedMember } from "./core/member.ts";
 import type { SerfAnswer } from "./core/questions.ts";
 import type { SerfMemberOptions, SerfQueryOptions } from "./options.ts";
 import { noBytes } from "../codec/bytes.ts";
+import { encodeText } from "../codec/text.ts";
+import { createGuard } from "../driver/create-guard.ts";
 import { Listeners } from "../driver/listeners.ts";
 import { orAborted } from "../driver/or-aborted.ts";
 import { isCodecError, SwimError } from "../errors.ts";
+import { bindHooks } from "../guard-hooks.ts";
+import { ownBytes, requireType } from "../mistakes.ts";
 import { resolveConfig } from "../options.ts";
-import { memberRetentionMs } from "./core/limits.ts";
+import { memberRetentionMs, responseBytesMax } from "./core/limits.ts";
 import { Serf } from "./core/serf.ts";
 import { encodeTags, type Tags } from "./core/tags.ts";
 
@@ -84,7 +89,7 @@ export async function startSerfMember(options: SerfMemberOptions): Promise<SerfM
     applicationVersions: SERF_VERSIONS,
     config: { deadRetentionMs: memberRetentionMs, ...options.config },
     hooks: {
-      ...options.hooks,
+      ...bindHooks(options.hooks),
       userState: () => node?.serf.userState() ?? noBytes,
       mergeUserState: (state) => node?.mergeLater(state),
       ackPayload: () => node?.serf.ackPayload() ?? noBytes,
@@ -92,7 +97,7 @@ export async function startSerfMember(options: SerfMemberOptions): Promise<SerfM
     },
     onCoreEvent: (event) => {
       node?.handleCoreEvent(event);
-      options.onCoreEvent?.(event);
+      return options.onCoreEvent?.(event);
     },
   });
   node = new SerfNode(options, swim);
@@ -104,6 +109,7 @@ class SerfNode implements SerfMember {
   readonly serf: Serf;
   readonly #options: SerfMemberOptions;
   readonly #swim: SwimMember;
+  readonly #guard: Guard;
   readonly #listeners: Listeners<SerfEvent>;
   /** Called when the leave message was broadcast often enough, or when waiting for it ends early. */
   #onLeaveSpread = (): void => undefined;
@@ -117,7 +123,8 @@ class SerfNode implements SerfMember {
     const { driver } = swim;
     this.#options = options;
     this.#swim = swim;
-    this.#listeners = new Listeners(options.onListenerError);
+    this.#guard = createGuard(options.onListenerError);
+    this.#listeners = new Listeners(this.#guard);
     this.serf = new Serf({
       name: driver.name,
       members: () => driver.members(),
@@ -133,7 +140,10 @@ class SerfNode implements SerfMember {
       },
       random: options.random ?? { next: () => Math.random() },
       keys: options.keyRing,
-      answer: (query) => options.answerQuery?.(query),
+      answer: (query) =>
+        this.#guard.bytes("answerQuery", responseBytesMax, () =>
+          textAsBytes(options.answerQuery?.(query)),
+        ),
     });
     driver.subscribe((event) => {
       this.serf.handleMemberEvent(event, performance.now());
@@ -179,7 +189,7 @@ class SerfNode implements SerfMember {
     { coalesce = true }: { readonly coalesce?: boolean } = {},
   ): void {
     this.#assertActive();
-    this.serf.sendEvent({ name, payload, coalesce });
+    this.serf.sendEvent({ ...ownMessage(name, payload), coalesce });
   }
 
   query(
@@ -190,7 +200,7 @@ class SerfNode implements SerfMember {
     this.#assertActive();
     const { signal, acks = true, relays = 0, names, tags } = options;
     const { timeoutMs = this.#queryTimeoutMs } = options;
-    const asked = { name, payload, timeoutMs, wantsAck: acks, relays, names, tags };
+    const asked = { ...ownMessage(name, payload), timeoutMs, wantsAck: acks, relays, names, tags };
     let stop = (): void => undefined;
     const start = (answers: ReadableStreamDefaultController<SerfAnswer>): void => {
       const query = this.serf.ask(asked, (answer) => {
@@ -291,7 +301,18 @@ class SerfNode implements SerfMember {
       handle();
     } catch (error) {
       if (isCodecError(error)) this.#malformed += 1;
-      else this.#options.onListenerError?.(error);
+      else this.#guard.report(error, "answering a message");
     }
   }
+}
+
+/** @throws SwimError `invalid-argument` */
+function ownMessage(name: string, payload: Uint8Array): { name: string; payload: Uint8Array } {
+  requireType(name, "a name", "string");
+  return { name, payload: ownBytes(textAsBytes(payload), "a payload", Infinity) };
+}
+
+/** Serf's format has one type for both, so plain JavaScript may pass a text. */
+function textAsBytes(payload: unknown): unknown {
+  return typeof payload === "string" ? encodeText(payload) : payload;
 }

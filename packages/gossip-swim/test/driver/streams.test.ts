@@ -150,7 +150,7 @@ test("a failed join reports the peer's error", async () => {
 test("a packet that the port refuses is lost and counted", () => {
   const { driver } = setup({
     send: () => {
-      throw new TypeError("too large");
+      throw new Error("too large");
     },
   });
   const ping = encodeMessage({ type: "ping", sequence: 7, target: "a", source: undefined });

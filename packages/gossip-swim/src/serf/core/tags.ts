@@ -4,6 +4,7 @@ import { decodeText } from "../../codec/text.ts";
 import { writeValue } from "../../codec/msgpack/write-value.ts";
 import { isCodecError, SwimError } from "../../errors.ts";
 import { metaAnnouncedBytesMax } from "../../limits.ts";
+import { requireType } from "../../mistakes.ts";
 
 /** A member's tags for applications, such as `{ role: "web" }`. About 500 bytes in total. */
 export type Tags = Readonly<Record<string, string>>;
@@ -18,6 +19,7 @@ const packer = new Packer(metaAnnouncedBytesMax);
  * @throws SwimError `invalid-argument` for more than 512 bytes
  */
 export function encodeTags(tags: Tags): Uint8Array {
+  for (const [name, text] of Object.entries(tags)) requireType(text, `the tag ${name}`, "string");
   packer.begin();
   packer.byte(TAGS_MARK);
   writeValue(packer, tags);

@@ -1,0 +1,40 @@
+import type { ClockPort, StreamConnection } from "./ports.ts";
+import { SwimError } from "../errors.ts";
+import { mistake, requireMethods, requireType } from "../mistakes.ts";
+
+/** Wraps an application's clock. Its methods throw SwimError `invalid-argument` instead of returning something wrong. */
+export function checkedClock(clock: ClockPort): ClockPort {
+  requireMethods(clock, "clock", ["now", "setTimer"]);
+  return {
+    now: () => {
+      const nowMs = clock.now();
+      if (Number.isFinite(nowMs)) return nowMs;
+      throw mistake("the result of clock.now must be a number", nowMs);
+    },
+    setTimer: (delayMs, run) => {
+      let fire = firedAtOnce;
+      const cancel = clock.setTimer(delayMs, () => fire());
+      // A timer that cannot be cancelled must do nothing.
+      fire = typeof cancel === "function" ? run : () => undefined;
+      requireType(cancel, "the result of clock.setTimer", "function");
+      return cancel;
+    },
+  };
+}
+
+function firedAtOnce(): void {
+  throw new SwimError("invalid-argument", "clock.setTimer must return before the timer fires");
+}
+
+/** @throws SwimError `invalid-argument` */
+export function checkStream(stream: StreamConnection): StreamConnection {
+  requireMethods(stream, "stream", ["send", "close", "destroy"]);
+  if (Symbol.asyncIterator in Object(stream.frames)) return stream;
+  throw mistake("stream.frames must be an async iterable", stream.frames);
+}
+
+/** Tells a mistake in a port from a failure of the network, which the protocol expects. */
+export function isMistake(error: unknown): boolean {
+  if (error instanceof SwimError) return error.code === "invalid-argument";
+  return [TypeError, RangeError, ReferenceError].some((type) => error instanceof type);
+}
