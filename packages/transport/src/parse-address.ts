@@ -1,5 +1,6 @@
 import type { Address } from "./address.ts";
 import { invalid } from "./internal/failures.ts";
+import { mistake, requireType } from "./internal/mistakes.ts";
 import { HOST_LENGTH_MAX } from "./limits.ts";
 
 const pattern = /^(?:\[([^\][]*)\]|([^:\][]*)):([0-9]{1,5})$/;
@@ -11,6 +12,7 @@ const ipv6 = /^(?=.*:)[0-9A-Fa-f:.]{2,45}(%[A-Za-z0-9._-]{1,32})?$/;
  * @throws TransportError `invalid-argument` with a reason for the user.
  */
 export function parseAddress(text: string): Address {
+  requireType(text, "the address to parse", "string");
   const match = text.length <= HOST_LENGTH_MAX + 8 ? pattern.exec(text) : null;
   if (match === null) {
     throw invalid(`an address must be "host:port" or "[ipv6]:port"`);
@@ -37,9 +39,7 @@ export function checkAddress(address: Address, portMin: 0 | 1): Address {
   }
   const { host, port } = address;
   if (!Number.isInteger(port) || port < portMin || port > 65_535) {
-    throw invalid(
-      `the port of an address must be ${portMin} to 65535, not ${JSON.stringify(port)}`,
-    );
+    throw mistake(`the port of an address must be ${portMin} to 65535`, port);
   }
   if (host === "" || host.length > HOST_LENGTH_MAX) throw invalid("an address needs a host");
   return address;

@@ -1,4 +1,5 @@
 import { TransportError } from "./errors.ts";
+import { requireType } from "./internal/mistakes.ts";
 import { PROTOCOL_NAME_LENGTH_MAX } from "./limits.ts";
 
 const pattern = /^[a-z0-9-]+\/[0-9]+$/;
@@ -13,6 +14,7 @@ export function isProtocolName(name: string): boolean {
 
 /** @throws TransportError `invalid-argument` if the text is not a protocol name. */
 export function checkProtocolName(name: string): string {
+  requireType(name, "protocol", "string");
   if (!isProtocolName(name)) {
     throw new TransportError(
       "invalid-argument",

@@ -13,8 +13,8 @@ export interface Connection {
   readonly keyId: string;
   /**
    * Queues one frame. Resolves when it was passed to the network, not when it was received. Await it for back-pressure.
-   * Do not modify the bytes afterwards.
-   * @throws TransportError `frame-too-large`, `closed`, `queue-full`.
+   * The transports of this package copy the bytes, so the buffer can be reused at once.
+   * @throws TransportError `frame-too-large`, `closed`, `queue-full`, `invalid-argument`.
    */
   send(frame: Uint8Array): Promise<void>;
   /**
@@ -59,7 +59,7 @@ export interface ListenOptions {
    * a stranger can use. Default: the transport's limit. Ignored by transports without `setFrameBytesMax`.
    */
   readonly frameBytesMax?: number;
-  /** Called for each connection after its handshake. If it throws, only that connection is closed. */
+  /** Called for each connection after its handshake. If it throws or rejects, only that connection is closed. */
   readonly onConnection: (connection: Connection) => void;
 }
 

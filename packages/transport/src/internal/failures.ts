@@ -1,6 +1,5 @@
 import type { Address } from "../address.ts";
 import { TransportError } from "../errors.ts";
-import type { Connection } from "../transport.ts";
 
 // Errors that are the same in all transports.
 
@@ -26,16 +25,4 @@ export function dialAborted(signal: AbortSignal | undefined, address?: Address):
 export function handshakeRefused(address: Address, cause?: unknown): TransportError {
   const message = "the peer closed the connection during the handshake";
   return new TransportError("refused", message, { address, cause, isHandshakeCutOff: true });
-}
-
-/** Passes an accepted connection to the user's callback. If the callback throws, the connection is destroyed. */
-export function handOver<C extends Connection>(
-  connection: C,
-  onConnection: (connection: C) => void,
-): void {
-  try {
-    onConnection(connection);
-  } catch (cause) {
-    connection.destroy(new TransportError("aborted", "onConnection threw", { cause }));
-  }
 }

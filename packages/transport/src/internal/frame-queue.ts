@@ -70,7 +70,7 @@ export class FrameQueue implements AsyncIterable<Uint8Array> {
   }
 
   [Symbol.asyncIterator](): AsyncIterator<Uint8Array, undefined> {
-    return { next: async () => this.#next() };
+    return { next: () => this.#next() };
   }
 
   async #next(): Promise<IteratorResult<Uint8Array, undefined>> {
@@ -84,7 +84,7 @@ export class FrameQueue implements AsyncIterable<Uint8Array> {
       throw invalid("the frames of a connection can have only one consumer at a time");
     }
     this.#waiter = withResolvers();
-    return this.#waiter.promise;
+    return await this.#waiter.promise;
   }
 
   #shift(): Uint8Array | undefined {

@@ -1,4 +1,5 @@
 import { TransportError } from "../errors.ts";
+import { isBytes, mistake } from "./mistakes.ts";
 
 /** Checks that a frame fits into a send queue. Every frame fits into an empty one. @throws TransportError `queue-full`. */
 export function requireRoom(waitingBytes: number, frame: Uint8Array, limit: number): void {
@@ -8,8 +9,9 @@ export function requireRoom(waitingBytes: number, frame: Uint8Array, limit: numb
   throw new TransportError("queue-full", message, { limit, actual });
 }
 
-/** @throws TransportError `frame-too-large`, `datagram-too-large`. */
+/** @throws TransportError `frame-too-large`, `datagram-too-large`, `invalid-argument`. */
 export function requireSize(kind: "frame" | "datagram", data: Uint8Array, limit: number): void {
+  if (!isBytes(data)) throw mistake(`a ${kind} must be a Uint8Array`, data);
   if (data.length <= limit) return;
   const message = `the ${kind} exceeds ${limit} bytes`;
   throw new TransportError(`${kind}-too-large`, message, { limit, actual: data.length });

@@ -1,3 +1,4 @@
+import { isThenable, mistake, requireMethods } from "../internal/mistakes.ts";
 import { resolveLimits } from "../options.ts";
 import type { Transport } from "../transport.ts";
 import type { Fabric } from "./fabric.ts";
@@ -46,6 +47,7 @@ class Network implements MemoryNetwork {
 
   constructor(options: MemoryNetworkOptions) {
     const { latencyMs = 0, lossRate = 0, timers = systemTimers, isUp = () => true } = options;
+    requireMethods(timers, "timers", ["schedule"]);
     const random = options.random ?? createLossGenerator();
     this.#fabric = {
       limits: resolveLimits(options.limits),
@@ -53,10 +55,14 @@ class Network implements MemoryNetwork {
       sockets: new PortTable(),
       connections: new Set(),
       counters: { datagramsDropped: 0 },
-      isUp: (from, to) => this.#groupOf.get(from) === this.#groupOf.get(to) && isUp(from, to),
+      isUp: (from, to) =>
+        this.#groupOf.get(from) === this.#groupOf.get(to) && checkVerdict(isUp(from, to)),
       afterLatency: (from, to, run) =>
-        timers.schedule(typeof latencyMs === "number" ? latencyMs : latencyMs(from, to), run),
-      losesDatagram: () => lossRate > 0 && random() < lossRate,
+        timers.schedule(
+          typeof latencyMs === "number" ? latencyMs : checkNumber("latencyMs", latencyMs(from, to)),
+          run,
+        ),
+      losesDatagram: () => lossRate > 0 && checkNumber("random", random()) < lossRate,
     };
   }
 
@@ -90,4 +96,14 @@ class Network implements MemoryNetwork {
   #resume(): void {
     for (const connection of [...this.#fabric.connections]) connection.resume();
   }
+}
+
+function checkVerdict(isUp: boolean): boolean {
+  if (!isThenable(isUp)) return isUp;
+  throw mistake("isUp must return true or false", isUp);
+}
+
+function checkNumber(name: string, value: number): number {
+  if (Number.isFinite(value)) return value;
+  throw mistake(`${name} must return a number`, value);
 }

@@ -1,5 +1,7 @@
 import { type Address, formatAddress } from "../address.ts";
-import { dialAborted, handOver } from "../internal/failures.ts";
+import { deliver, handOver } from "../internal/callbacks.ts";
+import { dialAborted } from "../internal/failures.ts";
+import { requireType } from "../internal/mistakes.ts";
 import { onAbort } from "../internal/on-abort.ts";
 import { checkAddress } from "../parse-address.ts";
 import { TransportError } from "../errors.ts";
@@ -55,9 +57,11 @@ export class MemoryTransport implements Transport {
 
   listen(options: ListenOptions): Promise<Listener> {
     return attempt(() => {
+      requireType(options.onConnection, "onConnection", "function");
+      const onConnection = options.onConnection.bind(options);
       const taken = this.#take(this.#fabric.listeners, options.address, (connection) => {
         this.#adopt(connection);
-        handOver(connection, (accepted) => options.onConnection(accepted));
+        handOver(connection, onConnection);
       });
       return this.#own({ address: taken }, () => this.#fabric.listeners.release(taken));
     });
@@ -65,14 +69,10 @@ export class MemoryTransport implements Transport {
 
   bind(options: BindOptions): Promise<DatagramSocket> {
     return attempt(() => {
+      requireType(options.onDatagram, "onDatagram", "function");
       const { counters, sockets } = this.#fabric;
       const taken = this.#take(sockets, options.address, (datagram) => {
-        try {
-          options.onDatagram(datagram);
-        } catch {
-          // As on a real network, errors of a receiver do not affect the sender.
-          counters.datagramsDropped += 1;
-        }
+        deliver(datagram, options, counters);
       });
       let open = true;
       const send = (to: Address, data: Uint8Array): void => {

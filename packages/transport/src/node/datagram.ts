@@ -3,6 +3,8 @@ import { once } from "node:events";
 import type { Address } from "../address.ts";
 import { checkAddress } from "../parse-address.ts";
 import { TransportError } from "../errors.ts";
+import { deliver } from "../internal/callbacks.ts";
+import { requireType } from "../internal/mistakes.ts";
 import { requireSize } from "../internal/require-room.ts";
 import type { BindOptions, DatagramSocket } from "../transport.ts";
 import { DATAGRAM_QUEUE_BYTES_MAX } from "./limits.ts";
@@ -26,6 +28,7 @@ const RECEIVE_BUFFER_BYTES = 1024 * 1024;
 
 /** Binds a UDP socket. Resolves with the actual port. */
 export async function bindNode(host: DatagramHost, options: BindOptions): Promise<DatagramSocket> {
+  requireType(options.onDatagram, "onDatagram", "function");
   const { address } = options;
   const recvBufferSize = RECEIVE_BUFFER_BYTES;
   const socket = address.host.includes(":")
@@ -59,12 +62,8 @@ class NodeDatagramSocket implements DatagramSocket {
         this.#drop();
         return;
       }
-      try {
-        const from = { host: unmapHost(remote.address), port: remote.port };
-        options.onDatagram({ from, data });
-      } catch {
-        this.#drop();
-      }
+      const from = { host: unmapHost(remote.address), port: remote.port };
+      deliver({ from, data }, options, host.counters);
     });
   }
 
@@ -78,7 +77,8 @@ class NodeDatagramSocket implements DatagramSocket {
       this.#drop();
       return;
     }
-    this.#socket.send(data, to.port, to.host, (error) => {
+    // Node reads the bytes in a later tick, when the caller may have reused them.
+    this.#socket.send(Buffer.from(data), to.port, to.host, (error) => {
       if (error !== null) this.#drop();
     });
   }

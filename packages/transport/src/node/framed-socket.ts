@@ -5,7 +5,7 @@ import { createFrameDecoder, type Frame, type FrameDecoder } from "../framing/de
 import { FRAME_HEADER_BYTES, type FrameKind, writeFrameHeader } from "../framing/encode.ts";
 import { connectionClosed } from "../internal/failures.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
-import { COALESCE_BYTES_MAX, CONTROL_BYTES_MAX } from "./limits.ts";
+import { CONTROL_BYTES_MAX } from "./limits.ts";
 import { mapError } from "./map-error.ts";
 
 /** Handles events of a {@link FramedSocket}. Replaced after the handshake. */
@@ -65,19 +65,13 @@ export class FramedSocket {
     this.#decoder.setFrameBytesMax(frameBytesMax);
   }
 
-  /** Writes a frame. Returns true if the caller may continue at once; otherwise await {@link FramedSocket.drained}. */
+  /** Writes a copy of a frame. Returns true if the caller may continue at once; otherwise await {@link FramedSocket.drained}. */
   write(kind: FrameKind, payload: Uint8Array): boolean {
     this.#cork();
-    if (payload.length <= COALESCE_BYTES_MAX) {
-      const bytes = Buffer.allocUnsafe(FRAME_HEADER_BYTES + payload.length);
-      writeFrameHeader(bytes, kind, payload.length);
-      bytes.set(payload, FRAME_HEADER_BYTES);
-      return this.#socket.write(bytes);
-    }
-    const header = Buffer.allocUnsafe(FRAME_HEADER_BYTES);
-    writeFrameHeader(header, kind, payload.length);
-    this.#socket.write(header);
-    return this.#socket.write(payload);
+    const bytes = Buffer.allocUnsafe(FRAME_HEADER_BYTES + payload.length);
+    writeFrameHeader(bytes, kind, payload.length);
+    bytes.set(payload, FRAME_HEADER_BYTES);
+    return this.#socket.write(bytes);
   }
 
   /** Resolves when the system has accepted enough data. Rejects if the socket closes first. */

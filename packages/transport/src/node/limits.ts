@@ -43,9 +43,6 @@ export const DATAGRAM_QUEUE_BYTES_MAX: number = 1024 * 1024;
 /** Maximum size of a control frame in bytes: enough for a hello frame with the longest protocol name. */
 export const CONTROL_BYTES_MAX = 128;
 
-/** Below this size, header and payload are copied into one buffer, which is cheaper than two write vectors. */
-export const COALESCE_BYTES_MAX = 2048;
-
 /** Time until the system probes an idle TCP connection, in milliseconds: a fallback for our own pings. */
 export const KEEP_ALIVE_DELAY_MS = 30_000;
 

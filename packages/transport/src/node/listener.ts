@@ -2,7 +2,8 @@ import type { Socket } from "node:net";
 import type { Address } from "../address.ts";
 import { TransportError } from "../errors.ts";
 import { BySource } from "../internal/by-source.ts";
-import { handOver } from "../internal/failures.ts";
+import { handOver } from "../internal/callbacks.ts";
+import { requireType } from "../internal/mistakes.ts";
 import type { Listener } from "../transport.ts";
 import type { NodeConnection } from "./connection.ts";
 import { FramedSocket } from "./framed-socket.ts";
@@ -34,6 +35,7 @@ export async function listenNode<C extends NodeConnection>(
   wire: ListenWire<C>,
   options: ListenOptionsOf<C>,
 ): Promise<Listener> {
+  requireType(options.onConnection, "onConnection", "function");
   const listener = new NodeListener(host, wire, options);
   await listener.start();
   return listener;

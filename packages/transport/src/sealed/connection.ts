@@ -8,7 +8,7 @@ import type { Connection } from "../transport.ts";
 import type { InnerConnection, Session } from "./handshake.ts";
 import type { SealedSettings } from "./options.ts";
 import { Outbox } from "./outbox.ts";
-import { packFrames, RecordKind, unpackFrames } from "./records.ts";
+import { RecordKind, unpackFrames } from "./records.ts";
 
 /** An authenticated connection. Each record is encrypted and numbered. */
 export class SealedConnection implements Connection {
@@ -37,7 +37,7 @@ export class SealedConnection implements Connection {
     this.remote = inner.connection.remote;
     this.frames = new FrameQueue(settings.limits);
     this.frames.onSpace = () => this.#space?.resolve();
-    this.#outbox = new Outbox(settings.limits, (frames) => this.#write(frames));
+    this.#outbox = new Outbox(settings.limits, (plaintext) => this.#write(plaintext));
     this.closed = this.#run();
   }
 
@@ -87,7 +87,7 @@ export class SealedConnection implements Connection {
         const result = await this.#inner.frames.next();
         if (result.done === true) return;
         if (this.#state === "open") this.#receive(result.value);
-        await this.#waitForSpace();
+        if (this.frames.full) await this.#waitForSpace();
       }
     } catch (error) {
       // If the inner connection broke, its `closed` has the reason. Any other error must not look like a graceful
@@ -97,8 +97,8 @@ export class SealedConnection implements Connection {
     }
   }
 
-  async #write(frames: readonly Uint8Array[]): Promise<void> {
-    const record = this.#session.sealer.seal(RecordKind.frames, packFrames(frames));
+  async #write(plaintext: Uint8Array): Promise<void> {
+    const record = this.#session.sealer.seal(RecordKind.frames, plaintext);
     try {
       await this.#inner.connection.send(record);
     } catch (error) {
@@ -136,7 +136,7 @@ export class SealedConnection implements Connection {
   }
 
   async #waitForSpace(): Promise<void> {
-    if (!this.frames.full || this.#innerGone || this.#state !== "open") return;
+    if (this.#innerGone || this.#state !== "open") return;
     this.#space = withResolvers();
     await this.#space.promise;
     this.#space = undefined;

@@ -1,5 +1,7 @@
 import { createSecretKey, type KeyObject, randomBytes } from "node:crypto";
+import { warn } from "../internal/callbacks.ts";
 import { invalid } from "../internal/failures.ts";
+import { isBytes, mistake, requireArray, requireType } from "../internal/mistakes.ts";
 import { KEY_ID_BYTES_MAX } from "../limits.ts";
 import { KEYS_MAX, SECRET_BYTES } from "./limits.ts";
 
@@ -42,12 +44,20 @@ const idPattern = /^[A-Za-z0-9._-]+$/;
 /** Validates the keys. Error messages contain no secrets. @throws TransportError `invalid-argument`. */
 export function resolveKeys(options: SealedKeys): KeySet {
   const { keys } = options;
+  requireArray(keys, "keys");
   const first = keys[0];
   if (first === undefined || keys.length > KEYS_MAX) {
     throw invalid(`there must be 1 to ${KEYS_MAX} keys, not ${keys.length}`);
   }
   const byId = new Map<string, KeyObject>();
   for (const { id, secret } of keys) {
+    requireType(id, "the id of a key", "string");
+    if (!isBytes(secret)) {
+      const error = mistake(`the secret of key ${id} must be random bytes`, secret);
+      if (typeof secret !== "string") throw error;
+      // A text is a weak key, but nodes that run with one must still start.
+      warn(keys, "keys", error);
+    }
     if (!idPattern.test(id) || id.length > KEY_ID_BYTES_MAX) {
       throw invalid(
         `a key id must have 1 to ${KEY_ID_BYTES_MAX} ASCII letters, digits, ".", "_" or "-"`,

@@ -3,9 +3,14 @@ import { requireRoom } from "../internal/require-room.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
 import type { TransportLimits } from "../options.ts";
 import { BATCH_BYTES_MAX } from "./limits.ts";
+import { packFrames } from "./records.ts";
 
-interface Entry {
-  readonly frame: Uint8Array;
+/** The frames of one record. */
+interface Batch {
+  /** Copies of the frames, each with its length. */
+  readonly parts: Uint8Array[];
+  /** Without the lengths. */
+  frameBytes: number;
   readonly outcome: PromiseWithResolvers<void>;
 }
 
@@ -15,26 +20,27 @@ interface Entry {
  */
 export class Outbox {
   readonly #limits: TransportLimits;
-  readonly #write: (frames: readonly Uint8Array[]) => Promise<void>;
-  #entries: Entry[] = [];
+  readonly #write: (plaintext: Uint8Array) => Promise<void>;
+  readonly #batches: Batch[] = [];
   #bytes = 0;
   #writing: Promise<void> | undefined;
   #failure: TransportError | undefined;
 
-  constructor(limits: TransportLimits, write: (frames: readonly Uint8Array[]) => Promise<void>) {
+  constructor(limits: TransportLimits, write: (plaintext: Uint8Array) => Promise<void>) {
     this.#limits = limits;
     this.#write = write;
   }
 
   /** Resolves when the frame's record was passed to the inner connection. @throws TransportError `queue-full`. */
-  async send(frame: Uint8Array): Promise<void> {
+  send(frame: Uint8Array): Promise<void> {
     requireRoom(this.#bytes, frame, this.#limits.outboundBytesMax);
     if (this.#failure !== undefined) throw this.#failure;
-    const entry: Entry = { frame, outcome: withResolvers() };
-    this.#entries.push(entry);
+    const batch = this.#batchFor(frame);
+    batch.parts.push(packFrames([frame]));
+    batch.frameBytes += frame.length;
     this.#bytes += frame.length;
     this.#writing ??= this.#drain();
-    await entry.outcome.promise;
+    return batch.outcome.promise;
   }
 
   /** Resolves when nothing is queued any more, whether sent or failed. */
@@ -45,36 +51,33 @@ export class Outbox {
   /** Rejects waiting and future frames. */
   fail(error: TransportError): void {
     this.#failure ??= error;
-    for (const entry of this.#entries.splice(0)) entry.outcome.reject(this.#failure);
+    for (const batch of this.#batches.splice(0)) batch.outcome.reject(this.#failure);
     this.#bytes = 0;
   }
 
   async #drain(): Promise<void> {
     // Waits for further frames of this turn, which then share a record.
     await Promise.resolve();
-    while (this.#entries.length > 0) {
-      const batch = this.#takeBatch();
+    for (let batch = this.#batches.shift(); batch !== undefined; batch = this.#batches.shift()) {
+      const { parts, frameBytes, outcome } = batch;
+      const only = parts.length === 1 ? parts[0] : undefined;
       try {
-        await this.#write(batch.map(({ frame }) => frame));
-        for (const entry of batch) entry.outcome.resolve();
+        await this.#write(only ?? Buffer.concat(parts));
+        outcome.resolve();
       } catch (error) {
-        for (const entry of batch) entry.outcome.reject(error);
+        outcome.reject(error);
       }
-      if (this.#failure !== undefined) continue;
-      for (const { frame } of batch) this.#bytes -= frame.length;
+      if (this.#failure === undefined) this.#bytes -= frameBytes;
     }
     this.#writing = undefined;
   }
 
-  #takeBatch(): Entry[] {
+  #batchFor(frame: Uint8Array): Batch {
     const most = Math.min(BATCH_BYTES_MAX, this.#limits.frameBytesMax);
-    let count = 0;
-    let bytes = 0;
-    for (const { frame } of this.#entries) {
-      bytes += 4 + frame.length;
-      if (count > 0 && bytes > most) break;
-      count += 1;
-    }
-    return this.#entries.splice(0, count);
+    const last = this.#batches.at(-1);
+    if (last && last.frameBytes + frame.length + 4 * (last.parts.length + 1) <= most) return last;
+    const batch: Batch = { parts: [], frameBytes: 0, outcome: withResolvers() };
+    this.#batches.push(batch);
+    return batch;
   }
 }

@@ -31,6 +31,8 @@ const defaultRekey: RekeyLimits = { records: REKEY_RECORDS, bytes: REKEY_BYTES }
 class RecordKeys {
   #key: KeyObject;
   readonly #rekey: RekeyLimits;
+  /** Reused: a new array for each record costs a native allocation when the cipher reads it. */
+  readonly #nonce = Buffer.alloc(12);
   #records = 0;
   #bytes = 0;
 
@@ -39,14 +41,14 @@ class RecordKeys {
     this.#rekey = rekey;
   }
 
-  /** Returns the key and nonce for the next record. */
+  /** Returns the key and nonce for the next record. The nonce is valid until the next call. */
   next(bytes: number): { readonly key: KeyObject; readonly nonce: Uint8Array } {
     if (this.#records >= this.#rekey.records || this.#bytes >= this.#rekey.bytes) {
       this.#key = deriveNextKey(this.#key);
       this.#records = 0;
       this.#bytes = 0;
     }
-    const nonce = Buffer.alloc(12);
+    const nonce = this.#nonce;
     nonce.writeUIntBE(this.#records, 6, 6);
     this.#records += 1;
     this.#bytes += bytes;
@@ -56,6 +58,7 @@ class RecordKeys {
 
 /** Encrypts the records of one direction in order. */
 export class RecordSealer {
+  readonly #head = Buffer.alloc(1);
   readonly #keys: RecordKeys;
 
   constructor(key: KeyObject, rekey: RekeyLimits = defaultRekey) {
@@ -64,7 +67,8 @@ export class RecordSealer {
 
   seal(kind: RecordKind, plaintext: Uint8Array): Uint8Array {
     const { key, nonce } = this.#keys.next(plaintext.length);
-    return encrypt(key, nonce, Uint8Array.of(kind), plaintext);
+    this.#head[0] = kind;
+    return encrypt(key, nonce, this.#head, plaintext);
   }
 }
 

@@ -2,7 +2,9 @@ import type { Address } from "../address.ts";
 import { onAbort } from "../internal/on-abort.ts";
 import { checkAddress } from "../parse-address.ts";
 import { isTransportError, TransportError } from "../errors.ts";
-import { dialAborted, handOver, handshakeRefused } from "../internal/failures.ts";
+import { deliver, handOver, warn } from "../internal/callbacks.ts";
+import { dialAborted, handshakeRefused, invalid } from "../internal/failures.ts";
+import { requireMethods, requireType } from "../internal/mistakes.ts";
 import { requireSize } from "../internal/require-room.ts";
 import { checkProtocolName } from "../protocol-name.ts";
 import type {
@@ -58,6 +60,7 @@ export function createSealedTransport(
   inner: Transport,
   options: SealedTransportOptions,
 ): SealedTransport {
+  requireMethods(inner, "inner", ["dial", "listen", "close"]);
   return new Sealed(inner, resolveKeys(options), resolveSealedOptions(options));
 }
 
@@ -110,6 +113,7 @@ class Sealed implements SealedTransport {
   }
 
   async listen(options: ListenOptions): Promise<Listener> {
+    requireType(options.onConnection, "onConnection", "function");
     const gate = { pending: 0, closed: false };
     const listener = await this.#inner.listen({
       address: options.address,
@@ -133,18 +137,15 @@ class Sealed implements SealedTransport {
   }
 
   async bind(options: BindOptions): Promise<DatagramSocket> {
+    requireType(options.onDatagram, "onDatagram", "function");
     const opener = new DatagramOpener();
     const sealer = new DatagramSealer();
     const socket = await this.#inner.bind({
       address: options.address,
       onDatagram: ({ from, data }) => {
         const opened = opener.open(this.#keys, data);
-        try {
-          if (opened === undefined) this.#counters.datagramsDropped += 1;
-          else options.onDatagram({ from, data: opened });
-        } catch {
-          this.#counters.datagramsDropped += 1;
-        }
+        if (opened === undefined) this.#counters.datagramsDropped += 1;
+        else deliver({ from, data: opened }, options, this.#counters);
       },
     });
     return {
@@ -179,8 +180,10 @@ class Sealed implements SealedTransport {
           frameBytesMax: Math.max(frameBytesMax + RECORD_OVERHEAD_BYTES, HANDSHAKE_BYTES_MAX),
         }),
       );
-    } catch {
+    } catch (error) {
       this.#counters.handshakesFailed += 1;
+      if (!isTransportError(error) || error.code === "invalid-argument")
+        warn(this, "the inner transport", error);
       return;
     } finally {
       gate.pending -= 1;
@@ -198,6 +201,7 @@ class Sealed implements SealedTransport {
     connection: Connection,
     authenticate: (inner: InnerConnection) => Promise<Session>,
   ): Promise<SealedConnection> {
+    requireMethods(connection, "the inner connection", ["send", "close", "destroy"]);
     const inner = { connection, frames: connection.frames[Symbol.asyncIterator]() };
     const limit = this.#settings.handshakeTimeoutMs;
     const timer = setTimeout(() => {
@@ -226,5 +230,7 @@ class Sealed implements SealedTransport {
 /** A peer that closes the connection during the handshake has refused it. */
 function handshakeError(error: unknown, address: Address): TransportError {
   if (isTransportError(error) && error.code !== "broken" && error.code !== "closed") return error;
+  if (error instanceof TypeError)
+    return invalid(`the inner connection is wrong: ${error.message}`, error);
   return handshakeRefused(address, error);
 }

@@ -2,6 +2,7 @@ import { constants, X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
 import { TransportError } from "../errors.ts";
 import { invalid } from "../internal/failures.ts";
+import { requireArray, requireType } from "../internal/mistakes.ts";
 import { isIssuer } from "./check-chain.ts";
 import { ROOTS_MAX } from "./limits.ts";
 
@@ -30,7 +31,9 @@ const subjectKeyIdentifier = Buffer.from("0603551d0e", "hex");
 
 /** @throws TransportError `invalid-argument`. */
 export function resolveCredentials(credentials: TlsCredentials): ResolvedCredentials {
+  requireArray((credentials as TlsCredentials | undefined)?.roots, "credentials.roots");
   const { certificate, key } = credentials;
+  if (certificate !== undefined) requireType(certificate, "the certificate", "string");
   if ((certificate === undefined) !== (key === undefined)) {
     throw invalid("a certificate and its key are needed together");
   }
@@ -81,6 +84,7 @@ function resolveRoots(pems: readonly string[]): X509Certificate[] {
 }
 
 function parseRoot(pem: string): X509Certificate {
+  requireType(pem, "a root", "string");
   if (pem.split("-----BEGIN").length !== 2) {
     throw invalid("each root must be exactly one certificate as PEM");
   }

@@ -1,6 +1,8 @@
 import { X509Certificate } from "node:crypto";
 import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
 import { TransportError } from "../errors.ts";
+import { warn } from "../internal/callbacks.ts";
+import { isThenable, mistake } from "../internal/mistakes.ts";
 import { type CertificateProblem, checkChain } from "./check-chain.ts";
 import { CHAIN_LENGTH_MAX } from "./limits.ts";
 
@@ -31,10 +33,20 @@ const identityBrand = Symbol.for("@waggle/swarm-identity.IdentityError");
 /** Codes of `@waggle/swarm-identity` that describe the peer's certificate. The others describe this node's settings. */
 const PEER_CODES = ["bad-certificate", "untrusted", "expired", "not-yet-valid", "wrong-peer"];
 
-/** Checks the result of `authorize`. An error, `false` or a promise refuses the peer; otherwise an async callback would accept all peers. */
-export function keyIdOf(result: unknown): string {
+/** Calls `authorize`. An error, `false` or a promise refuses the peer; otherwise an async callback would accept all peers. */
+export function keyIdOf(authorize: AuthorizePeer, peer: TlsPeer, protocol: string): string {
+  const result: unknown = authorize(peer, protocol);
+  if (typeof result === "string") return result;
   if (result instanceof Error) throw result;
-  if (result !== false && !(result instanceof Promise)) return result as string;
+  if (isThenable(result)) result.then(undefined, () => undefined);
+  else if (result !== false) {
+    warn(
+      authorize,
+      "authorize",
+      mistake("the peer was accepted, but the result must be a string", result),
+    );
+    return result as string;
+  }
   throw new TypeError("`authorize` must throw to refuse a peer, and must not be async");
 }
 

@@ -1,6 +1,7 @@
 import type { Address } from "../address.ts";
 import { type NodeTransportStats, TcpUdpTransport } from "../node/transport.ts";
 import { invalid } from "../internal/failures.ts";
+import { requireMethods } from "../internal/mistakes.ts";
 import type { Listener, Transport } from "../transport.ts";
 import type { TlsConnection } from "./connection.ts";
 import { resolveCredentials, type TlsCredentials } from "./credentials.ts";
@@ -35,6 +36,7 @@ export function createTlsTransport(options: TlsTransportOptions): TlsTransport {
   const wire = new TlsWire(settings, initial, options.authorize ?? requireValidCertificate);
   const streams = new TcpUdpTransport(settings.node, wire);
   const { datagrams } = options;
+  if (datagrams) requireMethods(datagrams, "datagrams", ["bind", "close"]);
   return {
     async dial(to, call) {
       if (call.keyId !== undefined) {

@@ -2,6 +2,8 @@ import type { Socket } from "node:net";
 import { connect, TLSSocket } from "node:tls";
 import type { Address } from "../address.ts";
 import { isTransportError, TransportError } from "../errors.ts";
+import { warn } from "../internal/callbacks.ts";
+import { requireType } from "../internal/mistakes.ts";
 import { KEEP_ALIVE_DELAY_MS } from "../node/limits.ts";
 import type { CreateConnection, DialWire, ListenWire, Wire } from "../node/wire.ts";
 import { ALPN_NAME, TlsAcceptor } from "./acceptor.ts";
@@ -35,6 +37,7 @@ export class TlsWire implements Wire<TlsNodeConnection> {
 
   dialer(options: TlsDialOptions): DialWire<TlsNodeConnection> {
     const { protocol, authorize = this.#authorize } = options;
+    requireType(authorize, "authorize", "function");
     const { context, roots } = this.#credentials;
     return {
       connect: (tcpOptions) => {
@@ -73,6 +76,7 @@ export class TlsWire implements Wire<TlsNodeConnection> {
     options: Pick<TlsListenOptions, "address" | "authorize">,
   ): ListenWire<TlsNodeConnection> {
     const { authorize = this.#authorize } = options;
+    requireType(authorize, "authorize", "function");
     const acceptor = (this.#acceptor ??= new TlsAcceptor(this.#credentials, this.#settings));
     return {
       kind: "tls",
@@ -90,9 +94,12 @@ export class TlsWire implements Wire<TlsNodeConnection> {
 
 function authorizeDialer(authorize: AuthorizePeer, peer: TlsPeer, protocol: string): string {
   try {
-    return keyIdOf(authorize(peer, protocol));
+    return keyIdOf(authorize, peer, protocol);
   } catch (error) {
-    throw refusalOf(error);
+    const refusal = refusalOf(error);
+    // The dialer learns nothing of other errors than refusals.
+    warn(authorize, "authorize", refusal);
+    throw refusal;
   }
 }
 
@@ -104,7 +111,7 @@ function authorizeListener(
   address: Address,
 ): string {
   try {
-    return keyIdOf(authorize(peer, protocol));
+    return keyIdOf(authorize, peer, protocol);
   } catch (error) {
     const refusal = refusalOf(error);
     const reason = isTransportError(refusal) ? refusal.reason : undefined;

@@ -1,0 +1,61 @@
+import { isTransportError, TransportError, type TransportErrorCode } from "../errors.ts";
+import type { BindOptions, Connection, Datagram } from "../transport.ts";
+import { isThenable } from "./mistakes.ts";
+
+/** Other codes come from the network or the peer. A callback that lets them pass has made no mistake. */
+const CALLER_CODES: readonly TransportErrorCode[] = [
+  "invalid-argument",
+  "frame-too-large",
+  "datagram-too-large",
+  "queue-full",
+];
+
+const warned = new WeakSet<object>();
+
+/** Reports a mistake that no call can throw. Once for each `source`, so that peers cannot flood the log. */
+export function warn(source: object, what: string, error: unknown): void {
+  if (warned.has(source) || (isTransportError(error) && !CALLER_CODES.includes(error.code))) return;
+  warned.add(source);
+  const { message, stack } = error instanceof Error ? error : new Error(String(error));
+  // The memory network also runs where there is no process.
+  if (typeof process === "object")
+    process.emitWarning(`${what}: ${message}`, { type: "TransportWarning", detail: stack });
+}
+
+/** Passes an accepted connection to the user's callback. If that throws or rejects, the connection is destroyed. */
+export function handOver<C extends Connection>(
+  connection: C,
+  onConnection: (connection: C) => void,
+): void {
+  attempt(
+    () => onConnection(connection),
+    (cause) => {
+      connection.destroy(new TransportError("aborted", "onConnection threw", { cause }));
+      warn(onConnection, "onConnection", cause);
+    },
+  );
+}
+
+/** Passes a datagram to the user's callback. If that throws or rejects, the datagram counts as dropped. */
+export function deliver(
+  datagram: Datagram,
+  options: BindOptions,
+  counters: { datagramsDropped: number },
+): void {
+  attempt(
+    () => options.onDatagram(datagram),
+    (error) => {
+      counters.datagramsDropped += 1;
+      warn(options, "onDatagram", error);
+    },
+  );
+}
+
+function attempt(call: () => unknown, onError: (error: unknown) => void): void {
+  try {
+    const result = call();
+    if (isThenable(result)) result.then(undefined, onError);
+  } catch (error) {
+    onError(error);
+  }
+}
