@@ -19,6 +19,11 @@ export class InOrder<T> implements Iterable<T> {
     this.#after = after;
   }
 
+  /** Otherwise `JSON.stringify` would write an empty object. */
+  toJSON(): T[] {
+    return [...this];
+  }
+
   *[Symbol.iterator](): Iterator<T> {
     const cursor = this.#start();
     for (let id = cursor.after(this.#after); id !== undefined; id = cursor.after(id)) {

@@ -24,3 +24,9 @@ export const GIVE_WAY_MS = 20;
 
 /** Issues of a validator that an error names. Its `cause` has all. */
 export const SHOWN_ISSUES_MAX = 5;
+
+/**
+ * Objects of all kinds. Beyond it a transaction that adds one rejects with `too-large`. A snapshot may have a million more,
+ * which leaves room for transactions in flight.
+ */
+export const OBJECTS_MAX = 4_000_000;

@@ -7,6 +7,7 @@ import { checkText, wrongArgument } from "./arguments.ts";
 import type { Catalog } from "./catalog.ts";
 import { slotOfEntry, slotOfKind, slotOfObject } from "./conflicts.ts";
 import type { Entry } from "./formats.ts";
+import { OBJECTS_MAX } from "./limits.ts";
 import { Row, written } from "./row.ts";
 import type { Expected } from "./store.ts";
 import { type ReadRecorder, type Rows, RowView } from "./view.ts";
@@ -35,6 +36,7 @@ export function runTransaction<T>(write: (tx: RowTransaction) => T, setup: RunSe
   let outcome: Run<T>["outcome"];
   try {
     outcome = { result: writes.run(write, new RowTransaction(setup, writes, reads)) };
+    if (writes.changes.some(({ type }) => type === "create")) checkRoom(committed);
   } catch (error) {
     outcome = { error };
   }
@@ -57,6 +59,12 @@ export function runTransaction<T>(write: (tx: RowTransaction) => T, setup: RunSe
     changes,
   };
   return { entry, outcome };
+}
+
+function checkRoom({ tables }: Rows): void {
+  const count = tables.kinds().reduce((sum, kind) => sum + tables.of(kind).count(), 0);
+  if (count >= OBJECTS_MAX)
+    throw new StoreError("too-large", `the store is full with ${count} objects; delete some`);
 }
 
 class Reads implements ReadRecorder {

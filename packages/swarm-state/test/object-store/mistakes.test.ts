@@ -1,7 +1,8 @@
 import { Readable } from "node:stream";
-import { afterEach, expect, test, vi } from "vitest";
+import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { z } from "zod";
-import { OBJECT_BYTES_MAX } from "../../src/limits.ts";
+import { Table } from "../../src/core/table.ts";
+import { OBJECT_BYTES_MAX, SNAPSHOT_OBJECTS_MAX } from "../../src/limits.ts";
 import {
   createLocalLog,
   createObjectStore,
@@ -81,7 +82,7 @@ test("a reused value and an index whose answer changes damage nothing", async ()
   });
   list.fill(3);
   await store.update((tx) => tx.delete("a", "2"));
-  expect([...store.view().list("a")]).toMatchObject([{ value: [1] }]);
+  expect(JSON.parse(JSON.stringify(store.view().list("a")))).toMatchObject([{ value: [1] }]);
 });
 
 test.each<[string, () => unknown]>([
@@ -152,4 +153,13 @@ test("a snapshot that is cut, changed or text is refused; one in a reused buffer
   }
   await store.restore(1, reusing());
   expect(await bytesOf(store)).toEqual(bytes);
+});
+
+test("a store refuses new objects before its snapshot has too many to be restored", async () => {
+  const store = localStore({ kinds });
+  await store.update((tx) => tx.put("counter", "old", 1));
+  const count = vi.spyOn(Table.prototype, "count").mockReturnValue(SNAPSHOT_OBJECTS_MAX - 1);
+  onTestFinished(() => count.mockRestore());
+  await expect(store.update((tx) => tx.put("counter", "new", 1))).rejects.toThrow("is full");
+  await store.update((tx) => tx.put("counter", "old", 2));
 });
