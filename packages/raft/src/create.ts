@@ -2,6 +2,7 @@ import { bootstrapState, createRaftCore, type InitialState, NO_NODE } from "@wag
 import type { RaftNode } from "./node.ts";
 import type { RaftStore } from "@waggle/raft-storage";
 import { type RaftNodeOptions, type ResolvedOptions, resolveOptions } from "./options.ts";
+import { checkMethods, checkType } from "./arguments.ts";
 import { restoreNewest } from "./replica/applier.ts";
 import { checkLogComplete } from "./replica/lost-log.ts";
 import { Replica } from "./replica/replica.ts";
@@ -16,7 +17,9 @@ import { registerGauges } from "./telemetry/gauges.ts";
 export function createRaftNode<R>(options: RaftNodeOptions<R>): Promise<RaftNode<R>>;
 export function createRaftNode(options: RaftNodeOptions): Promise<RaftNode>;
 export async function createRaftNode(options: RaftNodeOptions): Promise<RaftNode> {
+  checkType("options", options, "object");
   const { storage: store, stateMachine, transport } = options;
+  checkMethods("storage", store, ["initial", "append", "close"]);
   try {
     const resolved = resolveOptions(options);
     const initial = await prepare(store, resolved.bootstrap);
@@ -30,6 +33,7 @@ export async function createRaftNode(options: RaftNodeOptions): Promise<RaftNode
       heartbeatTicks: resolved.heartbeatTicks,
       preVote: resolved.preVote,
       checkQuorum: resolved.checkQuorum,
+      priority: resolved.priority,
       asyncStorageWrites: true,
       // A follower that forwards a proposal would not learn its outcome.
       forwardProposals: false,

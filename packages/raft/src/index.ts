@@ -57,6 +57,7 @@ export type {
   NewGroupOptions,
   RecoverGroupOptions,
   RecoveryReport,
+  RestoreBackupOptions,
   RestoreGroupOptions,
 } from "./recovery.ts";
 export type { Dial, RaftTransport } from "./transport.ts";

@@ -195,3 +195,9 @@ export const COMMIT_NOTICE_DELAY_MS = 1;
 
 /** Milliseconds for which proposals or reads wait for the batch before them, at most. */
 export const BATCH_DELAY_MS = 2;
+
+/** Default time for which `snapshot` and `backup` wait until the snapshot is stored, in milliseconds. */
+export const SNAPSHOT_TIMEOUT_MS_DEFAULT = 600_000;
+
+/** Bytes of a backup that share a checksum. Part of the format: a longer block counts as damage. */
+export const BACKUP_BLOCK_BYTES_MAX = 1_048_576;

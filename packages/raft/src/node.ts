@@ -1,5 +1,6 @@
 import type { SnapshotTransfer } from "./diagnostics.ts";
 import type { ElectionSettings } from "./options.ts";
+import type { LogPosition } from "./recovery.ts";
 import type { Applied } from "./replica/proposals.ts";
 import type { ConfState, NodeId, RaftStatus } from "@waggle/raft-core";
 import type { PeerConnection } from "./network/connection.ts";
@@ -19,7 +20,7 @@ export interface NewMember {
 
 /** Options of a call with a deadline. */
 export interface ReadOptions extends CallOptions {
-  /** Timeout in milliseconds; then the call rejects with `timeout`. Default 5 000; 10 000 for `submit` and `waitForLeader`. */
+  /** Timeout in milliseconds; then the call rejects with `timeout`. Default 5 000; 10 000 for `submit` and `waitForLeader`; 600 000 for `snapshot`. */
   readonly timeoutMs?: number;
 }
 
@@ -204,6 +205,18 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
    * leader), `unsupported-change` (no suitable voter), `stopped`, `not-a-member`.
    */
   transferLeadership(to?: NodeId): Promise<NodeId>;
+  /**
+   * Stores a snapshot of all that this member has applied, unless it has one, and shortens the log. Resolves to its
+   * position. Needs no leader.
+   * @throws RaftNodeError `overloaded` (the disk is full), `timeout`, `aborted`, `stopped`, `not-a-member`.
+   */
+  snapshot(options?: ReadOptions): Promise<LogPosition>;
+  /**
+   * Returns a backup for `restoreGroup`, as in `pipeline(node.backup(), createWriteStream(path))`. It has every command
+   * that any member confirmed before the call. Works on any member. When the stream is first read, the node does a `read`
+   * and a `snapshot`, each with these options. The stream throws their errors, and those of the store.
+   */
+  backup(options?: ReadOptions): AsyncIterable<Uint8Array>;
   status(): RaftNodeStatus;
   /** Subscribes to all events. Returns an unsubscribe function. */
   subscribe(listener: RaftNodeListener): () => void;

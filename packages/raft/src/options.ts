@@ -1,10 +1,11 @@
 import { type Clock, systemClock } from "./clock.ts";
-import type { NodeId, RaftTracer } from "@waggle/raft-core";
+import { type NodeId, PRIORITY_MAX, type RaftTracer } from "@waggle/raft-core";
 import type { RaftLogger } from "./logger.ts";
 import type { Dial, RaftTransport } from "./transport.ts";
 import type { Metrics } from "./metrics.ts";
 import type { RaftStore } from "@waggle/raft-storage";
 import type { StateMachine } from "./state-machine.ts";
+import { checkIds, checkMethods, checkType } from "./arguments.ts";
 import { invalidArgument } from "./errors.ts";
 import {
   APPLY_QUEUE_BYTES_MAX_DEFAULT,
@@ -63,6 +64,17 @@ export interface RaftCoreSettings {
    * Whether a leader without contact to a quorum steps down, and members that hear a leader refuse votes. Default true.
    */
   readonly checkQuorum?: boolean | undefined;
+  /**
+   * Default `quorum`: a round of heartbeats confirms each batch of reads. `lease`: one round confirms the reads of almost
+   * half an election timeout. That is linearizable only if all members have this mode and the same times, and no clock
+   * stands still or runs twice as fast as another. Needs `checkQuorum`.
+   */
+  readonly readMode?: "quorum" | "lease" | undefined;
+  /**
+   * This member does not vote for one with a lower priority and an equal log, except in a transfer. It does not depose a
+   * leader. 0 to 2^31 − 1; default 0.
+   */
+  readonly priority?: number | undefined;
   /** Called for trace events of the core. Default: ignored. */
   readonly trace?: RaftTracer | undefined;
 }
@@ -112,6 +124,11 @@ export interface RaftNodeOptions<R = unknown> {
    * milliseconds. Default 5 000, which no healthy disk needs.
    */
   readonly diskStallMs?: number | undefined;
+  /**
+   * Whether a follower passes changes of members to the leader. If false, it refuses them with `not-leader`. Default: true
+   * if the transport has `listen`. Otherwise, route `MEMBERS_PROTOCOL` to `accept` before you turn it on.
+   */
+  readonly forwardMemberChanges?: boolean | undefined;
   readonly limits?: Partial<RaftNodeLimits> | undefined;
   /** Default: no logs. */
   readonly logger?: RaftLogger | undefined;
@@ -129,12 +146,15 @@ export interface ResolvedOptions extends ElectionSettings {
   readonly soon: (run: () => void) => void;
   readonly random: () => number;
   readonly bootstrap: { readonly voters: readonly NodeId[] } | undefined;
+  readonly readMode: "quorum" | "lease";
+  readonly priority: number;
   readonly trace: RaftTracer | undefined;
   readonly snapshotIntervalEntries: () => number;
   readonly trailingEntries: () => number;
   readonly snapshotIntervalBytes: number;
   readonly trailingBytes: number;
   readonly diskStallMs: number;
+  readonly forwardMemberChanges: boolean;
   readonly limits: RaftNodeLimits;
   readonly logger: RaftLogger;
   readonly recorder: Recorder;
@@ -157,6 +177,7 @@ const limitsMax: Partial<RaftNodeLimits> = {
 export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
   const { core = {}, transport, snapshots = {}, limits } = options;
   const clock = options.clock ?? systemClock;
+  checkTypes(options);
   const resolved: Omit<ResolvedOptions, "recorder"> = {
     id: options.id,
     formerIds: options.formerIds ?? [],
@@ -174,6 +195,8 @@ export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
     heartbeatTicks: core.heartbeatTicks ?? 2,
     preVote: core.preVote ?? true,
     checkQuorum: core.checkQuorum ?? true,
+    readMode: core.readMode ?? "quorum",
+    priority: core.priority ?? 0,
     trace: core.trace,
     snapshotIntervalEntries: asked(
       "snapshots.intervalEntries",
@@ -184,6 +207,7 @@ export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
     snapshotIntervalBytes: snapshots.intervalBytes ?? SNAPSHOT_INTERVAL_BYTES_DEFAULT,
     trailingBytes: snapshots.trailingBytes ?? TRAILING_BYTES_DEFAULT,
     diskStallMs: options.diskStallMs ?? DISK_STALL_MS_DEFAULT,
+    forwardMemberChanges: options.forwardMemberChanges ?? transport.listen !== undefined,
     logger: options.logger ?? silent,
     limits: {
       pendingProposalsMax: limits?.pendingProposalsMax ?? PENDING_PROPOSALS_MAX_DEFAULT,
@@ -194,7 +218,35 @@ export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
       snapshotBytesMax: limits?.snapshotBytesMax ?? SNAPSHOT_BYTES_MAX_DEFAULT,
     },
   };
+  checkValues(resolved);
+  // Registers metrics last, because a registry keeps the names even if the options are invalid.
+  return { ...resolved, recorder: new Recorder(resolved, options.metrics) };
+}
+
+function checkTypes(options: RaftNodeOptions): void {
+  const { core = {}, snapshots = {}, limits, formerIds } = options;
+  checkMethods("transport", options.transport, ["dial"]);
+  checkMethods("stateMachine", options.stateMachine, ["apply", "snapshot", "restore"]);
+  checkMethods("clock", options.clock ?? systemClock, ["now", "setTimer"]);
+  checkMethods("logger", options.logger ?? silent, Object.keys(silent));
+  checkType("metrics", options.metrics ?? {}, "object");
+  checkType("core", core, "object");
+  checkType("snapshots", snapshots, "object");
+  checkType("limits", limits ?? {}, "object");
+  checkIds("formerIds", formerIds ?? []);
+  checkType("forwardMemberChanges", options.forwardMemberChanges ?? true, "boolean");
+  checkType("core.preVote", core.preVote ?? true, "boolean");
+  checkType("core.checkQuorum", core.checkQuorum ?? true, "boolean");
+  checkType("core.random", core.random ?? Math.random, "function");
+  if (core.trace !== undefined) checkType("core.trace", core.trace, "function");
+  if (core.bootstrap === undefined) return;
+  checkType("core.bootstrap", core.bootstrap, "object");
+  checkIds("core.bootstrap.voters", core.bootstrap.voters);
+}
+
+function checkValues(resolved: Omit<ResolvedOptions, "recorder">): void {
   checkInteger("id", resolved.id, 1);
+  checkInteger("core.priority", resolved.priority, 0, PRIORITY_MAX);
   checkInteger("snapshots.intervalBytes", resolved.snapshotIntervalBytes, 1);
   checkInteger("snapshots.trailingBytes", resolved.trailingBytes, 0);
   checkInteger("diskStallMs", resolved.diskStallMs, 1);
@@ -211,8 +263,12 @@ export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
   if (voters !== undefined && !voters.includes(resolved.id)) {
     throw invalidArgument("core.bootstrap.voters must contain the id of this node");
   }
-  // Registers metrics last, because a registry keeps the names even if the options are invalid.
-  return { ...resolved, recorder: new Recorder(resolved, options.metrics) };
+  if (!["quorum", "lease"].includes(resolved.readMode)) {
+    throw invalidArgument('core.readMode must be "quorum" or "lease"');
+  }
+  if (resolved.readMode === "lease" && !resolved.checkQuorum) {
+    throw invalidArgument('core.readMode "lease" needs core.checkQuorum');
+  }
 }
 
 /** Validates a number. The result of a function is clamped to the range at each call. */

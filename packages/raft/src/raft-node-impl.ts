@@ -16,6 +16,9 @@ import type { RaftNodeListener } from "./events.ts";
 import type { RaftStore } from "@waggle/raft-storage";
 import type { RaftTransport } from "./transport.ts";
 import type { Replica } from "./replica/replica.ts";
+import type { LogPosition } from "./recovery.ts";
+import { checkCallOptions } from "./arguments.ts";
+import { encodeBackup } from "./backup/format.ts";
 import { atMost } from "./clock.ts";
 import {
   FAREWELL_ELECTIONS,
@@ -34,6 +37,8 @@ import { outcomeOf } from "./replica/outcome.ts";
 import { propose } from "./replica/propose.ts";
 import { wasRemoved, wasStopped } from "./replica/refusals.ts";
 import { replaceMember } from "./replica/replace-member.ts";
+import { checkCall } from "./replica/call.ts";
+import { openFreshSnapshot } from "./replica/snapshot-now.ts";
 import { hasSuccessor, transferLeadership } from "./replica/transfer.ts";
 
 /** Implements {@link RaftNode} with a {@link Replica}. */
@@ -161,6 +166,27 @@ export class RaftNodeImpl implements RaftNode {
     this.#checkRunning();
     const { electionTicks, tickMs } = this.#replica.options;
     return transferLeadership(this.#replica, to, 2 * electionTicks * tickMs);
+  }
+
+  async snapshot(options: ReadOptions = {}): Promise<LogPosition> {
+    this.#checkRunning();
+    checkCallOptions(options);
+    const snapshot = await openFreshSnapshot(this.#replica, this.#store, options);
+    await snapshot.close();
+    return { index: snapshot.metadata.index, term: snapshot.metadata.term };
+  }
+
+  async *backup(options: ReadOptions = {}): AsyncGenerator<Uint8Array> {
+    await this.read(options);
+    const snapshot = await openFreshSnapshot(this.#replica, this.#store, options);
+    try {
+      for await (const block of encodeBackup(snapshot)) {
+        checkCall(this.#replica, options);
+        yield block;
+      }
+    } finally {
+      await snapshot.close();
+    }
   }
 
   status(): RaftNodeStatus {

@@ -1,8 +1,10 @@
-import { logIndex, NO_NODE, type NodeId, term } from "@waggle/raft-core";
+import { logIndex, NO_NODE, type NodeId, type SnapshotMetadata, term } from "@waggle/raft-core";
 import type { RaftStore, StoredState } from "@waggle/raft-storage";
 import { type Clock, systemClock } from "./clock.ts";
 import type { Applied } from "./replica/proposals.ts";
 import type { AppliedEntry, StateMachine } from "./state-machine.ts";
+import { checkMethods, checkType, copyBytes } from "./arguments.ts";
+import { readBackup } from "./backup/read-backup.ts";
 import { confChangeOf } from "@waggle/raft-core/codec";
 import { invalidArgument, isRaftNodeError, RaftNodeError } from "./errors.ts";
 import { RECOVERY_GAP_DEFAULT, RECOVERY_TURN_MS } from "./limits.ts";
@@ -49,7 +51,15 @@ export interface RecoverGroupOptions<R = unknown> extends NewGroupOptions<R> {
   readonly clock?: Clock | undefined;
 }
 
-/** Options of {@link restoreGroup}. */
+/** Options of {@link restoreGroup} for a backup that `node.backup()` made. */
+export interface RestoreBackupOptions<R = unknown> extends NewGroupOptions<R> {
+  /** In its initial state. Afterwards it has the restored state, also in a dry run. Discard it after an error. */
+  readonly stateMachine: StateMachine<R>;
+  /** The bytes, or a stream of them such as `createReadStream(path)`. */
+  readonly backup: AsyncIterable<Uint8Array> | Uint8Array;
+}
+
+/** Options of {@link restoreGroup} for a backup in your own format. */
 export interface RestoreGroupOptions<R = unknown> extends NewGroupOptions<R> {
   /** Already has the state of the backup. */
   readonly stateMachine: StateMachine<R>;
@@ -79,14 +89,14 @@ export interface RecoveryReport {
  * delete the new one before you try again.
  */
 export async function recoverGroup<R>(options: RecoverGroupOptions<R>): Promise<RecoveryReport> {
+  checkType("options", options, "object");
   const { from, id } = options;
+  checkMethods("from", from, ["initial", "close"]);
   const { highestTerm, ...found } = await closing(from, async () => {
     const stored = from.initial();
     const log = describeLog(stored);
     checkOptions(options);
-    if (log.formerMembers.includes(id)) {
-      throw invalid(`${id} is an id of the old group; choose one that no member ever had`);
-    }
+    checkNewId(id, log.formerMembers);
     await replay(stored, options);
     return log;
   });
@@ -95,22 +105,28 @@ export async function recoverGroup<R>(options: RecoverGroupOptions<R>): Promise<
 }
 
 /**
- * Makes the store of a new group with one member from the state in a state machine, such as a backup. Resolves to the
- * position of the group's first snapshot.
- * @throws like {@link recoverGroup}.
+ * Makes the store of a new group with one member from a backup. Resolves to the position of the group's first snapshot.
+ * @throws like {@link recoverGroup}. A backup that is incomplete or damaged gives `invalid-argument`, before `to` is called.
  */
-export async function restoreGroup<R>(options: RestoreGroupOptions<R>): Promise<LogPosition> {
-  const { id, stateMachine, last } = options;
+export async function restoreGroup<R>(
+  options: RestoreBackupOptions<R> | RestoreGroupOptions<R>,
+): Promise<LogPosition> {
   const gap = checkOptions(options);
+  const { id, stateMachine } = options;
+  const last = "last" in options ? checkLast(options) : await loadBackup(options);
   // A snapshot at the index of the empty state would never be restored.
   let index = logIndex(Math.max(last.index, EMPTY_STATE_INDEX) + gap);
   await options.amend?.(async (data) => {
-    const entry = { index: (index = logIndex(index + 1)), data };
+    const entry = {
+      index: (index = logIndex(index + 1)),
+      data: copyBytes("a command", data, 0, Infinity),
+    };
     return { index: entry.index, result: await applyOne(stateMachine, entry) };
   });
   const start = { index, term: term(last.term + gap) };
   if (options.dryRun === true) return start;
   const store = await options.to();
+  checkMethods("the result of to()", store, ["initial", "append", "close"]);
   await closing(store, async () => {
     const { hardState, snapshot, entries } = store.initial();
     if ((hardState ?? snapshot ?? entries[0]) !== undefined) {
@@ -127,8 +143,42 @@ export async function restoreGroup<R>(options: RestoreGroupOptions<R>): Promise<
   return start;
 }
 
+function loadBackup({
+  id,
+  backup,
+  stateMachine,
+}: Omit<RestoreBackupOptions, "amend">): Promise<LogPosition> {
+  return readBackup(backup, async (snapshot) => {
+    checkNewId(id, [...membersOf(snapshot.metadata.confState)]);
+    const store = { openSnapshot: () => Promise.resolve(snapshot) };
+    await restore({ store, stateMachine }, snapshot.metadata);
+  });
+}
+
+function checkLast(options: {
+  readonly last: LogPosition;
+  readonly backup?: unknown;
+}): LogPosition {
+  const { last, backup } = options;
+  if (backup !== undefined) throw invalid("pass either backup or last");
+  checkType("last", last, "object");
+  checkInteger("last.index", last.index, 0);
+  checkInteger("last.term", last.term, 0);
+  return last;
+}
+
+function checkNewId(id: NodeId, formerMembers: readonly NodeId[]): void {
+  if (!formerMembers.includes(id)) return;
+  throw invalid(`${id} is an id of the old group; choose one that no member ever had`);
+}
+
 /** Returns the gap. */
-function checkOptions(options: Pick<NewGroupOptions, "id" | "gap">): number {
+function checkOptions<R>(options: Omit<RestoreGroupOptions<R>, "last">): number {
+  checkType("options", options, "object");
+  checkMethods("stateMachine", options.stateMachine, ["apply", "snapshot", "restore"]);
+  checkType("dryRun", options.dryRun ?? false, "boolean");
+  if (options.dryRun !== true) checkType("to", options.to, "function");
+  if (options.amend !== undefined) checkType("amend", options.amend, "function");
   const { id, gap = RECOVERY_GAP_DEFAULT } = options;
   checkInteger("id", id, 1);
   checkInteger("gap", gap, 1);
@@ -161,12 +211,7 @@ async function replay<R>(
   { snapshot, entries }: StoredState,
   { from: store, stateMachine, clock = systemClock }: RecoverGroupOptions<R>,
 ): Promise<void> {
-  const onError = (error: unknown): never => {
-    if (!isRaftNodeError(error) || error.code !== "state-machine") throw error;
-    throw machineFailed("to restore the snapshot", error.cause);
-  };
-  const restored =
-    snapshot && (await restoreNewest({ store, stateMachine }, snapshot).catch(onError));
+  const restored = snapshot && (await restore({ store, stateMachine }, snapshot));
   let turnEndMs = clock.now() + RECOVERY_TURN_MS;
   for (const { index, kind, data } of entries) {
     if (index <= (restored?.index ?? 0) || kind !== "normal" || data.byteLength === 0) continue;
@@ -178,6 +223,13 @@ async function replay<R>(
     });
     turnEndMs = clock.now() + RECOVERY_TURN_MS;
   }
+}
+
+function restore(...call: Parameters<typeof restoreNewest>): Promise<SnapshotMetadata> {
+  return restoreNewest(...call).catch((error: unknown) => {
+    if (!isRaftNodeError(error) || error.code !== "state-machine") throw error;
+    throw machineFailed("to restore the snapshot", error.cause);
+  });
 }
 
 async function applyOne<R>(stateMachine: StateMachine<R>, entry: AppliedEntry): Promise<R> {

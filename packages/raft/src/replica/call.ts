@@ -9,5 +9,5 @@ export function checkCall(replica: Pick<Replica, "state">, { signal }: CallOptio
   if (replica.state !== "running") throw wasStopped();
   if (signal?.aborted !== true) return;
   const cause: unknown = signal.reason;
-  throw new RaftNodeError("aborted", "the caller aborted the change", { cause });
+  throw new RaftNodeError("aborted", "the caller aborted the call", { cause });
 }

@@ -5,6 +5,7 @@ import { laneOf } from "../network/lanes.ts";
 import type { PeerLinks } from "../network/links.ts";
 import type { ResolvedOptions } from "../options.ts";
 import type { Applier } from "./applier.ts";
+import type { Lease } from "./lease.ts";
 import { findLostLog } from "./lost-log.ts";
 import type { RemovalDetector } from "./removal-detector.ts";
 import type { ReplicaState } from "./state.ts";
@@ -16,6 +17,7 @@ export interface InboxPorts {
   readonly state: ReplicaState;
   readonly core: RaftCore;
   readonly applier: Applier;
+  readonly lease: Lease | undefined;
   readonly links: PeerLinks;
   readonly writer: StorageWriter;
   readonly commits: { readonly removalDetector: RemovalDetector };
@@ -89,6 +91,7 @@ export class Inbox {
 
   #admit(message: Message): void {
     if (this.#replica.state !== "running" || this.#isTooMuch(message)) return;
+    if (this.#replica.lease?.intercept(message) === true) return;
     this.step(message);
     // Leaders send entries only to members.
     if (message.type === "append") this.#replica.commits.removalDetector.joinedBy(message.commit);

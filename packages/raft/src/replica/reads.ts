@@ -105,8 +105,12 @@ export class Reads {
     const round = this.#rounds.get(key);
     if (round === undefined) return;
     this.#rounds.delete(key);
-    if (index <= applied) for (const { settle } of round.readers) settle(index);
-    else this.#confirmed.push({ index, readers: round.readers });
+    this.#confirm(round.readers, index, applied);
+  }
+
+  /** Confirms all waiting reads without a request, because this node holds a lease. */
+  confirmWaiting(index: LogIndex, applied: number): void {
+    this.#confirm(this.#waiting.splice(0), index, applied);
   }
 
   applied(through: LogIndex): void {
@@ -144,6 +148,11 @@ export class Reads {
     this.#waiting = [];
     this.#rounds.clear();
     this.#confirmed = [];
+  }
+
+  #confirm(readers: readonly Reader[], index: number, applied: number): void {
+    if (index <= applied) for (const { settle } of readers) settle(index);
+    else this.#confirmed.push({ index, readers });
   }
 
   #all(): readonly Reader[] {

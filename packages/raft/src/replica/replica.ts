@@ -22,6 +22,7 @@ import { Commits } from "./commits.ts";
 import { DiskWatch } from "./disk-watch.ts";
 import { Inbox } from "./inbox.ts";
 import { Leadership } from "./leadership.ts";
+import { Lease } from "./lease.ts";
 import { Proposals } from "./proposals.ts";
 import { createOffer, placeOf } from "./propose.ts";
 import { Reads } from "./reads.ts";
@@ -56,6 +57,8 @@ export class Replica {
   readonly proposals: Proposals;
   readonly submissions: Submissions;
   readonly reads: Reads;
+  /** Only in the read mode `lease`. */
+  readonly lease: Lease | undefined;
   readonly applier: Applier;
   readonly links: PeerLinks;
   readonly sender: SnapshotSender;
@@ -64,7 +67,7 @@ export class Replica {
   readonly disk: DiskWatch;
   readonly inbox: Inbox = new Inbox(this);
   readonly commits: Commits;
-  readonly #snapshotter: Snapshotter;
+  readonly snapshotter: Snapshotter;
   readonly #received: ReceivedSnapshots;
   readonly #proposalDelay = new BatchDelay(this);
   readonly #readDelay = new BatchDelay(this);
@@ -98,7 +101,7 @@ export class Replica {
     this.submissions = new Submissions({ options, core, applier, offer, schedule });
     const isAlive = (peer: NodeId): boolean =>
       this.sender.isSending(peer) || this.inbox.isAlive(peer);
-    this.#snapshotter = new Snapshotter(
+    this.snapshotter = new Snapshotter(
       { options, store, core, applier, onFailed, isAlive },
       snapshot?.index ?? 0,
     );
@@ -133,6 +136,7 @@ export class Replica {
       onFailed,
     });
     this.commits = new Commits(this);
+    this.lease = options.readMode === "lease" ? new Lease(this) : undefined;
     this.disk = new DiskWatch(this);
     this.inbound = new Inbound({
       options,
@@ -196,7 +200,7 @@ export class Replica {
 
   /** Waits for the state machine and a running snapshot. */
   async settle(): Promise<void> {
-    await Promise.all([this.applier.stop(), this.#snapshotter.stop()]);
+    await Promise.all([this.applier.stop(), this.snapshotter.stop()]);
   }
 
   #run(): void {
@@ -226,6 +230,8 @@ export class Replica {
     if (this.proposals.hasWaiting && this.#proposalDelay.maySend(isProposing)) {
       this.proposals.flush((data) => placeOf(this.core, () => this.core.propose(data)));
     }
+    const leased = this.reads.hasWaiting ? this.lease?.readIndex() : undefined;
+    if (leased !== undefined) this.reads.confirmWaiting(leased, this.applier.applied);
     if (this.reads.hasWaiting && this.#readDelay.maySend(this.reads.hasInFlight)) {
       this.reads.flush((context) => {
         try {
@@ -254,13 +260,16 @@ export class Replica {
       this.proposals.onLeadershipLost(this.commits.queuedIndex);
     }
     if (ready.hardState !== undefined) this.proposals.committed(ready.hardState.commit);
-    for (const read of ready.readStates) this.reads.confirm(read, this.applier.applied);
+    for (const read of ready.readStates) {
+      this.lease?.confirm(read);
+      this.reads.confirm(read, this.applier.applied);
+    }
   }
 
   #write(request: StorageAppend, mustSync: boolean): void {
     const { snapshot } = request;
     if (snapshot !== undefined) {
-      this.#snapshotter.received(snapshot.metadata.index);
+      this.snapshotter.received(snapshot.metadata.index);
       this.#received.claim(snapshot.metadata);
     }
     this.writer.write(request, mustSync);
@@ -283,6 +292,7 @@ export class Replica {
 
   #send(messages: readonly Message[]): void {
     for (const message of messages) {
+      this.lease?.sending(message);
       if (message.type === "snapshot") this.sender.send(message);
       else this.links.send(message);
     }
@@ -295,7 +305,7 @@ export class Replica {
     this.submissions.applied(batch);
     this.reads.applied(position.index);
     this.leadership.applied(position.term);
-    if (this.#state === "running") this.#snapshotter.consider(batch);
+    if (this.#state === "running") this.snapshotter.consider(batch);
   }
 
   #onRestored({ index }: SnapshotMetadata): void {

@@ -41,6 +41,8 @@ export class Snapshotter {
   /** The value of `#staleBytes` at the newest snapshot. */
   #staleBytesBefore = 0;
   #position: SnapshotMetadata | undefined;
+  /** A caller waits for a snapshot that includes this entry. */
+  #wantedIndex = 0;
   #isStopped = false;
   #running: Promise<void> | undefined;
   #waitsUntilMs = -Infinity;
@@ -57,7 +59,16 @@ export class Snapshotter {
     this.#position = position;
     const entries = position.index - this.#newestIndex;
     const isDue = entries >= this.#ports.options.snapshotIntervalEntries() || this.#isDueByBytes();
-    if (isDue) this.#start(position);
+    if (isDue || this.#wantedIndex > this.#newestIndex) this.#start(position);
+  }
+
+  /** Asks for a snapshot that includes an applied entry. Repeat the call while it is `pending`. */
+  request(index: number): "taken" | "pending" | "disk-full" {
+    if (index <= this.#newestIndex) return "taken";
+    if (this.#ports.options.clock.now() < this.#waitsUntilMs) return "disk-full";
+    this.#wantedIndex = Math.max(this.#wantedIndex, index);
+    if (this.#position !== undefined && this.#isIdleAt(this.#position)) this.#start(this.#position);
+    return "pending";
   }
 
   /** Called when a snapshot from the leader was installed. */
@@ -95,11 +106,14 @@ export class Snapshotter {
 
   // Large entries may have been applied during the snapshot, and no further entry may follow.
   #catchUp(taken: SnapshotMetadata): void {
-    const { applier } = this.#ports;
     const position = this.#position;
     if (this.#isStopped || position === undefined || position === taken) return;
-    const isIdle = applier.queuedEntries === 0 && applier.applied === position.index;
-    if (isIdle && this.#isDueByBytes()) this.#start(position);
+    if (this.#isIdleAt(position) && this.#isDueByBytes()) this.#start(position);
+  }
+
+  #isIdleAt({ index }: SnapshotMetadata): boolean {
+    const { applier } = this.#ports;
+    return applier.queuedEntries === 0 && applier.applied === index;
   }
 
   async *#measured(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {

@@ -1,0 +1,111 @@
+import {
+  type ConfState,
+  isRaftError,
+  type LogIndex,
+  type Message,
+  type RaftCore,
+  type ReadState,
+} from "@waggle/raft-core";
+import type { PeerLinks } from "../network/links.ts";
+import type { ResolvedOptions } from "../options.ts";
+import { membersOf } from "./members.ts";
+
+/** What {@link Lease} needs from the node. */
+export interface LeasePorts {
+  readonly options: Pick<ResolvedOptions, "clock" | "electionTicks" | "tickMs">;
+  readonly core: Pick<RaftCore, "status" | "readIndex">;
+  readonly links: Pick<PeerLinks, "send">;
+}
+
+/** A round of heartbeats. It says nothing about another term, or about the quorum of other members. */
+interface Round {
+  readonly startedMs: number;
+  readonly term: number;
+  readonly confState: ConfState;
+  readonly context: Uint8Array;
+}
+
+/**
+ * Reads without a round of heartbeats (thesis, 6.4.1). A member that gets a heartbeat promises not to vote for some time.
+ * A leader whose round a quorum has answered relies on that for half as long, counted from the start of the round.
+ *
+ * The core's own lease is not used: it counts ticks, which stand still while a process is frozen.
+ */
+export class Lease {
+  readonly #ports: LeasePorts;
+  readonly #promiseMs: number;
+  #promisedAtMs: number;
+  #asked: Round | undefined;
+  #confirmed: Round | undefined;
+  #roundCount = 0;
+  /** The election of a transfer ignores promises, and its request may arrive at any later time of the term. */
+  #transferTerm = 0;
+
+  constructor(ports: LeasePorts) {
+    const { clock, electionTicks, tickMs } = ports.options;
+    this.#ports = ports;
+    // A member does not campaign for as long. Its first tick may follow the heartbeat at once.
+    this.#promiseMs = (electionTicks - 1) * tickMs;
+    // The previous process may have promised just before it ended.
+    this.#promisedAtMs = clock.now();
+  }
+
+  /** The index for a read, if this node holds a lease. Renews a lease of which half has passed. */
+  readIndex(): LogIndex | undefined {
+    const { role, term, commit, confState } = this.#ports.core.status();
+    if (role !== "leader" || term === this.#transferTerm) return undefined;
+    const nowMs = this.#ports.options.clock.now();
+    const ageOf = (round: Round | undefined): number =>
+      round?.term === term && round.confState === confState ? nowMs - round.startedMs : Infinity;
+    const leaseMs = this.#promiseMs / 2;
+    if (ageOf(this.#asked) >= leaseMs / 2) this.#ask({ startedMs: nowMs, term, confState });
+    return ageOf(this.#confirmed) < leaseMs ? commit : undefined;
+  }
+
+  /** Called for each read that a quorum has confirmed. */
+  confirm({ context }: ReadState): void {
+    if (context.join() === this.#asked?.context.join()) this.#confirmed = this.#asked;
+  }
+
+  /** Called before a message is sent. */
+  sending({ type, term }: Message): void {
+    if (type === "timeout-now") this.#transferTerm = term;
+  }
+
+  /** Called for each message of a peer. Returns true if the core must not get it. */
+  intercept(message: Message): boolean {
+    const { clock } = this.#ports.options;
+    switch (message.type) {
+      case "heartbeat":
+        this.#promisedAtMs = clock.now();
+        return false;
+      case "vote":
+      case "pre-vote":
+        return !message.transfer && clock.now() - this.#promisedAtMs < this.#promiseMs;
+      case "read-index":
+        return this.#answer(message);
+      default:
+        return false;
+    }
+  }
+
+  #answer({ from, context }: Message & { readonly type: "read-index" }): boolean {
+    const { core, links } = this.#ports;
+    const { id, term, confState } = core.status();
+    const index = from !== id && membersOf(confState).has(from) ? this.readIndex() : undefined;
+    if (index === undefined) return false;
+    links.send({ type: "read-index-response", from: id, to: from, term, index, context });
+    return true;
+  }
+
+  #ask(round: Omit<Round, "context">): void {
+    // Shorter than the contexts of `Reads`, so it equals none of them.
+    const context = new Uint8Array(Float64Array.of((this.#roundCount += 1)).buffer);
+    this.#asked = { ...round, context };
+    try {
+      this.#ports.core.readIndex(context);
+    } catch (error) {
+      if (!isRaftError(error)) throw error;
+    }
+  }
+}
