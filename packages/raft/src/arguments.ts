@@ -33,6 +33,13 @@ export function checkIds(name: string, ids: unknown): void {
   for (const id of ids) checkId(`each of ${name}`, id);
 }
 
+/** Checks a network address. */
+export function checkAddress(name: string, address: unknown): void {
+  const { host, port } = (address ?? {}) as Record<string, unknown>;
+  if (typeof host === "string" && Number.isInteger(port)) return;
+  throw invalidArgument(`${name} must be like { host: "10.0.0.1", port: 7000 }`);
+}
+
 /** Checks the last argument of a call. */
 export function checkCallOptions(options: unknown): void {
   checkType("options", options, "object");
@@ -51,7 +58,8 @@ export function copyBytes(name: string, bytes: unknown, least: number, most: num
   if (byteLength < least || byteLength > most) {
     throw invalidArgument(`${name} must have ${least} to ${most} bytes, not ${byteLength}`);
   }
-  return new Uint8Array(bytes);
+  // A Buffer stays a Buffer. Its own `slice` would not copy.
+  return Uint8Array.prototype.slice.call(bytes);
 }
 
 function wrongType(name: string, expected: string, value: unknown): RaftNodeError {

@@ -13,7 +13,12 @@ export {
   type PeerTransportOptions,
 } from "./network/peer-transport.ts";
 export { type AddressBook, createAddressBook } from "./network/address-book.ts";
-export { FORWARD_PROTOCOL, RAFT_PROTOCOL, SNAPSHOT_PROTOCOL } from "./network/connection.ts";
+export {
+  FORWARD_PROTOCOL,
+  MEMBERS_PROTOCOL,
+  RAFT_PROTOCOL,
+  SNAPSHOT_PROTOCOL,
+} from "./network/connection.ts";
 export { NO_NODE, nodeId } from "@waggle/raft-core";
 export {
   APPLY_QUEUE_BYTES_MAX_DEFAULT,

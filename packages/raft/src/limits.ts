@@ -201,3 +201,9 @@ export const SNAPSHOT_TIMEOUT_MS_DEFAULT = 600_000;
 
 /** Bytes of a backup that share a checksum. Part of the format: a longer block counts as damage. */
 export const BACKUP_BLOCK_BYTES_MAX = 1_048_576;
+
+/** Changes of members that a follower passes to the leader at a time, each on its own connection. Further ones wait. */
+export const FORWARDED_CHANGES_MAX = 3;
+
+/** Milliseconds for which a follower waits for the leader's answer to a change of members, which includes a catch-up. */
+export const FORWARDED_CHANGE_TIMEOUT_MS = 600_000;

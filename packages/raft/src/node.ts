@@ -103,7 +103,7 @@ export type LeaderWork = (tenure: Tenure) => unknown;
 export interface RaftNode<R = unknown> extends AsyncDisposable {
   readonly id: NodeId;
   /**
-   * Replicates data (at least one byte). Resolves after it was applied on this node. Only on the leader. Proposals of
+   * Replicates a copy of data (at least one byte). Resolves after it was applied on this node. Only on the leader. Proposals of
    * the same turn share one append.
    * @throws RaftNodeError `not-leader`, `overloaded`, `stopped`, `transfer-in-progress`, `leadership-lost`,
    * `stopped-in-flight`, `aborted`, `not-a-member`, `invalid-argument`; `outcome` tells whether the entry may still
@@ -113,7 +113,7 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
   /**
    * Like `propose`, on any member: waits for a leader and forwards the data to it. Resolves after it was applied on this
    * node, with this node's result. It is sent again only if the earlier attempt is certainly lost, so one call is applied
-   * at most once. Concurrent calls may be applied in any order. Do not modify the data afterwards.
+   * at most once. Concurrent calls may be applied in any order.
    * @throws RaftNodeError. `outcome` is `unknown` for `leadership-lost` and `stopped-in-flight`, and for `timeout` and
    * `aborted` while the data is with a leader. It is `refused` otherwise, and for `overloaded`, `stopped`, `not-a-member`
    * and `invalid-argument`. `place` is set only if the leader's answer arrived.
@@ -153,7 +153,8 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
    */
   outcomeOf(place: ProposalPlace, options?: ReadOptions): Promise<ProposalOutcome>;
   /**
-   * Takes over an inbound connection with protocol `raft/1`, `raft-snapshot/1` or `raft-forward/1`. Closes others.
+   * Takes over an inbound connection with protocol `raft/1`, `raft-snapshot/1`, `raft-forward/1` or `raft-members/1`.
+   * Closes others.
    * @param onSender - Gets the id that the other side names, before its first message is handled. Answers need a `dial` to
    * that id, also if this member has missed its addition.
    */
@@ -161,43 +162,56 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
   /**
    * Makes a node a voter. Resolves to the members after the change was applied here. The node first becomes a learner,
    * which does not affect the quorum, and then a voter, once a round of replication to it takes less than an election
-   * timeout. `context` is part of both changes and of the `members` events on every member. Only on the leader.
+   * timeout. `context` is part of both changes and of the `members` events on every member; default: empty.
+   *
+   * Like all changes of members, it works on any member (see `forwardMemberChanges`): a follower passes it to the leader,
+   * and rejects with `not-leader` if none takes it within 10 s. A call on the leader is never passed to the next one.
    *
    * After a failure or a change of leader, repeat the same call: it continues where it stopped, and resolves at once if
    * the node is a voter. After any rejection, the node may be a learner, which is harmless.
    * @throws RaftNodeError `not-caught-up`, `not-leader`, `timeout`, `unsupported-change`, `leadership-lost`, …
    */
-  addMember(id: NodeId, context: Uint8Array, options?: CallOptions): Promise<ConfState>;
+  addMember(id: NodeId, context?: Uint8Array, options?: CallOptions): Promise<ConfState>;
   /**
    * Adds a learner, which receives the log and has no vote. Resolves to the members after the change was applied here;
-   * at once if the node is a learner or voter. Only on the leader. The first half of `addMember`.
+   * at once if the node is a learner or voter. The first half of `addMember`.
    * @throws RaftNodeError `not-leader`, `timeout`, `unsupported-change`, `leadership-lost`, …
    */
-  addLearner(id: NodeId, context: Uint8Array, options?: CallOptions): Promise<ConfState>;
+  addLearner(id: NodeId, context?: Uint8Array, options?: CallOptions): Promise<ConfState>;
   /**
-   * Makes a learner a voter once it has caught up; resolves at once if it is a voter. Only on the leader. The second
+   * Makes a learner a voter once it has caught up; resolves at once if it is a voter. The second
    * half of `addMember`, for learners of an earlier leader.
    * @throws RaftNodeError `not-caught-up`, `unsupported-change` (not a member), `not-leader`, `leadership-lost`, …
    */
   promoteMember(id: NodeId, options?: CallOptions): Promise<ConfState>;
   /**
-   * Removes a member. Resolves to the members after the change was applied here; at once if it is not a member. Only on
-   * the leader. The removed member stops by itself as soon as it learns of the removal.
+   * Makes a voter a learner; resolves at once if it is one. A leader that is demoted steps down, and the others elect one
+   * after an election timeout. To avoid this pause, transfer leadership first.
+   * @throws RaftNodeError `quorum-at-risk` as for a removal, `unsupported-change` (not a member), `not-leader`, …
+   */
+  demoteMember(id: NodeId, options?: CallOptions): Promise<ConfState>;
+  /**
+   * Removes a member. Resolves to the members after the change was applied here; at once if it is not a member.
+   * The removed member stops by itself as soon as it learns of the removal.
    * @throws RaftNodeError `quorum-at-risk` if too few voters are alive, before or after the removal; `not-leader`, …
    */
   removeMember(id: NodeId, options?: CallOptions): Promise<ConfState>;
   /**
    * Replaces a voter, dead or alive. Resolves to the members after the change was applied here. The new node `by` first
    * becomes a learner, as in `addMember`. Then a single change makes it a voter and removes `old`. So the number of
-   * voters never changes, and after a failure the group has either the old voters or the new ones. Only on the leader.
+   * voters never changes, and after a failure the group has either the old voters or the new ones.
    *
    * After a failure or a change of leader, repeat the same call: it continues where it stopped, and resolves at once if
    * everything is done. A leader can replace itself: it steps down at the end, and the others elect a leader after an
-   * election timeout. To avoid this pause, transfer leadership first and make the call on the new leader.
+   * election timeout. To avoid this pause, transfer leadership first.
    * @throws RaftNodeError `not-caught-up`, `quorum-at-risk` if too few voters are alive, `unsupported-change` if `old`
    * is not a voter or `by` already is one, `not-leader`, `leadership-lost`, …
    */
-  replaceMember(old: NodeId, by: NewMember, options?: CallOptions): Promise<ConfState>;
+  replaceMember(
+    old: NodeId,
+    by: NewMember | Pick<NewMember, "id">,
+    options?: CallOptions,
+  ): Promise<ConfState>;
   /**
    * Transfers leadership to a voter; by default, to the one with the most complete log. Resolves to the new leader.
    * Meanwhile, the leader refuses new proposals (`transfer-in-progress`) and first completes those in flight.
@@ -208,7 +222,7 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
   /**
    * Stores a snapshot of all that this member has applied, unless it has one, and shortens the log. Resolves to its
    * position. Needs no leader.
-   * @throws RaftNodeError `overloaded` (the disk is full), `timeout`, `aborted`, `stopped`, `not-a-member`.
+   * @throws RaftNodeError `overloaded` (the disk is full), `timeout`, `aborted`, `stopped`, `not-a-member`; errors of the store.
    */
   snapshot(options?: ReadOptions): Promise<LogPosition>;
   /**

@@ -10,20 +10,19 @@ import type {
   StaleRead,
 } from "./node.ts";
 import type { ConfState, NodeId } from "@waggle/raft-core";
-import { invalidArgument, type ProposalPlace, RaftNodeError } from "./errors.ts";
+import { type ProposalPlace, RaftNodeError } from "./errors.ts";
 import type { PeerConnection } from "./network/connection.ts";
 import type { RaftNodeListener } from "./events.ts";
 import type { RaftStore } from "@waggle/raft-storage";
 import type { RaftTransport } from "./transport.ts";
 import type { Replica } from "./replica/replica.ts";
 import type { LogPosition } from "./recovery.ts";
-import { checkCallOptions } from "./arguments.ts";
+import { checkCallOptions, checkId, checkMethods, checkType, copyBytes } from "./arguments.ts";
 import { encodeBackup } from "./backup/format.ts";
 import { atMost } from "./clock.ts";
 import {
   FAREWELL_ELECTIONS,
   LEADER_TIMEOUT_MS_DEFAULT,
-  MEMBER_CONTEXT_BYTES_MAX,
   PROPOSAL_BYTES_MAX,
   READ_TIMEOUT_MS_DEFAULT,
   STOP_APPLY_MS,
@@ -32,14 +31,18 @@ import {
   STOP_TRANSFER_MS,
 } from "./limits.ts";
 import { LeaderWatch } from "./replica/leader-watch.ts";
-import { addLearner, promoteMember, removeMember } from "./replica/member-changes.ts";
+import { checkedCall, type MemberCall } from "./network/member-requests.ts";
+import { checkInteger } from "./options.ts";
+import { createMemberService } from "./replica/member-calls.ts";
+import { MemberForwarder } from "./replica/member-forwarder.ts";
 import { outcomeOf } from "./replica/outcome.ts";
 import { propose } from "./replica/propose.ts";
 import { wasRemoved, wasStopped } from "./replica/refusals.ts";
-import { replaceMember } from "./replica/replace-member.ts";
 import { checkCall } from "./replica/call.ts";
 import { openFreshSnapshot } from "./replica/snapshot-now.ts";
 import { hasSuccessor, transferLeadership } from "./replica/transfer.ts";
+
+const NO_CONTEXT: Uint8Array = new Uint8Array(0);
 
 /** Implements {@link RaftNode} with a {@link Replica}. */
 export class RaftNodeImpl implements RaftNode {
@@ -47,6 +50,7 @@ export class RaftNodeImpl implements RaftNode {
   readonly #store: RaftStore;
   readonly #transport: RaftTransport;
   readonly #leaderWatch: LeaderWatch;
+  readonly #forwarder: MemberForwarder;
   #stopping: Promise<void> | undefined;
 
   /** The node closes `store` and `transport` when it stops. */
@@ -55,6 +59,8 @@ export class RaftNodeImpl implements RaftNode {
     this.#store = store;
     this.#transport = transport;
     this.#leaderWatch = new LeaderWatch(replica);
+    this.#forwarder = new MemberForwarder(replica);
+    replica.inbound.serveMembers(createMemberService(replica));
     replica.events.subscribe((event) => {
       if (event.type === "failed") this.#stopping ??= this.#close("failed");
       if (event.type === "removed") this.#stopping ??= this.#leave();
@@ -79,30 +85,34 @@ export class RaftNodeImpl implements RaftNode {
 
   async propose(data: Uint8Array, options: CallOptions = {}): Promise<Applied> {
     this.#checkRunning();
-    checkProposal(data);
-    return propose(this.#replica, data, options.signal);
+    checkCallOptions(options);
+    return propose(this.#replica, copyProposal(data), options.signal);
   }
 
   async submit(data: Uint8Array, options: ReadOptions = {}): Promise<Applied> {
     this.#checkRunning();
-    checkProposal(data);
+    checkCallOptions(options);
     const { signal, timeoutMs = LEADER_TIMEOUT_MS_DEFAULT } = options;
     const deadlineMs = this.#replica.options.clock.now() + timeoutMs;
-    const applied = this.#replica.submissions.add(data, { deadlineMs, signal });
+    const applied = this.#replica.submissions.add(copyProposal(data), { deadlineMs, signal });
     this.#replica.schedule();
     return applied;
   }
 
-  waitForLeader(options: ReadOptions = {}): Promise<NodeId> {
+  async waitForLeader(options: ReadOptions = {}): Promise<NodeId> {
+    checkCallOptions(options);
     return this.#leaderWatch.waitForLeader(options);
   }
 
-  whileLeader(work: LeaderWork, options: CallOptions = {}): Promise<void> {
+  async whileLeader(work: LeaderWork, options: CallOptions = {}): Promise<void> {
+    checkType("work", work, "function");
+    checkCallOptions(options);
     return this.#leaderWatch.whileLeader(work, options);
   }
 
   async read(options: ReadOptions = {}): Promise<number> {
     this.#checkRunning();
+    checkCallOptions(options);
     const { signal, timeoutMs = READ_TIMEOUT_MS_DEFAULT } = options;
     const deadlineMs = this.#replica.options.clock.now() + timeoutMs;
     const done = this.#replica.reads.add({ deadlineMs, signal });
@@ -122,6 +132,10 @@ export class RaftNodeImpl implements RaftNode {
   }
 
   async outcomeOf(place: ProposalPlace, options: ReadOptions = {}): Promise<ProposalOutcome> {
+    checkType("place", place, "object");
+    checkInteger("place.index", place.index, 0);
+    checkInteger("place.term", place.term, 0);
+    checkCallOptions(options);
     const { clock } = this.#replica.options;
     const deadlineMs = clock.now() + (options.timeoutMs ?? READ_TIMEOUT_MS_DEFAULT);
     return outcomeOf(this.#replica, place, async () => {
@@ -132,38 +146,52 @@ export class RaftNodeImpl implements RaftNode {
   }
 
   accept(connection: PeerConnection, onSender?: (id: NodeId) => void): void {
+    checkMethods("connection", connection, ["destroy"]);
+    if (onSender !== undefined) checkType("onSender", onSender, "function");
     this.#replica.inbound.accept(connection, onSender);
   }
 
-  async addMember(id: NodeId, context: Uint8Array, options: CallOptions = {}): Promise<ConfState> {
-    await this.addLearner(id, context, options);
-    return promoteMember(this.#replica, { id, context }, options);
+  addMember(
+    id: NodeId,
+    context: Uint8Array = NO_CONTEXT,
+    options?: CallOptions,
+  ): Promise<ConfState> {
+    return this.#change({ type: "add", id, context }, options);
   }
 
-  async addLearner(id: NodeId, context: Uint8Array, options: CallOptions = {}): Promise<ConfState> {
-    this.#checkRunning();
-    checkContext(context);
-    return addLearner(this.#replica, { id, context }, options);
+  addLearner(
+    id: NodeId,
+    context: Uint8Array = NO_CONTEXT,
+    options?: CallOptions,
+  ): Promise<ConfState> {
+    return this.#change({ type: "add-learner", id, context }, options);
   }
 
-  async promoteMember(id: NodeId, options: CallOptions = {}): Promise<ConfState> {
-    this.#checkRunning();
-    return promoteMember(this.#replica, { id, context: new Uint8Array(0) }, options);
+  promoteMember(id: NodeId, options?: CallOptions): Promise<ConfState> {
+    return this.#change({ type: "promote", id, context: NO_CONTEXT }, options);
   }
 
-  async removeMember(id: NodeId, options: CallOptions = {}): Promise<ConfState> {
-    this.#checkRunning();
-    return removeMember(this.#replica, id, options);
+  demoteMember(id: NodeId, options?: CallOptions): Promise<ConfState> {
+    return this.#change({ type: "demote", id, context: NO_CONTEXT }, options);
   }
 
-  async replaceMember(old: NodeId, by: NewMember, options: CallOptions = {}): Promise<ConfState> {
-    this.#checkRunning();
-    checkContext(by.context);
-    return replaceMember(this.#replica, old, { ...by, ...options });
+  removeMember(id: NodeId, options?: CallOptions): Promise<ConfState> {
+    return this.#change({ type: "remove", id, context: NO_CONTEXT }, options);
+  }
+
+  async replaceMember(
+    old: NodeId,
+    by: Pick<NewMember, "id"> & Partial<NewMember>,
+    options?: CallOptions,
+  ): Promise<ConfState> {
+    checkType("the new member, { id },", by, "object");
+    const { id, context = NO_CONTEXT } = by;
+    return this.#change({ type: "replace", old, id, context }, options);
   }
 
   async transferLeadership(to?: NodeId): Promise<NodeId> {
     this.#checkRunning();
+    if (to !== undefined) checkId("to", to);
     const { electionTicks, tickMs } = this.#replica.options;
     return transferLeadership(this.#replica, to, 2 * electionTicks * tickMs);
   }
@@ -225,6 +253,7 @@ export class RaftNodeImpl implements RaftNode {
   }
 
   subscribe(listener: RaftNodeListener): () => void {
+    checkType("listener", listener, "function");
     return this.#replica.events.subscribe(listener);
   }
 
@@ -235,6 +264,12 @@ export class RaftNodeImpl implements RaftNode {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
+  }
+
+  async #change(call: MemberCall, options: CallOptions = {}): Promise<ConfState> {
+    this.#checkRunning();
+    checkCallOptions(options);
+    return this.#forwarder.run(checkedCall(call), options);
   }
 
   async #stop(): Promise<void> {
@@ -311,14 +346,6 @@ export class RaftNodeImpl implements RaftNode {
   }
 }
 
-function checkProposal({ byteLength }: Uint8Array): void {
-  if (byteLength > 0 && byteLength <= PROPOSAL_BYTES_MAX) return;
-  throw invalidArgument(`a proposal must have 1 to ${PROPOSAL_BYTES_MAX} bytes, not ${byteLength}`);
-}
-
-function checkContext({ byteLength }: Uint8Array): void {
-  if (byteLength <= MEMBER_CONTEXT_BYTES_MAX) return;
-  throw invalidArgument(
-    `the context has ${byteLength} bytes; the limit is ${MEMBER_CONTEXT_BYTES_MAX}`,
-  );
+function copyProposal(data: Uint8Array): Uint8Array {
+  return copyBytes("a proposal", data, 1, PROPOSAL_BYTES_MAX);
 }

@@ -16,7 +16,7 @@ export async function addMembers(
     for (const { name, state } of gossip.members()) {
       const id = nodeId(Number(name));
       if (state !== "alive" || node.status().core.confState.voters.includes(id)) continue;
-      await node.addMember(id, new Uint8Array(0), { signal }).then(
+      await node.addMember(id, undefined, { signal }).then(
         () => console.log(`added member ${id}`),
         (error: unknown) => console.log(`member ${id} is not added yet: ${String(error)}`),
       );

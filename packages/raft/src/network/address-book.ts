@@ -1,5 +1,6 @@
 import { type NodeId, nodeId } from "@waggle/raft-core";
 import type { Address } from "@waggle/transport";
+import { checkAddress, checkId, checkType } from "../arguments.ts";
 import { ADDRESSES_MAX } from "../limits.ts";
 
 /** The addresses of members, as one member knows them. Pass it to `createPeerTransport`. */
@@ -22,8 +23,13 @@ export function createAddressBook(
   id: NodeId,
   known: Readonly<Record<number, Address>> = {},
 ): AddressBook {
+  checkId("id", id);
+  checkType("the known addresses", known, "object");
   const addresses = new Map<number, Address>();
-  const set = (member: number, { host, port }: Address): void => {
+  const set = (member: number, address: Address): void => {
+    checkId("the id of an address", member);
+    checkAddress(`the address of member ${member}`, address);
+    const { host, port } = address;
     addresses.delete(member);
     addresses.set(nodeId(member), { host, port });
     for (const oldest of addresses.keys()) {

@@ -1,7 +1,7 @@
 import type { NodeId } from "@waggle/raft-core";
-import type { Address, Transport } from "@waggle/transport";
+import type { Address, DialOptions } from "@waggle/transport";
 import type { Clock } from "../clock.ts";
-import type { AddressBook } from "./address-book.ts";
+import { type AddressBook, createAddressBook } from "./address-book.ts";
 import type { PeerConnection } from "./connection.ts";
 import { orAborted } from "../internal/or-aborted.ts";
 import { ADDRESSES_MAX, DIAL_TIMEOUT_MS } from "../limits.ts";
@@ -11,42 +11,59 @@ import { malformed } from "./frames.ts";
 export const ADDRESS_PROTOCOL = "raft-addresses/1";
 
 interface Page {
-  readonly from: number;
+  readonly from: NodeId;
   readonly to: number;
   readonly addresses: readonly (readonly [id: number, address: Address])[];
 }
 
+/** What an {@link AddressExchange} needs from its transport. */
+export interface ExchangePorts {
+  readonly dial: (peer: NodeId, address: Address, options: DialOptions) => Promise<PeerConnection>;
+  readonly clock: Clock;
+  /** Called when the book may have changed. */
+  readonly onReceived: () => void;
+}
+
 /**
  * Exchanges address books with other members. What a member says about itself replaces its entry. What it says about others
- * may be old, so it only fills gaps.
+ * may be old, so it only fills gaps, and is tried when an entry fails.
  */
 export class AddressExchange {
   readonly #book: AddressBook;
-  readonly #transport: Pick<Transport, "dial">;
-  readonly #clock: Clock;
+  /** Reported addresses that differ from those in the book. */
+  readonly #hearsay: AddressBook;
+  readonly #ports: ExchangePorts;
   /** To end each running exchange. */
   readonly #running = new Set<AbortController>();
-  readonly #dialled = new Set<NodeId>();
+  readonly #dialled = new Set<string>();
   #isClosed = false;
 
-  constructor(book: AddressBook, transport: Pick<Transport, "dial">, clock: Clock) {
+  constructor(book: AddressBook, ports: ExchangePorts) {
     this.#book = book;
-    this.#transport = transport;
-    this.#clock = clock;
+    this.#hearsay = createAddressBook(book.id);
+    this.#ports = ports;
   }
 
   /** Starts an exchange with each member in the book, or only with one. */
   start(only?: NodeId): void {
     for (const [peer, address] of this.#book.entries()) {
-      if (peer === this.#book.id || peer !== (only ?? peer) || this.#dialled.has(peer)) continue;
-      this.#dialled.add(peer);
-      const dial = (signal: AbortSignal): Promise<PeerConnection> =>
-        this.#transport.dial(address, { protocol: ADDRESS_PROTOCOL, signal });
-      void this.#run(dial, async (connection) => {
-        await this.#send(connection, peer);
-        await this.#receive(connection);
-      }).then(() => this.#dialled.delete(peer));
+      if (peer !== this.#book.id && peer === (only ?? peer)) this.#dial(peer, address);
     }
+  }
+
+  /** Takes an address that may be old. */
+  suggest(id: number, address: Address): void {
+    if (id === this.#book.id) return;
+    const known = this.#book.get(id);
+    if (known === undefined) this.#book.set(id, address);
+    else if (known.host !== address.host || known.port !== address.port)
+      this.#hearsay.set(id, address);
+  }
+
+  /** Looks for a member at the other address that was reported, if any. If it is there, its answer corrects the book. */
+  search(peer: NodeId): void {
+    const address = this.#hearsay.get(peer);
+    if (address !== undefined) this.#dial(peer, address);
   }
 
   accept(connection: PeerConnection): void {
@@ -61,6 +78,18 @@ export class AddressExchange {
     for (const controller of this.#running) controller.abort();
   }
 
+  #dial(peer: NodeId, address: Address): void {
+    const key = `${peer} ${address.host} ${address.port}`;
+    if (this.#dialled.has(key)) return;
+    this.#dialled.add(key);
+    const dial = (signal: AbortSignal): Promise<PeerConnection> =>
+      this.#ports.dial(peer, address, { protocol: ADDRESS_PROTOCOL, signal });
+    void this.#run(dial, async (connection) => {
+      await this.#send(connection, peer);
+      await this.#receive(connection);
+    }).then(() => this.#dialled.delete(key));
+  }
+
   async #run(
     open: (signal: AbortSignal) => Promise<PeerConnection>,
     talk: (connection: PeerConnection) => Promise<unknown>,
@@ -68,7 +97,7 @@ export class AddressExchange {
     const controller = new AbortController();
     const { signal } = controller;
     if (this.#isClosed) controller.abort();
-    const cancel = this.#clock.setTimer(DIAL_TIMEOUT_MS, () => controller.abort());
+    const cancel = this.#ports.clock.setTimer(DIAL_TIMEOUT_MS, () => controller.abort());
     this.#running.add(controller);
     let connection: PeerConnection | undefined;
     try {
@@ -94,9 +123,12 @@ export class AddressExchange {
     for await (const frame of connection.frames) {
       const { from, to, addresses } = JSON.parse(new TextDecoder().decode(frame)) as Page;
       if (to !== book.id || addresses.length > ADDRESSES_MAX || !addresses.every(isEntry)) break;
+      connection.checkMember?.(from);
       for (const [id, address] of addresses) {
-        if (id !== book.id && (id === from || book.get(id) === undefined)) book.set(id, address);
+        if (id === from && id !== book.id) book.set(id, address);
+        else this.suggest(id, address);
       }
+      this.#ports.onReceived();
       return from;
     }
     throw malformed("expected addresses for this member");

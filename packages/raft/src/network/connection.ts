@@ -1,3 +1,5 @@
+import type { NodeId } from "@waggle/raft-core";
+
 /** An ordered, reliable stream of frames between two authenticated members. Connections of `@waggle/transport` fit. */
 export interface PeerConnection {
   readonly protocol: string;
@@ -11,6 +13,11 @@ export interface PeerConnection {
   destroy(): void;
   /** Resolves when the connection is closed. Never rejects. */
   readonly closed: Promise<unknown>;
+  /**
+   * Throws unless the other side has proved to be this member. Called for an inbound connection, with the id that it
+   * names. Must not be async. Default: it is believed.
+   */
+  checkMember?(id: NodeId): undefined;
 }
 
 /** The protocol for messages between members: a hello frame, then frames with length-prefixed raftpb messages. */
@@ -21,3 +28,6 @@ export const SNAPSHOT_PROTOCOL = "raft-snapshot/1";
 
 /** The protocol that carries proposals of `submit` to the leader. */
 export const FORWARD_PROTOCOL = "raft-forward/1";
+
+/** The protocol that carries a change of members to the leader. */
+export const MEMBERS_PROTOCOL = "raft-members/1";

@@ -2,10 +2,16 @@ import type { Message, NodeId } from "@waggle/raft-core";
 import type { PeerConnection } from "./connection.ts";
 import type { ResolvedOptions } from "../options.ts";
 import { INBOUND_CONNECTIONS_MAX, INBOUND_CONNECTIONS_PER_PEER_MAX } from "../limits.ts";
-import { FORWARD_PROTOCOL, RAFT_PROTOCOL, SNAPSHOT_PROTOCOL } from "./connection.ts";
+import {
+  FORWARD_PROTOCOL,
+  MEMBERS_PROTOCOL,
+  RAFT_PROTOCOL,
+  SNAPSHOT_PROTOCOL,
+} from "./connection.ts";
 import { type Offer, serveForwarding } from "./forwarding.ts";
 import { decodeHello, decodeMessages, encodeVerdict, protocolError } from "./frames.ts";
 import type { Hello, Verdict } from "./frames.ts";
+import { type MemberService, serveMemberRequest } from "./member-requests.ts";
 import { firstFrame } from "./peer-link.ts";
 import { SnapshotReceiver, type SnapshotReceiverPorts } from "./snapshot-receiver.ts";
 
@@ -47,6 +53,7 @@ export class Inbound {
   readonly #messagePeers = new Set<MessagePeer>();
   readonly #receiver: SnapshotReceiver;
   #closed = false;
+  #memberService: MemberService | undefined;
 
   constructor(ports: InboundPorts) {
     this.#ports = ports;
@@ -61,6 +68,11 @@ export class Inbound {
     }
     this.#connections.set(connection, undefined);
     void this.#serve(connection, onSender).finally(() => this.#connections.delete(connection));
+  }
+
+  /** From now on, changes of members that peers pass on go to this service. */
+  serveMembers(service: MemberService): void {
+    this.#memberService = service;
   }
 
   /** Sends verdicts to peers that are no longer members. Called after a membership change. */
@@ -80,6 +92,7 @@ export class Inbound {
       const first = await firstFrame(connection, frames, this.#ports.options.clock);
       if (first.done !== true) {
         const hello = decodeHello(first.value);
+        this.#checkMember(connection, hello.from);
         this.#makeRoom(connection, hello.from);
         if (this.#ports.options.formerIds.includes(hello.to)) {
           await this.#dismiss(connection, hello.from);
@@ -93,6 +106,15 @@ export class Inbound {
     } catch (error) {
       this.#ports.options.logger.debug("an inbound connection failed", { error });
       connection.destroy();
+    }
+  }
+
+  #checkMember(connection: PeerConnection, from: NodeId): void {
+    try {
+      connection.checkMember?.(from);
+    } catch (error) {
+      this.#ports.options.logger.warn("refused a peer that is not the member it names", { error });
+      throw error;
     }
   }
 
@@ -137,6 +159,17 @@ export class Inbound {
           else onAnswer("not-leader");
         });
         return;
+      case MEMBERS_PROTOCOL: {
+        // A removed member has no say.
+        if (this.#memberService === undefined || this.#ports.verdictOn(from) !== undefined) return;
+        const { clock } = this.#ports.options;
+        await serveMemberRequest(
+          connection,
+          () => firstFrame(connection, frames, clock),
+          this.#memberService,
+        );
+        return;
+      }
       default:
         throw protocolError(`unknown protocol ${connection.protocol}`);
     }

@@ -1,10 +1,14 @@
-import type { Address, Listener, Transport } from "@waggle/transport";
+import type { Address, Connection, DialOptions, Listener, Transport } from "@waggle/transport";
 import type { NodeId } from "@waggle/raft-core";
 import type { RaftTransport } from "../transport.ts";
 import type { AddressBook } from "./address-book.ts";
+import type { PeerConnection } from "./connection.ts";
+import { checkAddress, checkMethods, checkType } from "../arguments.ts";
 import { type Clock, systemClock } from "../clock.ts";
 import { invalidArgument, RaftNodeError } from "../errors.ts";
 import { ADDRESS_PROTOCOL, AddressExchange } from "./address-exchange.ts";
+import { AddressFile } from "./address-file.ts";
+import { certified } from "./certified.ts";
 
 /** Options of {@link createPeerTransport}. */
 export interface PeerTransportOptions {
@@ -17,12 +21,22 @@ export interface PeerTransportOptions {
    * if the address is unknown; then the peer counts as unreachable.
    */
   readonly resolve: (peer: NodeId) => Address | undefined | Promise<Address | undefined>;
+  /**
+   * For a TLS transport: returns the DNS name that the certificate of a member must have, such as `member-2`. Both sides
+   * of each connection check it. Default: whoever the transport admits can act as any member.
+   */
+  readonly certificateName?: ((id: NodeId) => string) | undefined;
 }
 
 /** Options of {@link createPeerTransport} for members that tell each other their addresses. */
 export interface BookTransportOptions extends Omit<PeerTransportOptions, "resolve"> {
   /** The transport adds the addresses that it learns. */
   readonly addresses: AddressBook;
+  /**
+   * A file that keeps the book, so that a restart needs no addresses. It may be in the directory of the log. At the start,
+   * it fills the gaps of the book. Default: none.
+   */
+  readonly addressFile?: string | undefined;
   /** Default: the system clock. */
   readonly clock?: Clock | undefined;
 }
@@ -37,7 +51,12 @@ export interface PeerTransport extends RaftTransport {
 export function createPeerTransport(
   options: PeerTransportOptions | BookTransportOptions,
 ): PeerTransport {
+  checkType("options", options, "object");
+  checkMethods("transport", options.transport, ["dial", "listen"]);
+  checkAddress("listen", options.listen);
+  checkType("certificateName", options.certificateName ?? String, "function");
   if (!("resolve" in options)) return createBookTransport(options);
+  checkType("resolve", options.resolve, "function");
   let listener: Listener | undefined;
   return {
     get address() {
@@ -48,10 +67,13 @@ export function createPeerTransport(
       if (address === undefined) {
         throw new RaftNodeError("unreachable", `no address is known for node ${peer}`);
       }
-      return options.transport.dial(address, { protocol, signal });
+      return dialMember(options, peer, address, { protocol, signal });
     },
     async listen(onConnection) {
-      listener = await options.transport.listen({ address: options.listen, onConnection });
+      listener = await options.transport.listen({
+        address: options.listen,
+        onConnection: (connection) => onConnection(bound(options, connection)),
+      });
     },
     async close() {
       const open = listener;
@@ -61,14 +83,48 @@ export function createPeerTransport(
   };
 }
 
+type Connecting = Pick<PeerTransportOptions, "transport" | "certificateName">;
+
+function bound({ certificateName }: Connecting, connection: Connection): PeerConnection {
+  return certificateName === undefined ? connection : certified(connection, certificateName);
+}
+
+async function dialMember(
+  options: Connecting,
+  peer: NodeId,
+  address: Address,
+  call: DialOptions,
+): Promise<PeerConnection> {
+  const connection = bound(options, await options.transport.dial(address, call));
+  try {
+    connection.checkMember?.(peer);
+    return connection;
+  } catch (error) {
+    connection.destroy();
+    throw error;
+  }
+}
+
 /**
  * Exchanges books with all known members at the start and when an address is missing, and with each member that is dialled.
  * A member that has moved hears no leader, so it dials the others.
  */
 function createBookTransport(options: BookTransportOptions): PeerTransport {
-  const { transport, listen, addresses: book, clock = systemClock } = options;
-  const exchange = new AddressExchange(book, transport, clock);
-  const inner = createPeerTransport({ transport, listen, resolve: book.get });
+  const { listen, addresses: book, addressFile, clock = systemClock } = options;
+  checkMethods("addresses", book, ["get", "set", "entries"]);
+  checkMethods("clock", clock, ["setTimer"]);
+  checkType("addressFile", addressFile ?? "", "string");
+  const file = addressFile === undefined ? undefined : new AddressFile(addressFile, book);
+  const exchange = new AddressExchange(book, {
+    dial: (...call) => dialMember(options, ...call),
+    clock,
+    onReceived: () => {
+      file?.save().catch((error: unknown) => {
+        process.emitWarning(`could not store the addresses of Raft members: ${String(error)}`);
+      });
+    },
+  });
+  const inner = createPeerTransport({ ...options, resolve: book.get });
   /** The owner's entry, if it came from the listener. It ends with that. */
   let listened: Address | undefined;
   return {
@@ -77,7 +133,10 @@ function createBookTransport(options: BookTransportOptions): PeerTransport {
     },
     async dial(peer, ...rest) {
       if (book.get(peer) === undefined) exchange.start();
-      const connection = await inner.dial(peer, ...rest);
+      const connection = await inner.dial(peer, ...rest).catch((error: unknown) => {
+        exchange.search(peer);
+        throw error;
+      });
       exchange.start(peer);
       return connection;
     },
@@ -86,6 +145,8 @@ function createBookTransport(options: BookTransportOptions): PeerTransport {
         const message = `nobody can dial ${listen.host}; add the address of member ${book.id} to its own book`;
         throw invalidArgument(message);
       }
+      await file?.load((id, address) => exchange.suggest(id, address));
+      await file?.save();
       await inner.listen?.((connection) => {
         if (connection.protocol === ADDRESS_PROTOCOL) exchange.accept(connection);
         else onConnection(connection);
@@ -100,6 +161,7 @@ function createBookTransport(options: BookTransportOptions): PeerTransport {
       exchange.close();
       if (book.get(book.id) === listened) book.delete(book.id);
       await inner.close?.();
+      await file?.save();
     },
   };
 }

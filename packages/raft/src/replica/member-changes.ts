@@ -55,17 +55,36 @@ export async function removeMember(
   return changeMembers(replica, options, (confState) => {
     const isVoter = confState.voters.includes(id);
     if (!isVoter && !confState.learners.includes(id)) return undefined;
-    if (isVoter) {
-      const remaining = confState.voters.filter((voter) => voter !== id);
-      if (remaining.length === 0) {
-        throw new RaftNodeError("quorum-at-risk", "the last voter cannot be removed");
-      }
-      checkQuorum(replica, remaining, `without node ${id}`);
-      // The member still counts in the vote on its own removal.
-      checkQuorum(replica, confState.voters, "now");
-    }
+    if (isVoter) checkQuorumWithout(replica, id, "removed");
     return { changes: [{ type: "remove", node: id }], context: new Uint8Array(0) };
   });
+}
+
+/** Makes a voter a learner, unless the remaining voters would have no quorum. */
+export async function demoteMember(
+  replica: Replica,
+  id: NodeId,
+  options: CallOptions,
+): Promise<ConfState> {
+  return changeMembers(replica, options, ({ voters, learners }) => {
+    if (learners.includes(id)) return undefined;
+    if (!voters.includes(id)) {
+      throw new RaftNodeError("unsupported-change", `node ${id} is not a member`);
+    }
+    checkQuorumWithout(replica, id, "demoted");
+    return { changes: [{ type: "add-learner", node: id }], context: new Uint8Array(0) };
+  });
+}
+
+function checkQuorumWithout(replica: Replica, id: NodeId, fate: "removed" | "demoted"): void {
+  const { voters } = replica.confState;
+  const remaining = voters.filter((voter) => voter !== id);
+  if (remaining.length === 0) {
+    throw new RaftNodeError("quorum-at-risk", `the last voter cannot be ${fate}`);
+  }
+  checkQuorum(replica, remaining, `without node ${id}`);
+  // The member still counts in the vote on this change.
+  checkQuorum(replica, voters, "now");
 }
 
 /**
@@ -146,7 +165,8 @@ function isJoint({ votersOutgoing }: ConfState): boolean {
   return votersOutgoing.length > 0;
 }
 
-function abortedInFlight(cause: unknown): RaftNodeError {
+/** The error of a change that the caller aborted after it was handed on. */
+export function abortedInFlight(cause: unknown): RaftNodeError {
   const message = "the caller aborted the change; it may still take effect";
   return new RaftNodeError("aborted", message, { outcome: "unknown", cause });
 }

@@ -8,7 +8,9 @@ const REPLAY = "npm run soak -- --only replica --replay";
 /** What must have happened over all seeds, so that no part of the simulation dies unnoticed. */
 const EXPECTED_COVERAGE = [
   ...profileNames.map((name) => `profile: ${name}`),
+  "a backup was restored",
   "a change was made",
+  "a member was demoted",
   "a member was replaced",
   "a removed member has ended",
   "a session expired",

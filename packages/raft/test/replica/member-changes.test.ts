@@ -53,7 +53,10 @@ describe("membership changes", () => {
   });
 
   it("refuse a removal without a quorum of the present members, and on a follower", async () => {
-    await using cluster = await Cluster.start([1, 2], { core: { checkQuorum: false } });
+    await using cluster = await Cluster.start([1, 2], {
+      core: { checkQuorum: false },
+      forwardMemberChanges: false,
+    });
     const { node } = await cluster.elect();
     const other = nodeId(3 - node.id);
     const leader = node.id;
@@ -78,8 +81,8 @@ describe("membership changes", () => {
     expect(node.status().core.confState.voters).toEqual([1, 2, 3]);
   });
 
-  it("are refused on a follower, even if they would change nothing", async () => {
-    await using cluster = await Cluster.start([1, 2, 3]);
+  it("are refused on a follower that does not forward, even if they would change nothing", async () => {
+    await using cluster = await Cluster.start([1, 2, 3], { forwardMemberChanges: false });
     const leader = (await cluster.elect()).node.id;
     const { node } = cluster.get([1, 2, 3].find((id) => id !== leader)!);
     const calls = [

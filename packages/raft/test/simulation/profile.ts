@@ -33,6 +33,7 @@ export interface Profile {
   readonly diskStallMs: number;
   /** The longest that a batch takes to be applied. */
   readonly applyMs: number;
+  readonly readMode: "quorum" | "lease";
   readonly limits: Partial<RaftNodeLimits>;
 }
 
@@ -52,18 +53,33 @@ export const troubles = [
   "remove",
   "replace",
   "transfer",
+  "demote",
+  "promote",
+  "snapshot",
+  "backup",
+  "freeze",
 ] as const;
 
 export type Trouble = (typeof troubles)[number];
 
 const weightsOf: Readonly<Record<ProfileName, Partial<Record<Trouble, number>>>> = {
-  calm: { transfer: 1 },
+  calm: { transfer: 1, backup: 1 },
   crashes: { crash: 4, transfer: 1 },
-  "power cuts": { power: 4, "power of all": 1 },
-  partitions: { isolate: 3, "one way": 3, heal: 3 },
+  "power cuts": { power: 4, "power of all": 1, snapshot: 2 },
+  partitions: { isolate: 3, "one way": 3, heal: 3, freeze: 2, transfer: 1, backup: 1 },
   "slow disks": { "slow disk": 3, "stall disk": 2, transfer: 1 },
   "broken disks": { "sync fails": 3, "disk full": 2, power: 1 },
-  churn: { add: 3, remove: 3, replace: 3, transfer: 1, crash: 1, isolate: 1, heal: 2 },
+  churn: {
+    add: 3,
+    remove: 3,
+    replace: 3,
+    demote: 2,
+    promote: 2,
+    transfer: 1,
+    crash: 1,
+    isolate: 1,
+    heal: 2,
+  },
   snapshots: {
     crash: 2,
     power: 1,
@@ -73,8 +89,9 @@ const weightsOf: Readonly<Record<ProfileName, Partial<Record<Trouble, number>>>>
     add: 1,
     remove: 1,
     replace: 1,
+    backup: 1,
   },
-  "slow state machines": { crash: 2, transfer: 1, isolate: 1, heal: 1 },
+  "slow state machines": { crash: 2, transfer: 1, isolate: 1, heal: 1, backup: 2 },
   everything: Object.fromEntries(troubles.map((trouble) => [trouble, 2])),
 };
 
@@ -96,5 +113,6 @@ export function drawProfile(seed: number, random: Random): Profile {
     diskStallMs: 500 + random.integer(2_000),
     applyMs: name === "slow state machines" || random.chance(0.1) ? random.range(5, 400) : 0,
     limits: random.chance(0.2) ? { pendingProposalsMax: 2, applyQueueEntriesMax: 3 } : {},
+    readMode: random.chance(0.4) ? "lease" : "quorum",
   };
 }

@@ -262,6 +262,7 @@ export async function runReplicaSeed(seed: number): Promise<ReplicaOutcome> {
       new KeyValueMachine(async () => {
         if (profile.applyMs > 0) await sleep(delays.range(0, profile.applyMs));
       }),
+    core: { readMode: profile.readMode },
     diskStallMs: profile.diskStallMs,
     limits: profile.limits,
     logger: () => countingLogger(warnings),

@@ -1,11 +1,13 @@
 import type { ClientParts } from "./clients.ts";
 import type { KeyValueMachine } from "./key-value-machine.ts";
 import type { Profile, Trouble } from "./profile.ts";
-import type { NodeId } from "../../src/index.ts";
+import type { NodeId, RaftNode } from "../../src/index.ts";
 import type { Random } from "@waggle/simkit";
 import type { TestCluster, TestMember } from "../../src/testing/index.ts";
 import type { VfsOperation } from "@waggle/raft-storage/testing";
+import { isRaftStoreError } from "@waggle/raft-storage";
 import { isRaftNodeError, nodeId } from "../../src/index.ts";
+import { checkBackup } from "./backups.ts";
 import { troubles } from "./profile.ts";
 
 const MEMBERS_MAX = 6;
@@ -104,11 +106,23 @@ export class Troublemaker {
       case "disk full":
         this.#troubleDisk(trouble, member);
         return;
+      case "freeze":
+        member.freeze();
+        void this.#parts.sleep(this.#random.range(50, 2_000)).then(() => member.thaw());
+        return;
+      case "snapshot":
+        this.#watchStore(member.node.snapshot());
+        return;
+      case "backup":
+        this.#watchStore(checkBackup(member.node, this.#parts));
+        return;
+      case "demote":
+      case "promote":
       case "add":
       case "remove":
       case "replace":
       case "transfer":
-        this.#change(trouble);
+        this.#change(trouble, member.node);
     }
   }
 
@@ -133,27 +147,31 @@ export class Troublemaker {
     });
   }
 
-  #change(trouble: "add" | "remove" | "replace" | "transfer"): void {
+  #change(trouble: Trouble, anyNode: RaftNode): void {
     const leader = this.#cluster.leader;
     if (leader === undefined) return;
-    const { voters } = leader.node.status().core.confState;
+    const { voters, learners } = leader.node.status().core.confState;
     const random = this.#random;
+    const node = random.chance(0.5) ? leader.node : anyNode;
     if (trouble === "transfer") this.#watch(leader.node.transferLeadership(random.pick(voters)));
+    else if (trouble === "demote")
+      this.#watch(node.demoteMember(random.pick(voters)), "a member was demoted");
+    else if (trouble === "promote") this.#watch(node.promoteMember(learners[0] ?? leader.id));
     else if (trouble === "remove") {
       if (voters.length < 2) return;
       const id = random.pick(voters);
       // Whatever comes of it: an id that may be gone is not started again.
       this.removed.add(id);
-      this.#watch(leader.node.removeMember(id));
+      this.#watch(node.removeMember(id));
     } else if (this.#cluster.members.length - this.removed.size < MEMBERS_MAX) {
       const old = trouble === "replace" ? random.pick(voters) : undefined;
       if (old !== undefined) this.removed.add(old);
-      this.#watch(this.#join(leader, old));
+      this.#watch(this.#join(node, old));
     }
   }
 
   /** A new member, in the place of an old one or beside the others. */
-  async #join({ node }: TestMember<KeyValueMachine>, old: NodeId | undefined): Promise<void> {
+  async #join(node: RaftNode, old: NodeId | undefined): Promise<void> {
     const id = nodeId((this.#newestId += 1));
     const context = new Uint8Array(0);
     try {
@@ -167,10 +185,18 @@ export class Troublemaker {
     this.#parts.count(old === undefined ? "a member was added" : "a member was replaced");
   }
 
-  #watch(call: Promise<unknown>): void {
+  /** For calls that pass on errors of the disk. */
+  #watchStore(call: Promise<unknown>): void {
+    const ended = call.catch((error: unknown) => {
+      if (!isRaftStoreError(error)) throw error;
+    });
+    this.#watch(ended, "a snapshot was requested");
+  }
+
+  #watch(call: Promise<unknown>, success = "a change was made"): void {
     const watched = call.then(
       () => {
-        this.#parts.count("a change was made");
+        this.#parts.count(success);
       },
       (error: unknown) => {
         if (!isRaftNodeError(error)) this.#parts.fail(error);

@@ -1,0 +1,48 @@
+import type { ConfState } from "@waggle/raft-core";
+import type { MemberCall, MemberService } from "../network/member-requests.ts";
+import type { CallOptions } from "../node.ts";
+import type { Replica } from "./replica.ts";
+import { RaftNodeError } from "../errors.ts";
+import { isCode } from "../internal/is-code.ts";
+import { addLearner, demoteMember, promoteMember, removeMember } from "./member-changes.ts";
+import { replaceMember } from "./replace-member.ts";
+
+/** Runs a call on this node, which must be the leader. */
+export async function runMemberCall(
+  replica: Replica,
+  call: MemberCall,
+  options: CallOptions,
+): Promise<ConfState> {
+  switch (call.type) {
+    case "add":
+      await addLearner(replica, call, options);
+      return promoteMember(replica, call, options);
+    case "add-learner":
+      return addLearner(replica, call, options);
+    case "promote":
+      return promoteMember(replica, call, options);
+    case "demote":
+      return demoteMember(replica, call.id, options);
+    case "remove":
+      return removeMember(replica, call.id, options);
+    case "replace":
+      return replaceMember(replica, call.old, { ...call, signal: options.signal });
+    default:
+      throw new RaftNodeError("unsupported-change", "the leader's release lacks this change");
+  }
+}
+
+/** Takes the calls that other members pass on. */
+export function createMemberService(replica: Replica): MemberService {
+  const notLeader = (): RaftNodeError => new RaftNodeError("not-leader", "the leader has changed");
+  return async (request, signal) => {
+    if (replica.leadership.term !== request.term) throw notLeader();
+    try {
+      const confState = await runMemberCall(replica, request, { signal });
+      return { confState, index: replica.commits.queuedIndex };
+    } catch (error) {
+      // The caller would take these for news about its own node.
+      throw isCode(error, "stopped", "not-a-member") ? notLeader() : error;
+    }
+  };
+}
