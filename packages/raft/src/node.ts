@@ -187,7 +187,8 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
   /**
    * Makes a voter a learner; resolves at once if it is one. A leader that is demoted steps down, and the others elect one
    * after an election timeout. To avoid this pause, transfer leadership first.
-   * @throws RaftNodeError `quorum-at-risk` as for a removal, `unsupported-change` (not a member), `not-leader`, …
+   * @throws RaftNodeError `quorum-at-risk` as for a removal, `unsupported-change` (not a member, or the leader of two
+   * voters), `not-leader`, …
    */
   demoteMember(id: NodeId, options?: CallOptions): Promise<ConfState>;
   /**

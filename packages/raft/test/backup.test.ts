@@ -73,7 +73,9 @@ describe("backup", () => {
     const { cluster, leader } = await start();
     const bytes = await cluster.settle(buffer(leader.node.backup()));
     const careless = new Register();
-    careless.restore = async (_index, chunks) => void (await buffer(chunks).catch(() => undefined));
+    careless.restore = async (_index, chunks) => {
+      await buffer(chunks).catch(() => undefined);
+    };
     const to = vi.fn<() => never>();
     const broken = [...bytes].flatMap((byte, at) => [bytes.subarray(0, at), bytes.with(at, ~byte)]);
     for (const stateMachine of [new Register(), careless]) {

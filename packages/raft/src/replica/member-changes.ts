@@ -72,6 +72,11 @@ export async function demoteMember(
       throw new RaftNodeError("unsupported-change", `node ${id} is not a member`);
     }
     checkQuorumWithout(replica, id, "demoted");
+    // If the other voter missed the commit, it would need this node's vote, which a longer log refuses for ever.
+    if (id === replica.core.id && voters.length === 2) {
+      const message = "the leader of two voters cannot be demoted; transfer leadership first";
+      throw new RaftNodeError("unsupported-change", message);
+    }
     return { changes: [{ type: "add-learner", node: id }], context: new Uint8Array(0) };
   });
 }

@@ -71,29 +71,13 @@ describe("membership changes", () => {
     );
   });
 
-  it("leave a group that can elect, if only the leader knows that it is demoted", async () => {
-    await using cluster = await createTestCluster({
-      seed: 1,
-      members: 2,
-      stateMachine: () => new Register(),
-    });
-    const leader = await cluster.elected();
-    const other = cluster.member(3 - leader.id);
-    const lastIndex = () => other.node.status().core.lastIndex;
-    const before = lastIndex();
-    other.stall();
-    const demoted = leader.node.demoteMember(leader.id);
-    await cluster.until(() => lastIndex() > before);
-    cluster.network.cut(leader.id, other.id);
-    leader.node.propose(text("makes its log longer")).catch(() => undefined);
-    await cluster.advance(10);
-    other.release();
-    await cluster.settle(demoted);
-    await cluster.advance(100);
-    leader.crash("process");
-    await cluster.start(leader.id);
-    cluster.network.heal();
-    await cluster.settle(other.node.submit(text("a")));
+  it("demote one of two voters only if it does not lead, and never the last", async () => {
+    await using cluster = await Cluster.start([1, 2]);
+    const { node } = await cluster.elect();
+    await expect(node.demoteMember(node.id)).rejects.toThrow("transfer leadership first");
+    const next = await cluster.finish(node.transferLeadership());
+    expect((await cluster.finish(node.demoteMember(node.id))).voters).toEqual([next]);
+    await expect(cluster.finish(node.demoteMember(next))).rejects.toThrow("the last voter");
   });
 
   it("run one after the other when they are requested together", async () => {
