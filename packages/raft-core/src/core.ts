@@ -17,6 +17,7 @@ import { changesFault, checkMessage, isNonMemberResponse } from "./consensus/val
 import type { ConfState, EntryDraft, HardState, SnapshotMetadata } from "./entry.ts";
 import { RaftError, type UnsupportedTransfer } from "./errors.ts";
 import { isMemberId, type LogIndex, NO_NODE, type NodeId, type Term } from "./ids.ts";
+import { isBytes } from "./internal/is-bytes.ts";
 import { PRIORITY_MAX } from "./limits.ts";
 import { applyChange, checkChange } from "./membership/changer.ts";
 import { confStateOf } from "./membership/configuration.ts";
@@ -100,6 +101,8 @@ class Core implements RaftCore {
   }
 
   #propose(entries: readonly EntryDraft[]): void {
+    if (!entries.every(({ data }) => isBytes(data)))
+      throw invalidArgument("the data of each entry must be a Uint8Array");
     const state = this.#state;
     if (state.role === "leader") {
       throwRefusal(proposeLocal(state, entries));
@@ -198,10 +201,12 @@ class Core implements RaftCore {
   }
 
   hasReady(): boolean {
+    this.#state.options.checkIntact();
     return this.#gate.hasReady();
   }
 
   ready(): Ready {
+    this.#state.options.checkIntact();
     return this.#gate.ready();
   }
 

@@ -132,15 +132,18 @@ export function isRaftError(value: unknown): value is RaftError {
  */
 export type RaftOptionsErrorCode = "invalid-option" | "invalid-initial-state";
 
-/** The core was not created. Retrying with the same options does not help. */
+/**
+ * The core was not created, or its `random` or `trace` failed later; then it gives no more effects. Retrying with the
+ * same options does not help.
+ */
 export class RaftOptionsError extends Error {
   override readonly name = "RaftOptionsError";
   readonly code: RaftOptionsErrorCode;
   /** Name of the invalid option. */
   readonly option: string;
 
-  constructor(code: RaftOptionsErrorCode, option: string, message: string) {
-    super(`${option}: ${message}`);
+  constructor(code: RaftOptionsErrorCode, option: string, message: string, details?: ErrorOptions) {
+    super(`${option}: ${message}`, details);
     this.code = code;
     this.option = option;
     Object.defineProperty(this, OPTIONS_BRAND, { value: true });

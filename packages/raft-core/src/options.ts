@@ -1,3 +1,4 @@
+import { type Callbacks, guardCallbacks } from "./callbacks.ts";
 import { STANDARD, type WireFormat } from "./codec/format.ts";
 import type { WideIds } from "./codec/wide-ids.ts";
 import { RaftOptionsError } from "./errors.ts";
@@ -135,13 +136,13 @@ export interface RaftOptions {
  * Options with defaults filled in. `initial` is left out, because these options live as long as the member and would
  * keep the whole stored log in memory.
  */
-export interface ResolvedOptions extends Required<
-  Omit<RaftOptions, "applied" | "initial" | "trace" | "wideIds">
-> {
+export interface ResolvedOptions
+  extends
+    Callbacks,
+    Required<Omit<RaftOptions, "applied" | "initial" | "random" | "trace" | "wideIds">> {
   /** How membership changes are encoded in entries. */
   readonly wireFormat: WireFormat;
   readonly applied: LogIndex | undefined;
-  readonly trace: RaftTracer | undefined;
 }
 
 function wholeAtLeast(name: string, value: number, minimum: number): number {
@@ -175,9 +176,8 @@ export function resolveOptions(options: RaftOptions): ResolvedOptions {
     readMode: options.readMode ?? "quorum",
     validateChanges: options.validateChanges ?? true,
     priority: options.priority ?? 0,
-    random: options.random,
+    ...guardCallbacks(options.random, options.trace),
     applied: options.applied,
-    trace: options.trace,
     wireFormat: options.wideIds === undefined ? STANDARD : { ids: options.wideIds },
   };
   checkRanges(resolved);

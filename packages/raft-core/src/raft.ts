@@ -93,7 +93,7 @@ export interface RaftCore {
    * Appends entries on the leader; elsewhere forwards them to it in one message. A proposal can be lost with its leader
    * or on the way, and the caller is not told: wait with a timeout.
    * @throws RaftError `no-leader`, `not-leader`, `transfer-in-progress`, `uncommitted-limit`, `not-a-member`, and
-   * `invalid-argument` for no data; state unchanged.
+   * `invalid-argument` for no data, or data that is no `Uint8Array`; state unchanged.
    */
   propose(data: readonly Uint8Array[]): void;
   /**

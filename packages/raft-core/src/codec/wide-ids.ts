@@ -1,4 +1,4 @@
-import { NO_NODE, type NodeId } from "../ids.ts";
+import { isMemberId, NO_NODE, type NodeId } from "../ids.ts";
 import { CodecError } from "./errors.ts";
 import type { WireReader } from "./reader.ts";
 import { varintSize, writeUint } from "./write.ts";
@@ -56,7 +56,8 @@ export function wireId(id: NodeId, ids: WideIds | undefined): number | bigint {
   return ids === undefined || id === NO_NODE ? id : checkedWire(ids.toWire(id));
 }
 
-function checkedWire(wire: bigint): bigint {
+function checkedWire(wire: unknown): bigint {
+  if (typeof wire !== "bigint") throw new RangeError(`a wire id must be a bigint: ${String(wire)}`);
   if (wire > 0n && BigInt.asUintN(64, wire) === wire) return wire;
   throw new RangeError(`not an id of 64 bits: ${wire}`);
 }
@@ -92,7 +93,8 @@ export function readId(reader: WireReader, ids: WideIds | undefined): NodeId {
   if (wire === 0n) return NO_NODE;
   const id = ids.fromWire(wire);
   if (id === undefined) throw new CodecError("unknown-value", `unknown node ${wire}`);
-  return id;
+  if (isMemberId(id)) return id;
+  throw new CodecError("unknown-value", `fromWire gave no node id for ${wire}`);
 }
 
 /** Reads a number of up to 64 bits exactly. */

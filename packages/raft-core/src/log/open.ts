@@ -1,6 +1,7 @@
 import type { Entry } from "../entry.ts";
 import { RaftOptionsError } from "../errors.ts";
 import { type LogIndex, NO_NODE, type NodeId, type Term } from "../ids.ts";
+import { isBytes } from "../internal/is-bytes.ts";
 import { COUNTER_MAX } from "../limits.ts";
 import { confStateFault } from "../membership/restore.ts";
 import type { InitialState } from "../raft.ts";
@@ -36,6 +37,7 @@ function checkParts({ hardState, snapshot, entries }: InitialState): void {
     const { index, term } = entry;
     if (!isCounter(index, 1) || !isCounter(term, 1))
       throw damaged(`entry: index ${index}, term ${term} out of range`);
+    if (!isBytes(entry.data)) throw damaged(`entry ${index}: the data is no Uint8Array`);
     if (previous !== undefined && index !== previous.index + 1)
       throw damaged(`a gap: entry ${index} after ${previous.index}`);
     if (previous !== undefined && term < previous.term)

@@ -1,0 +1,38 @@
+import { RaftOptionsError } from "./errors.ts";
+import type { RaftTracer } from "./trace.ts";
+
+/** The user's functions that the core calls in the middle of a step. */
+export interface Callbacks {
+  readonly random: () => number;
+  readonly trace: RaftTracer | undefined;
+  /** Throws if one of them has failed. That step is half done, so its effects must never leave the core. */
+  readonly checkIntact: () => void;
+}
+
+/** Makes the functions throw a {@link RaftOptionsError} that names them, and remembers the first one. */
+export function guardCallbacks(random: () => number, trace: RaftTracer | undefined): Callbacks {
+  let failure: RaftOptionsError | undefined;
+  const fail = (option: string, what: string, details?: ErrorOptions): never => {
+    const message = `${what}. Correct it, and create a new core from the store`;
+    throw (failure ??= new RaftOptionsError("invalid-option", option, message, details));
+  };
+  const call = <T>(option: string, run: () => T): T => {
+    try {
+      return run();
+    } catch (cause) {
+      return fail(option, `threw ${String(cause)}`, { cause });
+    }
+  };
+  return {
+    // With large numbers a member would never campaign; with NaN it would at every tick.
+    random: () => {
+      const value = call("random", random);
+      if (Number.isFinite(value) && value >= 0 && value < 1) return value;
+      return fail("random", `gave ${String(value)}, which is not a number in [0, 1)`);
+    },
+    trace: trace && ((event) => call("trace", () => trace(event))),
+    checkIntact: () => {
+      if (failure !== undefined) throw failure;
+    },
+  };
+}
