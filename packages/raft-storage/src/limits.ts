@@ -116,6 +116,9 @@ export const KEY_ID_BYTES_MAX = 256;
 /** Maximum size of a wrapped data key, 4 096 bytes: room for the data that a key service adds. */
 export const WRAPPED_KEY_BYTES_MAX = 4_096;
 
+/** Time until a call of the key provider is reported, 10 s. It is not cancelled, because it may wait for a person. */
+export const KEY_PROVIDER_SLOW_MS = 10_000;
+
 /** Size of an encrypted piece of a snapshot, 64 KiB: the maximum that is read before it is authenticated. */
 export const SNAPSHOT_PIECE_BYTES = 65_536;
 

@@ -32,9 +32,11 @@ export interface RaftStore {
    */
   initial(): StoredState;
   /**
-   * Resolves when the batch is durable. Batches that are queued during a sync share the next one.
+   * Resolves when the batch is durable. Batches that are queued during a sync share the next one. The store does
+   * not copy the batch, so do not change it.
    * @throws RaftStoreError `disk-full` (the log is unchanged; appends that are already queued fail too, because they
-   * build on this one; later ones may succeed), `failed` (the store rejects all further calls), `closed`, `gap`.
+   * build on this one; later ones may succeed), `failed` (the store rejects all further calls), `closed`, `gap`,
+   * `invalid-argument`.
    */
   append(batch: AppendBatch): Promise<void>;
   /**

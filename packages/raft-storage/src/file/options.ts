@@ -56,7 +56,8 @@ export interface FileStoreOptions {
   readonly idleMarkMs?: number;
   /**
    * Called when the disk has no space for the next segment. Appends continue in the rest of the current one. When that
-   * is full, they are rejected with `disk-full`. Called again for each failed attempt. Default: ignored.
+   * is full, they are rejected with `disk-full`. Called again for each failed attempt. Its errors become warnings
+   * of the process. Default: ignored.
    */
   readonly onDiskFull?: (error: RaftStoreError) => void;
   /** Enables encryption. Existing data stays unencrypted until it is compacted. Default: none. */
@@ -102,12 +103,33 @@ export function resolveOptions(options: FileStoreOptions): ResolvedOptions {
     segmentBytes,
     snapshotsMax,
     snapshotAgeMsMax,
-    nowMs: options.nowMs ?? Date.now,
+    nowMs: checkedTime(options.nowMs ?? Date.now),
     diskCalls: options.diskCalls ?? "auto",
     idleMarkMs,
-    onDiskFull: options.onDiskFull ?? (() => undefined),
+    onDiskFull: (error) => void notify(options.onDiskFull, error),
     keyProvider: options.keyProvider,
     onRecovery: options.onRecovery ?? (() => undefined),
     vfs: options.vfs ?? createNodeVfs(),
   };
+}
+
+// The time is part of a snapshot's head, and a head with an invalid one cannot be read.
+function checkedTime(nowMs: () => number): () => number {
+  return () => {
+    const time = nowMs();
+    if (Number.isFinite(time) && time >= 0 && time <= Number.MAX_SAFE_INTEGER) return time;
+    throw invalid(`nowMs must return the number of milliseconds since 1970, not ${time}`);
+  };
+}
+
+// Runs in the background, where no caller could get the error.
+async function notify(
+  onDiskFull: ((error: RaftStoreError) => unknown) | undefined,
+  error: RaftStoreError,
+): Promise<void> {
+  try {
+    await onDiskFull?.(error);
+  } catch (cause) {
+    process.emitWarning(invalid(`onDiskFull threw ${String(cause)}; the store continues`));
+  }
 }

@@ -10,6 +10,7 @@ import { isEntry } from "./segment/items.ts";
 import { LogReplay } from "./segment/replay.ts";
 import { readHeaders, walkLog, type WalkedRecord } from "./segment/walk.ts";
 import { openSnapshotFile, readSnapshotHead } from "./snapshot/read.ts";
+import { listNames } from "./vfs/vfs.ts";
 
 /** A segment of the log, as tracked by the store. */
 export interface SegmentSummary {
@@ -43,7 +44,7 @@ export async function recover(
   visit: (walked: WalkedRecord) => void = () => undefined,
 ): Promise<Recovered> {
   const { vfs, directory } = place;
-  const files = (await vfs.list(directory)).map(classify);
+  const files = (await listNames(vfs, directory)).map(classify);
   const names = files
     .filter((file) => file.type === "segment")
     .sort((left, right) => left.sequence - right.sequence);

@@ -18,6 +18,7 @@ import {
   initialState,
   checkBatch,
   checkCompaction,
+  checkContent,
   checkSnapshot,
   checkStage,
   lastAfter,
@@ -99,6 +100,7 @@ export class FileStore implements FileRaftStore {
   append(batch: AppendBatch): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#checkOpen();
+      checkContent(batch);
       const bodyBytes = batchBytes(batch);
       if (bodyBytes > BATCH_BYTES_MAX) {
         throw new RaftStoreError(

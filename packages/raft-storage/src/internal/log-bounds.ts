@@ -2,6 +2,7 @@ import type { AppendBatch, StoredState } from "../store.ts";
 import type { ConfState, LogIndex, NodeId, SnapshotMetadata } from "@waggle/raft-core";
 import { invalid, RaftStoreError } from "../errors.ts";
 import { MEMBERS_MAX, STAGE_IDENTITY_LENGTH_MAX } from "../limits.ts";
+import { isBytes, typeNameOf } from "./is-bytes.ts";
 
 /** The range of indexes in a log, and the rules for changing it. Used by both stores. */
 export interface LogBounds {
@@ -14,6 +15,23 @@ export interface LogBounds {
 export function initialState(initial: StoredState | undefined): StoredState {
   if (initial !== undefined) return initial;
   throw invalid("what was there at open is gone: ask before the first write");
+}
+
+/** Throws if a batch could not be read back as it was meant. @throws RaftStoreError `invalid-argument`. */
+export function checkContent({ entries, hardState }: AppendBatch): void {
+  for (const { index, term, data } of entries) {
+    if (!isBytes(data)) {
+      throw invalid(`the data of entry ${index} has the type ${typeNameOf(data)}, not Uint8Array`);
+    }
+    if (!isCounter(term)) throw invalid(`the term of entry ${index} is not a whole number`);
+  }
+  if (hardState === undefined) return;
+  if (isCounter(hardState.term) && isCounter(hardState.vote) && isCounter(hardState.commit)) return;
+  throw invalid("term, vote and commit of the hard state must be whole numbers");
+}
+
+function isCounter(value: number): boolean {
+  return Number.isSafeInteger(value) && value >= 0;
 }
 
 /** Throws if a batch does not follow the log. @throws RaftStoreError `gap`, `compacted`. */

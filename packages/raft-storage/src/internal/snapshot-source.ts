@@ -11,7 +11,7 @@ export async function* readSource(
   chunks: AsyncIterable<Uint8Array>,
   closing: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
-  const source = chunks[Symbol.asyncIterator]();
+  const source = iteratorOf(chunks);
   let atEnd = false;
   try {
     for (;;) {
@@ -24,6 +24,15 @@ export async function* readSource(
   } finally {
     // Not awaited, because the source may hang.
     if (!atEnd) void Promise.resolve(source.return?.()).catch(() => undefined);
+  }
+}
+
+function iteratorOf(chunks: AsyncIterable<Uint8Array>): AsyncIterator<Uint8Array, unknown> {
+  try {
+    return chunks[Symbol.asyncIterator]();
+  } catch (cause) {
+    const message = `the snapshot's source, of the type ${typeNameOf(chunks)}, cannot be read. The snapshot was not stored. Pass an async iterable`;
+    throw new RaftStoreError("snapshot-source", message, { cause });
   }
 }
 
@@ -47,7 +56,9 @@ async function nextOf(
     const next = await Promise.race([closed, source.next()]);
     if (next !== undefined) return next;
   } catch (cause) {
-    throw new RaftStoreError("snapshot-source", "the snapshot's source failed", { cause });
+    throw new RaftStoreError("snapshot-source", `the snapshot's source failed: ${String(cause)}`, {
+      cause,
+    });
   } finally {
     closing.removeEventListener("abort", end);
   }

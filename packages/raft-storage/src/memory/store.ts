@@ -4,6 +4,7 @@ import { crc32 } from "../internal/crc32.ts";
 import {
   checkBatch,
   checkCompaction,
+  checkContent,
   checkSnapshot,
   checkStage,
   initialState,
@@ -68,6 +69,7 @@ class MemoryStore implements RaftStore {
       if (refusals !== this.#refusals) {
         throw new RaftStoreError("disk-full", "an append before this one found no room");
       }
+      checkContent(batch);
       const bytes = bytesOf(batch.entries);
       if (bytes > BATCH_BYTES_MAX) {
         throw new RaftStoreError("too-large", `a batch of ${bytes} bytes`);

@@ -1,14 +1,13 @@
-import type { KeyProvider, WrappedKey } from "./provider.ts";
+import type { KeyProvider } from "./provider.ts";
 import { readFully, type Vfs, withFile, writeFully } from "../vfs/vfs.ts";
 import { randomBytes, randomUUID } from "node:crypto";
 import { join } from "node:path";
-import { corrupt, isRaftStoreError, RaftStoreError } from "../../errors.ts";
-import { KEY_ID_BYTES_MAX, KEYS_MAX, WRAPPED_KEY_BYTES_MAX } from "../../limits.ts";
+import { corrupt, RaftStoreError, wrongKey } from "../../errors.ts";
+import { KEYS_MAX } from "../../limits.ts";
 import { KEYS_NAME, temporaryName } from "../names.ts";
 import { FileCipher, KEY_SALT_BYTES } from "./cipher.ts";
 import { decodeKeys, encodeKeys, KEYS_FILE_BYTES_MAX, type StoredKey } from "./keys-file.ts";
-
-const DATA_KEY_BYTES = 32;
+import { DATA_KEY_BYTES, unwrapKey, wrapKey } from "./wrapping.ts";
 
 /** The data key of a file, and the salt for deriving the file's own key. */
 export interface FileKey {
@@ -47,12 +46,7 @@ export class KeyRing {
     );
     const stored = decodeKeys(bytes);
     if (typeof stored === "string") throw corrupt(file, 0, stored);
-    for (const { id, wrapped } of stored) {
-      const key = await callProvider(() => provider.unwrap(wrapped), file);
-      if (key.byteLength !== DATA_KEY_BYTES)
-        throw wrongKey(file, "a data key has the wrong length");
-      keys.set(id, key);
-    }
+    for (const { id, wrapped } of stored) keys.set(id, await unwrapKey(provider, wrapped, file));
     return new KeyRing(place, keys);
   }
 
@@ -98,9 +92,7 @@ export class KeyRing {
     if (keys.size > KEYS_MAX) throw new RaftStoreError("too-large", `${keys.size} data keys`);
     const stored: StoredKey[] = [];
     for (const [id, key] of keys) {
-      const wrapped = await callProvider(() => provider.wrap(key), directory);
-      checkSize(wrapped);
-      stored.push({ id, wrapped });
+      stored.push({ id, wrapped: await wrapKey(provider, key, directory) });
     }
     const path = join(directory, temporaryName("log", randomUUID()));
     try {
@@ -116,28 +108,4 @@ export class KeyRing {
     await vfs.syncDirectory(directory);
     this.#keys = keys;
   }
-}
-
-/** The error for a missing or wrong key. */
-export function wrongKey(file: string, message: string, cause?: unknown): RaftStoreError {
-  return new RaftStoreError("wrong-key", `${file}: ${message}`, { file, cause });
-}
-
-async function callProvider<T>(ask: () => Promise<T>, file: string): Promise<T> {
-  try {
-    return await ask();
-  } catch (cause) {
-    if (isRaftStoreError(cause)) throw wrongKey(file, cause.message, cause);
-    throw wrongKey(file, "the key provider failed", cause);
-  }
-}
-
-function checkSize({ keyId, bytes }: WrappedKey): void {
-  const idBytes = Buffer.byteLength(keyId);
-  if (idBytes >= 1 && idBytes <= KEY_ID_BYTES_MAX && bytes.byteLength <= WRAPPED_KEY_BYTES_MAX)
-    return;
-  throw new RaftStoreError(
-    "too-large",
-    "the key provider returned a wrapped key that is too long, or an invalid key id",
-  );
 }

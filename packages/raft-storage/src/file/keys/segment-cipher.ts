@@ -1,6 +1,7 @@
 import type { FileCipher } from "./cipher.ts";
 import { encodeSegmentHeader, type SegmentHeader } from "../segment/format.ts";
-import { type KeyRing, wrongKey } from "./key-ring.ts";
+import type { KeyRing } from "./key-ring.ts";
+import { wrongKey } from "../../errors.ts";
 
 /** Returns the cipher of a segment; undefined if it is not encrypted. @throws RaftStoreError `wrong-key`. */
 export function segmentCipher(

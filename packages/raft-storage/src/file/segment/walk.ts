@@ -55,7 +55,12 @@ async function* readAhead(
 
 /** Reads a file into `room`. Returns a shorter view if the file is shorter. */
 async function readWhole(vfs: Vfs, path: string, room: Uint8Array): Promise<Uint8Array> {
-  return withFile(vfs.open(path, "read"), (file) => readInto(file, 0, room));
+  return withFile(vfs.open(path, "read"), async (file) => {
+    const bytes = await readInto(file, 0, room);
+    // A read that ends early would pass for the end of the log.
+    if (bytes.length === room.length || bytes.length >= (await file.size())) return bytes;
+    throw new RangeError(`read of the vfs returned 0 before the end of ${path}`);
+  });
 }
 
 /** Location of a log. */
@@ -237,6 +242,7 @@ async function readFront(
 ): Promise<{ readonly front: Uint8Array; readonly fileBytes: number }> {
   return withFile(vfs.open(path, "read"), async (file) => {
     const fileBytes = await file.size();
+    if (!Number.isInteger(fileBytes)) throw new RangeError(`size of the vfs returned ${fileBytes}`);
     if (fileBytes > SEGMENT_BYTES_MAX) {
       throw corrupt(
         path,
@@ -244,6 +250,9 @@ async function readFront(
         `the file has ${fileBytes} bytes, more than the maximum size of a segment`,
       );
     }
-    return { front: await readFully(file, 0, SEGMENT_HEADER_BYTES), fileBytes };
+    return {
+      front: await readFully(file, 0, Math.min(fileBytes, SEGMENT_HEADER_BYTES)),
+      fileBytes,
+    };
   });
 }

@@ -6,6 +6,7 @@ import { pageAligned } from "../vfs/page-aligned.ts";
 import {
   blockEnd,
   blockStart,
+  checkCount,
   isNoRoom,
   readFully,
   type VfsFile,
@@ -135,7 +136,8 @@ export class SegmentWriter {
     if (this.#file.writeDurablyNow === undefined) return false;
     const startedAt = performance.now();
     try {
-      if (this.#file.writeDurablyNow(data, position) < data.byteLength) return false;
+      const count = this.#file.writeDurablyNow(data, position);
+      if (count === 0 || checkCount("writeDurablyNow", count, data) < data.byteLength) return false;
     } catch (error) {
       if (isNoRoom(error)) return false;
       throw error;

@@ -1,6 +1,7 @@
 import type { SnapshotMetadata } from "@waggle/raft-core";
 import { type FileCipher, SEAL_BYTES } from "../keys/cipher.ts";
-import { type FileKey, type KeyRing, wrongKey } from "../keys/key-ring.ts";
+import type { FileKey, KeyRing } from "../keys/key-ring.ts";
+import { wrongKey } from "../../errors.ts";
 import { crc32 } from "../crc32.ts";
 import { readU32, readU64, writeU32, writeU64 } from "../../internal/integers.ts";
 import { SNAPSHOT_PIECE_BYTES } from "../../limits.ts";

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import type { SnapshotMetadata } from "@waggle/raft-core";
+import { RaftStoreError } from "../../errors.ts";
 import type { StageSink } from "../../internal/staging.ts";
 import { SNAPSHOT_PIECE_BYTES, SNAPSHOT_SYNC_BYTES } from "../../limits.ts";
 import { crc32 } from "../crc32.ts";
@@ -99,9 +100,15 @@ export class SnapshotWriter implements StageSink {
 
   async write(chunk: Uint8Array): Promise<void> {
     this.byteLength += chunk.byteLength;
-    this.crc32 = crc32(chunk, this.crc32);
+    const before = this.crc32;
+    this.crc32 = crc32(chunk, before);
     if (this.#sealer === undefined) await this.#store(chunk);
     else for (const piece of this.#sealer.take(chunk)) await this.#store(piece);
+    const after = this.#sealer === undefined ? this.#storedCrc : crc32(chunk, before);
+    if (after === this.crc32) return;
+    const message =
+      "a chunk changed while it was written. The snapshot was not stored. Use a new buffer for each chunk";
+    throw new RaftStoreError("snapshot-source", message);
   }
 
   async finish(): Promise<void> {

@@ -1,3 +1,5 @@
+import { basename } from "node:path";
+
 const CHUNK_BYTES = 1_048_576;
 
 /**
@@ -61,6 +63,13 @@ export interface Vfs {
   lock(directory: string): Promise<() => Promise<void>>;
 }
 
+/** Lists a directory. With anything but names, a log would seem to be missing, and a new one would replace it. */
+export async function listNames(vfs: Vfs, directory: string): Promise<readonly string[]> {
+  const names = await vfs.list(directory);
+  if (names.every((name) => typeof name === "string" && name === basename(name))) return names;
+  throw new TypeError("list of the vfs returned paths or objects, not names");
+}
+
 /** Passes an opened file to `use`, and closes it afterwards. */
 export async function withFile<T>(
   opening: Promise<VfsFile>,
@@ -74,11 +83,20 @@ export async function withFile<T>(
   }
 }
 
+/** Returns a count of transferred bytes. A wrong one would pass for a complete write, or for the end of the file. */
+export function checkCount(method: keyof VfsFile, count: number, bytes: Uint8Array): number {
+  if (Number.isInteger(count) && count >= 1 && count <= bytes.byteLength) return count;
+  throw new RangeError(
+    `${method} of the vfs returned ${count}, not a count of 1 to ${bytes.byteLength} bytes`,
+  );
+}
+
 /** Writes all of `data`, with as many calls as needed. */
 export async function writeFully(file: VfsFile, data: Uint8Array, position: number): Promise<void> {
   let written = 0;
   while (written < data.byteLength) {
-    written += await file.write(data.subarray(written), position + written);
+    const rest = data.subarray(written);
+    written += checkCount("write", await file.write(rest, position + written), rest);
   }
 }
 
@@ -90,7 +108,8 @@ export async function writeDurably(
 ): Promise<void> {
   let written = 0;
   while (written < data.byteLength) {
-    written += await file.writeDurably(data.subarray(written), position + written);
+    const rest = data.subarray(written);
+    written += checkCount("writeDurably", await file.writeDurably(rest, position + written), rest);
   }
 }
 
@@ -123,9 +142,10 @@ export async function readInto(
 ): Promise<Uint8Array> {
   let filled = 0;
   while (filled < target.byteLength) {
-    const count = await file.read(target.subarray(filled), position + filled);
+    const rest = target.subarray(filled);
+    const count = await file.read(rest, position + filled);
     if (count === 0) break;
-    filled += count;
+    filled += checkCount("read", count, rest);
   }
   return target.subarray(0, filled);
 }
