@@ -1,3 +1,5 @@
+import { checkMethods } from "./arguments.ts";
+import { invalidArgument } from "./errors.ts";
 import { withResolvers } from "./internal/with-resolvers.ts";
 
 /** A source of time. Tests use a virtual clock. */
@@ -43,3 +45,19 @@ export const systemClock: Clock = {
     setImmediate(run);
   },
 };
+
+/** Tries the clock once. @throws RaftNodeError `invalid-argument`. */
+export function checkClock(clock: Clock): void {
+  checkMethods("clock", clock, ["now", "setTimer"]);
+  if (!Number.isFinite(clock.now()))
+    throw invalidArgument("clock.now must return a number of milliseconds");
+  const timer = { hasRun: false };
+  const cancel = clock.setTimer(1, () => {
+    timer.hasRun = true;
+  });
+  if (timer.hasRun)
+    throw invalidArgument("clock.setTimer must not run its function inside the call");
+  if (typeof cancel !== "function")
+    throw invalidArgument("clock.setTimer must return a function that cancels the timer");
+  cancel();
+}

@@ -3,6 +3,8 @@ import type { RaftNode } from "./node.ts";
 import type { RaftStore } from "@waggle/raft-storage";
 import { type RaftNodeOptions, type ResolvedOptions, resolveOptions } from "./options.ts";
 import { checkMethods, checkType } from "./arguments.ts";
+import { initialOf } from "./guards/store.ts";
+import { Watchdog } from "./guards/watchdog.ts";
 import { restoreNewest } from "./replica/applier.ts";
 import { checkLogComplete } from "./replica/lost-log.ts";
 import { Replica } from "./replica/replica.ts";
@@ -11,24 +13,33 @@ import { registerGauges } from "./telemetry/gauges.ts";
 
 /**
  * Starts a member: restores the state machine from the snapshot, replays committed entries, and joins the group.
- * @throws RaftNodeError `invalid-argument`, `log-lost`, `state-machine`; RaftOptionsError if the stored data is
+ * @throws RaftNodeError `invalid-argument`, `log-lost`, `state-machine`, `storage`; RaftOptionsError if the stored data is
  * inconsistent; errors of the store and of the transport's `listen`. In each case, the store is closed.
  */
 export function createRaftNode<R>(options: RaftNodeOptions<R>): Promise<RaftNode<R>>;
 export function createRaftNode(options: RaftNodeOptions): Promise<RaftNode>;
 export async function createRaftNode(options: RaftNodeOptions): Promise<RaftNode> {
   checkType("options", options, "object");
-  const { storage: store, stateMachine, transport } = options;
+  const { storage: store, transport } = options;
   checkMethods("storage", store, ["initial", "append", "close"]);
   try {
     const resolved = resolveOptions(options);
-    const initial = await prepare(store, resolved.bootstrap);
+    const { stateMachine } = resolved;
+    const watchdog = new Watchdog(resolved);
+    const initial = await watchdog.watch(
+      "the store's first write",
+      prepare(store, resolved.bootstrap),
+    );
     const { snapshot } = initial;
-    if (snapshot !== undefined) await restoreNewest({ store, stateMachine }, snapshot);
+    if (snapshot !== undefined) {
+      const restoring = restoreNewest({ store, stateMachine }, snapshot);
+      await watchdog.watch("the state machine's restore", restoring);
+    }
     const core = createRaftCore({
       id: resolved.id,
       initial,
-      random: resolved.random,
+      // The core checks it: a constant in its place could make all elections a draw.
+      random: options.core?.random ?? Math.random,
       electionTicks: resolved.electionTicks,
       heartbeatTicks: resolved.heartbeatTicks,
       preVote: resolved.preVote,
@@ -43,7 +54,7 @@ export async function createRaftNode(options: RaftNodeOptions): Promise<RaftNode
     const node = new RaftNodeImpl(replica, store, transport);
     if (options.metrics !== undefined) registerGauges(options.metrics, node);
     replica.start();
-    await node.listen();
+    await watchdog.watch("the transport's listen", node.listen());
     return node;
   } catch (error) {
     // The caller must see the first error.
@@ -59,7 +70,7 @@ async function prepare(
   store: RaftStore,
   bootstrap: ResolvedOptions["bootstrap"],
 ): Promise<InitialState> {
-  const stored = store.initial();
+  const stored = initialOf(store, "storage");
   checkLogComplete(stored);
   const isEmpty =
     stored.hardState === undefined && stored.snapshot === undefined && stored.entries.length === 0;

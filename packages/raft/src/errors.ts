@@ -23,7 +23,8 @@ import type { NodeId } from "@waggle/raft-core";
  * | `unreachable` | the transport does not know the peer's address | refused; the node dials again | – |
  * | `protocol` | a peer sent invalid data | refused; its connection is closed | – |
  * | `log-lost` | the store lacks entries that this member acknowledged. The node stops with the event `failed`, and `createRaftNode` rejects this store from then on | refused | never with this id: replace the member by one with a new id and an empty store |
- * | `state-machine` | the application's state machine threw an error (see `cause`), or its snapshot has a chunk that is no `Uint8Array`; the node stops | unknown | no |
+ * | `state-machine` | the application's state machine threw an error (see `cause`), or broke its contract as the message says; the node stops, and its log stays | unknown | no |
+ * | `storage` | the application's own store broke its contract as the message says; the node stops, and does not compact its log | unknown | no |
  */
 export type RaftNodeErrorCode =
   | "not-leader"
@@ -42,7 +43,8 @@ export type RaftNodeErrorCode =
   | "unreachable"
   | "protocol"
   | "log-lost"
-  | "state-machine";
+  | "state-machine"
+  | "storage";
 
 /** What happened to a rejected call. */
 export type RaftNodeOutcome = "refused" | "unknown";

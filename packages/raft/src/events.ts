@@ -1,4 +1,5 @@
 import type { ConfChange, ConfState, LogIndex, NodeId, Role, Term } from "@waggle/raft-core";
+import { notify } from "./guards/observers.ts";
 
 /** Events of a node. @sealed */
 export type RaftNodeEvent =
@@ -53,7 +54,7 @@ export type RaftNodeEvent =
    */
   | { readonly type: "failed"; readonly error: unknown };
 
-/** Called for each event, in order. Must not throw. */
+/** Called for each event, in order. If it throws or rejects, the error is logged. */
 export type RaftNodeListener = (event: RaftNodeEvent) => void;
 
 /** Delivers events to listeners. If one throws, the error is logged and the others still run. */
@@ -74,12 +75,6 @@ export class EventHub {
   }
 
   emit(event: RaftNodeEvent): void {
-    for (const { listener } of [...this.#listeners]) {
-      try {
-        listener(event);
-      } catch (error) {
-        this.#onError(error);
-      }
-    }
+    for (const { listener } of [...this.#listeners]) notify(listener, event, this.#onError);
   }
 }

@@ -1,4 +1,4 @@
-import { type Clock, systemClock } from "./clock.ts";
+import { checkClock, type Clock, systemClock } from "./clock.ts";
 import { type NodeId, PRIORITY_MAX, type RaftTracer } from "@waggle/raft-core";
 import type { RaftLogger } from "./logger.ts";
 import type { Dial, RaftTransport } from "./transport.ts";
@@ -7,6 +7,9 @@ import type { RaftStore } from "@waggle/raft-storage";
 import type { StateMachine } from "./state-machine.ts";
 import { checkIds, checkMethods, checkType } from "./arguments.ts";
 import { invalidArgument } from "./errors.ts";
+import { guardDial } from "./guards/dial.ts";
+import { GuardedMachine } from "./guards/machine.ts";
+import { guardLogger, guardNumber, guardTrace, type Tuning } from "./guards/observers.ts";
 import {
   APPLY_QUEUE_BYTES_MAX_DEFAULT,
   APPLY_QUEUE_ENTRIES_MAX_DEFAULT,
@@ -34,7 +37,7 @@ export interface RaftNodeLimits {
   readonly applyQueueEntriesMax: number;
   /** Bytes from peers that are not durable. Default and maximum 32 MiB. */
   readonly inboundBytesMax: number;
-  /** Size of a snapshot from a peer. Default 16 GiB. */
+  /** Size of a snapshot, this node's or a peer's. Default 16 GiB. */
   readonly snapshotBytesMax: number;
 }
 
@@ -98,6 +101,12 @@ export interface SnapshotSettings {
   readonly intervalBytes?: number | undefined;
   /** Maximum size of the trailing entries in bytes, at least 0. Default 16 MiB. */
   readonly trailingBytes?: number | undefined;
+  /**
+   * Creates a state machine that shares no state with any other. Each snapshot is first restored into one, and replaces
+   * the log only if that works and gives the same `fingerprint`. Needs memory for the snapshot and a second state.
+   * Default: none, so a snapshot that omits a part of the state is not noticed.
+   */
+  readonly trialMachine?: (() => StateMachine) | undefined;
 }
 
 /** Options of a Raft member. */
@@ -125,12 +134,17 @@ export interface RaftNodeOptions<R = unknown> {
    */
   readonly diskStallMs?: number | undefined;
   /**
+   * How long one `apply` or `restore` of a running node may take until the node fails, in milliseconds; checked once a
+   * second. Default: the node logs an error after 30 s, and waits.
+   */
+  readonly applyTimeoutMs?: number | undefined;
+  /**
    * Whether a follower passes changes of members to the leader. If false, it refuses them with `not-leader`. Default: true
    * if the transport has `listen`. Otherwise, route `MEMBERS_PROTOCOL` to `accept` before you turn it on.
    */
   readonly forwardMemberChanges?: boolean | undefined;
   readonly limits?: Partial<RaftNodeLimits> | undefined;
-  /** Default: no logs. */
+  /** Default: each kind of error goes to `process.emitWarning` once. */
   readonly logger?: RaftLogger | undefined;
   /** Default: no metrics. */
   readonly metrics?: Metrics | undefined;
@@ -140,7 +154,10 @@ export interface RaftNodeOptions<R = unknown> {
 export interface ResolvedOptions extends ElectionSettings {
   readonly id: NodeId;
   readonly formerIds: readonly NodeId[];
-  readonly stateMachine: StateMachine;
+  readonly stateMachine: GuardedMachine;
+  readonly trialMachine: (() => StateMachine) | undefined;
+  readonly releasedBytes: () => number;
+  readonly applyTimeoutMs: number;
   readonly dial: Dial;
   readonly clock: Clock;
   readonly soon: (run: () => void) => void;
@@ -160,13 +177,6 @@ export interface ResolvedOptions extends ElectionSettings {
   readonly recorder: Recorder;
 }
 
-const silent: RaftLogger = {
-  debug: () => undefined,
-  info: () => undefined,
-  warn: () => undefined,
-  error: () => undefined,
-};
-
 const limitsMax: Partial<RaftNodeLimits> = {
   pendingProposalsMax: PENDING_PROPOSALS_MAX_LIMIT,
   pendingBytesMax: TURN_BYTES_MAX_LIMIT,
@@ -178,17 +188,26 @@ export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
   const { core = {}, transport, snapshots = {}, limits } = options;
   const clock = options.clock ?? systemClock;
   checkTypes(options);
+  const logger = guardLogger(options.logger, options.id);
+  const stateMachine = new GuardedMachine(options.stateMachine);
   const resolved: Omit<ResolvedOptions, "recorder"> = {
     id: options.id,
     formerIds: options.formerIds ?? [],
-    stateMachine: options.stateMachine,
-    dial: (...call) => transport.dial(...call),
+    stateMachine,
+    trialMachine: trialMachineOf(options),
+    releasedBytes: guardNumber(() => stateMachine.releasedBytes(), {
+      name: "the state machine's releasedBytes",
+      fallback: 0,
+      logger,
+    }),
+    applyTimeoutMs: options.applyTimeoutMs ?? Number.MAX_SAFE_INTEGER,
+    dial: guardDial(transport, logger),
     clock,
     soon: (run) => {
       if (clock.soon === undefined) queueMicrotask(run);
       else clock.soon(run);
     },
-    random: core.random ?? Math.random,
+    random: guardNumber(core.random ?? Math.random, { name: "core.random", fallback: 0.5, logger }),
     bootstrap: core.bootstrap,
     tickMs: core.tickMs ?? 50,
     electionTicks: core.electionTicks ?? 10,
@@ -197,18 +216,22 @@ export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
     checkQuorum: core.checkQuorum ?? true,
     readMode: core.readMode ?? "quorum",
     priority: core.priority ?? 0,
-    trace: core.trace,
-    snapshotIntervalEntries: asked(
-      "snapshots.intervalEntries",
-      snapshots.intervalEntries ?? 10_000,
-      1,
-    ),
-    trailingEntries: asked("snapshots.trailingEntries", snapshots.trailingEntries ?? 500, 0),
+    trace: core.trace && guardTrace(core.trace, logger),
+    snapshotIntervalEntries: asked(snapshots.intervalEntries, 1, {
+      name: "snapshots.intervalEntries",
+      fallback: 10_000,
+      logger,
+    }),
+    trailingEntries: asked(snapshots.trailingEntries, 0, {
+      name: "snapshots.trailingEntries",
+      fallback: 500,
+      logger,
+    }),
     snapshotIntervalBytes: snapshots.intervalBytes ?? SNAPSHOT_INTERVAL_BYTES_DEFAULT,
     trailingBytes: snapshots.trailingBytes ?? TRAILING_BYTES_DEFAULT,
     diskStallMs: options.diskStallMs ?? DISK_STALL_MS_DEFAULT,
     forwardMemberChanges: options.forwardMemberChanges ?? transport.listen !== undefined,
-    logger: options.logger ?? silent,
+    logger,
     limits: {
       pendingProposalsMax: limits?.pendingProposalsMax ?? PENDING_PROPOSALS_MAX_DEFAULT,
       pendingBytesMax: limits?.pendingBytesMax ?? PENDING_BYTES_MAX_DEFAULT,
@@ -226,10 +249,9 @@ export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
 function checkTypes(options: RaftNodeOptions): void {
   const { core = {}, snapshots = {}, limits, formerIds } = options;
   checkMethods("transport", options.transport, ["dial"]);
-  checkMethods("stateMachine", options.stateMachine, ["apply", "snapshot", "restore"]);
-  checkMethods("clock", options.clock ?? systemClock, ["now", "setTimer"]);
-  checkMethods("logger", options.logger ?? silent, Object.keys(silent));
-  checkType("metrics", options.metrics ?? {}, "object");
+  checkClock(options.clock ?? systemClock);
+  if (options.logger) checkMethods("logger", options.logger, ["debug", "info", "warn", "error"]);
+  if (options.metrics) checkMethods("metrics", options.metrics, ["counter", "gauge", "histogram"]);
   checkType("core", core, "object");
   checkType("snapshots", snapshots, "object");
   checkType("limits", limits ?? {}, "object");
@@ -249,6 +271,7 @@ function checkValues(resolved: Omit<ResolvedOptions, "recorder">): void {
   checkInteger("core.priority", resolved.priority, 0, PRIORITY_MAX);
   checkInteger("snapshots.intervalBytes", resolved.snapshotIntervalBytes, 1);
   checkInteger("snapshots.trailingBytes", resolved.trailingBytes, 0);
+  checkInteger("applyTimeoutMs", resolved.applyTimeoutMs, 1);
   checkInteger("diskStallMs", resolved.diskStallMs, 1);
   checkInteger("core.tickMs", resolved.tickMs, 1);
   checkInteger("core.heartbeatTicks", resolved.heartbeatTicks, 1);
@@ -272,10 +295,30 @@ function checkValues(resolved: Omit<ResolvedOptions, "recorder">): void {
 }
 
 /** Validates a number. The result of a function is clamped to the range at each call. */
-function asked(name: string, option: number | (() => number), minimum: number): () => number {
-  if (typeof option === "function") return () => Math.max(minimum, Math.trunc(option()));
-  checkInteger(name, option, minimum);
-  return () => option;
+function asked(
+  option: number | (() => number) | undefined,
+  minimum: number,
+  tuning: Tuning,
+): () => number {
+  const given = option ?? tuning.fallback;
+  if (typeof given === "function") {
+    const ask = guardNumber(given, tuning);
+    return () => Math.max(minimum, Math.trunc(ask()));
+  }
+  checkInteger(tuning.name, given, minimum);
+  return () => given;
+}
+
+function trialMachineOf(options: RaftNodeOptions): ResolvedOptions["trialMachine"] {
+  const create = options.snapshots?.trialMachine;
+  if (create === undefined) return undefined;
+  checkType("snapshots.trialMachine", create, "function");
+  return () => {
+    const machine = create();
+    if (machine !== options.stateMachine)
+      return new GuardedMachine(machine, { name: "trialMachine()" });
+    throw invalidArgument("snapshots.trialMachine must create a new state machine");
+  };
 }
 
 /** @throws RaftNodeError `invalid-argument`. */

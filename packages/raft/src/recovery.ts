@@ -7,11 +7,13 @@ import { checkMethods, checkType, copyBytes } from "./arguments.ts";
 import { readBackup } from "./backup/read-backup.ts";
 import { confChangeOf } from "@waggle/raft-core/codec";
 import { invalidArgument, isRaftNodeError, RaftNodeError } from "./errors.ts";
+import { DoubtfulSnapshot } from "./guards/errors.ts";
+import { GuardedMachine } from "./guards/machine.ts";
+import { initialOf, saveWhole } from "./guards/store.ts";
 import { RECOVERY_GAP_DEFAULT, RECOVERY_TURN_MS } from "./limits.ts";
 import { checkInteger } from "./options.ts";
 import { EMPTY_STATE_INDEX, restoreNewest } from "./replica/applier.ts";
 import { membersOf } from "./replica/members.ts";
-import { saveCheckedChunks } from "./replica/checked-chunks.ts";
 
 /** The index of a log entry, and its term. */
 export interface LogPosition {
@@ -112,35 +114,49 @@ export async function restoreGroup<R>(
   options: RestoreBackupOptions<R> | RestoreGroupOptions<R>,
 ): Promise<LogPosition> {
   const gap = checkOptions(options);
-  const { id, stateMachine } = options;
+  const { id } = options;
+  const stateMachine = new GuardedMachine(options.stateMachine, { mayHaveState: true });
   const last = "last" in options ? checkLast(options) : await loadBackup(options);
   // A snapshot at the index of the empty state would never be restored.
   let index = logIndex(Math.max(last.index, EMPTY_STATE_INDEX) + gap);
+  // A chain, so that the snapshot has the commands that `amend` did not await, and never follows a failed one.
+  let amended: Promise<unknown> = Promise.resolve();
   await options.amend?.(async (data) => {
     const entry = {
       index: (index = logIndex(index + 1)),
       data: copyBytes("a command", data, 0, Infinity),
     };
-    return { index: entry.index, result: await applyOne(stateMachine, entry) };
+    const result = amended.then(() => applyOne(stateMachine, entry));
+    amended = result;
+    return { index: entry.index, result: await result };
   });
+  await amended;
   const start = { index, term: term(last.term + gap) };
   if (options.dryRun === true) return start;
   const store = await options.to();
   checkMethods("the result of to()", store, ["initial", "append", "close"]);
   await closing(store, async () => {
-    const { hardState, snapshot, entries } = store.initial();
+    const { hardState, snapshot, entries } = initialOf(store, "to()");
     if ((hardState ?? snapshot ?? entries[0]) !== undefined) {
       throw invalid("the store for the new group already has a log; pass an empty one");
     }
     const others = { learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
     const metadata = { ...start, confState: { voters: [id], ...others } };
-    await saveCheckedChunks(stateMachine.snapshot(), (chunks) =>
-      store.saveSnapshot(metadata, chunks, { truncateLog: true }),
-    );
+    await saveWhole(store, evenIfEmpty(stateMachine.snapshot()), { metadata, truncateLog: true });
     const first = { term: start.term, vote: NO_NODE, commit: start.index };
     await store.append({ hardState: first, entries: [], sync: true });
   });
   return start;
+}
+
+// The old log or the backup stays, so a doubt need not prevent the recovery.
+async function* evenIfEmpty(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  try {
+    yield* chunks;
+  } catch (error) {
+    if (!(error instanceof DoubtfulSnapshot)) throw error;
+    process.emitWarning(`the new group starts empty: ${error.message}`, "RaftWarning");
+  }
 }
 
 function loadBackup({
@@ -151,7 +167,7 @@ function loadBackup({
   return readBackup(backup, async (snapshot) => {
     checkNewId(id, [...membersOf(snapshot.metadata.confState)]);
     const store = { openSnapshot: () => Promise.resolve(snapshot) };
-    await restore({ store, stateMachine }, snapshot.metadata);
+    await restore({ store, stateMachine: new GuardedMachine(stateMachine) }, snapshot.metadata);
   });
 }
 
@@ -209,8 +225,9 @@ function describeLog(
 
 async function replay<R>(
   { snapshot, entries }: StoredState,
-  { from: store, stateMachine, clock = systemClock }: RecoverGroupOptions<R>,
+  { from: store, stateMachine: given, clock = systemClock }: RecoverGroupOptions<R>,
 ): Promise<void> {
+  const stateMachine = new GuardedMachine(given);
   const restored = snapshot && (await restore({ store, stateMachine }, snapshot));
   let turnEndMs = clock.now() + RECOVERY_TURN_MS;
   for (const { index, kind, data } of entries) {
@@ -228,7 +245,7 @@ async function replay<R>(
 function restore(...call: Parameters<typeof restoreNewest>): Promise<SnapshotMetadata> {
   return restoreNewest(...call).catch((error: unknown) => {
     if (!isRaftNodeError(error) || error.code !== "state-machine") throw error;
-    throw machineFailed("to restore the snapshot", error.cause);
+    throw machineFailed("to restore the snapshot", error);
   });
 }
 
@@ -240,7 +257,8 @@ async function applyOne<R>(stateMachine: StateMachine<R>, entry: AppliedEntry): 
   }
 }
 
-function machineFailed(where: string, cause: unknown): RaftNodeError {
+function machineFailed(where: string, error: unknown): RaftNodeError {
+  const cause = isRaftNodeError(error) ? (error.cause ?? error) : error;
   const message = `the state machine failed ${where}, and nothing was written: ${String(cause)}`;
   return new RaftNodeError("state-machine", message, { cause });
 }

@@ -1,6 +1,7 @@
 /** A committed proposal. */
 export interface AppliedEntry {
   readonly index: number;
+  /** Yours to keep or change. It may be a part of a larger buffer, so mind `byteOffset`. */
   readonly data: Uint8Array;
 }
 
@@ -13,11 +14,12 @@ export interface StateMachine<R = unknown> {
   apply(entries: readonly AppliedEntry[]): readonly R[] | Promise<readonly R[]>;
   /**
    * Returns the current state as bytes. Called between two `apply` calls, but read while later entries are being
-   * applied, which it must not include. So capture the state in the call itself: the body of a generator function runs
-   * later. A chunk that is no `Uint8Array`, such as a string, stops the node with `state-machine`; the log stays.
+   * applied, which it must not include. So capture the state in the call itself. If this method is a generator
+   * function, which cannot do that, later entries wait until it has ended. A chunk that is no `Uint8Array`, such as a
+   * string, stops the node with `state-machine`; the log stays. For an empty state, yield one empty chunk.
    */
   snapshot(): AsyncIterable<Uint8Array>;
-  /** Replaces the whole state by a snapshot, which includes all entries up to `index`. */
+  /** Replaces the whole state by a snapshot, which includes all entries up to `index`. Must read all chunks. */
   restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void>;
   /**
    * Estimates by how many bytes all entries so far have made the state smaller. With it, small entries that delete much
@@ -25,6 +27,11 @@ export interface StateMachine<R = unknown> {
    * snapshot, which would be as large as the entries that it replaces. Default: 0.
    */
   releasedBytes?(): number;
+  /**
+   * Returns plain data that is equal for equal states, such as a count, a hash or a small state itself. Compute it without
+   * `snapshot`. Only used with `snapshots.trialMachine`, which must have the same after its `restore`.
+   */
+  fingerprint?(): unknown;
 }
 
 /** The result of one entry in a state machine. */

@@ -1,9 +1,10 @@
 import type { ConfState, Entry, LogIndex, SnapshotMetadata, Term } from "@waggle/raft-core";
 import type { RaftStore } from "@waggle/raft-storage";
 import type { RaftNodeLimits, ResolvedOptions } from "../options.ts";
-import type { StateMachine } from "../state-machine.ts";
+import type { GuardedMachine } from "../guards/machine.ts";
 import { RaftNodeError } from "../errors.ts";
-import { assert } from "../internal/assert.ts";
+import { withSnapshot } from "../guards/store.ts";
+import { Watchdog } from "../guards/watchdog.ts";
 
 /** Index of the snapshot from which every group starts. It is the empty state and is never restored. */
 export const EMPTY_STATE_INDEX = 1;
@@ -26,8 +27,8 @@ export interface AppliedBatch {
 
 /** What the applier needs from the node. */
 export interface ApplierPorts {
-  readonly options: Pick<ResolvedOptions, "clock" | "recorder">;
-  readonly stateMachine: StateMachine;
+  readonly options: Pick<ResolvedOptions, "applyTimeoutMs" | "clock" | "logger" | "recorder">;
+  readonly stateMachine: GuardedMachine;
   readonly store: Pick<RaftStore, "openSnapshot">;
   readonly onApplied: (applied: AppliedBatch) => void;
   readonly onRestored: (metadata: SnapshotMetadata) => void;
@@ -42,6 +43,7 @@ type Job =
 /** Feeds the state machine independently of the main loop, so that a slow one does not delay heartbeats. */
 export class Applier {
   readonly #ports: ApplierPorts;
+  readonly #watchdog: Watchdog;
   #jobs: Job[] = [];
   #queuedBytes = 0;
   #queuedEntries = 0;
@@ -52,6 +54,11 @@ export class Applier {
   constructor(ports: ApplierPorts, applied: LogIndex) {
     this.#ports = ports;
     this.#applied = applied;
+    this.#watchdog = new Watchdog(ports.options, {
+      timeoutMs: ports.options.applyTimeoutMs,
+      onTimeout: (message) =>
+        ports.onFailed(new RaftNodeError("state-machine", message, { outcome: "unknown" })),
+    });
   }
 
   /** Index of the last applied entry. */
@@ -92,6 +99,7 @@ export class Applier {
     this.#jobs = [];
     this.#queuedBytes = 0;
     this.#queuedEntries = 0;
+    this.#watchdog.stop();
     await this.#running;
   }
 
@@ -113,6 +121,7 @@ export class Applier {
       this.#jobs = [];
       this.#ports.onFailed(error);
     }
+    this.#watchdog.end();
     this.#running = undefined;
   }
 
@@ -140,23 +149,18 @@ export class Applier {
 
   async #feed(entries: readonly Entry[]): Promise<readonly unknown[]> {
     const { options, stateMachine } = this.#ports;
-    const batch = entries.map(({ index, data }) => ({ index, data }));
+    // Copies, because the log still sends these bytes to members that are behind.
+    const batch = entries.map(({ index, data }) => ({ index, data: copyOf(data) }));
     const startedMs = options.clock.now();
-    try {
-      const results = await stateMachine.apply(batch);
-      options.recorder.applied(entries, startedMs);
-      if (results.length === batch.length) return results;
-      throw new RangeError(`${batch.length} entries gave ${results.length} results`);
-    } catch (cause) {
-      throw new RaftNodeError("state-machine", "the state machine's apply failed; the node stops", {
-        outcome: "unknown",
-        cause,
-      });
-    }
+    this.#watchdog.begin("the state machine's apply");
+    const results = await stateMachine.apply(batch);
+    options.recorder.applied(entries, startedMs);
+    return results;
   }
 
   async #restore(metadata: SnapshotMetadata): Promise<void> {
     if (metadata.index <= this.#applied) return;
+    this.#watchdog.begin("the state machine's restore");
     const restored = await restoreNewest(this.#ports, metadata);
     this.#applied = restored.index;
     this.#ports.onRestored(restored);
@@ -166,27 +170,24 @@ export class Applier {
 /**
  * Restores the state machine from the store's newest snapshot, which is at least as new as `metadata`. Returns its
  * metadata.
- * @throws RaftNodeError `state-machine`, RaftStoreError.
+ * @throws RaftNodeError `state-machine`, `storage`; RaftStoreError.
  */
 export async function restoreNewest(
   ports: Pick<ApplierPorts, "stateMachine" | "store">,
   metadata: SnapshotMetadata,
 ): Promise<SnapshotMetadata> {
   if (metadata.index === EMPTY_STATE_INDEX) return metadata;
-  const reader = await ports.store.openSnapshot();
-  assert(reader !== undefined, "the store must hold the snapshot to restore");
-  assert(reader.metadata.index >= metadata.index, "the store's snapshot must not be older");
-  try {
-    await ports.stateMachine.restore(reader.metadata.index, reader.chunks());
-    return reader.metadata;
-  } catch (cause) {
-    throw new RaftNodeError("state-machine", "the state machine's restore failed; the node stops", {
-      outcome: "unknown",
-      cause,
-    });
-  } finally {
-    await reader.close();
-  }
+  return withSnapshot(ports.store, metadata.index, async (newest, chunks) => {
+    await ports.stateMachine.restore(newest.index, chunks);
+    return newest;
+  });
+}
+
+// V8 keeps up to 64 bytes in its heap. Above that, the pool of Buffer is ten times faster than a new ArrayBuffer.
+function copyOf(data: Uint8Array): Uint8Array {
+  if (data.byteLength <= 64) return new Uint8Array(data);
+  const { buffer, byteOffset, byteLength } = Buffer.from(data);
+  return new Uint8Array(buffer, byteOffset, byteLength);
 }
 
 function bytesOf(entries: readonly Entry[]): number {

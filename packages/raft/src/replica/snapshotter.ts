@@ -3,11 +3,13 @@ import type { LogIndex, NodeId, RaftCore, SnapshotMetadata } from "@waggle/raft-
 import type { RaftStore } from "@waggle/raft-storage";
 import type { ResolvedOptions } from "../options.ts";
 import { logIndex } from "@waggle/raft-core";
+import { DoubtfulSnapshot } from "../guards/errors.ts";
+import { storeSnapshot } from "../guards/take-snapshot.ts";
+import { Watchdog } from "../guards/watchdog.ts";
 import { isCode } from "../internal/is-code.ts";
 import { DISK_FULL_RETRY_MS } from "../limits.ts";
 import { LogRetention } from "./log-retention.ts";
 import { membersOf } from "./members.ts";
-import { saveCheckedChunks } from "./checked-chunks.ts";
 
 /** What taking snapshots needs from the node. */
 export interface SnapshotterPorts {
@@ -19,10 +21,13 @@ export interface SnapshotterPorts {
     | "trailingEntries"
     | "trailingBytes"
     | "stateMachine"
+    | "trialMachine"
+    | "releasedBytes"
+    | "limits"
     | "logger"
     | "recorder"
   >;
-  readonly store: Pick<RaftStore, "saveSnapshot" | "compact">;
+  readonly store: Pick<RaftStore, "saveSnapshot" | "openSnapshot" | "compact">;
   readonly core: Pick<RaftCore, "compact" | "id" | "status">;
   readonly applier: Pick<Applier, "applied" | "queuedEntries">;
   readonly isAlive: (peer: NodeId) => boolean;
@@ -33,7 +38,10 @@ export interface SnapshotterPorts {
 export class Snapshotter {
   readonly #ports: SnapshotterPorts;
   readonly #logRetention = new LogRetention();
+  readonly #watchdog: Watchdog;
   #newestIndex: number;
+  /** The last snapshot that was not believed. The next one is due an interval later. */
+  #doubted: { readonly index: number; readonly error: Error } | undefined;
   /** Size of the last snapshot that this node took. */
   #newestBytes = 0;
   /** Data of all applied entries. */
@@ -49,6 +57,7 @@ export class Snapshotter {
 
   constructor(ports: SnapshotterPorts, newestIndex: number) {
     this.#ports = ports;
+    this.#watchdog = new Watchdog(ports.options);
     this.#newestIndex = newestIndex;
   }
 
@@ -57,14 +66,16 @@ export class Snapshotter {
     this.#logRetention.applied(results.length, dataBytes, position.index);
     this.#dataBytes += dataBytes;
     this.#position = position;
-    const entries = position.index - this.#newestIndex;
+    const triedIndex = Math.max(this.#newestIndex, this.#doubted?.index ?? 0);
+    const entries = position.index - triedIndex;
     const isDue = entries >= this.#ports.options.snapshotIntervalEntries() || this.#isDueByBytes();
-    if (isDue || this.#wantedIndex > this.#newestIndex) this.#start(position);
+    if (isDue || this.#wantedIndex > triedIndex) this.#start(position);
   }
 
   /** Asks for a snapshot that includes an applied entry. Repeat the call while it is `pending`. */
   request(index: number): "taken" | "pending" | "disk-full" {
     if (index <= this.#newestIndex) return "taken";
+    if (this.#doubted !== undefined && index <= this.#doubted.index) throw this.#doubted.error;
     if (this.#ports.options.clock.now() < this.#waitsUntilMs) return "disk-full";
     this.#wantedIndex = Math.max(this.#wantedIndex, index);
     if (this.#position !== undefined && this.#isIdleAt(this.#position)) this.#start(this.#position);
@@ -78,12 +89,13 @@ export class Snapshotter {
 
   async stop(): Promise<void> {
     this.#isStopped = true;
+    this.#watchdog.stop();
     await this.#running;
   }
 
   // A snapshot is due when log and snapshot together are about twice the state. So released bytes count twice.
   #staleBytes(): number {
-    return this.#dataBytes + 2 * (this.#ports.options.stateMachine.releasedBytes?.() ?? 0);
+    return this.#dataBytes + 2 * this.#ports.options.releasedBytes();
   }
 
   #isDueByBytes(): boolean {
@@ -98,7 +110,8 @@ export class Snapshotter {
     // After a restart, a removed member must find its removal in the log, which a snapshot would replace.
     if (!membersOf(position.confState).has(this.#ports.core.id)) return;
     this.#logRetention.mark(position.index);
-    this.#running = this.#take(position).finally(() => {
+    const call = "the state machine's snapshot, or the store's work on it,";
+    this.#running = this.#watchdog.watch(call, this.#take(position)).finally(() => {
       this.#running = undefined;
       this.#catchUp(position);
     });
@@ -116,15 +129,6 @@ export class Snapshotter {
     return applier.queuedEntries === 0 && applier.applied === index;
   }
 
-  async *#measured(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-    let bytes = 0;
-    for await (const chunk of chunks) {
-      bytes += chunk.byteLength;
-      yield chunk;
-    }
-    this.#newestBytes = bytes;
-  }
-
   #compactable(wanted: number): LogIndex {
     const { core, isAlive } = this.#ports;
     const { firstIndex, peers } = core.status();
@@ -135,12 +139,10 @@ export class Snapshotter {
   async #take(position: SnapshotMetadata): Promise<void> {
     const { options, store, core, onFailed } = this.#ports;
     const startedMs = options.clock.now();
+    const staleBytes = this.#staleBytes();
     try {
-      const staleBytes = this.#staleBytes();
       const trailing = this.#logRetention.startOfLast(options.trailingBytes);
-      await saveCheckedChunks(options.stateMachine.snapshot(), (chunks) =>
-        store.saveSnapshot(position, this.#measured(chunks), { truncateLog: false }),
-      );
+      this.#newestBytes = await storeSnapshot(store, position, options);
       this.#staleBytesBefore = staleBytes;
       options.recorder.snapshotTaken(position.index, startedMs);
       // A newer snapshot from the leader may have arrived meanwhile. Then the core has already moved on.
@@ -154,6 +156,12 @@ export class Snapshotter {
       options.logger.info("took a snapshot", { index: position.index });
     } catch (error) {
       if (isCode(error, "stale-snapshot", "closed")) return;
+      if (error instanceof DoubtfulSnapshot) {
+        this.#doubted = { index: position.index, error };
+        this.#staleBytesBefore = staleBytes;
+        options.logger.error("refused a snapshot, keeping the log", { error });
+        return;
+      }
       if (!isCode(error, "disk-full")) {
         onFailed(error);
         return;

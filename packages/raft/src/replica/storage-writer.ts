@@ -3,6 +3,7 @@ import type { RaftStore } from "@waggle/raft-storage";
 import type { ResolvedOptions } from "../options.ts";
 import type { HardState, NodeId, SnapshotMetadata, StorageAppend } from "@waggle/raft-core";
 import { APPEND_THREAD } from "@waggle/raft-core";
+import { Watchdog } from "../guards/watchdog.ts";
 import { isCode } from "../internal/is-code.ts";
 import { DISK_FULL_RETRY_MS } from "../limits.ts";
 
@@ -33,6 +34,7 @@ interface Job extends AppendRecord {
  */
 export class StorageWriter {
   readonly #ports: StorageWriterPorts;
+  readonly #watchdog: Watchdog;
   /** Requests that are not reported yet, oldest first. */
   readonly #jobs: Job[] = [];
   /** Those of them that were not passed to the store yet. */
@@ -51,6 +53,7 @@ export class StorageWriter {
 
   constructor(ports: StorageWriterPorts) {
     this.#ports = ports;
+    this.#watchdog = new Watchdog(ports.options);
   }
 
   /** Bytes of entries that are not durable. */
@@ -97,6 +100,12 @@ export class StorageWriter {
     this.flush();
     this.#isStopped = true;
     this.#cancelRetry();
+    this.#watchdog.stop();
+  }
+
+  #watchOldest(): void {
+    if (this.#jobs.length === 0 || this.#isStopped) this.#watchdog.end();
+    else this.#watchdog.begin("the store's append or installSnapshot");
   }
 
   #add(request: StorageAppend, sync: boolean): void {
@@ -105,6 +114,7 @@ export class StorageWriter {
     const job = { request, sync, bytes, askedMs, isInstalled: false, isDone: false };
     this.#pendingBytes += bytes;
     this.#jobs.push(job);
+    if (this.#jobs.length === 1) this.#watchOldest();
     this.#unstarted.push(job);
     this.#startNext();
   }
@@ -180,6 +190,7 @@ export class StorageWriter {
     job.isDone = true;
     for (let first = this.#jobs[0]; first?.isDone === true; first = this.#jobs[0]) {
       this.#jobs.shift();
+      this.#watchOldest();
       this.#pendingBytes -= first.bytes;
       this.#ports.onDone(first.request);
     }

@@ -23,8 +23,17 @@ type StoredRecord =
 /** The caller captured `rest` already, and the table does not change meanwhile. */
 export async function* joinTable(
   saved: readonly SavedSession[],
-  rest: AsyncIterable<Uint8Array>,
+  rest: AsyncIterableIterator<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {
+  try {
+    yield* tableChunks(saved);
+    yield* rest;
+  } finally {
+    await rest.return?.();
+  }
+}
+
+function* tableChunks(saved: readonly SavedSession[]): Generator<Uint8Array> {
   let parts: Uint8Array[] = [MAGIC];
   let bytes = 0;
   for (const text of recordsOf(saved)) {
@@ -37,7 +46,6 @@ export async function* joinTable(
     bytes = 0;
   }
   yield Buffer.concat([...parts, framed("")]);
-  yield* rest;
 }
 
 function* recordsOf(saved: readonly SavedSession[]): Generator<string> {

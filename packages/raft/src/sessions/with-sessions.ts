@@ -1,4 +1,5 @@
 import type { AppliedEntry, StateMachine } from "../state-machine.ts";
+import { GuardedMachine } from "../guards/machine.ts";
 import { RaftSessionError, type RaftSessionErrorCode } from "./errors.ts";
 import { decodeEnvelope, type Envelope } from "./envelope.ts";
 import { RESULTS_PER_SESSION_MAX_DEFAULT, SESSIONS_MAX_DEFAULT } from "./limits.ts";
@@ -31,17 +32,20 @@ interface Step {
  * snapshots have no table.
  */
 export function withSessions(inner: StateMachine, options: SessionOptions = {}): StateMachine {
+  // The node sees only the wrapper, which would hide missing results or an empty snapshot.
+  const guarded = new GuardedMachine(inner);
   const table = new SessionTable({
     sessionsMax: options.sessionsMax ?? SESSIONS_MAX_DEFAULT,
     resultsPerSessionMax: options.resultsPerSessionMax ?? RESULTS_PER_SESSION_MAX_DEFAULT,
   });
   return {
-    apply: (entries) => applyAll(inner, table, entries),
-    snapshot: () => joinTable(table.save(), inner.snapshot()),
-    releasedBytes: () => inner.releasedBytes?.() ?? 0,
+    apply: (entries) => applyAll(guarded, table, entries),
+    snapshot: () => joinTable(table.save(), guarded.snapshot()),
+    releasedBytes: () => guarded.releasedBytes(),
+    fingerprint: () => guarded.fingerprint(),
     restore: async (index, chunks) => {
       const { saved, rest } = await splitTable(chunks);
-      await inner.restore(index, rest);
+      await guarded.restore(index, rest);
       table.load(saved);
     },
   };

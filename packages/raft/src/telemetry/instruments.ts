@@ -1,5 +1,6 @@
 import type { RaftLogger } from "../logger.ts";
 import type { Metrics } from "../metrics.ts";
+import { notify } from "../guards/observers.ts";
 
 /** Buckets for durations: a fast disk syncs in some 100 µs, and above 5 s it counts as stalled by default. */
 const SECONDS_BUCKETS: readonly number[] = [
@@ -48,14 +49,11 @@ export function createInstruments(metrics: Metrics, logger: RaftLogger): Instrum
   const instruments: Record<string, (value: number) => void> = {};
   const add = (name: string, record: (value: number) => void): void => {
     let hasThrown = false;
-    instruments[name] = (value) => {
-      try {
-        record(value);
-      } catch (error) {
-        if (!hasThrown) logger.warn("a metric threw an error", { name, error });
-        hasThrown = true;
-      }
+    const onError = (error: unknown): void => {
+      if (!hasThrown) logger.warn("a metric threw an error", { name, error });
+      hasThrown = true;
     };
+    instruments[name] = (value) => notify(record, value, onError);
   };
   for (const [name, help] of Object.entries(HISTOGRAMS)) {
     const histogram = metrics.histogram(name, help, bucketsOf(name));

@@ -3,6 +3,7 @@ import type { AppliedEntry } from "../../src/index.ts";
 import { logIndex, term } from "@waggle/raft-core";
 import { createMemoryStore } from "@waggle/raft-storage/memory";
 import { expect, it } from "vitest";
+import { GuardedMachine } from "../../src/guards/machine.ts";
 import { type AppliedBatch, Applier } from "../../src/replica/applier.ts";
 import { confStateOf } from "../conf-state.ts";
 import { Register, text } from "../register.ts";
@@ -36,8 +37,13 @@ it("measures how long the state machine takes for a batch, and not how long the 
   const batches: AppliedBatch[] = [];
   const applier = new Applier(
     {
-      options: { clock, recorder: recorderOf(clock, registry) },
-      stateMachine: new SlowRegister(clock),
+      options: {
+        clock,
+        applyTimeoutMs: Infinity,
+        logger: console,
+        recorder: recorderOf(clock, registry),
+      },
+      stateMachine: new GuardedMachine(new SlowRegister(clock)),
       store: createMemoryStore(),
       onApplied: (batch) => batches.push(batch),
       onRestored: () => undefined,

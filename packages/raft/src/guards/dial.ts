@@ -1,0 +1,30 @@
+import type { RaftLogger } from "../logger.ts";
+import type { Dial, RaftTransport } from "../transport.ts";
+import { invalidArgument } from "../errors.ts";
+import { isCode } from "../internal/is-code.ts";
+import { logOnce } from "./observers.ts";
+import { checkMethods } from "../arguments.ts";
+
+/** Tells a mistake in a transport from a peer that is down, which is normal, and only logged for debugging. */
+export function guardDial(transport: RaftTransport, logger: RaftLogger): Dial {
+  const report = logOnce(
+    logger,
+    "the transport's dial or resolve has a mistake; the node dials again",
+  );
+  return async (...call) => {
+    try {
+      const connection = await transport.dial(...call);
+      checkMethods("connection", connection, ["send", "close", "destroy"]);
+      if (Symbol.asyncIterator in Object(connection.frames) && "then" in Object(connection.closed))
+        return connection;
+      connection.destroy();
+      throw invalidArgument(
+        "a connection needs the async iterable `frames` and the promise `closed`",
+      );
+    } catch (error) {
+      const isBug = error instanceof TypeError || error instanceof ReferenceError;
+      if (isBug || isCode(error, "invalid-argument")) report(error);
+      throw error;
+    }
+  };
+}

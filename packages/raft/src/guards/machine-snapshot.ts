@@ -1,0 +1,87 @@
+import type { StateMachine } from "../state-machine.ts";
+import { isBytes, typeNameOf } from "../internal/is-bytes.ts";
+import { DoubtfulSnapshot, machineFailure, machineMistake } from "./errors.ts";
+
+interface SnapshotContext {
+  /** Whether the machine has applied a command or restored a byte. */
+  readonly mayHaveState: boolean;
+  readonly onEnd: () => void;
+}
+
+/**
+ * Calls `snapshot` and asks for the first chunk at once, so that a generator begins before the next entry. Yields copies
+ * of the chunks. @throws RaftNodeError `state-machine` while it is read.
+ */
+export function startSnapshot(
+  machine: StateMachine,
+  context: SnapshotContext,
+): AsyncIterableIterator<Uint8Array> {
+  const chunks = checkedChunks(machine, context);
+  const first = chunks.next();
+  // The reader gets this error later.
+  first.catch(() => undefined);
+  const ahead = [first];
+  return {
+    next: () => ahead.pop() ?? chunks.next(),
+    return: () => chunks.return(undefined),
+    [Symbol.asyncIterator]() {
+      return this;
+    },
+  };
+}
+
+async function* checkedChunks(
+  machine: StateMachine,
+  context: SnapshotContext,
+): AsyncGenerator<Uint8Array> {
+  let last: { readonly chunk: Uint8Array; readonly copy: Uint8Array } | undefined;
+  try {
+    const source = iterableOf(machine.snapshot());
+    // A stream reads ahead. If it reuses a buffer, a chunk is overwritten before it can be copied.
+    const isStream = "pipe" in source || "getReader" in source;
+    for await (const chunk of source) {
+      // The types cannot prevent this, because a Node stream yields `any`.
+      if (!isBytes(chunk)) {
+        throw refusal(
+          `has a chunk of the type ${typeNameOf(chunk)}`,
+          "Yield only Uint8Arrays, as in Readable.from([Buffer.from(text)])",
+        );
+      }
+      if (
+        isStream &&
+        last?.chunk.buffer === chunk.buffer &&
+        Buffer.compare(last.chunk, last.copy) !== 0
+      ) {
+        throw refusal("is a stream that reuses its buffer", "Use a new buffer for each chunk");
+      }
+      last = { chunk, copy: new Uint8Array(chunk) };
+      yield last.copy;
+    }
+  } catch (cause) {
+    throw machineFailure("snapshot", cause);
+  } finally {
+    context.onEnd();
+  }
+  if (last === undefined && context.mayHaveState) {
+    throw new DoubtfulSnapshot(
+      "has no chunk. If the state is really empty, yield one empty Uint8Array",
+    );
+  }
+}
+
+function iterableOf(source: unknown): AsyncIterable<unknown> {
+  const isObject = typeof source === "object" && source !== null && !isBytes(source);
+  if (isObject && (Symbol.asyncIterator in source || Symbol.iterator in source))
+    return source as AsyncIterable<unknown>;
+  if (source instanceof Promise) source.catch(() => undefined);
+  throw refusal(
+    `returned the type ${typeNameOf(source)}`,
+    "Return an async iterable, as in Readable.from([bytes])",
+  );
+}
+
+function refusal(what: string, advice: string): Error {
+  return machineMistake(
+    `snapshot ${what}. The snapshot was not stored, and the log is unchanged. ${advice}`,
+  );
+}

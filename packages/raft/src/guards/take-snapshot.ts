@@ -1,0 +1,104 @@
+import type { SnapshotMetadata } from "@waggle/raft-core";
+import type { RaftStore } from "@waggle/raft-storage";
+import type { ResolvedOptions } from "../options.ts";
+import type { StateMachine } from "../state-machine.ts";
+import { Readable } from "node:stream";
+import { inspect, isDeepStrictEqual } from "node:util";
+import { DoubtfulSnapshot, machineFailure, machineMistake } from "./errors.ts";
+import { SNAPSHOT_CHUNKS_PER_TURN } from "./limits.ts";
+import { saveWhole } from "./store.ts";
+
+/** What a snapshot needs from the node. */
+export type TakeOptions = Pick<
+  ResolvedOptions,
+  "clock" | "limits" | "stateMachine" | "trialMachine"
+>;
+
+/**
+ * Stores the state that the machine has during this call, and resolves to its size. A store starts from its newest
+ * snapshot, even if it still has the log. So all checks of the machine come before the store sees the end of the chunks.
+ * @throws RaftNodeError `state-machine`, `storage`; errors of the store.
+ */
+export async function storeSnapshot(
+  store: Pick<RaftStore, "saveSnapshot" | "openSnapshot">,
+  metadata: SnapshotMetadata,
+  options: TakeOptions,
+): Promise<number> {
+  const { stateMachine, trialMachine } = options;
+  const trial = trialMachine && {
+    create: trialMachine,
+    index: metadata.index,
+    expected: fingerprintOf(stateMachine),
+  };
+  const source = stateMachine.snapshot();
+  try {
+    const chunks = bounded(source, options);
+    return await saveWhole(store, trial ? tried(chunks, trial) : chunks, {
+      metadata,
+      truncateLog: false,
+    });
+  } finally {
+    // The store may not have read at all. Not awaited, because the source may hang.
+    source.return?.().catch(() => undefined);
+  }
+}
+
+async function* bounded(
+  chunks: AsyncIterable<Uint8Array>,
+  { clock, limits }: TakeOptions,
+): AsyncGenerator<Uint8Array> {
+  let bytes = 0;
+  let count = 0;
+  for await (const chunk of chunks) {
+    bytes += chunk.byteLength;
+    if (bytes > limits.snapshotBytesMax) {
+      throw new DoubtfulSnapshot(
+        `has not ended after ${limits.snapshotBytesMax} bytes. If the state is so large, raise limits.snapshotBytesMax`,
+      );
+    }
+    yield chunk;
+    count += 1;
+    if (count % SNAPSHOT_CHUNKS_PER_TURN > 0) continue;
+    await new Promise<void>((resolve) => {
+      clock.setTimer(0, resolve);
+    });
+  }
+}
+
+interface Trial {
+  readonly create: () => StateMachine;
+  readonly index: number;
+  readonly expected: unknown;
+}
+
+async function* tried(
+  chunks: AsyncIterable<Uint8Array>,
+  { create, index, expected }: Trial,
+): AsyncGenerator<Uint8Array> {
+  const kept: Uint8Array[] = [];
+  for await (const chunk of chunks) {
+    kept.push(chunk.slice());
+    yield chunk;
+  }
+  try {
+    const machine = create();
+    await machine.restore(index, Readable.from(kept));
+    const found = fingerprintOf(machine);
+    if (expected === undefined || isDeepStrictEqual(found, expected)) return;
+    throw new RangeError(`the fingerprint is ${inspect(found)}, not ${inspect(expected)}`);
+  } catch (cause) {
+    throw machineMistake(
+      `snapshot failed its trial restore. It was not stored, and the log is unchanged. ${String(cause)}`,
+      cause,
+    );
+  }
+}
+
+// A copy, because the value may be a part of the state, which changes.
+function fingerprintOf(machine: StateMachine): unknown {
+  try {
+    return structuredClone(machine.fingerprint?.());
+  } catch (cause) {
+    throw machineFailure("fingerprint", cause);
+  }
+}

@@ -1,0 +1,73 @@
+import type { Clock } from "../clock.ts";
+import type { RaftLogger } from "../logger.ts";
+import { CALL_OVERDUE_MS, WATCHDOG_PERIOD_MS } from "./limits.ts";
+
+/** What a watchdog needs from the node. */
+export interface WatchdogPorts {
+  readonly clock: Clock;
+  readonly logger: RaftLogger;
+}
+
+/** An end to the wait for a call. */
+export interface Deadline {
+  readonly timeoutMs: number;
+  readonly onTimeout: (message: string) => void;
+}
+
+/**
+ * Names a call of the application that does not end. Watches one call at a time. Calls share a timer, so that they cost
+ * nearly nothing. It counts periods, so that a pause of the process is not blamed on a call.
+ */
+export class Watchdog {
+  readonly #ports: WatchdogPorts;
+  readonly #deadline: Deadline | undefined;
+  #call: string | undefined;
+  #waitedMs = 0;
+  #cancel: (() => void) | undefined;
+
+  constructor(ports: WatchdogPorts, deadline?: Deadline) {
+    this.#ports = ports;
+    this.#deadline = deadline;
+  }
+
+  begin(call: string): void {
+    this.#call = call;
+    this.#waitedMs = 0;
+    this.#arm();
+  }
+
+  end(): void {
+    this.#call = undefined;
+  }
+
+  /** Like {@link end}, and releases the timer. */
+  stop(): void {
+    this.end();
+    this.#cancel?.();
+    this.#cancel = undefined;
+  }
+
+  /** Watches a single call. */
+  async watch<T>(call: string, work: Promise<T>): Promise<T> {
+    this.begin(call);
+    return work.finally(() => this.stop());
+  }
+
+  #arm(): void {
+    this.#cancel ??= this.#ports.clock.setTimer(WATCHDOG_PERIOD_MS, () => this.#look());
+  }
+
+  #look(): void {
+    this.#cancel = undefined;
+    if (this.#call === undefined) return;
+    const message = `${this.#call} has not ended after ${this.#waitedMs} ms`;
+    if (this.#deadline !== undefined && this.#waitedMs >= this.#deadline.timeoutMs) {
+      this.#deadline.onTimeout(message);
+      return;
+    }
+    if (this.#waitedMs === CALL_OVERDUE_MS)
+      this.#ports.logger.error(`${message}; the node waits for it`);
+    this.#waitedMs += WATCHDOG_PERIOD_MS;
+    this.#arm();
+  }
+}
