@@ -313,7 +313,7 @@ export class RaftNodeImpl implements RaftNode {
   async #close(state: "removed" | "stopped" | "failed"): Promise<void> {
     const replica = this.#replica;
     replica.halt(state);
-    this.#leaderWatch.end(wasStopped());
+    this.#leaderWatch.end(wasStopped(replica.failure));
     const { clock, logger } = replica.options;
     const closing = this.#closeTransport();
     // A hanging state machine or peer must not prevent the stop.
@@ -324,7 +324,7 @@ export class RaftNodeImpl implements RaftNode {
     replica.links.destroy();
     await atMost(clock, STOP_CLOSE_MS, closing);
     // Everything that was acknowledged is already durable, so the caller need not know of an error.
-    const storeClosing = this.#store.close().catch((error: unknown) => {
+    const storeClosing = (async () => this.#store.close())().catch((error: unknown) => {
       logger.warn("closing the store failed", { error });
     });
     if (await atMost(clock, STOP_STORE_MS, storeClosing)) return;
@@ -342,7 +342,7 @@ export class RaftNodeImpl implements RaftNode {
   #checkRunning(): void {
     if (this.#replica.commits.removalDetector.isRemoved) throw wasRemoved();
     if (this.#stopping === undefined && this.#replica.state === "running") return;
-    throw wasStopped();
+    throw wasStopped(this.#replica.failure);
   }
 }
 

@@ -68,7 +68,8 @@ export function decodeMessages(received: Uint8Array): readonly Message[] {
 /** The reverse of {@link encodeMessages}. @throws RaftNodeError `protocol`. */
 export function splitFrame(received: Uint8Array): readonly Uint8Array[] {
   if (received.byteLength > FRAME_BYTES_MAX) throw malformed("the frame is too long");
-  const frame = copyIfShared(received);
+  // The log keeps views of this copy. The transport may reuse its buffer, or it may be a part of a large one.
+  const frame = new Uint8Array(received);
   const view = viewOf(frame);
   const messages: Uint8Array[] = [];
   let offset = 0;
@@ -106,14 +107,6 @@ export function decodeVerdict(frame: Uint8Array): Verdict {
     throw malformed("invalid verdict");
   }
   return { index: getU64(viewOf(frame), 1) as LogIndex, wasRemoved };
-}
-
-/**
- * Copies bytes that are part of a larger buffer. Decoded entries are views, which would keep the whole buffer in
- * memory.
- */
-export function copyIfShared(bytes: Uint8Array): Uint8Array {
-  return bytes.byteLength === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes);
 }
 
 /** Returns a DataView of a frame. */

@@ -1,6 +1,8 @@
 import type { Message, NodeId } from "@waggle/raft-core";
 import type { PeerConnection } from "./connection.ts";
 import type { ResolvedOptions } from "../options.ts";
+import { logOnce } from "../guards/observers.ts";
+import { isCode } from "../internal/is-code.ts";
 import { INBOUND_CONNECTIONS_MAX, INBOUND_CONNECTIONS_PER_PEER_MAX } from "../limits.ts";
 import {
   FORWARD_PROTOCOL,
@@ -52,11 +54,13 @@ export class Inbound {
   readonly #connections = new Map<PeerConnection, NodeId | undefined>();
   readonly #messagePeers = new Set<MessagePeer>();
   readonly #receiver: SnapshotReceiver;
+  readonly #onMistake: (error: unknown) => void;
   #closed = false;
   #memberService: MemberService | undefined;
 
   constructor(ports: InboundPorts) {
     this.#ports = ports;
+    this.#onMistake = logOnce(ports.options.logger, "an inbound connection has a mistake");
     this.#receiver = new SnapshotReceiver(ports);
   }
 
@@ -104,6 +108,7 @@ export class Inbound {
       }
       await connection.close();
     } catch (error) {
+      if (isCode(error, "invalid-argument")) this.#onMistake(error);
       this.#ports.options.logger.debug("an inbound connection failed", { error });
       connection.destroy();
     }

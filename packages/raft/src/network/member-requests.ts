@@ -62,7 +62,7 @@ export async function serveMemberRequest(
   const [json, context] = splitFrame(next.value);
   const request = checkedCall({ ...decode(json), context } as MemberRequest);
   const caller = new AbortController();
-  void connection.closed.then(() => caller.abort());
+  void Promise.allSettled([connection.closed]).then(() => caller.abort());
   const answer = await serve(request, caller.signal).catch((error: unknown): Answer => {
     if (!isRaftNodeError(error)) throw error;
     const { code, message, outcome, leader, place, progress } = error;

@@ -3,7 +3,8 @@ import type { Clock } from "../clock.ts";
 import { type PeerConnection, RAFT_PROTOCOL } from "./connection.ts";
 import type { ResolvedOptions } from "../options.ts";
 import { createMessageEncoder, encodedMessageSize } from "@waggle/raft-core/codec";
-import { RaftNodeError } from "../errors.ts";
+import { invalidArgument, RaftNodeError } from "../errors.ts";
+import { isBytes, typeNameOf } from "../internal/is-bytes.ts";
 import { orAborted } from "../internal/or-aborted.ts";
 import {
   DIAL_TIMEOUT_MS,
@@ -155,7 +156,7 @@ export class PeerLink {
     const connection = await dialPeer(this.#ports, this.peer, target);
     this.#connection = connection;
     this.#redialMs = REDIAL_MS_MIN;
-    void connection.closed.then(() => {
+    void Promise.allSettled([connection.closed]).then(() => {
       if (this.#connection !== connection) return;
       this.#connection = undefined;
       if (!this.#closing) this.#ports.onUnreachable(this.peer);
@@ -214,10 +215,14 @@ export class PeerLink {
 }
 
 /** Reads the peer's first frame. Closes a connection that sends none in time, because it uses up a limit. */
-export function firstFrame(
+export async function firstFrame(
   connection: PeerConnection,
   frames: AsyncIterator<Uint8Array>,
   clock: Clock,
 ): Promise<IteratorResult<Uint8Array>> {
-  return frames.next().finally(clock.setTimer(HELLO_TIMEOUT_MS, () => connection.destroy()));
+  const first = await frames
+    .next()
+    .finally(clock.setTimer(HELLO_TIMEOUT_MS, () => connection.destroy()));
+  if (first.done === true || isBytes(first.value)) return first;
+  throw invalidArgument(`a frame must be a Uint8Array, not ${typeNameOf(first.value)}`);
 }

@@ -1,6 +1,6 @@
 import type { SnapshotMessage } from "@waggle/raft-core";
 import { decodeMessage, encodeMessage } from "@waggle/raft-core/codec";
-import { copyIfShared, getU64, malformed, setU64, viewOf } from "./frames.ts";
+import { getU64, malformed, setU64, viewOf } from "./frames.ts";
 
 /**
  * Frames of `raft-snapshot/1` after the hello frame. All numbers are little-endian.
@@ -51,7 +51,7 @@ export function encodeSnapshotOffer({ byteLength, message }: SnapshotOffer): Uin
 /** @throws RaftNodeError `protocol`, CodecError. */
 export function decodeSnapshotOffer(frame: Uint8Array): SnapshotOffer {
   if (frame.byteLength < OFFER_BYTES) throw malformed("the snapshot offer is incomplete");
-  const message = decodeMessage(copyIfShared(frame.subarray(OFFER_BYTES)));
+  const message = decodeMessage(new Uint8Array(frame.subarray(OFFER_BYTES)));
   if (message.type !== "snapshot")
     throw malformed(`expected a snapshot message, got ${message.type}`);
   return { byteLength: getU64(viewOf(frame), 0), message };

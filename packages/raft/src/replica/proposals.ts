@@ -3,7 +3,7 @@ import type { RaftNodeLimits } from "../options.ts";
 import type { Recorder } from "../telemetry/recorder.ts";
 import { type ProposalPlace, RaftNodeError } from "../errors.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
-import { wasStopped } from "./refusals.ts";
+import { wasStopped, whyStopped } from "./refusals.ts";
 
 /** The position of an entry in the log. */
 export interface Place extends ProposalPlace {
@@ -167,13 +167,13 @@ export class Proposals {
   }
 
   /** Settles all proposals. */
-  stop(): void {
+  stop(cause?: unknown): void {
     const waiting = this.#waiting;
     this.#waiting = [];
-    for (const { settle } of waiting) settle(wasStopped());
+    for (const { settle } of waiting) settle(wasStopped(cause));
     for (const { settle, place } of this.#inFlight.values()) {
-      const details = { outcome: "unknown", place } as const;
-      settle(new RaftNodeError("stopped-in-flight", "the node stopped", details));
+      const details = { outcome: "unknown", place, cause } as const;
+      settle(new RaftNodeError("stopped-in-flight", whyStopped(cause), details));
     }
     this.#inFlight.clear();
   }

@@ -7,8 +7,13 @@ export function wasRemoved(): RaftNodeError {
 }
 
 /** The error of every call on a node that has stopped. */
-export function wasStopped(): RaftNodeError {
-  return new RaftNodeError("stopped", "the node is stopped");
+export function wasStopped(failure?: unknown): RaftNodeError {
+  return new RaftNodeError("stopped", whyStopped(failure), { cause: failure });
+}
+
+/** Names the error that has stopped a node, if there is one. */
+export function whyStopped(failure: unknown): string {
+  return failure instanceof Error ? `the node failed: ${failure.message}` : "the node is stopped";
 }
 
 /** Converts an error of the core to a RaftNodeError. Rethrows other errors. */

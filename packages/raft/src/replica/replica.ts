@@ -74,6 +74,7 @@ export class Replica {
   #turnEnd = withResolvers<undefined>();
   #scheduled = false;
   #state: ReplicaState = "running";
+  #failure: unknown;
   #cancelTick: () => void = () => undefined;
 
   constructor({ options, core, store, snapshot }: ReplicaParts) {
@@ -151,6 +152,11 @@ export class Replica {
     return this.#state;
   }
 
+  /** The error that has stopped the node. */
+  get failure(): unknown {
+    return this.#failure;
+  }
+
   get confState(): ConfState {
     return this.commits.confState;
   }
@@ -183,17 +189,18 @@ export class Replica {
     this.inbound.destroy();
     this.#received.destroy();
     this.sender.destroy();
-    this.reads.stop(wasStopped());
+    this.reads.stop(wasStopped(this.#failure));
     this.#turnEnd.resolve(undefined);
   }
 
   /** Stops the node after an error of the store or the state machine, because it can no longer keep promises. */
   fail(error: unknown): void {
     if (this.#state !== "running") return;
+    this.#failure = error;
     this.halt("failed");
     this.links.destroy();
-    this.proposals.stop();
-    this.submissions.stop();
+    this.proposals.stop(error);
+    this.submissions.stop(error);
     this.options.logger.error("the node failed", { error });
     this.events.emit({ type: "failed", error });
   }

@@ -6,6 +6,7 @@ import type { AppliedBatch, Applier } from "./applier.ts";
 import { type Attempt, type AttemptOutcome, Attempts } from "./attempts.ts";
 import type { Applied } from "./proposals.ts";
 import type { ReadRequest } from "./reads.ts";
+import { whyStopped } from "./refusals.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import { FORWARD_REDIAL_MS, FRAME_BYTES_TARGET } from "../limits.ts";
 import { FORWARD_PROTOCOL } from "../network/connection.ts";
@@ -121,10 +122,10 @@ export class Submissions {
   }
 
   /** Rejects all calls. */
-  stop(): void {
+  stop(cause?: unknown): void {
     for (const submission of this.#all) {
       const code = submission.attempt === undefined ? "stopped" : "stopped-in-flight";
-      fail(submission, code, "the node stopped");
+      fail(submission, code, whyStopped(cause), cause);
     }
     for (const link of this.#links.values()) link.destroy();
   }

@@ -3,7 +3,7 @@ import type { Replica } from "./replica.ts";
 import { atMost } from "../clock.ts";
 import { RaftNodeError } from "../errors.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
-import { refusalOf } from "./refusals.ts";
+import { refusalOf, wasStopped } from "./refusals.ts";
 
 /** Whether another voter is alive that could take over leadership. */
 export function hasSuccessor(replica: Replica): boolean {
@@ -53,7 +53,7 @@ async function transfer(
   const { promise, resolve, reject } = withResolvers<NodeId>();
   const unsubscribe = replica.events.subscribe((event) => {
     if (event.type === "role" && event.leader === target) resolve(target);
-    else if (event.type === "failed") reject(new RaftNodeError("stopped", "the node failed"));
+    else if (event.type === "failed") reject(wasStopped(event.error));
   });
   const cancel = replica.options.clock.setTimer(timeoutMs, () => {
     reject(

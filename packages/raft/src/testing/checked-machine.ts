@@ -1,5 +1,6 @@
 import type { AppliedEntry, StateMachine } from "../state-machine.ts";
 import type { NodeId } from "@waggle/raft-core";
+import { GuardedMachine } from "../guards/machine.ts";
 
 /**
  * Checks what the members apply: the same entry at every index, in order, and nothing twice in one process lifetime.
@@ -21,9 +22,10 @@ export class AppliedChecker {
   /** Wraps a state machine with checks. `onApplied` is called for each entry, for the history of the run. */
   watch(
     by: NodeId,
-    machine: StateMachine,
+    inner: StateMachine,
     onApplied: (index: number, digest: string) => void,
   ): StateMachine {
+    const machine = new GuardedMachine(inner);
     let last = 0;
     return {
       apply: (entries) => {
@@ -37,7 +39,8 @@ export class AppliedChecker {
         return machine.apply(entries.map(copied));
       },
       snapshot: () => machine.snapshot(),
-      releasedBytes: () => machine.releasedBytes?.() ?? 0,
+      releasedBytes: () => machine.releasedBytes(),
+      fingerprint: () => machine.fingerprint(),
       restore: async (index, chunks) => {
         if (index <= last) this.#report(`member ${by} went back from ${last} to ${index}`);
         last = index;

@@ -16,6 +16,7 @@ import type { Random, Scheduler } from "#simkit";
 import type { ResultOf, StateMachine } from "../state-machine.ts";
 import type { TestNetwork } from "./network.ts";
 import { openFileStore } from "@waggle/raft-storage/file";
+import { guardLogger } from "../guards/observers.ts";
 import { createRaftNode } from "../create.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
 import { TestClusterError } from "./errors.ts";
@@ -131,7 +132,7 @@ export class TestMember<S extends StateMachine = StateMachine> {
         record(this.id, `applied ${index} ${digest}`);
       }),
       clock: this.clock,
-      logger: logger?.(this.id),
+      logger: logger?.(this.id) ?? this.#defaultLogger(life),
     });
     if (life !== this.#life) {
       void node.stop();
@@ -217,6 +218,17 @@ export class TestMember<S extends StateMachine = StateMachine> {
         await new Promise<void>((resolve) => {
           this.clock.setTimer(random.range(least, most), resolve);
         });
+      },
+    };
+  }
+
+  /** A simulated crash fails the disk of a node, which is no mistake to report. */
+  #defaultLogger(life: number): RaftLogger {
+    const logger = guardLogger(undefined, this.id);
+    return {
+      ...logger,
+      error: (...call) => {
+        if (life === this.#life) logger.error(...call);
       },
     };
   }

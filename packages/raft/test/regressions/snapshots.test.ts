@@ -13,13 +13,19 @@ const settings = {
   snapshots: { intervalEntries: 20, trailingEntries: 0 },
 };
 
-/** A store whose snapshots are opened only once the gate is. */
+/** A store whose snapshots are opened only once the gate is, except for the check after each save. */
 function createSlowReader(gate: Promise<undefined>): RaftStore {
   const store = createMemoryStore();
+  let isCheckDue = false;
   return {
     ...methodsOf(store),
+    saveSnapshot: async (...call) => {
+      await store.saveSnapshot(...call);
+      isCheckDue = true;
+    },
     openSnapshot: async () => {
-      await gate;
+      if (isCheckDue) isCheckDue = false;
+      else await gate;
       return store.openSnapshot();
     },
   };
