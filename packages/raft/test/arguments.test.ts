@@ -1,6 +1,6 @@
 import { buffer } from "node:stream/consumers";
 import { createMemoryStore } from "@waggle/raft-storage/memory";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import * as raft from "../src/index.ts";
 import { Cluster } from "./cluster.ts";
 import { Register, text } from "./register.ts";
@@ -92,4 +92,14 @@ it.each(["propose", "submit"] as const)("a buffer can be used again after %s", a
   const bytes = Buffer.alloc(1);
   await cluster.finish(Promise.all(["a", "b"].map((line) => node[method](bytes.fill(line)))));
   expect(register.lines).toEqual(["a", "b"]);
+});
+
+it("the proposer's apply gets a Buffer as a Buffer, and a whole array as a whole one", async () => {
+  await using cluster = await Cluster.start([1]);
+  const { node, register } = await cluster.elect();
+  const apply = vi.spyOn(register, "apply");
+  for (const data of [Buffer.alloc(100), new Uint8Array(100)])
+    await cluster.finish(node.propose(data));
+  const [first, second] = apply.mock.calls.map(([entries]) => entries[0]!.data);
+  expect([Buffer.isBuffer(first), second!.buffer.byteLength]).toEqual([true, 100]);
 });

@@ -183,9 +183,11 @@ export async function restoreNewest(
   });
 }
 
-// V8 keeps up to 64 bytes in its heap. Above that, the pool of Buffer is ten times faster than a new ArrayBuffer.
+/** The proposer's own data keeps its form, on which a program may rely: a Buffer, or the whole of an ArrayBuffer. */
 function copyOf(data: Uint8Array): Uint8Array {
-  if (data.byteLength <= 64) return new Uint8Array(data);
+  if (data instanceof Buffer) return Buffer.from(data);
+  if (data.byteLength === data.buffer.byteLength) return data.slice();
+  // The pool of Buffer is ten times faster than a new ArrayBuffer.
   const { buffer, byteOffset, byteLength } = Buffer.from(data);
   return new Uint8Array(buffer, byteOffset, byteLength);
 }
