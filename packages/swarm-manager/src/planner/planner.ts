@@ -46,7 +46,7 @@ export interface Plan {
   readonly wakeAtMs: number | undefined;
   /** The objects to check then; `wakeAtMs` is the earliest of their times. Absent: the whole state. */
   readonly wakes?: readonly Wake[];
-  /** At most {@link REASONS_PER_PLAN_MAX}. */
+  /** At most `REASONS_PER_PLAN_MAX`. */
   readonly reasons: readonly Reason[];
 }
 

@@ -41,9 +41,9 @@ import { WaitingTasks } from "./waiting-tasks.ts";
  *
  * A task that fits on no node stays `pending`, with the reasons in `status.error`. It is tried again whenever a node,
  * its load or a service changes. The oldest services come first, unless so many wait that they take turns; see
- * {@link DueGroups}. A task that is stopped before it got a node becomes `shutdown`.
+ * `DueGroups`. A task that is stopped before it got a node becomes `shutdown`.
  *
- * While no task waits, new tasks get their node before they are written; see {@link groupsOfNewTasks}.
+ * While no task waits, new tasks get their node before they are written; see `groupsOfNewTasks`.
  *
  * If a node has fewer resources than before, tasks that no longer fit are stopped, and the orchestrator replaces them.
  *
