@@ -11,6 +11,7 @@ allowBuilds:
 publicHoistPattern:
   - "@arethetypeswrong/cli"
   - "@changesets/cli"
+  - "@mermaid-js/tiny"
   - "@microsoft/api-extractor"
   - "@types/node"
   - "esbuild"
@@ -27,6 +28,7 @@ publicHoistPattern:
   - "oxlint"
   - "publint"
   - "turbo"
+  - "typedoc"
   - "typescript"
   - "typescript7"
   - "typescript-eslint"

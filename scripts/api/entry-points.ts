@@ -8,12 +8,19 @@ export interface EntryPoint {
   readonly packageFolder: string;
   /** The compiled file of declarations. */
   readonly declarations: string;
+  /** The file from which it is compiled. */
+  readonly source: string;
+}
+
+interface Conditions {
+  readonly "@waggle/source": string;
+  readonly types?: string;
 }
 
 interface Manifest {
   readonly name: string;
   readonly private?: boolean;
-  readonly exports?: Readonly<Record<string, string | { readonly types?: string }>>;
+  readonly exports?: Readonly<Record<string, string | Conditions>>;
 }
 
 /** Returns all entry points of all published packages, sorted by name. `/internal` promises nothing, and is left out. */
@@ -29,7 +36,8 @@ export function findEntryPoints(root: string): EntryPoint[] {
       if (typeof target === "string" || target.types === undefined) return [];
       if (subpath.startsWith("./internal")) return [];
       const declarations = join(packageFolder, target.types);
-      return [{ specifier: manifest.name + subpath.slice(1), packageFolder, declarations }];
+      const source = join(packageFolder, target["@waggle/source"]);
+      return [{ specifier: manifest.name + subpath.slice(1), packageFolder, declarations, source }];
     });
   });
 }
