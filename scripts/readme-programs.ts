@@ -45,12 +45,17 @@ export function extractPrograms(page: string): ReadmeProgram[] {
     return {
       place: `${relative(root, page)}:${line}`,
       file,
-      prints: [...source.matchAll(/\/\/ prints: (.+)$/gmu)].map(([, output = ""]) => output),
+      prints: findPrints(source),
       needsSignal: source.includes("Ctrl-C"),
       needsNamespace: source.includes("unshare --net"),
       needsContext: source.includes("@waggle/client/contexts"),
     };
   });
+}
+
+/** Returns the lines of output that the comments of a program announce. */
+export function findPrints(source: string): string[] {
+  return [...source.matchAll(/\/\/ prints: (.+)$/gmu)].map(([, output = ""]) => output);
 }
 
 function packageOf(page: string): string {

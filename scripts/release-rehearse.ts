@@ -10,7 +10,7 @@ import { type PublishedPackage, readPublishedPackages } from "./release/manifest
 import { type Commands, createCommands } from "./release/rehearsal-commands.ts";
 import { type Registry, startRegistry } from "./release/rehearsal-registry.ts";
 import { createRehearsalRepository } from "./release/rehearsal-repository.ts";
-import { useApp, useNode, useOtherRuntimes, useRaft } from "./release/rehearsal-users.ts";
+import { useApp, useNode, useRaft } from "./release/rehearsal-users.ts";
 
 const root = resolve(import.meta.dirname, "..");
 const APP = "@waggle/swarm-node";
@@ -25,14 +25,6 @@ const HOSTED_REPOSITORY = {
 /** What it sets for publishing to a public registry. */
 const PIPELINE_LOGIN =
   /^(ACTIONS_ID_TOKEN_.*|SIGSTORE_.*|PNPM_CONFIG_PROVENANCE|CHANGESETS_OUTPUT)$/i;
-
-/** Bun and Deno contact no server, and keep nothing outside the rehearsal's folder. */
-const runtimeSettings = (home: string): NodeJS.ProcessEnv => ({
-  BUN_RUNTIME_TRANSPILER_CACHE_PATH: "0",
-  DENO_DIR: join(home, "deno"),
-  DENO_NO_UPDATE_CHECK: "1",
-  DO_NOT_TRACK: "1",
-});
 
 /** The environment of a user: with the Node of the machine, not that of this repository. */
 function createEnvironment(): NodeJS.ProcessEnv {
@@ -101,9 +93,6 @@ async function rehearse(commands: Commands, home: string): Promise<void> {
   await step("Embedding and simulating a node", () =>
     useNode(commands, { ...user, folder: join(home, "node-user") }),
   );
-  await step("Running the programs of READMEs on Bun and Deno", () =>
-    useOtherRuntimes(commands, { ...user, folder: join(home, "runtimes-user") }),
-  );
   const shown = await step(`Installing ${APP}`, () =>
     useApp(commands, { ...user, folder: join(home, "app-user") }),
   );
@@ -122,10 +111,7 @@ async function rehearse(commands: Commands, home: string): Promise<void> {
 const interrupted = new AbortController();
 for (const name of ["SIGINT", "SIGTERM"] as const) process.on(name, () => interrupted.abort());
 const home = mkdtempSync(join(tmpdir(), "waggle-release-"));
-const commands = createCommands(
-  { ...createEnvironment(), ...runtimeSettings(home) },
-  interrupted.signal,
-);
+const commands = createCommands({ ...createEnvironment(), DO_NOT_TRACK: "1" }, interrupted.signal);
 try {
   await rehearse(commands, home);
 } catch (error) {

@@ -1,26 +1,7 @@
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readPublishedPackages } from "./manifests.ts";
 import type { Commands } from "./rehearsal-commands.ts";
 import { extractPrograms } from "../readme-programs.ts";
-
-const { platform, arch } = process;
-/** The makers' own builds. Their packages `bun` and `deno` would need install scripts. */
-const RUNTIMES = [
-  {
-    name: `@oven/bun-${platform}-${arch === "arm64" ? "aarch64" : arch}`,
-    version: "1.5.0",
-    program: "bin/bun",
-    args: ["run", "--no-install"],
-  },
-  {
-    name: `@deno/${platform}-${arch}${platform === "linux" ? "-glibc" : ""}`,
-    version: "2.9.6",
-    program: "deno",
-    args: ["run", "--allow-all", "--no-lock"],
-  },
-];
-const PROGRAM_TIMEOUT_MS = 120_000;
 
 export interface UserProject {
   /** Where the project is created. */
@@ -75,31 +56,6 @@ async function runPages(
   }
 }
 
-/** Installs the packages whose README names Bun and Deno, and runs the programs of these READMEs on both. */
-export async function useOtherRuntimes(commands: Commands, project: UserProject): Promise<void> {
-  const { folder: cwd, repository } = project;
-  const packages = readPublishedPackages(repository)
-    .map(({ folder, manifest }) => ({ ...manifest, page: join(repository, folder, "README.md") }))
-    .filter(({ page }) => /Bun\sand\sDeno/.test(readFileSync(page, "utf8")));
-  const programs = packages.flatMap(({ page }) => extractPrograms(page));
-  if (programs.length === 0) throw new Error("No README with a program names Bun and Deno.");
-  const wanted = [...packages, ...RUNTIMES].map(({ name, version }) => `${name}@${version}`);
-  await install(commands, project, wanted);
-  for (const [index, { place, file, prints }] of programs.entries()) {
-    const copy = join(cwd, `program-${index}.ts`);
-    cpSync(file, copy);
-    for (const { name, program, args } of RUNTIMES) {
-      const runtime = join(cwd, "node_modules", name, program);
-      // Some programs continue with the files of their last run.
-      const options = { cwd: mkdtempSync(join(cwd, "run-")), timeoutMs: PROGRAM_TIMEOUT_MS };
-      const output = await commands.run(runtime, [...args, copy], options);
-      if (prints.length > 0 && output.trim() !== prints.join("\n")) {
-        throw new Error(`On ${name}, ${place} printed:\n${output}`);
-      }
-    }
-  }
-}
-
 /** Installs the app in a plain project. Returns the version that it reports. */
 export async function useApp(commands: Commands, project: UserProject): Promise<string> {
   await install(commands, project, ["@waggle/swarm-node"]);
@@ -107,9 +63,10 @@ export async function useApp(commands: Commands, project: UserProject): Promise<
   return (await commands.run(program, ["--version"], { cwd: project.folder })).trim();
 }
 
-async function install(
+/** Creates a plain project, and installs packages or archives in it. */
+export async function install(
   commands: Commands,
-  { folder, npmrc }: UserProject,
+  { folder, npmrc }: Pick<UserProject, "folder" | "npmrc">,
   packages: readonly string[],
 ): Promise<void> {
   mkdirSync(folder);
