@@ -39,6 +39,8 @@ export const STAGES: readonly Stage[] = [
   { name: "packages", tasks: ["check:pkg"], runs: "in CI" },
   { name: "install", tasks: ["test:install"], runs: "in CI" },
   { name: "release", tasks: ["test:release"], runs: "in CI" },
+  { name: "site", tasks: ["test:site"], runs: "in CI" },
+  { name: "runtimes", tasks: ["test:runtimes"], runs: "never", needs: ["chromium"] },
   { name: "bench", tasks: ["test:bench"], runs: "in CI", needs: ["ps"] },
   { name: "bench:raft", tasks: ["test:bench:raft"], runs: "in CI", needs: ["etcd", "etcdctl"] },
   {

@@ -20,12 +20,13 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { name: code, node: 20, stages: static lint repository packages }
+          - { name: code, node: 20, stages: static lint repository packages site }
           - { name: unit, node: 20, stages: unit long soak }
           - { name: e2e, node: 20, stages: e2e stored security browser docker-cli }
           - { name: e2e-long, node: 20, stages: e2e-long }
           - { name: hosts, node: 20, stages: hosts old-engine }
           - { name: release, node: 20, stages: "install release bench bench:raft bench:routes" }
+          - { name: runtimes, node: 20, stages: runtimes }
           - { name: node-20, node: 20, stages: other-node }
           - { name: node-22, node: 22, stages: other-node }
           - { name: node-26, node: 26, stages: other-node other-node-e2e }
