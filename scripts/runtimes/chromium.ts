@@ -10,7 +10,6 @@ const FOR_BROWSERS = new Set([
   "@waggle/raft-core/codec",
   "@waggle/raft-storage",
   "@waggle/raft-storage/memory",
-  "@waggle/raft-storage/testing",
   "@waggle/swarm-state",
   "@waggle/swarm-state/store",
   "@waggle/transport",

@@ -1,14 +1,21 @@
-// The contracts of stores and transports, in memory. Browsers have no `node:test`.
+// The store in memory, and the contract of transports in memory. The cases for stores need Node.
+import { bootstrapState } from "@waggle/raft-core";
 import { createMemoryStore } from "@waggle/raft-storage/memory";
-import { complianceCases } from "@waggle/raft-storage/testing";
 import { createMemoryNetwork } from "@waggle/transport/memory";
 import { datagramCases, limitCases, streamCases } from "@waggle/transport/testing";
 
-// This case is about the `Buffer` of Node, which browsers lack.
-const NEEDS_BUFFER = "keeps a snapshot whose source uses its buffer again";
-
-for (const { name, needsReopen, run } of complianceCases)
-  if (!needsReopen && name !== NEEDS_BUFFER) await run({ open: async () => createMemoryStore() });
+const store = createMemoryStore();
+const entries = [1, 2].map((index) => ({ kind: "normal", term: 1, index, data: Uint8Array.of(7) }));
+await store.append({ hardState: { term: 1, vote: 1, commit: 2 }, entries, sync: true });
+const { confState } = bootstrapState([1]).snapshot;
+async function* chunks() {
+  yield Uint8Array.of(1, 4);
+}
+await store.saveSnapshot({ index: 2, term: 1, confState }, chunks(), { truncateLog: false });
+await store.compact(2);
+const snapshot = await store.openSnapshot();
+for await (const chunk of snapshot.chunks()) console.log(chunk.join("")); // prints: 14
+await store.close();
 
 const limits = {
   frameBytesMax: 256 * 1024,
