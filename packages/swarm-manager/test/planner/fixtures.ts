@@ -12,6 +12,7 @@ import type {
 } from "@waggle/swarm-state";
 import { defaultTaskSpec } from "@waggle/swarm-state";
 import { createTables } from "../../../swarm-state/src/core/tables.ts";
+import { OBJECT_KINDS } from "../../../swarm-state/src/objects/object.ts";
 import { swarmIndexing } from "../../../swarm-state/src/tables/tables.ts";
 import { TablesView } from "../../../swarm-state/src/view.ts";
 import type { ChangedIds, Plan, Planner } from "../../src/planner/planner.ts";
@@ -183,7 +184,8 @@ export class FakeState extends TablesView {
 
   /** From now on, calls `onRead` for each object that is read from a table. */
   watchReads(onRead: () => void): void {
-    for (const table of Object.values(this.#tables)) {
+    for (const kind of OBJECT_KINDS) {
+      const table = this.#tables.of(kind);
       const get = table.get.bind(table);
       table.get = (id) => {
         onRead();
@@ -194,7 +196,8 @@ export class FakeState extends TablesView {
 
   remove(id: string): void {
     this.#writes++;
-    for (const table of Object.values(this.#tables)) {
+    for (const kind of OBJECT_KINDS) {
+      const table = this.#tables.of(kind);
       const object = table.get(id);
       table.remove(id);
       if (object !== undefined) this.onChange({ type: "delete", object });
