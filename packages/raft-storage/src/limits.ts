@@ -81,9 +81,6 @@ export const BLOCKING_PAUSE_MS = 1_000;
  */
 export const BLOCKING_PAUSE_MS_MAX = 60_000;
 
-/** A store with a single busy caller lets the event loop turn at least every 4 ms. */
-export const TURN_INTERVAL_MS = 4;
-
 /**
  * Default for the milliseconds without an append until the end of the log is marked as synced, 250. Damage before a
  * mark is recognised as damage. Without a mark, damage to the very last record looks like an incomplete write.

@@ -1,7 +1,6 @@
 import type { CountedBatch } from "./segment/items.ts";
 import type { Vfs } from "./vfs/vfs.ts";
 import { RaftStoreError } from "../errors.ts";
-import { GroupCommitDelay } from "./group-commit-delay.ts";
 import { GROUP_BYTES_MAX, QUEUE_LENGTH_MAX } from "../limits.ts";
 
 /** A batch without a result yet. Settling it again has no effect. */
@@ -21,21 +20,22 @@ type Job =
 /** Runs calls in order. Appends that wait together are committed together; every other call runs alone. */
 export class CommitQueue {
   readonly #commit: (group: readonly QueuedBatch[]) => Promise<void> | undefined;
-  readonly #delay: GroupCommitDelay;
+  readonly #turn: Vfs["turn"];
   #jobs: Job[] = [];
   #running: Promise<void> | undefined;
   #failure: RaftStoreError | undefined;
 
   /**
    * `commit` returns undefined if it completed synchronously; if it throws, the group is rejected. `turn` waits for
-   * further appends that can share the next sync, if that is worthwhile.
+   * further appends that can share the next sync. It also lets a leader's messages leave before a blocking write,
+   * so that the disks of all members work at the same time.
    */
   constructor(
     commit: (group: readonly QueuedBatch[]) => Promise<void> | undefined,
     turn: Vfs["turn"],
   ) {
     this.#commit = commit;
-    this.#delay = new GroupCommitDelay(turn);
+    this.#turn = turn;
   }
 
   /** The error that stopped the queue, if any. */
@@ -84,11 +84,11 @@ export class CommitQueue {
   }
 
   async #run(): Promise<void> {
-    await this.#delay.wait();
+    await this.#turn?.();
     for (let job = this.#jobs[0]; job !== undefined; job = this.#jobs[0]) {
       const running = job.type === "append" ? this.#commitGroup() : this.#runExclusive();
       if (running !== undefined) await running;
-      if (this.#jobs[0] === undefined || this.#jobs[0].type === "append") await this.#delay.wait();
+      if (this.#jobs[0]?.type === "append") await this.#turn?.();
     }
     // In the same synchronous step as the last check of the queue, so that no job is missed.
     this.#running = undefined;
@@ -101,7 +101,6 @@ export class CommitQueue {
 
   #commitGroup(): Promise<void> | undefined {
     const group = this.#takeGroup();
-    this.#delay.committed(group.length);
     const refuse = (error: unknown): void => {
       // Waiting appends were created under the assumption that this group is written, so they must fail too.
       for (const { reject } of [...group, ...this.#takeAppends()]) reject(error);
