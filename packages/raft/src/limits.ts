@@ -191,7 +191,7 @@ export const UNANSWERED_ENTRIES_MAX = 65_536;
 export const ADDRESSES_MAX = 1_024;
 
 /** Milliseconds for which a leader waits for further entries, before it sends a new commit index without any. */
-export const COMMIT_NOTICE_DELAY_MS = 1;
+export const COMMIT_NOTICE_DELAY_MS = 2;
 
 /** Milliseconds for which proposals or reads wait for the batch before them, at most. */
 export const BATCH_DELAY_MS = 2;

@@ -193,7 +193,8 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
   demoteMember(id: NodeId, options?: CallOptions): Promise<ConfState>;
   /**
    * Removes a member. Resolves to the members after the change was applied here; at once if it is not a member.
-   * The removed member stops by itself as soon as it learns of the removal.
+   * The removed member stops by itself as soon as it learns of the removal. With only two voters, transfer leadership
+   * before you remove the leader: if the other one misses the commit, it cannot be elected.
    * @throws RaftNodeError `quorum-at-risk` if too few voters are alive, before or after the removal; `not-leader`, …
    */
   removeMember(id: NodeId, options?: CallOptions): Promise<ConfState>;

@@ -5,6 +5,7 @@ import { COMMIT_NOTICE_DELAY_MS } from "../limits.ts";
 /**
  * Delays appends without entries. A leader sends one to each peer after each commit, and each is answered. The next
  * append has the commit index too, so it replaces a delayed one. That halves the messages for consecutive writes.
+ * After a pause no next append is likely, so the peers learn of a single write at once.
  * Raft is safe with messages that are late or lost.
  */
 export class CommitNotices {
@@ -12,6 +13,9 @@ export class CommitNotices {
   readonly #send: (message: Message) => void;
   readonly #delayed = new Map<NodeId, Message>();
   #awaitedIndex = 0;
+  #lastNoticeMs = -Infinity;
+  /** Whether the newest entries came long after the commit before them. */
+  #hasPaused = false;
   #cancelTimer: (() => void) | undefined;
 
   constructor(clock: Clock, send: (message: Message) => void) {
@@ -23,7 +27,10 @@ export class CommitNotices {
   send(message: Message): void {
     const { to } = message;
     if (message.type === "append") {
-      if (message.entries.length === 0 && message.commit > this.#awaitedIndex) {
+      const isNotice = message.entries.length === 0;
+      if (isNotice) this.#lastNoticeMs = this.#clock.now();
+      else this.#hasPaused = this.#clock.now() - this.#lastNoticeMs > COMMIT_NOTICE_DELAY_MS;
+      if (isNotice && !this.#hasPaused && message.commit > this.#awaitedIndex) {
         this.#delayed.set(to, message);
         this.#cancelTimer ??= this.#clock.setTimer(COMMIT_NOTICE_DELAY_MS, () => this.flush());
         return;

@@ -44,12 +44,12 @@ export function propose(
 /**
  * Takes the proposals of `submit`. Each gets its place in the given term, or is refused.
  */
-export function createOffer(replica: ProposePorts): Offer {
+export function createOffer(replica: ProposePorts, origin: "self" | "peer"): Offer {
   return (data, term, onAnswer) => {
     let isPlaced = false;
     const onPlaced = ({ index }: Place): void => {
       isPlaced = true;
-      replica.links.notices.awaited(index);
+      if (origin === "peer") replica.links.notices.awaited(index);
       onAnswer(index);
     };
     const run = async (): Promise<void> => {

@@ -80,7 +80,7 @@ export class Replica {
   constructor({ options, core, store, snapshot }: ReplicaParts) {
     const onFailed = (error: unknown): void => this.fail(error);
     const schedule = (): void => this.schedule();
-    const offer = createOffer(this);
+    const offer = createOffer(this, "self");
     this.options = options;
     this.core = core;
     this.events.subscribe((event) => options.recorder.event(event));
@@ -143,7 +143,7 @@ export class Replica {
       options,
       onMessages: (frame) => this.inbox.receive(frame),
       verdictOn: (peer) => this.commits.verdictOn(peer),
-      offer,
+      offer: createOffer(this, "peer"),
       snapshots: this.#received,
     });
   }

@@ -1,8 +1,9 @@
 import type { Message } from "@waggle/raft-core";
 import { logIndex, nodeId, term } from "@waggle/raft-core";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { COMMIT_NOTICE_DELAY_MS } from "../../src/limits.ts";
 import { CommitNotices } from "../../src/network/commit-notices.ts";
+import { Cluster } from "../cluster.ts";
 import { VirtualClock } from "../virtual-clock.ts";
 
 const nothing = new Uint8Array(0);
@@ -43,6 +44,31 @@ describe("an append without entries", () => {
     for (const message of [append(2, 5), append(3, 5), append(2, 5, 1)]) notices.send(message);
     clock.advance(COMMIT_NOTICE_DELAY_MS);
     expect(sent).toEqual([append(2, 5, 1), append(3, 5)]);
+  });
+
+  it("is sent at once after a single write, and delayed when the next write follows closely", () => {
+    const { clock, sent, notices } = create();
+    const write = (commit: number) => {
+      notices.send(append(2, commit, 1));
+      notices.send(append(2, commit + 1));
+      return sent.splice(0).length;
+    };
+    expect([write(5), write(6)]).toEqual([2, 1]);
+    clock.advance(COMMIT_NOTICE_DELAY_MS + 1);
+    sent.length = 0;
+    expect(write(7)).toBe(2);
+  });
+
+  it("is hurried for a submit of a follower, and not for one of the leader", async () => {
+    const awaited = vi.spyOn(CommitNotices.prototype, "awaited");
+    onTestFinished(() => awaited.mockRestore());
+    await using cluster = await Cluster.start([1, 2, 3]);
+    const { node } = await cluster.elect();
+    await cluster.finish(node.submit(Uint8Array.of(1)));
+    const { index } = await cluster.finish(
+      cluster.get((node.id % 3) + 1).node.submit(Uint8Array.of(2)),
+    );
+    expect(awaited.mock.calls).toEqual([[index]]);
   });
 
   it("does not delay a read of the peer", () => {
