@@ -26,7 +26,7 @@ test.each<[string, object]>([
 test("wrong entries, chunks and functions are named, and change nothing", async () => {
   const errors: unknown[] = [];
   const { store, write } = leading({ onListenerError: (error) => errors.push(error) });
-  store.subscribe(reject as () => void);
+  store.subscribe((): unknown => reject());
   await write();
   expect(errors).toEqual([new Error("oops")]);
   expect(() => store.apply(1, new Uint8Array(1))).toThrow("got 1 after 1");

@@ -13,7 +13,7 @@ export class CommittedState<O extends CoreObject, P extends object> {
   /** Log index of the last applied entry. */
   index = 0;
   /** The latest `updatedAtMs` of any object. */
-  writtenAtMs: number = -Infinity;
+  writtenAtMs: number = Number.NEGATIVE_INFINITY;
   readonly #model: Model<O, P>;
   /** States of snapshots that are not complete yet. */
   readonly #captures = new Set<Capture<O>>();

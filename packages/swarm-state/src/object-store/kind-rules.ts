@@ -118,11 +118,10 @@ function frozenCopy(subject: string, value: unknown): unknown {
     const message = `${subject} is not JSON data (${messageOf(cause)}); store a Date, Map, BigInt or bytes as text`;
     throw new StoreError("invalid-object", message, { cause });
   }
-  const json = JSON.stringify(value);
-  const copy: unknown = JSON.parse(json);
-  // The subject has the id, which counts too.
-  const bytesMax = OBJECT_BYTES_MAX - utf8Length(JSON.stringify(subject));
-  if (freezePlain(copy, PLAIN_VALUES_MAX).bytesMax > bytesMax && utf8Length(json) > bytesMax)
+  const copy: unknown = typeof value === "string" ? value : JSON.parse(JSON.stringify(value));
+  // Most values are far smaller than the limit, and need not be measured. The subject has the id, which counts too.
+  const isLarge = freezePlain(copy, PLAIN_VALUES_MAX).bytesMax > OBJECT_BYTES_MAX / 2;
+  if (isLarge && utf8Length(JSON.stringify([subject, copy])) > OBJECT_BYTES_MAX)
     throw new StoreError("too-large", `${subject} is larger than ${OBJECT_BYTES_MAX} bytes`);
   return copy;
 }

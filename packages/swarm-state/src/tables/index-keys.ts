@@ -38,7 +38,7 @@ import { textKeys } from "./text-index.ts";
  * | `label` | `NAME`, `NAME=VALUE` | nodes, services, networks, secrets and configs with the label; volumes by their owner, as `STACK_LABEL=OWNER` |
  * | `engine-label` | `NAME`, `NAME=VALUE` | nodes whose Engine has the label |
  * | `id-part`, `name-part` | one of {@link textKeys} | networks whose id or name contains the key |
- * | `volume` | a name; {@link mountedKey}; `{{` | tasks with the local volume or path; nodes that have it; services that name it, perhaps as a template; services that give it a driver; services with a template for a name |
+ * | `volume` | a name; `mountedKey`; `{{` | tasks with the local volume or path; nodes that have it; services that name it, perhaps as a template; services that give it a driver; services with a template for a name |
  * | `standby` | the id of a node or a store | volumes that have their standby copy there, or get the next one |
  * | `vxlan` | a VXLAN id | the network with this VXLAN id |
  */

@@ -124,7 +124,7 @@ test("failing listeners and foreign entries are reported, and the store continue
   const errors: string[] = [];
   const store = localStore({ kinds, onError: (error) => errors.push(String(error)) });
   store.apply([{ index: 1, data: Buffer.from("hello") }]);
-  for (const listener of [fail, reject, hang]) store.subscribe(listener as () => void);
+  for (const listener of [fail, reject, hang]) store.subscribe((): unknown => listener());
   await store.update((tx) => tx.put("counter", "n", 1));
   expect(errors).toEqual([
     expect.stringContaining("entry 1 is no transaction"),
