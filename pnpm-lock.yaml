@@ -95,6 +95,27 @@ importers:
         specifier: 4.6.7
         version: 4.6.7
 
+  examples/locks:
+    dependencies:
+      '@waggle/gossip-swim':
+        specifier: workspace:^
+        version: link:../../packages/gossip-swim
+      '@waggle/raft':
+        specifier: workspace:^
+        version: link:../../packages/raft
+      '@waggle/raft-storage':
+        specifier: workspace:^
+        version: link:../../packages/raft-storage
+      '@waggle/swarm-state':
+        specifier: workspace:^
+        version: link:../../packages/swarm-state
+      '@waggle/transport':
+        specifier: workspace:^
+        version: link:../../packages/transport
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
+
   lab:
     devDependencies:
       '@waggle/client':
@@ -384,12 +405,6 @@ importers:
       '@waggle/raft':
         specifier: workspace:^
         version: link:../raft
-      '@waggle/raft-storage':
-        specifier: workspace:^
-        version: link:../raft-storage
-      '@waggle/transport':
-        specifier: workspace:^
-        version: link:../transport
       valibot:
         specifier: 1.6.0
         version: 1.6.0(typescript@7.0.2)

@@ -1,4 +1,4 @@
-packages: [packages/*, apps/*, lab, tools]
+packages: [packages/*, apps/*, examples/locks, lab, tools]
 verifyDepsBeforeRun: false
 pmOnFail: ignore
 nodeVersion: 24.22.3

@@ -22,7 +22,7 @@ const platformPackages = {
 function wantedInstallation() {
   const hash = createHash("sha256");
   const files = ["package.json", "pnpm-lock.yaml", "pnpm-workspace.yaml"];
-  for (const folder of ["tools", "lab"]) files.push(join(folder, "package.json"));
+  for (const folder of ["tools", "lab", "examples/locks"]) files.push(join(folder, "package.json"));
   for (const folder of ["packages", "apps"]) {
     for (const name of readdirSync(join(root, folder)).sort()) {
       files.push(join(folder, name, "package.json"));

@@ -23,7 +23,7 @@ export async function etcdVersion(): Promise<string | undefined> {
 }
 
 /** Ports that were free just now. */
-async function freePorts(count: number): Promise<readonly number[]> {
+export async function freePorts(count: number): Promise<readonly number[]> {
   const servers = Array.from({ length: count }, () => createServer());
   const ports = await Promise.all(
     servers.map(
@@ -51,19 +51,23 @@ export async function etcdctl(ports: readonly number[], args: readonly string[])
   return stdout;
 }
 
-/** Starts three members of etcd with its defaults, and waits for a leader. */
-export async function startEtcd(directory: string): Promise<BenchCluster> {
+/** Starts three members of etcd with its defaults, and waits for a leader. With `https`, they encrypt among themselves. */
+export async function startEtcd(
+  directory: string,
+  peers: "http" | "https" = "http",
+): Promise<BenchCluster> {
   const ports = await freePorts(6);
   const names = [0, 1, 2];
-  const cluster = names.map((at) => `m${at}=http://${host}:${ports[at]!}`).join(",");
+  const cluster = names.map((at) => `m${at}=${peers}://${host}:${ports[at]!}`).join(",");
   const children = names.map((at) => {
-    const peer = `http://${host}:${ports[at]!}`;
+    const peer = `${peers}://${host}:${ports[at]!}`;
     const client = `http://${host}:${ports[at + 3]!}`;
     const args = ["--name", `m${at}`, "--data-dir", join(directory, `etcd-${at}`)];
     args.push("--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer);
     args.push("--listen-client-urls", client, "--advertise-client-urls", client);
     args.push("--initial-cluster", cluster, "--initial-cluster-state", "new");
     args.push("--log-level", "error", "--logger", "zap", "--quota-backend-bytes", "8589934592");
+    if (peers === "https") args.push("--peer-auto-tls");
     return spawn("etcd", args, { stdio: "ignore" });
   });
   const clientPorts = ports.slice(3);
@@ -100,7 +104,7 @@ async function leaderOf(ports: readonly number[]): Promise<number> {
   }
 }
 
-async function stopAll(children: readonly ChildProcess[]): Promise<void> {
+export async function stopAll(children: readonly ChildProcess[]): Promise<void> {
   await Promise.all(
     children.map(
       (child) =>

@@ -1,6 +1,7 @@
-import type { Target } from "./target.ts";
+import type { WatchingTarget } from "./target.ts";
 import type { IncomingHttpHeaders } from "node:http";
-import { type ClientHttp2Session, connect } from "node:http2";
+import { once } from "node:events";
+import { type ClientHttp2Session, type ClientHttp2Stream, connect } from "node:http2";
 
 const PREFIX_BYTES = 5;
 const STREAMS_MAX = 4_096;
@@ -31,7 +32,7 @@ function encode(key: Uint8Array, value: Uint8Array | undefined): Uint8Array {
  * A connection to a member of etcd: its gRPC service over HTTP/2, with messages that are written by hand, which takes less of
  * the machine than a general gRPC library, and so leaves more of it to etcd.
  */
-export async function openEtcdTarget(port: number): Promise<Target> {
+export async function openEtcdTarget(port: number): Promise<WatchingTarget> {
   const session = connect(`http://127.0.0.1:${port}`, {
     peerMaxConcurrentStreams: STREAMS_MAX,
     settings: { initialWindowSize: 1_048_576 },
@@ -50,7 +51,24 @@ export async function openEtcdTarget(port: number): Promise<Target> {
     get: (key, done) => {
       call(session, "/etcdserverpb.KV/Range", { message: encode(key, undefined), done });
     },
+    watch: async (key, onChange) => {
+      const stream = open(session, "/etcdserverpb.Watch/Watch");
+      // Field 1 of a `WatchRequest` is a `WatchCreateRequest`, whose field 1 is the key.
+      stream.write(encode(encode(key, undefined).subarray(PREFIX_BYTES), undefined));
+      await once(stream, "data");
+      stream.on("data", onChange);
+    },
   };
+}
+
+function open(session: ClientHttp2Session, path: string): ClientHttp2Stream {
+  const headers = {
+    ":method": "POST",
+    ":path": path,
+    "content-type": "application/grpc",
+    te: "trailers",
+  };
+  return session.request(headers).on("error", () => undefined);
 }
 
 function call(
@@ -58,17 +76,11 @@ function call(
   path: string,
   { message, done }: { readonly message: Uint8Array; readonly done: (succeeded: boolean) => void },
 ): void {
-  const stream = session.request({
-    ":method": "POST",
-    ":path": path,
-    "content-type": "application/grpc",
-    te: "trailers",
-  });
+  const stream = open(session, path);
   let succeeded = false;
   stream.on("trailers", (trailers: IncomingHttpHeaders) => {
     succeeded = trailers["grpc-status"] === "0";
   });
-  stream.on("error", () => undefined);
   stream.on("close", () => {
     done(succeeded);
   });

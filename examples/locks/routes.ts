@@ -1,0 +1,84 @@
+// The HTTP API. Each member answers all of it.
+import { once } from "node:events";
+import { nodeId, type RaftNode } from "@waggle/raft";
+import { type StoredObject, StoreError } from "@waggle/swarm-state/store";
+import type { Request, Routes } from "./http.ts";
+import { acquire, release, type Store } from "./store.ts";
+
+const PAGE_LENGTH = 1_000;
+const TTL_DEFAULT = 10;
+
+export function createRoutes(store: Store, raft: RaftNode): Routes {
+  const get = async (kind: "config" | "lock", name: string) => {
+    const object = (await store.read()).get(kind, name);
+    if (object === undefined) throw new StoreError("not-found", `there is no ${kind} ${name}`);
+    return shown(object);
+  };
+  return {
+    "GET /config/NAME": ({ name }) => get("config", name),
+    "PUT /config/NAME": async ({ name, body, query: { version } }) => {
+      const { index } = await store.update((tx) => tx.put("config", name, body, { version }));
+      return { version: index };
+    },
+    "DELETE /config/NAME": async ({ name, query: { version } }) => {
+      const { result } = await store.update((tx) => tx.delete("config", name, { version }));
+      return { deleted: result };
+    },
+    "GET /config": async ({ query: { prefix, after } }) => {
+      const view = await store.read();
+      return page(view.index, view.list("config", { prefix, after }));
+    },
+
+    "GET /locks/NAME": ({ name }) => get("lock", name),
+    "PUT /locks/NAME": async ({ name, query: { owner = "", ttl = TTL_DEFAULT } }) => {
+      const { result } = await store.update((tx) => acquire(tx, name, owner, ttl));
+      return { token: result };
+    },
+    "DELETE /locks/NAME": async ({ name, query: { owner = "" } }) => {
+      const { result } = await store.update((tx) => release(tx, name, owner));
+      return { deleted: result };
+    },
+    "GET /locks": async ({ query: { owner, prefix, after } }) => {
+      const view = await store.read();
+      if (owner === undefined) return page(view.index, view.list("lock", { prefix, after }));
+      return page(view.index, view.listBy("lock", "owner", owner, { prefix, after }));
+    },
+
+    "GET /watch": (request) => watch(store, request),
+
+    "GET /members": async () => {
+      await raft.read();
+      const { id, leader, core } = raft.status();
+      return { id, leader, voters: core.confState.voters };
+    },
+    "PUT /members/NAME": ({ name }) => raft.addMember(nodeId(Number(name))),
+    "DELETE /members/NAME": ({ name }) => raft.removeMember(nodeId(Number(name))),
+  };
+}
+
+/** Sends one line of JSON for each transaction, until the client hangs up. */
+async function watch(store: Store, { query, response }: Request): Promise<undefined> {
+  const closed = new AbortController();
+  const { signal } = closed;
+  response.once("close", () => closed.abort());
+  const events = store.watch({ after: query.index, prefix: query.prefix, signal });
+  response.writeHead(200, { "content-type": "application/x-ndjson" }).flushHeaders();
+  for await (const event of events) {
+    const changes = event.changes.map(({ type, object }) => ({ type, ...shown(object) }));
+    const hasRoom = response.write(`${JSON.stringify({ ...event, changes })}\n`);
+    if (!hasRoom) await once(response, "drain", { signal });
+  }
+}
+
+function page(index: number, objects: Iterable<StoredObject>) {
+  const items = [];
+  for (const object of objects) {
+    if (items.length === PAGE_LENGTH) return { index, items, more: true };
+    items.push(shown(object));
+  }
+  return { index, items, more: false };
+}
+
+function shown({ kind, id, version, value }: StoredObject) {
+  return { kind, name: id, version, value };
+}
