@@ -100,7 +100,7 @@ export function notCaughtUp(
 ): RaftNodeError {
   const { match, lastIndex } = progressOf(replica, id);
   const reasons = {
-    stalled: `it has received nothing for ${CATCH_UP_STALL_MS} ms. Check that it is running and reachable`,
+    stalled: `it has received nothing for ${CATCH_UP_STALL_MS} ms. Check that it is running and reachable, and began with an empty store`,
     "too-slow": `it was slower than the leader in ${CATCH_UP_ROUNDS_MAX} rounds. Check its disk and network`,
     silent: "it does not answer. Check that it is running and reachable",
   };
@@ -118,6 +118,10 @@ function progressOf(replica: Replica, id: NodeId): ReplicationProgress {
   const peer = peers.find((other) => other.id === id);
   if (peer === undefined) {
     throw new RaftNodeError("unsupported-change", `node ${id} is not a member`);
+  }
+  if (replica.commits.removalDetector.isStranger(id)) {
+    const message = `node ${id} has the log of another group, and gets no vote. Remove it, and add a node with a new id, an empty store and no bootstrap`;
+    throw new RaftNodeError("unsupported-change", message);
   }
   const { clock, recorder } = replica.options;
   const transfer = recorder.transfers.inProgress.find(

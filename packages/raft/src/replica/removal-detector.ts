@@ -22,9 +22,12 @@ export interface RemovalDetectorPorts {
  *
  * The peer may not have applied the addition of this node yet. A verdict therefore counts only if its index is not below that
  * of an entry at which this node was a member. Then the node was removed in between. That is final, because ids are never
- * reused. The rule holds for every peer and term, during a joint change (whose members are those of both halves) and after a
+ * reused. The rule holds for every term, during a joint change (whose members are those of both halves) and after a
  * snapshot, because all nodes take their members from committed entries, in the same order. A joining node that does not know
  * of its own addition accepts only verdicts of peers that have seen it removed.
+ *
+ * A learner must have seen the removal too. It may have been added by mistake with the log of another group, whose indexes
+ * say nothing about this one.
  */
 export class RemovalDetector {
   readonly #ports: RemovalDetectorPorts;
@@ -37,6 +40,8 @@ export class RemovalDetector {
   readonly #removedMembers = new Set<NodeId>();
   /** Peers that reported the removal of this node. */
   readonly #confirmedBy = new Set<NodeId>();
+  /** Learners that seem to have the log of another group. */
+  readonly #strangers = new Set<NodeId>();
   #ticks = 0;
 
   constructor(ports: RemovalDetectorPorts, start: { index: LogIndex; confState: ConfState }) {
@@ -68,6 +73,11 @@ export class RemovalDetector {
     return { index, wasRemoved: this.#removedMembers.has(peer) };
   }
 
+  /** Whether a learner has a log in which this node should be a member, but is none. */
+  isStranger(peer: NodeId): boolean {
+    return this.#strangers.has(peer);
+  }
+
   /** Records that this node was a member at this committed entry. */
   joinedBy(index: LogIndex): void {
     this.#joinedBy = Math.min(this.#joinedBy ?? index, index);
@@ -80,6 +90,7 @@ export class RemovalDetector {
     this.#confState = confState;
     this.#members = membersOf(confState);
     for (const member of before) if (!this.#members.has(member)) this.#removedMembers.add(member);
+    for (const peer of this.#strangers) if (!this.#members.has(peer)) this.#strangers.delete(peer);
     for (const oldest of this.#removedMembers) {
       if (this.#removedMembers.size <= FORMER_MEMBERS_MAX) break;
       this.#removedMembers.delete(oldest);
@@ -92,6 +103,11 @@ export class RemovalDetector {
   handleVerdict(peer: NodeId, { index, wasRemoved }: Verdict): void {
     const isLater = this.#joinedBy !== undefined && index >= this.#joinedBy;
     if (!wasRemoved && !isLater) return;
+    const { voters, votersOutgoing } = this.#confState;
+    if (!wasRemoved && !this.#isRemoved && ![...voters, ...votersOutgoing].includes(peer)) {
+      if (this.#members.has(peer)) this.#strangers.add(peer);
+      return;
+    }
     this.#confirmedBy.add(peer);
     this.#remove(index);
   }
