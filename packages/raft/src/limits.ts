@@ -207,3 +207,12 @@ export const FORWARDED_CHANGES_MAX = 3;
 
 /** Milliseconds for which a follower waits for the leader's answer to a change of members, which includes a catch-up. */
 export const FORWARDED_CHANGE_TIMEOUT_MS = 600_000;
+
+/** Entries in one call of `apply`. A restart or a member that catches up has far more, which would block the event loop. */
+export const APPLY_BATCH_ENTRIES_MAX = 512;
+
+/** Bytes after which no further entry joins a call of `apply`, 256 KiB. */
+export const APPLY_BATCH_BYTES = 262_144;
+
+/** Milliseconds for which a node applies entries before the event loop gets a turn. */
+export const APPLY_TURN_MS = 10;

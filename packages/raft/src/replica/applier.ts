@@ -5,6 +5,7 @@ import type { GuardedMachine } from "../guards/machine.ts";
 import { RaftNodeError } from "../errors.ts";
 import { withSnapshot } from "../guards/store.ts";
 import { Watchdog } from "../guards/watchdog.ts";
+import { APPLY_BATCH_BYTES, APPLY_BATCH_ENTRIES_MAX, APPLY_TURN_MS } from "../limits.ts";
 
 /** Index of the snapshot from which every group starts. It is the empty state and is never restored. */
 export const EMPTY_STATE_INDEX = 1;
@@ -27,7 +28,10 @@ export interface AppliedBatch {
 
 /** What the applier needs from the node. */
 export interface ApplierPorts {
-  readonly options: Pick<ResolvedOptions, "applyTimeoutMs" | "clock" | "logger" | "recorder">;
+  readonly options: Pick<
+    ResolvedOptions,
+    "applyTimeoutMs" | "clock" | "logger" | "recorder" | "soon"
+  >;
   readonly stateMachine: GuardedMachine;
   readonly store: Pick<RaftStore, "openSnapshot">;
   readonly onApplied: (applied: AppliedBatch) => void;
@@ -50,6 +54,7 @@ export class Applier {
   #applied: LogIndex;
   #running: Promise<void> | undefined;
   #stopped = false;
+  #turnStartMs = 0;
 
   constructor(ports: ApplierPorts, applied: LogIndex) {
     this.#ports = ports;
@@ -111,6 +116,7 @@ export class Applier {
 
   async #run(): Promise<void> {
     await Promise.resolve();
+    this.#turnStartMs = this.#ports.options.clock.now();
     try {
       for (let job = this.#jobs.shift(); job !== undefined; job = this.#jobs.shift()) {
         if (job.type === "entries") await this.#applyEntries(job);
@@ -130,7 +136,8 @@ export class Applier {
     // The restored snapshot may be newer than requested, and may include entries that are still queued.
     const entries = job.entries.filter(({ index }) => index > this.#applied);
     const own = entries.filter(({ kind, data }) => kind === "normal" && data.byteLength > 0);
-    const outcomes = own.length === 0 ? [] : await this.#feed(own);
+    const outcomes: unknown[] = [];
+    for (const batch of batchesOf(own)) outcomes.push(...(await this.#feed(batch)));
     const last = entries.at(-1);
     this.#queuedBytes = Math.max(0, this.#queuedBytes - bytesOf(job.entries));
     this.#queuedEntries = Math.max(0, this.#queuedEntries - job.entries.length);
@@ -149,10 +156,14 @@ export class Applier {
 
   async #feed(entries: readonly Entry[]): Promise<readonly unknown[]> {
     const { options, stateMachine } = this.#ports;
+    if (options.clock.now() - this.#turnStartMs >= APPLY_TURN_MS) {
+      await new Promise<void>((resolve) => options.soon(resolve));
+      this.#turnStartMs = options.clock.now();
+    }
     // Copies, because the log still sends these bytes to members that are behind.
     const batch = entries.map(({ index, data }) => ({ index, data: copyOf(data) }));
     const startedMs = options.clock.now();
-    this.#watchdog.begin("the state machine's apply");
+    if (!this.#stopped) this.#watchdog.begin("the state machine's apply");
     const results = await stateMachine.apply(batch);
     options.recorder.applied(entries, startedMs);
     return results;
@@ -181,6 +192,19 @@ export async function restoreNewest(
     await ports.stateMachine.restore(newest.index, chunks);
     return newest;
   });
+}
+
+function* batchesOf(entries: readonly Entry[]): Generator<readonly Entry[]> {
+  let batch: Entry[] = [];
+  let bytes = 0;
+  for (const entry of entries) {
+    bytes += entry.data.byteLength;
+    if (batch.push(entry) < APPLY_BATCH_ENTRIES_MAX && bytes < APPLY_BATCH_BYTES) continue;
+    yield batch;
+    batch = [];
+    bytes = 0;
+  }
+  if (batch.length > 0) yield batch;
 }
 
 /** The proposer's own data keeps its form, on which a program may rely: a Buffer, or the whole of an ArrayBuffer. */

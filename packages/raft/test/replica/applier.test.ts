@@ -39,6 +39,7 @@ it("measures how long the state machine takes for a batch, and not how long the 
     {
       options: {
         clock,
+        soon: queueMicrotask,
         applyTimeoutMs: Infinity,
         logger: console,
         recorder: recorderOf(clock, registry),
