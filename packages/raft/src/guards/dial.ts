@@ -1,6 +1,6 @@
 import type { RaftLogger } from "../logger.ts";
 import type { Dial, RaftTransport } from "../transport.ts";
-import { invalidArgument } from "../errors.ts";
+import { invalidArgument, isRaftNodeError } from "../errors.ts";
 import { isCode } from "../internal/is-code.ts";
 import { logOnce } from "./observers.ts";
 import { checkMethods } from "../arguments.ts";
@@ -11,6 +11,7 @@ export function guardDial(transport: RaftTransport, logger: RaftLogger): Dial {
     logger,
     "the transport's dial or resolve has a mistake; the node dials again",
   );
+  const reportPeer = logOnce(logger, "a peer is not the member that was dialled");
   return async (...call) => {
     try {
       const connection = await transport.dial(...call);
@@ -24,6 +25,7 @@ export function guardDial(transport: RaftTransport, logger: RaftLogger): Dial {
     } catch (error) {
       const isBug = error instanceof TypeError || error instanceof ReferenceError;
       if (isBug || isCode(error, "invalid-argument")) report(error);
+      else if (isRaftNodeError(error) && error.code === "protocol") reportPeer(error);
       throw error;
     }
   };

@@ -39,8 +39,11 @@ export function guardLogger(logger: RaftLogger | undefined, id: number): RaftLog
       const fallBack = (): void => {
         const [message, fields] = call;
         const error = fields?.["error"];
-        // The faults of disks and networks, which the node expects, have a code.
-        const isBug = level === "warn" && error instanceof Error && !("code" in error);
+        // The faults of disks and networks, which the node expects, have a code. `protocol` is that of a wrong peer.
+        const isBug =
+          level === "warn" &&
+          error instanceof Error &&
+          (!("code" in error) || error.code === "protocol");
         if (level === "error" || isBug) warn(message, error);
       };
       const onError = (error: unknown): void => {

@@ -1,3 +1,4 @@
+import { TransportError } from "../errors.ts";
 import type { Address } from "../address.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import { listenAndBind } from "../listen-and-bind.ts";
@@ -92,7 +93,9 @@ export const datagramCases: readonly ComplianceCase[] = [
     const { sender, receiver } = await bindPair(network, () => {
       calls += 1;
       if (calls === 2) seen.resolve(calls);
-      else if (calls === 1) expect(false, "the receiver throws at its first datagram");
+      // With this code, the error causes no warning of the process.
+      if (calls === 1)
+        throw new TransportError("aborted", "the receiver throws at its first datagram");
     });
     await sendUntil(sender, receiver.address, pattern(1, 1), seen.promise);
   }),
