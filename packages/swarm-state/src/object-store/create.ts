@@ -74,6 +74,7 @@ class RowStore {
   }
 
   view(): RowView {
+    this.#updates.assertOutside("view");
     return new RowView(this.#catalog, this.#state);
   }
 

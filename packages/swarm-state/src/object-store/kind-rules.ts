@@ -115,7 +115,7 @@ function frozenCopy(subject: string, value: unknown): unknown {
   try {
     assertPlain(value, PLAIN_VALUES_MAX);
   } catch (cause) {
-    const message = `${subject} is not JSON data (${messageOf(cause)}); store a Date, Map, BigInt or bytes as text`;
+    const message = `${subject} is not JSON data (${messageOf(cause)}); JSON has no Date, Map, BigInt, bytes, NaN or cycles`;
     throw new StoreError("invalid-object", message, { cause });
   }
   const copy: unknown = typeof value === "string" ? value : JSON.parse(JSON.stringify(value));

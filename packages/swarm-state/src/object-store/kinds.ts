@@ -57,17 +57,18 @@ export type Kinds = Readonly<
 >;
 
 /** What transactions write into objects of a kind. */
-export type InputOf<K extends Kinds[string]> = NonNullable<
-  K["schema"]["~standard"]["types"]
+export type InputOf<K extends Kinds, N extends keyof K> = NonNullable<
+  K[N]["schema"]["~standard"]["types"]
 >["input"];
 
 /** The value in objects of a kind. */
-export type ValueOf<K extends Kinds[string]> = NonNullable<
-  K["schema"]["~standard"]["types"]
+export type ValueOf<K extends Kinds, N extends keyof K> = NonNullable<
+  K[N]["schema"]["~standard"]["types"]
 >["output"];
 
 /** The names of the indexes of a kind. */
-export type IndexOf<K extends Kinds[string]> = keyof NonNullable<K["indexes"]> & string;
+export type IndexOf<K extends Kinds, N extends keyof K> = keyof NonNullable<K[N]["indexes"]> &
+  string;
 
 /** An object of a store. It is deeply frozen. @sealed */
 export interface StoredObject<Value = unknown, Name extends string = string> {
@@ -87,5 +88,5 @@ export interface StoredObject<Value = unknown, Name extends string = string> {
 
 /** An object of one of the kinds `N`. */
 export type ObjectOf<K extends Kinds, N extends keyof K & string> = {
-  [Name in N]: StoredObject<ValueOf<K[Name]>, Name>;
+  [Name in N]: StoredObject<ValueOf<K, Name>, Name>;
 }[N];

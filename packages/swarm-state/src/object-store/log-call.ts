@@ -96,7 +96,7 @@ export class LogCall {
 }
 
 function unavailable(reason: string, cause?: unknown): StoreError {
-  return new StoreError("unavailable", `${reason}; nothing changed, so you can try again`, {
+  return new StoreError("unavailable", `${reason}; a retry is safe, here or on another member`, {
     cause,
   });
 }

@@ -22,12 +22,12 @@ export interface ObjectView<K extends Kinds> {
    */
   listBy<N extends keyof K & string>(
     kind: N,
-    index: IndexOf<K[N]>,
+    index: IndexOf<K, N>,
     key: IndexKey,
     range?: IdRange,
   ): Iterable<ObjectOf<K, N>>;
   /** The number of objects that `listBy` returns, without listing them. */
-  countBy<N extends keyof K & string>(kind: N, index: IndexOf<K[N]>, key: IndexKey): number;
+  countBy<N extends keyof K & string>(kind: N, index: IndexOf<K, N>, key: IndexKey): number;
 }
 
 /** The condition of a compare-and-set. */
@@ -41,12 +41,12 @@ export interface ObjectTransaction<K extends Kinds> extends ObjectView<K> {
   /** Unix milliseconds at the start of the transaction, by this member's clock. */
   readonly nowMs: number;
   /** Adds an object. @throws StoreError `exists` if the id or a unique key is in use, `invalid-object`, `too-large`. */
-  create<N extends keyof K & string>(kind: N, id: string, value: InputOf<K[N]>): void;
+  create<N extends keyof K & string>(kind: N, id: string, value: InputOf<K, N>): void;
   /** Adds or replaces an object. @throws StoreError `out-of-sequence` if it has another version; and like `create`. */
   put<N extends keyof K & string>(
     kind: N,
     id: string,
-    value: InputOf<K[N]>,
+    value: InputOf<K, N>,
     expected?: Expected,
   ): void;
   /** Returns whether the object existed. @throws StoreError `out-of-sequence` if it has another version. */

@@ -3,7 +3,7 @@ import { Writes } from "../core/writes.ts";
 import { StoreError } from "../errors.ts";
 import { SHORT_TEXT_MAX } from "../limits.ts";
 import { isPlain } from "../schema/schema.ts";
-import { checkText, wrongArgument } from "./arguments.ts";
+import { checkOptions, checkText, wrongArgument } from "./arguments.ts";
 import type { Catalog } from "./catalog.ts";
 import { slotOfEntry, slotOfKind, slotOfObject } from "./conflicts.ts";
 import type { Entry } from "./formats.ts";
@@ -140,7 +140,7 @@ export class RowTransaction extends RowView {
     if (id === "" || id.length > SHORT_TEXT_MAX)
       throw new StoreError(
         "invalid-object",
-        `an id has 1 to ${SHORT_TEXT_MAX} characters, not ${id.length}`,
+        `an id has 1 to ${SHORT_TEXT_MAX} UTF-16 code units, not ${id.length}`,
       );
     const version = versionOf(expected);
     if (version !== undefined) {
@@ -157,17 +157,20 @@ export class RowTransaction extends RowView {
     for (const entry of entries) {
       if (!entry.startsWith(prefix) || kept.has(entry)) continue;
       const key = entry.slice(prefix.length);
-      const [other] = this.listBy(kind, index, key);
+      // Throws while the keys of any object are unknown. The write that repairs such an object must pass.
+      if (before?.failure === undefined) this.countBy(kind, index, key);
+      else this.#reads.key(kind, index, key);
+      const other = this.#writes.tables.of(kind).keyed(index, key).after("");
       if (other !== undefined)
-        throw new StoreError("exists", `${kind} ${other.id} already has the ${index} ${key}`);
+        throw new StoreError("exists", `${kind} ${other} already has the ${index} ${key}`);
     }
   }
 }
 
 /** An object that was read is a valid condition too. One with only other fields is a misspelt condition. */
 function versionOf(expected: unknown = {}): number | undefined {
-  if (!isPlain(expected) || (!("version" in expected) && Object.keys(expected).length > 0))
-    throw wrongArgument("a condition", "{ version }", expected);
+  if (!isPlain(expected)) throw wrongArgument("a condition", "{ version }", expected);
+  if (!("version" in expected)) checkOptions(expected, ["version"]);
   const { version } = expected;
   if (version === undefined || (typeof version === "number" && Number.isSafeInteger(version)))
     return version;

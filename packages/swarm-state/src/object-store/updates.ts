@@ -31,9 +31,14 @@ export class Updates {
     this.#ports = ports;
   }
 
-  async update<T>(write: Write<T>, call: LogCall): Promise<Updated<T>> {
+  /** What a transaction does without `tx` would not be checked for conflicts. */
+  assertOutside(method: string): void {
     if (this.#isWriting)
-      throw new StoreError("misuse", "update() cannot be called inside a transaction");
+      throw new StoreError("misuse", `${method}() cannot be called inside a transaction: use tx`);
+  }
+
+  async update<T>(write: Write<T>, call: LogCall): Promise<Updated<T>> {
+    this.assertOutside("update");
     if (this.#pending >= TRANSACTIONS_IN_FLIGHT_MAX)
       throw new StoreError("busy", `${this.#pending} transactions are in flight already`);
     const first = this.#run(write, 1);

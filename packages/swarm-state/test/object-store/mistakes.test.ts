@@ -54,7 +54,7 @@ test.each<[string, (tx: Tx) => unknown]>([
   ["a key must be", (tx) => tx.countBy("user", "team", undefined as never)],
   ["limit is not an option", (tx) => tx.list("user", { limit: 1 } as never)],
   ["a condition must be", (tx) => tx.put("counter", "n", 1, 5 as never)],
-  ["a condition must be", (tx) => tx.put("counter", "n", 1, { ifVersion: 5 } as never)],
+  ["ifVersion is not an option", (tx) => tx.put("counter", "n", 1, { ifVersion: 5 } as never)],
   ["version must be an integer", (tx) => tx.delete("counter", "n", { version: NaN })],
   ["is larger than", (tx) => tx.put("user", "a", { email: "a".repeat(OBJECT_BYTES_MAX) })],
 ])("a wrong transaction changes nothing: %s", async (text, write) => {
@@ -67,11 +67,12 @@ test.each<[string, (tx: Tx) => unknown]>([
   expect(store.view().index).toBe(0);
 });
 
-test("a transaction cannot start another one, or write after its end", async () => {
+test("a transaction cannot start another one, read past itself, or write after its end", async () => {
   const store = localStore({ kinds });
   const { result } = await store.update((tx) => ({ tx, nested: store.update(fail) }));
   await expect(result.nested).rejects.toThrow("inside a transaction");
   expect(() => result.tx.put("counter", "n", 1)).toThrow("has ended");
+  await expect(store.update(() => store.view())).rejects.toThrow("inside a transaction");
 });
 
 test("a reused value and an index whose answer changes damage nothing", async () => {

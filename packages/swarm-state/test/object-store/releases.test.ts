@@ -10,6 +10,7 @@ const withMigration = (migration: (on: boolean) => unknown) => ({
   flag: defineKind({
     schema: z.object({ percent: z.number(), note: z.string().default("") }),
     indexes: { percent: (flag) => flag.percent },
+    unique: ["percent"],
     migrations: [migration],
   }),
   counter: kinds.counter,
