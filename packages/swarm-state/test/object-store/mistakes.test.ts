@@ -92,7 +92,7 @@ test.each<[string, () => unknown]>([
   ["must return a promise", () => undefined],
   ["did not end in time", hang],
 ])("a wrong log confirms no write and no read: %s", async (text, method) => {
-  vi.useFakeTimers();
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   const store = createObjectStore({ kinds });
   store.connect({ submit: method, read: method } as never);
   const calls = Promise.allSettled([store.update((tx) => tx.put("counter", "n", 1)), store.read()]);
