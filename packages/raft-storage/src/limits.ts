@@ -121,3 +121,6 @@ export const SNAPSHOT_PIECE_BYTES = 65_536;
 
 /** Bytes of a file of keys for the command line. A larger one is refused. */
 export const KEY_FILE_BYTES_MAX = 1_048_576;
+
+/** Maximum size of a store's metadata, 1 MiB. More is refused with `too-large`. */
+export const METADATA_BYTES_MAX = 1_048_576;

@@ -68,6 +68,18 @@ export interface RaftStore {
   /** Allows the store to delete entries up to `through`, which the newest snapshot must cover. */
   compact(through: LogIndex): Promise<void>;
   /**
+   * Returns the data of the last {@link RaftStore.writeMetadata}; `undefined` if there was none.
+   * @throws RaftStoreError `corrupt`, `failed`, `closed`.
+   */
+  readMetadata?(): Promise<Uint8Array | undefined>;
+  /**
+   * Atomically replaces up to 1 MiB of data that lives and dies with the log; durable when it
+   * resolves. Appends need not wait for it. `@waggle/raft` keeps the identities of the group and its
+   * members here. A store without both methods cannot be told from that of another group.
+   * @throws RaftStoreError `disk-full`, `too-large`, `invalid-argument`, `failed`, `closed`.
+   */
+  writeMetadata?(data: Uint8Array): Promise<void>;
+  /**
    * Waits for earlier calls, makes everything durable and releases the lock. Snapshots whose source has not ended are
    * cancelled (`closed`). Idempotent.
    * @throws RaftStoreError `failed` if data cannot be made durable; the store is closed anyway.

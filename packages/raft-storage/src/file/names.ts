@@ -18,6 +18,9 @@ const TEMPORARY = /^(?:log|snapshot)-[0-9a-z-]{1,64}\.tmp$/;
 /** Name of the file with the data keys. */
 export const KEYS_NAME = "KEYS";
 
+/** Name of the file with the metadata. */
+export const METADATA_NAME = "METADATA";
+
 /** Returns the name of a segment. Names sort in the order of the sequence numbers. */
 export function segmentName(sequence: number): string {
   return `log-${hex(sequence)}.wal`;

@@ -25,10 +25,12 @@ import {
   type LogBounds,
   notStaged,
 } from "../internal/log-bounds.ts";
+import { copyMetadata } from "../internal/metadata.ts";
 import { readSource } from "../internal/snapshot-source.ts";
 import { Staging } from "../internal/staging.ts";
 import { BATCH_BYTES_MAX } from "../limits.ts";
 import { CommitQueue, type QueuedBatch } from "./commit-queue.ts";
+import { readMetadataFile, writeMetadataFile } from "./metadata.ts";
 import { snapshotName } from "./names.ts";
 import { type SnapshotPlace, SnapshotWriter } from "./snapshot/writer.ts";
 import { isNoRoom, reasonOf } from "./vfs/vfs.ts";
@@ -75,6 +77,8 @@ export class FileStore implements FileRaftStore {
   readonly #endSources = new AbortController();
   /** Snapshots of this member that are being written outside of the queue. */
   readonly #saving = new Set<Promise<void>>();
+  /** The last call for metadata. These calls have their own queue, so that appends continue. */
+  #metadataCall: Promise<unknown> = Promise.resolve();
 
   constructor(parts: FileStoreParts) {
     this.#options = parts.options;
@@ -182,6 +186,22 @@ export class FileStore implements FileRaftStore {
     });
   }
 
+  readMetadata(): Promise<Uint8Array | undefined> {
+    return this.#queueMetadataCall(() => readMetadataFile(this.#options));
+  }
+
+  async writeMetadata(data: Uint8Array): Promise<void> {
+    const copy = copyMetadata(data);
+    await this.#queueMetadataCall(() => writeMetadataFile(this.#options, copy));
+  }
+
+  async #queueMetadataCall<T>(operation: () => Promise<T>): Promise<T> {
+    this.#checkOpen();
+    const call = this.#metadataCall.then(() => this.#guard(operation));
+    this.#metadataCall = call.catch(() => undefined);
+    return call;
+  }
+
   rotateKeys(): Promise<void> {
     return this.#exclusive(async () => {
       if (this.#keys === undefined) {
@@ -204,7 +224,7 @@ export class FileStore implements FileRaftStore {
   async #close(): Promise<void> {
     this.#endSources.abort();
     clearTimeout(this.#idleTimer);
-    await Promise.allSettled(this.#saving);
+    await Promise.allSettled([...this.#saving, this.#metadataCall]);
     await this.#staging.close();
     await this.#queue.finish(async () => {
       try {

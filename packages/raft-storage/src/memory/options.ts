@@ -6,7 +6,10 @@ import { invalid } from "../errors.ts";
 export interface MemoryStoreOptions {
   /** Maximum size of entries and snapshot together. Above it, calls are refused with `disk-full`. Default 1 GiB. */
   readonly bytesMax?: number;
-  /** Initial content, for example `initial()` of an earlier store. Default: empty. */
+  /**
+   * Initial content, for example `initial()` of an earlier store. With it, the store has no methods
+   * for metadata. Default: empty.
+   */
   readonly initial?: StoredState;
   /** Data of the snapshot in `initial`. Default: none. */
   readonly initialSnapshot?: Uint8Array;

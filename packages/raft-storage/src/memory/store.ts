@@ -12,6 +12,7 @@ import {
   type LogBounds,
   notStaged,
 } from "../internal/log-bounds.ts";
+import { copyMetadata } from "../internal/metadata.ts";
 import { readSource } from "../internal/snapshot-source.ts";
 import { type StageSink, Staging } from "../internal/staging.ts";
 import { BATCH_BYTES_MAX, QUEUE_LENGTH_MAX, SNAPSHOT_CHUNK_BYTES } from "../limits.ts";
@@ -30,6 +31,8 @@ export function createMemoryStore(options: MemoryStoreOptions = {}): RaftStore {
 }
 
 class MemoryStore implements RaftStore {
+  readonly readMetadata?: () => Promise<Uint8Array | undefined>;
+  readonly writeMetadata?: (data: Uint8Array) => Promise<void>;
   #initial: StoredState | undefined;
   readonly #bytesMax: number;
   readonly #beforeAppend: (() => Promise<void> | void) | undefined;
@@ -57,6 +60,14 @@ class MemoryStore implements RaftStore {
     this.#entryBytes = bytesOf(this.#entries);
     this.#snapshotData = options.initialSnapshot ?? new Uint8Array(0);
     this.#bounds = { snapshot, last: this.#entries.at(-1)?.index ?? snapshot?.index ?? 0 };
+    // A caller that carries a log from one store to the next would lose its metadata.
+    if (options.initial !== undefined) return;
+    let metadata: Uint8Array | undefined;
+    this.readMetadata = () => this.#enqueue(() => Promise.resolve(metadata?.slice()));
+    this.writeMetadata = async (data) => {
+      const copy = copyMetadata(data);
+      await this.#enqueue(() => Promise.resolve((metadata = copy)));
+    };
   }
 
   initial(): StoredState {

@@ -52,6 +52,19 @@ export const complianceCases: readonly ComplianceCase[] = [
     assert(entries.length === 0, "a new store has no entries");
     assert((await store.openSnapshot()) === undefined, "a new store has no snapshot");
   }),
+  onReopen(
+    "keeps its newest metadata, if it has methods for that",
+    async (store) => {
+      assert((await store.readMetadata?.()) === undefined, "a new store has no metadata");
+      await store.writeMetadata?.(Uint8Array.of(1, 2, 3));
+      // `close` must wait for this one.
+      store.writeMetadata?.(Uint8Array.of(4)).catch(() => undefined);
+    },
+    async (store) => {
+      if (store.writeMetadata === undefined) return;
+      assert((await store.readMetadata?.())?.join() === "4", "the last metadata is read back");
+    },
+  ),
   onOpen("lets go of what was there at open, once something is written", async (store) => {
     await refuses("gap", store.append({ entries: [entryAt(2)], sync: true }));
     assert(store.initial().entries.length === 0, "a refused call changes nothing");

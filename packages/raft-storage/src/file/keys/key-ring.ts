@@ -1,10 +1,11 @@
 import type { KeyProvider } from "./provider.ts";
-import { readFully, type Vfs, withFile, writeFully } from "../vfs/vfs.ts";
-import { randomBytes, randomUUID } from "node:crypto";
+import { readFully, type Vfs, withFile } from "../vfs/vfs.ts";
+import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { corrupt, RaftStoreError, wrongKey } from "../../errors.ts";
 import { KEYS_MAX } from "../../limits.ts";
-import { KEYS_NAME, temporaryName } from "../names.ts";
+import { KEYS_NAME } from "../names.ts";
+import { replaceFile } from "../replace-file.ts";
 import { FileCipher, KEY_SALT_BYTES } from "./cipher.ts";
 import { decodeKeys, encodeKeys, KEYS_FILE_BYTES_MAX, type StoredKey } from "./keys-file.ts";
 import { DATA_KEY_BYTES, unwrapKey, wrapKey } from "./wrapping.ts";
@@ -94,18 +95,7 @@ export class KeyRing {
     for (const [id, key] of keys) {
       stored.push({ id, wrapped: await wrapKey(provider, key, directory) });
     }
-    const path = join(directory, temporaryName("log", randomUUID()));
-    try {
-      await withFile(vfs.open(path, "create"), async (file) => {
-        await writeFully(file, encodeKeys(stored), 0);
-        await file.sync();
-      });
-      await vfs.rename(path, join(directory, KEYS_NAME));
-    } catch (error) {
-      await vfs.remove(path).catch(() => undefined);
-      throw error;
-    }
-    await vfs.syncDirectory(directory);
+    await replaceFile({ vfs, directory }, KEYS_NAME, encodeKeys(stored));
     this.#keys = keys;
   }
 }

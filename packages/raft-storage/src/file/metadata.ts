@@ -1,0 +1,36 @@
+import { join } from "node:path";
+import { corrupt } from "../errors.ts";
+import { readU32, writeU32 } from "../internal/integers.ts";
+import { METADATA_BYTES_MAX } from "../limits.ts";
+import { crc32 } from "./crc32.ts";
+import { METADATA_NAME } from "./names.ts";
+import { replaceFile } from "./replace-file.ts";
+import { listNames, readFully, type Vfs, withFile } from "./vfs/vfs.ts";
+
+/** The file has the data, and then its CRC-32, little-endian. */
+const CRC_BYTES = 4;
+
+interface Place {
+  readonly vfs: Vfs;
+  readonly directory: string;
+}
+
+/** Returns undefined if there is no file. @throws RaftStoreError `corrupt`; errors of the disk. */
+export async function readMetadataFile({ vfs, directory }: Place): Promise<Uint8Array | undefined> {
+  if (!(await listNames(vfs, directory)).includes(METADATA_NAME)) return undefined;
+  const path = join(directory, METADATA_NAME);
+  const bytes = await withFile(vfs.open(path, "read"), async (file) =>
+    readFully(file, 0, Math.min(await file.size(), METADATA_BYTES_MAX + CRC_BYTES)),
+  );
+  const data = bytes.subarray(0, -CRC_BYTES);
+  if (bytes.byteLength >= CRC_BYTES && readU32(bytes, data.byteLength) === crc32(data)) return data;
+  throw corrupt(path, 0, "the checksum does not match");
+}
+
+/** Replaces the file atomically and durably. @throws errors of the disk. */
+export function writeMetadataFile(place: Place, data: Uint8Array): Promise<void> {
+  const bytes = new Uint8Array(data.byteLength + CRC_BYTES);
+  bytes.set(data);
+  writeU32(bytes, data.byteLength, crc32(data));
+  return replaceFile(place, METADATA_NAME, bytes);
+}
