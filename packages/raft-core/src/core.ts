@@ -13,6 +13,7 @@ import { stepMessage } from "./consensus/step.ts";
 import { switchConfiguration } from "./consensus/switch-configuration.ts";
 import { tickState } from "./consensus/tick.ts";
 import { bestTransferee, forwardTransfer, startTransfer } from "./consensus/transfer.ts";
+import { becomeFollower } from "./consensus/transitions.ts";
 import { changesFault, checkMessage, isNonMemberResponse } from "./consensus/validate.ts";
 import type { ConfState, EntryDraft, HardState, SnapshotMetadata } from "./entry.ts";
 import { RaftError, type UnsupportedTransfer } from "./errors.ts";
@@ -164,6 +165,15 @@ class Core implements RaftCore {
     if (leader === NO_NODE) return;
     options.trace?.({ type: "leader-forgotten", leader, term });
     state.leader = NO_NODE;
+  }
+
+  learnCommit(index: LogIndex, term: Term): void {
+    const state = this.#state;
+    const { log, role } = state;
+    if (role === "leader" || index <= log.committed || !log.matches(index, term)) return;
+    // The voters must not change during an election.
+    if (role !== "follower") becomeFollower(state, state.term, NO_NODE);
+    log.commitTo(index);
   }
 
   reportUnreachable(id: NodeId): void {

@@ -142,6 +142,12 @@ export interface RaftCore {
    */
   forgetLeader(): void;
   /**
+   * Another member knows that this entry is committed. If the log has it, the commit index moves
+   * there, and a candidate becomes a follower. Without this call, a member that has missed the commit
+   * of a membership change needs the votes of the old members. No effect on a leader.
+   */
+  learnCommit(index: LogIndex, term: Term): void;
+  /**
    * A message to `id` was not delivered. The leader probes the end of that peer's log again. No effect on other roles.
    */
   reportUnreachable(id: NodeId): void;

@@ -53,6 +53,22 @@ describe("forgetting a leader", () => {
   });
 });
 
+describe("learnCommit", () => {
+  test("commits only an entry that the log has, and ends an election", () => {
+    const single = new Single().lead();
+    const { lastIndex, lastTerm, commit } = single.core.status();
+    single.core.learnCommit(lastIndex, lastTerm);
+    expect(single.core.status()).toMatchObject({ role: "leader", commit });
+    single.from(2, "heartbeat", { term: 5 });
+    single.core.campaign();
+    const { role, term } = single.run().core.status();
+    single.core.learnCommit(lastIndex, term);
+    expect(single.core.status()).toMatchObject({ role, commit });
+    single.core.learnCommit(lastIndex, lastTerm);
+    expect(single.core.status()).toMatchObject({ role: "follower", term, commit: lastIndex });
+  });
+});
+
 describe("lease reads", () => {
   test("are answered at once, after the first commit of the term", () => {
     const single = new Single([1, 2, 3], { checkQuorum: true, readMode: "lease" }).lead();
