@@ -5,6 +5,12 @@ import { type RaftNodeOptions, type ResolvedOptions, resolveOptions } from "./op
 import { checkMethods, checkType } from "./arguments.ts";
 import { initialOf } from "./guards/store.ts";
 import { Watchdog } from "./guards/watchdog.ts";
+import {
+  createIdentity,
+  hasMetadata,
+  loadIdentity,
+  type StoredIdentity,
+} from "./identity/stored-identity.ts";
 import { restoreNewest } from "./replica/applier.ts";
 import { checkLogComplete } from "./replica/lost-log.ts";
 import { Replica } from "./replica/replica.ts";
@@ -13,8 +19,8 @@ import { registerGauges } from "./telemetry/gauges.ts";
 
 /**
  * Starts a member: restores the state machine from the snapshot, replays committed entries, and joins the group.
- * @throws RaftNodeError `invalid-argument`, `log-lost`, `state-machine`, `storage`; RaftOptionsError if the stored data is
- * inconsistent; errors of the store and of the transport's `listen`. In each case, the store is closed.
+ * @throws RaftNodeError `invalid-argument`, `log-lost`, `wrong-store`, `state-machine`, `storage`; RaftOptionsError if
+ * the stored data is inconsistent; errors of the store and of the transport's `listen`. In each case, the store is closed.
  */
 export function createRaftNode<R>(options: RaftNodeOptions<R>): Promise<RaftNode<R>>;
 export function createRaftNode(options: RaftNodeOptions): Promise<RaftNode>;
@@ -26,9 +32,9 @@ export async function createRaftNode(options: RaftNodeOptions): Promise<RaftNode
     const resolved = resolveOptions(options);
     const { stateMachine } = resolved;
     const watchdog = new Watchdog(resolved);
-    const initial = await watchdog.watch(
+    const { initial, identity } = await watchdog.watch(
       "the store's first write",
-      prepare(store, resolved.bootstrap),
+      prepare(store, resolved),
     );
     const { snapshot } = initial;
     if (snapshot !== undefined) {
@@ -50,7 +56,7 @@ export async function createRaftNode(options: RaftNodeOptions): Promise<RaftNode
       forwardProposals: false,
       ...(resolved.trace === undefined ? {} : { trace: resolved.trace }),
     });
-    const replica = new Replica({ options: resolved, store, core, snapshot });
+    const replica = new Replica({ options: resolved, store, core, snapshot, identity });
     const node = new RaftNodeImpl(replica, store, transport);
     if (options.metrics !== undefined) registerGauges(options.metrics, node);
     replica.start();
@@ -68,21 +74,29 @@ export async function createRaftNode(options: RaftNodeOptions): Promise<RaftNode
  */
 async function prepare(
   store: RaftStore,
-  bootstrap: ResolvedOptions["bootstrap"],
-): Promise<InitialState> {
+  { id, bootstrap, logger }: ResolvedOptions,
+): Promise<{ readonly initial: InitialState; readonly identity: StoredIdentity }> {
   const stored = initialOf(store, "storage");
-  checkLogComplete(stored);
+  let identity = await loadIdentity(store, stored, id);
+  checkLogComplete(stored, id);
+  if (!hasMetadata(store)) {
+    logger.warn(
+      "the store has no methods for metadata, so it cannot be told from that of another group",
+      { id },
+    );
+  }
   const isEmpty =
     stored.hardState === undefined && stored.snapshot === undefined && stored.entries.length === 0;
   const state = isEmpty && bootstrap !== undefined ? bootstrapState(bootstrap.voters) : stored;
   if (state !== stored && state.snapshot !== undefined) {
+    identity = await createIdentity(store, state.snapshot.confState.voters);
     await store.saveSnapshot(state.snapshot, nothing(), { truncateLog: true });
   }
   const completed = completeHardState(state);
   if (completed !== stored && completed.hardState !== undefined) {
     await store.append({ hardState: completed.hardState, entries: [], sync: true });
   }
-  return completed;
+  return { initial: completed, identity };
 }
 
 // A crash may have happened after a snapshot was saved and before its hard state was.

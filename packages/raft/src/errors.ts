@@ -14,15 +14,16 @@ import type { NodeId } from "@waggle/raft-core";
  * | `leadership-lost` | leadership changed before the entry was applied | unknown; refused if another entry was committed at its index | always after refused; otherwise only if the change may be applied twice |
  * | `stopped-in-flight` | the node stopped during the call | unknown | only if the change may be applied twice |
  * | `aborted` | the caller's signal | refused before Raft accepted the entry, unknown afterwards | any time |
- * | `timeout` | no quorum, or no answer in time | refused, but unknown for a `submit` that is with a leader; a membership change was not proposed yet; a leadership transfer may still happen | later |
+ * | `timeout` | no quorum, or no answer in time | refused, but unknown for a `submit` that is with a leader; unknown for a membership change that is committed but not yet confirmed; a leadership transfer may still happen | later |
  * | `quorum-at-risk` | too few voters are alive, before or after the change | refused | when more voters are alive |
  * | `not-caught-up` | the new member receives entries too slowly or not at all; see `progress` | refused: it stays a learner | when it runs well; the call continues where it stopped |
- * | `unsupported-change` | the change is not possible with the current members | refused | no |
+ * | `unsupported-change` | the change is not possible with the current members, or names the id of a removed one | refused | no |
  * | `not-a-member` | this node was removed from the group | refused | on another member |
  * | `invalid-argument` | the caller | refused | no |
  * | `unreachable` | the transport does not know the peer's address | refused; the node dials again | – |
  * | `protocol` | a peer sent invalid data | refused; its connection is closed | – |
  * | `log-lost` | the store lacks entries that this member acknowledged. The node stops with the event `failed`, and `createRaftNode` rejects this store from then on | refused | never with this id: replace the member by one with a new id and an empty store |
+ * | `wrong-store` | the store belongs to another member or another group. The node does not start, or stops with the event `failed`; its log is unchanged | refused | with the right directory, or as for `log-lost` |
  * | `state-machine` | the application's state machine threw an error (see `cause`), or broke its contract as the message says; the node stops, and its log stays | unknown | no |
  * | `storage` | the application's own store broke its contract as the message says; the node stops, and does not compact its log | unknown | no |
  */
@@ -43,6 +44,7 @@ export type RaftNodeErrorCode =
   | "unreachable"
   | "protocol"
   | "log-lost"
+  | "wrong-store"
   | "state-machine"
   | "storage";
 

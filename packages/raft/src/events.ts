@@ -50,7 +50,7 @@ export type RaftNodeEvent =
   | { readonly type: "removed"; readonly index: LogIndex }
   /**
    * The store or the state machine failed, and the node stopped. If `error` has the code `log-lost`, the store has lost
-   * acknowledged entries, and the member must be replaced.
+   * acknowledged entries, and the member must be replaced. With `wrong-store`, it is of another group.
    */
   | { readonly type: "failed"; readonly error: unknown };
 

@@ -140,8 +140,8 @@ export const CATCH_UP_ROUNDS_MAX = 10;
 export const FAREWELL_ELECTIONS = 4;
 
 /**
- * Removed members that the others remember, the latest 1 024, to inform those that do not even know that they had been
- * added.
+ * Removed members that the others remember, the latest 1 024, to refuse their ids, and to inform those that do not even
+ * know that they had been added.
  */
 export const FORMER_MEMBERS_MAX = 1_024;
 
@@ -168,9 +168,9 @@ export const TRAILING_BYTES_DEFAULT = 16_777_216;
 
 /**
  * Default for the indexes and terms that a recovery skips, because the lost members may have used them. At a thousand
- * writes a second, enough for a survivor that was cut off for a quarter of an hour.
+ * writes a second, enough for 11 days.
  */
-export const RECOVERY_GAP_DEFAULT = 1_000_000;
+export const RECOVERY_GAP_DEFAULT = 1_000_000_000;
 
 /** Milliseconds for which a recovery applies entries before the event loop gets a turn. */
 export const RECOVERY_TURN_MS = 10;
@@ -216,3 +216,12 @@ export const APPLY_BATCH_BYTES = 262_144;
 
 /** Milliseconds for which a node applies entries before the event loop gets a turn. */
 export const APPLY_TURN_MS = 10;
+
+/** Milliseconds after which a member renews its report, which has the high-water marks of all logs. */
+export const REPORT_INTERVAL_MS = 200;
+
+/** Milliseconds between two writes of the high-water marks, 5 s. A member's first mark is written at once. */
+export const MARKS_SAVE_MS = 5_000;
+
+/** Election timeouts without a leader until a member among those of another group stops with `wrong-store`. */
+export const FOREIGN_ELECTIONS = 4;

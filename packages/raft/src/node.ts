@@ -39,6 +39,8 @@ export interface StorageStatus {
 /** A copy of a node's state, for users and metrics. @sealed */
 export interface RaftNodeStatus {
   readonly id: NodeId;
+  /** Random, and the same on all members. Undefined until a quorum has agreed on it. */
+  readonly groupId: string | undefined;
   /** `removed`: the node stopped because it is no longer a member. `failed`: its store or state machine failed. */
   readonly state: "running" | "removed" | "stopped" | "failed";
   /** Undefined if no leader is known. */
@@ -169,7 +171,8 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
    *
    * After a failure or a change of leader, repeat the same call: it continues where it stopped, and resolves at once if
    * the node is a voter. After any rejection, the node may be a learner, which is harmless.
-   * @throws RaftNodeError `not-caught-up`, `not-leader`, `timeout`, `unsupported-change`, `leadership-lost`, …
+   * @throws RaftNodeError `not-caught-up`, `not-leader`, `timeout`, `unsupported-change` (the id of a
+   * removed member, or a node of another group), `leadership-lost`, …
    */
   addMember(id: NodeId, context?: Uint8Array, options?: CallOptions): Promise<ConfState>;
   /**
@@ -193,8 +196,9 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
   demoteMember(id: NodeId, options?: CallOptions): Promise<ConfState>;
   /**
    * Removes a member. Resolves to the members after the change was applied here; at once if it is not a member.
-   * The removed member stops by itself as soon as it learns of the removal. With only two voters, transfer leadership
-   * before you remove the leader: if the other one misses the commit, it cannot be elected.
+   * The removed member stops by itself. Keep it running until then, or until this call has resolved.
+   * With `forwardMemberChanges`, the leader of two voters first transfers leadership, and passes its
+   * own removal on.
    * @throws RaftNodeError `quorum-at-risk` if too few voters are alive, before or after the removal; `not-leader`, …
    */
   removeMember(id: NodeId, options?: CallOptions): Promise<ConfState>;

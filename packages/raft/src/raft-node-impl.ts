@@ -192,8 +192,7 @@ export class RaftNodeImpl implements RaftNode {
   async transferLeadership(to?: NodeId): Promise<NodeId> {
     this.#checkRunning();
     if (to !== undefined) checkId("to", to);
-    const { electionTicks, tickMs } = this.#replica.options;
-    return transferLeadership(this.#replica, to, 2 * electionTicks * tickMs);
+    return transferLeadership(this.#replica, to);
   }
 
   async snapshot(options: ReadOptions = {}): Promise<LogPosition> {
@@ -229,6 +228,7 @@ export class RaftNodeImpl implements RaftNode {
     }));
     return {
       id: core.id,
+      groupId: replica.identity.record.groupId,
       state,
       leader: leadership.leader,
       settings: { tickMs, electionTicks, heartbeatTicks, preVote, checkQuorum },
@@ -293,9 +293,11 @@ export class RaftNodeImpl implements RaftNode {
    */
   async #leave(): Promise<void> {
     this.#leaderWatch.end(wasRemoved());
-    const { commits, applier, core, options } = this.#replica;
+    const { commits, applier, core, inbound, options } = this.#replica;
     const { clock, electionTicks, tickMs } = options;
-    const isOver = this.#until(() => !commits.removalDetector.isUnconfirmed);
+    const isOver = this.#until(
+      () => !commits.removalDetector.isUnconfirmed && !inbound.hasMemberRequest,
+    );
     const isApplied = this.#until(() => applier.applied >= core.status().applied);
     await Promise.all([
       atMost(clock, FAREWELL_ELECTIONS * electionTicks * tickMs, isOver),

@@ -1,4 +1,11 @@
-import { logIndex, NO_NODE, type NodeId, type SnapshotMetadata, term } from "@waggle/raft-core";
+import {
+  COUNTER_MAX,
+  logIndex,
+  NO_NODE,
+  type NodeId,
+  type SnapshotMetadata,
+  term,
+} from "@waggle/raft-core";
 import type { RaftStore, StoredState } from "@waggle/raft-storage";
 import { type Clock, systemClock } from "./clock.ts";
 import type { Applied } from "./replica/proposals.ts";
@@ -10,10 +17,13 @@ import { invalidArgument, isRaftNodeError, RaftNodeError } from "./errors.ts";
 import { DoubtfulSnapshot } from "./guards/errors.ts";
 import { GuardedMachine } from "./guards/machine.ts";
 import { initialOf, saveWhole } from "./guards/store.ts";
+import { createIdentity } from "./identity/stored-identity.ts";
 import { RECOVERY_GAP_DEFAULT, RECOVERY_TURN_MS } from "./limits.ts";
 import { checkInteger } from "./options.ts";
 import { EMPTY_STATE_INDEX, restoreNewest } from "./replica/applier.ts";
 import { membersOf } from "./replica/members.ts";
+
+const GAP_EPOCH_MS = Date.UTC(2026, 0);
 
 /** The index of a log entry, and its term. */
 export interface LogPosition {
@@ -38,9 +48,12 @@ export interface NewGroupOptions<R = unknown> {
     | undefined;
   /**
    * Number of indexes and terms to skip, at least 1: the lost members may have used them, for example as versions or
-   * fencing tokens. Default 1 000 000.
+   * fencing tokens. Default: 1 000 000 000, or as many more as it takes to reach the number of
+   * microseconds since 2026. So a second restore of a backup does not repeat the first one's versions.
    */
   readonly gap?: number | undefined;
+  /** The time for the default of `gap`, in milliseconds since 1970. Default: `Date.now()`. */
+  readonly nowMs?: number | undefined;
 }
 
 /** Options of {@link recoverGroup}. */
@@ -113,12 +126,12 @@ export async function recoverGroup<R>(options: RecoverGroupOptions<R>): Promise<
 export async function restoreGroup<R>(
   options: RestoreBackupOptions<R> | RestoreGroupOptions<R>,
 ): Promise<LogPosition> {
-  const gap = checkOptions(options);
+  checkOptions(options);
   const { id } = options;
   const stateMachine = new GuardedMachine(options.stateMachine, { mayHaveState: true });
   const last = "last" in options ? checkLast(options) : await loadBackup(options);
   // A snapshot at the index of the empty state would never be restored.
-  let index = logIndex(Math.max(last.index, EMPTY_STATE_INDEX) + gap);
+  let index = logIndex(skipAhead(Math.max(last.index, EMPTY_STATE_INDEX), options));
   // A chain, so that the snapshot has the commands that `amend` did not await, and never follows a failed one.
   let amended: Promise<unknown> = Promise.resolve();
   await options.amend?.(async (data) => {
@@ -131,7 +144,7 @@ export async function restoreGroup<R>(
     return { index: entry.index, result: await result };
   });
   await amended;
-  const start = { index, term: term(last.term + gap) };
+  const start = { index, term: term(skipAhead(last.term, options)) };
   if (options.dryRun === true) return start;
   const store = await options.to();
   checkMethods("the result of to()", store, ["initial", "append", "close"]);
@@ -142,6 +155,7 @@ export async function restoreGroup<R>(
     }
     const others = { learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
     const metadata = { ...start, confState: { voters: [id], ...others } };
+    await createIdentity(store, [id]);
     await saveWhole(store, evenIfEmpty(stateMachine.snapshot()), { metadata, truncateLog: true });
     const first = { term: start.term, vote: NO_NODE, commit: start.index };
     await store.append({ hardState: first, entries: [], sync: true });
@@ -188,17 +202,27 @@ function checkNewId(id: NodeId, formerMembers: readonly NodeId[]): void {
   throw invalid(`${id} is an id of the old group; choose one that no member ever had`);
 }
 
-/** Returns the gap. */
-function checkOptions<R>(options: Omit<RestoreGroupOptions<R>, "last">): number {
+/** Returns an index or a term that the old group has not reached. */
+function skipAhead(
+  last: number,
+  { gap, nowMs = Date.now() }: Pick<NewGroupOptions, "gap" | "nowMs">,
+): number {
+  if (gap !== undefined) return last + gap;
+  // The bound keeps a clock that is far ahead from using up the numbers.
+  const microseconds = Math.min((nowMs - GAP_EPOCH_MS) * 1_000, COUNTER_MAX / 2);
+  return Math.max(last + RECOVERY_GAP_DEFAULT, microseconds);
+}
+
+function checkOptions<R>(options: Omit<RestoreGroupOptions<R>, "last">): void {
   checkType("options", options, "object");
   checkMethods("stateMachine", options.stateMachine, ["apply", "snapshot", "restore"]);
   checkType("dryRun", options.dryRun ?? false, "boolean");
   if (options.dryRun !== true) checkType("to", options.to, "function");
   if (options.amend !== undefined) checkType("amend", options.amend, "function");
-  const { id, gap = RECOVERY_GAP_DEFAULT } = options;
+  const { id, gap = 1, nowMs = 0 } = options;
   checkInteger("id", id, 1);
   checkInteger("gap", gap, 1);
-  return gap;
+  checkInteger("nowMs", nowMs, 0);
 }
 
 function describeLog(

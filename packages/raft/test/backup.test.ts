@@ -1,6 +1,7 @@
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { openFileStore } from "@waggle/raft-storage/file";
+import { createMemoryStore } from "@waggle/raft-storage/memory";
 import { createFaultVfs } from "@waggle/raft-storage/testing";
 import { describe, expect, it, vi } from "vitest";
 import { nodeId, restoreGroup } from "../src/index.ts";
@@ -61,12 +62,36 @@ describe("backup", () => {
     const vfs = createFaultVfs({ random: randomOf(1), names: "any" });
     const to = () => openFileStore({ directory: "/new", vfs, segmentBytes: 16_384, idleMarkMs: 0 });
     const backup = Readable.from([...bytes].map((byte) => Uint8Array.of(byte)));
-    const first = await restoreGroup({ id: nodeId(4), to, stateMachine: new Register(), backup });
-    expect(first).toEqual({ index: 1_000_004, term: 1_000_002 });
+    const first = await restoreGroup({
+      id: nodeId(4),
+      nowMs: 0,
+      to,
+      stateMachine: new Register(),
+      backup,
+    });
+    expect(first).toEqual({ index: 1_000_000_004, term: 1_000_000_002 });
     await using restored = new Cluster();
     const { node, register } = await restored.add(4, { storage: await to() });
     await restored.finish(node.submit(text("c")));
     expect(register.lines).toEqual(["a", "b", "c"]);
+  });
+
+  it("starts above an earlier restore of the same backup, unless the gap is given", async () => {
+    const { cluster, leader } = await start();
+    const backup = await cluster.settle(buffer(leader.node.backup()));
+    const restore = (options: { nowMs: number; gap?: number }) =>
+      restoreGroup({
+        id: nodeId(4),
+        to: createMemoryStore,
+        stateMachine: new Register(),
+        backup,
+        ...options,
+      });
+    const nowMs = Date.UTC(2030, 0);
+    const [first, second] = [await restore({ nowMs }), await restore({ nowMs: nowMs + 1_000 })];
+    expect(second).toEqual({ index: first.index + 1e6, term: first.term + 1e6 });
+    expect(await restore({ nowMs, gap: 5 })).toMatchObject({ term: 7 });
+    expect(await restore({ nowMs: Date.UTC(9999, 0) })).toMatchObject({ index: 2 ** 51 });
   });
 
   it("is refused if it is cut, changed or extended anywhere, or the id is an old one", async () => {

@@ -32,6 +32,7 @@ async function loseMajority(cluster: Cluster) {
     to: () => open("/new"),
     id: nodeId(4),
     stateMachine,
+    nowMs: 0,
   });
   return { open, options };
 }
@@ -43,7 +44,7 @@ describe("recoverGroup", () => {
     const report = await recoverGroup({
       ...(await options()),
       amend: async (apply) => {
-        expect(await apply(text("e"))).toEqual({ index: 1_000_007, result: "e@1000007" });
+        expect(await apply(text("e"))).toEqual({ index: 1_000_000_007, result: "e@1000000007" });
       },
     });
     expect(report).toEqual({
@@ -51,7 +52,7 @@ describe("recoverGroup", () => {
       uncommittedEntries: 1,
       missingEntries: 0,
       formerMembers: [1, 2, 3],
-      start: { index: 1_000_007, term: 1_000_002 },
+      start: { index: 1_000_000_007, term: 1_000_000_002 },
     });
     const { node } = await cluster.add(4, { storage: await open("/new"), formerIds: [nodeId(1)] });
     await cluster.elect();

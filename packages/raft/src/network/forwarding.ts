@@ -57,7 +57,7 @@ export async function serveForwarding(
 }
 
 /** What a {@link ForwardLink} needs from its node. */
-export interface ForwardLinkPorts extends Pick<LinkPorts, "options"> {
+export interface ForwardLinkPorts extends Pick<LinkPorts, "options" | "reports"> {
   readonly onReady: () => void;
   readonly onAnswer: (id: number, answer: ForwardAnswer) => void;
 }

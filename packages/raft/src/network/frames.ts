@@ -8,6 +8,7 @@ import { FRAME_BYTES_MAX, MESSAGES_PER_FRAME_MAX } from "../limits.ts";
  *
  * ```
  * hello      u8 1, u64 from, u64 to                       first frame of every connection
+ *            u8 2, u64 from, u64 to, group id             the same for protocols without reports; see report.ts
  * messages   (u32 length, raftpb Message), repeated       raft/1; see snapshot-frames.ts for raft-snapshot/1
  * verdict    u8 1 or 2, u64 index                         raft/1, to the dialer: it is not a member as of that entry;
  *                                                         2: it was one before
@@ -16,32 +17,39 @@ import { FRAME_BYTES_MAX, MESSAGES_PER_FRAME_MAX } from "../limits.ts";
 export interface Hello {
   readonly from: NodeId;
   readonly to: NodeId;
+  readonly groupId?: string | undefined;
 }
 
 const HELLO_BYTES = 17;
 const HELLO_VERSION = 1;
+const HELLO_VERSION_WITH_GROUP = 2;
 const LENGTH_BYTES = 4;
 const VERDICT_BYTES = 9;
 const VERDICT_NO_MEMBER = 1;
 const VERDICT_REMOVED = 2;
 const U32 = 0x1_0000_0000;
 
-export function encodeHello({ from, to }: Hello): Uint8Array {
-  const frame = new Uint8Array(HELLO_BYTES);
+export function encodeHello({ from, to, groupId }: Hello): Uint8Array {
+  const group = new TextEncoder().encode(groupId);
+  const frame = new Uint8Array(HELLO_BYTES + group.byteLength);
   const view = viewOf(frame);
-  frame[0] = HELLO_VERSION;
+  frame[0] = groupId === undefined ? HELLO_VERSION : HELLO_VERSION_WITH_GROUP;
   setU64(view, 1, from);
   setU64(view, 9, to);
+  frame.set(group, HELLO_BYTES);
   return frame;
 }
 
 /** @throws RaftNodeError `protocol`. */
 export function decodeHello(frame: Uint8Array): Hello {
-  if (frame.byteLength !== HELLO_BYTES || frame[0] !== HELLO_VERSION) {
+  const hasGroup = frame.byteLength > HELLO_BYTES;
+  const version = hasGroup ? HELLO_VERSION_WITH_GROUP : HELLO_VERSION;
+  if (frame.byteLength < HELLO_BYTES || frame[0] !== version) {
     throw protocolError("the first frame is not a hello frame");
   }
   const view = viewOf(frame);
-  return { from: getU64(view, 1) as NodeId, to: getU64(view, 9) as NodeId };
+  const groupId = hasGroup ? new TextDecoder().decode(frame.subarray(HELLO_BYTES)) : undefined;
+  return { from: getU64(view, 1) as NodeId, to: getU64(view, 9) as NodeId, groupId };
 }
 
 /** Encodes a frame with several messages. */

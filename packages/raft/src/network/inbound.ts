@@ -15,6 +15,7 @@ import { decodeHello, decodeMessages, encodeVerdict, protocolError } from "./fra
 import type { Hello, Verdict } from "./frames.ts";
 import { type MemberService, serveMemberRequest } from "./member-requests.ts";
 import { firstFrame } from "./peer-link.ts";
+import { type PeerReport, type ReportExchange, unwrapReport } from "./report.ts";
 import { SnapshotReceiver, type SnapshotReceiverPorts } from "./snapshot-receiver.ts";
 
 /** The messages of one frame and their connection. */
@@ -34,6 +35,7 @@ export interface InboundPorts {
   readonly onMessages: (frame: InboundFrame) => Promise<void>;
   /** Returns the verdict for a peer that is not a member; undefined for a member. */
   readonly verdictOn: (peer: NodeId) => Verdict | undefined;
+  readonly reports: ReportExchange;
   readonly offer: Offer;
   readonly snapshots: SnapshotReceiverPorts["snapshots"];
 }
@@ -42,6 +44,10 @@ export interface InboundPorts {
 interface MessagePeer {
   readonly from: NodeId;
   readonly connection: PeerConnection;
+  /** Its latest report. An earlier release sends none. */
+  report?: PeerReport | undefined;
+  /** Whether its last frame was handled. */
+  isAdmitted: boolean;
   /** Index of the last verdict that was sent to it. */
   verdictIndex: number;
   isSendingVerdict: boolean;
@@ -62,6 +68,11 @@ export class Inbound {
     this.#ports = ports;
     this.#onMistake = logOnce(ports.options.logger, "an inbound connection has a mistake");
     this.#receiver = new SnapshotReceiver(ports);
+  }
+
+  /** Whether a peer waits for the answer to a change of members. */
+  get hasMemberRequest(): boolean {
+    return [...this.#connections.keys()].some(({ protocol }) => protocol === MEMBERS_PROTOCOL);
   }
 
   /** Takes over a connection. An error closes only this connection. */
@@ -130,8 +141,11 @@ export class Inbound {
     if (own.length > INBOUND_CONNECTIONS_PER_PEER_MAX) own[0]?.[0].destroy();
   }
 
-  #checkTarget({ to }: Hello): void {
+  #checkTarget({ to, groupId }: Hello): void {
     const { id } = this.#ports.options;
+    if (groupId !== undefined && groupId !== (this.#ports.reports.groupId ?? groupId)) {
+      throw protocolError("the peer belongs to another group");
+    }
     if (to !== id)
       throw protocolError(
         `a peer connected to node ${to}, but this is node ${id}; check the addresses`,
@@ -185,12 +199,27 @@ export class Inbound {
     frames: AsyncIterator<Uint8Array>,
     from: NodeId,
   ): Promise<void> {
-    const caller: MessagePeer = { from, connection, verdictIndex: 0, isSendingVerdict: false };
+    const caller: MessagePeer = {
+      from,
+      connection,
+      isAdmitted: false,
+      verdictIndex: 0,
+      isSendingVerdict: false,
+    };
     this.#messagePeers.add(caller);
     try {
       for (let next = await frames.next(); next.done !== true; next = await frames.next()) {
-        const messages = decodeMessages(next.value);
-        for (const message of messages) checkSender(message, from);
+        const all = decodeMessages(next.value);
+        for (const message of all) checkSender(message, from);
+        const report = unwrapReport(all[0]);
+        const wasAdmitted = caller.isAdmitted;
+        this.#admit(caller, report);
+        // This node may never dial the peer, or may know another address for its id.
+        if (caller.report !== undefined && !(wasAdmitted && caller.isAdmitted)) {
+          await connection.send(this.#ports.reports.current);
+        }
+        if (!caller.isAdmitted) continue;
+        const messages = report === undefined ? all : all.slice(1);
         await this.#ports.onMessages({ from, messages, byteLength: next.value.byteLength });
         this.#updateVerdict(caller);
       }
@@ -199,9 +228,21 @@ export class Inbound {
     }
   }
 
+  // A refused peer keeps its connection, because it would dial again at once.
+  #admit(caller: MessagePeer, report: PeerReport | undefined): void {
+    const { reports } = this.#ports;
+    caller.report = report ?? caller.report;
+    if (report !== undefined || !caller.isAdmitted) {
+      caller.isAdmitted = reports.receive(caller.from, caller.report);
+    } else if (caller.report !== undefined) {
+      caller.isAdmitted = reports.admits(caller.from, caller.report);
+    }
+  }
+
   // Messages of a non-member are still handled: it may be the new leader, whose addition is not known here yet. A peer
   // that closes the connection because of the verdict therefore still delivers one frame per connection.
   #updateVerdict(caller: MessagePeer): void {
+    if (!caller.isAdmitted) return;
     const verdict = this.#ports.verdictOn(caller.from);
     if (verdict === undefined || verdict.index <= caller.verdictIndex || caller.isSendingVerdict)
       return;

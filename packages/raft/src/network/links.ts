@@ -38,6 +38,10 @@ export class PeerLinks {
     this.#linksTo(peer).prompt.probeMembership();
   }
 
+  sendReport(current: Uint8Array): void {
+    for (const { prompt } of this.#links.values()) prompt.sendReport(current);
+  }
+
   wake(peer: NodeId): void {
     const links = this.#links.get(peer);
     if (links === undefined) return;

@@ -1,6 +1,7 @@
 import type { ConfState, NodeId } from "@waggle/raft-core";
 import { checkId, copyBytes } from "../arguments.ts";
 import { isRaftNodeError, RaftNodeError } from "../errors.ts";
+import { decodeJson, encodeJson } from "../internal/json.ts";
 import { MEMBER_CONTEXT_BYTES_MAX } from "../limits.ts";
 import type { PeerConnection } from "./connection.ts";
 import { encodeMessages, malformed, splitFrame } from "./frames.ts";
@@ -60,7 +61,7 @@ export async function serveMemberRequest(
   const next = await nextFrame();
   if (next.done === true) return;
   const [json, context] = splitFrame(next.value);
-  const request = checkedCall({ ...decode(json), context } as MemberRequest);
+  const request = checkedCall({ ...(decodeJson(json) as object), context } as MemberRequest);
   const caller = new AbortController();
   void Promise.allSettled([connection.closed]).then(() => caller.abort());
   const answer = await serve(request, caller.signal).catch((error: unknown): Answer => {
@@ -68,7 +69,7 @@ export async function serveMemberRequest(
     const { code, message, outcome, leader, place, progress } = error;
     return { error: { code, message, outcome, leader, place, progress } };
   });
-  await connection.send(encode(answer));
+  await connection.send(encodeJson(answer));
 }
 
 /** The dialer's side, after the ready frame. Returns the leader's error, and throws if no answer came. */
@@ -77,18 +78,10 @@ export async function sendMemberRequest(
   frames: AsyncIterator<Uint8Array>,
   { context, ...request }: MemberRequest,
 ): Promise<MemberResult | RaftNodeError> {
-  await connection.send(encodeMessages([encode(request), context]));
+  await connection.send(encodeMessages([encodeJson(request), context]));
   const next = await frames.next();
   if (next.done === true) throw malformed("expected an answer");
-  const answer = decode(next.value) as Answer;
+  const answer = decodeJson(next.value) as Answer;
   if ("confState" in answer) return answer;
   return new RaftNodeError(answer.error.code, answer.error.message, answer.error);
-}
-
-function encode(value: object): Uint8Array {
-  return new TextEncoder().encode(JSON.stringify(value));
-}
-
-function decode(json: Uint8Array | undefined): object {
-  return JSON.parse(new TextDecoder().decode(json)) as object;
 }

@@ -15,10 +15,12 @@ import {
   REDIAL_MS_MIN,
 } from "../limits.ts";
 import { decodeVerdict, encodeHello, encodeMessages, type Verdict } from "./frames.ts";
+import { decodeReport, type ReportExchange, wrapReport } from "./report.ts";
 
 /** What a link needs from its node. */
 export interface LinkPorts {
   readonly options: Pick<ResolvedOptions, "id" | "dial" | "clock" | "random" | "logger">;
+  readonly reports?: ReportExchange | undefined;
   /** Messages to the peer were lost. */
   readonly onUnreachable: (peer: NodeId) => void;
   /** The peer reports that this node is not a member. */
@@ -30,7 +32,7 @@ export interface LinkPorts {
  * `stop`, because a peer that is down is dialled repeatedly.
  */
 export async function dialPeer(
-  { options }: Pick<LinkPorts, "options">,
+  { options, reports }: Pick<LinkPorts, "options" | "reports">,
   peer: NodeId,
   { protocol, stop }: { readonly protocol: string; readonly stop: AbortSignal },
 ): Promise<PeerConnection> {
@@ -47,7 +49,8 @@ export async function dialPeer(
       over.signal,
     );
     try {
-      await connection.send(encodeHello({ from: options.id, to: peer }));
+      const groupId = protocol === RAFT_PROTOCOL ? undefined : reports?.groupIdFor(peer);
+      await connection.send(encodeHello({ from: options.id, to: peer, groupId }));
       over.signal.throwIfAborted();
       return connection;
     } catch (error) {
@@ -84,6 +87,8 @@ export class PeerLink {
   #queuedBytes = 0;
   #isProbeDue = false;
   #connection: PeerConnection | undefined;
+  /** The last report that was sent on the connection. */
+  #sentReport: Uint8Array | undefined;
   #running: Promise<void> | undefined;
   #redialMs = REDIAL_MS_MIN;
   #redialAt = -Infinity;
@@ -117,6 +122,11 @@ export class PeerLink {
     if (this.#closing || this.#waits) return;
     this.#isProbeDue = true;
     this.#running ??= this.#run();
+  }
+
+  /** Sends the current report without waiting for a message, if the link is connected. */
+  sendReport(current: Uint8Array): void {
+    if (this.connected && current !== this.#sentReport) this.probeMembership();
   }
 
   /** Dials again without delay, because a message from the peer arrived. */
@@ -155,21 +165,25 @@ export class PeerLink {
     const target = { protocol: RAFT_PROTOCOL, stop: this.#stop.signal };
     const connection = await dialPeer(this.#ports, this.peer, target);
     this.#connection = connection;
+    this.#sentReport = undefined;
     this.#redialMs = REDIAL_MS_MIN;
     void Promise.allSettled([connection.closed]).then(() => {
       if (this.#connection !== connection) return;
       this.#connection = undefined;
       if (!this.#closing) this.#ports.onUnreachable(this.peer);
     });
-    void this.#readVerdicts(connection);
+    void this.#readAnswers(connection);
     return connection;
   }
 
   // The peer rarely sends anything here, but the end of a connection is only detected while reading.
-  async #readVerdicts(connection: PeerConnection): Promise<void> {
+  async #readAnswers(connection: PeerConnection): Promise<void> {
+    const { reports, onVerdict } = this.#ports;
     try {
       for await (const frame of connection.frames) {
-        this.#ports.onVerdict(this.peer, decodeVerdict(frame));
+        const report = decodeReport(frame);
+        if (report === undefined) onVerdict(this.peer, decodeVerdict(frame));
+        else reports?.receive(this.peer, report);
       }
     } catch {
       // The error is also reported through `closed`.
@@ -201,7 +215,14 @@ export class PeerLink {
       count += 1;
     }
     this.#queuedBytes -= bytes;
-    return encodeMessages(this.#queue.splice(0, count));
+    const messages = this.#queue.splice(0, count);
+    const report = this.#ports.reports?.current;
+    if (report !== undefined && report !== this.#sentReport) {
+      const ends = { from: this.#ports.options.id, to: this.peer };
+      messages.unshift(this.#encoder.encode(wrapReport(ends, report)));
+      this.#sentReport = report;
+    }
+    return encodeMessages(messages);
   }
 
   /** Not connected, and the next dial is not due yet. */

@@ -18,7 +18,7 @@ import {
 import { StallTimer } from "./stall-timer.ts";
 
 /** What sending snapshots needs from the node. */
-export interface SnapshotSenderPorts {
+export interface SnapshotSenderPorts extends Pick<LinkPorts, "reports"> {
   readonly options: LinkPorts["options"] & Pick<ResolvedOptions, "recorder">;
   readonly store: Pick<RaftStore, "openSnapshot">;
   readonly onDone: (peer: NodeId, outcome: "finished" | "failed") => void;

@@ -9,9 +9,12 @@ import {
   type StorageAppend,
 } from "@waggle/raft-core";
 import type { EventHub } from "../events.ts";
+import type { Identity } from "../identity/identity.ts";
+import type { LogPosition } from "../recovery.ts";
 import type { Verdict } from "../network/frames.ts";
 import { confChangeOf } from "@waggle/raft-core/codec";
 import type { Inbound } from "../network/inbound.ts";
+import { EMPTY_STATE_INDEX } from "./applier.ts";
 import { DurableMembers } from "./durable-members.ts";
 import type { Inbox } from "./inbox.ts";
 import { membersOf } from "./members.ts";
@@ -24,6 +27,8 @@ import type { StorageWriter } from "./storage-writer.ts";
 /** What {@link Commits} needs from the node. */
 export interface CommitsPorts extends ProposePorts {
   readonly events: EventHub;
+  readonly identity: Identity;
+  readonly reports: { push(): void };
   readonly reads: Reads;
   readonly inbox: Inbox;
   readonly inbound: Inbound;
@@ -36,14 +41,18 @@ export class Commits {
   readonly #replica: CommitsPorts;
   readonly #durableMembers: DurableMembers;
   #confState: ConfState;
+  #membersAt: LogPosition;
   #queuedIndex: LogIndex;
+  #durableTerm: number;
 
   constructor(replica: CommitsPorts) {
     const { core, options, leadership, inbox, links, reads, events } = replica;
-    const { confState, applied } = core.status();
+    const { confState, applied, commit, term } = core.status();
     this.#replica = replica;
     this.#confState = confState;
+    this.#membersAt = { index: applied, term: core.termAt(applied) ?? 0 };
     this.#queuedIndex = applied;
+    this.#durableTerm = term;
     this.#durableMembers = new DurableMembers(replica);
     this.removalDetector = new RemovalDetector(
       {
@@ -57,7 +66,7 @@ export class Commits {
           events.emit({ type: "removed", index });
         },
       },
-      { index: applied, confState },
+      { index: applied, confState, commit },
     );
   }
 
@@ -70,13 +79,28 @@ export class Commits {
     return this.#queuedIndex;
   }
 
+  /** The entry or snapshot from which the members are. */
+  get membersAt(): LogPosition {
+    return this.#membersAt;
+  }
+
+  get durableTerm(): number {
+    return this.#durableTerm;
+  }
+
+  /** Whether a member that stays has the current members on its disk. Then the others may go. */
+  get areMembersSettled(): boolean {
+    const { isRemoved, isStillNeeded } = this.removalDetector;
+    return isRemoved ? !isStillNeeded : this.#durableMembers.areDurable;
+  }
+
   queue({ committedEntries, storage }: Ready): void {
     const { core, applier, options } = this.#replica;
     for (const entry of committedEntries) {
       const change = confChangeOf(entry);
       if (change === undefined) continue;
       try {
-        this.#setMembers(entry.index, core.applyConfChange(change), change);
+        this.#setMembers(entry, core.applyConfChange(change), change);
       } catch (error) {
         // All members refuse it alike, because the result depends only on the members.
         if (!isRaftError(error)) throw error;
@@ -85,6 +109,8 @@ export class Commits {
     }
     const last = committedEntries.at(-1);
     if (last === undefined) return;
+    // From its first entry on, this member has something to lose.
+    if (this.#queuedIndex <= EMPTY_STATE_INDEX) this.#replica.reports.push();
     this.#queuedIndex = last.index;
     if (committedEntries.some(({ kind }) => kind !== "normal")) this.#durableMembers.changed();
     applier.apply(committedEntries, this.#confState);
@@ -98,6 +124,7 @@ export class Commits {
 
   /** Handles a completed write. */
   written(request: StorageAppend): void {
+    this.#durableTerm = request.hardState?.term ?? this.#durableTerm;
     if (this.#durableMembers.written(request)) this.#replica.inbound.refreshVerdicts();
     if (request.snapshot !== undefined) this.#restore(request.snapshot.metadata);
   }
@@ -114,14 +141,23 @@ export class Commits {
     // Whether the snapshot includes proposals of this node is unknown.
     proposals.onLeadershipLost(this.#queuedIndex);
     this.#queuedIndex = metadata.index;
-    this.#setMembers(metadata.index, metadata.confState, undefined);
+    this.#setMembers(metadata, metadata.confState, undefined);
     inbound.refreshVerdicts();
     applier.restore(metadata);
   }
 
-  #setMembers(index: LogIndex, confState: ConfState, change: ConfChange | undefined): void {
+  #setMembers(
+    { index, term }: Pick<SnapshotMetadata, "index" | "term">,
+    confState: ConfState,
+    change: ConfChange | undefined,
+  ): void {
+    const members = membersOf(confState);
+    for (const id of membersOf(this.#confState)) {
+      if (!members.has(id)) this.#replica.identity.noteRemoval(id, index);
+    }
     this.#confState = confState;
-    this.#replica.links.retainMembers(membersOf(confState));
+    this.#membersAt = { index, term };
+    this.#replica.links.retainMembers(members);
     this.#replica.events.emit({ type: "members", index, confState, change });
     this.removalDetector.changed(index, confState);
   }

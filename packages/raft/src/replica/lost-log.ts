@@ -1,4 +1,4 @@
-import type { Message, RaftStatus, StorageAppend } from "@waggle/raft-core";
+import type { Message, NodeId, RaftStatus, StorageAppend } from "@waggle/raft-core";
 import type { StoredState } from "@waggle/raft-storage";
 import { RaftNodeError } from "../errors.ts";
 import { hardStateWrite } from "./storage-writer.ts";
@@ -19,19 +19,33 @@ export function findLostLog(status: RaftStatus, message: Message): LostLog | und
   if (message.type !== "heartbeat" || message.to !== id || message.term < term) return undefined;
   const { commit } = message;
   if (commit <= lastIndex) return undefined;
-  return { error: logLost(commit, lastIndex), record: hardStateWrite(id, { term, vote, commit }) };
+  const error = logLost(id, describeGap(commit, lastIndex));
+  return { error, record: hardStateWrite(id, { term, vote, commit }) };
 }
 
 /** @throws RaftNodeError `log-lost` if the stored commit index is beyond the log. */
-export function checkLogComplete({ hardState, snapshot, entries }: StoredState): void {
+export function checkLogComplete({ hardState, snapshot, entries }: StoredState, id: NodeId): void {
   const lastIndex = Math.max(entries.at(-1)?.index ?? 0, snapshot?.index ?? 0);
-  if (hardState !== undefined && hardState.commit > lastIndex)
-    throw logLost(hardState.commit, lastIndex);
+  if (hardState !== undefined && hardState.commit > lastIndex) {
+    throw logLost(id, describeGap(hardState.commit, lastIndex));
+  }
 }
 
-function logLost(acknowledged: number, lastIndex: number): RaftNodeError {
+/** The end of each message about a member that cannot continue. */
+export const HOW_TO_REPLACE: string =
+  "replace it: start a member with a new id, an empty store and no bootstrap, and call" +
+  " replaceMember on a running member";
+
+/** The error of a member that must never vote again. */
+export function logLost(id: NodeId, evidence: string): RaftNodeError {
   return new RaftNodeError(
     "log-lost",
-    `the log ends at entry ${lastIndex}, but this member had acknowledged entry ${acknowledged}`,
+    `member ${id} has lost data: ${evidence}. It stays stopped, because its vote could undo` +
+      ` confirmed writes. Put its complete directory back, or ${HOW_TO_REPLACE}.` +
+      " If no majority is left, use recoverGroup on an intact member",
   );
+}
+
+function describeGap(acknowledged: number, lastIndex: number): string {
+  return `the log ends at entry ${lastIndex}, but this member had acknowledged entry ${acknowledged}`;
 }

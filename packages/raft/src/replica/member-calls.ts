@@ -6,6 +6,7 @@ import { RaftNodeError } from "../errors.ts";
 import { isCode } from "../internal/is-code.ts";
 import { addLearner, demoteMember, promoteMember, removeMember } from "./member-changes.ts";
 import { replaceMember } from "./replace-member.ts";
+import { hasSuccessor, transferLeadership } from "./transfer.ts";
 
 /** Runs a call on this node, which must be the leader. */
 export async function runMemberCall(
@@ -32,12 +33,25 @@ export async function runMemberCall(
   }
 }
 
+/**
+ * Whether this leader should let the other of two voters make the change. That one would be left
+ * without a quorum if it missed the commit of the leader's removal.
+ */
+export function needsHandover(replica: Replica, { type, id }: MemberCall): boolean {
+  const isOwnRemoval = type === "remove" && id === replica.core.id;
+  return isOwnRemoval && replica.confState.voters.length === 2 && hasSuccessor(replica);
+}
+
 /** Takes the calls that other members pass on. */
 export function createMemberService(replica: Replica): MemberService {
   const notLeader = (): RaftNodeError => new RaftNodeError("not-leader", "the leader has changed");
   return async (request, signal) => {
     if (replica.leadership.term !== request.term) throw notLeader();
     try {
+      if (needsHandover(replica, request)) {
+        await transferLeadership(replica);
+        throw notLeader();
+      }
       const confState = await runMemberCall(replica, request, { signal });
       return { confState, index: replica.commits.queuedIndex };
     } catch (error) {

@@ -16,10 +16,17 @@ export async function addLearner(
   options: CallOptions,
 ): Promise<ConfState> {
   return changeMembers(replica, options, (confState) =>
-    membersOf(confState).has(id)
-      ? undefined
-      : { changes: [{ type: "add-learner", node: id }], context },
+    membersOf(confState).has(id) ? undefined : planLearner(replica, { id, context }),
   );
+}
+
+/** The change that adds a new member. One with a removed id would find that removal, and stop. */
+export function planLearner(replica: Replica, { id, context }: NewMember): Plan {
+  if (id in replica.identity.record.removed) {
+    const message = `member ${id} was removed, and an id cannot be used again. Nothing has changed. Start the member with a new id and an empty store`;
+    throw new RaftNodeError("unsupported-change", message);
+  }
+  return { changes: [{ type: "add-learner", node: id }], context };
 }
 
 /** Makes a learner a voter once it has caught up. */
@@ -123,13 +130,14 @@ export async function changeMembers(
   for (;;) {
     checkCall(replica, options);
     replica.leadership.check();
-    if (replica.leadership.isEstablished && !isJoint(replica.confState)) {
+    const isIdle = !isJoint(replica.confState) && replica.commits.areMembersSettled;
+    if (replica.leadership.isEstablished && isIdle) {
       const change = plan(replica.confState);
       if (change === undefined) return replica.confState;
       const tracked = tryPropose(replica, change);
       if (tracked !== undefined) {
         replica.schedule();
-        const done = tracked.then(() => untilLeft(replica));
+        const done = tracked.then(() => untilLeft(replica)).then(() => untilSettled(replica));
         await orAborted(done, options.signal, abortedInFlight);
         return replica.confState;
       }
@@ -161,6 +169,22 @@ async function untilLeft(replica: Replica): Promise<void> {
     if (replica.state !== "running" || replica.core.status().role !== "leader") {
       const reason = "the change is certain; the next leader will complete it";
       throw new RaftNodeError("leadership-lost", reason, { outcome: "unknown" });
+    }
+    await replica.turn();
+  }
+}
+
+/** The caller may switch a removed member off as soon as the call resolves. */
+async function untilSettled(replica: Replica): Promise<void> {
+  const { clock } = replica.options;
+  const deadlineMs = clock.now() + CHANGE_TIMEOUT_MS;
+  while (!replica.commits.areMembersSettled) {
+    if (replica.state !== "running" || clock.now() >= deadlineMs) {
+      const code = replica.state === "running" ? "timeout" : "stopped-in-flight";
+      const reason =
+        "the change is committed, but no remaining member has confirmed it. Keep the old members" +
+        " running until the call succeeds on another member";
+      throw new RaftNodeError(code, reason, { outcome: "unknown" });
     }
     await replica.turn();
   }

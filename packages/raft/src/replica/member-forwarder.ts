@@ -20,8 +20,9 @@ import {
 } from "../network/member-requests.ts";
 import { dialPeer, firstFrame } from "../network/peer-link.ts";
 import { checkCall } from "./call.ts";
-import { runMemberCall } from "./member-calls.ts";
+import { needsHandover, runMemberCall } from "./member-calls.ts";
 import { abortedInFlight } from "./member-changes.ts";
+import { transferLeadership } from "./transfer.ts";
 
 interface Attempt {
   isSent: boolean;
@@ -47,6 +48,10 @@ export class MemberForwarder {
     do {
       checkCall(replica, options);
       const { leader, term } = replica.core.status();
+      if (leader === id && forwardMemberChanges && needsHandover(replica, call)) {
+        await transferLeadership(replica);
+        continue;
+      }
       // What a leader has decided ends with its leadership: such a call never reaches the next one.
       if (leader === id || !forwardMemberChanges) return runMemberCall(replica, call, options);
       if (leader !== NO_NODE && clock.now() >= dialAtMs && this.#attempts < FORWARDED_CHANGES_MAX) {

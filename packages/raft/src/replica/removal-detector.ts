@@ -1,7 +1,7 @@
 import type { ConfState, LogIndex, NodeId } from "@waggle/raft-core";
 import type { Verdict } from "../network/frames.ts";
 import { FORMER_MEMBERS_MAX } from "../limits.ts";
-import { membersOf } from "./members.ts";
+import { hasQuorum, membersOf } from "./members.ts";
 
 /** What a {@link RemovalDetector} needs from its node. */
 export interface RemovalDetectorPorts {
@@ -11,7 +11,7 @@ export interface RemovalDetectorPorts {
   readonly hearsLeader: () => boolean;
   /** Asks a peer whether this node is a member. The peer answers only if it is not. */
   readonly probeMembership: (peer: NodeId) => void;
-  /** Called once, when the node was removed by this entry or an earlier one. */
+  /** Called once, when the node was removed by this entry or an earlier one, and may stop. */
   readonly onRemoved: (index: LogIndex) => void;
 }
 
@@ -35,7 +35,10 @@ export class RemovalDetector {
   #members: ReadonlySet<NodeId>;
   /** The earliest entry at which this node is known to have been a member. */
   #joinedBy: number | undefined;
-  #isRemoved = false;
+  /** The entries up to this one were committed before this process started. */
+  readonly #replayedIndex: LogIndex;
+  #removedAt: LogIndex | undefined;
+  #isReleased = false;
   /** Members that this node has seen removed, the latest last. */
   readonly #removedMembers = new Set<NodeId>();
   /** Peers that reported the removal of this node. */
@@ -44,15 +47,27 @@ export class RemovalDetector {
   readonly #strangers = new Set<NodeId>();
   #ticks = 0;
 
-  constructor(ports: RemovalDetectorPorts, start: { index: LogIndex; confState: ConfState }) {
+  constructor(
+    ports: RemovalDetectorPorts,
+    start: { index: LogIndex; confState: ConfState; commit: LogIndex },
+  ) {
     this.#ports = ports;
+    this.#replayedIndex = start.commit;
     this.#confState = start.confState;
     this.#members = membersOf(start.confState);
     if (this.#members.has(ports.id)) this.joinedBy(start.index);
   }
 
   get isRemoved(): boolean {
-    return this.#isRemoved;
+    return this.#removedAt !== undefined;
+  }
+
+  /**
+   * Whether this node may be the only one to know that its removal is committed. Without it, the
+   * others might then never elect a leader. Once one of them knows, that one tells the rest.
+   */
+  get isStillNeeded(): boolean {
+    return this.isRemoved && !this.#isReleased;
   }
 
   /**
@@ -87,6 +102,9 @@ export class RemovalDetector {
   changed(index: LogIndex, confState: ConfState): void {
     const { id } = this.#ports;
     const before = this.#members;
+    const wasVoter = [...this.#confState.voters, ...this.#confState.votersOutgoing].includes(id);
+    const wasInEachQuorum = !hasQuorum(this.#confState, (voter) => voter !== id);
+    const isNeeded = index > this.#replayedIndex ? wasVoter : wasInEachQuorum;
     this.#confState = confState;
     this.#members = membersOf(confState);
     for (const member of before) if (!this.#members.has(member)) this.#removedMembers.add(member);
@@ -96,7 +114,7 @@ export class RemovalDetector {
       this.#removedMembers.delete(oldest);
     }
     if (this.#members.has(id)) this.joinedBy(index);
-    else if (before.has(id)) this.#remove(index);
+    else if (before.has(id)) this.#remove(index, isNeeded);
   }
 
   /** Handles the verdict of a peer that does not count this node as a member. */
@@ -104,12 +122,12 @@ export class RemovalDetector {
     const isLater = this.#joinedBy !== undefined && index >= this.#joinedBy;
     if (!wasRemoved && !isLater) return;
     const { voters, votersOutgoing } = this.#confState;
-    if (!wasRemoved && !this.#isRemoved && ![...voters, ...votersOutgoing].includes(peer)) {
+    if (!wasRemoved && !this.isRemoved && ![...voters, ...votersOutgoing].includes(peer)) {
       if (this.#members.has(peer)) this.#strangers.add(peer);
       return;
     }
     this.#confirmedBy.add(peer);
-    this.#remove(index);
+    this.#remove(index, false);
   }
 
   /**
@@ -119,13 +137,14 @@ export class RemovalDetector {
   tick(): void {
     this.#ticks += 1;
     if (this.#ticks % this.#ports.electionTicks !== 0) return;
-    if (this.#isRemoved || !this.#ports.hearsLeader()) this.#probeMembers();
+    if (this.isRemoved || !this.#ports.hearsLeader()) this.#probeMembers();
   }
 
-  #remove(index: LogIndex): void {
-    if (this.#isRemoved) return;
-    this.#isRemoved = true;
-    this.#ports.onRemoved(index);
+  #remove(index: LogIndex, isNeeded: boolean): void {
+    if (this.#isReleased) return;
+    this.#removedAt ??= index;
+    this.#isReleased = !isNeeded;
+    if (this.#isReleased) this.#ports.onRemoved(this.#removedAt);
     this.#probeMembers();
   }
 

@@ -3,7 +3,7 @@ import type { ConfState, NodeId } from "@waggle/raft-core";
 import type { Replica } from "./replica.ts";
 import { RaftNodeError } from "../errors.ts";
 import { untilCaughtUp } from "./catch-up.ts";
-import { changeMembers, checkLearner, checkQuorum } from "./member-changes.ts";
+import { changeMembers, checkLearner, checkQuorum, planLearner } from "./member-changes.ts";
 import { membersOf } from "./members.ts";
 
 /**
@@ -20,7 +20,7 @@ export async function replaceMember(
     if (isReplaced(confState, old, id)) return undefined;
     checkReplacement(replica, old, id);
     if (confState.learners.includes(id)) return undefined;
-    return { changes: [{ type: "add-learner", node: id }], context };
+    return planLearner(replica, { id, context });
   });
   if (isReplaced(isStarted, old, id)) return isStarted;
   await untilCaughtUp(replica, id, options);

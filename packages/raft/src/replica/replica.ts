@@ -12,6 +12,8 @@ import {
 import type { RaftStore } from "@waggle/raft-storage";
 import type { ResolvedOptions } from "../options.ts";
 import { EventHub } from "../events.ts";
+import { Identity } from "../identity/identity.ts";
+import type { StoredIdentity } from "../identity/stored-identity.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import { Inbound } from "../network/inbound.ts";
 import { PeerLinks } from "../network/links.ts";
@@ -28,6 +30,7 @@ import { createOffer, placeOf } from "./propose.ts";
 import { Reads } from "./reads.ts";
 import { ReceivedSnapshots } from "./received-snapshots.ts";
 import { wasStopped } from "./refusals.ts";
+import { Reports } from "./reports.ts";
 import { Snapshotter } from "./snapshotter.ts";
 import type { ReplicaState } from "./state.ts";
 import { StorageWriter } from "./storage-writer.ts";
@@ -40,6 +43,7 @@ export interface ReplicaParts {
   readonly core: RaftCore;
   /** The newest snapshot. The state machine is restored from it. */
   readonly snapshot: SnapshotMetadata | undefined;
+  readonly identity: StoredIdentity;
 }
 
 /**
@@ -66,6 +70,8 @@ export class Replica {
   readonly writer: StorageWriter;
   readonly disk: DiskWatch;
   readonly inbox: Inbox = new Inbox(this);
+  readonly identity: Identity;
+  readonly reports: Reports = new Reports(this);
   readonly commits: Commits;
   readonly snapshotter: Snapshotter;
   readonly #received: ReceivedSnapshots;
@@ -77,13 +83,15 @@ export class Replica {
   #failure: unknown;
   #cancelTick: () => void = () => undefined;
 
-  constructor({ options, core, store, snapshot }: ReplicaParts) {
+  constructor({ options, core, store, snapshot, identity }: ReplicaParts) {
+    const { reports } = this;
     const onFailed = (error: unknown): void => this.fail(error);
     const schedule = (): void => this.schedule();
     const offer = createOffer(this, "self");
     this.options = options;
     this.core = core;
     this.events.subscribe((event) => options.recorder.event(event));
+    this.identity = new Identity(this, store, identity);
     this.leadership = new Leadership(this);
     this.proposals = new Proposals(options.limits, options.recorder);
     this.reads = new Reads({ random: options.random, retryTicks: options.electionTicks });
@@ -99,7 +107,7 @@ export class Replica {
       core.status().applied,
     );
     this.applier = applier;
-    this.submissions = new Submissions({ options, core, applier, offer, schedule });
+    this.submissions = new Submissions({ options, reports, core, applier, offer, schedule });
     const isAlive = (peer: NodeId): boolean =>
       this.sender.isSending(peer) || this.inbox.isAlive(peer);
     this.snapshotter = new Snapshotter(
@@ -108,6 +116,7 @@ export class Replica {
     );
     this.links = new PeerLinks({
       options,
+      reports,
       onUnreachable: (peer) => this.#feed(() => core.reportUnreachable(peer)),
       onVerdict: (peer, verdict) => {
         this.#feed(() => this.commits.removalDetector.handleVerdict(peer, verdict));
@@ -115,6 +124,7 @@ export class Replica {
     });
     this.sender = new SnapshotSender({
       options,
+      reports,
       store,
       onDone: (peer, outcome) => this.#feed(() => core.reportSnapshot(peer, outcome)),
     });
@@ -139,8 +149,13 @@ export class Replica {
     this.commits = new Commits(this);
     this.lease = options.readMode === "lease" ? new Lease(this) : undefined;
     this.disk = new DiskWatch(this);
-    this.inbound = new Inbound({
-      options,
+    this.inbound = this.#createInbound();
+  }
+
+  #createInbound(): Inbound {
+    return new Inbound({
+      options: this.options,
+      reports: this.reports,
       onMessages: (frame) => this.inbox.receive(frame),
       verdictOn: (peer) => this.commits.verdictOn(peer),
       offer: createOffer(this, "peer"),
@@ -162,6 +177,9 @@ export class Replica {
   }
 
   start(): void {
+    this.events.subscribe(({ type }) => {
+      if (type === "role" || type === "members") this.reports.push();
+    });
     this.#armTick();
     this.schedule();
   }
@@ -186,6 +204,7 @@ export class Replica {
     this.#proposalDelay.reset();
     this.#readDelay.reset();
     this.writer.stop();
+    this.identity.stop();
     this.inbound.destroy();
     this.#received.destroy();
     this.sender.destroy();
@@ -339,6 +358,7 @@ export class Replica {
         this.core.tick();
         this.writer.flush();
         this.disk.tick();
+        this.reports.tick();
         this.commits.removalDetector.tick();
         this.leadership.campaignAlone(this.confState);
         this.reads.tick(clock.now());

@@ -1,6 +1,7 @@
 import { NO_NODE, type NodeId, type RaftCore } from "@waggle/raft-core";
 import { RaftNodeError, type RaftNodeErrorCode } from "../errors.ts";
 import { ForwardLink, type Offer } from "../network/forwarding.ts";
+import type { ReportExchange } from "../network/report.ts";
 import type { ResolvedOptions } from "../options.ts";
 import type { AppliedBatch, Applier } from "./applier.ts";
 import { type Attempt, type AttemptOutcome, Attempts } from "./attempts.ts";
@@ -14,6 +15,7 @@ import { FORWARD_PROTOCOL } from "../network/connection.ts";
 /** What {@link Submissions} needs from the node. */
 export interface SubmissionsPorts {
   readonly options: ResolvedOptions;
+  readonly reports: ReportExchange;
   readonly core: Pick<RaftCore, "id" | "status">;
   readonly applier: Pick<Applier, "applied">;
   /** For when this node is the leader. */
@@ -178,7 +180,7 @@ export class Submissions {
   }
 
   #linkTo(leader: NodeId, term: number): ForwardLink {
-    const { options, schedule } = this.#ports;
+    const { options, reports, schedule } = this.#ports;
     const known = this.#links.get(term);
     const failure = known?.failure;
     const isDue = failure !== undefined && options.clock.now() >= failure.atMs + FORWARD_REDIAL_MS;
@@ -186,6 +188,7 @@ export class Submissions {
     this.#linkFailure = failure?.cause;
     const link = new ForwardLink(leader, {
       options,
+      reports,
       onReady: schedule,
       onAnswer: (id, answer) => this.#attempts.answered(id, answer),
     });

@@ -18,8 +18,8 @@ export function hasSuccessor(replica: Replica): boolean {
  */
 export async function transferLeadership(
   replica: Replica,
-  to: NodeId | undefined,
-  timeoutMs: number,
+  to?: NodeId,
+  timeoutMs: number = 2 * replica.options.electionTicks * replica.options.tickMs,
 ): Promise<NodeId> {
   const { clock } = replica.options;
   const deadlineMs = clock.now() + timeoutMs;

@@ -23,7 +23,7 @@ function setup(confState: ConfState, hearsLeader = true) {
       probeMembership: (peer) => seen.push(`probe ${peer}`),
       onRemoved: (index) => seen.push(`removed at ${index}`),
     },
-    { index: logIndex(10), confState },
+    { index: logIndex(10), confState, commit: logIndex(12) },
   );
   const hear = (peer: number, index: number, wasRemoved = false) =>
     detector.handleVerdict(nodeId(peer), { index: logIndex(index), wasRemoved });

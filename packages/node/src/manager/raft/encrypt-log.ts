@@ -54,6 +54,8 @@ export async function encryptLog(
 
 async function copyLog(from: RaftStore, to: RaftStore): Promise<void> {
   const { hardState, snapshot, entries } = from.initial();
+  const metadata = await from.readMetadata?.();
+  if (metadata !== undefined) await to.writeMetadata?.(metadata);
   const reader = await from.openSnapshot();
   try {
     if (reader !== undefined)

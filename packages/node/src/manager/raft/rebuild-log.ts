@@ -57,6 +57,7 @@ export function createDetachedState({ clock, disk }: LogPlatform) {
     change: () => Promise<unknown>,
   ): NewGroupOptions & { readonly stateMachine: StateMachine } => ({
     id: nodeId(self.raftId),
+    nowMs: Math.floor(clock.now()),
     stateMachine: createStoreStateMachine(store, clock),
     to: () => openLog(disk, to, () => keys),
     amend: (applyNext) => {

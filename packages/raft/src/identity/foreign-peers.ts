@@ -1,0 +1,66 @@
+import type { ConfState, NodeId } from "@waggle/raft-core";
+import { RaftNodeError } from "../errors.ts";
+import { FOREIGN_ELECTIONS, INBOUND_CONNECTIONS_MAX } from "../limits.ts";
+import type { PeerReport } from "../network/report.ts";
+import type { ResolvedOptions } from "../options.ts";
+import { hasQuorum } from "../replica/members.ts";
+
+/** What {@link ForeignPeers} needs from the node. */
+export interface ForeignPeersPorts {
+  readonly options: ResolvedOptions;
+  readonly confState: ConfState;
+  readonly leadership: { readonly leader: NodeId | undefined };
+}
+
+/** Tracks the peers of other groups, and decides whether this member is the one in the wrong place. */
+export class ForeignPeers {
+  readonly #ports: ForeignPeersPorts;
+  readonly #heardMs = new Map<NodeId, number>();
+  readonly #logged = new Set<NodeId>();
+  #leaderlessTicks = 0;
+
+  constructor(ports: ForeignPeersPorts) {
+    this.#ports = ports;
+  }
+
+  has(peer: NodeId): boolean {
+    const { clock, electionTicks, tickMs } = this.#ports.options;
+    const ageMs = clock.now() - (this.#heardMs.get(peer) ?? -Infinity);
+    return ageMs <= FOREIGN_ELECTIONS * electionTicks * tickMs;
+  }
+
+  add(peer: NodeId, mismatch: string): void {
+    const { clock, logger } = this.#ports.options;
+    if (this.#logged.size >= INBOUND_CONNECTIONS_MAX) {
+      this.#logged.clear();
+      this.#heardMs.clear();
+    }
+    this.#heardMs.set(peer, clock.now());
+    if (this.#logged.has(peer)) return;
+    this.#logged.add(peer);
+    const error = new RaftNodeError("wrong-store", `${mismatch}. Check its directory and address`);
+    logger.error(`ignoring node ${peer}, which belongs to another group`, { peer, error });
+  }
+
+  delete(peer: NodeId): void {
+    this.#heardMs.delete(peer);
+  }
+
+  tick(): void {
+    const hasLeader = this.#ports.leadership.leader !== undefined;
+    this.#leaderlessTicks = hasLeader ? 0 : this.#leaderlessTicks + 1;
+  }
+
+  /**
+   * Whether this member stands in the place of a member of the other group. A stale directory must
+   * never stop a working group, so that takes the word of a leader, or of a quorum.
+   */
+  isMisplaced({ isLeader, record }: PeerReport): boolean {
+    const { confState, options } = this.#ports;
+    const { id, electionTicks } = options;
+    const isExpected = isLeader && id in record.marks && !(id in record.removed);
+    if (hasQuorum(confState, (voter) => voter === id)) return isExpected;
+    if (this.#leaderlessTicks < FOREIGN_ELECTIONS * electionTicks) return false;
+    return isExpected || hasQuorum(confState, (voter) => this.has(voter));
+  }
+}

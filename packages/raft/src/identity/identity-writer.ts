@@ -1,0 +1,72 @@
+import { isDeepStrictEqual } from "node:util";
+import type { RaftStore } from "@waggle/raft-storage";
+import { isCode } from "../internal/is-code.ts";
+import { DISK_FULL_RETRY_MS, MARKS_SAVE_MS } from "../limits.ts";
+import type { ResolvedOptions } from "../options.ts";
+import { type StoredIdentity, writeIdentity } from "./stored-identity.ts";
+
+/** What an {@link IdentityWriter} needs from the node. */
+export interface IdentityWriterPorts {
+  readonly options: Pick<ResolvedOptions, "clock" | "logger">;
+  readonly store: RaftStore;
+  readonly onSaved: () => void;
+  readonly onFailed: (error: unknown) => void;
+}
+
+/** Saves the identity in the background: marks that merely rise every few seconds, all else at once. */
+export class IdentityWriter {
+  readonly #ports: IdentityWriterPorts;
+  #saved: StoredIdentity;
+  #savedAtMs = -Infinity;
+  #blockedUntilMs = -Infinity;
+
+  constructor(ports: IdentityWriterPorts, saved: StoredIdentity) {
+    this.#ports = ports;
+    this.#saved = saved;
+  }
+
+  /** What survives a power cut. */
+  get saved(): StoredIdentity {
+    return this.#saved;
+  }
+
+  /** Starts a write if one is due. Call it after each change, and periodically. */
+  saveIfDue(identity: StoredIdentity): void {
+    const nowMs = this.#ports.options.clock.now();
+    if (identity === this.#saved || nowMs < this.#blockedUntilMs) return;
+    const isDue = nowMs >= this.#savedAtMs + MARKS_SAVE_MS;
+    if (isDue || isUrgentChange(this.#saved, identity)) this.save(identity);
+  }
+
+  /** Starts a write now. The store's `close` waits for it. */
+  save(identity: StoredIdentity): void {
+    if (identity !== this.#saved) this.#write(identity).catch(this.#ports.onFailed);
+  }
+
+  async #write(identity: StoredIdentity): Promise<void> {
+    const { options, store, onSaved } = this.#ports;
+    this.#blockedUntilMs = Infinity;
+    try {
+      await writeIdentity(store, identity);
+    } catch (error) {
+      if (!isCode(error, "disk-full")) throw error;
+      options.logger.warn("the disk is full: waiting to write the metadata", { error });
+      this.#blockedUntilMs = options.clock.now() + DISK_FULL_RETRY_MS;
+      return;
+    }
+    this.#saved = identity;
+    this.#savedAtMs = options.clock.now();
+    this.#blockedUntilMs = -Infinity;
+    onSaved();
+  }
+}
+
+/** Whether more has changed than the positions of marks. */
+export function isUrgentChange(before: StoredIdentity, after: StoredIdentity): boolean {
+  return !isDeepStrictEqual(withoutPositions(before), withoutPositions(after));
+}
+
+function withoutPositions({ record, ...rest }: StoredIdentity): object {
+  const marks = Object.entries(record.marks).map(([id, { hasGroupId }]) => [id, hasGroupId]);
+  return { ...rest, ...record, marks };
+}

@@ -1,0 +1,182 @@
+import { isDeepStrictEqual } from "node:util";
+import { logIndex, type NodeId, type RaftCore } from "@waggle/raft-core";
+import type { RaftStore } from "@waggle/raft-storage";
+import { RaftNodeError } from "../errors.ts";
+import type { PeerReport } from "../network/report.ts";
+import { EMPTY_STATE_INDEX } from "../replica/applier.ts";
+import { HOW_TO_REPLACE, logLost } from "../replica/lost-log.ts";
+import { membersOf } from "../replica/members.ts";
+import type { ReplicaState } from "../replica/state.ts";
+import { hardStateWrite, type StorageWriter } from "../replica/storage-writer.ts";
+import { ForeignPeers, type ForeignPeersPorts } from "./foreign-peers.ts";
+import { adoptGroupId, GroupIdProposer } from "./group-id.ts";
+import { IdentityWriter, isUrgentChange } from "./identity-writer.ts";
+import { describeMismatch, type GroupRecord, type HighWaterMark, mergeMembers } from "./record.ts";
+import { hasMetadata, type StoredIdentity } from "./stored-identity.ts";
+
+/** What {@link Identity} needs from the node. */
+export interface IdentityPorts extends ForeignPeersPorts {
+  readonly core: Pick<RaftCore, "id" | "status">;
+  readonly commits: { readonly queuedIndex: number; readonly durableTerm: number };
+  readonly state: ReplicaState;
+  readonly writer: Pick<StorageWriter, "write">;
+  readonly reports: { push(): void };
+  fail(error: unknown): void;
+}
+
+/**
+ * Keeps other groups out, and stops this member if it has lost a part of its log.
+ *
+ * Each connection begins with the sender's report, which has the high-water marks of all members.
+ * So a member that is below its own mark learns it before it can answer a request for its vote.
+ * Only the member itself compares, because a peer's view of it may always be out of date.
+ */
+export class Identity {
+  readonly foreignPeers: ForeignPeers;
+  readonly isPersistent: boolean;
+  readonly #ports: IdentityPorts;
+  readonly #writer: IdentityWriter;
+  readonly #proposer = new GroupIdProposer();
+  readonly #hasStartedEmpty: boolean;
+  #current: StoredIdentity;
+
+  constructor(ports: IdentityPorts, store: RaftStore, stored: StoredIdentity) {
+    this.#ports = ports;
+    this.#current = stored;
+    this.#hasStartedEmpty = ports.core.status().lastIndex <= EMPTY_STATE_INDEX;
+    this.isPersistent = hasMetadata(store);
+    this.foreignPeers = new ForeignPeers(ports);
+    const onSaved = (): void => ports.reports.push();
+    const onFailed = (error: unknown): void => ports.fail(error);
+    this.#writer = new IdentityWriter({ options: ports.options, store, onSaved, onFailed }, stored);
+  }
+
+  get record(): GroupRecord {
+    return this.#current.record;
+  }
+
+  /** Brings the record up to date with this member's own state, and returns it for a report. */
+  refresh(): GroupRecord {
+    const { core, commits, confState } = this.#ports;
+    const saved = this.#writer.saved.record;
+    let { owner, record } = this.#current;
+    if (commits.queuedIndex > EMPTY_STATE_INDEX && membersOf(confState).has(core.id)) {
+      const hasGroupId = saved.groupId !== undefined;
+      const mark = { term: commits.durableTerm, index: commits.queuedIndex, hasGroupId };
+      record = mergeMembers(record, { marks: { [core.id]: mark } });
+      owner = core.id;
+    }
+    if (this.isPersistent && record.groupId === undefined) {
+      const status = core.status();
+      this.#proposer.saved(core.id, saved, status.term);
+      record = this.#proposer.advance(record, status);
+    }
+    this.#update({ owner, record });
+    // A proposal in a report counts as accepted, so it must be durable.
+    return { ...record, proposal: saved.proposal };
+  }
+
+  /** Whether a peer's messages may reach Raft. May stop this member. */
+  admits(peer: NodeId, report: PeerReport): boolean {
+    const mismatch = describeMismatch(this.record, report.record);
+    if (mismatch === undefined) return true;
+    this.foreignPeers.add(peer, mismatch);
+    if (this.foreignPeers.isMisplaced(report)) this.#stopMisplaced(peer, report, mismatch);
+    return false;
+  }
+
+  /** Learns from a new report. Returns whether the peer's messages may reach Raft. */
+  receive(peer: NodeId, report: PeerReport): boolean {
+    if (!this.admits(peer, report)) return false;
+    const { record: theirs, isPersistent, term } = report;
+    // Such a peer stops when it gets this member's report.
+    const lacksId = isPersistent && theirs.groupId === undefined;
+    if (lacksId && this.record.marks[peer]?.hasGroupId === true) return false;
+    this.foreignPeers.delete(peer);
+    if (!this.trusts(peer, report)) return true;
+    const ownMark = theirs.marks[this.#ports.core.id];
+    if (ownMark !== undefined) this.#checkOwnMark(peer, ownMark);
+    if (this.#ports.state !== "running") return false;
+    let record = mergeMembers(this.record, theirs);
+    if (this.isPersistent) record = adoptGroupId(record, theirs);
+    if (this.#ports.confState.voters.length === 0) {
+      record = { founders: theirs.founders, ...record };
+    }
+    this.#proposer.saved(peer, theirs, term);
+    this.#update({ record });
+    if (record.proposal !== undefined) this.#ports.reports.push();
+    return true;
+  }
+
+  /**
+   * Whether a report is about this group. Without ids to prove it, a learner is not believed: it may
+   * have been added by mistake, with the log of another group.
+   */
+  trusts(peer: NodeId, { record }: PeerReport): boolean {
+    if (record.groupId !== undefined && record.groupId === this.record.groupId) return true;
+    const { confState, leader, lastIndex } = this.#ports.core.status();
+    const voters = [leader, ...confState.voters, ...confState.votersOutgoing];
+    return lastIndex <= EMPTY_STATE_INDEX || voters.includes(peer);
+  }
+
+  noteRemoval(member: NodeId, index: number): void {
+    this.#update({ record: mergeMembers(this.record, { removed: { [member]: index } }) });
+  }
+
+  stop(): void {
+    this.#writer.save(this.#current);
+  }
+
+  #update(change: Partial<StoredIdentity>): void {
+    const [before, after] = [this.#current, { ...this.#current, ...change }];
+    if (!isDeepStrictEqual(before, after)) {
+      this.#current = after;
+      if (isUrgentChange(before, after)) this.#ports.reports.push();
+    }
+    this.#writer.saveIfDue(this.#current);
+  }
+
+  /** Stops this member if its store is below the mark that a peer has for it. */
+  #checkOwnMark(peer: NodeId, mark: HighWaterMark): void {
+    const { id, term, vote, lastIndex } = this.#ports.core.status();
+    const known = `member ${peer} knows that it had`;
+    const isEmpty = lastIndex <= EMPTY_STATE_INDEX;
+    if (!isEmpty && mark.hasGroupId && this.isPersistent && this.record.groupId === undefined) {
+      this.#ports.fail(wrongStore(id, `its store has no group id, but ${known} one`));
+    } else if (mark.index > lastIndex) {
+      // This keeps the member stopped even if its store has no metadata.
+      const commit = logIndex(mark.index);
+      this.#ports.writer.write(hardStateWrite(id, { term, vote, commit }), true);
+      const found = isEmpty ? "is empty" : `ends at entry ${lastIndex}`;
+      this.#stopForGood(`its log ${found}, but ${known} entry ${mark.index}`);
+    } else if (mark.term > term) {
+      this.#stopForGood(`its log is at term ${term}, but ${known} reached term ${mark.term}`);
+    }
+  }
+
+  #stopMisplaced(peer: NodeId, { record }: PeerReport, mismatch: string): void {
+    const { id } = this.#ports.core;
+    if (this.#hasStartedEmpty && id in record.marks) {
+      this.#stopForGood(
+        `it began a new group on an empty store, but member ${peer} has the old one`,
+      );
+    } else {
+      this.#ports.fail(wrongStore(id, `member ${peer} is in another group (${mismatch})`));
+    }
+  }
+
+  // The next start might meet only peers that know nothing of the loss.
+  #stopForGood(loss: string): void {
+    const { id } = this.#ports.core;
+    this.#current = { ...this.#current, owner: id, loss };
+    this.#ports.fail(logLost(id, loss));
+  }
+}
+
+function wrongStore(id: NodeId, evidence: string): RaftNodeError {
+  return new RaftNodeError(
+    "wrong-store",
+    `the store of member ${id} does not match its peers: ${evidence}. Its log is unchanged.` +
+      ` Start it with the right directory and addresses, or ${HOW_TO_REPLACE}`,
+  );
+}

@@ -1,0 +1,95 @@
+import type { NodeId } from "@waggle/raft-core";
+import { FORMER_MEMBERS_MAX } from "../limits.ts";
+
+/** What a member has made durable. An intact store never falls below its high-water mark. */
+export interface HighWaterMark {
+  readonly term: number;
+  /** A committed entry. Later ones may still be overwritten. */
+  readonly index: number;
+  readonly hasGroupId: boolean;
+}
+
+/** A group id that the leader of a term has proposed. */
+export interface GroupIdProposal {
+  readonly id: string;
+  readonly term: number;
+}
+
+/** What a member knows about its group, apart from the log. Members store it and pass it on. */
+export interface GroupRecord {
+  /** Never changes once it is set. */
+  readonly groupId?: string | undefined;
+  /** The latest proposal, while there is no id. */
+  readonly proposal?: GroupIdProposal | undefined;
+  /** `core.bootstrap.voters`, in ascending order. */
+  readonly founders?: readonly NodeId[] | undefined;
+  /** By member id. */
+  readonly marks: Readonly<Record<string, HighWaterMark>>;
+  /** By member id: an entry at which it had been removed. */
+  readonly removed: Readonly<Record<string, number>>;
+}
+
+export const EMPTY_RECORD: GroupRecord = { marks: {}, removed: {} };
+
+/** Adds marks and removals to a record. The order of merges does not matter. */
+export function mergeMembers(
+  record: GroupRecord,
+  other: Partial<Pick<GroupRecord, "marks" | "removed">>,
+): GroupRecord {
+  const marks = new Map(Object.entries(record.marks));
+  for (const [id, mark] of Object.entries(other.marks ?? {})) {
+    const known = marks.get(id) ?? mark;
+    marks.set(id, {
+      term: Math.max(known.term, mark.term),
+      index: Math.max(known.index, mark.index),
+      hasGroupId: known.hasGroupId || mark.hasGroupId,
+    });
+  }
+  const removed = Object.entries({ ...other.removed, ...record.removed });
+  removed.sort(([, left], [, right]) => right - left);
+  for (const [id] of removed.splice(FORMER_MEMBERS_MAX)) marks.delete(id);
+  return { ...record, marks: Object.fromEntries(marks), removed: Object.fromEntries(removed) };
+}
+
+/** Says how two records prove that they are of different groups; undefined if they do not. */
+export function describeMismatch(own: GroupRecord, other: GroupRecord): string | undefined {
+  if (own.groupId !== undefined && own.groupId === other.groupId) return undefined;
+  const [ours, theirs] = [own.founders?.join(", "), other.founders?.join(", ")];
+  if (ours !== undefined && theirs !== undefined && ours !== theirs) {
+    return `its founders are ${theirs}, not ${ours}`;
+  }
+  if (own.groupId === undefined || other.groupId === undefined) return undefined;
+  return `its group id is ${other.groupId}, not ${own.groupId}`;
+}
+
+/** Checks parsed JSON. Unknown fields pass, because later releases may add some. */
+export function isGroupRecord(value: unknown): value is GroupRecord {
+  if (!isObject(value)) return false;
+  const { groupId = "", proposal = { id: "", term: 0 }, founders = [], marks, removed } = value;
+  return (
+    typeof groupId === "string" &&
+    hasCounters(proposal, "term") &&
+    typeof proposal["id"] === "string" &&
+    Array.isArray(founders) &&
+    isObject(marks) &&
+    Object.values(marks).every((mark) => hasCounters(mark, "term", "index")) &&
+    isObject(removed) &&
+    hasCounters(removed, ...Object.keys(removed))
+  );
+}
+
+/** Whether parsed JSON is an object in which these fields are integers from 0. */
+export function hasCounters(
+  value: unknown,
+  ...names: readonly string[]
+): value is Record<string, unknown> {
+  return isObject(value) && names.every((name) => isCounter(value[name]));
+}
+
+function isCounter(value: unknown): boolean {
+  return typeof value === "number" && Number.isSafeInteger(value) && value >= 0;
+}
+
+function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && value !== null;
+}

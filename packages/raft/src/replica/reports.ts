@@ -1,0 +1,107 @@
+import { logIndex, type NodeId, type RaftCore, term } from "@waggle/raft-core";
+import type { Identity } from "../identity/identity.ts";
+import { encodeJson } from "../internal/json.ts";
+import { INBOUND_CONNECTIONS_MAX, REPORT_INTERVAL_MS } from "../limits.ts";
+import type { PeerLinks } from "../network/links.ts";
+import type { PeerReport, ReportExchange } from "../network/report.ts";
+import type { ResolvedOptions } from "../options.ts";
+import type { LogPosition } from "../recovery.ts";
+import type { Leadership } from "./leadership.ts";
+import type { ReplicaState } from "./state.ts";
+
+/** What {@link Reports} needs from the node. */
+export interface ReportsPorts {
+  readonly options: ResolvedOptions;
+  readonly state: ReplicaState;
+  readonly core: RaftCore;
+  readonly identity: Identity;
+  readonly leadership: Leadership;
+  readonly links: PeerLinks;
+  readonly commits: { readonly membersAt: LogPosition };
+}
+
+/** Builds this member's report, and passes on the parts of its peers' reports. */
+export class Reports implements ReportExchange {
+  readonly #replica: ReportsPorts;
+  /** Peers whose release sends reports. */
+  readonly #reporting = new Set<NodeId>();
+  #current: Uint8Array = new Uint8Array(0);
+  #builtAtMs = -Infinity;
+  #isPushDue = false;
+  /** The latest change of members that a peer knows to be committed. */
+  #membersAt: LogPosition = { index: 0, term: 0 };
+
+  constructor(replica: ReportsPorts) {
+    this.#replica = replica;
+  }
+
+  get current(): Uint8Array {
+    const { options, state } = this.#replica;
+    const isStale = options.clock.now() - this.#builtAtMs >= REPORT_INTERVAL_MS;
+    if (isStale && state === "running") this.#build();
+    return this.#current;
+  }
+
+  get groupId(): string | undefined {
+    return this.#replica.identity.record.groupId;
+  }
+
+  groupIdFor(peer: NodeId): string | undefined {
+    return this.#reporting.has(peer) ? this.groupId : undefined;
+  }
+
+  admits(peer: NodeId, report: PeerReport): boolean {
+    return this.#replica.identity.admits(peer, report);
+  }
+
+  receive(peer: NodeId, report: PeerReport | undefined): boolean {
+    const { identity, state } = this.#replica;
+    if (report === undefined) {
+      this.#reporting.delete(peer);
+      return true;
+    }
+    if (this.#reporting.size >= INBOUND_CONNECTIONS_MAX) this.#reporting.clear();
+    this.#reporting.add(peer);
+    if (state !== "running" || !identity.receive(peer, report)) return false;
+    if (report.membersAt.index > this.#membersAt.index && identity.trusts(peer, report)) {
+      this.#membersAt = report.membersAt;
+    }
+    return true;
+  }
+
+  /** Renews the report before the next message, and sends it in this turn even if there is none. */
+  push(): void {
+    this.#builtAtMs = -Infinity;
+    if (this.#isPushDue) return;
+    this.#isPushDue = true;
+    this.#replica.options.soon(() => {
+      this.#isPushDue = false;
+      if (this.#replica.state === "running") this.#replica.links.sendReport(this.current);
+    });
+  }
+
+  tick(): void {
+    const { core, identity, leadership, options } = this.#replica;
+    identity.foreignPeers.tick();
+    if (options.clock.now() - this.#builtAtMs >= REPORT_INTERVAL_MS) this.#build();
+    // A member that has missed the commit of a change would ask the old voters for ever.
+    if (leadership.leader === undefined) {
+      core.learnCommit(logIndex(this.#membersAt.index), term(this.#membersAt.term));
+    }
+  }
+
+  #build(): void {
+    const { core, identity, commits, options } = this.#replica;
+    const status = core.status();
+    const report: PeerReport = {
+      term: status.term,
+      isLeader: status.role === "leader",
+      isPersistent: identity.isPersistent,
+      record: identity.refresh(),
+      membersAt: commits.membersAt,
+    };
+    const bytes = encodeJson(report);
+    if (Buffer.compare(bytes, this.#current) !== 0) this.#current = bytes;
+    this.#builtAtMs = options.clock.now();
+  }
+}
