@@ -12,6 +12,7 @@ export const labPathImports: Readonly<Record<string, string>> = {
   "bench/throughput.ts": "packages/host-network/benchmarks/",
   "sim-gossip.ts": "packages/gossip-swim/benchmarks/",
   "soak/simulations.ts": "packages/[^/]+/test/simulation/",
+  "soak/store-application.ts": "packages/raft/test/simulation/",
   // These play thousands of nodes with the private protocols and tasks of a node. `@waggle/node/internal` cannot export
   // those, because the command line imports it and must not load a node.
   "bench/fleet-agent.ts": "packages/node/src/testing/",

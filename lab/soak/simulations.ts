@@ -18,7 +18,12 @@ import {
   runReplicaSeed,
   traceReplicaSeed,
 } from "../../packages/raft/test/simulation/replica-simulation.ts";
+import {
+  runOperatorSeed,
+  traceOperatorSeed,
+} from "../../packages/raft/test/simulation/operator/operator-simulation.ts";
 import type { SeedOutcome } from "@waggle/simkit";
+import { createStoreApplication } from "./store-application.ts";
 
 /** The result of a run. If the simulation counts events, `coverage` has their numbers. */
 type Outcome = SeedOutcome & {
@@ -31,12 +36,24 @@ interface Simulation {
   readonly trace: (seed: number) => string[] | Promise<string[]>;
 }
 
-export type SimulationName = "raft" | "replica" | "gossip" | "swarm" | "shortage";
+export type SimulationName =
+  | "raft"
+  | "replica"
+  | "operator"
+  | "store-operator"
+  | "gossip"
+  | "swarm"
+  | "shortage";
 
 /** The simulations of the protocol cores, of whole Raft members and of whole swarms, by their names in `npm run soak`. */
 export const simulations: Readonly<Record<SimulationName, Simulation>> = {
   raft: { run: runRaftSeed, trace: traceRaftSeed },
   replica: { run: runReplicaSeed, trace: traceReplicaSeed },
+  operator: { run: runOperatorSeed, trace: traceOperatorSeed },
+  "store-operator": {
+    run: (seed) => runOperatorSeed(seed, createStoreApplication),
+    trace: (seed) => traceOperatorSeed(seed, createStoreApplication),
+  },
   gossip: { run: runSwimSeed, trace: traceSwimSeed },
   swarm: { run: runSwarmSeed, trace: traceSwarmSeed },
   shortage: { run: runShortageSeed, trace: traceShortageSeed },
@@ -45,6 +62,8 @@ export const simulations: Readonly<Record<SimulationName, Simulation>> = {
 export const simulationNames: readonly SimulationName[] = [
   "raft",
   "replica",
+  "operator",
+  "store-operator",
   "gossip",
   "swarm",
   "shortage",
