@@ -177,9 +177,7 @@ export class Replica {
   }
 
   start(): void {
-    this.events.subscribe(({ type }) => {
-      if (type === "role" || type === "members") this.reports.push();
-    });
+    this.reports.start();
     this.#armTick();
     this.schedule();
   }

@@ -1,4 +1,5 @@
 import { logIndex, type NodeId, type RaftCore, term } from "@waggle/raft-core";
+import type { EventHub } from "../events.ts";
 import type { Identity } from "../identity/identity.ts";
 import { encodeJson } from "../internal/json.ts";
 import { INBOUND_CONNECTIONS_MAX, REPORT_INTERVAL_MS } from "../limits.ts";
@@ -6,6 +7,7 @@ import type { PeerLinks } from "../network/links.ts";
 import type { PeerReport, ReportExchange } from "../network/report.ts";
 import type { ResolvedOptions } from "../options.ts";
 import type { LogPosition } from "../recovery.ts";
+import { EMPTY_STATE_INDEX } from "./applier.ts";
 import type { Leadership } from "./leadership.ts";
 import type { ReplicaState } from "./state.ts";
 
@@ -14,6 +16,7 @@ export interface ReportsPorts {
   readonly options: ResolvedOptions;
   readonly state: ReplicaState;
   readonly core: RaftCore;
+  readonly events: EventHub;
   readonly identity: Identity;
   readonly leadership: Leadership;
   readonly links: PeerLinks;
@@ -28,6 +31,7 @@ export class Reports implements ReportExchange {
   #current: Uint8Array = new Uint8Array(0);
   #builtAtMs = -Infinity;
   #isPushDue = false;
+  #hasGreeted = false;
   /** The latest change of members that a peer knows to be committed. */
   #membersAt: LogPosition = { index: 0, term: 0 };
 
@@ -44,6 +48,12 @@ export class Reports implements ReportExchange {
 
   get groupId(): string | undefined {
     return this.#replica.identity.record.groupId;
+  }
+
+  start(): void {
+    this.#replica.events.subscribe(({ type }) => {
+      if (type === "role" || type === "members") this.push();
+    });
   }
 
   groupIdFor(peer: NodeId): string | undefined {
@@ -81,13 +91,17 @@ export class Reports implements ReportExchange {
   }
 
   tick(): void {
-    const { core, identity, leadership, options } = this.#replica;
+    const { core, identity, leadership, links, options } = this.#replica;
     identity.foreignPeers.tick();
     if (options.clock.now() - this.#builtAtMs >= REPORT_INTERVAL_MS) this.#build();
+    if (leadership.leader !== undefined) return;
     // A member that has missed the commit of a change would ask the old voters for ever.
-    if (leadership.leader === undefined) {
-      core.learnCommit(logIndex(this.#membersAt.index), term(this.#membersAt.term));
-    }
+    core.learnCommit(logIndex(this.#membersAt.index), term(this.#membersAt.term));
+    // A wiped founder must hear from those that know it, before it elects a leader with others.
+    const { lastIndex, confState } = core.status();
+    if (this.#hasGreeted || lastIndex !== EMPTY_STATE_INDEX) return;
+    this.#hasGreeted = true;
+    for (const id of confState.voters) if (id !== core.id) links.probeMembership(id);
   }
 
   #build(): void {

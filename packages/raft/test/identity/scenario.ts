@@ -1,0 +1,42 @@
+import { nodeId } from "../../src/index.ts";
+import { createTestCluster } from "../../src/testing/index.ts";
+import { Register } from "../register.ts";
+import { createKeyValueApplication } from "../simulation/operator/application.ts";
+import type { Machine } from "../simulation/operator/machine.ts";
+import { Site } from "../simulation/operator/site.ts";
+
+type Founders = [Machine, Machine, Machine, ...Machine[]];
+
+/** Runs a script in virtual time. */
+export async function play(script: (site: Site) => Promise<void>, seed = 1): Promise<void> {
+  const world = await createTestCluster({ seed, members: 0, stateMachine: () => new Register() });
+  await world.settle(script(new Site(world, createKeyValueApplication)), { timeoutMs: 300_000 });
+}
+
+/** The machines of a new group. They do not run yet. */
+export function prepare(site: Site, length: number): Founders {
+  site.openGroup();
+  const founders = Array.from({ length }, (_, at) => nodeId(at + 1));
+  return founders.map((id) => Object.assign(site.addMachine(id), { founders })) as Founders;
+}
+
+/** The machines of a new, running group, with its leader first. */
+export async function found(site: Site, length: number): Promise<Founders> {
+  const machines = prepare(site, length);
+  await site.repair();
+  const leader = await site.leader();
+  return [leader, ...machines.filter((machine) => machine !== leader)] as Founders;
+}
+
+export const write = ({ process }: Machine, value: string) =>
+  process!.serve({ key: "key", operation: { kind: "write", value } });
+
+export const read = ({ process }: Machine) =>
+  process!.serve({ key: "key", operation: { kind: "read" } });
+
+/** Starts a machine, and returns the error with which it stops. */
+export async function startToFail(site: Site, machine: Machine): Promise<unknown> {
+  await machine.start();
+  await site.until(`member ${machine.id} fails`, () => machine.failure !== undefined);
+  return machine.failure;
+}
