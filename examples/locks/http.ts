@@ -85,6 +85,7 @@ function readBody(request: IncomingMessage): Promise<Buffer> {
 
 /** Only after 504 may the request have had an effect. */
 function statusOf(error: unknown): number {
+  if (isRaftNodeError(error) && error.code === "unsupported-change") return 409;
   if (isRaftNodeError(error)) return error.outcome === "unknown" ? 504 : 503;
   return (isStoreError(error) ? STATUSES[error.code] : undefined) ?? 400;
 }

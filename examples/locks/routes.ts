@@ -48,8 +48,8 @@ export function createRoutes(store: Store, raft: RaftNode): Routes {
 
     "GET /members": async () => {
       await raft.read();
-      const { id, leader, core } = raft.status();
-      return { id, leader, voters: core.confState.voters };
+      const { id, groupId, leader, core } = raft.status();
+      return { id, groupId, leader, voters: core.confState.voters };
     },
     "PUT /members/NAME": ({ name }) => raft.addMember(nodeId(Number(name))),
     "DELETE /members/NAME": ({ name }) => raft.removeMember(nodeId(Number(name))),
