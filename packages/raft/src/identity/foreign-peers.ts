@@ -52,15 +52,19 @@ export class ForeignPeers {
   }
 
   /**
-   * Whether this member stands in the place of a member of the other group. A stale directory must
-   * never stop a working group, so that takes the word of a leader, or of a quorum.
+   * Whether this member stands in the place of a member of the other group. A stale directory should
+   * not stop a working group, so that takes the word of a leader, or of a quorum.
    */
   isMisplaced({ isLeader, record }: PeerReport): boolean {
     const { confState, options } = this.#ports;
     const { id, electionTicks } = options;
-    const isExpected = isLeader && id in record.marks && !(id in record.removed);
-    if (hasQuorum(confState, (voter) => voter === id)) return isExpected;
+    const isExpected = id in record.marks && !(id in record.removed);
+    if (hasQuorum(confState, (voter) => voter === id)) {
+      // A wiped sole founder is serving an empty state, so there is no time to wait for a leader.
+      const wasSoleFounder = record.founders?.every((founder) => founder === id) ?? true;
+      return isExpected && (isLeader || wasSoleFounder);
+    }
     if (this.#leaderlessTicks < FOREIGN_ELECTIONS * electionTicks) return false;
-    return isExpected || hasQuorum(confState, (voter) => this.has(voter));
+    return (isExpected && isLeader) || hasQuorum(confState, (voter) => this.has(voter));
   }
 }

@@ -56,11 +56,12 @@ it("a wiped founder makes no group with a late one while a member that knows it 
     expect(await read(await site.leader())).toBe("confirmed");
   }));
 
-it("a wiped sole founder stops for good when the leader of its group reaches it", () =>
+it("a wiped sole founder stops for good when a member of its group reaches it", () =>
   play(async (site) => {
     const [founder] = await found(site, 1);
     await site.join();
     await site.join();
+    site.group.running.at(-1)!.crash();
     founder.replaceDisk();
     expect(await startToFail(site, founder)).toMatchObject(LOST);
     await site.world.sleep(100);
