@@ -189,7 +189,7 @@ export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
   const clock = options.clock ?? systemClock;
   checkTypes(options);
   const logger = guardLogger(options.logger, options.id);
-  const stateMachine = new GuardedMachine(options.stateMachine);
+  const stateMachine = new GuardedMachine(options.stateMachine, { logger });
   const resolved: Omit<ResolvedOptions, "recorder"> = {
     id: options.id,
     formerIds: options.formerIds ?? [],

@@ -14,7 +14,6 @@ import { checkMethods, checkType, copyBytes } from "./arguments.ts";
 import { readBackup } from "./backup/read-backup.ts";
 import { confChangeOf } from "@waggle/raft-core/codec";
 import { invalidArgument, isRaftNodeError, RaftNodeError } from "./errors.ts";
-import { DoubtfulSnapshot } from "./guards/errors.ts";
 import { GuardedMachine } from "./guards/machine.ts";
 import { initialOf, saveWhole } from "./guards/store.ts";
 import { createIdentity } from "./identity/stored-identity.ts";
@@ -156,21 +155,11 @@ export async function restoreGroup<R>(
     const others = { learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
     const metadata = { ...start, confState: { voters: [id], ...others } };
     await createIdentity(store, [id]);
-    await saveWhole(store, evenIfEmpty(stateMachine.snapshot()), { metadata, truncateLog: true });
+    await saveWhole(store, stateMachine.snapshot(), { metadata, truncateLog: true });
     const first = { term: start.term, vote: NO_NODE, commit: start.index };
     await store.append({ hardState: first, entries: [], sync: true });
   });
   return start;
-}
-
-// The old log or the backup stays, so a doubt need not prevent the recovery.
-async function* evenIfEmpty(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  try {
-    yield* chunks;
-  } catch (error) {
-    if (!(error instanceof DoubtfulSnapshot)) throw error;
-    process.emitWarning(`the new group starts empty: ${error.message}`, "RaftWarning");
-  }
 }
 
 function loadBackup({

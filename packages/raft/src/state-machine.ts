@@ -16,10 +16,13 @@ export interface StateMachine<R = unknown> {
    * Returns the current state as bytes. Called between two `apply` calls, but read while later entries are being
    * applied, which it must not include. So capture the state in the call itself. If this method is a generator
    * function, which cannot do that, later entries wait until it has ended. A chunk that is no `Uint8Array`, such as a
-   * string, stops the node with `state-machine`; the log stays. For an empty state, yield one empty chunk.
+   * string, stops the node with `state-machine`; the log stays. No chunk means an empty state.
    */
   snapshot(): AsyncIterable<Uint8Array>;
-  /** Replaces the whole state by a snapshot, which includes all entries up to `index`. Must read all chunks. */
+  /**
+   * Replaces the whole state by a snapshot, which includes all entries up to `index`. A machine
+   * that already has them may skip the chunks. It must not read after it has resolved.
+   */
   restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void>;
   /**
    * Estimates by how many bytes all entries so far have made the state smaller. With it, small entries that delete much

@@ -3,8 +3,9 @@ import { isBytes, typeNameOf } from "../internal/is-bytes.ts";
 import { DoubtfulSnapshot, machineFailure, machineMistake } from "./errors.ts";
 
 interface SnapshotContext {
-  /** Whether the machine has applied a command or restored a byte. */
-  readonly mayHaveState: boolean;
+  /** The iterators and streams that gave chunks for earlier snapshots. */
+  readonly usedIterators: WeakSet<object>;
+  readonly onEmpty: () => void;
   readonly onEnd: () => void;
 }
 
@@ -39,6 +40,8 @@ async function* checkedChunks(
     const source = iterableOf(machine.snapshot());
     // A stream reads ahead. If it reuses a buffer, a chunk is overwritten before it can be copied.
     const isStream = "pipe" in source || "getReader" in source;
+    const wasRead =
+      Reflect.get(source, "readableDidRead") === true || context.usedIterators.has(source);
     for await (const chunk of source) {
       // The types cannot prevent this, because a Node stream yields `any`.
       if (!isBytes(chunk)) {
@@ -55,17 +58,20 @@ async function* checkedChunks(
         throw refusal("is a stream that reuses its buffer", "Use a new buffer for each chunk");
       }
       last = { chunk, copy: new Uint8Array(chunk) };
+      if (isStream || "next" in source) context.usedIterators.add(source);
       yield last.copy;
     }
+    if (last !== undefined) return;
+    if (wasRead) {
+      throw new DoubtfulSnapshot(
+        "was already read, and has no chunk. It was not stored, and the log is unchanged. Create a new stream in each call",
+      );
+    }
+    context.onEmpty();
   } catch (cause) {
     throw machineFailure("snapshot", cause);
   } finally {
     context.onEnd();
-  }
-  if (last === undefined && context.mayHaveState) {
-    throw new DoubtfulSnapshot(
-      "has no chunk. If the state is really empty, yield one empty Uint8Array",
-    );
   }
 }
 

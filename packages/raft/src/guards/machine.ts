@@ -1,28 +1,44 @@
+import type { RaftLogger } from "../logger.ts";
 import type { AppliedEntry, StateMachine } from "../state-machine.ts";
 import { typeNameOf } from "../internal/is-bytes.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
-import { machineFailure, machineMistake } from "./errors.ts";
+import { machineFailure } from "./errors.ts";
+import { Reading } from "./machine-restore.ts";
 import { startSnapshot } from "./machine-snapshot.ts";
 import { checkMethods } from "../arguments.ts";
+
+interface GuardOptions {
+  readonly name?: string;
+  /** Whether the machine has a state before its first command or restore. */
+  readonly mayHaveState?: boolean;
+  /** Default: warnings of the process. */
+  readonly logger?: Pick<RaftLogger, "warn">;
+}
 
 /** A state machine whose mistakes are errors with the code `state-machine`. */
 export class GuardedMachine<R = unknown> implements StateMachine<R> {
   readonly #inner: StateMachine<R>;
+  readonly #logger: GuardOptions["logger"];
+  readonly #warned = new Set<string>();
+  readonly #usedIterators = new WeakSet<object>();
+  #lastRestore: Reading | undefined;
   #mayHaveState: boolean;
   /** Resolves when a snapshot no longer reads the live state. */
   #frozen: Promise<undefined> | undefined;
 
   constructor(
     inner: StateMachine<R>,
-    { name = "stateMachine", mayHaveState = false }: { name?: string; mayHaveState?: boolean } = {},
+    { name = "stateMachine", mayHaveState = false, logger }: GuardOptions = {},
   ) {
     checkMethods(name, inner, ["apply", "snapshot", "restore"]);
     this.#inner = inner;
+    this.#logger = logger;
     this.#mayHaveState = mayHaveState;
   }
 
   async apply(entries: readonly AppliedEntry[]): Promise<readonly R[]> {
     if (this.#frozen !== undefined) await this.#frozen;
+    this.#lastRestore?.assertIdle();
     this.#mayHaveState = true;
     const { length } = entries;
     try {
@@ -41,12 +57,21 @@ export class GuardedMachine<R = unknown> implements StateMachine<R> {
 
   /** Read the result to its end, or call its `return`. */
   snapshot(): AsyncIterableIterator<Uint8Array> {
+    this.#lastRestore?.assertIdle();
     const { promise, resolve } = withResolvers<undefined>();
     // A generator function cannot capture anything in its call, so the state must stand still for it.
     if (typeNameOf(Reflect.get(this.#inner, "snapshot")).endsWith("GeneratorFunction"))
       this.#frozen = promise;
+    const mayHaveState = this.#mayHaveState;
     return startSnapshot(this.#inner, {
-      mayHaveState: this.#mayHaveState,
+      usedIterators: this.#usedIterators,
+      onEmpty: () => {
+        if (!mayHaveState) return;
+        this.#warn(
+          "snapshot has no chunk",
+          "it is stored as an empty state. If that is right, yield one empty Uint8Array to avoid this warning",
+        );
+      },
       onEnd: () => resolve(undefined),
     });
   }
@@ -55,12 +80,19 @@ export class GuardedMachine<R = unknown> implements StateMachine<R> {
     await this.#frozen;
     const reading = new Reading(chunks);
     try {
-      await this.#inner.restore(index, reading.chunks());
-      await reading.checkComplete();
+      await this.#inner.restore(index, reading);
+      await reading.finish();
     } catch (cause) {
       throw machineFailure("restore", cause);
     }
     this.#mayHaveState = reading.bytes > 0;
+    this.#lastRestore = reading;
+    if (reading.isPartial) {
+      this.#warn(
+        "restore did not read the whole snapshot",
+        "the node continues. Unless the state machine already has that state, it must await all chunks",
+      );
+    }
   }
 
   releasedBytes(): number {
@@ -70,45 +102,13 @@ export class GuardedMachine<R = unknown> implements StateMachine<R> {
   fingerprint(): unknown {
     return this.#inner.fingerprint?.();
   }
-}
 
-/** Records how a `restore` reads its snapshot. */
-class Reading {
-  readonly #source: AsyncIterator<Uint8Array>;
-  #failure: { readonly error: unknown } | undefined;
-  bytes = 0;
-
-  constructor(chunks: AsyncIterable<Uint8Array>) {
-    this.#source = chunks[Symbol.asyncIterator]();
-  }
-
-  /** A reader that stops does not close the source, so that a rest can still be found. */
-  async *chunks(): AsyncGenerator<Uint8Array> {
-    for (let chunk = await this.#next(); chunk !== undefined; chunk = await this.#next())
-      yield chunk;
-  }
-
-  /** Throws if bytes were left unread, or if the reader has swallowed an error. */
-  async checkComplete(): Promise<void> {
-    const read = this.bytes;
-    let rest = await this.#next();
-    while (rest?.byteLength === 0) rest = await this.#next();
-    if (this.#failure !== undefined) throw this.#failure.error;
-    if (this.bytes === read) return;
-    throw machineMistake(
-      `restore returned after ${read} bytes, before the end of the snapshot. Await all chunks`,
-    );
-  }
-
-  async #next(): Promise<Uint8Array | undefined> {
-    try {
-      const next = await this.#source.next();
-      if (next.done === true) return undefined;
-      this.bytes += next.value.byteLength;
-      return next.value;
-    } catch (error) {
-      this.#failure = { error };
-      throw error;
-    }
+  /** Reports, once, what a correct program may do too. */
+  #warn(what: string, advice: string): void {
+    if (this.#warned.has(what)) return;
+    this.#warned.add(what);
+    const message = `the state machine's ${what}`;
+    if (this.#logger === undefined) process.emitWarning(`${message}: ${advice}`, "RaftWarning");
+    else this.#logger.warn(message, { error: new Error(advice) });
   }
 }

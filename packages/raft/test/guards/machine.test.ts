@@ -20,6 +20,12 @@ function* inOneBuffer(items: readonly number[]): Generator<Uint8Array> {
   for (const item of items) yield buffer.fill(item);
 }
 
+function consumedStream(): Readable {
+  const stream = Readable.from([text("a")]);
+  stream.read();
+  return stream;
+}
+
 function* endless(bytes: number): Generator<Uint8Array> {
   for (;;) yield new Uint8Array(bytes);
 }
@@ -51,7 +57,7 @@ describe.each([false, true])("with sessions: %s", (hasSessions) => {
       "failed",
       ({ items }) => Readable.from(inOneBuffer([...items])),
     ],
-    ["snapshot", "has no chunk", "running", () => Readable.from([])],
+    ["snapshot", "was already read", "running", consumedStream],
     ["snapshot", "has not ended after 1000 bytes", "running", () => endless(100)],
     ["releasedBytes", "gave no number", "running", bug],
     ["releasedBytes", "gave no number", "running", () => NaN],
@@ -91,6 +97,36 @@ describe.each([false, true])("with sessions: %s", (hasSessions) => {
     await member.expectNothingLost();
   });
 
+  it("compacts behind a snapshot without a chunk, and warns once", async () => {
+    const member = new LoneMember(hasSessions);
+    await member.start({ stateMachine: listWith("snapshot", () => Readable.from([])) });
+    await member.write();
+    await member.write();
+    expect(member.node.status().core.firstIndex).toBeGreaterThan(9);
+    expect(member.warnings).toEqual([expect.stringContaining("has no chunk")]);
+    await member.cluster.stop(1);
+  });
+
+  it("keeps the log if snapshot returns the same generator again", async () => {
+    const member = new LoneMember(hasSessions);
+    let chunks: unknown;
+    const once: Mistake = ({ items }) => (chunks ??= streamOf([Uint8Array.from(items)]));
+    await member.start({ stateMachine: listWith("snapshot", once) });
+    await member.write();
+    await expect(member.cluster.finish(member.node.snapshot())).rejects.toThrow("already read");
+    await member.expectNothingLost();
+  });
+
+  it("starts with a warning if restore skips the snapshot", async () => {
+    const member = new LoneMember(hasSessions);
+    await member.start();
+    await member.write();
+    await member.cluster.stop(1);
+    await member.start({ stateMachine: listWith("restore", () => undefined) });
+    await member.expectWarning("restore did not read the whole snapshot");
+    await member.expectNothingLost();
+  });
+
   it("applies entries again if the store never reads a generator", async () => {
     const member = new LoneMember(hasSessions);
     const storage = methodsOf(await member.open());
@@ -116,7 +152,7 @@ describe.each([false, true])("with sessions: %s", (hasSessions) => {
 
   it.each<[string, (...call: Parameters<List["restore"]>) => unknown]>([
     ["failed: Error: bug", rejects],
-    ["returned after 0 bytes", () => undefined],
+    ["returned after 0 bytes", (...call) => void new List().restore(...call)],
     [
       "returned after 0 bytes",
       (...call) => void setImmediate().then(() => new List().restore(...call)),
@@ -143,13 +179,11 @@ it.each([() => endingIn(hangs), () => endless(0)])(
   },
 );
 
-it("compacts behind an empty state, if one empty chunk says so", async () => {
+it("compacts without a warning, if one empty chunk says that the state is empty", async () => {
   const member = new LoneMember();
-  const chunks: Uint8Array[] = [];
-  await member.start({ stateMachine: listWith("snapshot", () => chunks) });
+  await member.start({ stateMachine: listWith("snapshot", () => [new Uint8Array(0)]) });
   await member.write();
-  await expect(member.cluster.finish(member.node.snapshot())).rejects.toThrow("has no chunk");
-  chunks.push(new Uint8Array(0));
+  expect(member.warnings).toEqual([]);
   await member.write();
   expect(member.node.status().core.firstIndex).toBeGreaterThan(9);
   await member.cluster.stop(1);
@@ -202,6 +236,6 @@ describe("restoreGroup", () => {
   it("warns of a snapshot without a chunk", async () => {
     const member = new LoneMember();
     await restoreGroup({ ...options, stateMachine: listWith("snapshot", () => []) });
-    await member.expectWarning("the new group starts empty");
+    await member.expectWarning("snapshot has no chunk");
   });
 });
