@@ -6,29 +6,43 @@ import { hashOf } from "./conflicts.ts";
 import { KindRules, NO_ENTRIES } from "./kind-rules.ts";
 import type { Kinds, StoredObject } from "./kinds.ts";
 import { Row } from "./row.ts";
+import { runSteps, type Steps } from "./steps.ts";
 
 const NAME = /^[a-z][\w.-]{0,63}$/i;
-const FIELDS = ["schema", "indexes", "unique", "migrations"];
+const FIELDS = ["schema", "indexes", "unique", "migrations", "retired"];
 
 /** The index and key of the objects whose real keys are unknown. No user's index has this name. */
 export const UNINDEXED = ["", "unindexed"] as const;
 
+/** Likewise, of the objects that this program has migrated. */
+export const MIGRATED = ["", "migrated"] as const;
+const MIGRATED_ENTRY = indexEntry(...MIGRATED);
+
 /** The kinds that this program knows. Other members may run another release of it, with other kinds. */
 export class Catalog {
-  /** Equal on members that have the same kinds, formats and indexes. */
+  /** Equal on members that have the same kinds, formats, indexes and unique indexes. */
   readonly layout: number;
+  readonly kinds: readonly (readonly [name: string, rules: KindRules])[];
+  /** Rows that stand in until an asynchronous schema has answered. `PendingRows` takes them. */
+  readonly pending: { readonly row: Row; readonly ready: Promise<Row> }[] = [];
   readonly #rules = new Map<string, KindRules>();
 
-  constructor(kinds: Kinds) {
+  constructor(kinds: Kinds, report: (error: unknown) => void) {
     if (!isPlain(kinds))
       throw new StoreError("misuse", `kinds must be an object, not ${describeValue(kinds)}`);
     for (const [name, kind] of Object.entries(kinds)) {
       const mistake = mistakeOf(name, kind);
       if (mistake !== undefined) throw new StoreError("misuse", `kind ${name}: ${mistake}`);
-      this.#rules.set(name, new KindRules(kind));
+      this.#rules.set(name, new KindRules(kind, report));
     }
+    this.kinds = [...this.#rules];
     const lines = Array.from(this.#rules, ([name, rules]) =>
-      [name, rules.format, ...rules.indexNames].join(),
+      [
+        name,
+        rules.format,
+        ...rules.indexNames,
+        ...rules.unique.map((index) => `!${index}`).sort(),
+      ].join(),
     );
     this.layout = hashOf(lines.sort().join("\n"));
   }
@@ -51,35 +65,68 @@ export class Catalog {
   rowOf(stored: StoredObject): Row {
     const rules = this.#rules.get(stored.kind);
     if (rules === undefined) return new Row(stored, stored, NO_ENTRIES);
-    const subject = `${stored.kind} ${stored.id}`;
-    let shown: StoredObject | undefined;
+    if (stored.format === rules.format) return indexedRow(rules, stored, stored);
+    const migrated = runSteps(this.#migratedRow(rules, stored));
+    if (migrated instanceof Row) return migrated;
+    let current = unreadableRow(
+      stored,
+      `${stored.kind} ${stored.id}: the schema is still checking its migration; read() waits for that`,
+    );
+    // Events keep this object, so it must show the later value.
+    const shown = {
+      ...stored,
+      get value(): unknown {
+        return current.shown.value;
+      },
+    };
+    const row = new Row(stored, shown, current.entries, current.failure);
+    this.pending.push({ row, ready: migrated.then((ready) => (current = ready)) });
+    return row;
+  }
+
+  *#migratedRow(rules: KindRules, stored: StoredObject): Steps<Row> {
     try {
-      shown =
-        stored.format === rules.format
-          ? stored
-          : { ...stored, value: rules.migrate(subject, stored.format, stored.value) };
-      return new Row(stored, shown, rules.entriesOf(subject, shown.value));
-    } catch (cause) {
-      const failure = new StoreError(
-        "unreadable",
-        `${messageOf(cause)}. The stored object is unchanged`,
-        { cause },
+      const value = yield* rules.migrate(
+        `${stored.kind} ${stored.id}`,
+        stored.format,
+        stored.value,
       );
-      shown ??= {
-        ...stored,
-        get value(): never {
-          throw failure;
-        },
-      };
-      return new Row(stored, shown, [indexEntry(...UNINDEXED)], failure);
+      return indexedRow(rules, stored, { ...stored, value });
+    } catch (cause) {
+      return unreadableRow(stored, cause);
     }
   }
+}
+
+function indexedRow(rules: KindRules, stored: StoredObject, shown: StoredObject): Row {
+  try {
+    const entries = rules.entriesOf(`${stored.kind} ${stored.id}`, shown.value);
+    return new Row(stored, shown, shown === stored ? entries : [...entries, MIGRATED_ENTRY]);
+  } catch (cause) {
+    return unreadableRow(stored, cause, shown);
+  }
+}
+
+/** A row whose keys are unknown. Without `shown`, its value throws too. */
+export function unreadableRow(stored: StoredObject, cause: unknown, shown?: StoredObject): Row {
+  const failure = new StoreError(
+    "unreadable",
+    `${messageOf(cause)}. The stored object is unchanged`,
+    { cause },
+  );
+  const throwing = {
+    ...stored,
+    get value(): never {
+      throw failure;
+    },
+  };
+  return new Row(stored, shown ?? throwing, [indexEntry(...UNINDEXED)], failure);
 }
 
 function mistakeOf(name: string, kind: unknown): string | undefined {
   if (!isPlain(kind) || !isValidator(kind["schema"]))
     return "expected { schema }, with a validator that follows Standard Schema";
-  const { indexes = {}, unique = [], migrations = [] } = kind;
+  const { indexes = {}, unique = [], migrations = [], retired = [] } = kind;
   const unknown = Object.keys(kind).find((field) => !FIELDS.includes(field));
   if (unknown !== undefined) return `${unknown} is not one of ${FIELDS.join(", ")}`;
   if (!isPlain(indexes) || !Object.values(indexes).every(isFunction))
@@ -90,7 +137,8 @@ function mistakeOf(name: string, kind: unknown): string | undefined {
     return "unique must be a list of names from indexes";
   if (!Array.isArray(migrations) || !migrations.every(isFunction))
     return "migrations must be a list of functions";
-  return undefined;
+  const areNames = Array.isArray(retired) && retired.every((each) => typeof each === "string");
+  return areNames ? undefined : "retired must be a list of names of fields and indexes";
 }
 
 /** Some validators are functions. */

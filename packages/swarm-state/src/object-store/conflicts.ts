@@ -10,7 +10,7 @@ export interface Footprint {
   /** See `Catalog.layout`. */
   readonly layout: number;
   readonly reads: readonly number[];
-  /** The kinds whose indexes it has read. */
+  /** Slots that count as read only after a write with another layout, such as searched kinds. */
   readonly searched: readonly number[];
   readonly writes: readonly number[];
 }

@@ -12,6 +12,8 @@ import type { Kinds } from "./kinds.ts";
 import { HISTORY_EVENTS_DEFAULT } from "./limits.ts";
 import { LogCall, type Verdict } from "./log-call.ts";
 import type { ObjectStoreOptions, StoreClock } from "./options.ts";
+import { PendingRows } from "./pending-rows.ts";
+import { ReleaseCheck } from "./release-check.ts";
 import { ObjectState } from "./state.ts";
 import type { Log, ObjectEvent, ObjectStore, Updated, WaitOptions, WatchOptions } from "./store.ts";
 import { printError, systemClock } from "./system.ts";
@@ -34,6 +36,7 @@ class RowStore {
   readonly #clock: StoreClock;
   readonly #state: ObjectState;
   readonly #rightOfWay: RightOfWay;
+  readonly #pendingRows: PendingRows;
   readonly #updates: Updates;
   readonly #watchers: Watchers<ObjectEvent>;
   readonly #history: History;
@@ -50,14 +53,18 @@ class RowStore {
     checkMethods("clock", clock, ["now", "setTimer"]);
     if (typeof onError !== "function") throw wrongArgument("onError", "a function", onError);
     this.#clock = clock;
-    this.#catalog = new Catalog(options.kinds);
+    const report = (error: unknown): void => this.#watchers.report(error);
+    this.#catalog = new Catalog(options.kinds, report);
     this.#state = new ObjectState(this.#catalog);
     this.#rightOfWay = new RightOfWay(clock);
+    this.#pendingRows = new PendingRows(this.#catalog, this.#state, clock);
     this.#updates = new Updates({
       catalog: this.#catalog,
       state: this.#state,
       clock,
       rightOfWay: this.#rightOfWay,
+      pendingRows: this.#pendingRows,
+      releaseCheck: new ReleaseCheck(this.#catalog, this.#state, report),
     });
     this.#watchers = new Watchers({ eventsMax: watchEventsMax, onListenerError: onError });
     this.#history = new History(watchEventsMax);
@@ -79,7 +86,9 @@ class RowStore {
   }
 
   async read(options?: WaitOptions): Promise<RowView> {
-    await this.#call(options).read();
+    const call = this.#call(options);
+    await call.read();
+    await this.#updates.prepare(call);
     return this.view();
   }
 
@@ -119,11 +128,13 @@ class RowStore {
     return this.#state.snapshot(this.#state.conflicts.save());
   }
 
-  restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    return this.#state.restore(index, chunks, (saved) => {
+  async restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    await this.#state.restore(index, chunks, (saved) => {
       this.#state.conflicts = new Conflicts(saved);
+      this.#state.migrationChanges += 1;
       this.#publish({ index, changes: [], restored: true }, 0);
     });
+    await this.#pendingRows.ended;
   }
 
   #apply(index: number, data: Uint8Array): Verdict {
@@ -153,8 +164,10 @@ class RowStore {
 
   #publish(event: ObjectEvent, bytes: number): void {
     Object.freeze(event.changes);
-    this.#history.add(Object.freeze(event), bytes);
-    this.#watchers.publish(event);
+    this.#pendingRows.afterwards(() => {
+      this.#history.add(Object.freeze(event), bytes);
+      this.#watchers.publish(event);
+    });
   }
 
   #call(options: WaitOptions | undefined): LogCall {

@@ -26,7 +26,9 @@ export interface Entry extends Footprint {
 
 /** Throws StoreError `too-large`. */
 export function encodeEntry(entry: Entry): Uint8Array {
-  checkSize(entry.changes.length, TRANSACTION_CHANGES_MAX, "changes");
+  // Hidden kinds do not count.
+  const { length } = entry.changes.filter(({ kind }) => !kind.startsWith("$"));
+  checkSize(length, TRANSACTION_CHANGES_MAX, "changes");
   const data = encodeUtf8(JSON.stringify(entry), HEADER.length);
   checkSize(data.length, TRANSACTION_BYTES_MAX, "bytes");
   data.set(HEADER);

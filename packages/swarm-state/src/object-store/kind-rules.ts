@@ -1,12 +1,16 @@
 import { utf8Length } from "../base/utf8.ts";
-import { describeValue, dropPromise, messageOf } from "../base/values.ts";
+import { describeValue, dropPromise, isPromise, messageOf } from "../base/values.ts";
 import { indexEntry } from "../core/table.ts";
 import { StoreError } from "../errors.ts";
 import { OBJECT_BYTES_MAX, PLAIN_VALUES_MAX } from "../limits.ts";
 import { assertPlain, freezePlain } from "../schema/plain.ts";
 import { isPlain } from "../schema/schema.ts";
+import { deepCopy, isSame } from "./fields.ts";
 import type { IndexKey, Kinds, Validation } from "./kinds.ts";
 import { SHOWN_ISSUES_MAX } from "./limits.ts";
+import type { Steps } from "./steps.ts";
+
+type Issue = NonNullable<Validation<unknown>["issues"]>[number];
 
 /** Calls the user's functions of one kind, and checks what they return. `subject` names the object in errors. */
 export class KindRules {
@@ -14,44 +18,101 @@ export class KindRules {
   readonly format: number;
   readonly indexNames: readonly string[];
   readonly unique: readonly string[];
+  readonly retired: readonly string[];
+  readonly migrationSource: string;
+  /** Whether the schema has ever returned a promise. */
+  isAsync = false;
+  /** Set when the migrations have proved to differ between members. */
+  migrationFailure: StoreError | undefined;
   readonly #kind: Kinds[string];
+  #report: ((error: unknown) => void) | undefined;
 
-  constructor(kind: Kinds[string]) {
+  constructor(kind: Kinds[string], report: (error: unknown) => void) {
     this.#kind = kind;
+    this.#report = report;
+    this.retired = kind.retired ?? [];
+    this.migrationSource = (kind.migrations ?? []).join();
     this.format = 1 + (kind.migrations?.length ?? 0);
     this.indexNames = Object.keys(kind.indexes ?? {}).sort();
     this.unique = kind.unique ?? [];
   }
 
   /** Returns the output of the schema as a frozen copy, which equals what other members read from the log. */
-  parse(subject: string, input: unknown): unknown {
-    const answer = call(subject, "the schema", () =>
-      this.#kind.schema["~standard"].validate(input),
-    );
-    if (!isValidation(answer))
-      throw new StoreError(
-        "misuse",
-        `${subject}: the schema must return a value or issues, not ${describeValue(answer)}`,
-      );
+  *parse(subject: string, input: unknown): Steps<unknown> {
+    const answer = yield* this.#validate(subject, input);
     if (answer.issues === undefined) return frozenCopy(subject, answer.value);
     const reasons = Array.from(answer.issues)
       .slice(0, SHOWN_ISSUES_MAX)
-      .map(({ path = [], message }) => {
-        const keys = Array.from(path, (part) => String(typeof part === "object" ? part.key : part));
-        return keys.length === 0 ? message : `${keys.join(".")}: ${message}`;
+      .map((issue) => {
+        const keys = keysOf(issue);
+        return keys.length === 0 ? issue.message : `${keys.join(".")}: ${issue.message}`;
       });
     throw new StoreError("invalid-object", `${subject} is invalid: ${reasons.join("; ")}`, {
       cause: answer.issues,
     });
   }
 
-  /** Converts a stored value of another format. */
-  migrate(subject: string, format: number, stored: unknown): unknown {
-    if (format > this.format)
-      throw new StoreError(
-        "unreadable",
-        `${subject} has format ${format}, but this program knows only formats up to ${this.format}: update it`,
-      );
+  /** Asks the schema about a value that the user has not passed, so it may well throw. */
+  *tryValidate(subject: string, value: unknown): Steps<Validation<unknown>> {
+    try {
+      return yield* this.#validate(subject, deepCopy(value));
+    } catch {
+      return { issues: [] };
+    }
+  }
+
+  /** Like {@link tryValidate}, and returns the output, if there is one. */
+  *probe(subject: string, value: unknown): Steps<unknown> {
+    const answer = yield* this.tryValidate(subject, value);
+    return answer.issues === undefined ? answer.value : undefined;
+  }
+
+  /** Reports the first likely mistake in this kind to `onError`. */
+  warnOnce(message: string): void {
+    this.#report?.(new StoreError("misuse", message));
+    this.#report = undefined;
+  }
+
+  checkFormat(subject: string, format: number): void {
+    if (format <= this.format) return;
+    throw new StoreError(
+      "unreadable",
+      `${subject} has format ${format}, but this program knows only formats up to ${this.format}: update it`,
+    );
+  }
+
+  /** Converts a stored value of another format. It does so twice, to find generated values. */
+  *migrate(subject: string, format: number, stored: unknown): Steps<unknown> {
+    this.checkFormat(subject, format);
+    const value = yield* this.#migrateOnce(subject, format, stored);
+    if (!isSame(value, yield* this.#migrateOnce(subject, format, stored))) {
+      throw nondeterministic(subject, "another value in each run");
+    }
+    if (this.migrationFailure !== undefined) throw this.migrationFailure;
+    return value;
+  }
+
+  *#validate(subject: string, input: unknown): Steps<Validation<unknown>> {
+    let answer: unknown;
+    try {
+      answer = this.#kind.schema["~standard"].validate(input);
+      if (isPromise(answer)) {
+        this.isAsync = true;
+        answer = yield answer;
+      }
+    } catch (cause) {
+      throw new StoreError("misuse", `${subject}: the schema threw: ${messageOf(cause)}`, {
+        cause,
+      });
+    }
+    if (isValidation(answer)) return answer;
+    throw new StoreError(
+      "misuse",
+      `${subject}: the schema must return a value or issues, not ${describeValue(answer)}`,
+    );
+  }
+
+  #migrateOnce(subject: string, format: number, stored: unknown): Steps<unknown> {
     // A copy, so that a migration may change its argument.
     let value: unknown = JSON.parse(JSON.stringify(stored));
     for (const [step, migration] of (this.#kind.migrations ?? []).slice(format - 1).entries()) {
@@ -90,6 +151,19 @@ export function isIndexKey(key: unknown): key is IndexKey {
   return typeof key === "string" || typeof key === "number" || typeof key === "boolean";
 }
 
+/** The error for a migration whose result varies. */
+export function nondeterministic(subject: string, result: string): StoreError {
+  return new StoreError(
+    "unreadable",
+    `${subject}: its migration gives ${result}. Set each new field in the migration itself, from nothing but the stored value. Write random values and times in a transaction`,
+  );
+}
+
+/** The path of an issue. */
+export function keysOf({ path = [] }: Issue): string[] {
+  return Array.from(path, (part) => String(typeof part === "object" ? part.key : part));
+}
+
 function call(subject: string, name: string, usersFunction: () => unknown): unknown {
   let result: unknown;
   try {
@@ -110,7 +184,8 @@ function isValidation(answer: unknown): answer is Validation<unknown> {
     : "value" in answer;
 }
 
-function frozenCopy(subject: string, value: unknown): unknown {
+/** Throws StoreError `invalid-object`, `too-large`. */
+export function frozenCopy(subject: string, value: unknown): unknown {
   if (value === undefined) throw new StoreError("invalid-object", `${subject} has no value`);
   try {
     assertPlain(value, PLAIN_VALUES_MAX);

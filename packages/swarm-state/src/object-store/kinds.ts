@@ -1,4 +1,4 @@
-/** A validator that follows Standard Schema, such as those of Zod, Valibot and ArkType. It must be synchronous. */
+/** A validator that follows Standard Schema, such as those of Zod, Valibot, ArkType and Yup. */
 export interface Validator<Input = unknown, Output = Input> {
   readonly "~standard": {
     readonly version: 1;
@@ -34,9 +34,15 @@ export interface Kind<Input, Value, Name extends string> {
   readonly unique?: readonly NoInfer<Name>[] | undefined;
   /**
    * The first function converts a value of format 1 to format 2, and so on. The result of the last one goes through the
-   * schema. Only append to this list. Default: none, so new objects have format 1.
+   * schema. Both may depend on nothing but the stored value. Only append to this list.
+   * Default: none, so new objects have format 1.
    */
   readonly migrations?: readonly ((earlier: never) => unknown)[] | undefined;
+  /**
+   * Fields, as in `steps.note`, and unique indexes that were removed without a migration. Otherwise
+   * the store takes them for those of a newer release, and protects them. Default: none.
+   */
+  readonly retired?: readonly string[] | undefined;
 }
 
 /** Returns its argument. It lets TypeScript infer the parameters and the names of the indexes. */

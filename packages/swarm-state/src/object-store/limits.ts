@@ -30,3 +30,15 @@ export const SHOWN_ISSUES_MAX = 5;
  * which leaves room for transactions in flight.
  */
 export const OBJECTS_MAX = 4_000_000;
+
+/** Runs of a transaction that get no further with the answers of asynchronous schemas. */
+export const RUNS_WITHOUT_PROGRESS_MAX = 2;
+
+/** How long readers wait for an asynchronous schema to check migrated objects. */
+export const MIGRATION_WAIT_MS = 5_000;
+
+/** Migrated objects of a kind that members compare: those with the lowest ids. */
+export const MIGRATION_SAMPLES = 64;
+
+/** Published samples of a kind. They suffice for four releases side by side. */
+export const MIGRATION_SAMPLES_KEPT = 256;

@@ -66,11 +66,19 @@ export class LogCall {
     }
   }
 
-  /** Waits for other transactions. */
-  async waitFor(others: Promise<unknown>): Promise<void> {
+  /** Waits for other transactions. Resolves to whether they have ended. */
+  async waitFor(others: Promise<unknown>): Promise<boolean> {
     const { timeoutMs, signal } = this.#remaining();
-    const ended = signal === undefined ? others : orAborted(others, signal).catch(() => undefined);
-    await orTimeout(this.#clock, timeoutMs, ended);
+    const ended = signal === undefined ? others : orAborted(others, signal).catch(() => "timeout");
+    return (await orTimeout(this.#clock, timeoutMs, ended)) !== "timeout";
+  }
+
+  /** Waits for an asynchronous schema. */
+  async waitForSchema(answered: Promise<unknown>): Promise<void> {
+    if (await this.waitFor(answered)) return;
+    if (this.#signal?.aborted === true)
+      throw unavailable("the caller aborted", this.#signal.reason);
+    throw unavailable(`the schema did not answer within ${this.#timeoutMs} ms`);
   }
 
   async #answer(method: string, answer: unknown, timeoutMs: number): Promise<unknown> {

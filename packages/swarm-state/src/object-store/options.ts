@@ -15,8 +15,8 @@ export interface ObjectStoreOptions<K extends Kinds> {
   /** Events that are kept for watches that resume, and queued for a slow one. Default: 10 000. */
   readonly watchEventsMax?: number | undefined;
   /**
-   * Gets the errors that no call can throw: those of listeners, and entries of the log that no store wrote. The store
-   * continues. Default: `console.error`.
+   * Gets the errors that no call can throw: those of listeners, entries of the log that no store
+   * wrote, and likely mistakes in a kind. The store continues. Default: `console.error`.
    */
   readonly onError?: ((error: unknown) => void) | undefined;
   /** Default: the system's clock. */

@@ -8,11 +8,20 @@ import type { ObjectChange } from "./store.ts";
 /** What all members have in common. */
 export class ObjectState extends CommittedState<Row, SavedConflicts> {
   conflicts: Conflicts = new Conflicts();
+  /** Grows whenever objects may have been migrated. Local to this member. */
+  migrationChanges = 0;
   readonly #catalog: Catalog;
 
   constructor(catalog: Catalog) {
     super(modelOf(catalog));
     this.#catalog = catalog;
+  }
+
+  /** Changes what this program derives from a stored object, unless that is gone. */
+  replace(row: Row, next: Row): void {
+    const table = this.tables.of(row.kind);
+    if (table.get(row.id) === row) table.put(next);
+    this.migrationChanges += 1;
   }
 
   /** Applies an entry that has no conflict. Returns the changes to the kinds that this program knows. */
@@ -26,6 +35,9 @@ export class ObjectState extends CommittedState<Row, SavedConflicts> {
       } else if (previous !== undefined) {
         changes.push({ type: "delete", object: previous, previous: undefined });
       }
+    }
+    if (changes.some(({ type, object }) => type !== "delete" && object.shown !== object.stored)) {
+      this.migrationChanges += 1;
     }
     this.commit(index, changes);
     this.conflicts.note(index, entry);

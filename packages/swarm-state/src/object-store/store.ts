@@ -42,7 +42,11 @@ export interface ObjectTransaction<K extends Kinds> extends ObjectView<K> {
   readonly nowMs: number;
   /** Adds an object. @throws StoreError `exists` if the id or a unique key is in use, `invalid-object`, `too-large`. */
   create<N extends keyof K & string>(kind: N, id: string, value: InputOf<K, N>): void;
-  /** Adds or replaces an object. @throws StoreError `out-of-sequence` if it has another version; and like `create`. */
+  /**
+   * Adds or replaces an object.
+   * @throws StoreError `out-of-sequence` if it has another version; `unreadable` if only a newer
+   * release can write it; `misuse` if the schema would transform a field again; and like `create`.
+   */
   put<N extends keyof K & string>(
     kind: N,
     id: string,

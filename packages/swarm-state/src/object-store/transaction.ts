@@ -1,88 +1,30 @@
 import { indexEntry } from "../core/table.ts";
-import { Writes } from "../core/writes.ts";
-import { StoreError } from "../errors.ts";
+import type { Writes } from "../core/writes.ts";
+import { isStoreError, StoreError } from "../errors.ts";
 import { SHORT_TEXT_MAX } from "../limits.ts";
 import { isPlain } from "../schema/schema.ts";
 import { checkOptions, checkText, wrongArgument } from "./arguments.ts";
 import type { Catalog } from "./catalog.ts";
-import { slotOfEntry, slotOfKind, slotOfObject } from "./conflicts.ts";
-import type { Entry } from "./formats.ts";
-import { OBJECTS_MAX } from "./limits.ts";
+import { NO_ENTRIES } from "./kind-rules.ts";
+import type { Reads } from "./reads.ts";
+import type { Source } from "./rewrite.ts";
 import { Row, written } from "./row.ts";
 import type { Expected } from "./store.ts";
-import { type ReadRecorder, type Rows, RowView } from "./view.ts";
+import { UNIQUE, uniqueRefusal } from "./unique-indexes.ts";
+import type { Answer, Validations } from "./validations.ts";
+import { type Rows, RowView } from "./view.ts";
 
 /** The version of an object whose entry has no log index yet. */
 const UNCOMMITTED = -1;
 
-/** One call of the user's function. */
-export interface Run<T> {
-  /** It has no changes if the function threw. */
-  readonly entry: Entry;
-  readonly outcome: { readonly result: T } | { readonly error: unknown };
-}
-
-/** What a transaction starts with. */
-export interface RunSetup extends Pick<Entry, "attempt" | "nowMs"> {
-  readonly catalog: Catalog;
-  readonly committed: Rows;
-}
-
-/** Calls `write` on the committed state, which stays unchanged. */
-export function runTransaction<T>(write: (tx: RowTransaction) => T, setup: RunSetup): Run<T> {
-  const { catalog, committed, attempt, nowMs } = setup;
-  const writes = new Writes(committed.tables, ({ kind, id }) => `${kind}/${id}`);
-  const reads = new Reads();
-  let outcome: Run<T>["outcome"];
-  try {
-    outcome = { result: writes.run(write, new RowTransaction(setup, writes, reads)) };
-    if (writes.changes.some(({ type }) => type === "create")) checkRoom(committed);
-  } catch (error) {
-    outcome = { error };
-  }
-  const slots = new Set<number>();
-  const changes = ("error" in outcome ? [] : writes.changes).map(({ type, object }) => {
-    const { kind, id, format, value } = object.stored;
-    const before = committed.tables.of(kind).get(id)?.entries ?? [];
-    slots.add(slotOfKind(kind)).add(slotOfObject(kind, id));
-    for (const entry of [...before, ...object.entries]) slots.add(slotOfEntry(kind, entry));
-    return type === "delete" ? { kind, id } : { kind, id, format, value };
-  });
-  const entry = {
-    base: committed.index,
-    layout: catalog.layout,
-    attempt,
-    nowMs,
-    reads: [...reads.slots],
-    searched: [...reads.searched],
-    writes: [...slots],
-    changes,
-  };
-  return { entry, outcome };
-}
-
-function checkRoom({ tables }: Rows): void {
-  const count = tables.kinds().reduce((sum, kind) => sum + tables.of(kind).count(), 0);
-  if (count >= OBJECTS_MAX)
-    throw new StoreError("too-large", `the store is full with ${count} objects; delete some`);
-}
-
-class Reads implements ReadRecorder {
-  readonly slots = new Set<number>();
-  readonly searched = new Set<number>();
-
-  object(kind: string, id: string): void {
-    this.slots.add(slotOfObject(kind, id));
-  }
-
-  kind(kind: string): void {
-    this.slots.add(slotOfKind(kind));
-  }
-
-  key(kind: string, index: string, key: string): void {
-    this.slots.add(slotOfEntry(kind, indexEntry(index, key)));
-    this.searched.add(slotOfKind(kind));
-  }
+/** What one call of the user's function has done. */
+export interface Journal {
+  readonly reads: Reads;
+  readonly validations: Validations;
+  /** Its writes, which can be repeated when their schemas have answered. */
+  readonly calls: ((tx: RowTransaction) => unknown)[];
+  /** Its calls of `put` that had an answer at once. */
+  answered: number;
 }
 
 /** Implements `ObjectTransaction`. */
@@ -90,14 +32,22 @@ export class RowTransaction extends RowView {
   readonly nowMs: number;
   readonly #catalog: Catalog;
   readonly #writes: Writes<Row>;
-  readonly #reads: ReadRecorder;
+  readonly #committed: Rows;
+  readonly #journal: Journal;
+  readonly #reads: Reads;
 
-  constructor({ catalog, committed, nowMs }: RunSetup, writes: Writes<Row>, reads: ReadRecorder) {
-    super(catalog, { tables: writes.tables, index: committed.index }, reads);
+  constructor(
+    { catalog, committed, nowMs }: { catalog: Catalog; committed: Rows; nowMs: number },
+    writes: Writes<Row>,
+    journal: Journal,
+  ) {
+    super(catalog, { tables: writes.tables, index: committed.index }, journal.reads);
     this.nowMs = nowMs;
     this.#catalog = catalog;
     this.#writes = writes;
-    this.#reads = reads;
+    this.#committed = committed;
+    this.#journal = journal;
+    this.#reads = journal.reads;
   }
 
   create(kind: string, id: string, input: unknown): void {
@@ -111,25 +61,75 @@ export class RowTransaction extends RowView {
     const before = this.#target(kind, id, expected);
     const rules = this.#catalog.rulesOf(kind);
     const subject = `${kind} ${id}`;
-    const value = rules.parse(subject, input);
-    const object = written(
-      { kind, id, format: rules.format, value },
-      before,
-      UNCOMMITTED,
-      this.nowMs,
-    );
-    const row = new Row(object, object, rules.entriesOf(subject, value));
-    // The entry names the keys that the object loses. Without indexes, it does not matter what the object was.
-    if (rules.indexNames.length > 0) this.#reads.object(kind, id);
-    for (const index of rules.unique) this.#checkUnique(index, row, before);
-    this.#writes.put(before === undefined ? "create" : "update", row);
+    const refusal = uniqueRefusal(this.#committed, kind, rules);
+    if (refusal !== undefined) {
+      this.#reads.object(UNIQUE, kind);
+      throw refusal;
+    }
+    const source = this.#sourceOf(kind, before, expected);
+    this.#dependOnFailure(kind, id, () => {
+      if (before !== undefined) rules.checkFormat(subject, before.stored.format);
+      const answer = this.#journal.validations.answerTo({ rules, subject, input, source });
+      this.#store(kind, id, answer);
+      this.#journal.calls.push((tx) =>
+        tx.#dependOnFailure(kind, id, () => tx.#store(kind, id, answer)),
+      );
+    });
   }
 
   delete(kind: string, id: string, expected?: Expected): boolean {
     const before = this.#target(kind, id, expected);
     this.#reads.object(kind, id);
     if (before !== undefined) this.#writes.delete(before);
+    this.#journal.calls.push((tx) => tx.delete(kind, id));
     return before !== undefined;
+  }
+
+  /** A refusal to drop newer data follows from the stored object, which may be outdated here. */
+  #dependOnFailure(kind: string, id: string, write: () => void): void {
+    try {
+      write();
+    } catch (error) {
+      if (isStoreError(error) && error.code === "unreadable") this.#reads.object(kind, id);
+      throw error;
+    }
+  }
+
+  #sourceOf(
+    kind: string,
+    before: Row | undefined,
+    expected: Expected | undefined,
+  ): Source | undefined {
+    let row = before ?? this.#reads.lastOf(kind);
+    if (row !== undefined && this.#reads.isPending(row))
+      row = this.#committed.tables.of(kind).get(row.id);
+    if (row === undefined || (row.failure !== undefined && row.shown !== row.stored))
+      return undefined;
+    const wasRead = this.#reads.rows.has(row) || expected?.version !== undefined;
+    return { value: row.shown.value, isReplaced: before !== undefined, wasRead };
+  }
+
+  #store(kind: string, id: string, { take }: Answer): void {
+    const rules = this.#catalog.rulesOf(kind);
+    const before = this.#writes.tables.of(kind).get(id);
+    if (take === undefined) this.#reads.addPending(kind, id);
+    else this.#journal.answered += 1;
+    const value = take?.();
+    const object = written(
+      { kind, id, format: rules.format, value },
+      before,
+      UNCOMMITTED,
+      this.nowMs,
+    );
+    const entries = take === undefined ? NO_ENTRIES : rules.entriesOf(`${kind} ${id}`, value);
+    const row = new Row(object, object, entries);
+    // The entry names the keys that the object loses. Without indexes, it does not matter what the object was.
+    if (rules.indexNames.length > 0) this.#reads.object(kind, id);
+    // Otherwise some keys are unknown. The check follows when the writes are repeated.
+    if (this.#journal.validations.running.length === 0) {
+      for (const index of rules.unique) this.#checkUnique(index, row, before);
+    }
+    this.#writes.put(before === undefined ? "create" : "update", row);
   }
 
   /** Checks the arguments and the condition of a write. Returns the object before it. */

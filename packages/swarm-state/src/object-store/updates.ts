@@ -6,11 +6,11 @@ import { Lines, type RightOfWay } from "./contention.ts";
 import { encodeEntry } from "./formats.ts";
 import type { LogCall } from "./log-call.ts";
 import type { StoreClock } from "./options.ts";
+import type { PendingRows } from "./pending-rows.ts";
+import type { ReleaseCheck } from "./release-check.ts";
+import { type Run, runTransaction, type Write } from "./run.ts";
 import type { ObjectState } from "./state.ts";
 import type { Updated } from "./store.ts";
-import { type RowTransaction, type Run, runTransaction } from "./transaction.ts";
-
-type Write<T> = (tx: RowTransaction) => T;
 
 /** What {@link Updates} needs from the store. */
 export interface UpdatePorts {
@@ -18,6 +18,8 @@ export interface UpdatePorts {
   readonly state: ObjectState;
   readonly clock: StoreClock;
   readonly rightOfWay: RightOfWay;
+  readonly pendingRows: PendingRows;
+  readonly releaseCheck: ReleaseCheck;
 }
 
 /** Runs each transaction on this member's state, and again until its entry meets no conflict. */
@@ -41,24 +43,46 @@ export class Updates {
     this.assertOutside("update");
     if (this.#pending >= TRANSACTIONS_IN_FLIGHT_MAX)
       throw new StoreError("busy", `${this.#pending} transactions are in flight already`);
-    const first = this.#run(write, 1);
-    const { ahead, leave } = this.#lines.join(first.entry);
     this.#pending += 1;
+    let line;
     try {
-      if (ahead.length > 0) await call.waitFor(Promise.all(ahead));
+      if (this.#mustPrepare()) await this.prepare(call);
+      const first = this.#run(write, 1);
+      line = this.#lines.join(first.entry);
+      if (line.ahead.length > 0) await call.waitFor(Promise.all(line.ahead));
       return await this.#commit(write, first, call);
     } finally {
       this.#pending -= 1;
-      leave();
+      line?.leave();
     }
+  }
+
+  /** Waits until the migrated objects are checked. Call it before the user reads them. */
+  async prepare(call: LogCall): Promise<void> {
+    const { pendingRows, releaseCheck } = this.#ports;
+    await pendingRows.wait(call);
+    if (releaseCheck.isDue()) await releaseCheck.run(call);
+    await pendingRows.wait(call);
+  }
+
+  #mustPrepare(): boolean {
+    return this.#ports.pendingRows.ended !== undefined || this.#ports.releaseCheck.isDue();
   }
 
   async #commit<T>(write: Write<T>, first: Run<T>, call: LogCall): Promise<Updated<T>> {
     const { state, rightOfWay } = this.#ports;
     /** Whether this member has applied all that was committed before the call. */
     let isUpToDate = false;
-    for (let run = first; ;) {
-      if (!state.conflicts.isCurrent(run.entry)) run = this.#run(write, run.entry.attempt);
+    for (let run = first, attempt = 1; ;) {
+      if (run.paused !== undefined) await call.waitForSchema(run.paused.answered);
+      if (attempt > run.entry.attempt || !state.conflicts.isCurrent(run.entry)) {
+        if (this.#mustPrepare()) await this.prepare(call);
+        run = this.#run(write, attempt);
+      } else if (run.paused !== undefined) {
+        await this.#ports.pendingRows.wait(call);
+        if (state.conflicts.isCurrent(run.entry)) run = this.#inside(run.paused.resume);
+      }
+      if (run.paused !== undefined) continue;
       const { entry } = run;
       const otherFirst = rightOfWay.giveWay(entry);
       if (otherFirst !== undefined) {
@@ -68,7 +92,7 @@ export class Updates {
         this.#checkApplied(entry.base);
         if (index !== undefined) return settle(run, index);
         isUpToDate = true;
-        run = this.#run(write, entry.attempt + 1);
+        attempt += 1;
       } else {
         if (isUpToDate || entry.reads.length === 0) return settle(run, state.index);
         // The result or the error may follow from an old state, and no entry would show that.
@@ -81,9 +105,13 @@ export class Updates {
   #run<T>(write: Write<T>, attempt: number): Run<T> {
     const { catalog, state, clock } = this.#ports;
     const nowMs = checkedTime(clock.now());
+    return this.#inside(() => runTransaction(write, { catalog, committed: state, attempt, nowMs }));
+  }
+
+  #inside<T>(run: () => Run<T>): Run<T> {
     this.#isWriting = true;
     try {
-      return runTransaction(write, { catalog, committed: state, attempt, nowMs });
+      return run();
     } finally {
       this.#isWriting = false;
     }

@@ -22,6 +22,9 @@ export interface ReadRecorder {
   object(kind: string, id: string): void;
   kind(kind: string): void;
   key(kind: string, index: string, key: string): void;
+  row(row: Row): void;
+  /** A list by an index goes on after this id. */
+  search(kind: string, after: string): void;
 }
 
 /** Implements `ObjectView`. */
@@ -44,13 +47,17 @@ export class RowView {
     const table = this.#table(kind);
     checkText("an id", id);
     this.#recorder?.object(kind, id);
-    return table.get(id)?.shown;
+    return this.#show(table.get(id));
   }
 
   list(kind: string, range: IdRange = {}): Iterable<StoredObject> {
     const table = this.#table(kind);
     this.#recorder?.kind(kind);
-    return inRange(table, () => table.ids(), range);
+    return inRange(
+      (id) => this.#show(table.get(id)),
+      () => table.ids(),
+      range,
+    );
   }
 
   count(kind: string): number {
@@ -61,11 +68,25 @@ export class RowView {
 
   listBy(kind: string, index: string, key: IndexKey, range: IdRange = {}): Iterable<StoredObject> {
     const table = this.#searched(kind, index, key);
-    return inRange(table, () => table.keyed(index, String(key)), range);
+    const ids = (): IdCursor => {
+      const cursor = table.keyed(index, String(key));
+      return {
+        after: (last) => {
+          this.#recorder?.search(kind, last);
+          return cursor.after(last);
+        },
+      };
+    };
+    return inRange((id) => this.#show(table.get(id)), ids, range);
   }
 
   countBy(kind: string, index: string, key: IndexKey): number {
     return this.#searched(kind, index, key).countKeyed(index, String(key));
+  }
+
+  #show(row: Row | undefined): StoredObject | undefined {
+    if (row !== undefined) this.#recorder?.row(row);
+    return row?.shown;
   }
 
   #table(kind: string): TableReader<Row> {
@@ -91,7 +112,7 @@ export class RowView {
 }
 
 function inRange(
-  table: TableReader<Row>,
+  get: (id: string) => StoredObject | undefined,
   ids: () => IdCursor,
   range: IdRange,
 ): Iterable<StoredObject> {
@@ -100,11 +121,7 @@ function inRange(
   checkText("prefix", prefix);
   checkText("after", after);
   const start = (): IdCursor => withPrefix(ids(), prefix);
-  return new InOrder(
-    { get: (id) => table.get(id)?.shown },
-    start,
-    after >= prefix ? after : justBefore(prefix),
-  );
+  return new InOrder({ get }, start, after >= prefix ? after : justBefore(prefix));
 }
 
 function withPrefix(ids: IdCursor, prefix: string): IdCursor {

@@ -83,6 +83,19 @@ test("a member that starts from a snapshot finds the same conflicts", async () =
   expect((await late.read()).get("counter", "n")?.value).toBe(1);
 });
 
+test("an entry and a snapshot without hidden kinds give the state that they always gave", async () => {
+  const entry =
+    'WGOS\x01{"base":0,"layout":1589872000,"attempt":1,"nowMs":7,"reads":[12709,5955],"searched":[16010],"writes":[16010,12709,5955],"changes":[{"kind":"user","id":"änn","format":1,"value":{"email":"a","teams":[]}}]}';
+  const snapshot = Buffer.from(
+    "V0dTTkFQAW4AAAB7ImluZGV4IjoxLCJjaGFuZ2VkQXQiOltbMTYwMTAsMV0sWzEyNzA5LDFdLFs1OTU1LDFdXSwibGF5b3V0IjoxNTg5ODcyMDAwLCJsYXlvdXRTaW5jZSI6MSwiY291bnRzIjp7InVzZXIiOjF9fXMAAAB7ImtpbmQiOiJ1c2VyIiwiaWQiOiLDpG5uIiwidmVyc2lvbiI6MSwiY3JlYXRlZEF0TXMiOjcsInVwZGF0ZWRBdE1zIjo3LCJmb3JtYXQiOjEsInZhbHVlIjp7ImVtYWlsIjoiYSIsInRlYW1zIjpbXX19AAAAAHKkcNg=",
+    "base64",
+  );
+  const [applied, restored] = [localStore({ kinds }), localStore({ kinds })];
+  applied.apply([{ index: 1, data: Buffer.from(entry) }]);
+  await restored.restore(1, Readable.from([snapshot]));
+  expect([await bytesOf(applied), await bytesOf(restored)]).toEqual([snapshot, snapshot]);
+});
+
 test("format 1 of entries and snapshots stays as it is", async () => {
   const clock = { now: () => 7, setTimer: () => () => undefined };
   const store = localStore({ kinds, clock });
@@ -91,11 +104,11 @@ test("format 1 of entries and snapshots stays as it is", async () => {
   expect(
     Buffer.from(apply.mock.lastCall![0][0]!.data).toString().replace("\x01", " 1 "),
   ).toMatchInlineSnapshot(
-    `"WGOS 1 {"base":0,"layout":1589872000,"attempt":1,"nowMs":7,"reads":[12709,5955],"searched":[16010],"writes":[16010,12709,5955],"changes":[{"kind":"user","id":"änn","format":1,"value":{"email":"a","teams":[]}}]}"`,
+    `"WGOS 1 {"base":0,"layout":3024873575,"attempt":1,"nowMs":7,"reads":[12709,5955],"searched":[16010,5472],"writes":[16010,12709,5955,5472],"changes":[{"kind":"user","id":"änn","format":1,"value":{"email":"a","teams":[]}},{"kind":"$unique","id":"user","format":1,"value":[["email",1]]}]}"`,
   );
   const bytes = await bytesOf(store);
   expect(bytes.toString("base64")).toMatchInlineSnapshot(
-    `"V0dTTkFQAW4AAAB7ImluZGV4IjoxLCJjaGFuZ2VkQXQiOltbMTYwMTAsMV0sWzEyNzA5LDFdLFs1OTU1LDFdXSwibGF5b3V0IjoxNTg5ODcyMDAwLCJsYXlvdXRTaW5jZSI6MSwiY291bnRzIjp7InVzZXIiOjF9fXMAAAB7ImtpbmQiOiJ1c2VyIiwiaWQiOiLDpG5uIiwidmVyc2lvbiI6MSwiY3JlYXRlZEF0TXMiOjcsInVwZGF0ZWRBdE1zIjo3LCJmb3JtYXQiOjEsInZhbHVlIjp7ImVtYWlsIjoiYSIsInRlYW1zIjpbXX19AAAAAHKkcNg="`,
+    `"V0dTTkFQAYMAAAB7ImluZGV4IjoxLCJjaGFuZ2VkQXQiOltbMTYwMTAsMV0sWzEyNzA5LDFdLFs1OTU1LDFdLFs1NDcyLDFdXSwibGF5b3V0IjozMDI0ODczNTc1LCJsYXlvdXRTaW5jZSI6MSwiY291bnRzIjp7IiR1bmlxdWUiOjEsInVzZXIiOjF9fWsAAAB7ImtpbmQiOiIkdW5pcXVlIiwiaWQiOiJ1c2VyIiwidmVyc2lvbiI6MSwiY3JlYXRlZEF0TXMiOjcsInVwZGF0ZWRBdE1zIjo3LCJmb3JtYXQiOjEsInZhbHVlIjpbWyJlbWFpbCIsMV1dfXMAAAB7ImtpbmQiOiJ1c2VyIiwiaWQiOiLDpG5uIiwidmVyc2lvbiI6MSwiY3JlYXRlZEF0TXMiOjcsInVwZGF0ZWRBdE1zIjo3LCJmb3JtYXQiOjEsInZhbHVlIjp7ImVtYWlsIjoiYSIsInRlYW1zIjpbXX19AAAAAJFifUA="`,
   );
   const other = localStore({ kinds });
   await other.restore(1, Readable.from([bytes]));

@@ -20,9 +20,14 @@ export function localStore<K extends Kinds>(options: ObjectStoreOptions<K>) {
 /** Members on one log. Each applies entries only when it writes or reads, so its state is usually old. */
 export class LazyLog {
   readonly entries: { index: number; data: Uint8Array }[] = [];
+  /** What the members passed to `onError`. */
+  readonly errors: string[] = [];
 
   member<K extends Kinds>(memberKinds: K) {
-    const store = createObjectStore({ kinds: memberKinds });
+    const store = createObjectStore({
+      kinds: memberKinds,
+      onError: (error) => this.errors.push(String(error)),
+    });
     const catchUp = () => store.apply(this.entries.slice(store.view().index));
     store.connect({
       submit: async (data) => {

@@ -111,3 +111,23 @@ test("a list has exactly the ids with the prefix that come after the given one",
     }),
   );
 });
+
+test.each([2 ** 32 - 2, 10 ** 15])(
+  "versions, conflicts and watches work after index %d",
+  async (start) => {
+    const [store, restored] = [localStore({ kinds }), localStore({ kinds })];
+    await store.restore(start, store.snapshot());
+    const increment = (tx: Tx) => tx.put("counter", "n", (tx.get("counter", "n")?.value ?? 0) + 1);
+    await Promise.all([1, 2, 3].map(() => store.update(increment)));
+    expect((await store.watch({ after: start + 1 }).next()).value).toMatchObject({
+      index: start + 2,
+    });
+    await restored.restore(start + 3, store.snapshot());
+    expect(restored.view().get("counter", "n")).toMatchObject({ version: start + 3, value: 3 });
+    const reset = () => restored.update((tx) => tx.put("counter", "n", 0, { version: start + 3 }));
+    expect(await Promise.allSettled([reset(), reset()])).toMatchObject([
+      { value: { index: start + 4 } },
+      { reason: { code: "out-of-sequence" } },
+    ]);
+  },
+);

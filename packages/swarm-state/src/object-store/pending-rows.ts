@@ -1,0 +1,43 @@
+import { orTimeout } from "../base/promises.ts";
+import type { Catalog } from "./catalog.ts";
+import { MIGRATION_WAIT_MS } from "./limits.ts";
+import type { LogCall } from "./log-call.ts";
+import type { StoreClock } from "./options.ts";
+import type { ObjectState } from "./state.ts";
+
+/** Migrated objects whose asynchronous schema is still running. Readers wait, but the log does not. */
+export class PendingRows {
+  /** Resolves when those so far are readable. Undefined if there are none. */
+  ended: Promise<void> | undefined;
+  readonly #catalog: Catalog;
+  readonly #state: ObjectState;
+  readonly #clock: StoreClock;
+
+  constructor(catalog: Catalog, state: ObjectState, clock: StoreClock) {
+    this.#catalog = catalog;
+    this.#state = state;
+    this.#clock = clock;
+  }
+
+  /** Call it after each change of the state. It calls `publish`, in order, once the rows are ready. */
+  afterwards(publish: () => void): void {
+    if (this.ended === undefined && this.#catalog.pending.length === 0) {
+      publish();
+      return;
+    }
+    const replaced = this.#catalog.pending
+      .splice(0)
+      .map(async ({ row, ready }) => this.#state.replace(row, await ready));
+    const inTime = orTimeout(this.#clock, MIGRATION_WAIT_MS, Promise.all(replaced));
+    const ended = Promise.all([this.ended, inTime]).then(() => {
+      if (this.ended === ended) this.ended = undefined;
+      publish();
+    });
+    this.ended = ended;
+  }
+
+  /** Throws StoreError `unavailable`. */
+  async wait(call: LogCall): Promise<void> {
+    while (this.ended !== undefined) await call.waitForSchema(this.ended);
+  }
+}

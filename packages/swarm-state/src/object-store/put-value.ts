@@ -1,0 +1,29 @@
+import { changedPaths, shallowCopy } from "./fields.ts";
+import type { KindRules } from "./kind-rules.ts";
+import { checkTransforms } from "./repeated-transforms.ts";
+import type { Source } from "./rewrite.ts";
+import type { Steps } from "./steps.ts";
+import { checkDroppedFields, keepUnknownFields } from "./unknown-fields.ts";
+
+/** A call of `put`. */
+export interface PutCall {
+  readonly rules: KindRules;
+  readonly subject: string;
+  readonly input: unknown;
+  readonly source: Source | undefined;
+}
+
+/** The value that a `put` stores. The schema runs once, unless a stored field would suffer. */
+export function* valueOf({ rules, subject, input: given, source }: PutCall): Steps<unknown> {
+  if (source === undefined) return yield* rules.parse(subject, given);
+  // A schema may change its argument. Deeper parts that come from the source are frozen.
+  const input = shallowCopy(given);
+  let output = yield* rules.parse(subject, given);
+  const rewrite = { rules, subject, source, input, output, changed: changedPaths(input, output) };
+  if (rewrite.changed.length > 0) {
+    yield* checkTransforms(rewrite);
+    output = yield* keepUnknownFields(rewrite);
+  }
+  if (source.isReplaced) yield* checkDroppedFields(rewrite, output);
+  return output;
+}

@@ -1,0 +1,49 @@
+// Members publish their unique indexes, so that a release which lacks one can refuse to write.
+import { StoreError } from "../errors.ts";
+import type { KindRules } from "./kind-rules.ts";
+import type { Put } from "./row.ts";
+import type { Rows } from "./view.ts";
+
+/** A hidden kind. An id names a user's kind, and the value is a list of {@link Published}. */
+export const UNIQUE = "$unique";
+
+/** A unique index, and the newest format of a release that had it. */
+type Published = readonly [index: string, format: number];
+
+function publishedOf({ tables }: Rows, kind: string): readonly Published[] {
+  return (tables.of(UNIQUE).get(kind)?.stored.value ?? []) as readonly Published[];
+}
+
+function isRetired([index, format]: Published, rules: KindRules): boolean {
+  return format < rules.format || (rules.retired.includes(index) && !rules.unique.includes(index));
+}
+
+/** The error for a `put`, if this program cannot check a unique index of the kind. */
+export function uniqueRefusal(rows: Rows, kind: string, rules: KindRules): StoreError | undefined {
+  const [index] =
+    publishedOf(rows, kind).find(
+      (each) => !rules.unique.includes(each[0]) && !isRetired(each, rules),
+    ) ?? [];
+  if (index === undefined) return undefined;
+  return new StoreError(
+    "unreadable",
+    `${kind} has the unique index ${index}, which this program does not check. Nothing was written. Write on an updated member; or, if the rule no longer applies, add retired: ["${index}"] to the kind`,
+  );
+}
+
+/** The unique indexes of this program that are not published yet. */
+export function unpublished(rows: Rows, kind: string, rules: KindRules): readonly string[] {
+  return rules.unique.filter(
+    (name) =>
+      !publishedOf(rows, kind).some(([index, format]) => index === name && format >= rules.format),
+  );
+}
+
+/** The change, if any, that publishes this program's indexes and removes the retired ones. */
+export function publishUnique(rows: Rows, kind: string, rules: KindRules): Put[] {
+  const before = publishedOf(rows, kind);
+  const kept = before.filter((each) => !isRetired(each, rules));
+  const added = unpublished(rows, kind, rules).map((index) => [index, rules.format]);
+  if (added.length === 0 && kept.length === before.length) return [];
+  return [{ kind: UNIQUE, id: kind, format: 1, value: [...kept, ...added] }];
+}

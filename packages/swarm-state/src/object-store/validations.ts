@@ -1,0 +1,48 @@
+import { deepCopy, isSame, shallowCopy } from "./fields.ts";
+import { type PutCall, valueOf } from "./put-value.ts";
+import { runSteps } from "./steps.ts";
+
+/** The answer of a schema to a `put`. */
+export interface Answer {
+  /** Returns the value to store, or throws why there is none. Unset while the schema is running. */
+  take?: () => unknown;
+}
+
+/** Keeps the answers of asynchronous schemas, so that a transaction has them when it runs again. */
+export class Validations {
+  /** One for each schema that is still running. They never reject. */
+  readonly running: Promise<unknown>[] = [];
+  #bySubject: Map<string, { readonly call: PutCall; readonly answer: Answer }[]> | undefined;
+
+  answerTo(given: PutCall): Answer {
+    if (!given.rules.isAsync) {
+      const input = shallowCopy(given.input);
+      const value = runSteps(valueOf(given));
+      if (!(value instanceof Promise)) return { take: () => value };
+      // Now `isAsync` is set. Start again, on a copy.
+      value.catch(() => undefined);
+      return this.answerTo({ ...given, input });
+    }
+    const earlier = this.#bySubject?.get(given.subject) ?? [];
+    const known = earlier.find(
+      ({ call }) => isSame(call.input, given.input) && isSame(call.source, given.source),
+    );
+    if (known !== undefined) return known.answer;
+    // Both the caller and the schema may change the input in the meantime.
+    const call = { ...given, input: deepCopy(given.input) };
+    const value = runSteps(valueOf({ ...given, input: deepCopy(given.input) }));
+    if (!(value instanceof Promise)) return { take: () => value };
+    const answer: Answer = {};
+    this.running.push(
+      value.then(
+        (result: unknown) => (answer.take = () => result),
+        (error: unknown) =>
+          (answer.take = () => {
+            throw error;
+          }),
+      ),
+    );
+    (this.#bySubject ??= new Map()).set(given.subject, [...earlier, { call, answer }]);
+    return answer;
+  }
+}
