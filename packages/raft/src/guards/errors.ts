@@ -20,7 +20,7 @@ export function storeMistake(what: string): RaftNodeError {
   return new RaftNodeError("storage", message, { outcome: "unknown" });
 }
 
-/** Ends a snapshot that must not be stored, while the state is intact. The node keeps its log, and continues. */
+/** Ends a snapshot that must not be stored. The node keeps its log, and continues. */
 export class DoubtfulSnapshot extends RaftNodeError {
   constructor(what: string) {
     super("state-machine", `the state machine's snapshot ${what}`);

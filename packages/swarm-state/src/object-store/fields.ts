@@ -79,6 +79,14 @@ function timeOf(value: unknown): number {
     : NaN;
 }
 
+/** Whether `stored`, which is JSON data, has a part that `value` lacks. */
+export function lacksPart(value: unknown, stored: unknown): boolean {
+  if (value === undefined) return true;
+  if (value === stored || !isContainer(stored)) return false;
+  for (const key in stored) if (lacksPart(fieldOf(value, key), stored[key])) return true;
+  return false;
+}
+
 export function isSame(a: unknown, b: unknown): boolean {
   return a === b || changedPaths(a, b).length + changedPaths(b, a).length === 0;
 }
@@ -96,7 +104,7 @@ export function deepCopy(value: unknown, above: readonly unknown[] = []): unknow
   return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, copy(part)]));
 }
 
-/** A copy of `value` whose parts at `paths` come from `other`. Without `other`, they are removed. */
+/** A copy of `value` whose parts at `paths` come from `other`. Without it, they are removed. */
 export function withParts(value: unknown, paths: readonly Path[], other?: unknown): unknown {
   const copy = deepCopy(value);
   for (const path of paths) {

@@ -34,7 +34,7 @@ export class KindRules {
     this.migrationSource = (kind.migrations ?? []).join();
     this.format = 1 + (kind.migrations?.length ?? 0);
     this.indexNames = Object.keys(kind.indexes ?? {}).sort();
-    this.unique = kind.unique ?? [];
+    this.unique = [...new Set(kind.unique)];
   }
 
   /** Returns the output of the schema as a frozen copy, which equals what other members read from the log. */

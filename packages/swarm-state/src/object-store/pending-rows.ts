@@ -5,7 +5,7 @@ import type { LogCall } from "./log-call.ts";
 import type { StoreClock } from "./options.ts";
 import type { ObjectState } from "./state.ts";
 
-/** Migrated objects whose asynchronous schema is still running. Readers wait, but the log does not. */
+/** Migrated objects whose asynchronous schema is still running. Readers wait; the log does not. */
 export class PendingRows {
   /** Resolves when those so far are readable. Undefined if there are none. */
   ended: Promise<void> | undefined;
@@ -19,7 +19,7 @@ export class PendingRows {
     this.#clock = clock;
   }
 
-  /** Call it after each change of the state. It calls `publish`, in order, once the rows are ready. */
+  /** Call it after each change. It calls `publish`, in order, once the rows are ready. */
   afterwards(publish: () => void): void {
     if (this.ended === undefined && this.#catalog.pending.length === 0) {
       publish();

@@ -1,4 +1,4 @@
-import { changedPaths, shallowCopy } from "./fields.ts";
+import { changedPaths, lacksPart, shallowCopy } from "./fields.ts";
 import type { KindRules } from "./kind-rules.ts";
 import { checkTransforms } from "./repeated-transforms.ts";
 import type { Source } from "./rewrite.ts";
@@ -19,11 +19,14 @@ export function* valueOf({ rules, subject, input: given, source }: PutCall): Ste
   // A schema may change its argument. Deeper parts that come from the source are frozen.
   const input = shallowCopy(given);
   let output = yield* rules.parse(subject, given);
-  const rewrite = { rules, subject, source, input, output, changed: changedPaths(input, output) };
-  if (rewrite.changed.length > 0) {
+  const changed = changedPaths(input, output);
+  const rewrite = { rules, subject, source, input, output, changed };
+  if (changed.length > 0) {
     yield* checkTransforms(rewrite);
     output = yield* keepUnknownFields(rewrite);
   }
-  if (source.isReplaced) yield* checkDroppedFields(rewrite, output);
+  // The input shares its unchanged parts with the source, so it is faster to compare.
+  if (source.isReplaced && lacksPart(changed.length === 0 ? input : output, source.value))
+    yield* checkDroppedFields(rewrite, output);
   return output;
 }

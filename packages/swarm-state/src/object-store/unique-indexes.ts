@@ -10,8 +10,23 @@ export const UNIQUE = "$unique";
 /** A unique index, and the newest format of a release that had it. */
 type Published = readonly [index: string, format: number];
 
+const NONE: readonly never[] = [];
+
+/** The last list that had exactly a program's own indexes. It spares most writes all other work. */
+const agreed = new WeakMap<KindRules, readonly Published[]>();
+
+function isAgreed(rows: Rows, kind: string, rules: KindRules): boolean {
+  const published = publishedOf(rows, kind);
+  if (agreed.get(rules) === published) return true;
+  const isEqual =
+    published.length === rules.unique.length &&
+    published.every(([index, format]) => format === rules.format && rules.unique.includes(index));
+  if (isEqual) agreed.set(rules, published);
+  return isEqual;
+}
+
 function publishedOf({ tables }: Rows, kind: string): readonly Published[] {
-  return (tables.of(UNIQUE).get(kind)?.stored.value ?? []) as readonly Published[];
+  return (tables.of(UNIQUE).get(kind)?.stored.value ?? NONE) as readonly Published[];
 }
 
 function isRetired([index, format]: Published, rules: KindRules): boolean {
@@ -20,6 +35,7 @@ function isRetired([index, format]: Published, rules: KindRules): boolean {
 
 /** The error for a `put`, if this program cannot check a unique index of the kind. */
 export function uniqueRefusal(rows: Rows, kind: string, rules: KindRules): StoreError | undefined {
+  if (isAgreed(rows, kind, rules)) return undefined;
   const [index] =
     publishedOf(rows, kind).find(
       (each) => !rules.unique.includes(each[0]) && !isRetired(each, rules),
@@ -33,6 +49,7 @@ export function uniqueRefusal(rows: Rows, kind: string, rules: KindRules): Store
 
 /** The unique indexes of this program that are not published yet. */
 export function unpublished(rows: Rows, kind: string, rules: KindRules): readonly string[] {
+  if (rules.unique.length === 0 || isAgreed(rows, kind, rules)) return NONE;
   return rules.unique.filter(
     (name) =>
       !publishedOf(rows, kind).some(([index, format]) => index === name && format >= rules.format),
@@ -40,7 +57,8 @@ export function unpublished(rows: Rows, kind: string, rules: KindRules): readonl
 }
 
 /** The change, if any, that publishes this program's indexes and removes the retired ones. */
-export function publishUnique(rows: Rows, kind: string, rules: KindRules): Put[] {
+export function publishUnique(rows: Rows, kind: string, rules: KindRules): readonly Put[] {
+  if (isAgreed(rows, kind, rules)) return NONE;
   const before = publishedOf(rows, kind);
   const kept = before.filter((each) => !isRetired(each, rules));
   const added = unpublished(rows, kind, rules).map((index) => [index, rules.format]);
