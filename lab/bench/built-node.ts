@@ -5,9 +5,6 @@ import { installProgram } from "@waggle/local-swarm/testing";
 
 const app = resolve(import.meta.dirname, "../../apps/swarm-node");
 
-/** The Node that runs npm. An installed `swarm-node` would run on it. */
-export const USERS_NODE = process.env["npm_node_execpath"] ?? process.execPath;
-
 /** Builds `swarm-node` as users get it, and returns its file. The sources take ten times longer to start. */
 export function buildNode(): string {
   // `npm test` has built it. Other checks use the app's own folder at the same time.
@@ -19,15 +16,15 @@ export function buildNode(): string {
   return join(app, "bin/swarm-node.cjs");
 }
 
-/** The option `program` of a `HostSwarm`: a copy of the built program, on the Node that runs npm. */
+/** The option `program` of a `HostSwarm`: a copy of the built program. */
 export async function installNode(folder: string): Promise<readonly string[]> {
-  return [USERS_NODE, await installProgram(folder)];
+  return [process.execPath, await installProgram(folder)];
 }
 
-/** Packs the Node that runs npm for `machine add --node-archive`, and resolves to the file. */
-export async function packUsersNode(folder: string): Promise<string> {
+/** Packs the running Node for `machine add --node-archive`, and resolves to the file. */
+export async function packNode(folder: string): Promise<string> {
   const script =
     'name=node-$("$1" --version)-linux-$("$1" -p process.arch); install -D "$1" "$name/bin/node"; tar -c "$name" | gzip -1 >node.tgz';
-  await promisify(execFile)("sh", ["-ec", script, "sh", USERS_NODE], { cwd: folder });
+  await promisify(execFile)("sh", ["-ec", script, "sh", process.execPath], { cwd: folder });
   return join(folder, "node.tgz");
 }

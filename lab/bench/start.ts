@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { temporaryFolder } from "../support/temporary-folder.ts";
-import { buildNode, USERS_NODE } from "./built-node.ts";
+import { buildNode } from "./built-node.ts";
 import { type PartOptions, type Report, row } from "./figures.ts";
 
 /** Time for which the worker rests before its memory is measured. */
@@ -18,7 +18,7 @@ export async function measureStart({ rounds, isQuick, say }: PartOptions): Promi
   const dataOf = (number: number): string => `--data-dir=${join(directory, String(number))}`;
   /** Resolves when the process prints its first line. */
   const start = async (...args: string[]): Promise<ChildProcess> => {
-    const child = spawn(USERS_NODE, args, { stdio: ["pipe", "pipe", "inherit"] });
+    const child = spawn(process.execPath, args, { stdio: ["pipe", "pipe", "inherit"] });
     const end = once(child, "exit");
     opened.defer(async () => {
       child.kill();
@@ -53,7 +53,7 @@ export async function measureStart({ rounds, isQuick, say }: PartOptions): Promi
 }
 
 function run(...args: string[]): string {
-  return execFileSync(USERS_NODE, args, { encoding: "utf8" });
+  return execFileSync(process.execPath, args, { encoding: "utf8" });
 }
 
 async function timesOf(rounds: number, work: (round: number) => unknown): Promise<number[]> {

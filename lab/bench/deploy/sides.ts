@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { createLaptop, type Laptop } from "@waggle/local-swarm/testing";
 import { loadTestImage, startRegistry } from "@waggle/test-hosts";
 import { formDockerSwarm } from "../../support/docker-swarm.ts";
-import { packUsersNode } from "../built-node.ts";
+import { packNode } from "../built-node.ts";
 import { startOn } from "../start-on.ts";
 
 const TIMEOUT_MS = 600_000;
@@ -27,7 +27,7 @@ export interface Side {
 
 export async function openWaggle(opened: AsyncDisposableStack): Promise<Side> {
   const laptop = opened.use(await createLaptop({ servers: 3, engines: true }));
-  const archive = await packUsersNode(laptop.host.directory);
+  const archive = await packNode(laptop.host.directory);
   for (const { name } of laptop.servers)
     await laptop.run(["machine", "add", `deploy@${name}`, "--node-archive", archive]);
   const side = await prepare(laptop, { build: "." }, `http://${laptop.servers[0]!.address}:8080/`);

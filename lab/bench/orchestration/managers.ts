@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { type LocalNode, startSwarm, type TestSwarm, waitUntil } from "@waggle/local-swarm/testing";
 import { buildCommit } from "../../support/build-commit.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
-import { buildNode, USERS_NODE } from "../built-node.ts";
+import { buildNode } from "../built-node.ts";
 
 /** The commit whose managers the present ones are compared with. */
 export const EARLIER_COMMIT = "15d8c81";
@@ -12,14 +12,14 @@ export async function buildEarlier(opened: AsyncDisposableStack): Promise<string
   return buildCommit(EARLIER_COMMIT, await temporaryFolder(opened));
 }
 
-/** Starts three managers of a built program, on the Node that runs npm. They measure the pauses of their event loops. */
+/** Starts three managers of a built program. They measure the pauses of their event loops. */
 export async function startManagers(file: string = buildNode()): Promise<TestSwarm> {
   const watcher = new URL("watch-event-loop.mjs", import.meta.url);
   const launcher = [
     "env",
     `NODE_OPTIONS=--import=${watcher.href} ${process.env["NODE_OPTIONS"] ?? ""}`,
   ];
-  const program = [USERS_NODE, file];
+  const program = [process.execPath, file];
   return startSwarm({ managers: 3, workers: 0, logLevel: "warn", launcher, program });
 }
 

@@ -10,7 +10,6 @@ import {
   createCertificateRequest,
   issueCertificate,
 } from "@waggle/swarm-identity";
-import { USERS_NODE } from "../built-node.ts";
 import { freePort, HOST } from "../relay/nginx.ts";
 import type { PathOptions } from "../relay/paths.ts";
 import { openVisitor } from "./load.ts";
@@ -51,7 +50,7 @@ export async function writeCertificates(directory: string, routes: number): Prom
 /** The relay of the built program. It gets its own copy of Node, so that it shares no page with the benchmark. */
 export async function installRelay(directory: string): Promise<ProxyOptions["command"]> {
   const [node, folder] = [join(directory, "node"), join(directory, "program")];
-  await copyFile(USERS_NODE, node);
+  await copyFile(process.execPath, node);
   await installProgram(folder);
   return [node, join(folder, "bundle/relay.js")];
 }

@@ -2,7 +2,6 @@ import { readlinkSync } from "node:fs";
 import { join } from "node:path";
 import type { Host } from "@waggle/test-hosts";
 import { readProc } from "../../support/processes.ts";
-import { USERS_NODE } from "../built-node.ts";
 
 /** Megabytes by the kind of process. */
 export type Sizes = Record<"node" | "relay" | "helpers" | "all", number>;
@@ -12,7 +11,7 @@ const HELPERS = /^(?:\/\S*\/)?(?:nft|ip|sh|conntrack)\0/;
 
 /** Gives a host its own copy of Node. Its pages then count against the host's memory, and no other host shares them. */
 export async function withOwnNode(host: Host, program: readonly string[]): Promise<string[]> {
-  await host.run(["cp", USERS_NODE, nodeOf(host)]);
+  await host.run(["cp", process.execPath, nodeOf(host)]);
   return [nodeOf(host), ...program.slice(1)];
 }
 

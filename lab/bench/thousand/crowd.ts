@@ -3,7 +3,6 @@ import { once } from "node:events";
 import { join, resolve } from "node:path";
 import { type Client, createClient } from "@waggle/client";
 import type { Host } from "@waggle/test-hosts";
-import { USERS_NODE } from "../built-node.ts";
 
 const FIRST_PORT = 10_000;
 const FIRST_METRICS_PORT = 20_000;
@@ -26,7 +25,7 @@ export interface Crowd {
 export async function startCrowd(host: Host, count: number): Promise<Crowd> {
   const { directory, name, address } = host;
   const [command, ...args] = host.command([
-    ...[USERS_NODE, "--conditions=@waggle/source", resolve(import.meta.dirname, "nodes.ts")],
+    ...[process.execPath, "--conditions=@waggle/source", resolve(import.meta.dirname, "nodes.ts")],
     ...[directory, name, address, FIRST_PORT, FIRST_METRICS_PORT, count].map(String),
   ]);
   const child = spawn(command, args, { stdio: ["pipe", "pipe", "inherit"] });

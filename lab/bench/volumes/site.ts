@@ -10,7 +10,7 @@ import {
 import { loadPostgresImage } from "@waggle/test-hosts";
 import { buildCommit } from "../../support/build-commit.ts";
 import { volumeFolder } from "../../support/stores.ts";
-import { installNode, USERS_NODE } from "../built-node.ts";
+import { installNode } from "../built-node.ts";
 import { watchMemory } from "../watch-memory.ts";
 
 /** The last release that stops the tasks for the whole of a move. */
@@ -40,7 +40,7 @@ export class Site {
       ...{ managers: 3, workers: 4, engines: Object.values(WORKERS), program: installNode },
       nodeOptions: async ({ host }) =>
         host.name === WORKERS.earlier
-          ? { program: [USERS_NODE, await buildCommit(EARLIER_RELEASE, host.directory)] }
+          ? { program: [process.execPath, await buildCommit(EARLIER_RELEASE, host.directory)] }
           : { flags: [`--metrics-addr=${host.address}`] },
     });
     const site = new Site(opened.use(swarm));
