@@ -5,7 +5,7 @@ import { join } from "node:path";
 const userCache = process.env["XDG_CACHE_HOME"] ?? join(homedir(), ".cache");
 const checks = process.env["WAGGLE_CHECKS_DIR"] ?? join(userCache, "waggle-checks");
 
-/** The results of turbo's tasks. */
+/** The results of turbo's tasks. Only runs in a snapshot write here: see run-cache.ts. */
 export const RESULTS_FOLDER: string = join(checks, "results");
 /** The programs from conda-forge. */
 export const CONDA_FOLDER: string = join(checks, "conda", "bin");

@@ -1,9 +1,8 @@
 // Lets turbo run tasks, and reads what became of each.
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { RESULTS_FOLDER } from "./check-folders.ts";
 import { digestOfMachine } from "./machine-digest.ts";
-import { runPnpm } from "./release/commands.ts";
+import { runTurbo } from "./run-turbo.ts";
 
 export interface TaskResult {
   /** With the package, such as `@waggle/raft#test`. */
@@ -38,25 +37,12 @@ export async function runTasks(
   tasks: readonly string[],
 ): Promise<{ hasPassed: boolean; results: TaskResult[] }> {
   Object.assign(process.env, {
-    DO_NOT_TRACK: "1",
     TEST_MACHINE: digestOfMachine(),
     WAGGLE_BUILT_PROGRAM: join(root, "apps/swarm-node/.cache/program/bundle/main.js"),
     pnpm_config_script_shell: join(root, "scripts", "timed-shell.sh"),
   });
   rmSync(SUMMARIES, { recursive: true, force: true });
-  const options = [
-    "--continue=always",
-    "--output-logs=errors-only",
-    "--summarize",
-    `--cache-dir=${RESULTS_FOLDER}`,
-  ];
-  let hasPassed = true;
-  try {
-    // turbo runs the scripts of packages with the pnpm that started it.
-    await runPnpm(root, ["exec", "turbo", "run", ...tasks, ...options]);
-  } catch {
-    hasPassed = false;
-  }
+  const hasPassed = await runTurbo([...tasks, "--continue=always", "--summarize"]);
   return { hasPassed, results: readSummary().flatMap(resultOf) };
 }
 
