@@ -4,9 +4,12 @@ on:
   pull_request:
   # For each commit on main, release.yml calls this workflow and waits for it.
   workflow_call:
+  # Finds flaky tests and new vulnerabilities while nothing changes.
+  schedule:
+    - cron: "17 3 * * 1"
 
 concurrency:
-  group: checks-${{ github.ref }}
+  group: checks-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 permissions:
@@ -38,24 +41,38 @@ jobs:
       options: --privileged --init --cgroupns=host --volume /tmp
     env:
       TEST_NODE: ${{ matrix.node }}
+      # Only pull requests use cached results: one lucky pass must not reach a release.
+      TURBO_FORCE: ${{ github.event_name != 'pull_request' }}
       WAGGLE_CHECKS_DIR: /var/cache/waggle-checks
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: mamba-org/setup-micromamba@v2
-      - uses: actions/cache@v4
+      - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
+      - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
         with:
           path: ${{ env.WAGGLE_CHECKS_DIR }}
           key: checks-${{ matrix.name }}-${{ github.sha }}
           restore-keys: checks-${{ matrix.name }}-
       - run: .ci/run ${{ matrix.stages }}
 
+  audit:
+    if: ${{ github.event_name == 'schedule' }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
+      - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
+        with:
+          node-version: 20
+          package-manager-cache: false
+      - run: .ci/audit
+
   macos:
     runs-on: macos-latest
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
+      - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
         with:
           node-version: 20
           package-manager-cache: false

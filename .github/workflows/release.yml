@@ -28,17 +28,17 @@ jobs:
       pull-requests: write # the pull request with the next versions
       id-token: write # login at npm, and provenance
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
         with:
           # changesets compares with earlier commits.
           fetch-depth: 0
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
         with:
           node-version: 20
           package-manager-cache: false
       # The action needs the installed command `changeset`.
       - run: npx --yes "$(node --print 'require("./package.json").packageManager')" install --frozen-lockfile --ignore-scripts
-      - uses: changesets/action@v2
+      - uses: changesets/action@8488615a623b1b9c987934bb89eae8af6a946ac1 # v2.1.1
         with:
           version-script: node scripts/bootstrap.mjs release-version
           publish-script: node scripts/bootstrap.mjs release-publish

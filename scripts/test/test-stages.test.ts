@@ -48,3 +48,12 @@ test("the lab and the benchmarks never start the Node of npm or of the PATH", ()
   const otherNode = /npm_node_execpath|(spawn|execFile)(Sync|\))?\(\s*"node"/;
   expect(files.filter((file) => otherNode.test(read(file)))).toEqual([]);
 });
+
+test("the workflows pin each action to a commit", () => {
+  const files = findFiles(join(root, ".github/workflows"), /\.yml$/);
+  const actions = files.flatMap(
+    (file) => read(`.github/workflows/${file}`).match(/uses: \w\S+/g) ?? [],
+  );
+  expect(actions).not.toEqual([]);
+  expect(actions.filter((action) => !/@[\da-f]{40}$/.test(action))).toEqual([]);
+});
