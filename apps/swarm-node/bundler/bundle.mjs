@@ -82,7 +82,8 @@ function refuseGlobalGitInstall() {
   if (clone === undefined || isGlobal !== "true") return;
   console.error(
     "npm cannot install a git repository with --global. Nothing was installed. Clone it, and run there:\n\n" +
-      "    npm install --global $(npm pack --silent ./apps/swarm-node)\n",
+      "    npm install --global --prefix ~/.local $(npm pack --silent ./apps/swarm-node)\n" +
+      '    export PATH="$HOME/.local/bin:$PATH"\n',
   );
   process.exit(1);
 }

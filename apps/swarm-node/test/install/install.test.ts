@@ -102,11 +102,13 @@ describe("swarm-node in a project without a checkout", () => {
     await project.remove();
     project = await createPlainProject(dirname(process.execPath));
     const readme = readFileSync(join(repository, "README.md"), "utf8");
-    const command = /^npm install --global .+$/m.exec(readme)![0];
+    const lines = /^npm install --global [^`]+/m.exec(readme)![0];
     await project.run("git", "clone", "--quiet", repository, "clone");
-    const call = `cd clone && ${command} --prefix=${project.directory}/global`;
-    await project.run("npx", "--yes", "--package=npm@12.2.3", `--call=${call}`);
-    expect(await project.run("swarm-node", "--version")).toMatch(/^\d+\.\d+\.\d+\n$/);
+    // Nobody can write to this global folder, not even root. npx passes on the user's settings.
+    const user = `export HOME=${project.directory} npm_config_prefix=/dev/null/system`;
+    const call = `set -e; ${user}; cd clone; ${lines}command -v swarm-node; swarm-node --version`;
+    const printed = await project.run("npx", "--yes", "--package=npm@12.2.3", `--call=${call}`);
+    expect(printed).toMatch(/\/\.local\/bin\/swarm-node\n\d+\.\d+\.\d+\n$/);
   });
 
   test("npm install --global of the repository's URL explains the alternative", async () => {
@@ -119,6 +121,8 @@ describe("swarm-node in a project without a checkout", () => {
       `git+file://${repository}`,
     ).result;
     expect(code).not.toBe(0);
-    expect(stderr).toContain("npm install --global $(npm pack --silent ./apps/swarm-node)");
+    expect(stderr).toContain(
+      "npm install --global --prefix ~/.local $(npm pack --silent ./apps/swarm-node)",
+    );
   });
 });

@@ -64,7 +64,7 @@ async function installService(unit: string, io: CliIo): Promise<void> {
   if (swarmNodeProgram().some((part) => part.includes(`${sep}_npx${sep}`)))
     throw refusal(
       "npx may delete this copy of swarm-node at any time. Nothing was changed. Install swarm-node with `npm install --global`" +
-        " first.",
+        " first. Without root, add `--prefix ~/.local`.",
     );
   const isChanged = await installUnit(target, unit);
   const { folder, options } = target;
