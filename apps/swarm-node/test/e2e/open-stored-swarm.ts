@@ -1,4 +1,5 @@
 import { execFileSync } from "node:child_process";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -36,6 +37,7 @@ export async function openStoredSwarm(
 ): Promise<StoredSwarm> {
   const directory = await mkdtemp(join(tmpdir(), "waggle-stored-"));
   execFileSync("tar", ["-xzf", join(FIXTURES, fixture, "swarm.tgz"), "-C", directory]);
+  for (const name of names) renewKeptLogs(join(directory, name, "kept-logs"));
   const network = createLoopbackNetwork(addresses);
   const options = {
     directory,
@@ -87,4 +89,13 @@ export async function openStoredSwarm(
     },
     close,
   };
+}
+
+/** Nodes delete kept logs after a week, and no test may depend on the date. */
+function renewKeptLogs(folder: string): void {
+  for (const name of existsSync(folder) ? readdirSync(folder) : []) {
+    const file = join(folder, name);
+    const text = readFileSync(file, "latin1").replace(/"keptAtMs":\d+/, `"keptAtMs":${Date.now()}`);
+    writeFileSync(file, text, "latin1");
+  }
 }
