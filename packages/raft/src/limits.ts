@@ -225,3 +225,6 @@ export const MARKS_SAVE_MS = 5_000;
 
 /** Election timeouts without a leader until a member among those of another group stops with `wrong-store`. */
 export const FOREIGN_ELECTIONS = 4;
+
+/** Milliseconds until a peer is dialled again, after a node with the wrong store has answered in its place. */
+export const REFUSED_REDIAL_MS = 500;

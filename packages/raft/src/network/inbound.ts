@@ -228,7 +228,7 @@ export class Inbound {
     }
   }
 
-  // A refused peer keeps its connection, because it would dial again at once.
+  // A refused peer keeps its connection, so that it gets the answer. It then hangs up.
   #admit(caller: MessagePeer, report: PeerReport | undefined): void {
     const { reports } = this.#ports;
     caller.report = report ?? caller.report;

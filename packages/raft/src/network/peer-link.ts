@@ -13,6 +13,7 @@ import {
   OUTBOUND_BYTES_MAX,
   REDIAL_MS_MAX,
   REDIAL_MS_MIN,
+  REFUSED_REDIAL_MS,
 } from "../limits.ts";
 import { decodeVerdict, encodeHello, encodeMessages, type Verdict } from "./frames.ts";
 import { decodeReport, type ReportExchange, wrapReport } from "./report.ts";
@@ -183,7 +184,12 @@ export class PeerLink {
       for await (const frame of connection.frames) {
         const report = decodeReport(frame);
         if (report === undefined) onVerdict(this.peer, decodeVerdict(frame));
-        else reports?.receive(this.peer, report);
+        else if (reports?.receive(this.peer, report) === false) {
+          // Another process has the peer's address. The next dial may find a corrected one.
+          this.#redialAt = this.#now() + REFUSED_REDIAL_MS;
+          connection.destroy();
+          return;
+        }
       }
     } catch {
       // The error is also reported through `closed`.

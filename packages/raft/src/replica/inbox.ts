@@ -91,6 +91,9 @@ export class Inbox {
 
   #admit(message: Message): void {
     if (this.#replica.state !== "running" || this.#isTooMuch(message)) return;
+    // A member becomes a voter only with a log. So one that is asked without a log has lost it.
+    const asksForVote = message.type === "vote" || message.type === "pre-vote";
+    if (asksForVote && this.#replica.core.status().lastIndex === 0) return;
     if (this.#replica.lease?.intercept(message) === true) return;
     this.step(message);
     // Leaders send entries only to members.

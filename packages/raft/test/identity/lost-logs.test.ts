@@ -81,3 +81,17 @@ it("a copy of a member's directory starts a new member, but no existing one", ()
     await added.start();
     expect((await leader.node.replaceMember(other.id, added)).voters).toContain(added.id);
   }));
+
+it("an empty member without bootstrap does not vote, even if no peer remembers it", () =>
+  play(async (site) => {
+    const machines = prepare(site, 3);
+    for (const machine of machines) machine.hasMetadata = false;
+    await site.repair();
+    for (const machine of machines) machine.crash();
+    const [wiped, other] = machines;
+    wiped.replaceDisk();
+    wiped.founders = undefined;
+    for (const machine of [wiped, other]) await machine.start();
+    await site.world.sleep(5_000);
+    expect(site.group.leader).toBeUndefined();
+  }));
