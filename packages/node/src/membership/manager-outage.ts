@@ -15,7 +15,8 @@ export interface Outage {
   readonly reason: string;
 }
 
-const LOST_LOG_CODES = ["log-lost", "corrupt", "wrong-key", "invalid-initial-state"];
+const LOST_LOG_CODES = ["log-lost", "wrong-store", "corrupt", "wrong-key", "invalid-initial-state"];
+const FOUND_BY_PEERS = "the log lacks data that this manager had acknowledged";
 const DISK_CODES = ["failed", "disk-full", "locked", "ENOSPC", "EDQUOT", "EROFS", "EIO"];
 
 /** For a manager that runs, while its writes wait. */
@@ -32,6 +33,8 @@ export function managerProblem(conditions: Pick<Conditions, "all">): string {
 export function outageOf(error: unknown): Outage {
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
     if (LOST_LOG_CODES.includes(codeOf(cause))) {
+      // The advice in Raft's own message is for programmers.
+      if (cause.name === "RaftNodeError") return { kind: "lost-log", reason: FOUND_BY_PEERS };
       return { kind: "lost-log", reason: messageOf(codeOf(error) === "damaged" ? error : cause) };
     }
     if (DISK_CODES.includes(codeOf(cause))) return { kind: "disk", reason: cause.message };

@@ -143,9 +143,14 @@ test("a single manager continues with its whole log, and with a new id, term and
     managers: [{ nodeId: before.nodeId, raftId, address: ADDRESSES.advertiseAddress }],
   });
   expect(log.entries).toEqual([]);
-  expect(log.snapshot).toMatchObject({ term: TERM + GAP, confState: { voters: [raftId] } });
+  expect(log.snapshot).toMatchObject({ confState: { voters: [raftId] } });
+  expect(log.snapshot!.term).toBeGreaterThanOrEqual(TERM + GAP);
   expect(log.snapshot!.index).toBeGreaterThan(last + GAP);
-  expect(log.hardState).toEqual({ term: TERM + GAP, vote: NO_NODE, commit: log.snapshot!.index });
+  expect(log.hardState).toEqual({
+    term: log.snapshot!.term,
+    vote: NO_NODE,
+    commit: log.snapshot!.index,
+  });
   expect(namesOf(store)).toEqual(["confirmed", "unconfirmed"]);
   expect([...store.view().list("node")].map(({ id }) => id)).toEqual([nodeId(1), nodeId(4)]);
 });

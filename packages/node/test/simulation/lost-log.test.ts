@@ -42,6 +42,32 @@ test("with an older copy of its log it does not vote, keeps its task, and rejoin
   for (const host of [1, 2, 3]) await run.call(host, ({ secrets }) => secrets.inspect("confirmed"));
 });
 
+test("with an older copy of its whole directory it elects no manager that is behind", async () => {
+  const run = await startScenario(3, 0);
+  const [formerId, { disk }] = [raftIdOf(run), run.host(2)];
+  await run.settle(run.host(2).stop());
+  await disk.copy(DATA_DIRECTORY, "/copy");
+  await run.start(2);
+  await run.converge();
+  await run.write(1);
+  await run.advance(7_000);
+  run.kill(3);
+  await run.call(1, ({ secrets }) => secrets.create({ Name: "confirmed", Data: "a2V5" }));
+  run.kill(1, 2);
+  await disk.byHand().remove(DATA_DIRECTORY);
+  await disk.copy("/copy", DATA_DIRECTORY);
+
+  await run.start(2, 3);
+  await run.advance(10_000);
+  expect((await run.info(2)).Error).toMatch(LOST);
+  expect((await run.info(2)).Error).not.toContain("replaceMember");
+
+  await run.start(1);
+  await run.converge();
+  expect(raftIdOf(run)).not.toBe(formerId);
+  for (const host of [1, 2, 3]) await run.call(host, ({ secrets }) => secrets.inspect("confirmed"));
+});
+
 test.each([
   ["its log", /^raft/],
   ["its log and its witness", /^(raft|witness)/],
