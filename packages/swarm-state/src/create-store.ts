@@ -1,6 +1,7 @@
 import { decodeEntry, timeOf } from "./codec/entry.ts";
 import { swarmModel, type SwarmPosition } from "./codec/swarm-model.ts";
 import { CommittedState } from "./core/committed.ts";
+import type { StateHash } from "./core/state-hash.ts";
 import { Watchers } from "./core/watch.ts";
 import { changesOf } from "./entry-changes.ts";
 import { StoreError } from "./errors.ts";
@@ -117,6 +118,10 @@ class ReplicatedStore implements FullSwarmStore {
     this.#pipeline.applied(entry, data, effective);
     const { user, action } = entry;
     this.#publish({ index, changes, restored: false, ...(effective && user && { user, action }) });
+  }
+
+  stateHash(): StateHash {
+    return this.#state.hash;
   }
 
   snapshot(): AsyncIterable<Uint8Array> {

@@ -1,4 +1,5 @@
 export type { ObjectMeta, Annotations } from "./objects/meta.ts";
+export type { StateHash } from "./core/state-hash.ts";
 export { isObjectId, type Labels } from "./objects/fields.ts";
 export {
   type GossipKey,

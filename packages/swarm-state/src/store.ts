@@ -1,3 +1,4 @@
+import type { StateHash } from "./core/state-hash.ts";
 import type { SwarmObject, ObjectDraft, ObjectKind, ObjectOf } from "./objects/object.ts";
 import type { Task } from "./objects/task.ts";
 import type { AnnotationSearch } from "./tables/annotation-index.ts";
@@ -145,6 +146,8 @@ export interface SwarmStore {
   fork?(options: { readonly now: () => number }): StateFork;
   /** See {@link FullSwarmStore}. Without it, a new leader does not advance its clock to the time of the state. */
   readonly latestMs?: number;
+  /** See {@link FullSwarmStore}. Without it, managers do not compare their states. */
+  stateHash?(): StateHash;
   /**
    * Accepts writes from now on. Call it when this node is the leader and has applied all entries of earlier terms.
    * `now` replaces the option of the same name.
@@ -177,4 +180,6 @@ export interface FullSwarmStore extends SwarmStore {
   fork(options: { readonly now: () => number }): StateFork;
   /** The latest `updatedAtMs` that was ever applied, or `-Infinity` in a new store. */
   readonly latestMs: number;
+  /** A hash of all committed objects. Managers that have applied the same entries have the same. */
+  stateHash(): StateHash;
 }

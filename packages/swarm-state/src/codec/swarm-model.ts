@@ -18,6 +18,7 @@ export interface SwarmPosition {
 export const swarmModel: Model<SwarmObject, SwarmPosition> = {
   ...swarmIndexing,
   kinds: OBJECT_KINDS,
+  replicatedOf: (object) => object,
   createEncoder() {
     const parts = new Map<object, string>();
     return (object) =>

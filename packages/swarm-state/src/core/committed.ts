@@ -4,6 +4,7 @@ import { CAPTURED_OBJECTS_PER_ENTRY } from "../limits.ts";
 import { Capture } from "./capture.ts";
 import { compareKinds, type CoreChange, type CoreObject, type Model } from "./model.ts";
 import { readSnapshot, snapshotOf } from "./snapshot.ts";
+import { HashSum, type StateHash } from "./state-hash.ts";
 import type { Table } from "./table.ts";
 import { createTables, type PerKind } from "./tables.ts";
 
@@ -17,10 +18,16 @@ export class CommittedState<O extends CoreObject, P extends object> {
   readonly #model: Model<O, P>;
   /** States of snapshots that are not complete yet. */
   readonly #captures = new Set<Capture<O>>();
+  #hashSum: HashSum<O>;
 
   constructor(model: Model<O, P>) {
     this.#model = model;
     this.tables = createTables(model);
+    this.#hashSum = new HashSum(model);
+  }
+
+  get hash(): StateHash {
+    return this.#hashSum.value;
   }
 
   /** Checks what the log passes as the next entry. */
@@ -37,8 +44,13 @@ export class CommittedState<O extends CoreObject, P extends object> {
   commit(index: number, changes: readonly CoreChange<O>[]): void {
     for (const { type, object } of changes) {
       for (const capture of this.#captures) capture.keep(object.kind, object.id);
-      if (type === "delete") this.tables.of(object.kind).remove(object.id);
-      else this.tables.of(object.kind).put(object);
+      if (type === "delete") {
+        this.tables.of(object.kind).remove(object.id);
+        this.#hashSum.remove(object);
+      } else {
+        this.tables.of(object.kind).put(object);
+        this.#hashSum.put(object);
+      }
       this.writtenAtMs = Math.max(this.writtenAtMs, object.updatedAtMs);
     }
     this.#collect();
@@ -62,7 +74,7 @@ export class CommittedState<O extends CoreObject, P extends object> {
     onRestored: (position: P) => void,
   ): Promise<void> {
     const before = { index: this.index, tables: this.tables };
-    const { header, tables, writtenAtMs } = await readSnapshot(chunks, this.#model);
+    const { header, tables, hashSum, writtenAtMs } = await readSnapshot(chunks, this.#model);
     if (header.index > index || !Number.isSafeInteger(index))
       throw new StoreError(
         "damaged",
@@ -74,6 +86,7 @@ export class CommittedState<O extends CoreObject, P extends object> {
         "the state changed during restore(); do not apply entries until it is done",
       );
     this.tables = tables;
+    this.#hashSum = hashSum;
     // Their tables do not change any more.
     this.#captures.clear();
     this.index = index;

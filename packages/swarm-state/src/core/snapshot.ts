@@ -6,6 +6,7 @@ import type { CoreObject, Model } from "./model.ts";
 import type { SnapshotHeader } from "./snapshot-format.ts";
 import { SnapshotReader } from "./snapshot-reader.ts";
 import { encodeSnapshot } from "./snapshot-writer.ts";
+import { HashSum } from "./state-hash.ts";
 import type { Table } from "./table.ts";
 import { createTables, type PerKind } from "./tables.ts";
 
@@ -13,6 +14,7 @@ import { createTables, type PerKind } from "./tables.ts";
 export interface RestoredState<O extends CoreObject, P> {
   readonly header: SnapshotHeader & P;
   readonly tables: PerKind<Table<O>>;
+  readonly hashSum: HashSum<O>;
   /** The latest `updatedAtMs` of its objects. */
   readonly writtenAtMs: number;
 }
@@ -54,9 +56,11 @@ export async function readSnapshot<O extends CoreObject, P>(
   model: Model<O, P>,
 ): Promise<RestoredState<O, P>> {
   const tables = createTables(model);
+  const hashSum = new HashSum(model);
   let writtenAtMs = -Infinity;
   const reader = new SnapshotReader(model, (object) => {
     tables.of(object.kind).put(object);
+    hashSum.put(object);
     writtenAtMs = Math.max(writtenAtMs, object.updatedAtMs);
   });
   for await (const chunk of chunks) {
@@ -67,7 +71,7 @@ export async function readSnapshot<O extends CoreObject, P>(
       );
     decoding(() => reader.push(chunk));
   }
-  return { header: decoding(() => reader.end()), tables, writtenAtMs };
+  return { header: decoding(() => reader.end()), tables, hashSum, writtenAtMs };
 }
 
 function decoding<T>(step: () => T): T {

@@ -1,5 +1,6 @@
 import { isCount } from "../base/values.ts";
 import { checkLimit } from "../core/options.ts";
+import type { StateHash } from "../core/state-hash.ts";
 import { Watchers } from "../core/watch.ts";
 import { StoreError } from "../errors.ts";
 import { checkMethods, checkOptions, checkText, wrongArgument } from "./arguments.ts";
@@ -122,6 +123,10 @@ class RowStore {
 
   apply(entries: readonly { readonly index: number; readonly data: Uint8Array }[]): Verdict[] {
     return entries.map(({ index, data }) => this.#apply(index, data));
+  }
+
+  stateHash(): StateHash {
+    return this.#state.hash;
   }
 
   snapshot(): AsyncIterable<Uint8Array> {

@@ -63,6 +63,7 @@ export function modelOf(catalog: Catalog): Model<Row, SavedConflicts> {
     kinds: [],
     entriesOf: (row) => row.entries,
     entriesToCompare: (before, after) => [before.entries, after.entries],
+    replicatedOf: (row) => row.stored,
     createEncoder: () => (row) => JSON.stringify(row.stored),
     createDecoder: () => (object) => {
       if (!isChange(object) || !("value" in object)) fail("object", "a kind, an id and a value");

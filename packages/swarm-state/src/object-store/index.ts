@@ -2,6 +2,7 @@
  * A replicated store for your own kinds of objects: transactions, indexes, watches, snapshots and migrations.
  * @packageDocumentation
  */
+export type { StateHash } from "../core/state-hash.ts";
 export { isStoreError, StoreError, type StoreErrorCode } from "../errors.ts";
 export { createObjectStore } from "./create.ts";
 export { defineKind } from "./kinds.ts";

@@ -1,3 +1,4 @@
+import type { StateHash } from "../core/state-hash.ts";
 import type { IndexKey, IndexOf, InputOf, Kinds, ObjectOf, StoredObject } from "./kinds.ts";
 
 /** Limits a list to some ids. */
@@ -132,6 +133,8 @@ export interface StoreMachine {
 export interface ObjectStore<K extends Kinds> extends StoreMachine {
   /** Names the log whose state machine this store is. Call it once, before `update` and `read`. */
   connect(log: Log): void;
+  /** A hash of all objects as they were written. `@waggle/raft` compares it between members. */
+  stateHash(): StateHash;
   /** The state of this member, at once. It may be behind that of others. */
   view(): ObjectView<K>;
   /** A linearizable read: the view has all writes that any member confirmed before the call. @throws StoreError `unavailable`. */

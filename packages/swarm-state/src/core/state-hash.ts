@@ -1,0 +1,48 @@
+import { hashPlain } from "./hash-plain.ts";
+import type { CoreObject, Model } from "./model.ts";
+import { PerKind } from "./tables.ts";
+
+/** Rename it if the same log can give another hash than in an earlier release. */
+const SCHEME = "waggle-objects/1";
+
+/** A large map blocks the event loop each time it doubles. Many small ones grow at different times. */
+const SHARDS = 64;
+
+/** A hash of all objects of a store. Only hashes with the same `scheme` can be compared. */
+export interface StateHash {
+  readonly scheme: string;
+  readonly hash: string;
+}
+
+/** The sum of the hashes of all objects. It does not depend on the order of the writes. */
+export class HashSum<O extends CoreObject> {
+  readonly #model: Model<O, unknown>;
+  /** By id, so that a replaced or deleted object is not read again. */
+  readonly #hashes = new PerKind(() => new Array<Map<string, number> | undefined>(SHARDS));
+  #sum = 0;
+
+  constructor(model: Model<O, unknown>) {
+    this.#model = model;
+  }
+
+  get value(): StateHash {
+    return { scheme: SCHEME, hash: (this.#sum >>> 0).toString(16).padStart(8, "0") };
+  }
+
+  put(object: O): void {
+    const hashes = this.#shardOf(object);
+    const hash = hashPlain(this.#model.replicatedOf(object));
+    this.#sum = (this.#sum - (hashes.get(object.id) ?? 0) + hash) | 0;
+    hashes.set(object.id, hash);
+  }
+
+  remove(object: O): void {
+    const hashes = this.#shardOf(object);
+    this.#sum = (this.#sum - (hashes.get(object.id) ?? 0)) | 0;
+    hashes.delete(object.id);
+  }
+
+  #shardOf({ kind, id }: O): Map<string, number> {
+    return (this.#hashes.of(kind)[hashPlain(id) & (SHARDS - 1)] ??= new Map<string, number>());
+  }
+}
