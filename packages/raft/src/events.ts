@@ -1,5 +1,6 @@
 import type { ConfChange, ConfState, LogIndex, NodeId, Role, Term } from "@waggle/raft-core";
 import { notify } from "./guards/observers.ts";
+import type { StateDifference } from "./state-machine.ts";
 
 /** Events of a node. @sealed */
 export type RaftNodeEvent =
@@ -42,6 +43,10 @@ export type RaftNodeEvent =
   | { readonly type: "disk-stalled"; readonly waitingMs: number; readonly pendingBytes: number }
   /** The disk completed the pending writes. */
   | { readonly type: "disk-recovered"; readonly stalledMs: number }
+  /** The state hashes of members differ. Every member reports it, and again if the names change. */
+  | ({ readonly type: "state-differs" } & StateDifference)
+  /** The difference has ended: its members agree again, or were removed. */
+  | { readonly type: "state-agrees" }
   /**
    * This node was removed from the group, at `index` or before: it found this in its own log, or other members reported
    * it. It rejects calls with `not-a-member` and stops by itself once the others know of the removal; `stop` waits for

@@ -67,7 +67,14 @@ export type {
 } from "./recovery.ts";
 export type { Dial, RaftTransport } from "./transport.ts";
 export type { PeerConnection } from "./network/connection.ts";
-export type { AppliedEntry, ResultOf, StateMachine } from "./state-machine.ts";
+export type {
+  AppliedEntry,
+  ResultOf,
+  StateCheckStatus,
+  StateDifference,
+  StateHash,
+  StateMachine,
+} from "./state-machine.ts";
 export type { Applied } from "./replica/proposals.ts";
 export type {
   CallOptions,

@@ -228,3 +228,15 @@ export const FOREIGN_ELECTIONS = 4;
 
 /** Milliseconds until a peer is dialled again, after a node with the wrong store has answered in its place. */
 export const REFUSED_REDIAL_MS = 500;
+
+/** A member keeps one hash of its state for each such interval with entries, and the leader compares them. */
+export const STATE_CHECK_MS = 500;
+
+/** Recent hashes that a member keeps and reports. A member that lags by more is compared when it has caught up. */
+export const STATE_HASHES_MAX = 16;
+
+/** Length of a state hash, and of the name of its scheme. */
+export const STATE_HASH_TEXT_MAX = 128;
+
+/** How long the leader waits for further hashes before it reports a difference without a majority. */
+export const STATE_MAJORITY_WAIT_MS = 3_000;

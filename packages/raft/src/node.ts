@@ -6,6 +6,7 @@ import type { ConfState, NodeId, RaftStatus } from "@waggle/raft-core";
 import type { PeerConnection } from "./network/connection.ts";
 import type { ProposalPlace } from "./errors.ts";
 import type { RaftNodeListener } from "./events.ts";
+import type { StateCheckStatus } from "./state-machine.ts";
 
 /** Options to cancel a call. */
 export interface CallOptions {
@@ -63,6 +64,8 @@ export interface RaftNodeStatus {
   readonly snapshotsSending: number;
   /** Snapshot transfers in progress. */
   readonly snapshotTransfers: readonly SnapshotTransfer[];
+  /** Whether the members have the same state. It needs `stateHash` of the state machine. */
+  readonly stateCheck: StateCheckStatus;
 }
 
 /**

@@ -249,6 +249,7 @@ export class RaftNodeImpl implements RaftNode {
       outboundBytes: links.queuedBytes,
       snapshotsSending: sender.count,
       snapshotTransfers: options.recorder.transfers.inProgress,
+      stateCheck: replica.stateCheck.status,
     };
   }
 

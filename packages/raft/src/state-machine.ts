@@ -1,3 +1,5 @@
+import type { NodeId } from "@waggle/raft-core";
+
 /** A committed proposal. */
 export interface AppliedEntry {
   readonly index: number;
@@ -35,6 +37,38 @@ export interface StateMachine<R = unknown> {
    * `snapshot`. Only used with `snapshots.trialMachine`, which must have the same after its `restore`.
    */
   fingerprint?(): unknown;
+  /**
+   * Returns a hash of the state, which members compare at the same index. Called between two
+   * `apply` calls, a few times a second while entries arrive, so it must be fast. Return undefined
+   * to skip a comparison. If it throws, the error is logged and the node continues.
+   */
+  stateHash?: (() => StateHash | undefined) | undefined;
+}
+
+/** A hash of a state. Both strings have at most 128 characters. */
+export interface StateHash {
+  /** Names the way of hashing, such as `accounts/1`. Only hashes of one scheme are compared. */
+  readonly scheme: string;
+  /** Equal for equal states, whether they came from entries or from a snapshot. */
+  readonly hash: string;
+}
+
+/** Members have different states after the same entries. @sealed */
+export interface StateDifference {
+  /** The index at which it was found. It may have begun earlier. */
+  readonly index: number;
+  /** The members that differ from the majority. Without a majority, all that were compared. */
+  readonly members: readonly NodeId[];
+  /** Whether more than half of the voters have the same hash. If not, any state may be right. */
+  readonly hasMajority: boolean;
+}
+
+/** The result of the leader's comparison of state hashes. @sealed */
+export interface StateCheckStatus {
+  /** The last index at which all members, and at least two, had the same hash. */
+  readonly agreedIndex: number | undefined;
+  /** Undefined if no difference is known. */
+  readonly difference: StateDifference | undefined;
 }
 
 /** The result of one entry in a state machine. */

@@ -17,6 +17,8 @@ interface GuardOptions {
 
 /** A state machine whose mistakes are errors with the code `state-machine`. */
 export class GuardedMachine<R = unknown> implements StateMachine<R> {
+  /** Undefined if the inner machine has none. The caller handles its mistakes. */
+  readonly stateHash: StateMachine["stateHash"];
   readonly #inner: StateMachine<R>;
   readonly #logger: GuardOptions["logger"];
   readonly #warned = new Set<string>();
@@ -33,6 +35,7 @@ export class GuardedMachine<R = unknown> implements StateMachine<R> {
     checkMethods(name, inner, ["apply", "snapshot", "restore"]);
     this.#inner = inner;
     this.#logger = logger;
+    if (typeof inner.stateHash === "function") this.stateHash = () => inner.stateHash?.();
     this.#mayHaveState = mayHaveState;
   }
 

@@ -20,6 +20,8 @@ export interface PeerReport {
   readonly record: GroupRecord;
   /** The committed entry or snapshot from which the sender has its members. */
   readonly membersAt: LogPosition;
+  /** State hashes, or the result of their comparison. `readStateReport` validates it. */
+  readonly stateCheck?: unknown;
 }
 
 /** The node's side of the exchange of reports. */

@@ -6,6 +6,7 @@ import { RaftNodeError } from "../errors.ts";
 import { withSnapshot } from "../guards/store.ts";
 import { Watchdog } from "../guards/watchdog.ts";
 import { APPLY_BATCH_BYTES, APPLY_BATCH_ENTRIES_MAX, APPLY_TURN_MS } from "../limits.ts";
+import { StateHashes } from "./state-hashes.ts";
 
 /** Index of the snapshot from which every group starts. It is the empty state and is never restored. */
 export const EMPTY_STATE_INDEX = 1;
@@ -46,6 +47,7 @@ type Job =
 
 /** Feeds the state machine independently of the main loop, so that a slow one does not delay heartbeats. */
 export class Applier {
+  readonly hashes: StateHashes;
   readonly #ports: ApplierPorts;
   readonly #watchdog: Watchdog;
   #jobs: Job[] = [];
@@ -59,6 +61,7 @@ export class Applier {
   constructor(ports: ApplierPorts, applied: LogIndex) {
     this.#ports = ports;
     this.#applied = applied;
+    this.hashes = new StateHashes({ ...ports, logger: ports.options.logger });
     this.#watchdog = new Watchdog(ports.options, {
       timeoutMs: ports.options.applyTimeoutMs,
       onTimeout: (message) =>
@@ -69,6 +72,11 @@ export class Applier {
   /** Index of the last applied entry. */
   get applied(): LogIndex {
     return this.#applied;
+  }
+
+  /** Whether the state machine has exactly the entries up to `applied`. */
+  get isIdle(): boolean {
+    return this.#running === undefined;
   }
 
   get queuedBytes(): number {
@@ -137,8 +145,14 @@ export class Applier {
     const entries = job.entries.filter(({ index }) => index > this.#applied);
     const own = entries.filter(({ kind, data }) => kind === "normal" && data.byteLength > 0);
     const outcomes: unknown[] = [];
-    for (const batch of batchesOf(own)) outcomes.push(...(await this.#feed(batch)));
     const last = entries.at(-1);
+    for (let done: number = this.#applied; last !== undefined && done < last.index;) {
+      const checkpoint = this.hashes.checkpointAfter(done);
+      const part = own.filter(({ index }) => index > done && index <= checkpoint);
+      for (const batch of batchesOf(part)) outcomes.push(...(await this.#feed(batch)));
+      if (checkpoint <= last.index) this.hashes.take(checkpoint);
+      done = checkpoint;
+    }
     this.#queuedBytes = Math.max(0, this.#queuedBytes - bytesOf(job.entries));
     this.#queuedEntries = Math.max(0, this.#queuedEntries - job.entries.length);
     if (last === undefined) return;

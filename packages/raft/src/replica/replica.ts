@@ -33,6 +33,7 @@ import { wasStopped } from "./refusals.ts";
 import { Reports } from "./reports.ts";
 import { Snapshotter } from "./snapshotter.ts";
 import type { ReplicaState } from "./state.ts";
+import { StateCheck } from "./state-check.ts";
 import { StorageWriter } from "./storage-writer.ts";
 import { Submissions } from "./submissions.ts";
 
@@ -74,6 +75,7 @@ export class Replica {
   readonly reports: Reports = new Reports(this);
   readonly commits: Commits;
   readonly snapshotter: Snapshotter;
+  readonly stateCheck: StateCheck = new StateCheck(this);
   readonly #received: ReceivedSnapshots;
   readonly #proposalDelay = new BatchDelay(this);
   readonly #readDelay = new BatchDelay(this);
@@ -361,6 +363,7 @@ export class Replica {
         this.leadership.campaignAlone(this.confState);
         this.reads.tick(clock.now());
         this.submissions.tick(clock.now());
+        this.stateCheck.tick(clock.now());
         this.#armTick();
       });
     });

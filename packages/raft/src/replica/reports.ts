@@ -10,6 +10,7 @@ import type { LogPosition } from "../recovery.ts";
 import { EMPTY_STATE_INDEX } from "./applier.ts";
 import type { Leadership } from "./leadership.ts";
 import type { ReplicaState } from "./state.ts";
+import type { StateCheck } from "./state-check.ts";
 
 /** What {@link Reports} needs from the node. */
 export interface ReportsPorts {
@@ -20,6 +21,7 @@ export interface ReportsPorts {
   readonly identity: Identity;
   readonly leadership: Leadership;
   readonly links: PeerLinks;
+  readonly stateCheck: StateCheck;
   readonly commits: { readonly membersAt: LogPosition };
 }
 
@@ -65,14 +67,16 @@ export class Reports implements ReportExchange {
   }
 
   receive(peer: NodeId, report: PeerReport | undefined): boolean {
-    const { identity, state } = this.#replica;
+    const { identity, state, stateCheck } = this.#replica;
     if (report === undefined) {
       this.#reporting.delete(peer);
+      stateCheck.receive(peer, undefined);
       return true;
     }
     if (this.#reporting.size >= INBOUND_CONNECTIONS_MAX) this.#reporting.clear();
     this.#reporting.add(peer);
     if (state !== "running" || !identity.receive(peer, report)) return false;
+    stateCheck.receive(peer, report.stateCheck);
     if (report.membersAt.index > this.#membersAt.index && identity.trusts(peer, report)) {
       this.#membersAt = report.membersAt;
     }
@@ -105,7 +109,7 @@ export class Reports implements ReportExchange {
   }
 
   #build(): void {
-    const { core, identity, commits, options } = this.#replica;
+    const { core, identity, commits, options, stateCheck } = this.#replica;
     const status = core.status();
     const report: PeerReport = {
       term: status.term,
@@ -113,6 +117,7 @@ export class Reports implements ReportExchange {
       isPersistent: identity.isPersistent,
       record: identity.refresh(),
       membersAt: commits.membersAt,
+      stateCheck: stateCheck.report(),
     };
     const bytes = encodeJson(report);
     if (Buffer.compare(bytes, this.#current) !== 0) this.#current = bytes;

@@ -16,6 +16,14 @@ const GAUGES: Readonly<Record<string, readonly [help: string, read: Read]>> = {
   ],
   raft_commit_index: ["Index of the last committed entry", (node) => node.core.commit],
   raft_applied_index: ["Index of the last applied entry", (node) => node.applied],
+  raft_state_differing_members: [
+    "Members whose state hash differs",
+    (node) => node.stateCheck.difference?.members.length ?? 0,
+  ],
+  raft_state_agreed_index: [
+    "Last index at which all members had the same state hash",
+    (node) => node.stateCheck.agreedIndex ?? 0,
+  ],
   raft_pending_proposals: ["Proposals without a result", (node) => node.pendingProposals],
   raft_pending_proposal_bytes: [
     "Bytes of proposals without a result",

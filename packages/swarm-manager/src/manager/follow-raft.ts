@@ -52,5 +52,7 @@ function react(options: FollowRaftOptions, event: RaftPortEvent): void {
     case "member-catching-up":
     case "disk-stalled":
     case "disk-recovered":
+    case "state-differs":
+    case "state-agrees":
   }
 }

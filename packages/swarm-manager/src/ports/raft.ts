@@ -35,6 +35,17 @@ export interface RaftPortStatus {
     /** Empty on followers. */
     readonly peers: readonly { readonly id: number; readonly recentlyActive: boolean }[];
   };
+  /** The result of the comparison of state hashes. Without it, `explain` shows none. */
+  readonly stateCheck?: {
+    readonly agreedIndex: number | undefined;
+    readonly difference:
+      | {
+          readonly index: number;
+          readonly members: readonly number[];
+          readonly hasMajority: boolean;
+        }
+      | undefined;
+  };
 }
 
 /** Events of the Raft group. A manager uses the first five types and ignores the others. */
@@ -49,7 +60,8 @@ export type RaftPortEvent =
   | { readonly type: "removed" }
   /** The log or the state machine failed, and this node has stopped. */
   | { readonly type: "failed"; readonly error: unknown }
-  | { readonly type: "restored" | "member-catching-up" | "disk-stalled" | "disk-recovered" };
+  | { readonly type: "restored" | "member-catching-up" | "disk-stalled" | "disk-recovered" }
+  | { readonly type: "state-differs" | "state-agrees" };
 
 interface MembersChange {
   readonly changes: readonly { readonly type: string; readonly node: number }[];

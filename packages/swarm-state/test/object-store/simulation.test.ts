@@ -61,6 +61,8 @@ test.each([0, 1, 2, 3].map((n) => firstSeed + n))(
   "transactions are serializable under power cuts and partitions, seed %i",
   async (seed) => {
     const cluster = await startGroup(seed);
+    const events = new Set<string>();
+    cluster.subscribe((_id, { type }) => events.add(type));
     const anyMember = () => cluster.random.pick(cluster.members);
     const confirmed = new Set<string>();
     const refused = new Set<string>();
@@ -120,6 +122,10 @@ test.each([0, 1, 2, 3].map((n) => firstSeed + n))(
     expect(users.filter(({ id }) => confirmed.has(id))).toHaveLength(confirmed.size);
     expect(users.filter(({ id }) => refused.has(id))).toEqual([]);
     expect(confirmed.size).toBeGreaterThan(50);
+    await cluster.advance(3_000);
+    const { applied, stateCheck } = anyMember().node.status();
+    expect(stateCheck.agreedIndex).toBe(applied);
+    expect(events).not.toContain("state-differs");
     cluster.check();
     await cluster[Symbol.asyncDispose]();
   },

@@ -39,12 +39,19 @@ export function logRaftEvents(raft: RaftNode, logger: Logger): void {
       case "failed":
         logger.error("raft failed", { error: messageOf(event.error) });
         return;
+      case "state-differs":
+        // The Raft node has logged the details, but knows no host names and commands.
+        logger.error(
+          "the managers' states differ; `swarm-node explain node self` names the manager, and says how to repair it",
+        );
+        return;
       case "leading":
       case "members":
       case "removed":
       case "disk-stalled":
       case "disk-recovered":
-      // The Raft node itself logs the last three.
+      case "state-agrees":
+      // The Raft node itself logs the last four.
     }
   });
 }

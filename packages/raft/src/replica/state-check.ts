@@ -1,0 +1,125 @@
+import type { ConfState, NodeId } from "@waggle/raft-core";
+import type { EventHub } from "../events.ts";
+import { INBOUND_CONNECTIONS_MAX, STATE_CHECK_MS, STATE_MAJORITY_WAIT_MS } from "../limits.ts";
+import type { ResolvedOptions } from "../options.ts";
+import type { StateCheckStatus, StateDifference } from "../state-machine.ts";
+import type { Applier } from "./applier.ts";
+import { compareStates, isSameDifference } from "./compare-states.ts";
+import { membersOf } from "./members.ts";
+import { readStateReport, type StateReport } from "./state-report.ts";
+
+/** What the check needs from the node. */
+export interface StateCheckPorts {
+  readonly options: Pick<ResolvedOptions, "logger">;
+  readonly core: { readonly id: NodeId };
+  readonly leadership: { readonly leader: NodeId | undefined };
+  readonly applier: Pick<Applier, "applied" | "isIdle" | "hashes">;
+  readonly confState: ConfState;
+  readonly events: Pick<EventHub, "emit">;
+}
+
+/**
+ * Finds members whose state differs. Followers report their hashes, the leader compares them and
+ * reports the result, and each member raises the alarm.
+ */
+export class StateCheck {
+  readonly #ports: StateCheckPorts;
+  /** The last report of each peer. It may arrive before the roles are known, and is not repeated. */
+  readonly #reports = new Map<NodeId, StateReport>();
+  #status: StateCheckStatus = { agreedIndex: undefined, difference: undefined };
+  #hasNews = false;
+  #dueMs = -Infinity;
+  #undecidedSinceMs: number | undefined;
+
+  constructor(ports: StateCheckPorts) {
+    this.#ports = ports;
+  }
+
+  get status(): StateCheckStatus {
+    return this.#status;
+  }
+
+  get #isLeader(): boolean {
+    return this.#ports.leadership.leader === this.#ports.core.id;
+  }
+
+  tick(nowMs: number): void {
+    if (nowMs < this.#dueMs) return;
+    this.#dueMs = nowMs + STATE_CHECK_MS;
+    const { applier } = this.#ports;
+    const { recent } = applier.hashes;
+    applier.hashes.endInterval(applier);
+    if (!this.#isLeader) {
+      this.#follow();
+      return;
+    }
+    this.#hasNews ||= applier.hashes.recent !== recent;
+    // A difference also depends on the time and on the members.
+    const isOpen = this.#undecidedSinceMs !== undefined || this.#status.difference !== undefined;
+    if (this.#hasNews || isOpen) this.#compare(nowMs);
+  }
+
+  report(): StateReport | undefined {
+    if (this.#isLeader) return { result: this.#status };
+    const { recent } = this.#ports.applier.hashes;
+    return recent.length === 0 ? undefined : { hashes: recent };
+  }
+
+  receive(peer: NodeId, json: unknown): void {
+    if (this.#reports.size >= INBOUND_CONNECTIONS_MAX) {
+      const members = membersOf(this.#ports.confState);
+      for (const id of this.#reports.keys()) if (!members.has(id)) this.#reports.delete(id);
+    }
+    this.#reports.set(peer, readStateReport(json));
+    this.#hasNews = true;
+  }
+
+  #follow(): void {
+    const { leadership, confState } = this.#ports;
+    this.#undecidedSinceMs = undefined;
+    if (leadership.leader === undefined) return;
+    const result = this.#reports.get(leadership.leader)?.result;
+    // A leader of an earlier release has no result. Then only a removal ends the alarm.
+    this.#publish(result ?? compareStates(this.#status, new Map(), confState));
+  }
+
+  #compare(nowMs: number): void {
+    const { applier, confState, core } = this.#ports;
+    this.#hasNews = false;
+    const recent = new Map(Array.from(this.#reports, ([id, { hashes = [] }]) => [id, hashes]));
+    recent.set(core.id, applier.hashes.recent);
+    const result = compareStates(this.#status, recent, confState);
+    if (result.difference?.hasMajority === false && this.#status.difference === undefined) {
+      // The hashes that decide may be on their way.
+      this.#undecidedSinceMs ??= nowMs;
+      if (nowMs - this.#undecidedSinceMs < STATE_MAJORITY_WAIT_MS) return;
+    }
+    this.#undecidedSinceMs = undefined;
+    this.#publish(result);
+  }
+
+  #publish(result: StateCheckStatus): void {
+    const { options, events } = this.#ports;
+    const { difference } = result;
+    const isKnown = isSameDifference(this.#status.difference, difference);
+    // Users get these objects.
+    for (const part of [result, difference, difference?.members]) Object.freeze(part);
+    this.#status = result;
+    if (isKnown) return;
+    if (difference === undefined) {
+      options.logger.info("the states of the members no longer differ");
+      events.emit({ type: "state-agrees" });
+    } else {
+      options.logger.error(alarmOf(difference), { ...difference });
+      events.emit({ type: "state-differs", ...difference });
+    }
+  }
+}
+
+function alarmOf({ index, members, hasMajority }: StateDifference): string {
+  const names = members.map((id) => `member ${id}`).join(" and ");
+  const advice = "with a member that has a new id and an empty directory";
+  return hasMajority
+    ? `the state of ${names} differs from the majority's at index ${index}. Stop ${names}, and replace ${members.length === 1 ? "it" : "each"} ${advice}`
+    : `the states of ${names} differ at index ${index}, and no majority shows which is right. Start any member that is down. If that does not decide it, compare their data, check that apply is deterministic, and replace each wrong one ${advice}`;
+}
