@@ -26,6 +26,11 @@ export function findDifference(swarm: SimulatedSwarm): string | undefined {
   );
 }
 
+/** The first line in which a manager has logged a difference of state hashes. */
+export function findStateAlarm({ trace }: SimulatedSwarm): string | undefined {
+  return trace.find((line) => line.includes("the managers' states differ"));
+}
+
 /** Each replica of the current run must have completed once. */
 function findJobDifference(
   view: View,

@@ -1,7 +1,7 @@
 import { createRandom, type Random, type SeedOutcome } from "@waggle/simkit";
 import { Administrator } from "./administrator.ts";
 import { ALERT_URLS, AlertReceiver, checkLastingProblem } from "./alert-receiver.ts";
-import { findDifference, findSurplusSecret } from "./convergence.ts";
+import { findDifference, findStateAlarm, findSurplusSecret } from "./convergence.ts";
 import { DataLedger } from "./data-ledger.ts";
 import { loseManagers } from "./disaster.ts";
 import { checkFillingDisk } from "./filling-disk.ts";
@@ -389,6 +389,7 @@ export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
     if (!(error instanceof Error)) throw error;
     violation = error instanceof Violation ? error.message : (error.stack ?? error.message);
   }
+  violation = findStateAlarm(swarm) ?? violation;
   const facts = { digest: swarm.digest(), coverage: run.coverage, trace: swarm.trace };
   if (violation !== undefined) return { ok: false, violation, facts };
   return { ok: true, events: checker.index, facts };

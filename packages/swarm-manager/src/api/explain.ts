@@ -12,7 +12,7 @@ import type { NamedObject } from "../rules/words.ts";
 export interface ExplainReads {
   /**
    * Why a service, task or node is in its state. The answer follows from the state, so it survives a change of leader.
-   * Only findings with the cause `work-failing` come from the memory of the present leader.
+   * Only findings with the causes `work-failing` and `state-differs` come from the memory of the present leader.
    */
   explain(object: Pick<NamedObject, "kind" | "id">): Promise<Explanation>;
   /** Which tasks a change would start and stop, and which would not fit. Fails as the real request would. Changes nothing. */

@@ -30,6 +30,15 @@ export interface ManagerView {
   readonly learner: boolean;
   readonly reachability: "unknown" | "unreachable" | "reachable";
   readonly address: string;
+  /** The last index of the log at which all managers had the same state hash. */
+  readonly agreedIndex?: number | undefined;
+  /**
+   * Present on all managers while their states differ. `nodeIds` has those that differ from the
+   * majority or, without one, all that were compared.
+   */
+  readonly stateDifference?:
+    | { readonly index: number; readonly nodeIds: readonly string[]; readonly hasMajority: boolean }
+    | undefined;
 }
 
 /** A service with the number of its tasks. */

@@ -27,6 +27,7 @@ import { FINDINGS_MAX } from "./limits.ts";
 import { downText, heldFinding, votesOn } from "./outage.ts";
 import { createTrial } from "./placement.ts";
 import { standbysOfNode } from "./standby.ts";
+import { agreementOf, stateFindings } from "./state-check.ts";
 import { volumesOfNode } from "./volumes.ts";
 
 /** What this manager knows of a node besides the state. */
@@ -64,6 +65,7 @@ export async function explainNode(
   const findings = [...clustersOfNode(view, node.id), ...findingsOfNode(context, node, facts)];
   // Backups concern the whole swarm, for which its managers stand.
   if (node.manager !== undefined) findings.push(...backupFindings(context));
+  findings.push(...stateFindings(view, facts.manager));
   const { availability } = node.spec;
   const advice = [`Make it active: \`docker node update --availability active ${name}\`.`];
   if (availability === "drain")
@@ -75,7 +77,7 @@ export async function explainNode(
   else if (node.status.state === "ready") findings.push(...(await turnedAway(context, node)));
   return {
     ...namedNode(view, node.id),
-    summary: summaryOf(view, node),
+    summary: [summaryOf(view, node), ...agreementOf(facts.manager)].join(" "),
     findings: ranked(findings),
   };
 }

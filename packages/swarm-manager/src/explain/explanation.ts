@@ -57,6 +57,7 @@ export type FindingCause =
   | "standby"
   | "backup"
   | "work-failing"
+  | "state-differs"
   | "manager-unreachable";
 
 /** One reason for the state of an object. Its texts are for people, and can contain names and errors of users. */

@@ -9,10 +9,19 @@ export function viewManagers(
   raft: Pick<RaftPort, "status">,
   gossip: Pick<GossipPort, "stateOf">,
 ): ReadonlyMap<string, ManagerView> {
-  const { id, leader, core } = raft.status();
+  const { id, leader, core, stateCheck } = raft.status();
   const learners = new Set(core.confState.learners);
   const views = new Map<string, ManagerView>();
-  for (const node of store.view().listBy("node", "role", "member")) {
+  const nodes = [...store.view().listBy("node", "role", "member")];
+  const { agreedIndex, difference } = stateCheck ?? {};
+  const stateDifference = difference && {
+    index: difference.index,
+    hasMajority: difference.hasMajority,
+    nodeIds: difference.members.flatMap(
+      (member) => nodes.find(({ manager }) => manager?.raftId === member)?.id ?? [],
+    ),
+  };
+  for (const node of nodes) {
     if (node.manager === undefined) continue;
     const { raftId, address } = node.manager;
     // A node can be alive without its manager.
@@ -23,6 +32,8 @@ export function viewManagers(
       learner: learners.has(raftId),
       reachability: reachable ? "reachable" : "unreachable",
       address,
+      ...(agreedIndex !== undefined && { agreedIndex }),
+      ...(stateDifference && stateDifference.nodeIds.length > 0 && { stateDifference }),
     });
   }
   return views;

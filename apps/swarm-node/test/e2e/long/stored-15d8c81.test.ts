@@ -53,6 +53,12 @@ async function expectObjects({ client }: LocalNode): Promise<void> {
   }
 }
 
+test("the managers of 15d8c81 have the same state hash", async () => {
+  await expect
+    .poll(async () => (await swarm.nodes[0]!.client.nodes.explain("n1")).Summary)
+    .toContain("All managers had the same state");
+});
+
 test("a swarm of 15d8c81 has all its objects, serves its route and user, and rolls back", async () => {
   const manager = swarm.nodes[0]!;
   const { client } = manager;

@@ -25,6 +25,12 @@ async function expectObjects({ client }: LocalNode): Promise<void> {
       await expect.poll(() => client[kind].inspect(name)).toMatchObject(value);
 }
 
+test("the managers of 63c8fc0 have the same state hash", async () => {
+  await expect
+    .poll(async () => (await swarm.nodes[0]!.client.nodes.explain("n1")).Summary)
+    .toContain("All managers had the same state");
+});
+
 test("a swarm of 63c8fc0 has all its objects, and runs its services but not its completed job", async () => {
   const manager = swarm.nodes[0]!;
   const { client } = manager;

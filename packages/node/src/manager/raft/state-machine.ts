@@ -38,6 +38,7 @@ export function createStoreStateMachine(
     },
     snapshot: () => store.snapshot(),
     restore: (index, chunks) => store.restore(index, chunks),
+    stateHash: () => store.stateHash?.(),
     releasedBytes: () => releasedBytes,
   };
 }

@@ -10,6 +10,7 @@ import { findingsOfService } from "../../explain/explain-service.ts";
 import type { Finding, FindingCause } from "../../explain/explanation.ts";
 import { failingWorkFinding } from "../../explain/failing-work.ts";
 import { withFork } from "../../explain/fork.ts";
+import { stateFindings } from "../../explain/state-check.ts";
 import type { FailingWork, LeaderContext } from "../../loop/reconcilers.ts";
 import { isLive } from "../../planner/task-facts.ts";
 import { namedNode } from "../../rules/words.ts";
@@ -106,7 +107,12 @@ export class Problems {
         await pause();
       }
       const work = this.#facts.failingWork().flatMap((each) => ofWork(context.view, each));
-      return [...this.#found.values(), work, ofBackups(context)].flat();
+      return [
+        ...this.#found.values(),
+        work,
+        ofBackups(context),
+        ofStates(context, managers),
+      ].flat();
     });
   }
 
@@ -207,6 +213,14 @@ function ofWork(view: View, work: FailingWork): Problem[] {
 function ofBackups(context: ExplainContext): Problem[] {
   const late = backupFindings(context).filter(isProblem);
   return late.map((finding) => ({ key: "swarm/backup/late", subject: "the swarm", finding }));
+}
+
+function ofStates({ view }: ExplainContext, managers: ReadonlyMap<string, ManagerView>): Problem[] {
+  const [anyManager] = managers.values();
+  return stateFindings(view, anyManager).map((finding) => {
+    const causeCodes = finding.related.map(({ id }) => id);
+    return { key: "swarm/state/differs", subject: "the swarm", finding, causeCodes };
+  });
 }
 
 function isProblem({ severity }: Finding): boolean {
