@@ -72,7 +72,9 @@ export class Machine {
       });
       node.subscribe((event) => {
         log(JSON.stringify(event));
-        if (event.type === "failed" && life === this.#life) this.failure = event.error;
+        if (life !== this.#life) return;
+        if (event.type === "failed") this.failure = event.error;
+        if (event.type === "state-differs") this.failure = new Error("the state hashes differ");
       });
       this.process = { node, serve: application.connect(node) };
       log("started");
