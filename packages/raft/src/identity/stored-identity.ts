@@ -58,7 +58,8 @@ export async function loadIdentity(
   // The own mark follows from the log, which `raft-log truncate` may have shortened on purpose.
   const { [id]: mark, ...marks } = record.marks;
   // A new member may start from a copy of another member's store: it has nothing to forget.
-  const isNew = mark === undefined && !snapshot.confState.voters.includes(id);
+  const isNew =
+    mark === undefined && !(id in record.removed) && !snapshot.confState.voters.includes(id);
   if (owner === undefined || owner === id || isNew) return { owner, record: { ...record, marks } };
   throw new RaftNodeError(
     "wrong-store",

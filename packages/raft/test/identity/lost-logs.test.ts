@@ -69,10 +69,16 @@ it("a wiped sole founder stops for good when a member of its group reaches it", 
     expect(founder.failure).toMatchObject(LOST);
   }));
 
-it("a copy of a member's directory starts a new member, but no existing one", () =>
+it("a copy of a member's directory starts a new member, but no existing or removed one", () =>
   play(async (site) => {
     const [leader, source, other] = await found(site, 3);
+    const gone = site.addMachine();
+    await leader.node.addLearner(gone.id);
+    await source.node.removeMember(gone.id);
+    await site.world.sleep(100);
     const disk = source.copyDisk();
+    gone.replaceDisk(disk);
+    expect(await startToFail(site, gone)).toMatchObject({ code: "wrong-store" });
     other.replaceDisk(disk);
     expect(await startToFail(site, other)).toMatchObject({ code: "wrong-store" });
     await source.start();
