@@ -21,7 +21,10 @@ it("releases reads that timed out while the state machine hangs", async () => {
     reads.tick(nowMs);
     await expect(call).rejects.toMatchObject({ code: "timeout" });
   }
-  await new Promise((resolve) => setImmediate(resolve));
-  collectGarbage();
-  expect(signals.filter((signal) => signal.deref() !== undefined).length).toBeLessThanOrEqual(1);
+  const countLive = () => {
+    collectGarbage();
+    return signals.filter((signal) => signal.deref() !== undefined).length;
+  };
+  // One collection need not free all garbage, but none frees a leak.
+  await expect.poll(countLive).toBeLessThanOrEqual(1);
 });
