@@ -17,7 +17,9 @@ export async function play(script: (site: Site) => Promise<void>, seed = 1): Pro
 export function prepare(site: Site, length: number): Founders {
   site.openGroup();
   const founders = Array.from({ length }, (_, at) => nodeId(at + 1));
-  return founders.map((id) => Object.assign(site.addMachine(id), { founders })) as Founders;
+  const machines = founders.map((id) => site.addMachine(id));
+  for (const machine of machines) machine.founders = founders;
+  return machines as Founders;
 }
 
 /** The machines of a new, running group, with its leader first. */
