@@ -13,11 +13,14 @@ import {
 import type { BlobReference } from "./artifacts/names.ts";
 import type { Shipment } from "./artifacts/shipment.ts";
 import { ArtifactUpload, LAYER_TYPE, measure } from "./artifacts/upload.ts";
-import { BUNDLE_BYTES_MAX, BUNDLE_FILES_MAX, NOTICE_PATHS_MAX, TIME_STEP_MS } from "./limits.ts";
+import { BUNDLE_BYTES_MAX, BUNDLE_FILES_MAX, NOTICE_PATHS_MAX } from "./limits.ts";
 
 const BUNDLE_MEDIA_TYPE = "application/vnd.waggle.bundle.v1+json";
 
 const DEPENDENCY = /(?:^|\/)node_modules(?:\/|$)/;
+
+/** Some file systems keep times in steps of 2 s. A file that is younger may change again without a new time. */
+const TIME_STEP_MS = 2_000;
 
 /** A part of a bundle. */
 interface BundleLayer {

@@ -20,8 +20,7 @@ import {
   repeatWhileDown,
 } from "./deployment.ts";
 import { DeployError } from "./errors.ts";
-import type { BegunBuilds } from "./images/engines.ts";
-import { BUILD_INPUTS_LABEL, ImageDetails } from "./images/image-details.ts";
+import { ImageDetails } from "./images/image-details.ts";
 import type { DeployOptions } from "./options.ts";
 import { readRevisionSource } from "./revision-source.ts";
 import { shipSources } from "./ship.ts";
@@ -34,33 +33,18 @@ import { ProjectData, type TranslatedProject } from "./volumes/project-data.ts";
  * @param project - The result of `loadProject` of `@waggle/compose`.
  * @throws DeployError; ComposeError if a stack cannot carry out the project; ClientError if a request fails.
  */
-export function deployProject(
+export async function deployProject(
   client: DeployClient,
   project: Project,
   options: DeployOptions = {},
 ): Promise<DeployResult> {
-  return deployWhenRead(client, { draft: project, project: Promise.resolve(project) }, options);
-}
-
-/** A project that waits for its stored variables. */
-export interface PendingProject {
-  /** The project without them. Its builds begin at once, and are used if the variables do not change them. */
-  readonly draft: Project;
-  readonly project: Promise<Project>;
-}
-
-/** Like {@link deployProject}, but builds need not wait for the connection to the swarm. */
-export async function deployWhenRead(
-  client: DeployClient,
-  pending: PendingProject,
-  options: DeployOptions,
-): Promise<DeployResult> {
-  const { model, directory } = pending.draft;
+  const { model, directory } = project;
   const { onFailure, timeoutMs, message } = options;
   const deployment = deploymentOf(client, model.name, options);
   // At once: the user may edit or commit while the builds run.
   const reading = readRevisionSource(deployment, { directory, message });
-  const { translated, spec } = await translateAndShip(deployment, pending);
+  const translated = await translate(deployment, project);
+  const spec = await shipProject(deployment, translated);
   const source = await reading;
   await repeatWhileDown(deployment, () => requireSchedules(client, spec));
   const timeout = timeoutMs === undefined ? undefined : Math.round(timeoutMs * 1e6);
@@ -73,25 +57,6 @@ export async function deployWhenRead(
     throw withPlace(error, translated.translation);
   } finally {
     await data.close();
-  }
-}
-
-async function translateAndShip(deployment: Deployment, { draft, project }: PendingProject) {
-  const hasBuilds = Object.values(draft.model.services).some(({ build }) => build !== undefined);
-  const translating = project.then((read) => translate(deployment, read));
-  // The cache of a builder ignores secrets, so it would keep the result of a build that lacked one.
-  const hasSecrets = buildSecretVariables(draft).every(
-    (name) => deployment.env[name] !== undefined,
-  );
-  const early =
-    hasBuilds && hasSecrets
-      ? import("./images/early-builds.ts").then((code) => new code.EarlyBuilds(deployment, draft))
-      : undefined;
-  try {
-    const translated = await translating;
-    return { translated, spec: await shipProject(deployment, translated, await early) };
-  } finally {
-    await (await early)?.end();
   }
 }
 
@@ -122,7 +87,6 @@ export async function translate(
 export async function shipProject(
   deployment: Deployment,
   project: TranslatedProject,
-  early?: BegunBuilds,
 ): Promise<StackSpecJson> {
   // Also finds a node that is no manager, before anything is built.
   const running = await deployedServices(deployment.client, deployment.stack);
@@ -139,12 +103,11 @@ export async function shipProject(
     leaveOut: filesToLeaveOut(project),
     secrets: project.model.secrets,
     onRegistryAuth: (image, auth) => images.logins.set(image, auth),
-    onBuildInputs: (source, image, label) => images.setBuildInputs(source, image, label),
     onPlatforms: (image, platforms) => images.platforms.set(image, platforms),
   };
   // If the manager dies, the next one of the context gets the layers that it lacks.
   const { sources, toSpec } = project.translation;
-  const ship = () => shipSources(sources, shipping, images, early);
+  const ship = () => shipSources(sources, shipping, images);
   const spec = toSpec(await repeatWhileDown(deployment, ship));
   return { ...spec, Services: spec.Services.map((service) => withImageDetails(service, images)) };
 }
@@ -161,7 +124,6 @@ function runningFilesOf({ Spec: { Labels, TaskTemplate } }: ServiceJson) {
   return {
     image: TaskTemplate.ContainerSpec.Image,
     given: Labels["com.docker.stack.image"],
-    inputs: Labels[BUILD_INPUTS_LABEL],
     bundles: bundlesOf(TaskTemplate.ContainerSpec),
   };
 }
@@ -174,7 +136,7 @@ function filesToLeaveOut({ model, files }: Project): string[] {
 
 type StackService = StackSpecJson["Services"][number];
 
-/** Adds what the shipping has learned of the service's images: their platforms and inputs, and the login to their registry. */
+/** Adds what the shipping has learned of the service's images: their platforms, and the login to their registry. */
 function withImageDetails(
   { Spec, PreStart, ...service }: StackService,
   images: ImageDetails,
@@ -182,11 +144,7 @@ function withImageDetails(
   const name = Spec.Name ?? "";
   return {
     ...service,
-    Spec: {
-      ...Spec,
-      Labels: { ...Spec.Labels, ...images.labelsOf(name, Spec.TaskTemplate) },
-      TaskTemplate: images.complete(name, Spec.TaskTemplate),
-    },
+    Spec: { ...Spec, TaskTemplate: images.complete(name, Spec.TaskTemplate) },
     PreStart: PreStart?.map((task) => images.complete(name, task)),
     RegistryAuth: images.logins.get(Spec.TaskTemplate.ContainerSpec.Image),
   };

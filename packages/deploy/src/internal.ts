@@ -4,4 +4,3 @@
  */
 export { type Deployment, repeatWhileDown } from "./deployment.ts";
 export { archiveEntryOf, archiveOf, listFolder } from "./artifacts/archive.ts";
-export { deployWhenRead } from "./deploy-project.ts";

@@ -22,15 +22,6 @@ export const NOTICE_PATHS_MAX = 20;
 /** How many entries of a folder are compared, to notice that it has changed since it filled its volume. */
 export const FOLDER_COMPARED_ENTRIES_MAX = 20_000;
 
-/** Entries of a context that are compared with those of the deployed image. With more, the service gets the image of each build. */
-export const BUILD_COMPARED_ENTRIES_MAX = 20_000;
-
-/** Bytes from which the digest of a file of a context is remembered between runs. */
-export const REMEMBER_FILE_FROM_BYTES: number = 512 * 1024;
-
-/** Some file systems keep times in steps of 2 s. A file that is younger may change again without a new time. */
-export const TIME_STEP_MS = 2_000;
-
 /** How often the upload of a layer or of a volume reports its progress. */
 export const UPLOAD_PROGRESS_MS = 2_000;
 

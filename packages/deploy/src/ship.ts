@@ -4,7 +4,7 @@ import type { Source } from "@waggle/compose/stack";
 import { openDigestCache } from "./artifacts/digest-cache.ts";
 import type { ShipOptions } from "./artifacts/shipment.ts";
 import { aborted, DeployError } from "./errors.ts";
-import { type BegunBuilds, createBuilders, type ImageShipment } from "./images/engines.ts";
+import { createBuilders, type ImageShipment } from "./images/engines.ts";
 import type { ImageDetails } from "./images/image-details.ts";
 import { resolveImage } from "./images/resolve-image.ts";
 import { SOURCES_AT_ONCE } from "./limits.ts";
@@ -17,7 +17,6 @@ export async function shipSources(
   sources: readonly Source[],
   options: ShipOptions,
   details?: ImageDetails,
-  early?: BegunBuilds,
 ): Promise<Map<Source, string>> {
   const stop = new AbortController();
   const stopListening = onAbort(options.signal, () => stop.abort(aborted()));
@@ -25,7 +24,6 @@ export async function shipSources(
     ...options,
     cache: await openDigestCache(options.env),
     builders: createBuilders(options),
-    early,
     signal: stop.signal,
     notify: (subject, message) => options.emit({ type: "notice", subject, message }),
   };

@@ -5,16 +5,22 @@ import type { LoadOptions } from "@waggle/compose";
 import {
   type ApplyOptions,
   type DeployOptions,
+  deployProject,
   type DeployResult,
   rollBackStack,
 } from "@waggle/deploy";
-import { deployWhenRead, repeatWhileDown } from "@waggle/deploy/internal";
+import { repeatWhileDown } from "@waggle/deploy/internal";
 import type { CliIo } from "../io/cli-io.ts";
 import { describeAddresses, type StackIo } from "./addresses.ts";
 import { describeNewVolumes, describeRestoredData, describeSharedVolumes } from "./plan.ts";
 import { createProgressPrinter } from "./progress.ts";
 import { printRoutes } from "./routes.ts";
-import { beginReading, renderOverrides, requireSameVariables, storedValues } from "./variables.ts";
+import {
+  readForDeployment,
+  renderOverrides,
+  requireSameVariables,
+  storedValues,
+} from "./variables.ts";
 import { Visitor } from "./visitor.ts";
 
 /** The options that both commands have. */
@@ -45,21 +51,16 @@ export async function runDeploy(
   flags: DeployFlags,
   io: CliIo,
 ): Promise<void> {
-  const { draft, project: reading } = await beginReading(client, files);
-  const emit = createProgressPrinter(draft.model.name, io);
-  let overrides = "";
-  const project = reading.then(async (read) => {
-    io.err(await describeSharedVolumes(client, read));
-    overrides = renderOverrides(read);
-    return read;
-  });
+  const project = await readForDeployment(client, files);
+  const emit = createProgressPrinter(project.model.name, io);
+  io.err(await describeSharedVolumes(client, project));
   const readAgain = (stack: string) =>
     repeatWhileDown({ ...io, emit }, () => storedValues(client, stack));
   const options: DeployOptions = {
     ...optionsOf(flags, io),
     confirm: async () => {
       const agrees = await confirmPlan(flags, io);
-      if (agrees) await requireSameVariables(await project, readAgain);
+      if (agrees) await requireSameVariables(project, readAgain);
       return agrees;
     },
     message: flags.message,
@@ -70,10 +71,10 @@ export async function runDeploy(
       emit(event);
       // The user sees mistakes in the project first, and no build is wasted.
       if (event.type === "translated") requireConsent(flags, io);
-      if (event.type === "planned") io.out(overrides);
+      if (event.type === "planned") io.out(renderOverrides(project));
     },
   };
-  const result = await deployWhenRead(client, { draft, project }, options);
+  const result = await deployProject(client, project, options);
   await printResult({ ...io, client, emit }, result, flags);
 }
 

@@ -41,25 +41,22 @@ export async function readProject(
   return { ...(await loadProject({ ...options, name, storedEnv })), storedEnv };
 }
 
-/** Resolves before the swarm answers, if the project can be read without the stored variables. */
-export async function beginReading(
+/** Like {@link readProject}. If the swarm does not answer, the error also names mistakes in the files. */
+export function readForDeployment(
   client: FullClient,
   options: LoadOptions,
-): Promise<{ readonly draft: Project; readonly project: Promise<StoredProject> }> {
-  const local = loadProject(options);
-  const draft = await local.catch(() => undefined);
-  const project = readProject(options, (stack) =>
+): Promise<StoredProject> {
+  return readProject(options, (stack) =>
     storedValues(client, stack).catch(async (error: unknown) => {
-      throw await withMistakes(error, local);
+      throw await withMistakes(error, options);
     }),
   );
-  return { draft: draft ?? (await project), project };
 }
 
-/** A mistake in the files shows also without a swarm. But a stored variable might have mended it. */
-async function withMistakes(cause: unknown, local: Promise<Project>): Promise<unknown> {
+/** A mistake in the files shows also without a swarm. But a stored variable might have fixed it. */
+async function withMistakes(cause: unknown, options: LoadOptions): Promise<unknown> {
   try {
-    await translateProject(await local);
+    await translateProject(await loadProject(options));
     return cause;
   } catch (mistake) {
     const code = isComposeError(mistake) ? mistake.code : undefined;

@@ -11,8 +11,6 @@ export interface Platform {
 export interface RunningImage {
   readonly image: string;
   readonly given: string | undefined;
-  /** The label with the inputs of the image's build. */
-  readonly inputs?: string | undefined;
   /** The digests of the service's bundles. */
   readonly bundles?: readonly string[] | undefined;
 }
@@ -29,8 +27,6 @@ export interface ShipOptions extends Deployment {
   readonly secrets?: ComposeModel["secrets"];
   /** Called for each reference that nodes pull with the user's credentials, with the value of `X-Registry-Auth`. */
   readonly onRegistryAuth?: ((reference: string, registryAuth: string) => void) | undefined;
-  /** Called for each build whose inputs are known, with the label for its services. */
-  readonly onBuildInputs?: ((source: string, reference: string, label: string) => void) | undefined;
   /** Called for each reference of an image whose platforms are known. */
   readonly onPlatforms?: ((reference: string, platforms: readonly Platform[]) => void) | undefined;
 }

@@ -1,12 +1,12 @@
 import { allCredentials, type Credentials, credentialsFor, encodeHeader } from "./credentials.ts";
-import type { BuildShipment, Engine } from "./engines.ts";
+import type { ImageShipment, Engine } from "./engines.ts";
 
 /**
  * The accounts of a build. The user's own Engine gets all, as from `docker build`. Other people administer a manager too,
  * so it gets only those for the `images` of the build.
  */
 export async function accountsFor(
-  { env }: Pick<BuildShipment, "env">,
+  { env }: Pick<ImageShipment, "env">,
   { host }: Engine,
   images: readonly string[],
 ): Promise<Credentials[]> {

@@ -4,10 +4,10 @@ import { resolve } from "node:path";
 import type { Environment } from "@waggle/client/internal";
 import type { Build } from "@waggle/compose";
 import { argumentsOf, type BuildPlan, extraHostsOf, isRemote, ulimitsOf } from "./build-plan.ts";
-import type { BuildShipment } from "./engines.ts";
+import type { ImageShipment } from "./engines.ts";
 
 /** Builds with `docker buildx`, as Compose does. Returns a name of the image in the local Engine. */
-export async function buildWithBuildx(shipment: BuildShipment, plan: BuildPlan): Promise<string> {
+export async function buildWithBuildx(shipment: ImageShipment, plan: BuildPlan): Promise<string> {
   // Attestations contain the time, so the image would get a new id with each build.
   const env = { ...shipment.env, BUILDX_NO_DEFAULT_ATTESTATIONS: "1" };
   const child = spawn("docker", buildxArguments(plan, shipment.secrets, env), {
@@ -25,7 +25,7 @@ export async function buildWithBuildx(shipment: BuildShipment, plan: BuildPlan):
 /** The arguments of `docker`. An inline Dockerfile is its input. */
 export function buildxArguments(
   { build, tags, platform }: BuildPlan,
-  secrets: BuildShipment["secrets"] = {},
+  secrets: ImageShipment["secrets"] = {},
   env: Environment = {},
 ): string[] {
   const pairs = (values: Readonly<Record<string, string>> = {}): string[] =>

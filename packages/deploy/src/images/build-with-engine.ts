@@ -13,7 +13,7 @@ import { createTraceReader } from "./buildkit-trace.ts";
 import { credentialsFor } from "./credentials.ts";
 import { proxyArguments } from "./docker-program.ts";
 import { imagesOf } from "./dockerfile-images.ts";
-import { type BuildShipment, type Engine, inspectImage, messagesOf } from "./engines.ts";
+import { type ImageShipment, type Engine, inspectImage, messagesOf } from "./engines.ts";
 import { hasOwnBase, provideBases } from "./own-bases.ts";
 
 /** The classic builder, or BuildKit. */
@@ -52,7 +52,7 @@ export function keyForBuildx(build: Build): string | undefined {
 
 /** Builds with the API of an Engine. Returns the id of the image. */
 export async function buildWithEngine(
-  shipment: BuildShipment,
+  shipment: ImageShipment,
   engine: Engine,
   plan: BuildPlan,
 ): Promise<string> {
@@ -133,7 +133,7 @@ export async function imagesOfBuild(build: Build): Promise<string[]> {
   return imagesOf((await readDockerfile(build)).dockerfile, argumentsOf(build));
 }
 
-export async function readDockerfile(build: Build): Promise<{ file: string; dockerfile: string }> {
+async function readDockerfile(build: Build): Promise<{ file: string; dockerfile: string }> {
   const { context, dockerfile: name = "Dockerfile", dockerfile_inline: inline } = build;
   const candidates = [name, name.toLowerCase()].map((each) => resolve(context, each));
   const file = candidates.find((each) => existsSync(each)) ?? resolve(context, name);

@@ -186,42 +186,10 @@ export interface BuildOrder {
   readonly platform: string | undefined;
 }
 
-/** What went into a build. */
-export interface BuildRecord {
-  /** A digest of the modes of its files, which are no part of `digests`. */
-  readonly modes: string;
-  readonly onOutput: (text: string) => void;
-  /** Call it after the last step. Builds that share one of these have the same inputs. Empty if those are not certain. */
-  readonly digests: (shipment: Shipment) => Promise<string[]>;
-}
-
-export interface Built {
-  /** A name of the image in the Engine. */
-  readonly image: string;
-  readonly record: BuildRecord;
-}
-
-/** Called, perhaps repeatedly, if the image has its name and can be exported before the build ends. */
-export type OnUnpacking = (record: BuildRecord) => void;
-
-/** Builds that have begun before the shipment. */
-export interface BegunBuilds {
-  /** Resolves to the result, if one of them is this build. `signal` ends them all. */
-  take(
-    order: BuildOrder,
-    signal: AbortSignal,
-    onUnpacking?: OnUnpacking,
-  ): Promise<Built | undefined>;
-}
-
 /** A shipment with the Engines that its images need. */
 export interface ImageShipment extends Shipment {
   readonly builders: Builders;
-  readonly early?: BegunBuilds | undefined;
 }
-
-/** What a build needs of it. */
-export type BuildShipment = Omit<ImageShipment, "cache">;
 
 export function createBuilders({ client, env }: Deployment): Builders {
   let local: Promise<Engine | undefined> | undefined;

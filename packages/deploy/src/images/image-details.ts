@@ -4,15 +4,11 @@ import type { Platform } from "../artifacts/shipment.ts";
 import { copyImage, type ImageCopy, needsLogin } from "./copy-image.ts";
 import type { ImageShipment } from "./engines.ts";
 
-/** Users outside of the stack see labels that begin with `waggle.`. With this one, they could test guesses of build arguments. */
-export const BUILD_INPUTS_LABEL = "waggle-build-inputs";
-
-/** The logins, platforms and copies of the images of one deployment. Their keys are the references of the images. */
+/** The logins, platforms and copies of the images of one deployment. Each key is the reference of an image. */
 export class ImageDetails {
   /** The values of `X-Registry-Auth`. */
   readonly logins: Map<string, string> = new Map<string, string>();
   readonly platforms: Map<string, readonly Platform[]> = new Map<string, readonly Platform[]>();
-  readonly #inputs = new Map<string, { readonly source: string; readonly label: string }[]>();
   readonly #copies = new Map<string, ImageCopy>();
   readonly #running: ReadonlyMap<string, TaskSpecJson>;
 
@@ -52,21 +48,6 @@ export class ImageDetails {
         Platforms: Placement?.Platforms ?? this.#platformsOf(service, ContainerSpec.Image),
       },
     };
-  }
-
-  setBuildInputs(source: string, image: string, label: string): void {
-    const all = [{ source, label }, ...(this.#inputs.get(image) ?? [])];
-    this.#inputs.set(
-      image,
-      all.sort((a, b) => a.source.localeCompare(b.source, "en")),
-    );
-  }
-
-  /** Different builds can give the same image. The label must not depend on which of them ends first. */
-  labelsOf(service: string, { ContainerSpec }: TaskSpecJson): Record<string, string> {
-    const builds = this.#inputs.get(ContainerSpec.Image) ?? [];
-    const build = builds.find(({ source }) => source === service) ?? builds[0];
-    return build === undefined ? {} : { [BUILD_INPUTS_LABEL]: build.label };
   }
 
   /** An image that runs without platforms gets none: a change of a task spec would run jobs again, and restart dependents. */

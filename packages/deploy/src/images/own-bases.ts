@@ -4,12 +4,12 @@ import { messageOf } from "@waggle/client/internal";
 import { askRegistry } from "./ask-registry.ts";
 import type { BuildPlan } from "./build-plan.ts";
 import { credentialsFor, encodeHeader } from "./credentials.ts";
-import { type BuildShipment, type Engine, findImage, pullImage } from "./engines.ts";
+import { type ImageShipment, type Engine, findImage, pullImage } from "./engines.ts";
 import { withWholeImage } from "./whole-image.ts";
 
 /** Whether the build must use an image of the Engine, although a registry has another one of that name. */
 export async function hasOwnBase(
-  { env, signal }: BuildShipment,
+  { env, signal }: ImageShipment,
   engine: Engine,
   { build, platform }: BuildPlan,
   images: readonly string[],
@@ -31,7 +31,7 @@ export async function hasOwnBase(
 
 /** Gives the Engine all images of a build, as far as it can pull them. */
 export async function provideBases(
-  shipment: BuildShipment,
+  shipment: ImageShipment,
   engine: Engine,
   { build, platform = "", onOutput }: BuildPlan,
   images: readonly string[],

@@ -5,55 +5,37 @@ import { buildWithBuildx } from "./build-with-buildx.ts";
 import { buildWithEngine, imagesOfBuild, keyForBuildx } from "./build-with-engine.ts";
 import {
   type BuildOrder,
-  type BuildRecord,
-  type BuildShipment,
   type BuildSource,
-  type Built,
   type Engine,
   type ImageShipment,
   inspectImage,
   isSamePlatform,
-  type OnUnpacking,
 } from "./engines.ts";
-import { recordBuild } from "./reuse/build-inputs.ts";
-import { compareBuild, type Comparison } from "./reuse/kept-image.ts";
 import { repositoryOf, shipImage, shipLayers } from "./ship-image.ts";
 import { withWholeImage } from "./whole-image.ts";
 
 /** The line of buildx for the last step in the image store of containerd. */
 const UNPACKING = /^#\d+ unpacking to /m;
 
-/** Builds an image, stores it on the managers, and returns its name there. An image of the stack with the same inputs comes first. */
+/** Builds an image, stores it on the managers, and returns its name there. */
 export async function shipBuild(shipment: ImageShipment, source: BuildSource): Promise<string> {
   const order = await orderFor(shipment, source);
   const { engine } = order;
-  let comparison: Promise<Comparison> | undefined;
-  const compare = (record: BuildRecord) => (comparison ??= compareBuild(shipment, source, record));
-  const shipAhead = async (record: BuildRecord): Promise<void> => {
-    if ((await compare(record)).kept !== undefined) return;
-    const image = await inspectImage(engine, repositoryOf(source.name));
-    await shipLayers(shipment, source.name, engine, image);
-  };
   let ahead: Promise<unknown> | undefined;
-  const onUnpacking: OnUnpacking = (record) => {
-    // `shipImage` uploads what is still missing, and reports failures.
-    ahead ??= shipAhead(record).catch(() => undefined);
+  const onUnpacking = (): void => {
+    ahead ??= inspectImage(engine, repositoryOf(source.name))
+      .then((image) => shipLayers(shipment, source.name, engine, image))
+      // `shipImage` uploads what is still missing, and reports failures.
+      .catch(() => undefined);
   };
-  const build = async (): Promise<Built> =>
-    (await shipment.early?.take(order, shipment.signal, onUnpacking)) ??
-    carryOut(shipment, order, onUnpacking);
-  const built = await build().finally(() => ahead);
-  const { kept, label } = await compare(built.record);
-  if (kept !== undefined) return kept;
-  const located = { ...order, image: built.image, sources: () => imagesOfBuild(source.build) };
-  const reference = await withWholeImage(shipment, located, (image) =>
+  const built = await carryOut(shipment, order, onUnpacking).finally(() => ahead);
+  const located = { ...order, image: built, sources: () => imagesOfBuild(source.build) };
+  return withWholeImage(shipment, located, (image) =>
     shipImage(shipment, source.name, engine, image),
   );
-  label(reference);
-  return reference;
 }
 
-export async function orderFor(shipment: BuildShipment, source: BuildSource): Promise<BuildOrder> {
+async function orderFor(shipment: ImageShipment, source: BuildSource): Promise<BuildOrder> {
   const { builders } = shipment;
   const [platform, local, hasBuildx] = await Promise.all([
     platformFor(shipment, source),
@@ -77,34 +59,35 @@ export async function orderFor(shipment: BuildShipment, source: BuildSource): Pr
   return { source, engine, platform };
 }
 
-export async function carryOut(
-  shipment: BuildShipment,
+/**
+ * Resolves to a name of the image in the Engine.
+ * @param onUnpacking - Called, perhaps repeatedly, if the image has its name and can be exported before the build ends.
+ */
+async function carryOut(
+  shipment: ImageShipment,
   order: BuildOrder,
-  onUnpacking: OnUnpacking,
-): Promise<Built> {
+  onUnpacking: () => void,
+): Promise<string> {
   const { source, engine, platform } = order;
   const { name, build, image } = source;
   const onManager = engine.host === undefined;
   const usesBuildx = !onManager && (await shipment.builders.hasBuildx());
   shipment.emit({ type: "building", source: name, onManager });
   const tags = [repositoryOf(name), ...(image ? [image] : []), ...(build.tags ?? [])] as const;
-  const record = await recordBuild(shipment, order, usesBuildx);
-  const built = await withOutput(shipment, name, (show) => {
+  return withOutput(shipment, name, (show) => {
     const onOutput = (text: string): void => {
       show(text);
-      record.onOutput(text);
-      if (UNPACKING.test(text)) onUnpacking(record);
+      if (UNPACKING.test(text)) onUnpacking();
     };
     const isNative = platform === engine.platform;
     const plan: BuildPlan = { build, tags, platform: isNative ? undefined : platform, onOutput };
     return usesBuildx ? buildWithBuildx(shipment, plan) : buildWithEngine(shipment, engine, plan);
   });
-  return { image: built, record };
 }
 
 /** A stored image has one platform. */
 async function platformFor(
-  { notify, builders }: BuildShipment,
+  { notify, builders }: ImageShipment,
   { name, platform, build: { platforms: offered = [] } }: BuildSource,
 ): Promise<string | undefined> {
   if (platform !== undefined) return platform;
@@ -127,7 +110,7 @@ async function platformFor(
 
 /** Reports the latest line of a long build now and then, and the end of the output if it fails. */
 async function withOutput(
-  { emit, signal }: BuildShipment,
+  { emit, signal }: ImageShipment,
   source: string,
   build: (onOutput: (text: string) => void) => Promise<string>,
 ): Promise<string> {

@@ -89,21 +89,16 @@ export function nameFor(digest: string, name: string, current: readonly string[]
 
 /** The original would need an export. This one lacks the history, which has the values of build arguments. */
 function configOf(image: EngineImage): Buffer {
+  const settings = SETTINGS.map((key) => [key, image.Config?.[key] ?? ""] as const);
   const config = {
     architecture: image.Architecture,
     variant: image.Variant,
     os: image.Os,
     created: image.Created === "" ? undefined : image.Created,
-    config: settingsOf(image),
+    config: Object.fromEntries(settings.filter(([, value]) => Object.keys(value).length > 0)),
     rootfs: { type: "layers", diff_ids: image.RootFS.Layers ?? [] },
   };
   return Buffer.from(JSON.stringify(config));
-}
-
-/** They are the same in all Engines. */
-export function settingsOf(image: EngineImage): object {
-  const settings = SETTINGS.map((key) => [key, image.Config?.[key] ?? ""] as const);
-  return Object.fromEntries(settings.filter(([, value]) => Object.keys(value).length > 0));
 }
 
 /** Where the layouts of `docker save` have their layers. The name of each follows from its content. */
