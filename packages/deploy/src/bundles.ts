@@ -8,8 +8,8 @@ import {
   archiveOf,
   type FolderEntry,
   listFolder,
-  readIgnoreFile,
 } from "./artifacts/archive.ts";
+import { readIgnoreFile } from "./artifacts/dockerignore.ts";
 import type { BlobReference } from "./artifacts/names.ts";
 import type { Shipment } from "./artifacts/shipment.ts";
 import { ArtifactUpload, LAYER_TYPE, measure } from "./artifacts/upload.ts";
@@ -107,14 +107,14 @@ async function contentOf(
   );
   const volumes = mounted?.volumes ?? [];
   const secret: string[] = [];
-  const patterns = mounted ? "" : await readIgnoreFile(join(root, ".dockerignore"));
+  const rules = mounted ? [] : await readIgnoreFile(join(root, ".dockerignore"));
   const special: string[] = [];
   const isLeftOut = (path: string): boolean => {
     const isSecret = hidden.has(path) || NEVER_PACKED.test(basename(path));
     if (isSecret) secret.push(relative(root, path));
     return isSecret || volumes.includes(relative(root, path));
   };
-  const listed = await listFolder(root, patterns, isLeftOut, (name) => special.push(name));
+  const listed = await listFolder(root, rules, isLeftOut, (name) => special.push(name));
   requireFit(folder, listed, mounted !== undefined);
   const entries: BundleEntry[] = [];
   const outside: string[] = [];

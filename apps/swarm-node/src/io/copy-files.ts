@@ -123,7 +123,7 @@ export async function upload(
   );
   const inFolder = CONTENTS.test(source) ? "" : basename(resolve(source));
   const name = isFolder ? inFolder : posix.basename(path);
-  const children = stats.isDirectory() ? await listFolder(source, "") : [];
+  const children = stats.isDirectory() ? await listFolder(source) : [];
   const entries = [{ name: "", path: source, stats }, ...children]
     .map((entry) => ({ ...entry, name: posix.join(name, entry.name) }))
     .filter((entry) => entry.name !== ".");

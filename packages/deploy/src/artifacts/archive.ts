@@ -1,9 +1,8 @@
 import { createReadStream, lstatSync, readFileSync, readlinkSync, type Stats } from "node:fs";
-import { readdir, readFile } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { join, posix } from "node:path";
 import { type Header, type Pack, pack } from "tar-stream";
-import { codeOf } from "@waggle/client/internal";
-import dockerignore from "@balena/dockerignore";
+import { type IgnoreMatch, type IgnoreRule, matchRules, mayHaveException } from "./dockerignore.ts";
 
 /** Size of the pieces of an archive. Smaller files are read at once, which takes a fraction of the time of a stream. */
 const CHUNK_BYTES = 256 * 1024;
@@ -23,52 +22,31 @@ export interface ArchiveEntry {
   readonly content?: string;
 }
 
-/** The patterns of the first of these files that exists. */
-export async function readIgnoreFile(...paths: readonly string[]): Promise<string> {
-  for (const path of paths) {
-    try {
-      return (await readFile(path, "utf8")).replace(/^\uFEFF/, "");
-    } catch (error) {
-      if (codeOf(error) !== "ENOENT") throw error;
-    }
-  }
-  return "";
-}
-
 /**
- * Lists a folder, sorted by name, each folder before its contents. Leaves out what `patterns` in the format of `.dockerignore`
+ * Lists a folder, sorted by name, each folder before its contents. Leaves out what the `rules` of a `.dockerignore`
  * exclude, and what `isLeftOut` names. Sockets, pipes and devices are only passed to `onSpecial`.
  */
 export async function listFolder(
   root: string,
-  patterns: string,
+  rules: readonly IgnoreRule[] = [],
   isLeftOut: (path: string) => boolean = () => false,
   onSpecial?: (name: string) => void,
 ): Promise<FolderEntry[]> {
-  // The package's types describe a default export, but it is the function itself.
-  const create = dockerignore as unknown as typeof dockerignore.default;
-  const rules = create({ ignorecase: false }).add(patterns);
-  // An exception can bring back files of an excluded folder, if its text before the first wildcard allows that.
-  const exceptions = [...patterns.matchAll(/^\s*!\s*([^*?[\\\r\n]*)/gm)].map(([, start = ""]) =>
-    posix.join("/", start.trim()),
-  );
-  const mayHaveException = (folder: string): boolean =>
-    exceptions.some((start) => start.startsWith(folder) || folder.startsWith(start));
   const entries: FolderEntry[] = [];
-  const visit = async (folder: string): Promise<void> => {
+  const visit = async (folder: string, parent?: IgnoreMatch): Promise<void> => {
     for (const child of (await readdir(join(root, folder))).sort()) {
       const name = posix.join(folder, child);
       const path = join(root, name);
-      const isIgnored = rules.ignores(name);
-      if (isLeftOut(path) || (isIgnored && !mayHaveException(`/${name}/`))) continue;
+      const match = matchRules(rules, name, parent);
+      if (isLeftOut(path) || (match.isIgnored && !mayHaveException(rules, name))) continue;
       const stats = lstatSync(path);
       if (!stats.isFile() && !stats.isDirectory() && !stats.isSymbolicLink()) {
         onSpecial?.(name);
         continue;
       }
       const count = entries.push({ name, path, stats });
-      if (stats.isDirectory()) await visit(name);
-      if (isIgnored && entries.length === count) entries.pop();
+      if (stats.isDirectory()) await visit(name, match);
+      if (match.isIgnored && entries.length === count) entries.pop();
     }
   };
   await visit("");

@@ -4,7 +4,8 @@ import { join, resolve } from "node:path";
 import { pipeline } from "node:stream";
 import { createGzip } from "node:zlib";
 import type { Build } from "@waggle/compose";
-import { archiveEntryOf, archiveOf, listFolder, readIgnoreFile } from "../artifacts/archive.ts";
+import { archiveEntryOf, archiveOf, listFolder } from "../artifacts/archive.ts";
+import { readIgnoreFile } from "../artifacts/dockerignore.ts";
 import { STORED_IMAGE_HOST } from "../artifacts/names.ts";
 import { ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
 import { accountsFor, loginsHeader } from "./build-logins.ts";
@@ -149,8 +150,9 @@ async function contextOf(
     throw new Error("dockerfile_inline with a remote context needs docker buildx");
   }
   const { file, dockerfile } = await readDockerfile(build);
-  const patterns = await readIgnoreFile(`${file}.dockerignore`, join(context, ".dockerignore"));
-  const files = await listFolder(context, patterns);
+  const ownIgnoreFile = inline === undefined ? [`${file}.dockerignore`] : [];
+  const rules = await readIgnoreFile(...ownIgnoreFile, join(context, ".dockerignore"));
+  const files = await listFolder(context, rules);
   const listed = files.find(({ path, stats }) => path === file && stats.isFile());
   if (inline === undefined && listed !== undefined)
     return { dockerfile, name: listed.name, content: archiveOf(files.map(archiveEntryOf)) };
