@@ -53,6 +53,15 @@ test("`env_file: .env` has the stored variables below its own, also beside --env
   expect((await load(files, options)).overrides).toMatchObject([{ name: "A" }]);
 });
 
+test("neither the shell nor --env-file changes what `env_file: .env` gives", async () => {
+  const files = { "compose.yaml": service("env_file: .env"), staging: "B=staging" };
+  const options = { env: { A: "shell" }, storedEnv: { A: "a", B: "b" } };
+  expect(await environmentOf(files, { ...options, envFiles: ["staging"] })).toEqual(
+    options.storedEnv,
+  );
+  expect((await load(files, options)).overrides).toEqual([]);
+});
+
 test.each([
   [".env", {}],
   ["db.env", { A: "a" }],

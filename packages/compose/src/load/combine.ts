@@ -20,7 +20,7 @@ import {
 import { interpolate } from "../variables/substitute.ts";
 import { parseYaml } from "../yaml/parse.ts";
 import { withDefaultPaths } from "./default-paths.ts";
-import { findDotEnv, isStoredFile, type Sources, withEnvFiles } from "./find.ts";
+import { findDotEnv, isStoredFile, lookUp, type Sources, withEnvFiles } from "./find.ts";
 
 const INCLUDED_KEYS = ["services", "networks", "volumes", "secrets", "configs", "models"];
 
@@ -87,8 +87,9 @@ export class Combiner {
     return root && withDefaultPaths(root, this.#originOf(sources));
   }
 
-  #originOf({ directory, env }: Sources): Origin {
-    return { path: "", reading: this.#reading, directory, lookup: (name) => env.get(name) };
+  #originOf(sources: Sources): Origin {
+    const { directory } = sources;
+    return { path: "", reading: this.#reading, directory, lookup: (name) => lookUp(sources, name) };
   }
 
   /** The documents of a file, with their variables replaced and in their long form. */

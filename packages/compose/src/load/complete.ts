@@ -4,7 +4,7 @@ import type { Dependency, Service } from "../model/service.ts";
 import type { Reading } from "../reading.ts";
 import { childOf, locate, type Node } from "../tree.ts";
 import { readEnvFile } from "../variables/env-file.ts";
-import { isStoredFile, type Sources } from "./find.ts";
+import { isStoredFile, lookUp, type Sources } from "./find.ts";
 
 /** A service as its shape reads it. */
 export interface WrittenService extends Service {
@@ -14,8 +14,6 @@ export interface WrittenService extends Service {
     readonly format?: string;
   }[];
 }
-
-type Env = ReadonlyMap<string, string>;
 
 /** `node` is the service in the tree. */
 export async function completeService(
@@ -31,7 +29,7 @@ export async function completeService(
   const hasDockerfile = ["dockerfile", "dockerfile_inline"].some(
     (key) => childOf(childOf(node, "build"), key) !== undefined,
   );
-  const args = [...inherit(build?.args, sources.env)].filter(([, value]) => value !== null);
+  const args = [...inherit(build?.args, sources)].filter(([, value]) => value !== null);
   const service = {
     image,
     build:
@@ -81,18 +79,18 @@ async function readEnvironment(
   sources: Sources,
   reading: Reading,
 ): Promise<[string, string | null][]> {
-  const { env, stored } = sources;
-  const own = inherit(service.environment, env);
+  const { stored } = sources;
+  const own = inherit(service.environment, sources);
   const values = new Map<string, string>();
   const variables = {
-    lookup: (name: string) => env.get(name) ?? own.get(name) ?? undefined,
+    lookup: (name: string) => lookUp(sources, name) ?? own.get(name) ?? undefined,
     reading,
   };
   for (const [index, { path, required = true, format }] of (service.env_file ?? []).entries()) {
     const place = locate(node, ["env_file", index]);
     const isStored = isStoredFile(sources, path);
     const storedNames = isStored ? [...stored.values.keys()] : [];
-    for (const name of storedNames) values.set(name, env.get(name) ?? "");
+    for (const name of storedNames) values.set(name, stored.values.get(name) ?? "");
     reading.count(storedNames.length, node.place);
     if ((isStored || !required) && !(await reading.has(path, place))) continue;
     await readEnvFile({ path, format, place }, values, variables);
@@ -117,9 +115,15 @@ async function readLabels(
 }
 
 /** Gives names without a value that of the variable. */
-function inherit(values: Named<string | null> | undefined, env: Env): Map<string, string | null> {
+function inherit(
+  values: Named<string | null> | undefined,
+  sources: Sources,
+): Map<string, string | null> {
   return new Map(
-    Object.entries(values ?? {}).map(([name, value]) => [name, value ?? env.get(name) ?? null]),
+    Object.entries(values ?? {}).map(([name, value]) => [
+      name,
+      value ?? lookUp(sources, name) ?? null,
+    ]),
   );
 }
 

@@ -30,9 +30,9 @@ export async function findSources(
   need: "required" | "optional" = "required",
 ): Promise<Sources> {
   const absolute = (path: string): string => resolve(options.directory, path);
-  const stored = new StoredVariables(options.storedEnv);
   let env = shellVariables(options);
-  for (const [name, value] of env) stored.noteLocal(name, value);
+  const stored = new StoredVariables(env, options.storedEnv);
+  for (const name of env.keys()) if (name.startsWith("COMPOSE_")) stored.noteReference(name);
   const envFiles = (nonEmpty(options.envFiles) ?? split(env.get("COMPOSE_ENV_FILES"), ",")).map(
     absolute,
   );
@@ -73,6 +73,12 @@ export function shellVariables(
   for (const [name, value] of Object.entries(options.env ?? {}))
     if (value !== undefined) env.set(name, value);
   return env;
+}
+
+/** The value of a variable to which the project refers. */
+export function lookUp({ env, stored }: Sources, name: string): string | undefined {
+  stored.noteReference(name);
+  return env.get(name);
 }
 
 /** Whether the stored variables stand for this file, so that it may be missing. */

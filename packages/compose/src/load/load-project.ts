@@ -62,6 +62,9 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
         `volumes.${key}.x-standby: has no effect: no service mounts the volume.`,
         locate(root, ["volumes", key]),
       );
+  for (const files of [used.secrets, used.configs])
+    for (const { environment } of Object.values(files ?? {}))
+      if (environment !== undefined) sources.stored.noteReference(environment);
   return {
     model: used,
     directory: sources.directory,

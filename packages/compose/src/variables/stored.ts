@@ -4,14 +4,22 @@ import type { LoadOptions } from "../options.ts";
 /** The variables that the swarm stores for a project, and the local values that win over them. */
 export class StoredVariables {
   readonly values: ReadonlyMap<string, string>;
+  readonly #shell: ReadonlyMap<string, string>;
   readonly #overrides = new Map<string, VariableOverride>();
 
-  constructor(values: LoadOptions["storedEnv"] = {}) {
+  constructor(shell: ReadonlyMap<string, string>, values: LoadOptions["storedEnv"] = {}) {
+    this.#shell = shell;
     this.values = new Map(Object.entries(values));
   }
 
   get overrides(): VariableOverride[] {
     return [...this.values.keys()].flatMap((name) => this.#overrides.get(name) ?? []);
+  }
+
+  /** Notes that the project refers to a variable. The shell wins only there, and not in an `env_file`. */
+  noteReference(name: string): void {
+    const value = this.#shell.get(name);
+    if (value !== undefined) this.noteLocal(name, value);
   }
 
   /** Notes that the project uses this value of a file, or of the shell. */

@@ -125,12 +125,12 @@ async function importFile(target: Target, file: string): Promise<void> {
   const example = "Name a file, as in `swarm-node env import .env`";
   if (file === "-" && process.stdin.isTTY) throw refusal("there is no input", example);
   const { formatNotice, loadVariables } = await import("@waggle/compose");
+  const { valuesToImport } = await import("../../deploy/import-variables.ts");
   const storedEnv = await client.variables.values(stack);
-  const { values, notices } = await loadVariables(file, {
-    ...(await loadOptions(command, io)),
-    storedEnv,
-  });
-  io.err(renderLines(notices.map(formatNotice)));
+  const options = { ...(await loadOptions(command, io)), name: stack, storedEnv };
+  const read = await loadVariables(file, options);
+  io.err(renderLines(read.notices.map(formatNotice)));
+  const values = await valuesToImport(read.values, options);
   if (values.size === 0) throw refusal("the input has no variables", example);
   // Otherwise `env import .env.staging` would replace the values of production.
   const named = values.get("COMPOSE_PROJECT_NAME");
@@ -147,6 +147,10 @@ async function importFile(target: Target, file: string): Promise<void> {
     if (agrees !== true) throw new Error("the answer was no. Nothing changed.");
   }
   await store(target, values);
+  if (named === stack)
+    io.err(
+      `A stored COMPOSE_PROJECT_NAME does not name the stack. Without the file, use -p ${stack}, or write \`name: ${stack}\` in the Compose file.\n`,
+    );
 }
 
 function refusal(reason: string, advice: string): InvalidArgumentError {
