@@ -6,10 +6,12 @@ import type { Deployment } from "../deployment.ts";
 import { REGISTRY_TIMEOUT_MS } from "../limits.ts";
 import type { ImageShipment } from "./engines.ts";
 
-/** What a registry says about an image. `isAbsent`: it has answered, and has no such image for this user. */
+/** What a registry says about an image. `isAbsent`: it has answered, and has no such image. */
 export type Answer =
   | { readonly digest: string; readonly platforms: readonly Platform[] }
   | { readonly isAbsent: boolean; readonly why: string };
+
+const NO_DIGEST: Answer = { isAbsent: false, why: "the manager reached no registry" };
 
 interface Distribution {
   readonly Descriptor: { readonly digest: string };
@@ -32,27 +34,26 @@ export async function askRegistry(
       OS: each.os,
       Architecture: each.architecture,
     }));
-    return isDigest(digest)
-      ? { digest, platforms }
-      : { isAbsent: false, why: "the manager reached no registry" };
+    return isDigest(digest) ? { digest, platforms } : NO_DIGEST;
   } catch (error) {
     signal.throwIfAborted();
     // Another manager can ask the registry.
     if (!isClientError(error) || error.code === "unreachable" || error.code === "interrupted")
       throw error;
     const why = error.code === "timeout" ? "its registry did not answer in time" : messageOf(error);
-    return { isAbsent: [401, 403, 404].includes(error.status), why };
+    return { isAbsent: error.status === 404, why };
   }
 }
 
-/** The role `deploy` may not use the Engine of a manager, and a manager may have none. Only then the user's Engine asks. */
-export async function askOwnEngine(
+/** The manager asks the registry, so that all users get the same answer. If it has no Engine to ask with, this machine asks. */
+export async function lookUpImage(
   shipment: ImageShipment,
   image: string,
   registryAuth: string | undefined,
-): Promise<Answer | undefined> {
+): Promise<Answer> {
   const { builders, signal } = shipment;
-  const engine = (await builders.manager()) ? undefined : await builders.local();
-  if (engine === undefined) return undefined;
-  return askRegistry({ client: engine.api, signal }, image, registryAuth).catch(() => undefined);
+  const answer = await askRegistry(shipment, image, registryAuth);
+  if (answer !== NO_DIGEST || (await builders.manager()) !== undefined) return answer;
+  const engine = await builders.local();
+  return engine ? askRegistry({ client: engine.api, signal }, image, registryAuth) : answer;
 }

@@ -2,15 +2,14 @@ import { type ContainerSpecJson, isClientError } from "@waggle/client";
 import { messageOf } from "@waggle/client/internal";
 import type { Platform } from "../artifacts/shipment.ts";
 import { ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
-import { askOwnEngine, askRegistry } from "./ask-registry.ts";
+import { lookUpImage } from "./ask-registry.ts";
 import { type ImageShipment, pullImage } from "./engines.ts";
 
 export type ImageCopy = NonNullable<ContainerSpecJson["ImageCopy"]>;
 
 /** True unless the registry is known to serve the image without a login. */
 export async function needsLogin(shipment: ImageShipment, image: string): Promise<boolean> {
-  const own = await askOwnEngine(shipment, image, undefined);
-  return !("digest" in (own ?? (await askRegistry(shipment, image, undefined))));
+  return !("digest" in (await lookUpImage(shipment, image, undefined)));
 }
 
 /** Stores a copy of a registry's image on the managers. A failure is only a notice, because nodes can still pull the image. */

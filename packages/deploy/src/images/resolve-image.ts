@@ -1,7 +1,7 @@
 import type { Source } from "@waggle/compose/stack";
 import { storedImageDigest } from "../artifacts/names.ts";
 import type { Shipment } from "../artifacts/shipment.ts";
-import { type Answer, askOwnEngine, askRegistry } from "./ask-registry.ts";
+import { type Answer, lookUpImage } from "./ask-registry.ts";
 import { credentialsFor, encodeHeader } from "./credentials.ts";
 import {
   type Engine,
@@ -10,6 +10,7 @@ import {
   type ImageShipment,
   isSamePlatform,
 } from "./engines.ts";
+import { isSameTag } from "./image-names.ts";
 
 type ImageSource = Extract<Source, { kind: "image" }>;
 
@@ -35,14 +36,8 @@ export async function resolveImage(shipment: ImageShipment, source: ImageSource)
   const ask = async (): Promise<Answer> =>
     pullPolicy === "never"
       ? { isAbsent: true, why: "pull_policy is never" }
-      : askRegistry(shipment, image, registryAuth);
-  if (image.includes("@")) {
-    const known = await ask();
-    return pulled(
-      image,
-      "digest" in known ? known : await askOwnEngine(shipment, image, registryAuth),
-    );
-  }
+      : lookUpImage(shipment, image, registryAuth);
+  if (image.includes("@")) return pulled(image, await ask());
   const current = currentImageOf(shipment, source);
   if (current !== undefined && KEEPING_POLICIES.has(pullPolicy)) {
     if (storedImageDigest(current) === undefined) return pulled(current);
@@ -55,16 +50,11 @@ export async function resolveImage(shipment: ImageShipment, source: ImageSource)
       registryAuth !== undefined && (await managerKeepsOwn(shipment, source, answer.digest));
     return wouldReplace ? pulled(image) : pulled(`${image}@${answer.digest}`, answer);
   }
+  // While a registry is down or refuses the login, an old pull must not replace the registry's image.
   if (answer.isAbsent || !isFromRegistry(current)) {
     const stored = await shipLocal(shipment, source);
     if (stored !== undefined) return stored;
   }
-  // A service that runs without a digest would restart for one.
-  const mayAsk = pullPolicy !== "never" && (current === undefined || isFromRegistry(current));
-  const own = mayAsk ? await askOwnEngine(shipment, image, registryAuth) : undefined;
-  if (own && "digest" in own) return pulled(`${image}@${own.digest}`, own);
-  const why =
-    own && own.why !== answer.why ? `${answer.why}; on this machine: ${own.why}` : answer.why;
   const risk =
     registryAuth !== undefined && current?.includes("@") !== true
       ? ". Without a digest the managers keep no copy, so a private image needs a login that stays valid"
@@ -73,7 +63,7 @@ export async function resolveImage(shipment: ImageShipment, source: ImageSource)
     current === undefined
       ? `Each node will use the image that it has${pullPolicy === "never" ? "" : " or finds"} under this name`
       : "It keeps the present one";
-  notify(name, `the digest of ${image} is unknown (${why}). ${outcome}${risk}`);
+  notify(name, `the digest of ${image} is unknown (${answer.why}). ${outcome}${risk}`);
   return pulled(current ?? image);
 }
 
@@ -98,7 +88,7 @@ function currentImageOf(
   { running, currentImages = [] }: Shipment,
   { name, image }: ImageSource,
 ): string | undefined {
-  const hasTag = (other: string): boolean => tagOf(other) === tagOf(image);
+  const hasTag = (other: string): boolean => isSameTag(other, image);
   const own = running?.get(name);
   if (own !== undefined && hasTag(storedImageDigest(own.image) ? (own.given ?? "") : own.image))
     return own.image;
@@ -107,11 +97,6 @@ function currentImageOf(
 
 function isFromRegistry(image: string | undefined): boolean {
   return image?.includes("@") === true && storedImageDigest(image) === undefined;
-}
-
-function tagOf(image: string): string {
-  const name = image.replace(/@.*/, "").replace(/^(?:docker\.io\/)?(?:library\/)?/, "");
-  return /:[^/]*$/.test(name) ? name : `${name}:latest`;
 }
 
 /** Stores the image of the local Engine, if that has one which the nodes can run. */

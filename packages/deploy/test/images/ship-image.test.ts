@@ -259,11 +259,13 @@ test("a tag gets its digest, with the user's credentials", async () => {
   expect(account()).toMatchObject({ username: "bob", password: "c" });
 });
 
-test("a tag keeps its present digest while its registry is down", async () => {
+test("a tag keeps its present digest while its registry is down or refuses the login", async () => {
   const engine = await startEngine("plain");
   const currentImages = [`${WEB.image}0@${DIGEST}`, `${WEB.image}@${DIGEST}`];
-  const down = await createLaptop(createManager(failing(500)).client, engine.env);
-  expect(await down.ship(WEB, { currentImages })).toBe(currentImages[1]);
+  for (const status of [500, 401, 403]) {
+    const { ship } = await createLaptop(createManager(failing(status)).client, engine.env);
+    expect(await ship(WEB, { currentImages })).toBe(currentImages[1]);
+  }
   const without = await createLaptop(createManager(failing(404)).client, engine.env);
   expect(await without.ship(WEB, { currentImages })).toMatch(/^waggle\.invalid\//);
 });
@@ -298,22 +300,22 @@ test("the platforms of an image are reported, from its registry or from the Engi
   expect(found).toEqual(["arm64", "arm64", "amd64"]);
 });
 
-test("without the manager's Engine, that of the user resolves and copies a private image", async () => {
-  const engine = await startEngine("plain");
-  engine.isPulled = false;
-  const manager = createManager(() => Promise.resolve({ Descriptor: { digest: "" } }));
-  const DOCKER_AUTH_CONFIG = JSON.stringify({ auths: { "example.test": { auth: btoa("a:b") } } });
-  const { ship } = await createLaptop(manager.client, { ...engine.env, DOCKER_AUTH_CONFIG });
-  // A service that runs without a digest is not restarted for one.
-  const running = new Map([[WEB.name, { image: WEB.image, given: WEB.image }]]);
-  expect(await ship(WEB, { running })).toBe(WEB.image);
-  const details = new ImageDetails(new Map());
-  const onRegistryAuth = (image: string, auth: string) => void details.logins.set(image, auth);
-  const Image = await ship(WEB, { onRegistryAuth }, details);
-  expect(Image).toBe(`${WEB.image}@${DIGEST}`);
-  const { ImageCopy } = details.complete(WEB.name, { ContainerSpec: { Image } }).ContainerSpec;
-  expect(manager.manifestOf(ImageCopy!.Digest).layers).toHaveLength(2);
-});
+test.each([false, true])(
+  "without the manager's Engine, that of the user resolves and copies a private image (old pull: %s)",
+  async (isPulled) => {
+    const engine = await startEngine("plain");
+    engine.isPulled = isPulled;
+    const manager = createManager(() => Promise.resolve({ Descriptor: { digest: "" } }));
+    const DOCKER_AUTH_CONFIG = JSON.stringify({ auths: { "example.test": { auth: btoa("a:b") } } });
+    const { ship } = await createLaptop(manager.client, { ...engine.env, DOCKER_AUTH_CONFIG });
+    const details = new ImageDetails(new Map());
+    const onRegistryAuth = (image: string, auth: string) => void details.logins.set(image, auth);
+    const Image = await ship(WEB, { onRegistryAuth }, details);
+    expect(Image).toBe(`${WEB.image}@${DIGEST}`);
+    const { ImageCopy } = details.complete(WEB.name, { ContainerSpec: { Image } }).ContainerSpec;
+    expect(manager.manifestOf(ImageCopy!.Digest).layers).toHaveLength(2);
+  },
+);
 
 test("a lost manager is not taken for a registry that is down", async () => {
   const lost = new ClientError("interrupted", "the connection ended");

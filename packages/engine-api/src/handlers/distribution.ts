@@ -2,9 +2,13 @@ import { executorFor } from "@waggle/swarm-state";
 import { askEngine } from "../engine/ask-engine.ts";
 import { forwardToEngine } from "../engine/forward.ts";
 import { requestHeaders } from "../engine/headers.ts";
+import { passOn } from "../engine/pass-on.ts";
 import { type Exchange, json, type Reply } from "../http/exchange.ts";
 import type { EnginePorts } from "../ports.ts";
 import type { Router } from "../server/router.ts";
+
+/** Such a name cannot lead to another path of the Engine's API. */
+const IMAGE_NAME = /^[\w[][\w.:@\]-]*(?:\/\w[\w.:@-]*)*$/;
 
 /** The docker command asks for an image's digest and adds it to the spec, so that all nodes run the same image. */
 export function addDistributionHandlers(router: Router): void {
@@ -14,11 +18,19 @@ export function addDistributionHandlers(router: Router): void {
 async function inspect(exchange: Exchange): Promise<Reply> {
   const { ports, request } = exchange;
   const image = imageOf(exchange);
-  if (executorFor(image) === "process" || ports.engine?.() === undefined) return withoutDigest();
+  if (executorFor(image) === "process") return withoutDigest();
+  if (ports.engine?.() === undefined) return inspectForUser(exchange, image);
   if (!(await isOnlyHere(ports, image))) return forwardToEngine(exchange);
   const path = request.url ?? "";
   const answer = await askEngine(ports, { path, headers: requestHeaders(request) });
   return answer === undefined ? withoutDigest() : json(JSON.parse(answer.text));
+}
+
+/** The only request that reaches the Engine for the role `deploy`. Its tasks can make a node ask the same registry. */
+async function inspectForUser(exchange: Exchange, image: string): Promise<Reply> {
+  const engine = exchange.lookupEngine?.();
+  if (engine === undefined || !IMAGE_NAME.test(image)) return withoutDigest();
+  return passOn(engine, exchange, { path: `/distribution/${image}/json` });
 }
 
 /**

@@ -13,7 +13,8 @@ export async function runHandler(
 ): Promise<Reply> {
   const { caller, request } = given;
   if (caller === undefined) return handler(given);
-  const exchange = { ...given, ports: portsFor(given.ports, caller) };
+  const lookupEngine = () => given.ports.engine?.();
+  const exchange = { ...given, ports: portsFor(given.ports, caller), lookupEngine };
   const isLogged = access !== "read" || isChange(request);
   try {
     requireAccess(caller, access, action);

@@ -61,5 +61,5 @@ test("the role deploy runs a stack with the docker command, and the role read lo
   expect(await docker("read", "swarm join-token -q manager")).toBe("only-for-administrators\n");
   await docker("deploy", "stack rm shop");
   expect(users.engine.swarm.store.view().count("secret")).toBe(0);
-  expect(users.docker.heard).toEqual([]);
+  for (const request of users.docker.heard) expect(request).toMatch(/^GET \/distribution\/nginx/);
 });

@@ -205,6 +205,19 @@ test("only administrators reach the Docker Engine", async () => {
   expect(users.docker.heard).toEqual([]);
 });
 
+test("the role deploy looks up images with the Engine, but reaches no other path", async () => {
+  users.docker.heard.length = 0;
+  for (const name of [
+    "..%2Fcontainers",
+    "a%2F..%2F..%2Fimages",
+    "a%3Fb",
+    "a%252F",
+    "a.test:5000/db:17",
+  ])
+    await users.call("deploy", `GET /distribution/${name}/json?all=1`);
+  expect(users.docker.heard).toEqual(["GET /distribution/a.test:5000/db:17/json "]);
+});
+
 test("a command belongs to its user, and is not privileged", async () => {
   const create = (Privileged: boolean) =>
     users.call("deploy", "POST /containers/shop_web.1/exec", { Cmd: ["sh"], Privileged });
@@ -237,5 +250,6 @@ test.each(ROLES)("the role %s is refused exactly the handlers of higher roles", 
     expect(isRefused, request).toBe(ROLES.indexOf(role) < ROLES.indexOf(handler.access));
   }
   if (role !== "admin") expect(changes).toBe(0);
-  expect(users.docker.heard.length > 0).toBe(role === "admin");
+  if (role === "deploy") expect(users.docker.heard).toEqual(["GET /distribution/none/json "]);
+  else expect(users.docker.heard.length > 0).toBe(role === "admin");
 });
