@@ -87,6 +87,7 @@ export async function translate(
 export async function shipProject(
   deployment: Deployment,
   project: TranslatedProject,
+  { sources, toSpec }: Pick<Translation, "sources" | "toSpec"> = project.translation,
 ): Promise<StackSpecJson> {
   // Also finds a node that is no manager, before anything is built.
   const running = await deployedServices(deployment.client, deployment.stack);
@@ -100,13 +101,13 @@ export async function shipProject(
     env: { ...deployment.env, ...Object.fromEntries(secrets) },
     currentImages: running.map(({ Spec }) => Spec.TaskTemplate.ContainerSpec.Image),
     running: new Map(running.map((service) => [service.Spec.Name, runningFilesOf(service)])),
+    projectSources: project.translation.sources,
     leaveOut: filesToLeaveOut(project),
     secrets: project.model.secrets,
     onRegistryAuth: (image, auth) => images.logins.set(image, auth),
     onPlatforms: (image, platforms) => images.platforms.set(image, platforms),
   };
   // If the manager dies, the next one of the context gets the layers that it lacks.
-  const { sources, toSpec } = project.translation;
   const ship = () => shipSources(sources, shipping, images);
   const spec = toSpec(await repeatWhileDown(deployment, ship));
   return { ...spec, Services: spec.Services.map((service) => withImageDetails(service, images)) };

@@ -30,10 +30,7 @@ export async function shipService(
     withOnly(name, translation.toSpec(new Map([...marks, ...references])));
   const needed = namesIn(toSpec(marks));
   const sources = translation.sources.filter((source) => needed.includes(marks.get(source)));
-  const spec = await shipProject(deployment, {
-    ...translated,
-    translation: { ...translation, sources, toSpec },
-  });
+  const spec = await shipProject(deployment, translated, { sources, toSpec });
   await fillNewVolumes(deployment, translated, spec);
   return spec;
 }

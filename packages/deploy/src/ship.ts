@@ -24,6 +24,7 @@ export async function shipSources(
     ...options,
     cache: await openDigestCache(options.env),
     builders: createBuilders(options),
+    builds: new Map(),
     signal: stop.signal,
     notify: (subject, message) => options.emit({ type: "notice", subject, message }),
   };

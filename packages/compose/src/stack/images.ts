@@ -9,13 +9,15 @@ export function ownImage(context: Context): string {
   const { service, sources, name, isProcess, report } = context;
   const { build, image = "", platform } = service;
   if (isProcess || build === undefined) return namedImage(context, image, report.at("image"));
+  const { model } = context.project;
   for (const [key, path] of Object.entries(build.additional_contexts ?? {})) {
-    if (path.startsWith("service:"))
+    if (model.services[path.replace(/^service:/, "")]?.image === "process")
       report
         .at("build", "additional_contexts", key)
-        .refuse("cannot name a service. Use a stage of the same Dockerfile, with `target`");
+        .refuse("names a process, which has no image. Name its folder instead");
   }
-  return sources.add({ kind: "build", name, build, image: service.image, platform });
+  const aliases = [`service:${context.key}`, ...builtNamesOf(model, context.key, service)];
+  return sources.add({ kind: "build", name, build, image: service.image, aliases, platform });
 }
 
 /** Tells the nodes to use the images that they have. */
@@ -24,13 +26,16 @@ export function pullLabelsOf({ pull_policy: policy }: Service): Record<string, s
 }
 
 /** By the name of an image, with its tag, the first service that builds it. */
-export function buildersOf({ services }: ComposeModel): Map<string, Service> {
+export function buildersOf(model: ComposeModel): Map<string, Service> {
   const builders = new Map<string, Service>();
-  for (const service of Object.values(services).reverse()) {
-    if (service.build !== undefined && service.image !== undefined)
-      builders.set(tagged(service.image), service);
-  }
+  for (const [key, service] of Object.entries(model.services).reverse())
+    for (const image of builtNamesOf(model, key, service)) builders.set(tagged(image), service);
   return builders;
+}
+
+/** The names that Compose gives to the image that a service builds. */
+function builtNamesOf({ name }: ComposeModel, key: string, { build, image }: Service): string[] {
+  return build === undefined ? [] : [image ?? `${name}-${key}`, ...(build.tags ?? [])];
 }
 
 /** The placeholder of an image with a name. Another service may build it. */
@@ -86,5 +91,6 @@ export function builtFolder({
 }
 
 function tagged(image: string): string {
-  return /[:@][^/]*$/.test(image) ? image : `${image}:latest`;
+  const name = image.replace(/^(?:docker\.io\/)?(?:library\/)?/, "");
+  return /[:@][^/]*$/.test(name) ? name : `${name}:latest`;
 }

@@ -11,8 +11,9 @@ export class Sources {
 
   /** Returns the placeholder, which is the same for equal sources. */
   add(source: Source): string {
-    const placeholder = JSON.stringify({ ...source, name: undefined });
-    if (!this.#byPlaceholder.has(placeholder)) this.#byPlaceholder.set(placeholder, source);
+    const placeholder = JSON.stringify({ ...source, name: undefined, aliases: undefined });
+    const known = this.#byPlaceholder.get(placeholder);
+    this.#byPlaceholder.set(placeholder, known === undefined ? source : merged(known, source));
     return placeholder;
   }
 
@@ -39,4 +40,10 @@ export class Sources {
       },
     };
   }
+}
+
+/** A build that several services share has the aliases of all. */
+function merged(first: Source, second: Source): Source {
+  if (first.kind !== "build" || second.kind !== "build") return first;
+  return { ...first, aliases: [...(first.aliases ?? []), ...(second.aliases ?? [])] };
 }

@@ -10,6 +10,8 @@ export type Source =
       readonly build: Build;
       /** The name that the file gives to the result. */
       readonly image?: string | undefined;
+      /** The names under which other builds can use the result: names of images, and `service:KEY`. */
+      readonly aliases?: readonly string[] | undefined;
       readonly platform?: string | undefined;
     }
   | {

@@ -282,11 +282,11 @@ test.each([
 
 test.each([
   ["isolation: hyperv", "isolation: not supported"],
-  ['additional_contexts: { a: "service:base" }', "additional_contexts.a: cannot name a service"],
+  ['additional_contexts: { a: "service:base" }', "additional_contexts.a: names a process"],
 ])("a build with %s is refused with its line", async (keys, text) => {
-  await expect(translate(web(`build: { ${keys} }`, "  base: { build: . }"))).rejects.toThrow(
-    `2: services.web.build.${text}`,
-  );
+  await expect(
+    translate(web(`build: { ${keys} }`, "  base: { image: process, build: ., command: a }")),
+  ).rejects.toThrow(`2: services.web.build.${text}`);
 });
 
 test("a name of a project that a stack cannot have is refused", async () => {

@@ -1,4 +1,5 @@
 import type { ComposeModel } from "@waggle/compose";
+import type { Source } from "@waggle/compose/stack";
 import type { Deployment } from "../deployment.ts";
 import type { DigestCache } from "./digest-cache.ts";
 
@@ -21,6 +22,8 @@ export interface ShipOptions extends Deployment {
   readonly currentImages?: readonly string[] | undefined;
   /** By the name of each service: its present image, and the name that its Compose file gave for that. */
   readonly running?: ReadonlyMap<string, RunningImage> | undefined;
+  /** All sources of the project. A build may need the image of one that is not shipped. */
+  readonly projectSources?: readonly Source[] | undefined;
   /** Absolute paths that no bundle may contain, such as the files of secrets. */
   readonly leaveOut?: readonly string[] | undefined;
   /** The secrets of the Compose model, for builds that use them. */

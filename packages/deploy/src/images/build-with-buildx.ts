@@ -4,12 +4,18 @@ import { resolve } from "node:path";
 import type { Environment } from "@waggle/client/internal";
 import type { Build } from "@waggle/compose";
 import { argumentsOf, type BuildPlan, extraHostsOf, isRemote, ulimitsOf } from "./build-plan.ts";
+import { dockerContext } from "./docker-program.ts";
 import type { ImageShipment } from "./engines.ts";
 
 /** Builds with `docker buildx`, as Compose does. Returns a name of the image in the local Engine. */
 export async function buildWithBuildx(shipment: ImageShipment, plan: BuildPlan): Promise<string> {
-  // Attestations contain the time, so the image would get a new id with each build.
-  const env = { ...shipment.env, BUILDX_NO_DEFAULT_ATTESTATIONS: "1" };
+  const env = {
+    ...shipment.env,
+    // Attestations contain the time, so the image would get a new id with each build.
+    BUILDX_NO_DEFAULT_ATTESTATIONS: "1",
+    // Only the Engine's own builder sees its images. That builder has the name of the context.
+    ...(plan.hasBuiltBase && { BUILDX_BUILDER: await dockerContext(shipment.env) }),
+  };
   const child = spawn("docker", buildxArguments(plan, shipment.secrets, env), {
     env,
     signal: shipment.signal,

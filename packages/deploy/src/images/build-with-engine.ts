@@ -75,7 +75,7 @@ export async function buildWithEngine(
     return followBuild(engine, plan, engine.api.stream("POST", `/build?${query}`, options));
   };
   if (!NEEDS_BUILDKIT.test(dockerfile)) return build({ version: 1 });
-  const hasOwn = await hasOwnBase(shipment, engine, plan, images);
+  const hasOwn = plan.hasBuiltBase === true || (await hasOwnBase(shipment, engine, plan, images));
   const logins = await Promise.all(images.map((image) => credentialsFor(image, env)));
   // BuildKit of Engine 20.10 does not reach all private registries that the Engine does, such as some without TLS.
   const pullsFirst = hasOwn || logins.some((login) => login !== undefined);
@@ -131,7 +131,7 @@ async function nameForRemoval(
 /** The images that the Dockerfile names. That of a remote context is unknown. */
 export async function imagesOfBuild(build: Build): Promise<string[]> {
   if (isRemote(build.context)) return [];
-  return imagesOf((await readDockerfile(build)).dockerfile, argumentsOf(build));
+  return imagesOf((await readDockerfile(build)).dockerfile, argumentsOf(build), build.target);
 }
 
 async function readDockerfile(build: Build): Promise<{ file: string; dockerfile: string }> {

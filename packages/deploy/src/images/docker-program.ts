@@ -35,12 +35,18 @@ export function askProgram(
   });
 }
 
+/** The name of the context that `docker` would use. */
+export async function dockerContext(env: Environment): Promise<string> {
+  if (env["DOCKER_HOST"]) return "default";
+  const names = [env["DOCKER_CONTEXT"], (await readDockerConfig(env)).currentContext];
+  return names.find((name) => typeof name === "string" && name !== "") ?? "default";
+}
+
 /** The address of the Engine that `docker` would use. */
 export async function dockerHost(env: Environment): Promise<string> {
-  const { DOCKER_HOST: named = "", DOCKER_CONTEXT: context } = env;
-  if (named !== "") return named;
-  const name = context ?? (await readDockerConfig(env)).currentContext;
-  const id = createHash("sha256").update(String(name)).digest("hex");
+  if (env["DOCKER_HOST"]) return env["DOCKER_HOST"];
+  const name = await dockerContext(env);
+  const id = createHash("sha256").update(name).digest("hex");
   const meta = await readDockerFile<DockerContext>(env, `contexts/meta/${id}/meta.json`);
   const host = meta.Endpoints?.docker?.Host;
   return typeof host === "string" ? host : "unix:///var/run/docker.sock";

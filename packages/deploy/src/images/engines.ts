@@ -179,16 +179,11 @@ export interface Builders {
 
 export type BuildSource = Extract<Source, { kind: "build" }>;
 
-/** Where a source is built, and for which platform. */
-export interface BuildOrder {
-  readonly source: BuildSource;
-  readonly engine: Engine;
-  readonly platform: string | undefined;
-}
-
 /** A shipment with the Engines that its images need. */
 export interface ImageShipment extends Shipment {
   readonly builders: Builders;
+  /** The builds that have started, by source and Engine. Each resolves to a name of its image. */
+  readonly builds: Map<string, Promise<string>>;
 }
 
 export function createBuilders({ client, env }: Deployment): Builders {

@@ -1,25 +1,37 @@
 import { messageOf } from "@waggle/client/internal";
 import { BUILD_OUTPUT_CHARS_MAX, BUILD_PROGRESS_INTERVAL_MS } from "../limits.ts";
+import { buildGraphOf, type BuildNode, buildsIn, contextsOf } from "./build-graph.ts";
 import type { BuildPlan } from "./build-plan.ts";
 import { buildWithBuildx } from "./build-with-buildx.ts";
-import { buildWithEngine, imagesOfBuild, keyForBuildx } from "./build-with-engine.ts";
+import { buildWithEngine, keyForBuildx } from "./build-with-engine.ts";
 import {
-  type BuildOrder,
   type BuildSource,
   type Engine,
   type ImageShipment,
   inspectImage,
   isSamePlatform,
 } from "./engines.ts";
+import { provideBases } from "./own-bases.ts";
 import { repositoryOf, shipImage, shipLayers } from "./ship-image.ts";
 import { withWholeImage } from "./whole-image.ts";
 
 /** The line of buildx for the last step in the image store of containerd. */
 const UNPACKING = /^#\d+ unpacking to /m;
 
+/** Where an image is built, and for which platform. */
+interface BuildOrder {
+  readonly node: BuildNode;
+  readonly engine: Engine;
+  readonly platform: string | undefined;
+  /** Called, perhaps repeatedly, if the image has its name and can be exported before the build ends. */
+  readonly onUnpacking?: () => void;
+}
+
 /** Builds an image, stores it on the managers, and returns its name there. */
 export async function shipBuild(shipment: ImageShipment, source: BuildSource): Promise<string> {
-  const order = await orderFor(shipment, source);
+  const all = shipment.projectSources?.filter((each) => each.kind === "build") ?? [];
+  const node = await buildGraphOf(source, all);
+  const order = await orderFor(shipment, node);
   const { engine } = order;
   let ahead: Promise<unknown> | undefined;
   const onUnpacking = (): void => {
@@ -28,21 +40,27 @@ export async function shipBuild(shipment: ImageShipment, source: BuildSource): P
       // `shipImage` uploads what is still missing, and reports failures.
       .catch(() => undefined);
   };
-  const built = await carryOut(shipment, order, onUnpacking).finally(() => ahead);
-  const located = { ...order, image: built, sources: () => imagesOfBuild(source.build) };
-  return withWholeImage(shipment, located, (image) =>
+  const built = await buildOnce(shipment, { ...order, onUnpacking }).finally(() => ahead);
+  const sources = buildsIn(node).flatMap(({ externalImages }) => externalImages);
+  return withWholeImage(shipment, { ...order, image: built, sources }, (image) =>
     shipImage(shipment, source.name, engine, image),
   );
 }
 
-async function orderFor(shipment: ImageShipment, source: BuildSource): Promise<BuildOrder> {
-  const { builders } = shipment;
+async function orderFor(shipment: ImageShipment, node: BuildNode): Promise<BuildOrder> {
+  const { builders, notify } = shipment;
+  const { source } = node;
   const [platform, local, hasBuildx] = await Promise.all([
     platformFor(shipment, source),
     builders.local(),
     builders.hasBuildx(),
   ]);
-  const key = keyForBuildx(source.build);
+  if (source.platform === undefined && (await builders.platforms()).length > 1)
+    notify(
+      source.name,
+      `the image is built for ${platform}, and runs only on such nodes. "platform" chooses another one`,
+    );
+  const [key] = buildsIn(node).flatMap((each) => keyForBuildx(each.source.build) ?? []);
   if (key !== undefined && (local === undefined || !hasBuildx))
     throw new Error(
       `build.${key} needs a Docker Engine and the docker command with buildx on this machine. Install them, or remove the key`,
@@ -56,39 +74,58 @@ async function orderFor(shipment: ImageShipment, source: BuildSource): Promise<B
     throw new Error(
       "neither this machine nor the manager has a Docker Engine that could build it, and only administrators may use that of a manager. Start Docker, or set DOCKER_HOST",
     );
-  return { source, engine, platform };
+  return { node, engine, platform };
 }
 
-/**
- * Resolves to a name of the image in the Engine.
- * @param onUnpacking - Called, perhaps repeatedly, if the image has its name and can be exported before the build ends.
- */
-async function carryOut(
-  shipment: ImageShipment,
-  order: BuildOrder,
-  onUnpacking: () => void,
-): Promise<string> {
-  const { source, engine, platform } = order;
-  const { name, build, image } = source;
+/** Builds an image once in each Engine, and resolves to a name of it there. */
+function buildOnce(shipment: ImageShipment, order: BuildOrder): Promise<string> {
+  const key = `${order.node.source.name} ${order.engine.host}`;
+  const built = shipment.builds.get(key) ?? runBuild(shipment, order);
+  shipment.builds.set(key, built);
+  return built;
+}
+
+async function runBuild(shipment: ImageShipment, order: BuildOrder): Promise<string> {
+  await buildBases(shipment, order);
+  const { node, engine, platform, onUnpacking } = order;
+  const { name, build, image } = node.source;
   const onManager = engine.host === undefined;
   const usesBuildx = !onManager && (await shipment.builders.hasBuildx());
   shipment.emit({ type: "building", source: name, onManager });
-  const tags = [repositoryOf(name), ...(image ? [image] : []), ...(build.tags ?? [])] as const;
-  return withOutput(shipment, name, (show) => {
-    const onOutput = (text: string): void => {
-      show(text);
-      if (UNPACKING.test(text)) onUnpacking();
+  return withOutput(shipment, name, async (show) => {
+    let plan: BuildPlan = {
+      build: { ...build, additional_contexts: contextsOf(node) },
+      tags: [repositoryOf(name), ...(image ? [image] : []), ...(build.tags ?? [])],
+      platform: platform === engine.platform ? undefined : platform,
+      hasBuiltBase: node.bases.size > 0,
+      onOutput: (text) => {
+        show(text);
+        if (UNPACKING.test(text)) onUnpacking?.();
+      },
     };
-    const isNative = platform === engine.platform;
-    const plan: BuildPlan = { build, tags, platform: isNative ? undefined : platform, onOutput };
+    if (plan.hasBuiltBase && build.pull) {
+      // The builder would also replace the new base with the registry's.
+      await provideBases(shipment, engine, plan, node.externalImages);
+      plan = { ...plan, build: { ...plan.build, pull: false } };
+    }
     return usesBuildx ? buildWithBuildx(shipment, plan) : buildWithEngine(shipment, engine, plan);
   });
 }
 
+/** Gives the Engine the images of the other services that a build uses, under the names that it expects. */
+async function buildBases(shipment: ImageShipment, { node, engine }: BuildOrder): Promise<void> {
+  for (const [repo, base] of node.bases) {
+    const platform = await platformFor(shipment, base.source);
+    const image = await buildOnce(shipment, { node: base, engine, platform });
+    if (!repo.startsWith("service:"))
+      await engine.api.request("POST", `/images/${image}/tag`, { query: { repo } });
+  }
+}
+
 /** A stored image has one platform. */
 async function platformFor(
-  { notify, builders }: ImageShipment,
-  { name, platform, build: { platforms: offered = [] } }: BuildSource,
+  { builders }: ImageShipment,
+  { platform, build: { platforms: offered = [] } }: BuildSource,
 ): Promise<string | undefined> {
   if (platform !== undefined) return platform;
   const ofNodes = await builders.platforms();
@@ -99,11 +136,6 @@ async function platformFor(
   if (chosen === undefined && offered.length > 0)
     throw new Error(
       `build.platforms has none of the nodes' platforms. Add ${ofNodes.join(" or ")}`,
-    );
-  if (ofNodes.length > 1)
-    notify(
-      name,
-      `the image is built for ${chosen}, and runs only on such nodes. "platform" chooses another one`,
     );
   return chosen;
 }

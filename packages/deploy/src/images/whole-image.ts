@@ -20,7 +20,7 @@ interface Located {
   /** Default: that of the Engine. */
   readonly platform?: string | undefined;
   /** The images whose logins a manager may get. It must not choose them by its answers. Default: `image`. */
-  readonly sources?: () => Promise<readonly string[]>;
+  readonly sources?: readonly string[];
 }
 
 type Fetching = Pick<Deployment, "env" | "signal">;
@@ -64,7 +64,7 @@ export async function fetchLayers(deployment: Fetching, located: Located): Promi
   const names = (base.RepoDigests ?? []).filter(
     (name) => !name.startsWith(`${STORED_IMAGE_HOST}/`),
   );
-  const sources = (await located.sources?.()) ?? [located.image];
+  const sources = located.sources ?? [located.image];
   const accounts = await accountsFor(deployment, located.engine, sources);
   let why = "it knows no registry for them";
   for (const image of names) {
