@@ -15,16 +15,41 @@ const WEB_PORT = /^(?:80|[3459]000|8\d{3})$/;
 /** What a command needs to read a stack after its deployment, and to print the result. */
 export type StackIo = CliIo & Pick<Deployment, "emit"> & { readonly client: Client };
 
+/** A route, a published port, or a range of ports, as this machine has found it. */
+export interface AddressResult {
+  /** The full name of the service. */
+  readonly service: string;
+  /** Of a route, or of a port that usually serves HTTP. */
+  readonly url?: string | undefined;
+  /** Such as `8080/tcp` or `2000-2004/udp`. Absent for a route. */
+  readonly port?: string | undefined;
+  /** Whether it has answered this machine, with any status. */
+  readonly answers: boolean;
+  /** The HTTP status of a GET of `url`. Absent if no request was sent or answered. */
+  readonly status?: number | undefined;
+  /** What is wrong, for people. */
+  readonly problem?: string | undefined;
+}
+
+export interface AddressReport {
+  readonly addresses: readonly AddressResult[];
+  /** The services and URLs that the swarm should serve, but does not. */
+  readonly silent: readonly string[];
+}
+
+/** A result, and its line after the name of the service. */
+type Described = Omit<AddressResult, "service"> & { readonly text: string };
+
+export const NO_TASK = "the service has no running task";
+
 /** What the published ports of a stack do. */
-export interface Addresses {
+export interface Addresses extends AddressReport {
   /** One line for each port or range. */
   readonly text: string;
   /** Those that are not down, the leader first. */
   readonly nodes: readonly NodeJson[];
   /** The services that have no task, by id. That is intended for jobs, and at scale 0. */
   readonly idle: ReadonlyMap<string, { readonly isIntended: boolean }>;
-  /** The names of the services that should answer, but do not. */
-  readonly silent: readonly string[];
 }
 
 /** Only an address that has answered this machine "answers". */
@@ -44,7 +69,7 @@ export async function describeAddresses(
   const busy = new Set((await client.tasks.list({ filters })).map(({ ServiceID }) => ServiceID));
   const idle = new Map<string, { isIntended: boolean }>();
   const silent: string[] = [];
-  const describe = async (service: ServiceJson): Promise<string[]> => {
+  const describe = async (service: ServiceJson): Promise<Described[]> => {
     const { ID: id, Spec: spec, Endpoint: endpoint } = service;
     const { Ports: ports = [] } = endpoint;
     if (!busy.has(id)) {
@@ -52,7 +77,9 @@ export async function describeAddresses(
       idle.set(id, { isIntended });
       if (ports.length === 0) return [];
       if (!isIntended) silent.push(spec.Name);
-      return [`${spec.Name} has no task that runs, so its ports do not answer`];
+      const text = "has no task that runs, so its ports do not answer";
+      const problem = isIntended ? undefined : NO_TASK;
+      return rangesOf(ports).map((range) => ({ ...resultOf(undefined, range, []), text, problem }));
     }
     const ingress = ports.filter(({ PublishMode }) => PublishMode !== "host");
     const ranges = rangesOf(ingress).flatMap((range) => splitByNodes(nodes, range));
@@ -61,10 +88,17 @@ export async function describeAddresses(
     );
     if (described.some(({ isOpen }) => !isOpen)) silent.push(spec.Name);
     const ofHost = await describeHostPorts(client, service, visitor);
-    return [...described.map(({ text }) => text), ...ofHost].map((text) => `${spec.Name} ${text}`);
+    return [...described, ...ofHost];
   };
-  const lines = await mapLimited(services, REACH_AT_ONCE, describe);
-  return { text: renderLines(lines.flat().sort()), nodes, idle, silent: silent.sort() };
+  const lines = new Set<string>();
+  const results = await mapLimited(services, REACH_AT_ONCE, async (service) =>
+    (await describe(service)).map(({ text, url, port, answers, problem }) => {
+      lines.add(`${service.Spec.Name} ${text}`);
+      return { service: service.Spec.Name, url, port, answers, problem };
+    }),
+  );
+  const text = renderLines([...lines].sort());
+  return { text, addresses: results.flat(), nodes, idle, silent: silent.sort() };
 }
 
 function isLeader({ ManagerStatus }: NodeJson): boolean {
@@ -99,16 +133,18 @@ async function describeRange(nodes: readonly NodeJson[], range: PortRange, visit
   const answering = await visitor.tryPort(places, port);
   const [shown = places[0]] = answering;
   const [first] = closed;
-  const answers = `${verbOf(answering.length > 0 && range.length === 1)} at ${addressOf(shown, range)}`;
+  const result = resultOf(shown, range, answering);
+  const answers = `${verbOf(result.answers)} at ${addressOf(shown, range)}`;
   const isAlike = answering.length === 0 || answering.length === open.length;
   const everywhere = `${isAlike ? "and" : "and is published"} on every other node`;
-  if (first === undefined) return { text: `${answers}, ${everywhere}`, isOpen: true };
+  if (first === undefined) return { ...result, text: `${answers}, ${everywhere}`, isOpen: true };
   const others = closed.length > 1 ? ` and ${counted(closed.length - 1, "other node")}` : "";
   const where = `on ${first.Description.Hostname}${others}: ${whyClosed(first, port)}`;
   const which = range.length > 1 ? `at the ports ${numbersText(range)} ` : "";
+  const problem = `it is not open ${where}`;
   return shown === undefined
-    ? { text: `does not answer ${which}${where}`, isOpen: false }
-    : { text: `${answers}, but not ${where}`, isOpen: true };
+    ? { ...result, problem, text: `does not answer ${which}${where}`, isOpen: false }
+    : { ...result, problem, text: `${answers}, but not ${where}`, isOpen: true };
 }
 
 /** Such ports are open only on the nodes of the tasks. One task stands for all. */
@@ -116,7 +152,7 @@ async function describeHostPorts(
   client: Client,
   { ID: id, Spec: spec }: ServiceJson,
   visitor: Visitor,
-): Promise<string[]> {
+): Promise<Described[]> {
   const ports = spec.EndpointSpec?.Ports?.filter((port) => port.PublishMode === "host") ?? [];
   if (ports.length === 0) return [];
   const [task] = await client.tasks.list({ filters: { service: id, "desired-state": "running" } });
@@ -129,11 +165,21 @@ async function describeHostPorts(
     );
     return { ...port, PublishedPort: port.PublishedPort ?? opened?.PublishedPort };
   });
-  const describe = async (range: PortRange): Promise<string> => {
-    const verb = verbOf((await visitor.tryPort(places, range[0])).length > 0 && range.length === 1);
-    return `${verb} at ${addressOf(places[0], range)} on ${node.Description.Hostname}`;
+  const describe = async (range: PortRange): Promise<Described> => {
+    const result = resultOf(places[0], range, await visitor.tryPort(places, range[0]));
+    const where = `${addressOf(places[0], range)} on ${node.Description.Hostname}`;
+    return { ...result, text: `${verbOf(result.answers)} at ${where}` };
   };
   return Promise.all(rangesOf(published).map(describe));
+}
+
+function resultOf(place: Place | undefined, range: PortRange, answering: readonly Place[]) {
+  const address = addressOf(place, range);
+  return {
+    url: place !== undefined && address.includes("://") ? address : undefined,
+    port: `${numbersText(range)}/${range[0].Protocol ?? "tcp"}`,
+    answers: answering.length > 0 && range.length === 1,
+  };
 }
 
 function addressOf(place: Place | undefined, range: PortRange): string {

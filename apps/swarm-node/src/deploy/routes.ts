@@ -4,23 +4,27 @@ import { repeatWhileDown } from "@waggle/deploy/internal";
 import { renderRouteProblems } from "../io/describe.ts";
 import { CERTIFICATE_POLL_MS, CERTIFICATE_WAIT_MS } from "../limits.ts";
 import { listRoutes } from "../reach/routes.ts";
-import { type Addresses, type StackIo, verbOf } from "./addresses.ts";
+import {
+  type Addresses,
+  type AddressReport,
+  type AddressResult,
+  NO_TASK,
+  type StackIo,
+  verbOf,
+} from "./addresses.ts";
 import type { Visitor } from "./visitor.ts";
 
-/**
- * Prints the addresses of a stack's routes, and their problems. Waits a short time for first certificates. Resolves to
- * the addresses that should answer, but do not.
- */
+/** Prints the addresses of a stack's routes, and their problems. Waits a short time for first certificates. */
 export async function printRoutes(
   io: StackIo,
   stack: string,
   { idle, nodes }: Addresses,
   visitor: Visitor,
-): Promise<string[]> {
+): Promise<AddressReport> {
   const read = async (): Promise<RouteJson[]> =>
     (await repeatWhileDown(io, () => listRoutes(io.client))).filter(({ Stack }) => Stack === stack);
   let routes = await read();
-  if (routes.length === 0) return [];
+  if (routes.length === 0) return { addresses: [], silent: [] };
   if (routes.some(isAwaited)) io.out("Waiting for certificates.\n");
   const endMs = performance.now() + CERTIFICATE_WAIT_MS;
   while (routes.some(isAwaited) && performance.now() < endMs && !io.signal.aborted) {
@@ -32,6 +36,7 @@ export async function printRoutes(
     routes.map(async (route) => route.IsClosed !== true && visitor.tryRoute(route, places)),
   );
   const silent: string[] = [];
+  const addresses: AddressResult[] = [];
   for (const [at, route] of routes.entries()) {
     const { ServiceName: name, URL: url, Redirect: redirect, IsClosed: isClosed = false } = route;
     const pause = idle.get(route.ServiceID);
@@ -39,12 +44,19 @@ export async function printRoutes(
     else if (redirect !== undefined) io.out(`${url} redirects to ${redirect}\n`);
     else if (pause === undefined) io.out(`${name} ${verbOf(answers[at] === true)} at ${url}\n`);
     else io.out(`${name} has no task that runs, so ${url} does not answer\n`);
-    if (isClosed || (redirect === undefined && pause?.isIntended === false)) silent.push(url);
+    const isDown = redirect === undefined && pause?.isIntended === false;
+    if (isClosed || isDown) silent.push(url);
+    addresses.push({
+      service: name,
+      url,
+      answers: answers[at] === true && (redirect !== undefined || pause === undefined),
+      problem: isDown ? NO_TASK : (route.Problems[0] ?? route.Certificate?.Problem),
+    });
   }
   io.err(renderRouteProblems(routes));
   for (const host of new Set(routes.filter(isAwaited).map(({ Host }) => Host)))
     io.err(`${host} still waits for its certificate. See \`swarm-node route ls\`.\n`);
-  return silent;
+  return { addresses, silent };
 }
 
 function isAwaited({ Certificate: certificate, IsClosed: isClosed }: RouteJson): boolean {

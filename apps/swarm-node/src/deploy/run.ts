@@ -11,17 +11,16 @@ import {
 } from "@waggle/deploy";
 import { repeatWhileDown } from "@waggle/deploy/internal";
 import type { CliIo } from "../io/cli-io.ts";
-import { describeAddresses, type StackIo } from "./addresses.ts";
+import type { StackIo } from "./addresses.ts";
 import { describeNewVolumes, describeRestoredData, describeSharedVolumes } from "./plan.ts";
 import { createProgressPrinter } from "./progress.ts";
-import { printRoutes } from "./routes.ts";
+import { reportAddresses } from "./report-addresses.ts";
 import {
   readForDeployment,
   renderOverrides,
   requireSameVariables,
   storedValues,
 } from "./variables.ts";
-import { Visitor } from "./visitor.ts";
 
 /** The options that both commands have. */
 export interface ApplyFlags {
@@ -126,13 +125,9 @@ async function printResult(
   if (revision === undefined || detach) return;
   io.out(await repeatWhileDown(io, () => describeNewVolumes(io.client, stack, plan)));
   io.out(`Revision ${revision} of ${stack} is deployed.\n`);
-  const visitor = new Visitor(io.env);
-  const ports = await repeatWhileDown(io, () => describeAddresses(io.client, stack, visitor));
-  io.out(ports.text);
-  const silent = new Set([...ports.silent, ...(await printRoutes(io, stack, ports, visitor))]);
-  io.err(visitor.renderWarnings());
-  if (silent.size === 0) return;
+  const { silent } = await reportAddresses(io, stack);
+  if (silent.length === 0) return;
   throw new Error(
-    `${stack} is deployed, but there is no answer from ${[...silent].join(", ")}. It was not rolled back. See \`swarm-node explain stack ${stack}\`.`,
+    `${stack} is deployed, but there is no answer from ${silent.join(", ")}. It was not rolled back. See \`swarm-node explain stack ${stack}\`.`,
   );
 }
