@@ -43,7 +43,7 @@ const deploy: Layers = [
   ["deploy-client.ts", "errors.ts", "events.ts", "limits.ts"],
   "options.ts",
   "deployment.ts",
-  "git.ts",
+  ["git.ts", "task-output.ts"],
   ["artifacts", "commit-order.ts", "follow.ts", "revision-source.ts"],
   ["bundles.ts", "images"],
   ["ship.ts", "volumes"],

@@ -75,13 +75,18 @@ export type DeployEvent =
   | { readonly type: "overtaken"; readonly revision: number }
   /** The managers have stored the revision. They complete it even if this program ends. */
   | { readonly type: "submitted"; readonly revision: number }
-  /** The state or the message of a service has changed. A service that is ready all the time has no event. */
+  /** The state or the message of a service has changed. A service that is ready all the time has no event, and restarts repeat none. */
   | { readonly type: "service"; readonly service: StackServiceStatusJson }
-  /** No service has changed for 10 s, and the managers know these problems. */
+  /** No service has changed for 10 s, and the managers know these problems. Each is reported once. */
   | { readonly type: "stalled"; readonly findings: readonly FindingJson[] }
+  /** The first new task of a service has failed. The deployment goes on, and may still succeed. */
+  | { readonly type: "task-failed"; readonly service: string; readonly message: string }
   /** A service has failed, and with it the revision. */
   | { readonly type: "service-failed"; readonly service: string; readonly message: string }
-  /** The last lines of the failed task. `problem` is the reason if they could not all be read. */
+  /**
+   * The last lines of the task, after `task-failed` or `service-failed`. Left out if the service has had this event with the
+   * same lines. `problem` is the reason if they could not all be read.
+   */
   | {
       readonly type: "task-output";
       readonly lines: readonly string[];

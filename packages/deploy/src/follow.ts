@@ -1,9 +1,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { RevisionFailureJson, RevisionJson, StackJson } from "@waggle/client";
+import type {
+  RevisionFailureJson,
+  RevisionJson,
+  StackJson,
+  StackServiceStatusJson,
+} from "@waggle/client";
 import { messageOf } from "@waggle/client/internal";
 import { type Deployment, repeatWhileDown } from "./deployment.ts";
 import { DeployError } from "./errors.ts";
 import * as limits from "./limits.ts";
+import { createOutputReporter, type ReportOutput } from "./task-output.ts";
 
 const READ = { timeoutMs: limits.DEPLOY_READ_TIMEOUT_MS };
 
@@ -13,7 +19,15 @@ const READ = { timeoutMs: limits.DEPLOY_READ_TIMEOUT_MS };
  */
 export async function followRevision(deployment: Deployment, number: number): Promise<void> {
   const { client, stack: name, emit } = deployment;
-  const watch = createWatch(deployment, { isOwn: true });
+  const reportOutput = createOutputReporter(deployment);
+  const watch = createWatch(deployment, {
+    isOwn: true,
+    onRead: createCrashReporter(deployment, reportOutput),
+  });
+  const reportFailure = async ({ Service, Message, TaskID }: RevisionFailureJson) => {
+    emit({ type: "service-failed", service: Service, message: Message });
+    if (TaskID !== undefined) await reportOutput(Service, TaskID);
+  };
   // The next deployment can begin between two reads.
   const find = async (wanted: number, known: RevisionJson): Promise<RevisionJson | undefined> => {
     if (known.Number <= wanted) return known.Number === wanted ? known : undefined;
@@ -28,7 +42,7 @@ export async function followRevision(deployment: Deployment, number: number): Pr
       "replaced",
       `revision ${latest.Number} replaced this deployment before it was complete.`,
     );
-  await reportFailure(deployment, own.Failure);
+  await reportFailure(own.Failure);
   const failed = `revision ${number} of ${name} failed`;
   let rollback = await find(number + 1, latest);
   if (rollback?.RollbackTo === undefined)
@@ -45,7 +59,7 @@ export async function followRevision(deployment: Deployment, number: number): Pr
     const newest = await watch.untilEnded(next.Number);
     rollback = await find(next.Number, newest);
     if (rollback?.Failure === undefined) break;
-    await reportFailure(deployment, rollback.Failure);
+    await reportFailure(rollback.Failure);
     next = await find(next.Number + 1, newest);
   }
   if (rollback?.State !== "deployed")
@@ -64,6 +78,12 @@ function exceptionsOf({ KeptImages: kept = [] }: RevisionJson): string {
   return texts.length === 0 ? "" : `, except for ${texts.join(", ")}`;
 }
 
+interface WatchOptions {
+  readonly isOwn: boolean;
+  /** Gets each state of the awaited revision. */
+  readonly onRead?: (stack: StackJson) => Promise<void>;
+}
+
 interface Watch {
   /** Resolves to the latest revision, when this one is over. */
   untilEnded(number: number): Promise<RevisionJson>;
@@ -72,10 +92,11 @@ interface Watch {
 }
 
 /** Reads the stack again and again, and reports each service whose state has changed. If none does, it reports why. */
-export function createWatch(deployment: Deployment, { isOwn }: { isOwn: boolean }): Watch {
+export function createWatch(deployment: Deployment, { isOwn, onRead }: WatchOptions): Watch {
   const { client, stack: name, signal, emit } = deployment;
-  const shown = new Map<string, string>();
+  const isNews = createNewsFilter();
   let last: StackJson | undefined;
+  const explained = new Set<string>();
   let explainAtMs = Infinity;
   const read = async (): Promise<StackJson> => {
     try {
@@ -88,14 +109,9 @@ export function createWatch(deployment: Deployment, { isOwn }: { isOwn: boolean 
       throw new DeployError(signal.aborted ? "aborted" : "lost", message, { cause });
     }
   };
-  const show = ({ Services: services }: StackJson): void => {
-    for (const service of services) {
-      const { Name, State, Message } = service;
-      const text = State === "ready" ? "ready" : Message;
-      // A service that is ready from the start is no news.
-      if (text === (shown.get(Name) ?? "ready")) continue;
+  const show = ({ Services: services, Revision: revision }: StackJson): void => {
+    for (const service of services.filter((each) => isNews(revision.Number, each))) {
       emit({ type: "service", service });
-      shown.set(Name, text);
       explainAtMs = performance.now() + limits.DEPLOY_EXPLAIN_AFTER_MS;
     }
   };
@@ -104,15 +120,20 @@ export function createWatch(deployment: Deployment, { isOwn }: { isOwn: boolean 
     explainAtMs = Infinity;
     const explanation = await client.stacks.explain(name, READ).catch(() => undefined);
     const problems = explanation?.Findings.filter(({ Severity }) => Severity === "problem") ?? [];
-    if (problems.length > 0) emit({ type: "stalled", findings: problems });
+    const findings = problems.filter(({ Text }) => {
+      const key = `${last?.Revision.Number} ${Text}`;
+      return !explained.has(key) && explained.add(key);
+    });
+    if (findings.length > 0) emit({ type: "stalled", findings });
   };
   return {
     untilEnded: async (number) => {
       for (;;) {
         const stack = await read();
-        if (stack.Revision.Number === number) show(stack);
-        if (stack.Revision.Number !== number || stack.Revision.State !== "deploying")
-          return stack.Revision;
+        if (stack.Revision.Number !== number) return stack.Revision;
+        show(stack);
+        if (stack.Revision.State !== "deploying") return stack.Revision;
+        await onRead?.(stack);
         await explainStandstill();
       }
     },
@@ -134,22 +155,32 @@ export function createWatch(deployment: Deployment, { isOwn }: { isOwn: boolean 
   };
 }
 
-async function reportFailure(
-  { client, emit }: Deployment,
-  { Service: service, Message: message, TaskID: taskId }: RevisionFailureJson,
-): Promise<void> {
-  emit({ type: "service-failed", service, message });
-  if (taskId === undefined) return;
-  const lines: string[] = [];
-  let problem: string | undefined;
-  const options = {
-    tail: limits.FAILURE_LOG_LINES,
-    signal: AbortSignal.timeout(limits.DEPLOY_READ_TIMEOUT_MS),
+/** A service whose tasks restart goes through the same messages again and again, with a growing count. */
+function createNewsFilter(): (revision: number, service: StackServiceStatusJson) => boolean {
+  const latest = new Map<string, string>();
+  const steps = new Set<string>();
+  return (revision, { Name, State, Message }) => {
+    const text = State === "ready" ? "ready" : Message;
+    const step = `${revision} ${Name} ${text.replace(/\d+ failed/, "failed")}`;
+    // A service that is ready from the start is no news.
+    if (text === (latest.get(Name) ?? "ready") || (State === "updating" && steps.has(step)))
+      return false;
+    latest.set(Name, text);
+    steps.add(step);
+    return true;
   };
-  try {
-    for await (const { text } of client.tasks.logs(taskId, options)) lines.push(text);
-  } catch (error) {
-    problem = messageOf(error);
-  }
-  emit({ type: "task-output", lines, problem });
+}
+
+/** Reports the first failed task of each service in a revision. The managers may restart it for minutes. */
+function createCrashReporter({ emit }: Deployment, reportOutput: ReportOutput) {
+  const reported = new Set<string>();
+  return async ({ Revision: revision, Services: services }: StackJson): Promise<void> => {
+    for (const { Name: service, FailedTask: task } of services) {
+      const key = `${revision.Number} ${service}`;
+      if (task === undefined || reported.has(key)) continue;
+      reported.add(key);
+      emit({ type: "task-failed", service, message: task.Error });
+      await reportOutput(service, task.ID);
+    }
+  };
 }

@@ -67,6 +67,8 @@ function renderEvent(stack: string, event: DeployEvent): string {
       return renderService(event.service);
     case "stalled":
       return `${renderFindings(event.findings)}\n`;
+    case "task-failed":
+      return renderLine(`A task of ${event.service} failed`, useCliTerms(event.message));
     case "service-failed":
       return renderLine(`${event.service} failed`, useCliTerms(event.message));
     case "task-output":

@@ -178,6 +178,8 @@ export interface StackServiceStatusJson {
   readonly Reason?: "next" | undefined;
   /** Such as `run 3 failed`, if the last run of a scheduled job did not succeed. `State` ignores the runs. */
   readonly FailedRun?: string | undefined;
+  /** The latest new task that has failed, while the deployment still waits for the service. Only for users of the stack. */
+  readonly FailedTask?: { readonly ID: string; readonly Error: string } | undefined;
 }
 
 /** One deployment of a stack. A rollback is a new revision with the content of an earlier one. */

@@ -61,9 +61,10 @@ export function publicNodeExplanation(explanation: Explanation): Explanation {
   return { ...explanation, findings };
 }
 
-export function publicDeployment({ failure, ...deployment }: Deployment): Deployment {
+export function publicDeployment({ failure, keptImages, ...deployment }: Deployment): Deployment {
   return {
     ...deployment,
+    keptImages: keptImages?.map((kept) => ({ ...kept, message: withoutCause(kept.message) })),
     failure: failure && { ...failure, message: withoutCause(failure.message) },
   };
 }
@@ -77,6 +78,10 @@ export function publicStack(stack: StackView): StackView {
   return {
     ...stack,
     deployment: publicDeployment(stack.deployment),
-    services: stack.services.map((each) => ({ ...each, message: withoutCause(each.message) })),
+    services: stack.services.map((each) => ({
+      ...each,
+      message: withoutCause(each.message),
+      failedTask: undefined,
+    })),
   };
 }

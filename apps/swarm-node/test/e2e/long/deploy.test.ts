@@ -93,7 +93,8 @@ describe("examples/shop, from a laptop to three hosts", { tags: ["engines", ...p
   test("a broken version is rolled back, with its error", async () => {
     await appendFile(join(cwd, "api.ts"), 'throw new Error("out of honey");\n');
     const { code, stderr } = await startDeploy().result;
-    expect(stderr).toMatch(/^shop_api failed: [^]*out of honey[^]*is back at revision 2/m);
+    expect(stderr).toMatch(/shop_api failed: [^]*out of honey[^]*is back at revision 2/);
+    expect(stderr).toMatch(/^shop_api failed: /m);
     expect(code).toBe(1);
     expect(await ask(laptop.servers[0]!, "/")).toMatchObject({ isNew: true });
   });

@@ -12,13 +12,17 @@ export function writeStack(stack: StackView): StackJson {
     UpdatedAt: toTime(stack.updatedAtMs),
     Revision: writeRevision(stack.deployment),
     GoodRevision: stack.lastGood,
-    Services: stack.services.map(({ name, serviceId, state, message, reason, failedRun }) => ({
+    Services: stack.services.map(({ name, serviceId, state, message, reason, ...failed }) => ({
       Name: name,
       ID: serviceId,
       State: state,
       Message: visibleText(message),
       Reason: reason,
-      FailedRun: failedRun,
+      FailedRun: failed.failedRun,
+      FailedTask: failed.failedTask && {
+        ID: failed.failedTask.id,
+        Error: visibleText(failed.failedTask.error),
+      },
     })),
     Removing: stack.isRemoving,
   };

@@ -128,6 +128,8 @@ export interface StackServiceStatus extends Pick<ServiceProgress, "name" | "serv
   readonly reason?: "next" | undefined;
   /** Such as `run 3 failed`, if the last run of a scheduled job did not succeed. A deployment does not wait for runs, so `state` ignores this. */
   readonly failedRun?: string | undefined;
+  /** The latest new task that has failed, while the deployment still waits for the service. */
+  readonly failedTask?: { readonly id: string; readonly error: string } | undefined;
 }
 
 /** A stack with the state of its services. */

@@ -16,7 +16,7 @@ import { awaitedJobs } from "./earlier-jobs.ts";
 import { patienceOf } from "./patience.ts";
 import { Rollout } from "./rollout.ts";
 import { dependentsIn } from "./stop-order.ts";
-import { hasReached, progressText } from "./survey.ts";
+import { hasReached, progressText, type Survey } from "./survey.ts";
 
 const CONDITIONS: Readonly<Record<StackDependency["condition"], string>> = {
   started: "has started",
@@ -70,6 +70,13 @@ function whyPatient(
   return `: ${errorText(failure)}. It may be waiting for ${awaits}, so it is restarted for up to ${durationText(timeoutMs)}`;
 }
 
+/** After a last attempt, the deployment itself fails and names the task. */
+function crashOf({ failures, lastAttempt }: Survey, { state, sinceMs }: ServiceProgress) {
+  const task = state === "updating" && lastAttempt === undefined ? failures.at(-1) : undefined;
+  if (task === undefined || task.status.appliedAtMs < sinceMs) return undefined;
+  return { failedTask: { id: task.id, error: errorText(task) } };
+}
+
 /** During a deployment, how far that is with the service. After it, how the service is now. */
 function statusOf(
   rollout: Rollout,
@@ -115,7 +122,11 @@ function statusOf(
   if (service === undefined || survey === undefined) return status("failed", "was removed");
   const text = progressText(service, survey);
   if (isSpared(rollout, name)) return status("updating", `${text}. Its cluster goes on without it`);
-  if (isDeploying) return status(state, text + whyPatient(rollout, deployment, progress));
+  if (isDeploying)
+    return {
+      ...status(state, text + whyPatient(rollout, deployment, progress)),
+      ...crashOf(survey, progress),
+    };
   if ((survey.lastAttempt ?? survey.lost[0]) !== undefined) return status("failed", text);
   return status(
     hasReached(survey, isJob(service.spec) ? "completed" : "healthy") ? "ready" : "updating",

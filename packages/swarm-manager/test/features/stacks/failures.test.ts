@@ -207,3 +207,14 @@ describe("a rollback that cannot create a network", () => {
     expect((await run.statuses())[0]).toMatch(/^api failed: it waited for 20 s: network back: /);
   });
 });
+
+test("the status names a crashed task while the deployment goes on", async () => {
+  const run = await StagedStack.start();
+  await run.submit(stack([service("db", "crash"), service("proxy")]));
+  await run.pass(3_000);
+  const { services } = await run.swarm.api.getStack("shop");
+  expect(services.map(({ failedTask }) => failedTask?.error)).toEqual([
+    "task: non-zero exit (1)",
+    undefined,
+  ]);
+});
