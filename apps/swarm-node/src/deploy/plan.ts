@@ -32,13 +32,21 @@ export function renderPlan(name: string, plan: StackPlanJson, source?: RevisionS
     ...changes.flatMap((change) =>
       linesOf(members.includes(change.Name) ? { ...change, Outage: undefined } : change),
     ),
-    ...clusters.map(
-      ({ Services, Size }) =>
-        `  cluster of ${Size}: ${Services.join(", ")} (members are replaced one at a time; \`x-cluster\` overrules this)`,
-    ),
+    ...clusters
+      .filter(({ Services }) => changesAny(plan, Services))
+      .map(
+        ({ Services, Size }) =>
+          `  cluster of ${Size}: ${Services.join(", ")} (members are replaced one at a time; \`x-cluster\` overrules this)`,
+      ),
     `${counted(changes.length, "change")}; ${restarts === 0 ? "nothing restarts" : counted(restarts, "task restarts", "tasks restart")}.`,
   ];
   return renderLines(lines);
+}
+
+function changesAny({ Changes: changes }: StackPlanJson, services: readonly string[]): boolean {
+  return changes.some(
+    ({ Kind, Name }) => (Kind === "service" || Kind === "job") && services.includes(Name),
+  );
 }
 
 /** The commit that is deployed, and the one that will be. */
@@ -60,10 +68,12 @@ function linesOf({ Action, Kind, Name, Details, Restarts, Outage }: StackChangeJ
   ];
 }
 
-/** The plan's section on data: each place, its node, and whether it starts empty. */
-export function renderData({ Data: data = [] }: StackPlanJson, folders: FolderPlan): string {
-  const places = data.map((place) => {
+/** The plan's section on data: the places of the services that change, and those that start empty or have other copies. */
+export function renderData(plan: StackPlanJson, folders: FolderPlan): string {
+  const places = (plan.Data ?? []).flatMap((place) => {
     const fill = folders.fills.find(({ folder }) => folder.name === place.Name);
+    const isSettled = fill === undefined && !place.StartsEmpty && place.OtherNodes.length === 0;
+    if (isSettled && !changesAny(plan, place.Services)) return [];
     return `  ${subjectOf(place)}: ${factsOf(place, fill).join(", ")}`;
   });
   const left = folders.leftVolumes.map(

@@ -1,6 +1,6 @@
 import type { StackDataJson, StackPlanJson } from "@waggle/client";
 import { expect, test } from "vitest";
-import { describeSharedVolumes, renderData } from "../../src/deploy/plan.ts";
+import { describeSharedVolumes, renderData, renderPlan } from "../../src/deploy/plan.ts";
 
 const rows: StackDataJson = {
   Kind: "volume",
@@ -45,4 +45,19 @@ test("a volume with a fixed name that another stack has created gets a warning",
     { model: { name: "staging", services: {}, volumes } },
   );
   expect(text).toMatch(/^Warning: the volume files belongs to the stack shop, and staging .*\n$/);
+});
+
+test.each([
+  ["db", true],
+  ["web", false],
+])("a change of %s shows the volume and the cluster of db: %s", (Name, isShown) => {
+  const plan: StackPlanJson = {
+    Version: 1,
+    Warnings: [],
+    Changes: [{ Kind: "service", Name, Action: "update", Details: [], Restarts: 0 }],
+    Data: [{ ...rows, StartsEmpty: false }],
+    Clusters: [{ Services: ["db"], Size: 3 }],
+  };
+  expect(renderData(plan, { fills: [], leftVolumes: [] }).includes("rows")).toBe(isShown);
+  expect(renderPlan("shop", plan).includes("cluster")).toBe(isShown);
 });

@@ -79,7 +79,9 @@ describe("deploy", { timeout: TIMEOUT_MS }, () => {
 
   test("names a changed variable without its value", async () => {
     const plan = await deploy(["--dry-run"], { env: { TOKEN: "second-token" } });
-    expect(plan).toContain("~ update service notes_app (restarts 1 task)\n      variable TOKEN\n");
+    expect(plan).toContain(
+      "~ update service notes_app (restarts 1 task)\n      variable TOKEN gets another value\n",
+    );
     expect(plan).not.toMatch(/-token/);
   });
 

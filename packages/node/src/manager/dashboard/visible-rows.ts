@@ -38,7 +38,7 @@ export function visibleTask(row: TaskRow, { caller, view }: Viewer): TaskRow {
   return hasStack(caller, stack) ? row : { ...row, error: publicError(row.error) };
 }
 
-/** Differences have no values, but the names of variables and labels. */
+/** Differences have the names of variables and labels, and the values of settings after a colon. */
 export function visibleDetails(
   row: RevisionDetails,
   stackId: string,
@@ -46,7 +46,9 @@ export function visibleDetails(
 ): RevisionDetails {
   if (hasStack(viewer.caller, viewer.view.get("stack", stackId)?.name)) return row;
   const changes = row.changes?.map((change) => {
-    const details = change.details.map((text) => text.replace(/^(variable|label) .*/s, "$1s"));
+    const details = change.details.map((text) =>
+      text.replace(/^(variable|label) .*/s, "$1s").replace(/: .*/s, ""),
+    );
     return { ...change, details: [...new Set(details)] };
   });
   return { ...visibleRevision(row, stackId, viewer), changes };

@@ -3,7 +3,13 @@ import { expect, test } from "vitest";
 import type { RevisionDetails } from "../../../src/manager/dashboard/protocol.ts";
 import { visibleDetails } from "../../../src/manager/dashboard/visible-rows.ts";
 
-const details = ["replicas 1 → 2", "variable marker", "variable B", "label marker", "secret key"];
+const details = [
+  "replicas 1 → 2",
+  "variable marker",
+  "variable B",
+  "label marker",
+  "secret key: target a → marker",
+];
 const revision: RevisionDetails = {
   number: 2,
   createdAtMs: 0,

@@ -1,4 +1,13 @@
-import type { PortConfig, Route, ServiceMode, StackService, View } from "@waggle/swarm-state";
+import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
+import type {
+  HealthCheck,
+  Mount,
+  PortConfig,
+  Route,
+  ServiceMode,
+  StackService,
+  View,
+} from "@waggle/swarm-state";
 import {
   IMAGE_LABEL,
   isRouteLabel,
@@ -8,87 +17,70 @@ import {
   storedImageDigest,
 } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../internal/deep-equal.ts";
-import { givenName, isBlank } from "./files.ts";
-import { FILE_KINDS } from "../../rules/stack-members.ts";
+import { fieldChanges, fieldName } from "./field-changes.ts";
 import { movedTag } from "./moved-tags.ts";
-
-/** Names for users where that of the field would be unclear. */
-const WORDS: Readonly<Record<string, string>> = {
-  args: "command",
-  bundle: "files of its folder",
-  command: "entrypoint",
-  dir: "working directory",
-  labels: "container labels",
-  registryAuth: "registry credentials",
-  restart: "restart policy",
-  update: "update settings",
-  rollback: "rollback settings",
-};
+import { filesOf, valueChanges } from "./value-changes.ts";
 
 /** `deploy` gives each new image another one. */
 const BUILD_INPUTS = "label waggle-build-inputs";
 
-/** What differs between two specs of a service. Variables, commands and labels can hold secrets, so only names are given. */
+/** How each part of a service changes. Variables, commands and labels can hold secrets, so their values are left out. */
 export function differences(view: View, old: StackService, next: StackService): string[] {
   const [a, b] = [shownOf(old), shownOf(next)];
-  const [left, right] = [namedOf(view, old), namedOf(view, next)];
+  const [left, right] = [namedOf(old), namedOf(next)];
   const images = imageDifferences(old, next);
   // This label changes together with the name of the image.
   if (images.some((text) => text.startsWith("image ")))
     for (const parts of [left, right]) parts.delete(`label ${IMAGE_LABEL}`);
   if (images.length > 0) for (const parts of [left, right]) parts.delete(BUILD_INPUTS);
-  const changed = [...new Set([...left.keys(), ...right.keys()])].filter(
-    (key) => !deepEqual(left.get(key), right.get(key)),
-  );
-  const losses = lossesOf(view, old, next);
   return [
     ...images,
     ...Object.keys(b)
       .filter((key) => a[key] !== b[key])
       .map((key) => `${key} ${a[key]} → ${b[key]}`),
+    ...portDifferences(old, next),
     ...routeDifferences(old, next),
-    ...changed.map((key) => (losses.has(key) ? `${key} ${losses.get(key)}` : key)),
+    ...Array.from(valueChanges(view, old, next), ([key, change]) => `${key} ${change}`),
+    ...targetDifferences(view, old, next),
+    ...[...new Set([...left.keys(), ...right.keys()])].flatMap((key) =>
+      partDifferences(key, left.get(key), right.get(key)),
+    ),
   ];
 }
 
-/** What the loss of a value is called, by the words for its part. A missing password must not look like a new one. */
-function lossesOf(view: View, old: StackService, next: StackService): Map<string, string> {
-  const words = { empty: "becomes empty", unset: "loses its value", absent: "is removed" };
-  const after = valueStatesOf(view, next);
-  const losses = new Map<string, string>();
-  for (const [key, before] of valueStatesOf(view, old)) {
-    const state = after.get(key) ?? "absent";
-    if (state !== "set" && state !== before) losses.set(key, words[state]);
-  }
-  return losses;
+/** A part of a spec. */
+interface Part {
+  /** Decides how its value is shown. */
+  readonly field: string;
+  readonly value: unknown;
+  /** Present if the part is added or removed as a whole: what that line says about it. */
+  readonly summary?: string;
 }
 
-type ValueState = "set" | "empty" | "unset";
-
-function valueStatesOf(view: View, service: StackService): Map<string, ValueState> {
-  const states = new Map<string, ValueState>();
-  for (const entry of service.spec.task.container.env) {
-    const [name] = entry.split("=", 1);
-    const state = entry.trimEnd() === `${name}=` ? "empty" : "set";
-    states.set(`variable ${name}`, entry === name ? "unset" : state);
-  }
-  for (const { key, content } of filesOf(view, service))
-    states.set(key, content !== undefined && isBlank(content) ? "empty" : "set");
-  return states;
+function partDifferences(key: string, a: Part | undefined, b: Part | undefined): string[] {
+  const { field = "", summary } = a ?? b ?? {};
+  if ((a && b) || summary === undefined) return fieldChanges(key, field, a?.value, b?.value);
+  return [`${key} is ${a ? "removed" : "added"}${summary && `: ${summary}`}`];
 }
 
-/** The secrets and configs of a service, each with the words that name it. */
-function filesOf(view: View, service: StackService) {
-  return FILE_KINDS.flatMap((kind) =>
-    service[`${kind}s`].map((reference) => {
-      const content = view.byName(kind, reference.name)?.spec;
-      return {
-        key: `${kind} ${content ? givenName(content) : reference.name}`,
-        reference,
-        content,
-      };
-    }),
-  );
+/** Of the secrets and configs that both specs have: their paths, owners and modes. */
+function targetDifferences(view: View, old: StackService, next: StackService): string[] {
+  const targetsOf = (service: StackService) => {
+    const targets = new Map<string, object[]>();
+    for (const {
+      key,
+      file: { name, uid, gid, mode },
+    } of filesOf(view, service))
+      targets.set(key, [...(targets.get(key) ?? []), { target: name, uid, gid, mode }]);
+    return targets;
+  };
+  const after = targetsOf(next);
+  return [...targetsOf(old)].flatMap(([key, a]) => {
+    const b = after.get(key) ?? a;
+    return a.length + b.length === 2
+      ? fieldChanges(key, "file", a[0], b[0])
+      : fieldChanges(key, "files", a, b);
+  });
 }
 
 export function routeName({ host, path }: Pick<Route, "host" | "path">): string {
@@ -98,8 +90,11 @@ export function routeName({ host, path }: Pick<Route, "host" | "path">): string 
 /** Names digests only where nothing else tells two images apart. The commits of the revisions tell two builds apart. */
 function imageDifferences({ spec: old }: StackService, { spec: next }: StackService): string[] {
   const images = [old.task.container.image, next.task.container.image];
-  const hasSameCopy = deepEqual(old.task.container.imageCopy, next.task.container.imageCopy);
-  if (images[0] === images[1]) return hasSameCopy ? [] : ["the managers' copy of the image"];
+  const copies = [old, next].map(({ task }) => task.container.imageCopy);
+  if (images[0] === images[1]) {
+    const change = copies[0] ? (copies[1] ? "changes" : "is removed") : "is added";
+    return deepEqual(copies[0], copies[1]) ? [] : [`the managers' copy of the image ${change}`];
+  }
   const isStored = (image: string): boolean => storedImageDigest(image) !== undefined;
   const given = [old, next].map(({ labels }) => labels[IMAGE_LABEL] ?? "(built)");
   if (images.every(isStored))
@@ -118,21 +113,12 @@ function routeDifferences(old: StackService, next: StackService): string[] {
   return [...new Set([...before.keys(), ...after.keys()])].flatMap((name) => {
     const [a, b] = [before.get(name), after.get(name)];
     if (a === undefined || b === undefined) return `route ${name} ${a ? "removed" : "added"}`;
-    const keys = (Object.keys(b) as (keyof typeof b)[]).filter((key) => a[key] !== b[key]);
-    const words = keys.map((key) =>
-      key === "bodyBytesMax" ? "size limit" : key.replace(/Ms$/, ""),
-    );
-    return keys.length === 0 ? [] : `route ${name} (${words.join(", ")})`;
+    return fieldChanges(`route ${name}`, "route", a, b);
   });
 }
 
 function shownOf({ spec }: StackService): Readonly<Record<string, string>> {
-  const { ports = [] } = spec.endpoint ?? {};
-  return {
-    mode: spec.mode.type,
-    replicas: replicasText(spec.mode),
-    ports: portRanges(ports).map(portText).join(", ") || "none",
-  };
+  return { mode: spec.mode.type, replicas: replicasText(spec.mode) };
 }
 
 function replicasText(mode: ServiceMode): string {
@@ -140,33 +126,86 @@ function replicasText(mode: ServiceMode): string {
   return mode.type === "replicated-job" ? String(mode.totalCompletions) : "one per node";
 }
 
-function portText(port: PortConfig & { readonly count: number }): string {
-  const { publishedPort, targetPort, protocol, publishMode, count } = port;
-  const host = publishMode === "host" ? " (host)" : "";
-  return `${portSpan(publishedPort, count)}:${portSpan(targetPort, count)}/${protocol}${host}`;
+function portDifferences(old: StackService, next: StackService): string[] {
+  const onlyIn = ({ spec }: StackService, { spec: other }: StackService): string[] => {
+    const known = new Set(other.endpoint?.ports.map(portText));
+    return portTexts(spec.endpoint?.ports.filter((port) => !known.has(portText(port))) ?? []);
+  };
+  const [removed, added] = [onlyIn(old, next), onlyIn(next, old)];
+  if (removed.length === 1 && added.length === 1) return [`port ${removed[0]} → ${added[0]}`];
+  return [
+    ...removed.map((port) => `port ${port} is removed`),
+    ...added.map((port) => `port ${port} is added`),
+  ];
+}
+
+/** One text for each range, such as `127.0.0.1:8000-8001:80-81/tcp (host)`. */
+export function portTexts(ports: readonly PortConfig[]): string[] {
+  return [...new Set(ports.map(({ address }) => address))]
+    .flatMap((address) => portRanges(ports.filter((port) => port.address === address)))
+    .map(portText);
+}
+
+function portText(port: PortConfig & { readonly count?: number }): string {
+  const { name, address = "", publishedPort, targetPort, protocol, publishMode, count = 1 } = port;
+  const at = address.includes(":") ? `[${address}]:` : address && `${address}:`;
+  const notes = `${publishMode === "host" ? " (host)" : ""}${name && ` named ${name}`}`;
+  return `${at}${portSpan(publishedPort, count)}:${portSpan(targetPort, count)}/${protocol}${notes}`;
 }
 
 /** The other parts of the spec, by the words that name them. */
-function namedOf(view: View, service: StackService): Map<string, unknown> {
-  const { labels, task, mode: _mode, endpoint, ...settings } = service.spec;
+function namedOf({ spec, networks, dependsOn }: StackService): Map<string, Part> {
+  const { labels, task, mode, endpoint, ...settings } = spec;
   const { container, forceUpdate: _count, ...taskSettings } = task;
   const {
     image: _image,
     imageCopy: _copy,
     templates: _derived,
-    env,
+    env: _values,
+    labels: containerLabels,
+    healthCheck,
     mounts = [],
     ...containerSettings
   } = container;
-  const parts = new Map<string, unknown>();
-  for (const entry of env) parts.set(`variable ${entry.split("=", 1)[0]}`, entry);
-  for (const { key, reference } of filesOf(view, service)) parts.set(key, reference);
-  for (const network of service.networks) parts.set(`network ${network.name}`, network);
-  for (const mount of mounts) parts.set(`mount ${mount.target}`, mount);
-  for (const [name, value] of Object.entries(labels))
-    if (!isRouteLabel(name)) parts.set(`label ${name}`, value);
-  parts.set("endpoint mode", endpoint?.mode ?? "vip");
-  for (const [key, value] of Object.entries({ ...containerSettings, ...taskSettings, ...settings }))
-    parts.set(WORDS[key] ?? key.replace(/Ms$/, "").replace(/[A-Z]/g, " $&").toLowerCase(), value);
+  const parts = new Map<string, Part>();
+  for (const value of networks)
+    parts.set(`network ${value.name}`, { field: "network", value, summary: "" });
+  for (const value of dependsOn)
+    parts.set(`dependency on ${value.service}`, { field: "dependency", value, summary: "" });
+  for (const mount of mounts) parts.set(`mount ${mount.target}`, mountPart(mount));
+  for (const [name, value] of Object.entries(labels)) {
+    // All users can read these.
+    const field = name.startsWith("waggle.") || name === IMAGE_LABEL ? "setting" : "labels";
+    if (!isRouteLabel(name)) parts.set(`label ${name}`, { field, value });
+  }
+  parts.set("container labels", { field: "labels", value: containerLabels });
+  if (healthCheck !== undefined) parts.set("health check", healthPart(healthCheck));
+  const fields = {
+    ...containerSettings,
+    ...taskSettings,
+    ...settings,
+    update: spec.update ?? DEFAULT_UPDATE_CONFIG,
+    rollback: spec.rollback ?? DEFAULT_UPDATE_CONFIG,
+    endpointMode: endpoint?.mode ?? "vip",
+    maxConcurrent: mode.type === "replicated-job" ? mode.maxConcurrent : undefined,
+  };
+  for (const [field, value] of Object.entries(fields))
+    parts.set(fieldName(field), { field, value });
   return parts;
+}
+
+/** The source of a bundle is a digest. */
+function mountPart({ type, source, ...options }: Mount): Part {
+  const isBundle = type === "bundle";
+  const shown = isBundle ? "files of the project" : `${type} ${source}`.trimEnd();
+  const value = { source: shown, content: isBundle ? source : undefined, ...options };
+  return { field: "mount", value, summary: options.readOnly ? `${shown}, read-only` : shown };
+}
+
+/** Zero stands for the image's value. */
+function healthPart({ test, ...numbers }: HealthCheck): Part {
+  const isOff = test[0] === "NONE";
+  const given = Object.fromEntries(Object.entries(numbers).filter(([, value]) => value !== 0));
+  const value = isOff ? { state: "disabled" } : { state: "enabled", test, ...given };
+  return { field: "healthCheck", value, ...(!isOff && { summary: "" }) };
 }

@@ -1,12 +1,15 @@
 // A new version of a database converts its files. The old version then refuses them, or damages them. So an automatic
 // rollback leaves a service with data on the image that it ran on. If such a service fails in any rollback, a further
 // rollback gives it the other image.
-import type { KeptImage, RevisionSpec, Stack, StackService } from "@waggle/swarm-state";
+import type { KeptImage, RevisionSpec, Stack, StackService, View } from "@waggle/swarm-state";
 import { contentOf, deploymentsOf } from "../../rules/stack-members.ts";
+import { firstFew } from "../../rules/words.ts";
 import { changesImageOnData } from "./data/shared-data.ts";
 import { isUnderWay, ranWell } from "./last-run.ts";
+import { NAMED_VALUES_MAX, STACK_TEXT_MAX } from "./limits.ts";
 import { imageName } from "./moved-tags.ts";
 import type { Rollout } from "./rollout.ts";
+import { valueChanges } from "./value-changes.ts";
 
 /** A service as one of the stack's deployments has it. */
 interface Choice {
@@ -39,7 +42,8 @@ export function keepImages(
     const last = lastRunOf(rollout, stack, spec.name);
     return last && changesImageOnData(rollout.view, last.service.spec, spec) ? last : [];
   });
-  return choices.length === 0 ? undefined : mix({ content: good, keptImages: [] }, choices);
+  if (choices.length === 0) return undefined;
+  return describeMix(rollout.view, good, choices.reduce(withService, good), choices);
 }
 
 /** The rollback that follows a failed one. Undefined if no failed service has another image to try. */
@@ -47,8 +51,18 @@ export function switchImages(rollout: Rollout, stack: Stack): MixedRollback | un
   const choices = [...rollout.progress.values()]
     .filter(({ state }) => state === "failed")
     .flatMap(({ name }) => otherChoiceOf(rollout, stack, name) ?? []);
-  const { keptImages = [] } = stack.deployment;
-  return choices.length === 0 ? undefined : mix({ content: rollout.content, keptImages }, choices);
+  if (choices.length === 0) return undefined;
+  const { view, content } = rollout;
+  const { keptImages = [], rollbackTo } = stack.deployment;
+  const others = content.services.flatMap((service) => {
+    const { name } = service.spec;
+    const kept = keptImages.find((each) => each.service === name);
+    if (kept === undefined || choices.some((each) => each.service.spec.name === name)) return [];
+    const origin = contentIn(view, stack, kept.revision) ?? content;
+    return { number: kept.revision, content: origin, service, reason: kept.reason };
+  });
+  const restored = contentIn(view, stack, rollbackTo) ?? content;
+  return describeMix(view, restored, choices.reduce(withService, content), [...others, ...choices]);
 }
 
 /** Whether a further rollback follows if the service fails in this one. */
@@ -94,24 +108,52 @@ function serviceIn(
   name: string,
   wanted: number | undefined,
 ): Choice | undefined {
-  const deployment = deploymentsOf(stack).find(({ number }) => number === wanted);
-  if (deployment === undefined) return undefined;
-  const content = contentOf(view, deployment);
+  const content = contentIn(view, stack, wanted);
+  if (content === undefined || wanted === undefined) return undefined;
   const service = content.services.find(({ spec }) => spec.name === name);
-  return service && { number: deployment.number, content, service };
+  return service && { number: wanted, content, service };
 }
 
-function mix(base: MixedRollback, choices: readonly Choice[]): MixedRollback {
-  const names = new Set(choices.map(({ service }) => service.spec.name));
-  const added = choices.flatMap(({ number, service: { spec }, reason }): KeptImage[] => {
-    if (reason === undefined) return [];
-    const message = `stays on ${imageName(spec)} of revision ${number}, because ${REASONS[reason]}`;
-    return [{ service: spec.name, revision: number, reason, message }];
-  });
-  return {
-    content: choices.reduce(withService, base.content),
-    keptImages: [...base.keptImages.filter(({ service }) => !names.has(service)), ...added],
+function contentIn(view: View, stack: Stack, wanted: number | undefined): RevisionSpec | undefined {
+  const deployment = deploymentsOf(stack).find(({ number }) => number === wanted);
+  return deployment && contentOf(view, deployment);
+}
+
+/** A database that keeps a new password refuses an application that has the old one again. So messages name both. */
+function describeMix(
+  view: View,
+  restored: RevisionSpec,
+  content: RevisionSpec,
+  choices: readonly Choice[],
+): MixedRollback {
+  const differing = (service: StackService, { services }: RevisionSpec): string[] => {
+    const other = services.find(({ spec }) => spec.name === service.spec.name) ?? service;
+    return [...valueChanges(view, other, service).keys()];
   };
+  const list = (names: readonly string[]): string =>
+    firstFew(names, NAMED_VALUES_MAX, (name) => name.slice(0, STACK_TEXT_MAX));
+  const reverted = new Map<number, string[]>();
+  const keptImages = choices.flatMap(
+    ({ number, content: origin, service, reason }): KeptImage[] => {
+      if (reason === undefined) return [];
+      let message = `stays on ${imageName(service.spec)} of revision ${number}, because ${REASONS[reason]}`;
+      const own = differing(service, restored);
+      if (own.length > 0) {
+        const others =
+          reverted.get(number) ??
+          content.services.flatMap((other) =>
+            differing(other, origin).map((name) => `${name} of ${other.spec.name}`),
+          );
+        reverted.set(number, others);
+        // Users of other stacks see the text before the first colon.
+        message += `. These stay as in revision ${number} too: ${list(own)}`;
+        if (others.length > 0)
+          message += `. They may differ from those that went back: ${list(others)}`;
+      }
+      return [{ service: service.spec.name, revision: number, reason, message }];
+    },
+  );
+  return { content, keptImages };
 }
 
 /** An image may need the settings that came with it, so they stay too. The other services must still reach it. */

@@ -69,3 +69,6 @@ export const NETWORK_ROOM_FACTOR = 3;
 
 /** A deployment waits this long for its point in time while the standby has a problem. That is enough for two attempts. */
 export const POINT_PROBLEM_MS_MAX = 45_000;
+
+/** Variables, secrets and configs in each list of a partial rollback's message. Further ones are counted. */
+export const NAMED_VALUES_MAX = 20;

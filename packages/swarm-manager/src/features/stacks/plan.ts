@@ -22,6 +22,7 @@ import { isBetweenRuns, isScheduledJob, startRun } from "../../rules/schedules/r
 import { findStack } from "../../rules/stack-members.ts";
 import type { DeployRequest, StackChange, StackPlan } from "./api.ts";
 import { describeData, leftVolumeWarnings } from "./data/describe.ts";
+import { unmountedVolumeWarnings } from "./data/left-volumes.ts";
 import { locateData } from "./data/locate.ts";
 import { findNewPaths } from "./data/new-paths.ts";
 import { pinAhead } from "./data/pin-ahead.ts";
@@ -32,10 +33,12 @@ import { recordsSource } from "./deployments.ts";
 import { earlierImageWarnings } from "./earlier-images.ts";
 import { jobWarnings, requireNoAwaitedJob } from "./earlier-jobs.ts";
 import { socketWarnings } from "./engine-socket.ts";
+import { exposureWarnings } from "./exposure.ts";
 import { movedTagWarnings } from "./moved-tags.ts";
 import { clusterWarnings, idleNodeWarnings } from "./placement-warnings.ts";
 import { type Proposal, propose } from "./proposal.ts";
 import { plannedRollout, rehearse } from "./rehearse.ts";
+import type { Views } from "./successors.ts";
 import { awaitedDeployment } from "./turns.ts";
 
 type PlanWork = ForkWork & { readonly stored: () => View };
@@ -80,6 +83,8 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
     .map(({ name }) => name);
   const left = leftVolumeWarnings(view, removed);
   for (const text of [...located.warnings, ...section.warnings, ...left]) warnings.add(text);
+  for (const text of unmountedVolumeWarnings(views, request, section.data)) warnings.add(text);
+  for (const text of exposureWarnings(views, request.name)) warnings.add(text);
   for (const text of warningsAfterRehearsal(views, proposal, changes)) warnings.add(text);
   if (latest?.state === "deploying" && changes.length > 0)
     warnings.add(
@@ -127,7 +132,7 @@ function warningsBeforeRehearsal(
 }
 
 function warningsAfterRehearsal(
-  views: Readonly<Record<"before" | "after", View>>,
+  views: Views,
   { content }: Proposal,
   changes: readonly StackChange[],
 ): string[] {

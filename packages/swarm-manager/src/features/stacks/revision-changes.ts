@@ -22,11 +22,8 @@ export function revisionChanges(
     const old = left.get(service.spec.name);
     left.delete(service.spec.name);
     if (old === undefined) changes.push(change(service, "create"));
-    else if (!deepEqual(old, service)) {
-      const details = differences(view, old, service);
-      if (!deepEqual(old.dependsOn, service.dependsOn)) details.push("dependencies");
-      changes.push({ ...change(service, "update"), details });
-    }
+    else if (!deepEqual(old, service))
+      changes.push({ ...change(service, "update"), details: differences(view, old, service) });
   }
   return [...changes, ...Array.from(left.values(), (service) => change(service, "remove"))];
 }

@@ -27,7 +27,8 @@ test("the plan shows routes, and a new password restarts nothing and can be roll
   const second = spec(HTPASSWD.replace("ann", "bob"), { path: "/new" });
   expect(await run.plan(second)).toEqual([
     "update secret users",
-    "update service web; route shop.example.com (password); route shop.example.com/old removed; route shop.example.com/new added",
+    "update service web; route shop.example.com: password changes; route shop.example.com/old removed; route shop.example.com/new added",
+    "Warning: shop.example.com/new loses its password. It will be open to everyone.",
   ]);
   await run.deploy(second);
   expect(routes()[0]?.htpasswd).toMatch(/^bob:/);

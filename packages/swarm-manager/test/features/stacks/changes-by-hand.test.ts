@@ -70,7 +70,7 @@ describe("objects that others have made", () => {
     await run.swarm.deploy(service("web", "1", parts).spec);
     await run.pass(20_000);
     expect(await run.plan(spec)).toEqual([
-      "update service web; replicas 2 → 1; variable TOKEN; restarts 1",
+      "update service web; replicas 2 → 1; variable TOKEN gets another value; restarts 1",
     ]);
     expect(await run.deploy(spec)).toEqual(["1 deployed", "2 deployed"]);
   });

@@ -108,7 +108,9 @@ test("a copy of the image replaces no task", async () => {
   const copied = db("1", {
     container: { imageCopy: { image: "process", digest, architecture: "amd64" } },
   });
-  expect(await run.plan(copied)).toEqual(["update service db; the managers' copy of the image"]);
+  expect(await run.plan(copied)).toEqual([
+    "update service db; the managers' copy of the image is added",
+  ]);
   await run.deploy(copied);
   expect(run.created).toEqual(["db:1"]);
   expect(run.swarm.store.view().countBy("revision", "artifact", digest)).toBe(1);

@@ -126,3 +126,26 @@ describe("a rollback by a user", () => {
     expect(run.service("db")?.spec.task.container.image).toBe("db:16");
   });
 });
+
+test("a partial rollback names the variables that stay, and those that go back", async () => {
+  const withPassword = (db: string, web: string, password: string) =>
+    stack([
+      service("db", db, {
+        container: {
+          image: `db:${db}`,
+          mounts: [volume("rows")],
+          env: ["TZ=UTC", `PASSWORD=${password}`],
+        },
+      }),
+      service("web", web, {
+        container: { image: "web", env: ["TZ=UTC", `URL=db:${password}`] },
+        ...after("db", "healthy"),
+      }),
+    ]);
+  const { run } = await start(withPassword("15", "1", "old"));
+  await run.deploy(withPassword("16", "crash", "new"));
+  expect(run.latest?.keptImages?.[0]?.message.split(". ").slice(1)).toEqual([
+    "These stay as in revision 2 too: variable PASSWORD",
+    "They may differ from those that went back: variable URL of web",
+  ]);
+});

@@ -16,5 +16,5 @@ test("a plan names a range of ports once", async () => {
       }) as const,
   );
   const plan = await run.plan(stack([service("turn", "1", { endpoint: { mode: "vip", ports } })]));
-  expect(plan.join()).toContain("ports none → 2000-2199:2000-2199/udp");
+  expect(plan.join()).toContain("port 2000-2199:2000-2199/udp is added");
 });

@@ -21,7 +21,7 @@ test("a deployment neither waits for a run nor stops it, and its rollback restor
   await run.deploy(stack([service("db"), backup("slow")]));
   await run.swarm.api.runJob({ id: run.service("backup")!.id, replace: false });
   expect(await run.plan(stack([service("db"), backup("2")]))).toEqual([
-    "update job backup; entrypoint",
+    "update job backup; entrypoint changes",
   ]);
   expect(await run.deploy(stack([service("db", "missing"), backup("2")]))).toEqual(ROLLED_BACK);
   expect(run.service("backup")?.spec.task.container.command).toEqual(["run", "slow"]);
@@ -54,7 +54,9 @@ test.each([
 test("a job that loses its schedule runs with the deployment", async () => {
   const run = await StagedStack.start();
   await run.deploy(stack([backup("1")]));
-  expect(await run.plan(stack([job("backup")]))).toEqual(["run job backup; label waggle.schedule"]);
+  expect(await run.plan(stack([job("backup")]))).toEqual([
+    "run job backup; label waggle.schedule: */60 * * * * → unset",
+  ]);
   await run.deploy(stack([job("backup")]));
   expect(run.created).toEqual(["backup:1"]);
 });

@@ -14,7 +14,7 @@ describe("secrets", () => {
     const first = run.service("db")?.spec;
     expect(await run.plan(spec("two"))).toEqual([
       "update secret password",
-      "update service db; secret password; restarts 1",
+      "update service db; secret password gets another value; restarts 1",
     ]);
     await run.deploy(spec("two"));
     await run.submit(undefined, { version: 2 });
@@ -45,9 +45,9 @@ describe("secrets", () => {
       "variable A becomes empty",
       "variable B loses its value",
       "variable C is removed",
-      "variable D",
+      "variable D gets another value",
       "secret password becomes empty",
-      "variable F",
+      "variable F is added, but empty",
     ]);
   });
 

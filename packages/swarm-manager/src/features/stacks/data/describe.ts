@@ -4,7 +4,7 @@ import { meetsConstraints } from "../../../planner/placement.ts";
 import { copiesOf, mayDiffer } from "../../../planner/volumes/copies.ts";
 import { ownVolumesOf } from "../../../planner/volumes/own-data.ts";
 import { type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
-import { namedNode, nodeNames } from "../../../rules/words.ts";
+import { namedNode, nodeArgument, nodeNames } from "../../../rules/words.ts";
 import { type Answer, type Asker, bytesOf, isEmpty, measure } from "../../volumes/measure.ts";
 import type { StackData } from "../api.ts";
 import { unknownNodesText } from "./locate.ts";
@@ -124,7 +124,16 @@ function problemsOf(
 /** A user who gives a database its first named volume expects its data there. */
 function replacedVolumes(view: View, { name, path, users }: Place): string[] {
   return users.flatMap(({ service, slot, spec }) => {
-    const mounts = spec.container.mounts?.filter(({ source }) => source === (path?.path ?? name));
+    // Where the service has a named volume or a path already, its own volume has older data.
+    const current = view.byName("service", service.name)?.spec.task.container.mounts ?? [];
+    const mounts = spec.container.mounts
+      ?.filter(({ source }) => source === (path?.path ?? name))
+      .filter(
+        ({ source, target }) =>
+          !current.some(
+            (old) => old.target === target && old.source !== "" && old.source !== source,
+          ),
+      );
     return ownVolumesOf(view, service.name, slot)
       .filter(
         (own) => own.isCreated && mounts?.some(({ target }) => target === own.replica?.target),
@@ -132,7 +141,7 @@ function replacedVolumes(view: View, { name, path, users }: Place): string[] {
       .map(
         (own) =>
           `${service.name} has its data of ${own.replica?.target ?? ""} in volume ${own.name}, and would start without them.` +
-          ` \`swarm-node volume export ${own.name}\` gets them${path ? "" : `, and \`swarm-node volume import ${name}\` brings them here`}.`,
+          ` \`swarm-node volume export ${own.name} -o data.tar\` gets them${path ? "" : `, and \`swarm-node volume import ${name} data.tar --node ${nodeArgument(view, own.nodeId)}\` brings them here before you deploy`}.`,
       );
   });
 }

@@ -1,0 +1,71 @@
+// A volume that gets another name starts empty, and its data seem lost. So the plan names the volume that has them.
+import { type Mount, type Service, type View, volumeNamed } from "@waggle/swarm-state";
+import { copiesOf } from "../../../planner/volumes/copies.ts";
+import { deployedServices } from "../../../rules/stack-members.ts";
+import { nodeNames } from "../../../rules/words.ts";
+import type { DeployRequest, StackData } from "../api.ts";
+import { runningContent } from "../proposal.ts";
+import { maySucceed, type Views } from "../successors.ts";
+import { placesOf } from "./places.ts";
+
+/** Names the named volumes that a service, or the whole stack, stops using. */
+export function unmountedVolumeWarnings(
+  views: Views,
+  request: DeployRequest,
+  data: readonly StackData[],
+): string[] {
+  const used = new Map(data.map((place) => [place.name, place]));
+  const services = deployedServices(views.after, request.name);
+  const warnings: string[] = [];
+  const described = new Set<string>();
+  for (const old of deployedServices(views.before, request.name))
+    for (const { type, source, target } of mountsOf(old)) {
+      const nodes = type === "volume" ? nodesOf(views.before, source) : "";
+      if (nodes === "") continue;
+      const successors = services.filter((next) => maySucceed(views, old, next));
+      const mounts = successors.flatMap(mountsOf).filter((mount) => mount.target === target);
+      const [next] = mounts;
+      if (next === undefined || mounts.some((mount) => mount.source === source)) continue;
+      described.add(source);
+      // The client describes a folder that becomes read-only files.
+      if (next.type === "bundle") continue;
+      const advises = request.spec !== undefined && used.get(next.source)?.startsEmpty !== false;
+      warnings.push(
+        `Warning: ${old.spec.name} has its data of ${target} in volume ${source} on ${nodes}, but this plan mounts ${next.source || `an empty ${next.type}`} there.` +
+          ` The data stay in ${source}.${advises ? ` ${adviceFor(source)}` : ""}`,
+      );
+    }
+  const advises = request.spec !== undefined && data.some(({ startsEmpty }) => startsEmpty);
+  for (const name of earlierVolumes(views.before, request.name)) {
+    const nodes = used.has(name) || described.has(name) ? "" : nodesOf(views.before, name);
+    if (nodes !== "")
+      warnings.push(
+        `No service of this plan mounts volume ${name}. Its data stay on ${nodes}.${advises ? ` ${adviceFor(name)}` : ""}`,
+      );
+  }
+  return warnings;
+}
+
+function adviceFor(name: string): string {
+  return `To keep using them, mount a volume that has \`name: ${name}\` in the top-level \`volumes\`.`;
+}
+
+/** Those of its services. A removed stack has only its pins. */
+function earlierVolumes(view: View, stack: string): string[] {
+  const content = runningContent(view, stack);
+  const volumes = content
+    ? placesOf(view, content).filter(({ kind }) => kind === "volume")
+    : [...view.list("volume")].filter((pin) => pin.owner === stack && pin.replica === undefined);
+  return volumes.map(({ name }) => name);
+}
+
+function mountsOf({ spec }: Service): readonly Mount[] {
+  return spec.task.container.mounts ?? [];
+}
+
+/** Empty if no node is known to have the volume. */
+function nodesOf(view: View, name: string): string {
+  const pin = volumeNamed(view, name);
+  const isPinned = pin?.isCreated === true && pin.nodeId !== "";
+  return nodeNames(view, isPinned ? [pin.nodeId] : copiesOf(view, name).map(({ node }) => node.id));
+}

@@ -1,0 +1,130 @@
+// A forgotten override file can open a site or a database to all. Routes and ports can move between services, so these
+// warnings compare what a client reaches before and after a deployment.
+import { BlockList, isIPv6 } from "node:net";
+import {
+  type PortConfig,
+  type Route,
+  routesOf,
+  type Service,
+  type View,
+} from "@waggle/swarm-state";
+import { wildcardOf } from "@waggle/swarm-state/internal";
+import { type HeldRoute, routesOfHost } from "../../rules/routes/sites.ts";
+import { deployedServices } from "../../rules/stack-members.ts";
+import { portTexts, routeName } from "./differences.ts";
+import { maySucceed, type Views } from "./successors.ts";
+
+const LOOPBACK = new BlockList();
+LOOPBACK.addSubnet("127.0.0.0", 8);
+LOOPBACK.addAddress("::1", "ipv6");
+
+/** Names each address that loses its password, its TLS, or its bind to loopback. */
+export function exposureWarnings(views: Views, stack: string): string[] {
+  const [old, next] = [deployedServices(views.before, stack), deployedServices(views.after, stack)];
+  const [before, after] = [heldRoutes(old), heldRoutes(next)];
+  const hosts = new Set([...before, ...after].map(({ route }) => route.host));
+  return [
+    ...[...hosts].flatMap((host) => hostLosses(views, host)),
+    ...movedRouteLosses(views, before, after),
+    ...old.flatMap((service) => portLosses(views, service, next)),
+  ].map((text) => `Warning: ${text}`);
+}
+
+function heldRoutes(services: readonly Service[]): HeldRoute[] {
+  return services.flatMap((service) => routesOf(service).map((route) => ({ service, route })));
+}
+
+/** The routes of all stacks that serve a host name, the longest path first. */
+function siteOf(view: View, host: string): Route[] {
+  const own = routesOfHost(view, host);
+  return (own.length > 0 ? own : routesOfHost(view, wildcardOf(host)))
+    .map(({ route }) => route)
+    .sort((a, b) => b.path.length - a.path.length);
+}
+
+function routeAt(site: readonly Route[], wanted: string): Route | undefined {
+  return site.find(({ path }) => path === "/" || `${wanted}/`.startsWith(`${path}/`));
+}
+
+function isOpen(route: Route): boolean {
+  return route.password === undefined && route.redirect === undefined;
+}
+
+function hostLosses({ before, after }: Views, host: string): string[] {
+  const [old, next] = [siteOf(before, host), siteOf(after, host)];
+  const losses: string[] = [];
+  if (old.some(({ tls }) => tls) && next.some(({ tls }) => !tls))
+    losses.push(`${host} loses TLS. Its requests will travel unencrypted.`);
+  if (old.every(({ password }) => password === undefined)) return losses;
+  for (const path of new Set([...old, ...next].map((route) => route.path))) {
+    const route = routeAt(next, path);
+    if (routeAt(old, path)?.password === undefined || !route || !isOpen(route)) continue;
+    const name = routeName({ host, path });
+    const way = name === routeName(route) ? "" : `, through the route ${routeName(route)}`;
+    losses.push(`${name} loses its password. It will be open to everyone${way}.`);
+  }
+  return losses;
+}
+
+/** Of routes that lead to the same tasks under another host name or path. */
+function movedRouteLosses(
+  views: Views,
+  before: readonly HeldRoute[],
+  after: readonly HeldRoute[],
+): string[] {
+  const added = without(after, before).filter(({ route }) => isOpen(route) || !route.tls);
+  return without(before, after).flatMap(({ route: old, service }) => {
+    const successors = added
+      .filter((next) => next.route.port === old.port && maySucceed(views, service, next.service))
+      .map(({ route }) => route)
+      .filter(({ host, path }) => host === old.host || path === old.path);
+    const open = old.password === undefined ? undefined : successors.find(isOpen);
+    const plain = successors.find(({ tls, host }) => old.tls && !tls && host !== old.host);
+    const text = (next: Route | undefined, what: string): string[] =>
+      next
+        ? [
+            `the removed route ${routeName(old)} has ${what}, but the new route ${routeName(next)} has none.`,
+          ]
+        : [];
+    return [...text(open, "a password"), ...text(plain, "TLS")];
+  });
+}
+
+/** Leaves out redirects too. */
+function without(all: readonly HeldRoute[], others: readonly HeldRoute[]): HeldRoute[] {
+  const serves = ({ route }: HeldRoute): boolean => route.redirect === undefined;
+  const names = new Set(others.filter(serves).map(({ route }) => routeName(route)));
+  return all.filter(serves).filter(({ route }) => !names.has(routeName(route)));
+}
+
+function portLosses(views: Views, old: Service, services: readonly Service[]): string[] {
+  const local = portsOf(old).filter(isLocal);
+  if (local.length === 0) return [];
+  const outer = ({ publishedPort, protocol }: PortConfig) => `${publishedPort}/${protocol}`;
+  const inner = ({ targetPort, protocol }: PortConfig) => `${targetPort}/${protocol}`;
+  const numbers = new Set(local.filter(({ publishedPort }) => publishedPort > 0).map(outer));
+  const targets = new Set(local.map(inner));
+  return services.flatMap((next) => {
+    const { name, task } = next.spec;
+    const isSuccessor = maySucceed(views, old, next);
+    if (isSuccessor && task.container.engineNetwork === "host" && portsOf(next).length === 0)
+      return `${name} moves to the host's network, so it loses the bind to loopback of ${portTexts(local).join(", ")}. Other machines may be able to connect.`;
+    const earlier = portsOf(isSuccessor ? old : views.before.byName("service", name));
+    const open = new Set(earlier.filter((port) => !isLocal(port)).map(inner));
+    const opened = portsOf(next)
+      .filter((port) => !isLocal(port) && !open.has(inner(port)))
+      .filter((port) => numbers.has(outer(port)) || (isSuccessor && targets.has(inner(port))));
+    return portTexts(opened).map(
+      (port) =>
+        `port ${port} of ${name} loses its bind to loopback. Other machines will be able to connect.`,
+    );
+  });
+}
+
+function portsOf(service: Service | undefined): readonly PortConfig[] {
+  return service?.spec.endpoint?.ports ?? [];
+}
+
+function isLocal({ address }: PortConfig): boolean {
+  return address !== undefined && LOOPBACK.check(address, isIPv6(address) ? "ipv6" : "ipv4");
+}

@@ -1,0 +1,14 @@
+import type { Service, View } from "@waggle/swarm-state";
+
+/** The state before a deployment, and after its rehearsal. */
+export type Views = Readonly<Record<"before" | "after", View>>;
+
+/** Whether `next` is the service `old`, or could be that service under a new name. Only warnings may rely on this. */
+export function maySucceed(
+  { before, after }: Views,
+  { spec: old }: Service,
+  { spec: next }: Service,
+): boolean {
+  if (old.name === next.name) return true;
+  return !after.byName("service", old.name) && !before.byName("service", next.name);
+}
