@@ -1,8 +1,15 @@
 import { InvalidArgumentError, Option } from "commander";
-import type { InvitationJson, UserJson, UserRightsJson, WhoAmIJson } from "@waggle/client";
+import type {
+  FullClient,
+  InvitationJson,
+  UserJson,
+  UserRightsJson,
+  WhoAmIJson,
+} from "@waggle/client";
+import { isNotFound } from "@waggle/client/internal";
 import { type CliIo, type FormatOptions, print } from "../../io/cli-io.ts";
 import { describeUser } from "../../io/describe.ts";
-import { ago, byName, formatAge } from "../../io/output.ts";
+import { ago, byName, counted, describeError, formatAge } from "../../io/output.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
 import { readDurationMs } from "../arguments.ts";
 import type { CliCommand } from "../context.ts";
@@ -38,6 +45,7 @@ export function addUserCommands(program: CliCommand, io: CliIo): void {
     .clientAction(async (client, Name: string, options: AddOptions) => {
       const user = { Name, Role: options.role, Stacks: options.stack, Validity: options.expires };
       printInvitation(await client.users.create(user), options, io);
+      await mentionVariables(client, Name, options.stack, io);
     });
   group
     .subcommand("invite", "print a new invitation, for another machine or after a lost key")
@@ -70,6 +78,7 @@ function addChangeCommands(group: CliCommand, io: CliIo): void {
         throw new InvalidArgumentError("add --role or --stack.");
       const rights = { ...(role && { Role: role }), ...(stack.length > 0 && { Stacks: stack }) };
       io.out(`${describeUser(await client.users.update(name, rights))}\n`);
+      await mentionVariables(client, name, stack, io);
     });
   group
     .command("rm")
@@ -80,6 +89,32 @@ function addChangeCommands(group: CliCommand, io: CliIo): void {
       await client.users.remove(name);
       io.out(`${name}\n`);
     });
+}
+
+/** Stored variables outlast their stack, so its name can come with the passwords of another team. */
+async function mentionVariables(
+  { variables }: FullClient,
+  user: string,
+  stacks: readonly string[],
+  io: CliIo,
+): Promise<void> {
+  for (const stack of new Set(stacks)) {
+    const subject = `${user} can read the stored variables of ${stack}`;
+    const list = `\`swarm-node env ls -p ${stack}\``;
+    try {
+      const { length } = await variables.list(stack);
+      if (length > 0)
+        io.err(
+          `${subject}: ${list} lists ${counted(length, "name")}. If they belong to an earlier stack of this name, delete them: \`swarm-node env rm --all -p ${stack}\`.\n`,
+        );
+    } catch (error) {
+      // The user has the stack, so the command has succeeded. A manager of an earlier release stores no variables.
+      if (!isNotFound(error))
+        io.err(
+          `${subject}, if it has any. See ${list}. This command could not list them: ${describeError(error)}\n`,
+        );
+    }
+  }
 }
 
 function roleOption(): Option {

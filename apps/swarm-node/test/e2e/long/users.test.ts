@@ -157,6 +157,16 @@ test("a removal at another manager ends a session of the user, and the link", as
   expect((await browse(link, "GET", "/live")).statusCode).toBe(401);
 });
 
+test("giving a stack to a user mentions its stored variables", async () => {
+  await swarmNode(first, "env", "set", "-p", "earlier", "KEY=hunter2");
+  for (const command of ["add ann --role deploy", "update ann"]) {
+    const args = `user ${command} --stack earlier --stack fresh --context ada`.split(" ");
+    const { stderr } = await start(args).result;
+    expect(stderr).toMatch(/ann can read the stored variables of earlier.*env rm --all -p earlier/);
+    expect(stderr).not.toMatch(/hunter2|variables of fresh/);
+  }
+});
+
 test("a context works after a rotation of the root, and when its manager has died", async () => {
   await swarmNode(first, "ca", "rotate");
   const [used, [address]] = [await managerOf("ada"), await storedManagers("ada")];
