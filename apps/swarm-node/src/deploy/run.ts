@@ -4,6 +4,7 @@ import type { Client, FullClient } from "@waggle/client";
 import type { LoadOptions } from "@waggle/compose";
 import {
   type ApplyOptions,
+  DeployError,
   type DeployOptions,
   deployProject,
   type DeployResult,
@@ -12,6 +13,7 @@ import {
 import { repeatWhileDown } from "@waggle/deploy/internal";
 import type { CliIo } from "../io/cli-io.ts";
 import type { StackIo } from "./addresses.ts";
+import type { JsonReport } from "./json-report.ts";
 import { describeNewVolumes, describeRestoredData, describeSharedVolumes } from "./plan.ts";
 import { createProgressPrinter } from "./progress.ts";
 import { reportAddresses } from "./report-addresses.ts";
@@ -44,15 +46,23 @@ export interface RollbackFlags extends ApplyFlags {
   readonly withData: boolean;
 }
 
+interface Reporting {
+  /** Only with `--json`. */
+  readonly report?: JsonReport | undefined;
+}
+
 export async function runDeploy(
   client: FullClient,
   files: LoadOptions,
   flags: DeployFlags,
-  io: CliIo,
+  io: CliIo & Reporting,
 ): Promise<void> {
   const project = await readForDeployment(client, files);
   const emit = createProgressPrinter(project.model.name, io);
-  io.err(await describeSharedVolumes(client, project));
+  if (io.report) io.report.stack = project.model.name;
+  const shared = await describeSharedVolumes(client, project);
+  io.err(shared);
+  io.report?.warn(shared);
   const readAgain = (stack: string) =>
     repeatWhileDown({ ...io, emit }, () => storedValues(client, stack));
   const options: DeployOptions = {
@@ -68,6 +78,7 @@ export async function runDeploy(
     timeoutMs: flags.timeout && flags.timeout / 1e6,
     onEvent: (event) => {
       emit(event);
+      io.report?.record(event);
       // The user sees mistakes in the project first, and no build is wasted.
       if (event.type === "translated") requireConsent(flags, io);
       if (event.type === "planned") io.out(renderOverrides(project));
@@ -114,9 +125,9 @@ function optionsOf({ dryRun, detach, force, yes }: ApplyFlags, io: CliIo): Apply
   return { dryRun, detach, force, confirm, env: io.env, signal: io.signal };
 }
 
-/** @throws Error if the swarm does not serve a port or a route of the stack. What only this machine does not reach is a warning. */
+/** @throws DeployError if the swarm does not serve a port or a route of the stack. What only this machine does not reach is a warning. */
 async function printResult(
-  io: StackIo,
+  io: StackIo & Reporting,
   { stack, plan, revision }: DeployResult,
   { detach }: ApplyFlags,
 ): Promise<void> {
@@ -125,9 +136,11 @@ async function printResult(
   if (revision === undefined || detach) return;
   io.out(await repeatWhileDown(io, () => describeNewVolumes(io.client, stack, plan)));
   io.out(`Revision ${revision} of ${stack} is deployed.\n`);
-  const { silent } = await reportAddresses(io, stack);
+  const { silent, addresses } = await reportAddresses(io, stack);
+  if (io.report) io.report.addresses = addresses;
   if (silent.length === 0) return;
-  throw new Error(
+  throw new DeployError(
+    "unhealthy",
     `${stack} is deployed, but there is no answer from ${silent.join(", ")}. It was not rolled back. See \`swarm-node explain stack ${stack}\`.`,
   );
 }

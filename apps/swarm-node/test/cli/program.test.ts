@@ -117,3 +117,10 @@ it("the systemd unit has each value of the options of run", async () => {
   expect(await failureOf(["systemd", "install", "--print", ...options])).toBeUndefined();
   expect(/^ExecStart=.* run (.*)$/m.exec(printed.out)?.[1]).toBe(options.join(" "));
 });
+
+it("`machine ls` has --json", () => {
+  const machine = setup().program.commands.find((command) => command.name() === "machine");
+  expect(machine?.commands.find((command) => command.name() === "ls")?.helpInformation()).toContain(
+    "--json",
+  );
+});

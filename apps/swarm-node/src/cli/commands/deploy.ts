@@ -1,6 +1,7 @@
+import type { JsonReport } from "../../deploy/json-report.ts";
 import type { DeployFlags } from "../../deploy/run.ts";
-import type { CliIo } from "../../io/cli-io.ts";
-import type { CliCommand } from "../context.ts";
+import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
+import { type CliCommand, withClient } from "../context.ts";
 import { addReadingOptions, loadOptions } from "../project.ts";
 import { duration } from "../service-options/values.ts";
 
@@ -20,10 +21,34 @@ export function addDeployCommand(program: CliCommand, io: CliIo): void {
     .option("--no-rollback", "leave a failed deployment as it is, to look into it")
     .option("--no-point", "take no point in time of the volumes first")
     .option("--timeout <duration>", "how long each service may take to become ready", duration)
-    .clientAction(async (client, flags: DeployFlags) => {
-      const { runDeploy } = await import("../../deploy/run.ts");
-      await runDeploy(client, await loadOptions(deploy, io), flags, io);
-    });
+    .formatOption()
+    .action((flags: DeployFlags & FormatOptions) =>
+      (flags.format === "json" ? deployForScript : deployProject)(deploy, flags, io),
+    );
+}
+
+function deployProject(
+  command: CliCommand,
+  flags: DeployFlags,
+  io: CliIo,
+  report?: JsonReport,
+): Promise<void> {
+  return withClient(command, io, async (client) => {
+    const { runDeploy } = await import("../../deploy/run.ts");
+    await runDeploy(client, await loadOptions(command, io), flags, { ...io, report });
+  });
+}
+
+/** Standard output gets one document, also if no manager answers. */
+async function deployForScript(command: CliCommand, flags: DeployFlags, io: CliIo): Promise<void> {
+  const report = new (await import("../../deploy/json-report.ts")).JsonReport();
+  try {
+    await deployProject(command, flags, { ...io, out: io.err }, report);
+  } catch (error) {
+    io.out(report.renderError(error));
+    throw error;
+  }
+  io.out(report.renderSuccess(flags));
 }
 
 /** Adds the options that `deploy` and `stack rollback` share. */

@@ -10,7 +10,7 @@ import {
 import type * as Machines from "@waggle/machines";
 import { type CliIo, explainInterrupt, type FormatOptions, print } from "../../io/cli-io.ts";
 import { describeUse } from "../../io/describe.ts";
-import { oneLine } from "../../io/output.ts";
+import { jsonOption, oneLine } from "../../io/output.ts";
 import { sessionOf } from "../../io/session.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
 import { type CliCommand, clientSocketPath } from "../context.ts";
@@ -33,6 +33,7 @@ export function addMachineCommands(program: CliCommand, io: CliIo): void {
   group
     .listCommand("list the machines of the swarm, with their addresses for ssh and their releases")
     .formatOption()
+    .addOption(jsonOption())
     .action(async (options: FormatOptions, command: Command) => {
       const { listMachines } = await import("@waggle/machines");
       const rows = await listMachines(sessionOfCommand(command, io));
