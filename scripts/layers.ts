@@ -187,7 +187,15 @@ const relay: Layers = [
 ];
 
 const relayHttp: Layers = [
-  ["answers.ts", "capacity.ts", "fields.ts", "route-counters.ts", "shares.ts", "ticks.ts"],
+  [
+    "answers.ts",
+    "capacity.ts",
+    "fields.ts",
+    "route-counters.ts",
+    "shares.ts",
+    "tallies.ts",
+    "ticks.ts",
+  ],
   "failure-log.ts",
   "clients",
   "targets",

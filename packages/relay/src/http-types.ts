@@ -87,3 +87,10 @@ export interface HoldCounts {
   /** The relay had no room to hold the request. */
   readonly refused: number;
 }
+
+/** A route whose requests mostly get a status from 500, for most of its clients. */
+export interface FailingRoute {
+  readonly id: string;
+  /** Of one of these requests. */
+  readonly status: number;
+}

@@ -5,6 +5,7 @@
  */
 export { isRelayError, RelayError, type RelayErrorCode } from "./errors.ts";
 export type {
+  FailingRoute,
   HoldCounts,
   HostCertificate,
   Route,

@@ -235,3 +235,27 @@ export const BCRYPT_COST_MAX = 14;
 
 /** Right passwords that a process remembers for each route. A further one replaces the oldest. */
 export const KNOWN_PASSWORDS_MAX = 1_000;
+
+/** To find failing routes, a relay counts the answers for this many pairs of a client and a target, per route and second. */
+export const TALLIES_PER_ROUTE_MAX = 16;
+
+/** The same for all routes together. */
+export const TALLIES_MAX = 1_024;
+
+/** A route is failing only after this many server errors. */
+export const FAILING_ERRORS_MIN = 10;
+
+/** If a single client has got them, they must be for the route's own path, or for this many paths. */
+export const FAILING_PATHS_MIN = 3;
+
+/** The answers of this time decide whether a route is failing. */
+export const FAILING_WINDOW_MS_MIN = 30_000;
+
+/** That time for a route with few requests. */
+export const FAILING_WINDOW_MS_MAX = 300_000;
+
+/** A failing route has recovered after this time without a server error. */
+export const RECOVERY_MS = 10_000;
+
+/** It must also have given this many other answers since. */
+export const RECOVERY_ANSWERS = 5;

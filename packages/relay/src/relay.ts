@@ -1,3 +1,4 @@
+import type { FailingRoute } from "./http-types.ts";
 import type {
   RelayChange,
   RelayCredentials,
@@ -16,6 +17,8 @@ export interface Relay {
   readonly problems: readonly RelayProblem[];
   /** Whether the relay has closed or refused connections in the last minute, because it lacks memory or open files. */
   readonly isFull?: boolean;
+  /** The routes whose recent requests have mostly failed. Only requests for targets that are still ready count. */
+  readonly failingRoutes?: readonly FailingRoute[];
   /** The port of a listener. `undefined` while it is not open. */
   portOf(listenerId: string): number | undefined;
   /**
@@ -34,7 +37,7 @@ export interface Relay {
    * @throws RelayError `invalid-argument`, `unavailable`, `closed`.
    */
   setCredentials(credentials: RelayCredentials): Promise<void>;
-  /** Calls `listener` when `peerPort`, `problems`, `isFull` or a result of `portOf` has changed. Returns an unsubscribe function. */
+  /** Calls `listener` when `peerPort`, `problems`, `isFull`, `failingRoutes` or a result of `portOf` has changed. Returns an unsubscribe function. */
   subscribe(listener: () => void): () => void;
   /** All zero while the relay does not run. */
   stats(): Promise<RelayStats>;

@@ -4,6 +4,7 @@ import { createSecureContext } from "node:tls";
 import { invalid } from "../check-values.ts";
 import { isRelayError, messageOf, RelayError } from "../errors.ts";
 import { contextOptions } from "../forward/tls-options.ts";
+import type { FailingRoute } from "../http-types.ts";
 import { ANSWER_TIMEOUT_MS, RETRY_MS } from "../limits.ts";
 import { Model } from "../model.ts";
 import {
@@ -22,6 +23,7 @@ import type {
   RelayStats,
 } from "../types.ts";
 import { acceptedPart } from "./accepted-part.ts";
+import { FailingRoutes } from "./failing-routes.ts";
 import { handOver } from "./hand-over.ts";
 import { KnownPorts } from "./known-ports.ts";
 import { type Link, openLink } from "./link.ts";
@@ -54,6 +56,7 @@ class Controller implements Relay {
   readonly #isPartial: boolean;
   readonly #pauseConnections: RelayOptions["pauseConnections"];
   readonly #model = new Model();
+  readonly #failing = new FailingRoutes(this.#model);
   readonly #ports: KnownPorts;
   #credentials: RelayCredentials | undefined;
   #link: Link | undefined;
@@ -92,6 +95,10 @@ class Controller implements Relay {
 
   get isFull(): boolean {
     return this.#ports.isFull;
+  }
+
+  get failingRoutes(): readonly FailingRoute[] {
+    return this.#failing.list;
   }
 
   portOf(listenerId: string): number | undefined {
@@ -233,7 +240,8 @@ class Controller implements Relay {
   #use(link: Link): void {
     this.#link = link;
     link.onPorts = (ports) => this.#ports.update(ports);
-    link.onFailures = ({ failures, leftOut, isFull = false }) => {
+    link.onFailures = ({ failures, leftOut, isFull = false, tallies = [] }) => {
+      if (this.#failing.update(tallies, performance.now())) this.#ports.notify();
       this.#ports.noteRoom(isFull);
       for (const failure of failures) this.#logger?.warn("a request failed", { ...failure });
       if (Object.keys(leftOut).length > 0)

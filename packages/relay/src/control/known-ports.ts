@@ -39,7 +39,7 @@ export class KnownPorts {
   update({ peerPort, listeners }: PortsReport): void {
     this.peerPort = peerPort;
     for (const listener of listeners) this.#take(listener);
-    this.#notify();
+    this.notify();
   }
 
   /** Call it with each report of the relay. */
@@ -50,7 +50,7 @@ export class KnownPorts {
     if (this.isFull)
       this.#logger?.warn("the relay is full; it closes idle connections, and may refuse new ones");
     else this.#logger?.info("the relay has room again");
-    this.#notify();
+    this.notify();
   }
 
   /** Forgets the listeners that the report does not have. */
@@ -61,7 +61,7 @@ export class KnownPorts {
     this.update({ peerPort, listeners: [...gone, ...listeners] });
   }
 
-  #notify(): void {
+  notify(): void {
     for (const subscriber of [...this.#subscribers]) subscriber();
   }
 

@@ -1,5 +1,6 @@
 import { FAILURE_LINES_MAX, FAILURE_LINES_MS, LOGGED_PATH_LENGTH_MAX } from "../limits.ts";
 import { Shares } from "./shares.ts";
+import { Tallies, type Tally } from "./tallies.ts";
 
 /** A request that got status 502, 503 or 504 from the relay, or whose answer broke off. */
 export interface Failure {
@@ -20,10 +21,13 @@ export interface FailureReport {
   readonly leftOut: Readonly<Record<string, number>>;
   /** Present if a process has closed or refused connections at its limit. */
   readonly isFull?: true;
+  /** Absent if there are none, and in earlier versions. */
+  readonly tallies?: readonly Tally[];
 }
 
 /** Keeps the failures of one process until they are fetched. A flood with one route and cause leaves room for others. */
 export class FailureLog {
+  readonly tallies: Tallies = new Tallies();
   isFull = false;
   #failures: Failure[] = [];
   #leftOut: Record<string, number> = {};
@@ -41,7 +45,8 @@ export class FailureLog {
   }
 
   /** Adds the report of another process. */
-  merge({ failures, leftOut, isFull }: FailureReport): void {
+  merge({ failures, leftOut, isFull, tallies = [] }: FailureReport): void {
+    for (const tally of tallies) this.tallies.merge(tally);
     this.isFull ||= isFull ?? false;
     for (const failure of failures) this.add(failure);
     for (const [status, count] of Object.entries(leftOut)) this.#leaveOut(status, count);
@@ -54,7 +59,8 @@ export class FailureLog {
     [this.#failures, this.#leftOut, this.isFull] = [[], {}, false];
     if (performance.now() - this.#sinceMs >= FAILURE_LINES_MS)
       [this.#lines, this.#sinceMs] = [new Shares(FAILURE_LINES_MAX), performance.now()];
-    return report;
+    const tallies = this.tallies.take();
+    return tallies.length === 0 ? report : { ...report, tallies };
   }
 
   #leaveOut(status: number | string, count: number): void {

@@ -157,6 +157,7 @@ export class Router {
           held: this.#held,
           backlogs: connections.balancer.backlogs,
           counters,
+          tallies: this.#options.failures.tallies,
           onClose,
         }).start();
       }

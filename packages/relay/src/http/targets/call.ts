@@ -21,6 +21,7 @@ import type { Exchange, ExchangeObserver, Head } from "../clients/exchange.ts";
 import type { Request } from "../clients/request.ts";
 import type { Fields } from "../fields.ts";
 import type { RouteCounters } from "../route-counters.ts";
+import type { Tallies } from "../tallies.ts";
 import { TICK_MS } from "../ticks.ts";
 import type { Connection, Receiver, Sender } from "./connection.ts";
 import type { Connections, Dialect } from "./connections.ts";
@@ -34,6 +35,7 @@ export interface CallOptions {
   readonly held: HeldRequests;
   readonly backlogs: Backlogs;
   readonly counters: RouteCounters;
+  readonly tallies: Tallies;
   /** Called once, when the exchange has ended. */
   readonly onClose: () => void;
 }
@@ -129,6 +131,7 @@ export class Call implements Receiver, ExchangeObserver {
     this.#answerBytes = head.length;
     try {
       this.#exchange.start(head);
+      this.#tally(head.status);
     } catch (error) {
       this.#refuse(REFUSALS.badAnswer, `the target's answer is invalid: ${messageOf(error)}`);
     }
@@ -152,6 +155,7 @@ export class Call implements Receiver, ExchangeObserver {
   onUpgrade(fields: Fields, target: Duplex): void {
     this.#leaveLine();
     this.#release();
+    this.#tally(101);
     const client = this.#exchange.upgrade(fields);
     this.#pipe(client, target, this.#upload);
     this.#pipe(target, client, this.#download);
@@ -334,7 +338,14 @@ export class Call implements Receiver, ExchangeObserver {
     this.#exchange.answer(REFUSALS.noMemory, undefined, this.#targetId);
   }
 
+  #tally(status: number): void {
+    const { tallies, route, request, exchange } = this.#options;
+    const source = { route: route.id, target: this.#targetId, client: exchange.origin.network };
+    tallies.count(source, status, request.target);
+  }
+
   #refuse(answer: Answer, cause?: string): void {
+    if (this.#exchange.state === "waiting") this.#tally(answer.status);
     this.#release()?.cancel();
     if (this.#exchange.state !== "answered")
       this.#exchange.answer(answer, cause, this.#targetId || undefined);
