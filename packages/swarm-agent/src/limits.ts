@@ -131,6 +131,15 @@ export const HEALTH_PROGRESS_INTERVAL_MS = 8_000;
 /** Interval at which `whyNotReady` is asked in that time. */
 export const READY_CHECK_MS = 100;
 
+/** That interval after a `failure`, which has cost the task a request. */
+export const FAILED_READY_CHECK_MS = 1_000;
+
+/** The different failures of one start that become the message of the task. */
+export const SHOWN_FAILURES_MAX = 3;
+
+/** A task fails this long after its first `failure` that counts, unless it belongs to a Compose service. */
+export const FAILING_START_MS_MAX = 60_000;
+
 /** Replaces both of these times while the node has a condition that concerns the task. */
 export const STEP_WITH_CONDITION_MS_MAX = 15_000;
 

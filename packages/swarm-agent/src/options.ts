@@ -71,8 +71,13 @@ export interface AgentOptions {
   readonly logger?: AgentLogger;
   /** Maximum number of tasks on the node. More are rejected. Default and upper limit: 10 000. */
   readonly tasksMax?: number;
-  /** Asked after the start of a task. The task stays `starting` while this gives a reason, which becomes its message. */
-  readonly whyNotReady?: ((task: Task) => Promise<string | undefined>) | undefined;
+  /**
+   * Asked after the start of a task. The task stays `starting` while this gives a reason, which becomes its message. A
+   * `failure` means that the task has given a wrong answer. After the start period of its health check, it is then unhealthy.
+   */
+  readonly whyNotReady?:
+    | ((task: Task) => Promise<string | { readonly failure: string } | undefined>)
+    | undefined;
   /**
    * What happens to the tasks when the managers no longer know this node, because it was removed from the swarm.
    * Default: `stop`, because other nodes run their replacements.

@@ -57,6 +57,10 @@ const KEYS: Readonly<Record<string, Key>> = {
     },
     expected: "a duration such as 45s, up to 10m",
   },
+  check: {
+    read: (text) => /^\/(?!\/)[\w.~@:+,;=&?%/-]{0,254}$/.exec(text)?.[0],
+    expected: "a path such as /up",
+  },
   password: SECRET,
   certificate: SECRET,
   key: SECRET,
@@ -71,6 +75,9 @@ const SYNONYMS: Readonly<Record<string, string>> = {
   ssl: "tls",
   https: "tls",
   cert: "certificate",
+  health: "check",
+  healthcheck: "check",
+  health_check: "check",
   auth: "password",
   max_body_size: "max_body",
 };
@@ -126,7 +133,7 @@ async function readRoute(
     at.at("certificate").refuse("remove it, or `tls: false`");
   if (values.get("host")?.startsWith("*") && !has("certificate") && values.get("tls") !== "false")
     at.refuse("add `certificate` and `key`: a wildcard gets no automatic certificate");
-  for (const name of ["port", "protocol", "max_body", "hold", "password"])
+  for (const name of ["port", "protocol", "max_body", "hold", "check", "password"])
     if (has("redirect") && has(name)) at.at(name).refuse("remove it: a redirect reaches no task");
   if (!has("redirect") && !has("port")) values.set("port", onlyPort(context.service, at));
   return values;

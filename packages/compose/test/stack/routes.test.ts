@@ -10,10 +10,17 @@ async function labelsOf(keys: string, rest = ""): Promise<string[]> {
 
 test("each route becomes labels", async () => {
   const api =
-    "{ host: Bücher.example, path: /api/, port: '4000', protocol: h2c, max_body: 1k, hold: 1m30s, tls: false }";
+    "{ host: Bücher.example, path: /api/, port: '4000', protocol: h2c, max_body: 1k, hold: 1m30s, check: /up, tls: false }";
   expect(await labelsOf(`x-routes: [${api}, { host: www.example, redirect: example }]`)).toEqual([
     ...["1.host=xn--bcher-kva.example", "1.path=/api", "1.port=4000", "1.protocol=h2c"],
-    ...["1.max-body=1024", "1.hold=90s", "1.tls=false", "2.host=www.example", "2.redirect=example"],
+    ...[
+      "1.max-body=1024",
+      "1.hold=90s",
+      "1.check=/up",
+      "1.tls=false",
+      "2.host=www.example",
+      "2.redirect=example",
+    ],
   ]);
 });
 

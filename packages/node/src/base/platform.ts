@@ -113,6 +113,16 @@ export interface HostNetworkPort {
   claimPorts(): PortClaims;
   /** Opens a TCP connection to a task of this node, and closes it. Default: all tasks listen. */
   readonly probeTask?: NetworkPort["probe"];
+  /** Sends a GET to a task of this node, with the headers that a relay would add for `url`. Default: all tasks answer with 200. */
+  readonly askTask?: (
+    address: Address,
+    request: { readonly url: string; readonly isH2c: boolean; readonly signal: AbortSignal },
+  ) => Promise<{
+    readonly status: number;
+    readonly location?: string | undefined;
+    /** The start of the text of a server error. */
+    readonly excerpt?: string | undefined;
+  }>;
   /** The TCP sockets in the network namespace of a process. Default: none. */
   readonly tcpSockets?: (pid: number | "self") => Promise<readonly TcpSocket[]>;
 }

@@ -81,3 +81,18 @@ export const NOTICE_PAST_ENTRIES_MS = 600_000;
 
 /** MTU of networks on a node behind NAT. Clouds give interfaces jumbo frames, but their gateways carry 1,500 bytes. */
 export const NAT_NETWORK_MTU_MAX = 1_450;
+
+/** Time for a task to answer the check of a route, with all redirects. */
+export const ROUTE_CHECK_MS = 5_000;
+
+/** The redirects that such a check follows. */
+export const ROUTE_CHECK_REDIRECTS_MAX = 5;
+
+/** The failing routes that a node reports to the managers. */
+export const FAILING_ROUTES_MAX = 64;
+
+/** The characters that are read of an application's error page. Styles often come before the text. */
+export const PAGE_CHARS_MAX = 131_072;
+
+/** The characters that are shown of its text. */
+export const PAGE_EXCERPT_CHARS_MAX = 300;

@@ -1,6 +1,10 @@
 import { CLIENT_ADDRESS_LABEL, ROUTES_FEATURE, STORED_IMAGES_FEATURE } from "@waggle/swarm-state";
 import type { NodeDescription, RoutePorts } from "@waggle/swarm-state";
-import { BALANCERS_FEATURE, ONE_OFF_FEATURE } from "@waggle/swarm-state/internal";
+import {
+  BALANCERS_FEATURE,
+  ONE_OFF_FEATURE,
+  ROUTE_CHECKS_FEATURE,
+} from "@waggle/swarm-state/internal";
 import type { NodeContext } from "../base/context.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
 
@@ -49,6 +53,7 @@ export function describeNode(
         STORED_IMAGES_FEATURE,
         ROUTES_FEATURE,
         BALANCERS_FEATURE,
+        ROUTE_CHECKS_FEATURE,
         ...(networks.some((name) => name.startsWith("overlay")) ? [CLIENT_ADDRESS_LABEL] : []),
       ],
       ...(relayPort === undefined ? {} : { relay: { port: relayPort } }),

@@ -72,6 +72,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
       // The swarm relies on it, so it must survive a crash.
       tls: options.usesCertificates ? describeTls(identity.stored) : undefined,
       conditions: options.conditions.all(),
+      failingRoutes: options.relay.routing.failingRoutes,
     }),
     onTrust: (trust, { isFirst }) => {
       // Any worker can answer a session with the shared key. A manager has its own state to rely on.

@@ -21,7 +21,7 @@ import {
 import { StepDeadline } from "./step-deadline.ts";
 import { laterDesired, nextStep, type Step } from "./step.ts";
 import { type MissingDiskOf, untilDisksAreMounted } from "./until-mounted.ts";
-import { untilReady } from "./until-ready.ts";
+import { type NotReady, untilReady } from "./until-ready.ts";
 
 export interface TaskRunnerOptions {
   readonly task: Task;
@@ -38,7 +38,7 @@ export interface TaskRunnerOptions {
   readonly onServing?: StepOptions["onServing"];
   /** The present conditions of the node. They shorten the deadlines of steps. */
   readonly conditions: () => readonly NodeCondition[];
-  readonly whyNotReady?: ((task: Task) => Promise<string | undefined>) | undefined;
+  readonly whyNotReady?: ((task: Task) => Promise<NotReady | undefined>) | undefined;
   /** As `Executor.missingDiskOf`. */
   readonly missingDiskOf?: MissingDiskOf | undefined;
   /** The task stays `ready` until this resolves. */
@@ -322,7 +322,7 @@ export class TaskRunner {
     return (message, reason) => {
       deadline.progress();
       const isOver = signal.aborted || this.#status.state !== state;
-      if (isOver || message === this.#status.message) return;
+      if (isOver || (message === this.#status.message && reason === this.#status.reason)) return;
       this.#note({ message: message.slice(0, ERROR_TEXT_CHARS_MAX), reason });
     };
   }

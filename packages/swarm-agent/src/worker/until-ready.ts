@@ -4,13 +4,23 @@ import { withScope } from "../base/waits.ts";
 import { type AgentClock, monotonicMs } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
 import type { Controller, StepOptions, TaskExit } from "../executor.ts";
-import { READY_CHECK_MS, READY_WAIT_MS_MAX, SLOW_START_MS_MAX } from "../limits.ts";
+import {
+  FAILED_READY_CHECK_MS,
+  FAILING_START_MS_MAX,
+  READY_CHECK_MS,
+  READY_WAIT_MS_MAX,
+  SHOWN_FAILURES_MAX,
+  SLOW_START_MS_MAX,
+} from "../limits.ts";
+
+/** See `AgentOptions.whyNotReady`. */
+export type NotReady = string | { readonly failure: string };
 
 interface Started {
   readonly controller: Controller;
   readonly task: Task;
   readonly clock: AgentClock;
-  readonly whyNotReady: () => Promise<string | undefined>;
+  readonly whyNotReady: () => Promise<NotReady | undefined>;
 }
 
 /** Waits until a started task is ready. Resolves to its exit if it ends first. */
@@ -36,14 +46,37 @@ async function poll(
   { signal, onProgress }: StepOptions,
 ): Promise<undefined> {
   const startMs = monotonicMs(clock);
-  const limitMs = followsCompose(task.service) ? SLOW_START_MS_MAX : READY_WAIT_MS_MAX;
+  const isOfCompose = followsCompose(task.service);
+  const { startPeriodMs = 0 } = task.spec.container.healthCheck ?? {};
+  let limitMs = Math.max(startPeriodMs, isOfCompose ? SLOW_START_MS_MAX : READY_WAIT_MS_MAX);
+  let pauseMs = READY_CHECK_MS;
+  // An error page may differ each time, and each new message is a write of the managers.
+  let firstFailure: string | undefined;
+  const failures: string[] = [];
   for (;;) {
-    await sleep(clock, READY_CHECK_MS, signal);
+    await sleep(clock, pauseMs, signal);
     signal.throwIfAborted();
     const why = await orAborted(whyNotReady(), signal);
     if (why === undefined) return undefined;
-    if (monotonicMs(clock) - startMs >= limitMs)
-      throw new ExecutorError("start-failed", `not ready within ${limitMs / 1000} s: ${why}`);
-    onProgress?.(why);
+    const elapsedMs = monotonicMs(clock) - startMs;
+    const text = typeof why === "string" ? why : why.failure;
+    if (elapsedMs >= limitMs)
+      throw new ExecutorError(
+        "start-failed",
+        `not ready within ${Math.round(limitMs / 1000)} s: ${text}`,
+      );
+    if (typeof why !== "string") {
+      pauseMs = FAILED_READY_CHECK_MS;
+      firstFailure ??= text;
+      // Each new message restarts the managers' deadline for the task. So only a few are shown, each once.
+      const isNew = !failures.includes(text) && failures.length < SHOWN_FAILURES_MAX;
+      if (isNew && elapsedMs >= startPeriodMs) failures.push(text);
+    }
+    const shown = failures.at(-1);
+    if (shown === undefined) onProgress?.(firstFailure ?? text);
+    else {
+      if (!isOfCompose) limitMs = Math.min(limitMs, elapsedMs + FAILING_START_MS_MAX);
+      onProgress?.(shown, "unhealthy-start");
+    }
   }
 }

@@ -6,9 +6,9 @@ import { createScriptedController } from "../support/controllers.ts";
 import { testTask } from "../support/tasks.ts";
 
 /** A task that has started, and is not ready. */
-async function setup() {
-  const [clock, controller, task] = [createManualClock(), createScriptedController(), testTask()];
-  const port = { isOpen: false };
+async function setup(task = testTask()) {
+  const [clock, controller] = [createManualClock(), createScriptedController()];
+  const port = { isOpen: false, failure: "" };
   const states = new Set<string>();
   const runner = new TaskRunner({
     task,
@@ -18,7 +18,10 @@ async function setup() {
     persist: () => Promise.resolve(),
     conditions: () => [],
     onStatus: ({ state }) => states.add(state),
-    whyNotReady: () => Promise.resolve(port.isOpen ? undefined : "its port is closed"),
+    whyNotReady: () =>
+      Promise.resolve(
+        port.failure ? { failure: port.failure } : port.isOpen ? undefined : "its port is closed",
+      ),
   });
   onTestFinished(() => runner.release());
   await settle();
@@ -57,4 +60,23 @@ test("a task can be stopped while it is not ready", async () => {
   const { runner } = await setup();
   await runner.stop();
   expect(runner.status().state).toBe("shutdown");
+});
+
+test("wrong answers count after the start period, and fail the task a minute later", async () => {
+  const times = { intervalMs: 0, timeoutMs: 0, startPeriodMs: 20_000, startIntervalMs: 0 };
+  const { runner, clock, port } = await setup(
+    testTask({}, { healthCheck: { test: [], retries: 0, ...times } }),
+  );
+  const answer = async (failure: string, seconds: number) => {
+    port.failure = failure;
+    for (let second = 0; second < seconds; second++) await clock.advance(1_000);
+    return runner.status();
+  };
+  expect((await answer("503", 15)).reason).toBeUndefined();
+  expect(await answer("503", 10)).toMatchObject({ reason: "unhealthy-start", message: "503" });
+  const status = await answer("500", 5);
+  expect(status.message).toBe("500");
+  // A changed status would restart the deadline of the deployment.
+  expect(await answer("503", 5)).toEqual(status);
+  expect((await answer("500", 50)).error).toMatch(/^not ready within 8\d s: 500$/);
 });

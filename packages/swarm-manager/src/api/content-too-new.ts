@@ -3,6 +3,7 @@ import type { ObjectKind, ServiceSpec, View } from "@waggle/swarm-state";
 import {
   isRouteLabel,
   isWildcard,
+  ROUTE_CHECKS_SINCE,
   ROUTES_SINCE,
   SCHEDULES_SINCE,
   understoodVersion,
@@ -38,6 +39,8 @@ export function contentTooNew(
     return { kind: "service", stateVersion: SCHEDULES_SINCE, path: "schedule" };
   if (understood < WILDCARDS_SINCE && hasLabel(name, request, isWildcardLabel))
     return { kind: "service", stateVersion: WILDCARDS_SINCE, path: "wildcards" };
+  if (understood < ROUTE_CHECKS_SINCE && hasLabel(name, request, isCheckLabel))
+    return { kind: "service", stateVersion: ROUTE_CHECKS_SINCE, path: "routeChecks" };
   const stored = asStored(view, name, request);
   const content =
     since > understood ? { stateVersion: since, path: "" } : schema.newest?.(stored as never);
@@ -58,6 +61,10 @@ function hasLabel(
         ? [(request as { spec: ServiceSpec }).spec]
         : [];
   return specs.some((spec) => Object.entries(spec.labels).some((label) => isNew(...label)));
+}
+
+function isCheckLabel(label: string): boolean {
+  return isRouteLabel(label) && label.endsWith(".check");
 }
 
 function isWildcardLabel(label: string, value: string): boolean {

@@ -42,6 +42,7 @@ export type FindingCause =
   | "port-not-open"
   | "route"
   | "route-not-served"
+  | "route-failing"
   | "artifact-lost"
   | "demotion-waits"
   | "node-never-connected"

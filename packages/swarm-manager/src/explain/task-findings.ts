@@ -2,6 +2,7 @@ import { hasEnded } from "@waggle/swarm-state";
 import type { LocalRestarts, NodeOutage, Task, View } from "@waggle/swarm-state";
 import {
   isPaused,
+  routeChecksOf,
   startsUnhealthy,
   taskReasonOf,
   wasInterrupted,
@@ -140,6 +141,16 @@ function notStarted(
     const details = [message.slice(0, SHOWN_ERROR_CHARS_MAX)];
     const isLong = nowMs - atMs > USUAL_WRITER_WAIT_MS;
     return (isLong ? problem : info)("waits-for-old-task", text, { ...parts, details });
+  }
+  if (startsUnhealthy(task) && routeChecksOf(task.service).length > 0) {
+    const text = `It has started on ${node.name}, and gets no traffic until it passes its checks.`;
+    const details = [message.slice(0, SHOWN_ERROR_CHARS_MAX)];
+    const command = `update --health-start-period 2m ${task.service.name}`;
+    const advice = [
+      `Read its output: \`swarm-node service logs ${task.id}\`.`,
+      `If it only starts slowly, give it more time: ${howToChange(task.service, command, "raise `healthcheck.start_period`")}.`,
+    ];
+    return problem("starting", text, { ...parts, details, advice });
   }
   if (startsUnhealthy(task)) {
     const text = `It has started on ${node.name}, and has failed all health checks so far. It gets more time.`;

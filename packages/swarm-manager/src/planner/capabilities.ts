@@ -16,6 +16,7 @@ import {
   offersOverlay,
   ONE_OFF_FEATURE,
   processFeaturesOf,
+  ROUTE_CHECKS_FEATURE,
   storedImageDigest,
 } from "@waggle/swarm-state/internal";
 import { type Capability, networkNeeds } from "./network-needs.ts";
@@ -70,6 +71,8 @@ export function capabilitiesFor(
   if (usesOverlay(spec, service)) needs.push(overlayOrRelay(view, spec));
   if (service?.endpoint?.routes?.some(({ port }) => port !== undefined) === true)
     needs.push(ROUTED_PORTS);
+  if (service?.endpoint?.routes?.some(({ check }) => check !== undefined) === true)
+    needs.push(feature(ROUTE_CHECKS_FEATURE));
   for (const id of networksOf(spec, service)) {
     const network = view.get("network", id);
     if (network !== undefined) needs.push(...networkNeeds(network));
@@ -111,6 +114,7 @@ const FEATURES: Readonly<Partial<Record<string, string>>> = {
   [TEMPLATES_FEATURE]: "support for templates beyond single fields: update the node",
   [STORED_IMAGES_FEATURE]: "support for images that the managers store: update the node",
   [ONE_OFF_FEATURE]: "support for one-off commands: update the node",
+  [ROUTE_CHECKS_FEATURE]: "support for the `check` of a route: update the node",
   [BUNDLES_FEATURE]: "support for bundles: update the node",
   [HOST_PID_FEATURE]: "support for `pid: host`: update the node",
   [HOST_ACCESS_FEATURE]:

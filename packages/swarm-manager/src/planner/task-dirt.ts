@@ -1,4 +1,5 @@
-import type { Node, Service, Task, TaskSpec } from "@waggle/swarm-state";
+import type { Annotations, Node, Service, Task, TaskSpec } from "@waggle/swarm-state";
+import { routeChecksOf } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { getOrInsert } from "../internal/maps.ts";
 import { meetsConstraints } from "./placement.ts";
@@ -13,7 +14,7 @@ export function isOutdated(service: Service, task: Task): boolean {
 
 /**
  * Whether the task must be replaced to apply the current spec of its service. If the version differs, compares the task
- * specs and host ports, so a changed scale, label or update setting replaces nothing. If only the placement differs,
+ * specs, host ports and route checks, so a changed scale, label or update setting replaces nothing. If only the placement differs,
  * the task stays while its node meets the new constraints. A rebalance replaces tasks whose spec is up to date.
  */
 export function isTaskDirty(service: Service, task: Task, node: Node | undefined): boolean {
@@ -21,11 +22,16 @@ export function isTaskDirty(service: Service, task: Task, node: Node | undefined
   if (task.mustMove === true) return true;
   if (!deepEqual(task.hostPorts ?? [], hostPortsOf(service.spec))) return true;
   if (node !== undefined && hasNetworking(node) && lacksNetwork(service, task)) return true;
-  if (lacksPort(service, task)) return true;
+  if (lacksPort(service, task) || !hasSameChecks(task.service, service.spec)) return true;
   const wanted = service.spec.task;
   const difference = differenceOf(task.spec, wanted);
   if (difference !== "placement") return difference === "other";
   return node?.id !== task.nodeId || !meetsConstraints(node, wanted);
+}
+
+/** A new check replaces the tasks. Otherwise a wrong path would show only after the next crash, when no task is left. */
+export function hasSameChecks(a: Annotations, b: Annotations): boolean {
+  return deepEqual(routeChecksOf(a), routeChecksOf(b));
 }
 
 function hasNetworking(node: Node): boolean {

@@ -113,6 +113,10 @@ export interface NodeDescription {
     | undefined;
   /** Absent if the node cannot serve routes. Only nodes with this field get sites. */
   readonly routePorts?: RoutePorts | undefined;
+  /** The routes whose requests through this node mostly fail, each with the status of one such request. */
+  readonly failingRoutes?:
+    | readonly { readonly host: string; readonly path: string; readonly status: number }[]
+    | undefined;
   /** Largest MTU of a plain overlay network that the node's interface can carry. Absent: unknown. */
   readonly overlayMtu?: number | undefined;
   /** Only of nodes with overlay networks. New networks must not hide these IPv4 addresses. */
@@ -251,6 +255,9 @@ export const nodeDescriptionSchema: Schema<NodeDescription> = record<NodeDescrip
   dashboardPort: optional(integer(1, 65_535)),
   userPorts: optional(record({ api: optional(shortText), dashboard: optional(shortText) })),
   routePorts: optional(record<RoutePorts>({ http: portNumber, https: portNumber })),
+  failingRoutes: optional(
+    list(record({ host: shortText, path: shortText, status: integer() }), LIST_ITEMS_MAX),
+  ),
   overlayMtu: optional(integer(1)),
   hostRoutes: hostRoutes(matching(/^\d{1,3}(\.\d{1,3}){3}\/\d{1,2}$/, "an IPv4 subnet")),
   ipv6HostRoutes: hostRoutes(

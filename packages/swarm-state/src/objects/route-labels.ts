@@ -25,11 +25,13 @@ const KEYS = [
   "tls",
   "max-body",
   "hold",
+  "check",
   ...ROUTE_SECRETS,
 ];
 const PREFIX = `${ROUTE_LABEL}.`;
 const HOST = /^(?=.{1,253}$)(?:(?!-)[a-z\d-]{1,63}(?<!-)(?:\.(?!$)|$))+$/;
 const PATH = /^(?=.{0,255}$)(?:\/(?!\.\.?(?:\/|$))[\w.~@:+,=-]+)*$/;
+const CHECK = /^\/(?!\/)[\w.~@:+,;=&?%/-]{0,254}$/;
 const SIZE = /^(\d+(?:\.\d+)?) ?(?:([kmg])(?:i?b)?|b)?$/i;
 
 class LabelError extends Error {}
@@ -41,6 +43,16 @@ export function readRouteLabels(labels: Labels): LabelledRoutes {
   const result = results.get(labels) ?? read(labels);
   if (Object.isFrozen(labels)) results.set(labels, result);
   return result;
+}
+
+/** For labels that the managers have accepted. A worker may have an earlier release, and not know all their keys. */
+export function readKnownRoutes(labels: Labels): readonly RouteSpec[] {
+  const { routes, problem } = readRouteLabels(labels);
+  if (problem === undefined) return routes;
+  const known = Object.entries(labels).filter(([name]) =>
+    KEYS.some((key) => name.endsWith(`.${key}`)),
+  );
+  return read(Object.fromEntries(known)).routes;
 }
 
 /** Whether a label is part of a route. */
@@ -105,7 +117,7 @@ function readRoute(labels: Labels, start: string): RouteSpec {
   if (redirect === undefined && !has("port"))
     fail("port", "is missing: name the port of the tasks");
   if (redirect === host) fail("redirect", "names the route's own host");
-  for (const key of ["port", "protocol", "max-body", "hold", "password"])
+  for (const key of ["port", "protocol", "max-body", "hold", "check", "password"])
     if (redirect !== undefined && has(key)) fail(key, "has no effect in a redirect: remove it");
   if (has("certificate") !== has("key"))
     fail(
@@ -136,6 +148,7 @@ function readRoute(labels: Labels, start: string): RouteSpec {
       holdOf,
       `seconds or minutes, such as 45s or 2m, up to ${ROUTE_HOLD_MS_MAX / 60_000}m`,
     ),
+    check: value("check", (text) => CHECK.exec(text)?.[0], "a path such as /up"),
     password: value("password", nameOf, aSecret),
     certificate: value("certificate", nameOf, aSecret),
     key: value("key", nameOf, aSecret),

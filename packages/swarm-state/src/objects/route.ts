@@ -28,6 +28,8 @@ export interface Route {
   readonly bodyBytesMax?: number | undefined;
   /** How long requests wait while the service has no ready task. Absent: its stop grace period and 20 s. */
   readonly holdMs?: number | undefined;
+  /** A path, such as `/up`. A new task gets traffic only after it has answered a GET of it with a status from 200 to 299. */
+  readonly check?: string | undefined;
   /** Has a line `NAME:HASH` for each user, as `htpasswd -B` writes them. */
   readonly password?: RouteSecret | undefined;
   /** The user's own certificate chain, as PEM. */
@@ -55,6 +57,9 @@ export const ROUTES_SINCE = 9;
 
 /** The state version that added wildcards in the host names of routes. */
 export const WILDCARDS_SINCE = 12;
+
+/** The state version that added the checks of routes. */
+export const ROUTE_CHECKS_SINCE = 16;
 
 /** Whether the host name of a route stands for many names. */
 export function isWildcard(host: string): boolean {
@@ -93,7 +98,7 @@ export function secretsOfRoute({ password, certificate, key }: Route): readonly 
 const secret = optional(record<RouteSecret>({ id: objectId, name: shortText }));
 
 /** The fields that nodes get as they are. */
-export const routeFields: Fields<Omit<Route, "host" | (typeof ROUTE_SECRETS)[number]>> = {
+export const routeFields: Fields<Omit<Route, "host" | "check" | (typeof ROUTE_SECRETS)[number]>> = {
   path: shortText,
   port: optional(integer(1, 65_535)),
   protocol: optional(oneOf(["h2c"])),
@@ -110,6 +115,10 @@ export const routeSchema: Schema<Route> = record<Route>({
     newest: (host) =>
       isWildcard(host) ? { stateVersion: WILDCARDS_SINCE, path: "wildcards" } : undefined,
   },
+  check: optional({
+    ...shortText,
+    newest: () => ({ stateVersion: ROUTE_CHECKS_SINCE, path: "routeChecks" }),
+  }),
   password: secret,
   certificate: secret,
   key: secret,

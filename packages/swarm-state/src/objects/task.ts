@@ -81,7 +81,7 @@ export interface KeptVolume {
  * | `no-suitable-node` | `pending` | the nodes fail other conditions |
  * | `waits-for-writer` | `ready` | an earlier task or container can still write to the task's data |
  * | `waits-for-disk` | `preparing`, `ready`, `starting` | a disk that had data of the task is not mounted on its node |
- * | `unhealthy-start` | `starting` | it has failed all health checks so far, and gets more time |
+ * | `unhealthy-start` | `starting` | it has failed all health checks so far, or the check of a route, and gets more time |
  * | `paused` | `running` | its container was paused in its Docker Engine |
  * | `not-started` | `failed`, `rejected` | its command could not be started |
  * | `non-zero-exit` | `failed` | its command has ended with an exit code other than 0 |

@@ -11,7 +11,10 @@ import {
 } from "../objects/route.ts";
 
 /** A route as nodes get it. */
-export interface SiteRoute extends Omit<Route, "host" | "password" | "certificate" | "key"> {
+export interface SiteRoute extends Omit<
+  Route,
+  "host" | "check" | "password" | "certificate" | "key"
+> {
   readonly serviceId: string;
   /** The time in effect: 0 while the service is to have no task. Earlier managers send none. */
   readonly holdMs?: number | undefined;

@@ -20,10 +20,13 @@ const PORTS = ["--http-port=8080", "--https-port=8443"];
 /** For the password `secret`. */
 const HTPASSWD = "ann:$2b$04$SCrqykRFHtcPmHXhTT9IvOvMM.0JNiCym.ektCGXjtnn2y2JNpLny";
 
-/** Answers with its version and replica, and echoes after an upgrade. The second version is slow to start. */
+/** Answers with its version and replica, and echoes after an upgrade. The second version is slow to start, and then fails for a while. */
 const SERVER = `const { env } = process;
+  let errors = env.VERSION === "two" ? 3 : 0;
   const server = require("node:http").createServer((request, response) =>
-    request.resume().on("end", () => response.end(env.VERSION + "." + env.WAGGLE_TASK_SLOT)));
+    request.resume().on("end", () => response
+      .writeHead(errors-- > 0 || request.url.startsWith("/broken") ? 500 : 200)
+      .end(env.VERSION + "." + env.WAGGLE_TASK_SLOT)));
   setTimeout(() => server.listen(env.PORT), env.VERSION === "two" ? 4000 : 0);
   server.on("upgrade", (_, socket) => {
     socket.on("error", () => {}).write("HTTP/1.1 101 OK\\r\\nConnection: upgrade\\r\\nUpgrade: websocket\\r\\n\\r\\n");
@@ -34,7 +37,7 @@ const SERVER = `const { env } = process;
 function project(version: string): object {
   const program = { image: "process", command: [process.execPath, "-e", SERVER] };
   const routes = [
-    { host: "web.test" },
+    { host: "web.test", check: "/up" },
     { host: "web.test", path: "/staff", password: "staff", max_body: "1k" },
     { host: "www.web.test", redirect: "web.test" },
     { host: `${version}.test`, tls: false },
@@ -144,6 +147,13 @@ describe("routes on nodes without root", { tags: ["hosts", "curl", "setpriv"] },
     expect(await get(host, "http://127.0.0.2:9377/metrics")).toContain(
       'waggle_route_requests_total{host="web.test",path="/staff",status="4xx"} 2\n',
     );
+  });
+
+  test("explain names a route whose requests mostly fail", async () => {
+    await curl("127.0.0.2", "http://one.test:8080/broken[1-20]");
+    await expect
+      .poll(async () => (await tryInProcess(nodes[0], ["explain", "stack", "shop"])).stdout)
+      .toContain("Most requests for one.test/ fail");
   });
 
   test("a node that may not open port 80 is explained, until its routes are turned off", async () => {

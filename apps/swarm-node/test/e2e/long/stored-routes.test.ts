@@ -27,3 +27,13 @@ test("a stored swarm keeps its routes, certificates, schedule and user", async (
     .poll(() => run([...swarmNodeProgram(), "whoami"], env))
     .toBe("ci (role deploy: shop)\n");
 });
+
+test("a stored swarm keeps the check of a route", async () => {
+  const swarm = await openStoredSwarm("state-16", ["m1"], () => ["--no-overlay"]);
+  onTestFinished(() => swarm.close());
+  const { routes, services } = swarm.nodes[0]!.client;
+  await expect.poll(() => routes.list()).toMatchObject([{ Host: "shop.test" }]);
+  expect((await services.inspect("web")).Spec.Labels).toMatchObject({
+    "waggle.route.check": "/up",
+  });
+});

@@ -3,24 +3,31 @@ import { ExecutorError } from "@waggle/swarm-agent";
 import type { Agent, LocalPort, NetworkUpdate, StepOptions, TaskRelay } from "@waggle/swarm-agent";
 import {
   hasEnded,
+  type NodeDescription,
   type RoutePorts,
   STACK_LABEL,
   type Task,
   type TaskStatus,
 } from "@waggle/swarm-state";
-import { sleep } from "@waggle/swarm-state/internal";
+import { routeChecksOf, sleep } from "@waggle/swarm-state/internal";
 import { LOOPBACK } from "../../base/addresses.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Conditions } from "../../base/conditions.ts";
 import { messageOf } from "../../base/errors.ts";
-import { STACK_QUIET_MS, STACK_WAIT_MS_MAX, TRAFFIC_DRAIN_MS } from "../limits.ts";
+import {
+  FAILING_ROUTES_MAX,
+  STACK_QUIET_MS,
+  STACK_WAIT_MS_MAX,
+  TRAFFIC_DRAIN_MS,
+} from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import type { HostNetworkPort } from "../../base/platform.ts";
 import { untilRequestsEnd } from "./drain.ts";
 import { type Destination, keyOf, type LocalPorts, type Reservation } from "./local-ports.ts";
 import { PortConditions, RELAY_IS_FULL } from "./port-conditions.ts";
 import { type LocalTask, RelayState, type RelayStateOptions } from "./relay-state.ts";
-import { routeListenerId } from "./sites.ts";
+import { type NotReady, runRouteCheck } from "./route-check.ts";
+import { routeListenerId, routeOfId } from "./sites.ts";
 import { type Locate, numbersOf, portVariables, serviceVariables } from "./variables.ts";
 
 export interface NodeRelayOptions extends Pick<
@@ -29,13 +36,14 @@ export interface NodeRelayOptions extends Pick<
 > {
   readonly relay: Pick<
     Relay,
-    "apply" | "replaceAll" | "problems" | "isFull" | "portOf" | "subscribe"
+    "apply" | "replaceAll" | "problems" | "isFull" | "failingRoutes" | "portOf" | "subscribe"
   >;
   readonly conditions: Pick<Conditions, "set">;
   readonly ports: LocalPorts;
   /** Whether other nodes run on this machine, so that only one of them can open each port. */
   readonly sharesPorts?: boolean;
   readonly probeTask?: HostNetworkPort["probeTask"];
+  readonly askTask?: HostNetworkPort["askTask"];
   readonly tcpSockets?: HostNetworkPort["tcpSockets"];
   readonly clock: Clock;
   readonly logger: Logger;
@@ -120,6 +128,12 @@ export class NodeRelay implements TaskRelay {
     const portOf = (serves: keyof RoutePorts): number =>
       routePorts[serves] || (relay.portOf(routeListenerId(serves, routePorts)) ?? 0);
     return { http: portOf("http"), https: portOf("https") };
+  }
+
+  get failingRoutes(): NodeDescription["failingRoutes"] {
+    const routes = this.#options.relay.failingRoutes?.slice(0, FAILING_ROUTES_MAX) ?? [];
+    if (routes.length === 0) return undefined;
+    return routes.map(({ id, status }) => ({ ...routeOfId(id), status }));
   }
 
   /** From now on, also serves IPv6 clients of the ports that the kernel serves only for IPv4. Returns as `update`. */
@@ -209,13 +223,21 @@ export class NodeRelay implements TaskRelay {
   }
 
   /** Without this, an update would stop the old task before the new one accepts requests. */
-  async whyNotReady({ id }: Task): Promise<string | undefined> {
-    for (const { port, address } of this.#state?.routedAddressesOf(id) ?? []) {
+  async whyNotReady({ id, service }: Task): Promise<NotReady | undefined> {
+    const routed = this.#state?.routedAddressesOf(id) ?? [];
+    for (const { port, address } of routed) {
       try {
         await this.#options.probeTask?.(address);
       } catch {
         return `the task accepts no connection on port ${port}, which a route needs`;
       }
+    }
+    for (const check of routeChecksOf(service)) {
+      const address = routed.find(({ port }) => port === check.port)?.address;
+      // After a restart, the agent continues its tasks before this node knows their addresses.
+      if (address === undefined) return "the check of its route waits for the task's address";
+      const why = await runRouteCheck(this.#options, address, check);
+      if (why !== undefined) return why;
     }
     return undefined;
   }

@@ -56,6 +56,7 @@ export async function startNodeRelay(
     ports,
     sharesPorts: context.labels?.["waggle.shares-ports"] === "true",
     probeTask: platform.hostNetwork.probeTask,
+    askTask: platform.hostNetwork.askTask,
     tcpSockets: platform.hostNetwork.tcpSockets,
     conditions,
     clock: platform.clock,

@@ -1,6 +1,6 @@
 import type { RelayChange, RelayProblem } from "@waggle/relay";
 import type { AgentListener } from "@waggle/swarm-agent";
-import type { NodeCondition, TaskStatus } from "@waggle/swarm-state";
+import type { NodeCondition, Task, TaskStatus } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import type { Logger } from "../../../src/base/logger.ts";
 import { systemClock } from "../../../src/system/clock.ts";
@@ -125,4 +125,11 @@ test("the ports of a relay that does not start are conditions until it runs", as
   relay.port = 8080;
   relay.notify();
   expect(conditions()).toEqual([]);
+});
+
+test("a task with a check is not ready while its address is unknown, also with keys of a later release", async () => {
+  const keys = Object.entries({ host: "shop.test", port: "80", check: "/up", later: "1" });
+  const labels = Object.fromEntries(keys.map(([key, value]) => [`waggle.route.${key}`, value]));
+  const task = { id: "t2", service: { name: "web", labels } } as Task;
+  expect(await setup().routing.whyNotReady(task)).toContain("waits for the task's address");
 });

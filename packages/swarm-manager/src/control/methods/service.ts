@@ -18,7 +18,7 @@ import {
 import { ControlError, precondition } from "../../errors.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { stateVersionOf } from "../../internal/state-version-of.ts";
-import { hasSameSpec } from "../../planner/task-dirt.ts";
+import { hasSameChecks, hasSameSpec } from "../../planner/task-dirt.ts";
 import { hostPortsOf } from "../../planner/task-facts.ts";
 import { readParameters, requestId } from "../../requests.ts";
 import { requireObject, requireSpecSeen } from "../../require.ts";
@@ -229,8 +229,10 @@ function previousOf(
     return { previousSpec, previousSpecVersion };
   const { state } = updateStatus ?? {};
   const isUpdating = state === "updating" || state === "paused";
+  // The previous tasks may not pass the new checks.
+  const { labels } = previousSpec && !hasSameChecks(spec, previousSpec) ? previousSpec : spec;
   return sameTasks && isUpdating && previousSpec !== undefined
-    ? { previousSpec: { ...spec, task: previousSpec.task }, previousSpecVersion }
+    ? { previousSpec: { ...spec, labels, task: previousSpec.task }, previousSpecVersion }
     : { previousSpec: service.spec, previousSpecVersion: specVersion };
 }
 
@@ -254,6 +256,7 @@ function rollbackStarted(nowMs: number): UpdateStatus {
 export function needsSameTasks(a: ServiceSpec, b: ServiceSpec): boolean {
   return (
     hasSameSpec(a.task, b.task) &&
+    hasSameChecks(a, b) &&
     deepEqual(hostPortsOf(a), hostPortsOf(b)) &&
     usesIngress(a) === usesIngress(b) &&
     deepEqual(portsOf(a), portsOf(b))

@@ -14,6 +14,7 @@ import { stateFindings } from "../../explain/state-check.ts";
 import type { FailingWork, LeaderContext } from "../../loop/reconcilers.ts";
 import { isLive } from "../../planner/task-facts.ts";
 import { namedNode } from "../../rules/words.ts";
+import { explainFailingRoutes, failingRoutesOf } from "../routes/failing.ts";
 import { explainCertificates } from "../routes/views.ts";
 import { explainFailures } from "../stacks/explain.ts";
 import { causeCodesOfNode, causeCodesOfService, isCrash } from "./causes.ts";
@@ -77,6 +78,8 @@ export class Problems {
       this.#changed.add(`${object.kind}/${object.id}`);
     if (object.kind !== "node" || change.type === "create") return;
     const before = change.type === "update" ? (change.previous as Node | undefined) : undefined;
+    for (const { host } of [before ?? object, object].flatMap(failingRoutesOf))
+      for (const { id } of view.listBy("service", "host", host)) this.#changed.add(`service/${id}`);
     if (before?.status.state === object.status.state) return;
     this.#noteTasks(view.tasksOfNode(object.id));
     this.#hasNodeChanged = true;
@@ -166,13 +169,14 @@ async function ofService(context: ExplainContext, service: Service): Promise<Pro
   if (isOneOff(service.spec) || isScaledToZero(service)) return [];
   const findings: (Finding & { readonly host?: string })[] = [
     ...(await findingsOfService(context, service)),
+    ...(await explainFailingRoutes(context, [service])),
     ...(await explainCertificates(context, service)),
   ];
   const problemOf = ({ host, ...finding }: (typeof findings)[number]): Problem => {
     const { cause, atMs, related } = finding;
     const isOfTasks = OF_TASKS.has(cause);
     const causeCodes = host === undefined ? causeCodesOfService(view, service, finding) : [host];
-    const mayMissOthers = isOfTasks && isCrash(causeCodes);
+    const mayMissOthers = cause === "route-failing" || (isOfTasks && isCrash(causeCodes));
     const runsAgain =
       cause === "restarted" && !related.some(({ id }) => isStarting(view.get("task", id)));
     return {

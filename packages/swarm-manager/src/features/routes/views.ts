@@ -7,6 +7,7 @@ import { type OwnCertificate, ownCertificateOf, routesOfHost } from "../../rules
 import { counted } from "../../rules/words.ts";
 import { describeCertificate, timeText } from "../https/describe.ts";
 import type { RouteCertificate, RouteView } from "./api.ts";
+import { explainFailingRoutes } from "./failing.ts";
 import { type ServingNodes, surveyServingNodes } from "./serving-nodes.ts";
 
 const STANDARD_PORTS = { http: 80, https: 443 };
@@ -58,6 +59,7 @@ export async function explainRoutes(
   const findings = services.flatMap(unreadLabels);
   const routed = services.filter((service) => routesOf(service).length > 0);
   if (routed.length === 0) return findings;
+  findings.push(...(await explainFailingRoutes(context, routed)));
   const nodes = await surveyServingNodes(context);
   const views = await routeViews(context, routed, nodes);
   const hasTls = views.some(({ route }) => route.tls);

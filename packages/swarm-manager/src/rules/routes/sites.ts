@@ -79,7 +79,14 @@ export function describeSite(view: View, host: string): Site | undefined {
   const held = routesOfHost(view, host);
   if (held.length === 0) return undefined;
   const routes = held.map(({ route, service }): SiteRoute => {
-    const { host: _host, certificate: _certificate, key: _key, password, ...rest } = route;
+    const {
+      host: _host,
+      check: _check,
+      certificate: _certificate,
+      key: _key,
+      password,
+      ...rest
+    } = route;
     const htpasswd = password && textOf(view, password);
     const hold = route.port !== undefined && {
       holdMs: expectsTask(view, service) ? holdMsOf(route, service) : 0,

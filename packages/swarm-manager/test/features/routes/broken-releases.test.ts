@@ -1,0 +1,59 @@
+import { ROUTES_FEATURE } from "@waggle/swarm-state";
+import { ROUTE_CHECKS_FEATURE, routeChecksOf } from "@waggle/swarm-state/internal";
+import { expect, test } from "vitest";
+import { contentTooNew } from "../../../src/api/content-too-new.ts";
+import { startAlertedSwarm } from "../alerts/alerted-swarm.ts";
+import { ROLLED_BACK, service, stack, StagedStack } from "../stacks/staged-stack.ts";
+import { routed, routeLabels, serving, startServing } from "./support.ts";
+
+test("a wrong check that is added alone is tried, and rolled back", async () => {
+  const run = await StagedStack.start();
+  const engine = { ...serving().engine!, features: [ROUTES_FEATURE, ROUTE_CHECKS_FEATURE] };
+  for (const name of ["a", "b", "c"]) await run.swarm.connect(name, serving({ engine }));
+  const web = (keys = {}) => stack([service("web", "1", { labels: routeLabels(keys) })]);
+  const { behaviour } = run.swarm;
+  const failing = {
+    state: "starting",
+    reason: "unhealthy-start",
+    message: "failing /typo",
+  } as const;
+  run.swarm.behaviour = (task) => {
+    if (routeChecksOf(task.service).length === 0 || task.desiredState !== "running")
+      return behaviour(task);
+    return task.status.message === failing.message ? undefined : failing;
+  };
+  await run.deploy(web());
+  await run.submit(web({ check: "/typo" }));
+  expect(await run.finish()).toEqual(ROLLED_BACK);
+  expect((await run.failure())?.message).toContain("is failing /typo");
+});
+
+test("a check is refused while a manager has an earlier release", async () => {
+  const swarm = await startServing({ stateVersion: 15 });
+  const request = { spec: routed("web", { check: "/up" }) };
+  await expect(swarm.api.createService(request)).rejects.toThrow(
+    "services with route checks need a newer release",
+  );
+  expect(contentTooNew(swarm.store.view(), "createService", request)?.stateVersion).toBe(16);
+});
+
+test("a task with a check does not run on a node that would ignore it", async () => {
+  const swarm = await startServing();
+  await swarm.deploy(routed("web", { check: "/up" }));
+  expect(await swarm.explain("service")).toContain("the `check` of a route: update the node");
+});
+
+test("a failing route is a problem and an alert of its service, until it recovers", async () => {
+  const { swarm, wait, posted } = await startAlertedSwarm(["a"]);
+  await swarm.connect("a", serving());
+  await swarm.deploy(routed("web", { tls: "false" }));
+  await wait(5);
+  const failingRoutes = [{ host: "shop.example.com", path: "/", status: 500 }];
+  await swarm.connect("a", serving({ failingRoutes }));
+  expect(await swarm.explain("service")).toMatch(/problem route-failing: .*shop.example.com.* 500/);
+  await wait(100);
+  expect(posted()).toEqual(["+service web"]);
+  await swarm.connect("a", serving());
+  await wait(100);
+  expect(posted()).toEqual(["+service web", "-service web"]);
+});
