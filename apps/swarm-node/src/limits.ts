@@ -90,11 +90,23 @@ export const COPY_TIMEOUT_MS = 86_400_000;
 /** `deploy` and `doctor` wait this long for a connection to a published address. It allows for two lost packets. */
 export const REACH_CONNECT_MS = 3_500;
 
-/** They wait this long for the addresses of a name, and for the answer of a relay. */
+/** They wait this long for the addresses of a name, and for the answer of a relay or an application. */
 export const REACH_ANSWER_MS = 5_000;
 
 /** After a refusal, they ask again after each of these waits. */
 export const REACH_RETRIES_MS: readonly number[] = [50, 150, 300, 500];
+
+/** After a server error, `deploy` asks an application again after each of these waits. */
+export const PAGE_RETRIES_MS: readonly number[] = [500, 1_500];
+
+/** The redirects of an application that it follows. */
+export const PAGE_REDIRECTS_MAX = 3;
+
+/** The characters that it shows of each line of a failing task's output. */
+export const PAGE_LOG_CHARS_MAX = 400;
+
+/** The lines that it shows of that output. */
+export const PAGE_LOG_LINES = 15;
 
 /** `deploy` tries a port on this many nodes. Both commands try this many addresses of a name. */
 export const REACH_NODES_MAX = 5;

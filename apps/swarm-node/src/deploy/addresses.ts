@@ -53,8 +53,13 @@ export interface Addresses extends AddressReport {
 }
 
 /** Only an address that has answered this machine "answers". */
-export function verbOf(hasAnswered: boolean): string {
-  return hasAnswered ? "answers" : "is published";
+export function verbOf(result: Pick<AddressResult, "answers" | "status">): string {
+  if (!result.answers) return "is published";
+  return isServerError(result) ? `answers with status ${result.status}` : "answers";
+}
+
+export function isServerError({ status = 0 }: Pick<AddressResult, "status">): boolean {
+  return status >= 500;
 }
 
 export async function describeAddresses(
@@ -79,7 +84,12 @@ export async function describeAddresses(
       if (!isIntended) silent.push(spec.Name);
       const text = "has no task that runs, so its ports do not answer";
       const problem = isIntended ? undefined : NO_TASK;
-      return rangesOf(ports).map((range) => ({ ...resultOf(undefined, range, []), text, problem }));
+      return rangesOf(ports).map((range) => ({
+        port: portText(range),
+        answers: false,
+        text,
+        problem,
+      }));
     }
     const ingress = ports.filter(({ PublishMode }) => PublishMode !== "host");
     const ranges = rangesOf(ingress).flatMap((range) => splitByNodes(nodes, range));
@@ -92,9 +102,9 @@ export async function describeAddresses(
   };
   const lines = new Set<string>();
   const results = await mapLimited(services, REACH_AT_ONCE, async (service) =>
-    (await describe(service)).map(({ text, url, port, answers, problem }) => {
+    (await describe(service)).map(({ text, url, port, answers, status, problem }) => {
       lines.add(`${service.Spec.Name} ${text}`);
-      return { service: service.Spec.Name, url, port, answers, problem };
+      return { service: service.Spec.Name, url, port, answers, status, problem };
     }),
   );
   const text = renderLines([...lines].sort());
@@ -133,15 +143,15 @@ async function describeRange(nodes: readonly NodeJson[], range: PortRange, visit
   const answering = await visitor.tryPort(places, port);
   const [shown = places[0]] = answering;
   const [first] = closed;
-  const result = resultOf(shown, range, answering);
-  const answers = `${verbOf(result.answers)} at ${addressOf(shown, range)}`;
+  const result = await resultOf(shown, range, answering, visitor);
+  const answers = `${verbOf(result)} at ${addressOf(shown, range)}`;
   const isAlike = answering.length === 0 || answering.length === open.length;
   const everywhere = `${isAlike ? "and" : "and is published"} on every other node`;
   if (first === undefined) return { ...result, text: `${answers}, ${everywhere}`, isOpen: true };
   const others = closed.length > 1 ? ` and ${counted(closed.length - 1, "other node")}` : "";
   const where = `on ${first.Description.Hostname}${others}: ${whyClosed(first, port)}`;
   const which = range.length > 1 ? `at the ports ${numbersText(range)} ` : "";
-  const problem = `it is not open ${where}`;
+  const problem = result.problem ?? `it is not open ${where}`;
   return shown === undefined
     ? { ...result, problem, text: `does not answer ${which}${where}`, isOpen: false }
     : { ...result, problem, text: `${answers}, but not ${where}`, isOpen: true };
@@ -166,20 +176,29 @@ async function describeHostPorts(
     return { ...port, PublishedPort: port.PublishedPort ?? opened?.PublishedPort };
   });
   const describe = async (range: PortRange): Promise<Described> => {
-    const result = resultOf(places[0], range, await visitor.tryPort(places, range[0]));
+    const answering = await visitor.tryPort(places, range[0]);
+    const result = await resultOf(places[0], range, answering, visitor);
     const where = `${addressOf(places[0], range)} on ${node.Description.Hostname}`;
-    return { ...result, text: `${verbOf(result.answers)} at ${where}` };
+    return { ...result, text: `${verbOf(result)} at ${where}` };
   };
   return Promise.all(rangesOf(published).map(describe));
 }
 
-function resultOf(place: Place | undefined, range: PortRange, answering: readonly Place[]) {
+async function resultOf(
+  place: Place | undefined,
+  range: PortRange,
+  answering: readonly Place[],
+  visitor: Visitor,
+): Promise<Omit<AddressResult, "service">> {
   const address = addressOf(place, range);
-  return {
-    url: place !== undefined && address.includes("://") ? address : undefined,
-    port: `${numbersText(range)}/${range[0].Protocol ?? "tcp"}`,
-    answers: answering.length > 0 && range.length === 1,
-  };
+  const url = place !== undefined && address.includes("://") ? address : undefined;
+  const answers = answering.length > 0 && range.length === 1;
+  const page = answers && url !== undefined ? await visitor.askPort(new URL(url)) : {};
+  return { url, port: portText(range), answers, ...page };
+}
+
+function portText(range: PortRange): string {
+  return `${numbersText(range)}/${range[0].Protocol ?? "tcp"}`;
 }
 
 function addressOf(place: Place | undefined, range: PortRange): string {

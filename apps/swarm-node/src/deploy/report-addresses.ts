@@ -1,6 +1,7 @@
 import { repeatWhileDown } from "@waggle/deploy/internal";
 import { type AddressReport, describeAddresses, type StackIo } from "./addresses.ts";
 import { printRoutes } from "./routes.ts";
+import { describeServerErrors } from "./server-errors.ts";
 import { Visitor } from "./visitor.ts";
 
 /** Tries the ports and routes of a stack from this machine, and prints them with their warnings. */
@@ -10,8 +11,7 @@ export async function reportAddresses(io: StackIo, stack: string): Promise<Addre
   io.out(ports.text);
   const routes = await printRoutes(io, stack, ports, visitor);
   io.err(visitor.renderWarnings());
-  return {
-    addresses: [...ports.addresses, ...routes.addresses],
-    silent: [...new Set([...ports.silent, ...routes.silent])],
-  };
+  const addresses = [...ports.addresses, ...routes.addresses];
+  io.err(await describeServerErrors(io.client, addresses));
+  return { addresses, silent: [...new Set([...ports.silent, ...routes.silent])] };
 }

@@ -32,25 +32,33 @@ export async function printRoutes(
     routes = await read();
   }
   const places = await visitor.placesOf(nodes);
-  const answers = await Promise.all(
-    routes.map(async (route) => route.IsClosed !== true && visitor.tryRoute(route, places)),
+  const visits = await Promise.all(
+    routes.map(async (route) => {
+      const isOpen = route.IsClosed !== true;
+      const answers = isOpen && (await visitor.tryRoute(route, places));
+      const page =
+        isOpen && !idle.has(route.ServiceID) ? await visitor.askRoute(route, places) : {};
+      const isSilent = page.problem !== undefined && page.status === undefined;
+      return { route, answers: answers && !isSilent, ...page };
+    }),
   );
   const silent: string[] = [];
   const addresses: AddressResult[] = [];
-  for (const [at, route] of routes.entries()) {
+  for (const { route, answers, status, problem } of visits) {
     const { ServiceName: name, URL: url, Redirect: redirect, IsClosed: isClosed = false } = route;
     const pause = idle.get(route.ServiceID);
     if (isClosed) io.out(`${url} is not open on all nodes\n`);
     else if (redirect !== undefined) io.out(`${url} redirects to ${redirect}\n`);
-    else if (pause === undefined) io.out(`${name} ${verbOf(answers[at] === true)} at ${url}\n`);
+    else if (pause === undefined) io.out(`${name} ${verbOf({ answers, status })} at ${url}\n`);
     else io.out(`${name} has no task that runs, so ${url} does not answer\n`);
     const isDown = redirect === undefined && pause?.isIntended === false;
     if (isClosed || isDown) silent.push(url);
     addresses.push({
       service: name,
       url,
-      answers: answers[at] === true && (redirect !== undefined || pause === undefined),
-      problem: isDown ? NO_TASK : (route.Problems[0] ?? route.Certificate?.Problem),
+      answers: answers && (redirect !== undefined || pause === undefined),
+      status,
+      problem: isDown ? NO_TASK : (problem ?? route.Problems[0] ?? route.Certificate?.Problem),
     });
   }
   io.err(renderRouteProblems(routes));

@@ -2,9 +2,17 @@ import type { NodeJson, PortJson, RouteJson } from "@waggle/client";
 import type { Environment } from "@waggle/client/internal";
 import { isLoopback } from "@waggle/node/internal";
 import { oneLine, renderLines } from "../io/output.ts";
-import { REACH_NODES_MAX, REACH_PORTS_MAX } from "../limits.ts";
+import { REACH_ANSWER_MS, REACH_NODES_MAX, REACH_PORTS_MAX } from "../limits.ts";
+import { isFailure } from "../reach/ask.ts";
 import { type Obstacle, type Place, placeOf, tryPort } from "../reach/nodes.ts";
-import { type Visit, visitRoute } from "../reach/routes.ts";
+import { visitPage } from "../reach/pages.ts";
+import { routePortsOf, type Visit, visitRoute } from "../reach/routes.ts";
+
+/** What an application has answered. Empty if it was not asked, or does not speak HTTP. */
+export interface PageResult {
+  readonly status?: number;
+  readonly problem?: string;
+}
 
 /** Tries the addresses of a stack from this machine, and collects what is in the way. Beyond its limits, nothing answers. */
 export class Visitor {
@@ -13,6 +21,7 @@ export class Visitor {
   readonly #ports = new Set<number>();
   readonly #visits = new Map<string, Promise<Visit>>();
   readonly #obstacles: Obstacle[] = [];
+  #pages = 0;
 
   constructor(env: Environment) {
     this.#env = env;
@@ -52,6 +61,41 @@ export class Visitor {
     const visit = await this.#visits.get(route.Host);
     this.#obstacles.push(...(visit?.obstacles ?? []));
     return visit?.answers === true;
+  }
+
+  /** Call it after `tryRoute`. If the route's name does not lead to the swarm, this asks through a node. */
+  async askRoute(route: RouteJson, places: readonly Place[]): Promise<PageResult> {
+    const visit = await this.#visits.get(route.Host);
+    // The relay would answer these itself.
+    if (visit === undefined || route.HasPassword || route.Redirect !== undefined) return {};
+    const url = new URL(route.URL.replace("//*.", "//waggle-check."));
+    if (visit.address !== undefined) return this.#ask(visit.address, url, route);
+    const place = places.find((each) => routePortsOf(each, route).length > 0);
+    if (place === undefined || visit.obstacles.some(({ check }) => check === "outside-port"))
+      return {};
+    url.port = String(routePortsOf(place, route)[0]);
+    return this.#ask(place.address, url, route);
+  }
+
+  /** For a published port that has accepted a connection. */
+  askPort(url: URL): Promise<PageResult> {
+    return this.#ask(url.hostname.replaceAll(/[[\]]/g, ""), url);
+  }
+
+  /** Silence is a problem only for a route, because a published port may not serve HTTP. */
+  async #ask(address: string, url: URL, route?: RouteJson): Promise<PageResult> {
+    if (++this.#pages > 2 * REACH_PORTS_MAX) return {};
+    const page = await visitPage(address, url);
+    if (isFailure(page)) {
+      if (!route || page.step === "port" || page.code !== "ETIMEDOUT") return {};
+      const problem = `no answer within ${REACH_ANSWER_MS / 1000} s`;
+      const fix = `if the application is not just slow, see \`swarm-node service logs --tail 50 ${route.ServiceName}\``;
+      this.#obstacles.push({ check: "outside-port", message: `${url.href} gave ${problem}`, fix });
+      return { problem };
+    }
+    const { status, excerpt } = page;
+    if (status < 500) return { status };
+    return { status, problem: `server error ${status}${excerpt && `: ${excerpt}`}` };
   }
 
   renderWarnings(): string {

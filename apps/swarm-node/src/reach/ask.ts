@@ -5,6 +5,7 @@ import { type IncomingMessage, request } from "node:http";
 import { connect, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect as connectTls, TLSSocket } from "node:tls";
+import { readExcerpt } from "@waggle/node/internal";
 import { codeOf } from "../errors.ts";
 import { REACH_ANSWER_MS, REACH_CONNECT_MS, REACH_RETRIES_MS } from "../limits.ts";
 
@@ -27,6 +28,14 @@ export interface SiteAnswer {
   readonly distrust: string | undefined;
 }
 
+export interface Page {
+  readonly status: number;
+  /** Only of a redirect. */
+  readonly location: string | undefined;
+  /** The start of the text of a server error. Otherwise empty. */
+  readonly excerpt: string;
+}
+
 /** Resolves to the addresses of a name, as other programs of this machine get them, or to the code of the error. */
 export function askName(name: string): Promise<string[] | string> {
   return Promise.race([
@@ -43,18 +52,7 @@ export function askPort(host: string, port: number): Promise<Failure | undefined
 /** Asks for the relay's health check, which reaches no task. */
 export function askSite(address: string, url: URL): Promise<SiteAnswer | Failure> {
   const ask = async (plain: Socket): Promise<SiteAnswer> => {
-    // The certificate is judged afterwards, and the request has no secret.
-    const tls = { socket: plain, servername: url.hostname, rejectUnauthorized: false };
-    const socket = url.protocol === "https:" ? connectTls(tls) : plain;
-    const sent = request({
-      createConnection: () => socket,
-      path: HEALTH,
-      headers: { host: url.host },
-      signal: AbortSignal.timeout(REACH_ANSWER_MS),
-    });
-    // Errors after the response's head also end its body.
-    sent.on("error", () => undefined).end();
-    const [response] = (await once(sent, "response")) as [IncomingMessage];
+    const { socket, response } = await get(plain, new URL(HEALTH, url));
     const [start] = (await response.setEncoding("utf8").take(1).toArray()) as string[];
     const isDistrusted = socket instanceof TLSSocket && !socket.authorized;
     return {
@@ -63,6 +61,39 @@ export function askSite(address: string, url: URL): Promise<SiteAnswer | Failure
     };
   };
   return repeated(() => withConnection(address, portOfUrl(url), ask));
+}
+
+/** Asks the application at `address`, whatever the URL's name resolves to. */
+export function askPage(address: string, url: URL): Promise<Page | Failure> {
+  return withConnection(address, portOfUrl(url), async (plain) => {
+    const { response } = await get(plain, url);
+    const { statusCode: status = 0, headers } = response;
+    return {
+      status,
+      location: status >= 300 && status < 400 ? headers.location : undefined,
+      excerpt: status >= 500 ? await readExcerpt(response, headers) : "",
+    };
+  });
+}
+
+async function get(
+  plain: Socket,
+  url: URL,
+): Promise<{ socket: Socket; response: IncomingMessage }> {
+  const servername = /^[\d.]+$|:/.test(url.hostname) ? "" : url.hostname;
+  // The certificate is judged afterwards, and the request has no secret.
+  const tls = { socket: plain, servername, rejectUnauthorized: false };
+  const socket = url.protocol === "https:" ? connectTls(tls) : plain;
+  const sent = request({
+    createConnection: () => socket,
+    path: url.pathname + url.search,
+    headers: { host: url.host, accept: "*/*", "user-agent": "waggle-check" },
+    signal: AbortSignal.timeout(REACH_ANSWER_MS),
+  });
+  // Errors after the response's head also end its body.
+  sent.on("error", () => undefined).end();
+  const [response] = (await once(sent, "response")) as [IncomingMessage];
+  return { socket, response };
 }
 
 export function portOfUrl({ port, protocol }: URL): number {

@@ -9,6 +9,8 @@ import { closedPort, type Obstacle, type Place, tryPort } from "./nodes.ts";
 export interface Visit {
   /** Whether the swarm has answered at the route's name. */
   readonly answers: boolean;
+  /** The address at which it has answered. */
+  readonly address?: string | undefined;
   readonly obstacles: readonly Obstacle[];
 }
 
@@ -68,11 +70,16 @@ export async function visitRoute(route: RouteJson, places: readonly Place[]): Pr
     ({ address, result }) =>
       !(isIPv6(address) && isFailure(result) && NO_IPV6.includes(result.code)),
   );
-  const verdicts = (usable.length > 0 ? usable : results).map(({ address, result }) =>
+  const judged = usable.length > 0 ? usable : results;
+  const verdicts = judged.map(({ address, result }) =>
     judge(route, result, { address, place: placeAt(address), fix }),
   );
+  const at = verdicts.findIndex(
+    (each) => each === undefined || each.check === "outside-certificate",
+  );
   return {
-    answers: verdicts.some((each) => each === undefined || each.check === "outside-certificate"),
+    answers: at >= 0,
+    address: judged[at]?.address,
     obstacles: [...verdicts.filter((each) => each !== undefined), ...closed],
   };
 }

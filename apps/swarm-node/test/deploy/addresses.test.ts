@@ -16,9 +16,14 @@ async function deploy({
   isRouteClosed = false,
   listens = true,
   rangeOf = 0,
+  status = 200,
 }) {
   // It stands for the node b.
-  const server = createServer((_, response) => response.end("ok\n")).listen(0, "127.0.0.1");
+  const server = createServer(({ url }, response) =>
+    url === "/"
+      ? response.writeHead(status).end("<h1>Cannot select database</h1>")
+      : response.end("ok\n"),
+  ).listen(0, "127.0.0.1");
   await once(server, "listening");
   onTestFinished(() => void server.close());
   const port = listens ? (server.address() as AddressInfo).port : 1;
@@ -45,7 +50,10 @@ async function deploy({
       inspect: answer({ Revision, Services: [] }),
     },
     services: { list: answer([{ ID: "s", Spec, Endpoint: { Ports } }]) },
-    tasks: { list: answer(hasTask ? [{ ServiceID: "s" }] : []) },
+    tasks: {
+      list: answer(hasTask ? [{ ServiceID: "s" }] : []),
+      logs: () => [{ text: "GET / 500" }],
+    },
     nodes: { list: answer(nodes) },
     routes: { list: answer([{ ...route, IsClosed: isRouteClosed }]) },
   } as unknown as Client;
@@ -99,4 +107,17 @@ test.each([
   ["a", [":2005,2009/udp", ":2000-2004,2006-2008,2010-2199/udp"]],
 ])("a range has one line, and one for the ports that are taken on %j", async (takenOn, ranges) => {
   expect((await deploy({ rangeOf: 200, takenOn })).match(/:\S+udp/g)).toEqual(ranges);
+});
+
+test("a server error is a warning, with the page's text and the task's output", async () => {
+  const printed = await deploy({ takenOn: "a", status: 500 });
+  for (const url of ["http://127.0.0.1:PORT/", "http://shop.localhost:PORT"]) {
+    expect(printed).toContain(`web answers with status 500 at ${url}`);
+    expect(printed).toContain(
+      `Warning: web fails at ${url} with server error 500: Cannot select database\n`,
+    );
+  }
+  expect(printed.match(/GET \/ 500/g)).toHaveLength(1);
+  expect(printed).not.toContain("error: ");
+  expect(await deploy({ takenOn: "a", status: 404 })).not.toContain("Warning");
 });

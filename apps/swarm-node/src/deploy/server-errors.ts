@@ -1,0 +1,39 @@
+import { stripVTControlCharacters } from "node:util";
+import type { Client } from "@waggle/client";
+import { mapLimited } from "@waggle/client/internal";
+import { messageOf } from "../errors.ts";
+import { renderLines } from "../io/output.ts";
+import { PAGE_LOG_CHARS_MAX, PAGE_LOG_LINES, REACH_ANSWER_MS, REACH_AT_ONCE } from "../limits.ts";
+import { type AddressResult, isServerError } from "./addresses.ts";
+
+/** Warns of each server error. Some applications name the cause only on their page, and others only in their output. */
+export async function describeServerErrors(
+  client: Client,
+  addresses: readonly AddressResult[],
+): Promise<string> {
+  const failed = addresses.filter(isServerError);
+  const names = [...new Set(failed.map(({ service }) => service))];
+  const lines = await mapLimited(names, REACH_AT_ONCE, async (name) => [
+    ...failed
+      .filter(({ service }) => service === name)
+      .map(({ url, problem }) => `Warning: ${name} fails at ${url} with ${problem}`),
+    ...(await lastOutput(client, name)),
+    `  It was not rolled back, and may still be starting. See \`swarm-node service logs --tail 50 ${name}\`.`,
+  ]);
+  return renderLines(lines.flat());
+}
+
+/** Of one running task. The log of the service also has the tasks of earlier releases. */
+async function lastOutput({ tasks }: Client, service: string): Promise<string[]> {
+  const signal = AbortSignal.timeout(REACH_ANSWER_MS);
+  const lines: string[] = [];
+  try {
+    const [task] = await tasks.list({ filters: { service, "desired-state": "running" }, signal });
+    if (task === undefined) return [];
+    for await (const { text } of tasks.logs(task.ID, { tail: PAGE_LOG_LINES, signal }))
+      lines.push(`    ${stripVTControlCharacters(text).trimEnd().slice(0, PAGE_LOG_CHARS_MAX)}`);
+  } catch (error) {
+    return [`  Its output could not be read: ${messageOf(error)}`];
+  }
+  return lines.length === 0 ? [] : ["  The last output of one of its tasks:", ...lines];
+}

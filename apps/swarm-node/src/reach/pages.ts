@@ -1,0 +1,25 @@
+// Asks an application for a page, as a visitor would.
+import { setTimeout as sleep } from "node:timers/promises";
+import { PAGE_REDIRECTS_MAX, PAGE_RETRIES_MS } from "../limits.ts";
+import { askPage, type Failure, isFailure, type Page } from "./ask.ts";
+
+/** Asks again after a server error, because the application may have just started. */
+export async function visitPage(address: string, url: URL): Promise<Page | Failure> {
+  for (const waitMs of PAGE_RETRIES_MS) {
+    const page = await followRedirects(address, url);
+    if (isFailure(page) || page.status < 500) return page;
+    await sleep(waitMs);
+  }
+  return followRedirects(address, url);
+}
+
+/** Follows only those that stay below the first URL. Others lead to another service, or out of the swarm. */
+async function followRedirects(address: string, first: URL): Promise<Page | Failure> {
+  for (let url = first, redirects = 0; ; redirects++) {
+    const page = await askPage(address, url);
+    if (isFailure(page) || redirects === PAGE_REDIRECTS_MAX) return page;
+    if (page.location === undefined || !URL.canParse(page.location, url.href)) return page;
+    url = new URL(page.location, url);
+    if (!url.href.startsWith(first.href.replace(/\/?$/, "/"))) return page;
+  }
+}
