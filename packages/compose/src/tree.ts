@@ -17,6 +17,8 @@ export interface Scalar extends Located {
   readonly written?: string;
   /** Of a path that is absolute by now: whether it was written relative to its file. */
   readonly wasRelative?: boolean;
+  /** Whether the text has its beginning from the variable `PWD`. */
+  readonly beganWithPwd?: boolean | undefined;
 }
 
 /** A list of YAML. */
@@ -124,6 +126,12 @@ export function locate(root: Node, path: Path): Place {
 export function wasRelative(root: Node, path: Path): boolean {
   const node = nearest(root, path);
   return isScalar(node) && node.wasRelative === true;
+}
+
+/** Whether the part at `path` has its beginning from the variable `PWD`. */
+export function beganWithPwd(root: Node, path: Path): boolean {
+  const node = nearest(root, path);
+  return isScalar(node) && node.beganWithPwd === true;
 }
 
 function nearest(root: Node, path: Path): Node {

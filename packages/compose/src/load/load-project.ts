@@ -8,7 +8,7 @@ import type { Service } from "../model/service.ts";
 import type { LoadOptions } from "../options.ts";
 import { Reading } from "../reading.ts";
 import { project as projectShape } from "../shapes/project.ts";
-import { childOf, locate, type Node, wasRelative } from "../tree.ts";
+import { beganWithPwd, childOf, locate, type Node, wasRelative } from "../tree.ts";
 import { substitute } from "../variables/substitute.ts";
 import { checkModel, SECTIONS, usesOf } from "./check.ts";
 import { Combiner } from "./combine.ts";
@@ -74,6 +74,7 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
     notices: reading.notices,
     locate: (path) => locate(root, path),
     wasRelative: (path) => wasRelative(root, path),
+    beganWithPwd: (path) => beganWithPwd(root, path),
   };
 }
 

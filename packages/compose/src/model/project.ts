@@ -18,6 +18,8 @@ export interface Project {
   locate(path: readonly (string | number)[]): Place | undefined;
   /** Whether a part of the model, such as the `source` of a bind mount, was written as a relative path. The model has it absolute. */
   wasRelative(path: readonly (string | number)[]): boolean;
+  /** Whether such a part was written with `${PWD}` at its beginning. */
+  beganWithPwd?(path: readonly (string | number)[]): boolean;
 }
 
 /** A local value that wins over a stored one. */

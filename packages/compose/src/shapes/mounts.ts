@@ -1,6 +1,6 @@
 // What a container gets from outside: volumes, devices, configs and secrets.
 import { posix } from "node:path";
-import { childOf, fieldsOf, type Node, type Scalar, textOf, withChild } from "../tree.ts";
+import { childOf, fieldsOf, type Node, type Scalar, scalarOf, textOf, withChild } from "../tree.ts";
 import { list } from "./lists.ts";
 import { labels, struct } from "./mappings.ts";
 import { path } from "./paths.ts";
@@ -46,7 +46,7 @@ export const mounts: Shape = list(
 
 /** Reads `[SOURCE:]TARGET[:OPTIONS]`. The colon after a single letter is that of a drive of Windows. */
 function parseMount(node: Scalar, at: At): Node {
-  const { text, place } = node;
+  const { text, place, beganWithPwd } = node;
   if (text.length === 1 || text.length === 2)
     return fieldsOf({ type: "volume", target: text }, place);
   const parts = [...`${text}:`.matchAll(/((?:\p{L}:(?!$))?[^:]*):/gu)].map(([, part = ""]) => part);
@@ -68,7 +68,7 @@ function parseMount(node: Scalar, at: At): Node {
   const volume = fieldsOf({ nocopy: options.includes("nocopy") ? "true" : undefined }, place);
   const fields = {
     type: isBind ? "bind" : "volume",
-    source,
+    source: source && { ...scalarOf(source, place), beganWithPwd },
     target: clean(target),
     read_only: String(last(/^r[ow]$/) === "ro"),
     bind: isBind || bind.entries.size > 0 ? bind : undefined,

@@ -25,7 +25,7 @@ function pathUnless(isKept: (text: string) => boolean): Shape<string> {
     if (node.kind !== "string" || isKept(node.text)) return undefined;
     const resolved = resolvePath(node.text, origin);
     const wasRelative = node.wasRelative ?? (resolved !== node.text && !node.text.startsWith("~"));
-    return { ...scalarOf(resolved, node.place), wasRelative };
+    return { ...scalarOf(resolved, node.place), wasRelative, beganWithPwd: node.beganWithPwd };
   });
 }
 

@@ -27,6 +27,6 @@ export function noticeStoppingBackupTools({ labels = {} }: Service, report: Repo
     .at("labels", label)
     .notice(
       "a backup tool cannot keep this container stopped. Waggle starts the service again within seconds, so the tool may copy files while they change. " +
-        "Use `swarm-node backup --all` or `swarm-node volume export`, which copy the files of one instant",
+        "Use `swarm-node backup FILE --all --key-file KEY_FILE` or `swarm-node volume export VOLUME -o FILE`, which copy the files of one instant",
     );
 }

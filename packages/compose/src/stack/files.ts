@@ -10,6 +10,12 @@ import { STACK_LABEL, validName } from "./text.ts";
 
 const PROGRAM = /^(?:#!|.ELF)/s;
 
+/** Bundles and images are not encrypted, so they are no place for a secret. */
+const WAYS_OF_LARGE_FILES = {
+  config: "Mount the folder of the file with `:ro`, or copy it into the image",
+  secret: "Copy the file to the nodes, and mount its absolute path with `:ro`",
+};
+
 /** What a file is kept as. */
 export type FileKind = "secret" | "config";
 
@@ -64,7 +70,9 @@ export class Files {
     const { mode = 0o444 } = (file === undefined ? undefined : await statOf(file)) ?? {};
     const content = atob(this.#specs[kind].get(name)?.Data ?? "");
     if ((mode & 0o044) === 0 && content.includes("OPENSSH PRIVATE KEY"))
-      report.notice("gets the mode 0444, with which ssh refuses a key. Add `mode: 0o400`");
+      report.notice(
+        "gets the mode 0444, with which ssh refuses a key. Add `mode: 0o400`, and `uid` unless root reads it",
+      );
     // Some file systems show every file as executable.
     return (mode & 0o100) !== 0 && PROGRAM.test(content) ? 0o555 : 0o444;
   }
@@ -79,7 +87,7 @@ export class Files {
     const content = await this.#contentOf(kind, object, report);
     if (content.length >= FILE_BYTES_END[kind])
       report.refuse(
-        `a ${kind} must be smaller than ${FILE_BYTES_END[kind] / 1024} KiB. Mount the folder of the file with \`:ro\`, or copy it into the image`,
+        `a ${kind} must be smaller than ${FILE_BYTES_END[kind] / 1024} KiB. ${WAYS_OF_LARGE_FILES[kind]}`,
       );
     // Managers refuse empty content, but not a template whose result is empty.
     const isEmpty = content.length === 0;
@@ -104,7 +112,7 @@ export class Files {
     const value = this.#project.env[environment];
     if (value === undefined)
       report.refuse(
-        `the variable ${environment} is not set. Set it in your shell or in .env, or store it with \`swarm-node env set\``,
+        `the variable ${environment} is not set. Set it in your shell or in .env, or store it with \`swarm-node env set ${environment}\`, which reads standard input`,
       );
     return Buffer.from(value ?? "");
   }

@@ -20,16 +20,25 @@ export function noticeSharedIngress(
     );
     if (other !== undefined)
       report.notice(
-        `it has no network in common with ${other.name}, but can reach all its ports in the ingress network. A service stays out of that network if it has no route, and its ports have an address, such as 0.0.0.0:8080:80`,
+        `it has no network in common with ${other.name}, but can reach all its ports in the ingress network${howToLeave(spec)}`,
       );
   }
 }
 
-function isInIngress({ Spec: { EndpointSpec, Labels = {} } }: StackServiceJson): boolean {
-  return (
-    EndpointSpec?.Ports?.some(({ PublishMode }) => PublishMode === "ingress") === true ||
-    Object.keys(Labels).some((label) => label.startsWith("waggle.route."))
-  );
+/** A port in place of a route would lose the route's TLS and password. A process has no ports in mode `host`. */
+function howToLeave(spec: StackServiceJson): string {
+  return hasRoute(spec) || spec.Spec.TaskTemplate.ContainerSpec.Image === "process"
+    ? ""
+    : ". To leave that network, give its ports `mode: host`. They then open only on the nodes of its tasks";
+}
+
+function isInIngress(spec: StackServiceJson): boolean {
+  const { Ports = [] } = spec.Spec.EndpointSpec ?? {};
+  return hasRoute(spec) || Ports.some(({ PublishMode }) => PublishMode === "ingress");
+}
+
+function hasRoute({ Spec: { Labels = {} } }: StackServiceJson): boolean {
+  return Object.keys(Labels).some((label) => label.startsWith("waggle.route."));
 }
 
 function networksOf({ Spec }: StackServiceJson): (string | undefined)[] {

@@ -125,10 +125,7 @@ const PORT: Rows<Port> = {
   protocol: SAME,
   published: SAME,
   mode: SWARM,
-  host_ip: {
-    ...done("opens only on that address, on the nodes of the tasks; not for processes"),
-    isOnlyForContainers: true,
-  },
+  host_ip: done("opens only on that address, on the nodes of the tasks; not for processes"),
   app_protocol: LOCAL,
 };
 

@@ -71,7 +71,7 @@ export function attachmentsOf(context: Context): NonNullable<TaskSpecJson["Netwo
       report
         .at("network_mode")
         .refuse(
-          `${mode} is not supported. Write host, bridge or none, or use \`networks\`, where services reach each other by their names instead of localhost`,
+          `${mode} is not supported. Write host, bridge or none, or use \`networks\`, where services reach each other by their names instead of localhost. With host, all ports of the service are open on its node`,
         );
     else if (isProcess && mode !== "host") report.at("network_mode").refuse(NOT_FOR_PROCESSES);
     return [{ Target: mode }];

@@ -21,7 +21,7 @@ export function endpointOf(context: Context): EndpointSpecJson {
     report
       .at("ports")
       .notice(
-        "has no effect, as in Compose: all networks of the service are internal. Add another network to open the ports",
+        "has no effect, as in Compose: all networks of the service are internal. Add another network only if clients outside the swarm should reach them",
       );
     return { Mode };
   }
@@ -67,7 +67,13 @@ function portOf({ service, isProcess }: Context, port: Port, report: Report): Po
       `opens only on the nodes of the tasks${HostIP === undefined ? "" : `, at ${HostIP}`}, so each node runs at most one`,
     );
   const PublishMode = needsNode || mode === "host" ? "host" : "ingress";
-  if (isProcess && PublishMode === "host" && HostIP === undefined)
+  if (isProcess && HostIP !== undefined)
+    report
+      .at("host_ip")
+      .refuse(
+        `not supported for \`image: process\`. Use a container image, or replace \`ports\` by \`network_mode: host\` and let the program listen on ${HostIP}`,
+      );
+  else if (isProcess && PublishMode === "host")
     report.refuse(
       "a process has no ports in mode `host`. Use mode `ingress`, or `network_mode: host`",
     );

@@ -5,6 +5,7 @@ import type { MountJson } from "@waggle/client";
 import type { Mount } from "../model/service.ts";
 import type { Context } from "./context.ts";
 import type { FileUse } from "./files.ts";
+import { howToWrite } from "./folders/advice.ts";
 import { choiceText } from "./folders/choices.ts";
 import { FOLDERS_LABEL } from "./folders/history.ts";
 import { isInside, nameOfPath, pathWithin, shownPath, statOf } from "./folders/paths.ts";
@@ -95,7 +96,7 @@ async function folderMount(
   const isWorkingFolder = isProcess && pathWithin(target, service.working_dir ?? "") !== undefined;
   if (!isWorkingFolder && mount.read_only !== true && folders.explainsGuess(mount))
     report.notice(
-      `${shown} is sent to the nodes, and is read-only there. If the service writes to it, write ${choiceText(shown, "volume")}`,
+      `${shown} is sent to the nodes, and is read-only there. ${howToWrite(context, source)}`,
     );
   const mounted = { volumes, keepsOwners: !isProcess };
   const Source = sources.add({ kind: "folder", name, path: source, mounted });
@@ -111,23 +112,24 @@ async function isFolderMount({ folders }: Context, mount: Mount): Promise<boolea
 }
 
 async function fileMount(
-  { files, folders, service }: Context,
+  context: Context,
   mount: Mount,
   { name, shown, stats }: { name: string; shown: string; stats: Stats },
   report: Report,
 ): Promise<FileUse> {
+  const { files, folders, service } = context;
   const { source = "", target, read_only: isReadOnly } = mount;
   // Everybody who may list configs sees their content.
   const isPrivate = (stats.mode & 0o004) === 0;
-  const kind = isPrivate || /^\.env\b|\.(?:env|key)$/.test(basename(source)) ? "secret" : "config";
+  const kind =
+    isPrivate || /^\.env\b|\.(?:env|key|cookie)$/.test(basename(source)) ? "secret" : "config";
   const [, UID = "0", GID = "0"] = /^(\d+)(?::(\d+))?$/.exec(service.user ?? "") ?? [];
   if ((isPrivate || isReadOnly !== true) && folders.explainsGuess(mount)) {
     const owner = isPrivate ? ` and belongs to user ${UID}` : "";
-    const advice =
-      isReadOnly === true
-        ? ""
-        : `. If the service writes to it, write ${choiceText(shown, "volume")}`;
-    report.notice(`${shown} becomes a ${kind}, which is read-only${owner}${advice}`);
+    const other =
+      isPrivate && UID === "0" ? ". If another user reads it, set `user` to its number" : "";
+    const advice = isReadOnly === true ? "" : `. ${howToWrite(context, source)}`;
+    report.notice(`${shown} becomes a ${kind}, which is read-only${owner}${other}${advice}`);
   }
   // Without the bits for writing, which depend on the umask of each machine.
   const file = { Name: target, UID, GID, Mode: stats.mode & 0o555 };

@@ -74,6 +74,6 @@ function atLargest(parts: readonly Part[], text: string): Notice | undefined {
     .map(({ spec, report }) => ({ report, size: JSON.stringify(spec).length }))
     .sort((a, b) => b.size - a.size);
   return largest?.report.describe(
-    `the stack is too large (${text}), and this is its largest part. Divide the stack, or mount large files by their folder`,
+    `the stack is too large (${text}), and this is its largest part. Divide the stack, or mount large files by their folder if they are not secret`,
   );
 }

@@ -5,6 +5,8 @@ import { checkKeys } from "./check-keys.ts";
 import type { StackContext } from "./context.ts";
 import { Files } from "./files.ts";
 import { Folders } from "./folders/folders.ts";
+import { History } from "./folders/history.ts";
+import { withPwdMounts } from "./folders/pwd-mounts.ts";
 import { buildersOf } from "./images.ts";
 import { noticeSharedIngress } from "./isolation.ts";
 import { KEYS } from "./keys.ts";
@@ -26,9 +28,10 @@ import { withInheritedMounts } from "./volumes-from.ts";
  * @throws ComposeError `unsupported`, with a line for each key that a stack cannot carry out.
  */
 export async function translateProject(given: Project, deployed?: Deployed): Promise<Translation> {
-  const project = withInheritedMounts(given);
+  const root = new Report(withInheritedMounts(given));
+  const history = new History(given, deployed);
+  const project = withInheritedMounts(await withPwdMounts(given, history, root));
   const { model } = project;
-  const root = new Report(project);
   checkKeys(model, KEYS, root);
   if (validName(model.name, NAME_LENGTH_MAX) !== model.name)
     root
@@ -38,7 +41,7 @@ export async function translateProject(given: Project, deployed?: Deployed): Pro
       );
   const sources = new Sources();
   const files = new Files(project, root);
-  const folders = await Folders.decide(project, deployed, root);
+  const folders = await Folders.decide(project, history, root);
   const stack: StackContext = {
     project,
     sources,

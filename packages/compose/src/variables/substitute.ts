@@ -12,9 +12,11 @@ export interface Variables {
 export function interpolate(node: Node, variables: Variables): Node {
   if (node.kind === "mapping") return mapValues(node, (child) => interpolate(child, variables));
   if (node.kind === "list") return mapItems(node, (item) => interpolate(item, variables));
-  return node.text.includes("$")
-    ? { ...node, text: substitute(node.text, node.place, variables) }
-    : node;
+  if (!node.text.includes("$")) return node;
+  // Also `${DATA:-$PWD/data}`, if DATA has no value.
+  const [start, outer] = /^(?:\$\{(?!PWD\b)(\w+):?-)?\$\{?PWD\b/.exec(node.text) ?? [];
+  const beganWithPwd = start !== undefined && (outer === undefined || !variables.lookup(outer));
+  return { ...node, text: substitute(node.text, node.place, variables), beganWithPwd };
 }
 
 /** Replaces `$A`, `${A}`, `${A:-default}`, `${A:+other}`, `${A:?message}`, these three without the colon, and `$$`. */

@@ -332,7 +332,7 @@ secrets:
     message: [
       "4: services.web.ports: db publishes 80/tcp already. Choose another port.",
       "5: services.web.volumes_from: cannot share the volumes of an image. Mount named volumes in db.",
-      "10: services.db.ports.host_ip: not supported for `image: process`. Remove it, or use a container image.",
+      "10: services.db.ports.host_ip: not supported for `image: process`. Use a container image, or replace `ports` by `network_mode: host` and let the program listen on 127.0.0.1.",
       "11: services.db.tty: not supported for `image: process`. Remove it, or use a container image.",
       "12: services.db.networks.default.ipv4_address: not supported. Instead, remove it, and use the service's name: each task gets a new address.",
       "14: secrets.token: DIR/missing does not exist. Create it, or correct the path.",

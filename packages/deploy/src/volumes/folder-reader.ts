@@ -62,8 +62,10 @@ export class FolderReader {
     const engine = await this.#localEngine();
     if (engine !== undefined) return this.#packWithEngine(engine, folder);
     throw new Error(
-      `you may not read ${unreadable}, and no Docker Engine of this machine answers that could. Start the Engine, or deploy as root.` +
-        ` To leave these data behind, write \`x-folders: { ${folder.shown}: empty }\``,
+      `you may not read ${unreadable}, and no Docker Engine of this machine answers that could. Start the Engine, or deploy as root` +
+        (folder.file === undefined
+          ? `. To leave these data behind, write \`x-folders: { ${folder.shown}: empty }\``
+          : ""),
     );
   }
 

@@ -145,15 +145,20 @@ function volumeNamesOf({ volumes, leftVolumes }: Translation): object {
  * @throws Error if the volume needs the files, but has no node.
  */
 function nodeFor(
-  { shown, isNew }: FolderVolume,
+  { shown, isNew, file }: FolderVolume,
   { hasFiles }: Survey,
   place: StackDataJson | undefined,
 ): StackDataJson["Node"] {
   if (place?.Node !== undefined) return place.Node;
   if (!hasFiles) return undefined;
+  // Only a folder can start empty.
+  const orEmpty =
+    file === undefined
+      ? `, or write \`x-folders: { ${shown}: empty }\` to start without the files`
+      : "";
   if (place?.Pinned === true)
     throw new Error(
-      `no task of ${place.Services.join(", ")} would get a node now. Give it a replica and a node, or write \`x-folders: { ${shown}: empty }\` to start without the files`,
+      `no task of ${place.Services.join(", ")} would get a node now. Give it a replica and a node${orEmpty}`,
     );
   if (!isNew) return undefined;
   const reason =
@@ -161,6 +166,6 @@ function nodeFor(
       ? "the managers run an earlier release. Update them"
       : "it has no pin, as for a global service, so each node has its own. Use a replicated service";
   throw new Error(
-    `${reason}, or write \`x-folders: { ${shown}: files }\` for a read-only copy, or \`empty\` to start without the files`,
+    `${reason}, or write \`x-folders: { ${shown}: files }\` for a read-only copy${orEmpty}`,
   );
 }

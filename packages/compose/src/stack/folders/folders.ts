@@ -5,9 +5,9 @@ import { basename, dirname, relative } from "node:path";
 import type { Project } from "../../model/project.ts";
 import type { Mount } from "../../model/service.ts";
 import type { Report } from "../report.ts";
-import type { Deployed, FolderVolume } from "../translation.ts";
+import type { FolderVolume } from "../translation.ts";
 import { choicesOf, type FolderChoice } from "./choices.ts";
-import { History } from "./history.ts";
+import type { History } from "./history.ts";
 import {
   isInside,
   nameOfFileVolume,
@@ -62,20 +62,16 @@ export class Folders {
   readonly #choices: ReadonlyMap<string, FolderChoice>;
   readonly #places = new Map<string, Place>();
 
-  private constructor(project: Project, deployed: Deployed | undefined, root: Report) {
+  private constructor(project: Project, history: History, root: Report) {
     this.#project = project;
-    this.history = new History(project, deployed);
+    this.history = history;
     this.uses = usesOf(project);
     this.#choices = choicesOf(project, this.uses, root);
   }
 
-  static async decide(
-    project: Project,
-    deployed: Deployed | undefined,
-    root: Report,
-  ): Promise<Folders> {
-    const folders = new Folders(project, deployed, root);
-    const { uses, history } = folders;
+  static async decide(project: Project, history: History, root: Report): Promise<Folders> {
+    const folders = new Folders(project, history, root);
+    const { uses } = folders;
     // The service that made a volume of an outer or inner folder may be gone.
     const paths = new Set(uses.flatMap((use) => [use.path, ...history.volumesInside(use)]));
     for (const path of paths) paths.add(dirname(path));

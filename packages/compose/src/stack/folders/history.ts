@@ -1,5 +1,5 @@
 // What the paths of a project became in earlier deployments. The services and volumes of the swarm show that.
-import { join } from "node:path";
+import { join, posix } from "node:path";
 import type { MountJson, ServiceSpecJson } from "@waggle/client";
 import type { Project } from "../../model/project.ts";
 import { literal } from "../text.ts";
@@ -33,6 +33,33 @@ export class History {
     const name = nameOfFileVolume(this.#project, path);
     const isKnown = this.#deployed.volumes.some(({ Name }) => Name === name);
     return isKnown || this.mountsOf(name).length > 0 ? name : undefined;
+  }
+
+  /** The path of the nodes that a service has mounted at this target. */
+  boundPathAt(service: string, target: string): string | undefined {
+    const { Mounts = [] } = this.#specOf(service)?.TaskTemplate.ContainerSpec ?? {};
+    return Mounts.find(({ Type, Target }) => Type === "bind" && Target === target)?.Source;
+  }
+
+  /** Whether a service mounts this path of the nodes, or has left a pin for it, such as `shop_db.1:/srv/data`. */
+  hasNodePath(path: string): boolean {
+    const { services, volumes } = this.#deployed;
+    const mounted = services
+      .flatMap(({ TaskTemplate }) => TaskTemplate.ContainerSpec.Mounts ?? [])
+      .map(({ Source = "" }) => Source);
+    const pinned = volumes
+      .filter(({ Name }) => Name.startsWith(`${this.#project.model.name}_`))
+      .map(({ Name }) => Name.replace(/^[^:]*:/, ""));
+    return [...mounted, ...pinned].some(
+      (each) => each.startsWith("/") && posix.relative(each, path) === "",
+    );
+  }
+
+  /** Whether the path has become a volume or a bundle. */
+  isConverted(path: string): boolean {
+    return (
+      (this.volumeOf(path) ?? this.fileVolumeOf(path)) !== undefined || this.isSentAsFiles(path, [])
+    );
   }
 
   hasService(name: string): boolean {

@@ -7,7 +7,7 @@ import type { Context } from "../context.ts";
 import type { Report } from "../report.ts";
 import { literal, STACK_LABEL } from "../text.ts";
 import type { FolderVolume } from "../translation.ts";
-import { choiceText } from "./choices.ts";
+import { howToSend } from "./advice.ts";
 import type { Place } from "./folders.ts";
 import { isInside, nameOfPath, pathWithin, shownPath, statOf } from "./paths.ts";
 
@@ -25,10 +25,10 @@ export async function folderVolumeMount(
   const { source = "", target = "", read_only: ReadOnly } = mount;
   const shown = shownPath(project, source);
   const stats = await statOf(source);
-  const instead = `To send its files with each deployment instead, write ${choiceText(shown, "files")}`;
+  const instead = howToSend(shown, stats);
   if (isProcess)
     report.refuse(
-      `${shown} holds data, and a process cannot have a volume. Mount an absolute path of the node, or use a container image. ${instead}`,
+      `${shown} holds data, and a process cannot have a volume. Mount an absolute path of the node, or use a container image${instead}`,
     );
   const mounted = folders.history.mountsOf(volume.name, context.name);
   const isWhole = volume.path === source;
@@ -37,13 +37,13 @@ export async function folderVolumeMount(
       report.refuse(`${shown} cannot start empty: it is a part of the volume of ${volume.shown}`);
     if (!mounted.some(({ VolumeOptions: at }) => at?.Subpath === subpath))
       report.notice(
-        `${shown} lies in ${volume.shown}, so it is a part of the volume ${volume.name}. ${instead}`,
+        `${shown} lies in ${volume.shown}, so it is a part of the volume ${volume.name}${instead}`,
       );
   } else if (reason === "earlier" && mounted.length === 0)
-    report.notice(`${shown} stays the volume ${volume.name}. ${instead}`);
+    report.notice(`${shown} stays the volume ${volume.name}${instead}`);
   else if (folders.explainsGuess(mount))
     report.notice(
-      `${shown} ${stats === undefined ? "does not exist" : "seems to be written to"}, so it becomes the volume ${volume.name}. ${instead}`,
+      `${shown} ${stats === undefined ? "does not exist" : "seems to be written to"}, so it becomes the volume ${volume.name}${instead}`,
     );
   const common = { Target: literal(target), ReadOnly };
   if (isWhole) return { ...common, ...(await wholeVolume(context, volume)) };

@@ -1,0 +1,91 @@
+// `${PWD}/file` names a file of this machine, as `./file` does. But a stack may have data at that path of a node.
+import { realpath } from "node:fs/promises";
+import { join, relative, resolve } from "node:path";
+import type { Project } from "../../model/project.ts";
+import type { Mount } from "../../model/service.ts";
+import type { Report } from "../report.ts";
+import { literal, serviceName } from "../text.ts";
+import type { History } from "./history.ts";
+import { pathWithin, shownPath, statOf } from "./paths.ts";
+
+interface PwdMount {
+  readonly mount: Mount;
+  readonly report: Report;
+  /** The source, as if it were written as a relative path. */
+  readonly local: string;
+  /** The path of the nodes that the deployed stack uses for it. */
+  readonly deployed: string | undefined;
+}
+
+/** The project in which bind mounts that begin with `${PWD}` count as relative, unless the stack has them as paths of the nodes. */
+export async function withPwdMounts(
+  project: Project,
+  history: History,
+  root: Report,
+): Promise<Project> {
+  const mounts = await pwdMountsOf(project, history, root);
+  const sources = new Map<Mount, string>();
+  const relatives = new Set<string>();
+  for (const { mount, report, local, deployed } of mounts) {
+    const kept = deployed ?? sharedPathOf(local, mounts);
+    sources.set(mount, kept ?? local);
+    if (kept === undefined) relatives.add([...report.path, "source"].join("/"));
+    else
+      report.notice(
+        `${kept} stays a path of the nodes, because the stack may have data there. To keep it, write that path. To use the files of this machine instead, write ${shownPath(project, local)}`,
+      );
+  }
+  const services = Object.entries(project.model.services).map(([key, service]) => {
+    const volumes = service.volumes?.map((mount) => {
+      const source = sources.get(mount);
+      return source === undefined ? mount : { ...mount, source };
+    });
+    return [key, { ...service, ...(volumes && { volumes }) }] as const;
+  });
+  return {
+    ...project,
+    model: { ...project.model, services: Object.fromEntries(services) },
+    wasRelative: (path) => relatives.has(path.join("/")) || project.wasRelative(path),
+  };
+}
+
+async function pwdMountsOf(project: Project, history: History, root: Report): Promise<PwdMount[]> {
+  const { PWD: pwd = "" } = project.env;
+  const found: PwdMount[] = [];
+  for (const [key, { volumes = [] }] of Object.entries(project.model.services)) {
+    for (const [index, mount] of volumes.entries()) {
+      const report = root.at("services", key, "volumes", index);
+      if (mount.type !== "bind" || project.beganWithPwd?.([...report.path, "source"]) !== true)
+        continue;
+      // A user who sets PWD to a folder that this machine lacks means a folder of the nodes.
+      if ((await statOf(pwd)) === undefined) continue;
+      const { source = "", target = "" } = mount;
+      const local = await localPathOf(project, pwd, source);
+      const bound = history.boundPathAt(serviceName(project.model.name, key), literal(target));
+      // Another machine may have deployed the stack from another folder.
+      const isBound = bound?.endsWith(source.slice(pwd.length)) === true;
+      const isKnown = history.hasNodePath(source) && !history.isConverted(local);
+      const known = isKnown ? source : undefined;
+      found.push({ mount, report, local, deployed: isBound ? bound : known });
+    }
+  }
+  return found;
+}
+
+/** The shell's PWD keeps symbolic links. The name of a volume must not depend on them. */
+async function localPathOf({ directory }: Project, pwd: string, source: string): Promise<string> {
+  const path = resolve(await realpath(pwd), relative(pwd, source));
+  const way = pathWithin(await realpath(directory), path);
+  return way === undefined ? path : join(directory, way);
+}
+
+/** A new mount must see the files of a deployed one that lies in it or around it. */
+function sharedPathOf(path: string, mounts: readonly PwdMount[]): string | undefined {
+  for (const { local, deployed } of mounts)
+    if (
+      deployed !== undefined &&
+      (pathWithin(local, path) ?? pathWithin(path, local)) !== undefined
+    )
+      return join(deployed, relative(local, path));
+  return undefined;
+}
