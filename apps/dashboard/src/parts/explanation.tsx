@@ -5,8 +5,8 @@ import { formatTime } from "../format.ts";
 import { LastOutput } from "../logs/last-output.tsx";
 import { ErrorText, Panel } from "./basics.tsx";
 
-/** Advice that the page follows itself. */
-const READ_OUTPUT = /`docker service logs (\w{25})`/;
+/** Advice that the page follows itself. Managers of earlier releases name `docker`. */
+const READ_OUTPUT = /`(?:docker|swarm-node) service logs (\w{25})`/;
 
 /** What `swarm-node explain` says about an object. `path` is like `services/ID`. */
 export function Explanation(props: {

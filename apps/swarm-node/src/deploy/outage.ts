@@ -14,7 +14,11 @@ export function outageLines(outage: StackOutageJson): string[] {
   ];
 }
 
-function wordsOf({ Cause, Subject = "" }: StackOutageJson): [reason: string, advice?: string] {
+function wordsOf({
+  Cause,
+  Subject = "",
+  NeedsHost,
+}: StackOutageJson): [reason: string, advice?: string | undefined] {
   switch (Cause) {
     case "volume":
       return [`it has the volume ${Subject}`, SHARING];
@@ -25,7 +29,9 @@ function wordsOf({ Cause, Subject = "" }: StackOutageJson): [reason: string, adv
     case "port":
       return [
         Subject === "" ? "it uses the network of its host" : `it has port ${Subject} of its host`,
-        "use a route or a port in mode `ingress`, or run a second replica on another node",
+        NeedsHost === true
+          ? undefined
+          : "run a second replica on another node; or, if the service is public, use a route or a port in mode `ingress`",
       ];
     case "order":
       return ["its update order is stop-first", `set ${START_FIRST}`];

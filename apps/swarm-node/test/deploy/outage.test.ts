@@ -10,3 +10,9 @@ test("the plan says why a service is unavailable, whether requests wait, and wha
     "unavailable while it restarts (the service is created again)",
   ]);
 });
+
+test("the plan does not advise publishing a port that is bound to loopback", () => {
+  expect(outageLines({ Cause: "port", Subject: "5432", NeedsHost: true })).toEqual([
+    "unavailable while it restarts (it has port 5432 of its host)",
+  ]);
+});

@@ -149,6 +149,8 @@ export interface StackOutageJson {
   readonly Subject?: string | undefined;
   /** How long its routes hold requests meanwhile. Absent if no route leads to its tasks. */
   readonly HoldMs?: number | undefined;
+  /** For `port`: a port on all nodes is no remedy, because the service is bound to one address, or also has data or a device. */
+  readonly NeedsHost?: boolean | undefined;
 }
 
 /** A stack, and the progress of its latest revision. */

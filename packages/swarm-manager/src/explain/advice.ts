@@ -9,7 +9,7 @@ export function isOfStack({ labels }: Annotations): boolean {
 export function howToChange(service: Annotations, command: string, edit: string): string {
   return isOfStack(service)
     ? `${edit} in the Compose file, and deploy again`
-    : `\`docker service ${command}\``;
+    : `\`swarm-node service ${command}\``;
 }
 
 export function howToScaleUp(service: Annotations): string {
@@ -17,7 +17,7 @@ export function howToScaleUp(service: Annotations): string {
 }
 
 export function howToRunAgain({ service, jobIteration }: Task): string {
-  if (!isOfStack(service)) return `\`docker service update --force ${service.name}\``;
+  if (!isOfStack(service)) return `\`swarm-node service update --force ${service.name}\``;
   return jobIteration === undefined
     ? `\`swarm-node restart ${service.name}\``
     : "deploy the stack again";

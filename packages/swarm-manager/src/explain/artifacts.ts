@@ -44,7 +44,7 @@ export function waitingDemotion(view: View, node: Node): readonly Finding[] {
       : `Others have a copy of each, so it waits for at most ${durationText(DEMOTION_WAIT_MS)}.`,
   ];
   const advice = [
-    "If this lasts, run `swarm-node explain` for the other managers: a disk may be full.",
+    "If this lasts, run `swarm-node explain node NODE` for the other managers: a disk may be full.",
     "To demote it without these copies, stop it.",
   ];
   return [problem("demotion-waits", text, { details, advice })];

@@ -6,7 +6,7 @@ import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 
 const ADVICE = [
-  "Check the job that makes the backups, or make one now: `swarm-node backup FILE --all`.",
+  "Check the job that makes the backups, or make one now: `swarm-node backup FILE --all --key-file KEY_FILE`.",
   "To expect none: `swarm-node update --expect-backup 0`.",
 ];
 

@@ -62,7 +62,7 @@ function howToPart(tasks: readonly Task[], hasRoom: boolean): string {
   const volumes = tasks.flatMap(localVolumesOf);
   const shared = volumes.find((name, at) => volumes.indexOf(name) < at);
   if (shared !== undefined)
-    return `The volume ${shared} keeps them together. Put its files into a secret or config.`;
+    return `The volume ${shared} keeps them together. If they only read it, mount secrets instead, or choose \`files\` in \`x-folders\` for a relative path. Otherwise give each member its own volume.`;
   const first = hasRoom ? "If its constraints and paths allow it," : "Add a machine, and then";
   const volume = volumes.at(-1);
   return volume === undefined

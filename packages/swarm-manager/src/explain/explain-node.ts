@@ -30,6 +30,9 @@ import { standbysOfNode } from "./standby.ts";
 import { agreementOf, stateFindings } from "./state-check.ts";
 import { volumesOfNode } from "./volumes.ts";
 
+const START_ADVICE =
+  "Start it on its machine: `sudo systemctl start swarm-node`, or `swarm-node run` with the same options as before.";
+
 /** What this manager knows of a node besides the state. */
 export interface LiveFacts {
   readonly suspicion: Suspicion | undefined;
@@ -48,7 +51,9 @@ export function findingsOfNode(
   findings.push(...waitingDemotion(view, node));
   findings.push(...volumesOfNode(context, node), ...standbysOfNode(context, node.id));
   if (manager?.reachability === "unreachable") {
-    const advice = [`If it is lost: \`docker node demote ${name}\`, then add another manager.`];
+    const advice = [
+      `If it is lost: \`swarm-node node update --role worker ${name}\`, then add another manager.`,
+    ];
     const text = `As a manager it does not answer at ${manager.address}, but still counts for the quorum.`;
     findings.push(problem("manager-unreachable", text, { advice }));
   }
@@ -67,7 +72,7 @@ export async function explainNode(
   if (node.manager !== undefined) findings.push(...backupFindings(context));
   findings.push(...stateFindings(view, facts.manager));
   const { availability } = node.spec;
-  const advice = [`Make it active: \`docker node update --availability active ${name}\`.`];
+  const advice = [`Make it active: \`swarm-node node update --availability active ${name}\`.`];
   if (availability === "drain")
     findings.push(info("node-drained", "It is drained, so it runs no tasks.", { advice }));
   else if (availability === "pause")
@@ -107,10 +112,10 @@ function* liveness(view: View, node: Node, suspicion: Suspicion | undefined): Ge
     );
   } else if (status.state === "down") {
     const first = wasShutDown(status)
-      ? "Start it: `swarm-node run`."
+      ? START_ADVICE
       : `Check that the machine is on and has its network. Then run \`swarm-node doctor\` on it. ${firewall}`;
     const demote = node.manager === undefined ? "" : "demote it, then ";
-    const remove = `If it is gone for good, ${demote}remove it: \`docker node rm ${nodeArgument(view, node.id)}\`.`;
+    const remove = `If it is gone for good, ${demote}remove it: \`swarm-node node rm ${nodeArgument(view, node.id)}\`.`;
     const text = `It was marked as down because ${downText(status.message)}.`;
     yield problem("node-down", text, { atMs: outage?.atMs, advice: [first, remove] });
     yield* votesOn(view, node.id, outage);
@@ -142,9 +147,9 @@ function* restart(view: View, { id, spec, status }: Node): Generator<Finding> {
   const wait = `keeps its tasks for ${durationText(restartGraceMs)}`;
   if (status.state === "disconnected") {
     const text = `It was stopped for a restart. It ${wait}, and gets no new ones.`;
-    yield info("node-restarting", text, { advice: ["Start it: `swarm-node run`."] });
+    yield info("node-restarting", text, { advice: [START_ADVICE] });
   } else if (spec.labels[EXPECT_RESTART_LABEL] === "true") {
-    const remove = `docker node update --label-rm ${EXPECT_RESTART_LABEL} ${nodeArgument(view, id)}`;
+    const remove = `swarm-node node update --label-rm ${EXPECT_RESTART_LABEL} ${nodeArgument(view, id)}`;
     yield info("node-restarting", `A restart is expected, so it ${wait} after a crash too.`, {
       advice: [`After the restart: \`${remove}\`.`],
     });

@@ -94,7 +94,7 @@ function unavailable({ view, usage: { node } }: Attempt): Obstacle[] {
   if (availability !== "active") {
     found.push({
       text: availability === "drain" ? "drained" : "paused",
-      remedy: `make it active (\`docker node update --availability active ${name}\`)`,
+      remedy: `make it active (\`swarm-node node update --availability active ${name}\`)`,
     });
   }
   return found;
@@ -148,7 +148,7 @@ function unmetConstraint(constraint: string, { view, usage, service }: Attempt):
     operator === "=="
       ? `--label-add ${quoted(`${label}=${value}`)}`
       : `--label-rm ${quoted(label)}`;
-  const command = `docker node update ${change} ${nodeArgument(view, usage.node.id)}`;
+  const command = `swarm-node node update ${change} ${nodeArgument(view, usage.node.id)}`;
   return { text, remedy: `change its labels (\`${command}\`)` };
 }
 

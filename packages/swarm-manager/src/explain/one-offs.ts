@@ -14,7 +14,7 @@ export function explainOneOffs(view: View, services: Iterable<Service>): Finding
       return info("one-off", `${name} is a one-off command of ${labels[ONE_OFF_LABEL]}${place}.`, {
         atMs: createdAtMs,
         details: ["It is removed when it has ended, or when its client is gone."],
-        advice: [`To stop it now, run \`docker service rm ${name}\`.`],
+        advice: [`To stop it now, run \`swarm-node service rm ${name}\`.`],
         related: [{ kind: "service", id, name }],
       });
     });

@@ -18,7 +18,7 @@ const CAUSES: Readonly<Record<keyof typeof DOWN_MESSAGES, string>> = {
 export function heldFinding(view: View, { id, outage }: Node): Finding {
   const node = namedNode(view, id);
   const text = `Node ${node.name} is down, but its tasks are not replaced yet, because many nodes have failed or answer late.`;
-  const drain = `docker node update --availability drain ${nodeArgument(view, id)}`;
+  const drain = `swarm-node node update --availability drain ${nodeArgument(view, id)}`;
   return problem("replacement-held", text, {
     details: [
       `the network or an overload is the likely cause, so replacement waits ${durationText(HOLD_MS)}, and then goes slowly, node by node`,

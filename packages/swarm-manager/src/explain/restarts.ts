@@ -47,7 +47,8 @@ function restarted(context: ExplainContext, before: Task, history: readonly Task
   const text = `${recent > 1 ? "It restarts again and again. " : ""}The task before it ${outcome}`;
   return (isRecent(context, before) ? problem : info)("restarted", text, {
     details: recent > 1 ? [often] : [],
-    advice: state === "rejected" ? [] : [`Read the output: \`docker service logs ${before.id}\`.`],
+    advice:
+      state === "rejected" ? [] : [`Read the output: \`swarm-node service logs ${before.id}\`.`],
     atMs,
     related: [namedTask(view, before), node],
   });
@@ -86,7 +87,7 @@ export function withFirstFailure(
   const { taskId, nodeId, error, atMs } = loop.first;
   const which = `task ${taskId} on ${namedNode(view, nodeId).name}, ${durationText(nowMs - atMs)} ago`;
   const detail = `the first failure of ${loop.count} in a row was ${which}: ${error || "exit code 0"}`;
-  const read = `Read the output of the first failure: \`docker service logs ${outputOf(view, service.name, loop)}\`.`;
+  const read = `Read the output of the first failure: \`swarm-node service logs ${outputOf(view, service.name, loop)}\`.`;
   return { ...finding, details: [...finding.details, detail], advice: [...finding.advice, read] };
 }
 

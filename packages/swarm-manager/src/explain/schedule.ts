@@ -1,5 +1,5 @@
 import { type JobRun, SCHEDULE_LABEL, type SkippedTimes, type View } from "@waggle/swarm-state";
-import { isScaledToZero } from "@waggle/swarm-state/internal";
+import { followsCompose, isScaledToZero } from "@waggle/swarm-state/internal";
 import { labelOf } from "../rules/schedules/labels.ts";
 import { type ScheduledJob, SKIP_REASONS } from "../rules/schedules/runs.ts";
 import { durationText, namedTask } from "../rules/words.ts";
@@ -22,7 +22,8 @@ export function explainSchedule(view: View, job: ScheduledJob): Finding[] {
   const findings: Finding[] = [];
   if (obstacle !== undefined) {
     const text = `No run starts, because the leader cannot compute the next time: ${obstacle}`;
-    const advice = [`Change the label ${SCHEDULE_LABEL}, or update Node on the managers.`];
+    const setting = followsCompose(job.spec) ? "`x-schedule`" : `the label ${SCHEDULE_LABEL}`;
+    const advice = [`Change ${setting}, or update Node on the managers.`];
     findings.push(problem("schedule-blocked", text, { advice }));
   }
   const passedOver = handled.find(({ toMs }) => next && toMs > next.afterMs && toMs < next.atMs);
@@ -66,7 +67,10 @@ function skippedFinding(
     fromMs === toMs ? `The run of ${first} was` : `The runs from ${first} to ${last} were`;
   const { name } = job.spec;
   const advice = {
-    overlap: `Limit the time of a run with the label ${labelOf("timeout")}, or set ${labelOf("overlap")}=replace.`,
+    // A Compose file with `x-schedule` must not have these labels too.
+    overlap: followsCompose(job.spec)
+      ? "Limit the time of a run with `timeout` in `x-schedule`, or write `overlap: replace` there, and deploy again."
+      : `Limit the time of a run with the label ${labelOf("timeout")}, or set ${labelOf("overlap")}=replace.`,
     missed: `Run it now: \`swarm-node job run ${name}\`.`,
     paused: `Let it run again: ${howToScaleUp(job.spec)}.`,
   }[reason];

@@ -156,7 +156,7 @@ function notStarted(
     const text = `It has started on ${node.name}, and has failed all health checks so far. It gets more time.`;
     const details = [message.slice(0, SHOWN_ERROR_CHARS_MAX)];
     const advice = [
-      `Read its output: \`docker service logs ${task.id}\`.`,
+      `Read its output: \`swarm-node service logs ${task.id}\`.`,
       "If it only starts slowly, raise `healthcheck.start_period`. If the check of its image does not fit it, write `healthcheck: { disable: true }`.",
     ];
     return problem("starting", text, { ...parts, details, advice });
@@ -198,7 +198,7 @@ function ended(view: View, task: Task, history: readonly Task[]): Finding {
     return info("interrupted", `It was interrupted on ${node.name}: ${errorText(task)}`, parts);
   if (state === "rejected")
     return problem("rejected", `Node ${node.name} could not start it: ${errorText(task)}`, parts);
-  const advice = [`Read its output: \`docker service logs ${task.id}\`.`];
+  const advice = [`Read its output: \`swarm-node service logs ${task.id}\`.`];
   return problem("failed", `It failed on ${node.name}: ${errorText(task)}`, { ...parts, advice });
 }
 
@@ -284,7 +284,7 @@ function restartedByNode(view: View, task: Task, restarts: LocalRestarts): Findi
   const outcome = restarts.error.slice(0, SHOWN_ERROR_CHARS_MAX) || "exit code 0";
   return info("restarted-by-node", text, {
     details: [`before the last restart: ${outcome}`],
-    advice: [`Read its output: \`docker service logs ${task.id}\`.`],
+    advice: [`Read its output: \`swarm-node service logs ${task.id}\`.`],
     atMs: restarts.endedAtMs,
     related: [node],
   });

@@ -38,7 +38,7 @@ export function explainUpdate(
     const previous = isRollback ? undefined : prepareRollback(view, service);
     if (previous !== undefined && "obstacle" in previous)
       details.push(`it cannot be rolled back: ${previous.obstacle}`);
-    else if (!isRollback) advice.push(`Go back: \`docker service rollback ${spec.name}\`.`);
+    else if (!isRollback) advice.push(`Go back: \`swarm-node service rollback ${spec.name}\`.`);
     const text = `The ${what} is paused, because a new task failed.`;
     const ways = waysOfStack(view, service) ?? advice;
     return [problem("update-paused", text, { ...parts, details, advice: ways })];

@@ -8,7 +8,7 @@ import { doubtOf, placeText } from "../planner/volumes/filters.ts";
 import { pinnedVolumesOf, ranAtMs, VolumePins, wantsPins } from "../planner/volumes/pins.ts";
 import { leftCopiesOf } from "../planner/volumes/released.ts";
 import { isInDoubt, surveyLines } from "../rules/newer-copies.ts";
-import { failoverAdvice, placeOf, waysOut } from "../rules/volume-advice.ts";
+import { failoverAdvice, howToUnite, placeOf, waysOut } from "../rules/volume-advice.ts";
 import { namedNode, namedTask, nodeArgument, nodeNames, sizeText } from "../rules/words.ts";
 import { howToChange, howToRunAgain, isOfStack } from "./advice.ts";
 import { type ExplainContext, info, problem, type Topic } from "./context.ts";
@@ -48,14 +48,8 @@ export function waitsForVolume(
     ({ name, nodeId }) => `${placeText(name)} on ${placeOf(view, nodeId)}`,
   );
   const text = `It waits for ${places.join(", and for ")}.`;
-  const apart = volumes.filter(({ nodeId }) => nodeId !== first.nodeId);
-  if (node !== undefined && apart.length > 0) {
-    const moves = apart.map(
-      ({ name }) => `\`swarm-node volume move ${name} ${nodeArgument(view, node.id)}\``,
-    );
-    const advice = [`Bring them to one node: ${moves.join(", ")}.`];
-    return problem("waits-for-volume", text, { ...parts, advice });
-  }
+  if (node !== undefined && volumes.some(({ nodeId }) => nodeId !== node.id))
+    return problem("waits-for-volume", text, { ...parts, advice: [howToUnite(view, volumes)] });
   const { name } = namedNode(view, first.nodeId);
   const remedies = [...new Set(obstacles?.map(({ remedy }) => remedy))];
   const advice = new Set([

@@ -69,7 +69,9 @@ export function surveyChoices(view: View, { name, survey }: Volume): string[] {
   return [
     ...(silent === ""
       ? []
-      : [`Start ${silent}. Remove a node that is lost for good: \`docker node rm --force NODE\`.`]),
+      : [
+          `Start ${silent}. Remove a node that is lost for good: \`swarm-node node rm --force NODE\`.`,
+        ]),
     ...copies
       .slice(0, NAMED_NODES_MAX)
       .map(

@@ -113,7 +113,7 @@ export function standbyOf(view: View, volume: Volume, nowMs: number): StandbySta
 
 /** What the node of a standby needs. It continues a sentence about that node. */
 export const SUITABLE_NODE =
-  "It must be active, run this release as root with a Docker Engine of its own, have room, and meet the constraints of the services.";
+  "It must be active, run this release as root with a Docker Engine of its own, have disk space, and meet the constraints of the services.";
 
 /** What is wrong with a store that gets its copies in time. */
 function problemOfStore(view: View, { name, standby }: Volume, nowMs: number): string | undefined {
@@ -121,7 +121,7 @@ function problemOfStore(view: View, { name, standby }: Volume, nowMs: number): s
   const node = view.get("node", copy?.nodeId ?? "");
   if (copy === undefined || node === undefined) return undefined;
   const place = `node ${namedNode(view, node.id).name}`;
-  if (copy.isDamaged === true) return `The copy on ${place} is damaged. The next copy mends it.`;
+  if (copy.isDamaged === true) return `The copy on ${place} is damaged. The next copy repairs it.`;
   if (settings?.keepMs === undefined) return undefined;
   const { oldestAtMs = 0, gaveUpAtMs = -Infinity, damagedAtMs } = copy.points ?? {};
   if (
@@ -130,7 +130,7 @@ function problemOfStore(view: View, { name, standby }: Volume, nowMs: number): s
   )
     return `No points in time are kept, because ${place} runs an earlier release. Update it.`;
   if (nowMs - gaveUpAtMs < POINTS_GIVEN_UP_MS)
-    return `The disk of ${place} was full, so old points in time were given up. The oldest is from ${exactTimeText(oldestAtMs)}. Make room there, or shorten \`keep\`.`;
+    return `The disk of ${place} was full, so old points in time were given up. The oldest is from ${exactTimeText(oldestAtMs)}. Free disk space there, or shorten \`keep\`.`;
   if (damagedAtMs === undefined) return undefined;
   return `The points in time until ${exactTimeText(damagedAtMs)} may be damaged. Check the disk of ${place}, and see \`swarm-node volume history ${name}\`.`;
 }

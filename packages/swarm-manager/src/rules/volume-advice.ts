@@ -89,6 +89,18 @@ export function choiceOfCopies(view: View, { name, nodeId }: Volume, newerId: st
   return [`If the move had ended, use the data ${use(newerId)}`, `Or use the data ${use(nodeId)}`];
 }
 
+/** How the data of one task get to one node. Only volumes can be moved, so they go to the node of a path. */
+export function howToUnite(view: View, pins: readonly Pick<Volume, "name" | "nodeId">[]): string {
+  const paths = pins.filter(({ name }) => pathOfPin(name) !== undefined);
+  const target = (paths[0] ?? pins[0])?.nodeId ?? "";
+  const stuck = paths.find(({ nodeId }) => nodeId !== target);
+  if (stuck !== undefined) return waysOfPath(stuck.name);
+  const moves = pins
+    .filter(({ nodeId }) => nodeId !== target)
+    .map(({ name }) => `\`swarm-node volume move ${name} ${nodeArgument(view, target)}\``);
+  return `Bring them to one node: ${moves.join(", ")}.`;
+}
+
 /** Waggle does not copy a path of the host. */
 export function waysOfPath(name: string): string {
   return `To use another node, stop the service, copy the files, run \`swarm-node volume release ${quoted(name)}\`, and deploy with a constraint for that node.`;

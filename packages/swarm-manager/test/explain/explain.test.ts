@@ -33,7 +33,7 @@ describe("a pending task", () => {
       "Running: 0 of 2 tasks.
       problem no-suitable-node: web.1 and 1 other task: No node can run it.
       - 3 nodes (a, b, c): constraint node.labels.disk==ssd not met
-      > For a: change its labels (\`docker node update --label-add disk=ssd a\`)."
+      > For a: change its labels (\`swarm-node node update --label-add disk=ssd a\`)."
     `);
     await swarm.updateNode("a", { labels: { disk: "ssd" } });
     expect(await swarm.explain("service")).toBe("Running: 2 of 2 tasks.");
@@ -60,9 +60,9 @@ describe("a pending task", () => {
       - 1 node (c): constraint node.hostname!=c not met
       - 1 node (d): less than 512 MiB of memory free
       > For b: start it or repair its connection (see \`swarm-node explain node b\`).
-      > For c: remove the constraint (\`docker service update --constraint-rm 'node.hostname!=c' web\`).
+      > For c: remove the constraint (\`swarm-node service update --constraint-rm 'node.hostname!=c' web\`).
       > For d: free 288 MiB of memory, or reserve at most 224 MiB of memory.
-      > For a: make it active (\`docker node update --availability active a\`); and remove the constraint (\`docker service update --constraint-rm 'node.hostname!=a' web\`)."
+      > For a: make it active (\`swarm-node node update --availability active a\`); and remove the constraint (\`swarm-node service update --constraint-rm 'node.hostname!=a' web\`)."
     `);
   });
 
@@ -145,7 +145,7 @@ describe("a pending task", () => {
       "State ready, availability active, 1 task.
       info node-turns-away: It cannot run the pending tasks of web.
       - limit of 1 task per node reached
-      > To run them here: raise the limit (\`docker service update --replicas-max-per-node 2 web\`)."
+      > To run them here: raise the limit (\`swarm-node service update --replicas-max-per-node 2 web\`)."
     `);
   });
 
@@ -179,7 +179,7 @@ describe("a pending task", () => {
       > For b: reserve at most 100 MiB of memory.
       info node-without-task: It has no task on 1 node.
       - 1 node (c): drained
-      > For c: make it active (\`docker node update --availability active c\`)."
+      > For c: make it active (\`swarm-node node update --availability active c\`)."
     `);
   });
 });
@@ -241,8 +241,8 @@ describe("a task that does not run yet", () => {
       problem restarted: web.1: It restarts again and again. The task before it failed on a: task: non-zero exit (3)
       - at least 2 tasks of this replica ended in the last 5 min
       - the first failure of 2 in a row was task T1 on a, 6.5 s ago: task: non-zero exit (3)
-      > Read the output: \`docker service logs T2\`.
-      > Read the output of the first failure: \`docker service logs T1\`.
+      > Read the output: \`swarm-node service logs T2\`.
+      > Read the output of the first failure: \`swarm-node service logs T1\`.
       info restart-delay: web.1: It starts in 3.5 s, after its restart delay."
     `);
   });
@@ -266,11 +266,11 @@ describe("a task that is not restarted", () => {
       "Running: 0 of 1 task.
       problem failed: web.1: It failed on a: task: non-zero exit (3)
       - the first failure of 3 in a row was task T1 on a, 0.6 s ago: task: non-zero exit (3)
-      > Read its output: \`docker service logs T3\`.
-      > Read the output of the first failure: \`docker service logs T1\`.
+      > Read its output: \`swarm-node service logs T3\`.
+      > Read the output of the first failure: \`swarm-node service logs T1\`.
       problem not-restarted: web.1: It is not restarted, because it has reached its limit of 2 restarts.
-      > Run it again: \`docker service update --force web\`.
-      > Remove the limit: \`docker service update --restart-max-attempts 0 web\`."
+      > Run it again: \`swarm-node service update --force web\`.
+      > Remove the limit: \`swarm-node service update --restart-max-attempts 0 web\`."
     `);
   });
 
@@ -310,7 +310,7 @@ describe("a task that moved", () => {
       "State down, availability active, 0 tasks.
       problem node-down: It was marked as down because it stopped answering the managers and the other nodes.
       > Check that the machine is on and has its network. Then run \`swarm-node doctor\` on it. If it has a new address, \`swarm-node machine add USER@HOST\` renews the rules of the firewalls.
-      > If it is gone for good, remove it: \`docker node rm b\`.
+      > If it is gone for good, remove it: \`swarm-node node rm b\`.
       info node-votes: This is how the swarm noticed the failure of node b.
       - its session had ended 2.5 s before
       - suspected by c
@@ -407,11 +407,11 @@ describe("an update", () => {
       - task T4 on a: task: non-zero exit (3)
       - it pauses if a new task ends within 5 s after the start
       - up to date: 1 of 3 tasks
-      > Correct the service and continue: \`docker service update … web\`.
-      > Go back: \`docker service rollback web\`.
+      > Correct the service and continue: \`swarm-node service update … web\`.
+      > Go back: \`swarm-node service rollback web\`.
       problem restarted: web.1: It was restarted several times. The limit of the task history keeps no earlier task.
       - the first failure of 3 in a row was task T4 on a, 12.5 s ago: task: non-zero exit (3)
-      > Read the output of the first failure: \`docker service logs --since 1970-01-01T00:16:10.700Z web\`.
+      > Read the output of the first failure: \`swarm-node service logs --since 1970-01-01T00:16:10.700Z web\`.
       info restart-delay: web.1: It starts in 3 s, after its restart delay."
     `);
   });

@@ -187,7 +187,7 @@ test("after a drain the task waits, and the plan and the explanations name the w
     "Running: 0 of 1 task.
     problem waits-for-volume: db.1: It waits for volume data on node a, which is drained.
     - a: drained
-    > For a: make it active (\`docker node update --availability active a\`).
+    > For a: make it active (\`swarm-node node update --availability active a\`).
     > Move the data to another node: \`swarm-node volume move data NODE\`.
     > Restore an export on another node: \`swarm-node volume import data FILE --node NODE\`.
     > Give up the data, and start with an empty volume: \`swarm-node volume release data\`.

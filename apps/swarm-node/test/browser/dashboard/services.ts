@@ -100,7 +100,7 @@ export const serviceCases: Cases = (stage) => {
     await page.getByRole("heading", { level: 1, name: "crashing.1" }).waitFor();
     await page.locator(".page-head .badge.bad").getByText("restarting").waitFor();
     await page.getByRole("group", { name: "Last output" }).getByText(`${MARKUP} 42`).waitFor();
-    expect(await page.locator("main").innerText()).not.toContain("docker service logs");
+    expect(await page.locator("main").innerText()).not.toContain("service logs");
     await (await swarm.api()).services.remove(id);
   });
 

@@ -90,6 +90,7 @@ export function writeStackPlan({
         Cause: outage.cause,
         Subject: outage.subject && visibleText(outage.subject),
         HoldMs: outage.holdMs,
+        NeedsHost: outage.needsHost,
       },
     })),
     Warnings: warnings.map(visibleText),

@@ -1,5 +1,5 @@
 import { executorFor, type ProcessFeature, type ServiceSpec, type View } from "@waggle/swarm-state";
-import { readRouteLabels, targetPortsOf } from "@waggle/swarm-state/internal";
+import { followsCompose, readRouteLabels, targetPortsOf } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "../../planner/placement.ts";
 import { canUseRelay, fitsOverlayNode } from "../../planner/task-relay.ts";
 import { templateWarnings } from "../validate/templates.ts";
@@ -53,7 +53,7 @@ function warningsOfNetworks(view: View, spec: ServiceSpec): readonly string[] {
   if (usesVariables) return [];
   return [
     `${start}, where names of services do not resolve. It finds a service "web" at $WEB_ADDRESS. Other services reach it` +
-      " only if it declares its port, such as with --env PORT=3000.",
+      ` only if it declares its port, such as with ${followsCompose(spec) ? "`expose: [3000]`" : "--env PORT=3000"}.`,
   ];
 }
 

@@ -86,7 +86,9 @@ async function testUrls(context: ControlContext, clusterId: string): Promise<Per
   // As a transaction, it fails on a manager that is not the leader, before any request.
   const alerts = await store.update((tx) => tx.get("alerts", ALERTS_ID));
   if (alerts === undefined)
-    throw precondition("no webhook is set. Set one with `swarm-node alert set URL`.");
+    throw precondition(
+      "no webhook is set. Set one with `swarm-node alert set -`, which reads its URL from standard input.",
+    );
   const swarm = requireObject(store.view(), "cluster", clusterId).id;
   const text = `Waggle swarm ${swarm}: this is a test.`;
   const message = { text, id: context.newId(), swarm, status: "test", began: [], ended: [] };

@@ -107,7 +107,7 @@ function closedFindings(view: View, scheme: Scheme, closed: readonly Closed[]): 
         .map(({ id, reason }) => `${namedNode(view, id).name}: ${reason}`),
       advice: [
         `Start the node with another port: \`swarm-node run --${scheme}-port PORT\`.`,
-        `Turn routes off there: \`docker node update --label-add ${SERVE_ROUTES_LABEL}=false NODE\`.`,
+        `Turn routes off there: \`swarm-node node update --label-add ${SERVE_ROUTES_LABEL}=false NODE\`.`,
       ],
       related: ids.map((id) => namedNode(view, id)),
     }),
@@ -139,7 +139,7 @@ function limitedFindings(view: View, ids: readonly string[]): Finding[] {
 
 function unservedFinding(): Finding {
   const advice = [
-    `Let a node serve them: \`docker node update --label-rm ${SERVE_ROUTES_LABEL} NODE\`.`,
+    `Let a node serve them: \`swarm-node node update --label-rm ${SERVE_ROUTES_LABEL} NODE\`.`,
   ];
   return problem("route-not-served", "No node serves routes.", { advice });
 }

@@ -88,7 +88,7 @@ export function explainFailures(view: View, { name, deployment, history }: Stack
     const task = view.get("task", taskId);
     const text = `Revision ${each.number} failed at ${service}: ${message}.`;
     const related = task ? [namedTask(view, task)] : [];
-    const advice = task ? [`Read the task's output: \`docker service logs ${taskId}\`.`] : [];
+    const advice = task ? [`Read the task's output: \`swarm-node service logs ${taskId}\`.`] : [];
     if (each !== deployment) {
       const details = ["A rollback runs no jobs and undoes none: data stay as they are."];
       return info("rolled-back", text, { details, advice, related });
@@ -96,7 +96,7 @@ export function explainFailures(view: View, { name, deployment, history }: Stack
     const details = [
       `${isRollback ? "The rollback has stopped. " : ""}The services stay as they are now.`,
     ];
-    advice.push(`Mend the cause and deploy again, or see \`swarm-node stack history ${name}\`.`);
+    advice.push(`Correct the cause and deploy again, or see \`swarm-node stack history ${name}\`.`);
     if (!isRollback && lastGoodOf(history) !== undefined)
       advice.push(`Go back: \`swarm-node stack rollback ${name}\`.`);
     return problem("deployment-failed", text, { details, advice, related });

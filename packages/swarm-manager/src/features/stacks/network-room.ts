@@ -71,7 +71,7 @@ export function requireRoom(view: View, network: Network, content: RevisionSpec)
 
 function adviceFor({ name, ingress, addressing }: NetworkSpec, { networks }: RevisionSpec): string {
   if (ingress)
-    return "Publish fewer services, or remove all ports and routes and replace the network: `swarm-node network create --ingress --subnet SUBNET ingress`.";
+    return "Publish fewer services, or remove all ports and routes and replace the network: `swarm-node network rm ingress`, then `swarm-node network create --ingress --subnet SUBNET ingress`.";
   if (!networks.some((own) => own.name === name)) return "Use a network with a larger subnet.";
   return addressing === undefined
     ? "Give the network a new `name`: its services then move to a new network of the right size, if the swarm's address pool has room."

@@ -5,7 +5,7 @@ import { mustStopFirst } from "../../planner/volumes/own-data.ts";
 import { holdMsOf, isWanted } from "../../rules/routes/hold.ts";
 import type { StackOutage } from "./api.ts";
 
-type Cause = Pick<StackOutage, "cause" | "subject">;
+type Cause = Pick<StackOutage, "cause" | "subject" | "needsHost">;
 
 /** Whether the change from `old` to `next`, which replaces these running tasks, leaves the service without one for a while. */
 export function outageOf(
@@ -33,11 +33,20 @@ export function outageOf(
 }
 
 /** The first thing that two tasks cannot share. A port comes first, because no update order helps then. */
-function causeOf({ spec }: Service, replaced: readonly Task[]): Cause {
-  const { mounts = [], devices = [], engineNetwork } = spec.task.container;
-  const [port] = hostPortsOf(spec).filter(({ publishedPort }) => publishedPort > 0);
-  if (port !== undefined) return { cause: "port", subject: String(port.publishedPort) };
-  if (engineNetwork === "host") return { cause: "port" };
+function causeOf(service: Service, replaced: readonly Task[]): Cause {
+  const other = causeBesidesPorts(service, replaced);
+  const ports = hostPortsOf(service.spec).filter(({ publishedPort }) => publishedPort > 0);
+  if (ports.length === 0 && service.spec.task.container.engineNetwork !== "host") return other;
+  const isBound = ports.some(({ address = "" }) => !["", "0.0.0.0", "::"].includes(address));
+  return {
+    cause: "port",
+    ...(ports[0] && { subject: String(ports[0].publishedPort) }),
+    ...((isBound || other.cause !== "order") && { needsHost: true }),
+  };
+}
+
+function causeBesidesPorts({ spec }: Service, replaced: readonly Task[]): Cause {
+  const { mounts = [], devices = [] } = spec.task.container;
   const volume = mounts.find(({ type, source }) => type === "volume" && source !== "");
   if (volume !== undefined) return { cause: "volume", subject: volume.source };
   const path = mounts.find(({ type, readOnly }) => type === "bind" && !readOnly);

@@ -41,6 +41,16 @@ describe("a scheduled job", () => {
     );
   });
 
+  test("of a Compose file is not told to add labels, which `x-schedule` excludes", async () => {
+    const spec = job({});
+    const run = await StagedJob.start(
+      { ...spec, labels: { ...spec.labels, "waggle.compose": "true" } },
+      "hang",
+    );
+    await run.until(19);
+    expect(await run.swarm.explain("service")).toContain("with `timeout` in `x-schedule`");
+  });
+
   test("can replace the run that goes on", async () => {
     const run = await StagedJob.start(job({ overlap: "replace" }), "hang");
     await run.until(18);

@@ -23,6 +23,18 @@ test.for([
     { endpoint: { mode: "vip", ports: [port] } },
     { cause: "port", subject: "81" },
   ],
+  [
+    "a port on loopback",
+    [],
+    { endpoint: { mode: "vip", ports: [{ ...port, address: "127.0.0.1" }] } },
+    { cause: "port", subject: "81", needsHost: true },
+  ],
+  [
+    "a host port and a volume",
+    [named("rows")],
+    { endpoint: { mode: "vip", ports: [port] } },
+    { cause: "port", subject: "81", needsHost: true },
+  ],
   ["stop-first", [], {}, { cause: "order" }],
   [
     "all replicas at once",

@@ -1,4 +1,10 @@
-import { defaultTaskSpec, hostnameOf, STACK_LABEL, VOLUMES_FEATURE } from "@waggle/swarm-state";
+import {
+  defaultTaskSpec,
+  hostnameOf,
+  STACK_LABEL,
+  HOST_ACCESS_FEATURE,
+  VOLUMES_FEATURE,
+} from "@waggle/swarm-state";
 import type { Mount, NodeVolume } from "@waggle/swarm-state";
 import { vi } from "vitest";
 import type { StackPlan, StackSpec } from "../../../src/index.ts";
@@ -130,7 +136,7 @@ export class StagedData {
       version: "28",
       labels: {},
       executors: ["docker"],
-      features: [VOLUMES_FEATURE],
+      features: [HOST_ACCESS_FEATURE, VOLUMES_FEATURE],
     };
     return this.staged.swarm.connect(node, { engine: { ...engine, volumes: { items } } });
   }

@@ -71,7 +71,7 @@ describe("an automatic rollback", () => {
     expect(running().map(({ specVersion }) => specVersion)).toEqual([2]);
     const explanation = await swarm.explain("service");
     expect(explanation).toContain(`it cannot be rolled back: ${text}`);
-    expect(explanation).not.toContain("docker service rollback");
+    expect(explanation).not.toContain("service rollback");
   });
 
   it("pauses if another service has taken its port", async () => {

@@ -9,8 +9,8 @@ import { ownershipOf } from "../../../planner/volumes/ownership.ts";
 import { isPlacedByPins, type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
 import { NAMED_NODES_MAX } from "../../../rules/limits.ts";
 import { changeText } from "../../../rules/newer-copies.ts";
-import { waysOfPath } from "../../../rules/volume-advice.ts";
-import { firstFew, namedNode, nodeArgument, nodeNames, sizeText } from "../../../rules/words.ts";
+import { howToUnite } from "../../../rules/volume-advice.ts";
+import { firstFew, namedNode, nodeNames, sizeText } from "../../../rules/words.ts";
 import type { HistoryAsker } from "../../volumes/history.ts";
 import { type Answer, bytesOf, isEmpty, measure } from "../../volumes/measure.ts";
 import { requireNoFoundCopy } from "./found-copies.ts";
@@ -193,12 +193,8 @@ export function requireTogether(homes: VolumePins, places: readonly Place[]): vo
     const [here, there] = [anchor, apart].map(
       ({ name, nodeId }) => `${placeText(name)} on ${namedNode(homes.view, nodeId).name}`,
     );
-    const way =
-      pathOfPin(apart.name) === undefined
-        ? `Bring them to one node: \`swarm-node volume move ${apart.name} ${nodeArgument(homes.view, anchor.nodeId)}\`.`
-        : waysOfPath(apart.name);
     throw precondition(
-      `service ${service} can run on no node: it needs ${here} and ${there}. Nothing changed. ${way}`,
+      `service ${service} can run on no node: it needs ${here} and ${there}. Nothing changed. ${howToUnite(homes.view, placed)}`,
     );
   }
 }

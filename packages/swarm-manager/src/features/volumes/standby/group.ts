@@ -96,7 +96,7 @@ export function whyNoSource(view: View, { volumes }: Group): string | undefined 
   }
   const nodeIds = [...new Set(volumes.map(({ nodeId }) => nodeId))];
   if (nodeIds.length === 1) return undefined;
-  return `The volumes of a service are on the nodes ${nodeNames(view, nodeIds)}. Bring them to one with \`swarm-node volume move\`.`;
+  return `The volumes of a service are on the nodes ${nodeNames(view, nodeIds)}. Bring them to one with \`swarm-node volume move VOLUME NODE\`.`;
 }
 
 export function failoverAdvice(view: View, volume: Volume): string {
