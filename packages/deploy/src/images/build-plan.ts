@@ -7,8 +7,8 @@ export interface BuildPlan {
   readonly tags: readonly [string, ...string[]];
   /** Undefined: that of the Engine. */
   readonly platform: string | undefined;
-  /** Whether it uses an image that this deployment has built in the same Engine. */
-  readonly hasBuiltBase?: boolean;
+  /** Its names for the images that this deployment has built in the same Engine. */
+  readonly builtBases?: readonly string[];
   /** Gets the output of the build as it comes. */
   readonly onOutput: (text: string) => void;
 }

@@ -9,12 +9,13 @@ import type { ImageShipment } from "./engines.ts";
 
 /** Builds with `docker buildx`, as Compose does. Returns a name of the image in the local Engine. */
 export async function buildWithBuildx(shipment: ImageShipment, plan: BuildPlan): Promise<string> {
+  const { builtBases = [] } = plan;
   const env = {
     ...shipment.env,
     // Attestations contain the time, so the image would get a new id with each build.
     BUILDX_NO_DEFAULT_ATTESTATIONS: "1",
     // Only the Engine's own builder sees its images. That builder has the name of the context.
-    ...(plan.hasBuiltBase && { BUILDX_BUILDER: await dockerContext(shipment.env) }),
+    ...(builtBases.length > 0 && { BUILDX_BUILDER: await dockerContext(shipment.env) }),
   };
   const child = spawn("docker", buildxArguments(plan, shipment.secrets, env), {
     env,

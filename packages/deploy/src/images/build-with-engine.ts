@@ -15,7 +15,7 @@ import { credentialsFor } from "./credentials.ts";
 import { proxyArguments } from "./docker-program.ts";
 import { imagesOf } from "./dockerfile-images.ts";
 import { type ImageShipment, type Engine, inspectImage, messagesOf } from "./engines.ts";
-import { hasOwnBase, provideBases } from "./own-bases.ts";
+import { hasOwnBase, provideBases, requiringBuiltBases } from "./own-bases.ts";
 
 /** The classic builder, or BuildKit. */
 type Builder =
@@ -70,18 +70,18 @@ export async function buildWithEngine(
   const isRemoteEngine = content !== undefined && engine.host === undefined;
   const sent = isRemoteEngine ? pipeline(content, createGzip(), () => undefined) : content;
   const options = { headers, content: sent, signal, timeoutMs: ENGINE_WORK_TIMEOUT_MS };
-  const build = (builder: Builder): Promise<string> => {
+  const build = (builder: Builder, followed = plan): Promise<string> => {
     const query = queryOf({ ...plan, build: { ...plan.build, args } }, name, builder);
-    return followBuild(engine, plan, engine.api.stream("POST", `/build?${query}`, options));
+    return followBuild(engine, followed, engine.api.stream("POST", `/build?${query}`, options));
   };
   if (!NEEDS_BUILDKIT.test(dockerfile)) return build({ version: 1 });
-  const hasOwn = plan.hasBuiltBase === true || (await hasOwnBase(shipment, engine, plan, images));
+  const hasOwn = await hasOwnBase(shipment, engine, plan, images);
   const logins = await Promise.all(images.map((image) => credentialsFor(image, env)));
   // BuildKit of Engine 20.10 does not reach all private registries that the Engine does, such as some without TLS.
   const pullsFirst = hasOwn || logins.some((login) => login !== undefined);
   if (pullsFirst) await provideBases(shipment, engine, plan, images);
   const buildKit = { version: 2, ...(pullsFirst && { pull: false }) } as const;
-  if (hasOwn) return build(buildKit);
+  if (hasOwn) return build(buildKit, await requiringBuiltBases(shipment, engine, plan));
   const { withSession } = await import("./buildkit-session.ts");
   return withSession(engine, accounts, signal, (session) => build({ ...buildKit, session }));
 }

@@ -1,5 +1,5 @@
 // `docker build` prefers the images that the Engine has. Through the Engine's API and with the image store of containerd,
-// BuildKit prefers the registry's, unless it has no session with which to ask.
+// BuildKit prefers the registry's, unless the registry demands a token or a login and the build has no session.
 import { messageOf } from "@waggle/client/internal";
 import { askRegistry } from "./ask-registry.ts";
 import type { BuildPlan } from "./build-plan.ts";
@@ -7,26 +7,56 @@ import { credentialsFor, encodeHeader } from "./credentials.ts";
 import { type ImageShipment, type Engine, findImage, pullImage } from "./engines.ts";
 import { withWholeImage } from "./whole-image.ts";
 
-/** Whether the build must use an image of the Engine, although a registry has another one of that name. */
+/** Whether the build must use an image of the Engine, although a registry may have another one of that name. */
 export async function hasOwnBase(
-  { env, signal }: ImageShipment,
+  shipment: ImageShipment,
   engine: Engine,
-  { build, platform }: BuildPlan,
+  { build, platform, builtBases = [] }: BuildPlan,
   images: readonly string[],
 ): Promise<boolean> {
+  if (builtBases.length > 0) return true;
   if (build.pull === true || platform !== undefined) return false;
-  const differs = async (image: string): Promise<boolean> => {
-    const own = await findImage(engine, image);
-    if (own === undefined) return false;
-    const account = await credentialsFor(image, env);
-    const answer = await askRegistry(
-      { client: engine.api, signal },
-      image,
-      account && encodeHeader(account),
-    );
-    return "digest" in answer && !own.RepoDigests?.some((each) => each.endsWith(answer.digest));
+  const digests = await Promise.all(images.map((image) => otherDigestOf(shipment, engine, image)));
+  return digests.some((digest) => digest !== undefined);
+}
+
+/** A plan that fails if BuildKit takes a registry's image in place of one that this deployment has built. Its steps name the digests. */
+export async function requiringBuiltBases(
+  shipment: ImageShipment,
+  engine: Engine,
+  plan: BuildPlan,
+): Promise<BuildPlan> {
+  const { builtBases = [] } = plan;
+  const digests = await Promise.all(
+    builtBases.map((image) => otherDigestOf(shipment, engine, image)),
+  );
+  const onOutput = (text: string): void => {
+    plan.onOutput(text);
+    const at = digests.findIndex((digest) => digest !== undefined && text.includes(digest));
+    if (at >= 0)
+      throw new Error(
+        `the Engine took ${builtBases[at]} from its registry, and not from this deployment. Build with docker buildx, or give that image a tag that the registry does not have`,
+      );
   };
-  return (await Promise.all(images.map(differs))).includes(true);
+  return { ...plan, onOutput };
+}
+
+/** The registry's digest for a name, if the Engine has another image of that name. */
+async function otherDigestOf(
+  { env, signal }: ImageShipment,
+  engine: Engine,
+  image: string,
+): Promise<string | undefined> {
+  const own = await findImage(engine, image);
+  if (own === undefined) return undefined;
+  const account = await credentialsFor(image, env);
+  const answer = await askRegistry(
+    { client: engine.api, signal },
+    image,
+    account && encodeHeader(account),
+  );
+  if (!("digest" in answer)) return undefined;
+  return own.RepoDigests?.some((each) => each.endsWith(answer.digest)) ? undefined : answer.digest;
 }
 
 /** Gives the Engine all images of a build, as far as it can pull them. */

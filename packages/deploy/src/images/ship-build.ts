@@ -97,13 +97,13 @@ async function runBuild(shipment: ImageShipment, order: BuildOrder): Promise<str
       build: { ...build, additional_contexts: contextsOf(node) },
       tags: [repositoryOf(name), ...(image ? [image] : []), ...(build.tags ?? [])],
       platform: platform === engine.platform ? undefined : platform,
-      hasBuiltBase: node.bases.size > 0,
+      builtBases: [...node.bases.keys()],
       onOutput: (text) => {
         show(text);
         if (UNPACKING.test(text)) onUnpacking?.();
       },
     };
-    if (plan.hasBuiltBase && build.pull) {
+    if (node.bases.size > 0 && build.pull) {
       // The builder would also replace the new base with the registry's.
       await provideBases(shipment, engine, plan, node.externalImages);
       plan = { ...plan, build: { ...plan.build, pull: false } };

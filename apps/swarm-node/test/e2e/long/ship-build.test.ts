@@ -130,6 +130,34 @@ describe("a build", { tags: ["engines"] }, () => {
     },
   );
 
+  test(
+    "never takes a registry's image for a base that the project builds",
+    { tags: ["registry"] },
+    async () => {
+      const { host, node } = swarm.machines[0]!;
+      await using registry = await startRegistry(host);
+      const image = `${registry.address}/open:1`;
+      await host.docker(["tag", "waggle-test:1", image]);
+      await host.docker(["push", image]);
+      const sourceOf = async (name: string, Dockerfile: string) =>
+        ({
+          kind: "build",
+          name,
+          build: { context: await folderWith({ Dockerfile }), network: "none" },
+        }) as const;
+      const base = {
+        ...(await sourceOf("base", "FROM waggle-test:1\nWORKDIR /new")),
+        aliases: [image],
+      };
+      const web = await sourceOf("web", `FROM ${image}\nRUN --mount=target=/app test -d /new`);
+      const { ship } = await createLaptop(node.client);
+      const hasContainerd = (await host.docker(["info"])).includes("io.containerd.snapshotter");
+      expect(await ship(web, { projectSources: [base, web] }).catch(String)).toMatch(
+        hasContainerd ? `the Engine took ${image} from its registry` : /^waggle\.invalid\/web@/,
+      );
+    },
+  );
+
   test.each([
     ["the classic builder", "COPY . /app\nRUN", "Dockerfile", "hello code ."],
     ["BuildKit", "RUN --mount=target=/app", "", "hello Dockerfile code ."],
