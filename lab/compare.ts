@@ -8,6 +8,7 @@
 //   npm run compare -- --all           also prints the explained differences
 //   npm run compare -- --public DIR    only the projects below DIR, rewritten for a stand-in image; with `compose`, also ours
 //   npm run compare -- --public DIR --every 10 --from 3    only its 3rd, 13th, 23rd … project
+//   npm run compare -- --sequences 50 --steps 10 --seed 1  only random sequences of deployments, with the seeds 1 to 50
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -20,6 +21,7 @@ import { missingForCompose } from "./compare/compose/sides.ts";
 import { printVerdict } from "./compare/list.ts";
 import { compareWithSwarm } from "./compare/run.ts";
 import { scenarios } from "./compare/scenarios.ts";
+import { compareSequences, missingForSequences } from "./compare/sequences/run.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -29,6 +31,9 @@ const { values, positionals } = parseArgs({
     public: { type: "string" },
     every: { type: "string", default: "1" },
     from: { type: "string", default: "1" },
+    sequences: { type: "string" },
+    steps: { type: "string", default: "10" },
+    seed: { type: "string", default: "1" },
   },
 });
 
@@ -39,23 +44,30 @@ const known = [
   ...allProjects.map(({ name }) => `compose/${name}`),
 ];
 const isChosen = (...names: string[]): boolean =>
-  (positionals.length === 0 && values.public === undefined) ||
+  (positionals.length === 0 && values.public === undefined && values.sequences === undefined) ||
   names.some((name) => positionals.includes(name));
 const names = Object.keys(scenarios).filter((name) => isChosen(name));
 const projects = allProjects.filter(({ name }) => isChosen("compose", `compose/${name}`));
-const [atOnce, every, from] = [
+const [atOnce, every, from, sequences, steps, seed] = [
   Number(values["at-once"]),
   Number(values.every),
   Number(values.from),
+  Number(values.sequences ?? 1),
+  Number(values.steps),
+  Number(values.seed),
 ];
 
 const mistake = positionals.some((name) => !known.includes(name))
   ? `The scenarios are: ${known.join(", ")}`
-  : [atOnce, every, from].some((number) => !Number.isInteger(number) || number < 1)
-    ? "--at-once, --every and --from need a whole number from 1"
-    : projects.length > 0 || values.public !== undefined
-      ? missingForCompose()
-      : missingForHosts({ engines: true });
+  : [atOnce, every, from, sequences, steps, seed].some(
+        (number) => !Number.isInteger(number) || number < 1,
+      )
+    ? "--at-once, --every, --from, --sequences, --steps and --seed need a whole number from 1"
+    : values.sequences !== undefined
+      ? missingForSequences()
+      : projects.length > 0 || values.public !== undefined
+        ? missingForCompose()
+        : missingForHosts({ engines: true });
 if (mistake !== undefined) {
   console.error(mistake);
   process.exit(2);
@@ -65,6 +77,10 @@ if (names.length > 0) {
   const isComplete = names.length === Object.keys(scenarios).length;
   const options = { isComplete, printsAll: values.all };
   if (!printVerdict(await compareWithSwarm(names), options)) process.exitCode = 1;
+}
+if (values.sequences !== undefined) {
+  const seeds = Array.from({ length: sequences }, (_, index) => seed + index);
+  if (!(await compareSequences(seeds, steps))) process.exitCode = 1;
 }
 const hasAllProjects = projects.length === allProjects.length;
 await using opened = new AsyncDisposableStack();

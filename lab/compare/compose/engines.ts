@@ -20,6 +20,7 @@ export interface Inspected {
   };
   readonly Config: {
     readonly Labels: Labels;
+    readonly Env: readonly string[];
     readonly Healthcheck?: object;
     readonly OpenStdin: boolean;
   };
