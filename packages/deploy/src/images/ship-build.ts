@@ -18,6 +18,9 @@ import { withWholeImage } from "./whole-image.ts";
 /** The line of buildx for the last step in the image store of containerd. */
 const UNPACKING = /^#\d+ unpacking to /m;
 
+/** In that step, containerd sometimes deletes a layer of the previous image that the new one needs (moby/buildkit#6521). */
+const LOST_SNAPSHOT = /failed to prepare extraction snapshot .* does not exist/;
+
 /** Where an image is built, and for which platform. */
 interface BuildOrder {
   readonly node: BuildNode;
@@ -140,7 +143,7 @@ async function platformFor(
   return chosen;
 }
 
-/** Reports the latest line of a long build now and then, and the end of the output if it fails. */
+/** Reports the latest line of a long build now and then, and the end of the output if it fails. Repeats it once after a lost snapshot. */
 async function withOutput(
   { emit, signal }: ImageShipment,
   source: string,
@@ -157,8 +160,12 @@ async function withOutput(
     if (line !== shown) emit({ type: "build-progress", source, line });
     shown = line;
   }, BUILD_PROGRESS_INTERVAL_MS);
+  const attempt = () => build((text) => (output = (output + text).slice(-BUILD_OUTPUT_CHARS_MAX)));
   try {
-    return await build((text) => (output = (output + text).slice(-BUILD_OUTPUT_CHARS_MAX)));
+    return await attempt().catch((error: unknown) => {
+      if (LOST_SNAPSHOT.test(output + messageOf(error))) return attempt();
+      throw error;
+    });
   } catch (cause) {
     if (!signal.aborted && output !== "") emit({ type: "build-failed", source, output });
     throw new Error(`the build failed: ${messageOf(cause)}`, { cause });

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { rm, writeFile } from "node:fs/promises";
+import { readFile, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
@@ -174,6 +174,23 @@ test("layers are uploaded while buildx unpacks the image, but only the finished 
   await rm(join(context, "docker"));
   const { layers } = manager.manifestOf(await shipping);
   expect(layers.map(({ digest }) => digest)).toEqual(engine.layers.map(digestOf));
+});
+
+test.each([
+  ["failed to prepare extraction snapshot a: parent snapshot b does not exist", "12"],
+  ["exit code 1", "1"],
+])("a build that fails with %j makes the attempts %s", async (message, attempts) => {
+  const docker = `#!/bin/sh
+    [ "$2" = build ] || exit 0
+    [ -e "$0.ran" ] && printf 2 >>"$0.ran" || printf 1 >"$0.ran"
+    echo "${message}"; exit 1`;
+  const context = await folderWith({ docker });
+  const { env } = await startEngine("plain");
+  const { ship } = await createLaptop(createManager().client, { ...env, PATH: context });
+  await expect(ship({ kind: "build", name: "web", build: { context } })).rejects.toThrow(
+    "the build failed",
+  );
+  expect(await readFile(join(context, "docker.ran"), "utf8")).toBe(attempts);
 });
 
 test.each(["description", "export"] as const)(
