@@ -211,7 +211,7 @@ function placeGroup(
   const service = context.view.get("service", sample.serviceId);
   const filters = createNodeFilters(sample, service, context.book, context.pins);
   const count = Math.min(group.size, room.left);
-  const tasksOn = countStaying(context.view, group, count);
+  const tasksOn = countStaying(context.view, group, count, context.usage.planned);
   const chooser = createChooser(context, sample, filters, { count, tasksOn });
   const placed = new Set<Task>();
   for (const task of group.oldestFirst()) {

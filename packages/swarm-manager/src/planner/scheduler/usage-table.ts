@@ -83,6 +83,11 @@ export class UsageTable {
     this.#planned.push(task);
   }
 
+  /** The tasks that the current plan has assigned so far. */
+  get planned(): readonly Task[] {
+    return this.#planned;
+  }
+
   endPlan(): void {
     for (const task of this.#planned.splice(0)) this.#add(task, -1);
   }

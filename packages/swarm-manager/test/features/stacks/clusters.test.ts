@@ -1,3 +1,4 @@
+import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
 import { describe, expect, test } from "vitest";
 import { app, named, on, StagedData } from "./staged-data.ts";
 import { after, FORCE, replicas, ROLLED_BACK, stack } from "./staged-stack.ts";
@@ -220,4 +221,19 @@ test("a rollback withdraws a replacement that waits for a missing member", async
     "running",
     "shutdown",
   ]);
+});
+
+test("members that give up a shared volume get a node each, as the plan foretells", async () => {
+  const more = {
+    labels: { ...labels, "waggle.cluster": "kv" },
+    update: { ...DEFAULT_UPDATE_CONFIG, order: "start-first" },
+  } as const;
+  const names = ["kv1", "kv2", "kv3"];
+  const { data, staged } = await deployed(
+    names.map((name) => app(name, "1", [named("cookie")], more)),
+  );
+  const spec = stack(names.map((name) => app(name, "1", [], more)));
+  expect((await data.plan(spec)).warnings.join()).not.toContain("share the node");
+  await staged.deploy(spec);
+  expect(names.flatMap((name) => data.nodesOf(name)).sort()).toEqual(["a", "b", "c"]);
 });
