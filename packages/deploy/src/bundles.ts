@@ -148,7 +148,7 @@ function requireFit(folder: string, entries: readonly FolderEntry[], isMounted: 
   const bytes = entries.reduce((sum, { stats }) => sum + stats.size + 1024, 0);
   if (entries.length <= BUNDLE_FILES_MAX && bytes <= BUNDLE_BYTES_MAX) return;
   const advice = isMounted
-    ? "Mount only the folders that the service needs, or make it a volume with `x-folders`"
+    ? "Mount only the folders that the service needs. For a replicated service with a container image, you can also make it a volume with `x-folders`"
     : "Name in its .dockerignore what the nodes do not need";
   throw new Error(
     `${folder} has more than ${BUNDLE_FILES_MAX} files or ${BUNDLE_BYTES_MAX / 1024 ** 3} GiB. ${advice}`,

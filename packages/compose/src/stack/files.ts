@@ -50,7 +50,8 @@ export class Files {
   /** Translates an item of a service's `secrets` or `configs`. */
   async use(kind: FileKind, reference: FileReference, report: Report): Promise<FileUse> {
     const { source = "", target = source, uid = "0", gid = "0", mode } = reference;
-    if (!/^\d+:\d+$/.test(`${uid}:${gid}`)) report.refuse("write `uid` and `gid` as numbers");
+    if (!/^\d+:\d+$/.test(`${uid}:${gid}`))
+      report.refuse('write `uid` and `gid` as numbers in quotes, such as "1000"');
     const object = this.#project.model[`${kind}s`]?.[source] ?? { name: source, external: true };
     const name =
       object.external === true

@@ -278,7 +278,7 @@ const RESOURCE = { name: SAME, external: SAME, labels: SAME };
 const NETWORK: Rows<Network> = {
   ...RESOURCE,
   driver: refused(
-    "remove it, or use `network_mode: host`; `bridge` and `overlay` give an overlay network",
+    "use `bridge`, `overlay`, or `network_mode: host` without `networks` (opens all ports)",
     "bridge",
     "overlay",
   ),

@@ -34,7 +34,9 @@ function networkOf(stack: string, network: Network, report: Report): NetworkSpec
     if (option.endsWith(".host_binding_ipv4"))
       report
         .at("driver_opts", option)
-        .refuse("not supported. Write the address in each port, such as 127.0.0.1:8080:80");
+        .refuse(
+          "not supported. Remove it, and write the address in each port, such as 127.0.0.1:8080:80",
+        );
     else report.at("driver_opts", option).notice("has no effect on an overlay network");
   }
   if (network.enable_ipv4 === false)

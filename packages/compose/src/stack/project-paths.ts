@@ -127,7 +127,9 @@ async function fileMount(
   if ((isPrivate || isReadOnly !== true) && folders.explainsGuess(mount)) {
     const owner = isPrivate ? ` and belongs to user ${UID}` : "";
     const other =
-      isPrivate && UID === "0" ? ". If another user reads it, set `user` to its number" : "";
+      isPrivate && UID === "0"
+        ? ". If another user reads it, set `user` to its number in quotes"
+        : "";
     const advice = isReadOnly === true ? "" : `. ${howToWrite(context, source)}`;
     report.notice(`${shown} becomes a ${kind}, which is read-only${owner}${other}${advice}`);
   }

@@ -25,7 +25,7 @@ const HOST_OR_WILDCARD: Key = {
     const name = HOST.read(text.slice(star.length));
     return name && star + name;
   },
-  expected: "a host name such as shop.example.com or *.example.com, without scheme, port or path",
+  expected: 'a host name such as shop.example.com or "*.example.com", without scheme, port or path',
 };
 const SECRET: Key = { read: (text) => text, expected: "the name of a secret" };
 
@@ -130,7 +130,7 @@ async function readRoute(
   if (!has("host")) at.refuse("add `host`");
   if (has("certificate") !== has("key")) at.refuse("name both `certificate` and `key`");
   if (has("certificate") && values.get("tls") === "false")
-    at.at("certificate").refuse("remove it, or `tls: false`");
+    at.at("certificate").refuse("remove `tls: false`, or both `certificate` and `key`");
   if (values.get("host")?.startsWith("*") && !has("certificate") && values.get("tls") !== "false")
     at.refuse("add `certificate` and `key`: a wildcard gets no automatic certificate");
   for (const name of ["port", "protocol", "max_body", "hold", "check", "password"])

@@ -35,7 +35,9 @@ export function scheduleLabelsOf({ project, service, report }: Context): Record<
     if (hasSchedule(project.model.services[key]))
       report
         .at("depends_on", key)
-        .refuse(`a deployment starts no run of ${key}, which has a schedule. Remove this line`);
+        .refuse(
+          `a deployment starts no run of ${key}, which has a schedule. Remove this dependency`,
+        );
   if (hasSchedule(service) && (service.pre_start?.length ?? 0) > 0)
     report
       .at("pre_start")

@@ -72,7 +72,9 @@ function reportMistakes(model: ComposeModel, holders: readonly Holder[], root: R
   if (KEY in model && !holders.some(({ part }) => KEY in part))
     root
       .at(KEY)
-      .notice("has no effect here. Write it in a volume, a service, a mount, or in `x-folders`");
+      .notice(
+        "has no effect here. Write it in a volume, a service, a mount, or an entry of `x-folders`",
+      );
   for (const { part, report } of holders)
     for (const key of Object.keys(part))
       if (key !== KEY && key.startsWith("x-") && suggest(key, [KEY]) !== "")

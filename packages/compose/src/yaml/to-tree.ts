@@ -13,6 +13,12 @@ import type { Reading } from "../reading.ts";
 import { isScalar, listOf, type Mapping, type Node, type Scalar, scalarOf } from "../tree.ts";
 import { readPlain } from "./scalars.ts";
 
+const REPEATED_KEY_ADVICE = new Map([
+  ["<<", " To merge several, write `<<: [*a, *b]`."],
+  // Each notice about a path shows this key with one entry.
+  ["x-folders", " List all paths there, such as `x-folders: { ./data: volume, ./site: files }`."],
+]);
+
 const TAGS: Readonly<Record<string, Node["tag"]>> = { "!reset": "reset", "!override": "override" };
 
 /** It does not quote the tag, which may be a password. */
@@ -81,7 +87,7 @@ class Converter {
       const name = readKey(this.convert(key, at, depth + 1));
       const before = lines.get(name);
       if (before !== undefined) {
-        const advice = name === "<<" ? " To merge several, write `<<: [*a, *b]`." : "";
+        const advice = REPEATED_KEY_ADVICE.get(name) ?? "";
         throw new ComposeError(
           "syntax",
           `the key "${name}" is already in line ${before}.${advice}`,

@@ -119,3 +119,31 @@ test.each([
   expect(await messagesOf(web(before))).toContain(advice);
   expect(await messagesOf(web(after))).toBe("");
 });
+
+const SECRET = "secrets: { s: { file: ./file } }";
+const PATHS = 'volumes: ["./data:/a", "./site:/b"]';
+const MACVLAN = "networks: { lan: { driver: macvlan } }";
+const BINDING =
+  "networks: { default: { driver_opts: { com.docker.network.bridge.host_binding_ipv4: 127.0.0.1 } } }";
+const route = (keys: string): string => web(`x-routes: { port: 80, ${keys} }`, SECRET);
+
+// prettier-ignore
+test.each([
+  ['such as "1000"', web("secrets: [{ source: s, uid: me }]", SECRET), web('secrets: [{ source: s, uid: "1000" }]', SECRET)],
+  ["another path with `:ro`", web('scale: 3, x-cluster: a, volumes: ["./file:/a"]'), web('scale: 3, x-cluster: a, volumes: ["./file:/b:ro"]')],
+  ["Remove it, and write the address", web("", BINDING), web("ports: [{ target: 80, host_ip: 127.0.0.1, mode: host }]")],
+  ["opens all ports", web("networks: [lan]", MACVLAN), web("network_mode: host", MACVLAN)],
+  ["an entry of `x-folders`", web(PATHS, "x-standby: 5m"), web(PATHS, "x-folders: { ./data: { x-standby: 5m }, ./site: files }")],
+  ["x-folders: { ./data: volume, ./site: files }", web(PATHS, "x-folders: { ./data: volume }\nx-folders: { ./site: files }"), web(PATHS, "x-folders: { ./data: volume, ./site: files }")],
+  ['"*.example.com"', route("host: a/b"), route('host: "*.example.com", certificate: s, key: s')],
+  ["or both `certificate` and `key`", route("host: a.test, tls: false, certificate: s, key: s"), route("host: a.test, tls: false")],
+])("the advice %s can be followed", async (advice, before, after) => {
+  expect(await messagesOf(before)).toContain(advice);
+  expect(await messagesOf(after)).toBe("");
+});
+
+test("a private file belongs to the user that its notice asks for", async () => {
+  const mount = 'volumes: ["./.erlang.cookie:/a:ro"]';
+  expect(await messagesOf(web(mount))).toContain("its number in quotes");
+  expect(await messagesOf(web(`${mount}, user: "999"`))).toMatch(/belongs to user 999\.$/);
+});

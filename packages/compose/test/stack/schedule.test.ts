@@ -55,7 +55,7 @@ test("each mistake is refused with its line", async () => {
     7: services.a.x-schedule.overlap: queue is not supported. Write one of: skip, replace.
     8: services.a.x-schedule.timeout: write a duration from 1s to 365d, such as 1h30m.
     9: services.a.x-schedule.time_zone: unknown key. Write "timezone".
-    10: services.b.depends_on.a: a deployment starts no run of a, which has a schedule. Remove this line.
+    10: services.b.depends_on.a: a deployment starts no run of a, which has a schedule. Remove this dependency.
     10: services.b.x-schedule: no date matches "0 0 30 2 *".
     11: services.c.pre_start: these steps would not run before each run of the schedule. Put them into \`command\`.
     11: services.c.x-schedule: write five fields (minute, hour, day, month, weekday), such as "0 3 * * *", or a name such as "@daily".

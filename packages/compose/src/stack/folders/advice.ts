@@ -27,7 +27,7 @@ export function howToWrite({ project, folders }: Context, path: string): string 
       : name !== false,
   );
   return mayBeCluster
-    ? "If a task must change it, mount it at another path, and copy it when the task starts"
+    ? "If a task must change it, mount it at another path with `:ro`, and copy it when the task starts"
     : `If a task writes to it, and all ${tasks} tasks may run on one node, write ${choice}`;
 }
 

@@ -75,7 +75,7 @@ function adviceFor({ name, ingress, addressing }: NetworkSpec, { networks }: Rev
   if (!networks.some((own) => own.name === name)) return "Use a network with a larger subnet.";
   return addressing === undefined
     ? "Give the network a new `name`: its services then move to a new network of the right size, if the swarm's address pool has room."
-    : "Give the network a larger subnet, and a new `name` if it exists already.";
+    : "Give the network a larger subnet. If it exists already, it needs a new `name`, and a subnet that does not overlap the current one.";
 }
 
 function demandOf(view: View, { services }: RevisionSpec, network: NetworkSpec): Demand {

@@ -120,8 +120,10 @@ function hasNetwork(view: View, stack: string, wanted: NetworkSpec): boolean {
     labels: {},
   });
   if (deepEqual(compared(live), compared(wanted))) return true;
+  const subnet =
+    wanted.addressing === undefined ? "" : " and a subnet that does not overlap the current one";
   throw precondition(
-    `network ${wanted.name} exists with other options, and a network cannot be changed: give it a new name, so that its services move to a new one`,
+    `network ${wanted.name} exists with other options, and a network cannot be changed: give it a new name${subnet}, so that its services move to a new one`,
   );
 }
 

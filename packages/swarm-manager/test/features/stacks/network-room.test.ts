@@ -52,3 +52,16 @@ test("a subnet of the user is not enlarged", async () => {
   const spec = web(20, "back", { addressing: { subnet: "10.9.0.0/27" } });
   expect(await refused(run.plan(spec))).toContain("Give the network a larger subnet");
 });
+
+test("the advice to replace a network with a fixed subnet asks for another subnet", async () => {
+  const run = await start();
+  const addressing = { subnet: "10.9.0.0/27" };
+  await run.deploy(web(1, "back", { addressing }));
+  for (const spec of [
+    web(20, "back", { addressing }),
+    web(1, "back", { addressing, internal: true }),
+  ])
+    expect(await refused(run.plan(spec))).toContain("a subnet that does not overlap");
+  const next = web(20, "large", { addressing: { subnet: "10.8.0.0/24" }, internal: true });
+  expect(await run.plan(next)).toContain("remove network back");
+});

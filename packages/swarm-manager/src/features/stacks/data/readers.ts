@@ -24,7 +24,7 @@ export function spreadReaderWarnings(services: readonly StackService[]): string[
       readPathsOf(spec, written).map(
         (path) =>
           `The replicas of ${spec.name} read ${path}, which another service writes on one node.` +
-          " Unless that is shared storage, use a named volume, so that they run on that node.",
+          " Unless that is shared storage, copy its files into a named volume and mount that, so that they run on that node.",
       ),
     );
 }
