@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { app, named, StagedData } from "./staged-data.ts";
+import { app, bound, named, StagedData } from "./staged-data.ts";
 import { stack } from "./staged-stack.ts";
 
 const db = (volume: string, name = "db") => app(name, "1", [named(volume)]);
@@ -22,6 +22,15 @@ test.each([
 ])("the plan names %s", async (_name, services, text) => {
   const data = await start();
   expect((await data.plan(stack(services))).warnings.join("\n")).toMatch(text);
+});
+
+test("the plan names a path of the nodes that a volume replaces", async () => {
+  const data = await StagedData.start();
+  await data.put("/srv/rows", { b: 1 });
+  await data.staged.deploy(stack([app("db", "1", [bound("/srv/rows")])]));
+  expect((await data.plan(stack([db("new")]))).warnings.join()).toContain(
+    "in the path /srv/rows on b, but this plan mounts new",
+  );
 });
 
 test("the plan names the volume of a removed stack", async () => {

@@ -6,9 +6,9 @@ import { nodeNames } from "../../../rules/words.ts";
 import type { DeployRequest, StackData } from "../api.ts";
 import { runningContent } from "../proposal.ts";
 import { maySucceed, type Views } from "../successors.ts";
-import { placesOf } from "./places.ts";
+import { type Place, placesOf } from "./places.ts";
 
-/** Names the named volumes that a service, or the whole stack, stops using. */
+/** Names the volumes and writable paths of the nodes that a service stops using, and the volumes that the whole stack does. */
 export function unmountedVolumeWarnings(
   views: Views,
   request: DeployRequest,
@@ -16,11 +16,14 @@ export function unmountedVolumeWarnings(
 ): string[] {
   const used = new Map(data.map((place) => [place.name, place]));
   const services = deployedServices(views.after, request.name);
+  const content = runningContent(views.before, request.name);
+  const places = content ? placesOf(views.before, content) : [];
   const warnings: string[] = [];
   const described = new Set<string>();
   for (const old of deployedServices(views.before, request.name))
     for (const { type, source, target } of mountsOf(old)) {
-      const nodes = type === "volume" ? nodesOf(views.before, source) : "";
+      const pin = type === "volume" ? source : pinOfPath(places, old, target);
+      const nodes = pin === undefined ? "" : nodesOf(views.before, pin);
       if (nodes === "") continue;
       const successors = services.filter((next) => maySucceed(views, old, next));
       const mounts = successors.flatMap(mountsOf).filter((mount) => mount.target === target);
@@ -29,14 +32,23 @@ export function unmountedVolumeWarnings(
       described.add(source);
       // The client describes a folder that becomes read-only files.
       if (next.type === "bundle") continue;
-      const advises = request.spec !== undefined && used.get(next.source)?.startsEmpty !== false;
+      const advises =
+        type === "volume" &&
+        request.spec !== undefined &&
+        used.get(next.source)?.startsEmpty !== false;
       warnings.push(
-        `Warning: ${old.spec.name} has its data of ${target} in volume ${source} on ${nodes}, but this plan mounts ${next.source || `an empty ${next.type}`} there.` +
+        `Warning: ${old.spec.name} has its data of ${target} in ${type === "volume" ? "volume" : "the path"} ${source} on ${nodes}, but this plan mounts ${next.source || `an empty ${next.type}`} there.` +
           ` The data stay in ${source}.${advises ? ` ${adviceFor(source)}` : ""}`,
       );
     }
   const advises = request.spec !== undefined && data.some(({ startsEmpty }) => startsEmpty);
-  for (const name of earlierVolumes(views.before, request.name)) {
+  // A removed stack has only its pins.
+  const earlier = content
+    ? places.filter(({ kind }) => kind === "volume")
+    : [...views.before.list("volume")].filter(
+        (pin) => pin.owner === request.name && pin.replica === undefined,
+      );
+  for (const { name } of earlier) {
     const nodes = used.has(name) || described.has(name) ? "" : nodesOf(views.before, name);
     if (nodes !== "")
       warnings.push(
@@ -50,13 +62,10 @@ function adviceFor(name: string): string {
   return `To keep using them, mount a volume that has \`name: ${name}\` in the top-level \`volumes\`.`;
 }
 
-/** Those of its services. A removed stack has only its pins. */
-function earlierVolumes(view: View, stack: string): string[] {
-  const content = runningContent(view, stack);
-  const volumes = content
-    ? placesOf(view, content).filter(({ kind }) => kind === "volume")
-    : [...view.list("volume")].filter((pin) => pin.owner === stack && pin.replica === undefined);
-  return volumes.map(({ name }) => name);
+function pinOfPath(places: readonly Place[], { id }: Service, target: string): string | undefined {
+  return places.find(
+    ({ path, users }) => path?.replica.target === target && users[0].serviceId === id,
+  )?.name;
 }
 
 function mountsOf({ spec }: Service): readonly Mount[] {
