@@ -70,7 +70,7 @@ export function doubtAboutNodes(
   if (newer.length > 0)
     return `node ${newer.map(({ Node }) => nameOf(Node)).join(", ")} may have newer data`;
   if (silent.length === 0) return undefined;
-  return `node ${silent.map(nameOf).join(", ")} does not answer, and may have newer data. Start it, or remove it with \`swarm-node node rm --force\``;
+  return `node ${silent.map(nameOf).join(", ")} does not answer, and may have newer data. Start it, or remove it with \`swarm-node node rm --force NODE\``;
 }
 
 /** The id, if the host name is ambiguous, or means something to a shell. */

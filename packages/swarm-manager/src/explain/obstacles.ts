@@ -18,6 +18,8 @@ export interface Obstacle {
   readonly remedy: string;
   /** The missing share of a resource, from 0 to 1. */
   readonly shortage?: number;
+  /** The external volume that the node lacks. */
+  readonly externalVolume?: string;
 }
 
 /** A task, and a node that it is tried on. */
@@ -33,7 +35,7 @@ export function obstaclesOf(filter: NodeFilter, attempt: Attempt): readonly Obst
   const { task, usage } = attempt;
   switch (filter.name) {
     case "volume":
-      return [{ text: filter.explain("this node"), remedy: "see `swarm-node volume ls`" }];
+      return [{ text: filter.explain("this node"), ...volumeRemedy(filter, attempt) }];
     case "shared-volume":
       return [
         {
@@ -45,8 +47,11 @@ export function obstaclesOf(filter: NodeFilter, attempt: Attempt): readonly Obst
       return unavailable(attempt);
     case "conditions":
       return hindered(attempt);
-    case "units":
-      return [{ text: filter.details ?? "", remedy: "add units, or reserve fewer" }];
+    case "units": {
+      const remedy =
+        "add units with its option `--node-generic-resource`, or remove the reservation";
+      return [{ text: filter.details ?? "", remedy }];
+    }
     case "resources":
       return shortages(attempt);
     case "capability":
@@ -58,7 +63,7 @@ export function obstaclesOf(filter: NodeFilter, attempt: Attempt): readonly Obst
         )
         .map((constraint) => unmetConstraint(constraint, attempt));
     case "platform":
-      return [wrongPlatform(nodeFor(usage.node, task.spec), task)];
+      return [wrongPlatform(nodeFor(usage.node, task.spec), attempt)];
     case "host-ports":
       return portsInUse(attempt);
     case "max-replicas": {
@@ -100,6 +105,16 @@ function unavailable({ view, usage: { node } }: Attempt): Obstacle[] {
   return found;
 }
 
+function volumeRemedy(
+  { externalVolume }: NodeFilter,
+  { view, usage }: Attempt,
+): Omit<Obstacle, "text"> {
+  if (externalVolume === undefined) return { remedy: "see `swarm-node volume ls`" };
+  const restore = `swarm-node volume import ${externalVolume} FILE --node ${nodeArgument(view, usage.node.id)}`;
+  const remedy = `restore an export (\`${restore}\`), or start empty (\`docker volume create ${externalVolume}\` there)`;
+  return { remedy, externalVolume };
+}
+
 function hindered({ view, task, usage: { node } }: Attempt): Obstacle[] {
   const networkIds = networksOf(task.spec, view.get("service", task.serviceId));
   const condition = hindranceOn(node, task.spec, networkIds);
@@ -108,15 +123,17 @@ function hindered({ view, task, usage: { node } }: Attempt): Obstacle[] {
   return [{ text: `problem with ${partOf(view, condition)}`, remedy }];
 }
 
+type Show = (amount: number, round?: (value: number) => number) => string;
+
 function shortages({ task, usage }: Attempt): Obstacle[] {
   const { reservations } = task.spec;
   const total = usage.node.description?.resources ?? NO_RESOURCES;
   const found: Obstacle[] = [];
-  const check = (wanted: number, all: number, used: number, show: (amount: number) => string) => {
+  const check = (wanted: number, all: number, used: number, show: Show) => {
     const free = Math.max(0, all - used);
     if (used + wanted <= all) return;
-    const release = wanted <= all ? `free ${show(used + wanted - all)}` : "";
-    const lower = free > 0 ? `reserve at most ${show(free)}` : "reserve none";
+    const release = wanted <= all ? `free ${show(used + wanted - all, Math.ceil)}` : "";
+    const lower = free > 0 ? `reserve at most ${show(free, Math.floor)}` : "reserve none";
     found.push({
       text: `less than ${show(wanted)} free`,
       remedy: release === "" ? lower : `${release}, or ${lower}`,
@@ -124,7 +141,7 @@ function shortages({ task, usage }: Attempt): Obstacle[] {
     });
   };
   check(reservations.nanoCpus, total.nanoCpus, usage.nanoCpus, cpusText);
-  const memoryText = (bytes: number): string => `${bytesText(bytes)} of memory`;
+  const memoryText: Show = (bytes, round) => `${bytesText(bytes, round)} of memory`;
   check(reservations.memoryBytes, total.memoryBytes, usage.memoryBytes, memoryText);
   for (const { kind, count } of reservations.generic ?? []) {
     const all = unitsOf(usage.node, kind);
@@ -152,12 +169,14 @@ function unmetConstraint(constraint: string, { view, usage, service }: Attempt):
   return { text, remedy: `change its labels (\`${command}\`)` };
 }
 
-function wrongPlatform({ description }: Node, { spec }: FilteredTask): Obstacle {
+function wrongPlatform({ description }: Node, { task: { spec }, service }: Attempt): Obstacle {
   const show = ({ os = "", architecture = "" } = {}): string =>
     `${os || "any"}/${architecture || "any"}`;
+  const own = show(description?.platform);
+  const command = `update --image IMAGE --platform ${own} ${service.name}`;
   return {
     text: `platform is not ${spec.placement.platforms.map(show).join(" or ")}`,
-    remedy: `use an image for ${show(description?.platform)}`,
+    remedy: `use an image for ${own} (${howToChange(service, command, "change `image` or `platform`")})`,
   };
 }
 

@@ -88,7 +88,9 @@ export function withFirstFailure(
   const which = `task ${taskId} on ${namedNode(view, nodeId).name}, ${durationText(nowMs - atMs)} ago`;
   const detail = `the first failure of ${loop.count} in a row was ${which}: ${error || "exit code 0"}`;
   const read = `Read the output of the first failure: \`swarm-node service logs ${outputOf(view, service.name, loop)}\`.`;
-  return { ...finding, details: [...finding.details, detail], advice: [...finding.advice, read] };
+  const hasOutput = view.get("task", taskId)?.status.state !== "rejected";
+  const advice = hasOutput ? [...finding.advice, read] : finding.advice;
+  return { ...finding, details: [...finding.details, detail], advice };
 }
 
 /** The id of a deleted task names nothing. */

@@ -52,10 +52,12 @@ export function waitsForVolume(
     return problem("waits-for-volume", text, { ...parts, advice: [howToUnite(view, volumes)] });
   const { name } = namedNode(view, first.nodeId);
   const remedies = [...new Set(obstacles?.map(({ remedy }) => remedy))];
+  // A missing external volume cannot be moved, and a release does not create it.
+  const missing = new Set(obstacles?.map(({ externalVolume }) => externalVolume));
   const advice = new Set([
     ...volumes.flatMap((volume) => failoverAdvice(view, volume, nowMs)),
     ...(node === undefined ? [] : [`For ${name}: ${remedies.join("; and ")}.`]),
-    ...volumes.flatMap((volume) => waysOut(view, volume, nowMs)),
+    ...volumes.flatMap((volume) => (missing.has(volume.name) ? [] : waysOut(view, volume, nowMs))),
     ...(volumes.every(({ replica }) => replica !== undefined) ? [UNPIN_ADVICE] : []),
   ]);
   return problem("waits-for-volume", text, {

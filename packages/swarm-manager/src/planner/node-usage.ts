@@ -146,4 +146,6 @@ export interface NodeFilter {
   readonly reason?: TaskReason;
   /** What is true of these nodes, if Docker's message does not say it: the end of `2 nodes have …`. */
   readonly details?: string;
+  /** The external volume that these nodes lack. */
+  readonly externalVolume?: string;
 }

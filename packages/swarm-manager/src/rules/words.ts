@@ -58,13 +58,13 @@ export function sizeText(bytes: number): string {
 }
 
 /** An amount of memory, in the units in which users reserve it: `512 MiB`, `1.5 GiB`. */
-export function bytesText(bytes: number): string {
+export function bytesText(bytes: number, round: (value: number) => number = Math.round): string {
   const [unit, size] = bytes >= 2 ** 30 ? ["GiB", 2 ** 30] : ["MiB", 2 ** 20];
-  return `${Number((bytes / size).toFixed(2))} ${unit}`;
+  return `${round((100 * bytes) / size) / 100} ${unit}`;
 }
 
-export function cpusText(nanoCpus: number): string {
-  return counted(Number((nanoCpus / 1e9).toFixed(3)), "CPU");
+export function cpusText(nanoCpus: number, round: (value: number) => number = Math.round): string {
+  return counted(round(nanoCpus / 1e6) / 1_000, "CPU");
 }
 
 export function durationText(ms: number): string {

@@ -89,6 +89,15 @@ describe("a pending task", () => {
     `);
   });
 
+  it("fits after it reserves the advised memory", async () => {
+    const swarm = await StagedSwarm.start(["a"]);
+    await swarm.join("big", { resources: { nanoCpus: 1e9, memoryBytes: 4_095 * MIB } });
+    await swarm.deploy(spec(1, memory(8_000)));
+    const [, advised] = /at most (\S+) GiB/.exec(await swarm.explain("service")) ?? [];
+    await swarm.deploy(spec(1, memory(Math.ceil(Number(advised) * 1_024)), { name: "less" }));
+    expect(await swarm.explain("service", "less")).toContain("Running: 1 of 1 task.");
+  });
+
   it("needs a GPU that is in use", async () => {
     const swarm = await StagedSwarm.start(["a"]);
     const generic = [{ kind: "gpu", count: 1 }];
@@ -99,7 +108,7 @@ describe("a pending task", () => {
       problem no-suitable-node: web.2: No node can run it.
       - 1 node (a): no unit of gpu
       - 1 node (b): less than 1 unit of gpu free
-      > For a: add units, or reserve fewer.
+      > For a: add units with its option \`--node-generic-resource\`, or remove the reservation.
       > For b: free 1 unit of gpu, or reserve none."
     `);
   });
@@ -114,7 +123,7 @@ describe("a pending task", () => {
     const swarm = await StagedSwarm.start(["a"]);
     await swarm.deploy(spec(1, placed({ platforms: [{ os: "linux", architecture: "arm64" }] })));
     expect(await swarm.explain("service")).toContain(
-      "platform is not linux/arm64\n> For a: use an image for linux/x86_64.",
+      "platform is not linux/arm64\n> For a: use an image for linux/x86_64 (`swarm-node service update --image IMAGE --platform linux/x86_64 web`).",
     );
   });
 
@@ -494,4 +503,15 @@ it("a paused task is a problem, and the advice names its container", async () =>
   const text = await swarm.explain("service");
   expect(text).toContain("problem task-paused: web.1: Its container on a is paused");
   expect(text).toContain("docker unpause 0123456789ab");
+});
+
+it("names no output of a first failure that never started", async () => {
+  const swarm = await StagedSwarm.start(["a"]);
+  let left = 2;
+  swarm.behaviour = () => (left-- > 0 ? { state: "rejected", error: "no such path" } : undefined);
+  await swarm.deploy(spec(1));
+  await swarm.pass(20_000);
+  const text = await swarm.explain("service");
+  expect(text).toContain("the first failure of 2");
+  expect(text).not.toContain("service logs");
 });

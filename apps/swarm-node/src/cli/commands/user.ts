@@ -137,7 +137,7 @@ function printInvitation(created: InvitationJson, options: FormatOptions, io: Cl
   print(created, () => `${Invitation}\n`, options, io);
   if (Managers.length === 0) {
     io.err(
-      "No manager has an open port for users, so the invitation names none. `swarm-node node explain` for a manager names the cause.\n",
+      "No manager has an open port for users, so the invitation names none. `swarm-node explain node self` names the cause.\n",
     );
   } else if (options.format !== "json") {
     io.err(

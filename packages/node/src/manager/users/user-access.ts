@@ -119,6 +119,6 @@ function linkOf(view: View, { name }: Caller, address: string | undefined, nowMs
   if (address !== undefined && token !== undefined) return `https://${address}/#token=${token}`;
   throw new NodeError(
     "unavailable",
-    "this manager serves no dashboard over HTTPS. It is turned off, or `swarm-node node explain self` names the problem",
+    "this manager serves no dashboard over HTTPS. It is turned off, or `swarm-node explain node self` names the problem",
   );
 }

@@ -106,7 +106,7 @@ function closedFindings(view: View, scheme: Scheme, closed: readonly Closed[]): 
         .slice(0, NAMED_NODES_MAX)
         .map(({ id, reason }) => `${namedNode(view, id).name}: ${reason}`),
       advice: [
-        `Start the node with another port: \`swarm-node run --${scheme}-port PORT\`.`,
+        `Use another port: restart the node with \`--${scheme}-port PORT\` added to its options.`,
         `Turn routes off there: \`swarm-node node update --label-add ${SERVE_ROUTES_LABEL}=false NODE\`.`,
       ],
       related: ids.map((id) => namedNode(view, id)),

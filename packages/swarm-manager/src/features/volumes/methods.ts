@@ -134,8 +134,10 @@ function release(tx: Transaction, volume: Volume): void {
   );
   if (running !== undefined)
     throw precondition(
-      `a task of ${running.service.name} runs with volume ${name}. Nothing changed. To keep the data, use` +
-        ` \`swarm-node volume move ${name} NODE\`. To give them up, scale the service to 0 first.`,
+      `a task of ${running.service.name} runs with volume ${name}. Nothing changed. ` +
+        (pathOfPin(name) === undefined
+          ? `To keep the data, use \`swarm-node volume move ${name} NODE\`. To give them up, scale the service to 0 first.`
+          : "Scale the service to 0, and wait until the task has stopped."),
     );
   if (!isReleasable(tx, volume))
     throw precondition(

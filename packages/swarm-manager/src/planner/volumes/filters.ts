@@ -95,6 +95,7 @@ function withExternal({ view }: VolumePins, name: string): NodeFilter {
     name: "volume",
     passes: ({ node }) => nodeIds.has(node.id) || !wouldReport(node, name),
     explain: (nodes) => `external volume ${name} not on ${nodes}`,
+    externalVolume: name,
   };
 }
 

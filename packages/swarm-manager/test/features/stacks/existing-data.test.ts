@@ -181,6 +181,18 @@ test("an external volume must exist, and its node is told so", async () => {
   ]);
 });
 
+test("an external volume that has vanished is to be restored or created, not moved or released", async () => {
+  await data.put("rows", { b: 0 });
+  await staged.deploy(external);
+  data.placesOf("b").delete("rows");
+  await data.report("b");
+  await staged.submit(stack([app("db", "2", [named("rows", { "waggle.external": "true" })])]));
+  await staged.pass(5_000);
+  const text = await staged.swarm.explain("service", "db");
+  expect(text).toContain("`swarm-node volume import rows FILE --node b`");
+  expect(text).not.toMatch(/volume (move|release)/);
+});
+
 test("a volume that becomes external no longer belongs to its stack", async () => {
   const { api } = staged.swarm;
   await staged.deploy(shop());
