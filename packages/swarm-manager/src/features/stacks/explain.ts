@@ -88,7 +88,10 @@ export function explainFailures(view: View, { name, deployment, history }: Stack
     const task = view.get("task", taskId);
     const text = `Revision ${each.number} failed at ${service}: ${message}.`;
     const related = task ? [namedTask(view, task)] : [];
-    const advice = task ? [`Read the task's output: \`swarm-node service logs ${taskId}\`.`] : [];
+    const hasOutput = task !== undefined && task.nodeId !== "" && task.status.state !== "rejected";
+    const advice = hasOutput
+      ? [`Read the task's output: \`swarm-node service logs ${taskId}\`.`]
+      : [];
     if (each !== deployment) {
       const details = ["A rollback runs no jobs and undoes none: data stay as they are."];
       return info("rolled-back", text, { details, advice, related });

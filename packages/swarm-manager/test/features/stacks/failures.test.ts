@@ -1,5 +1,6 @@
 import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
 import { describe, expect, test } from "vitest";
+import { app, on, StagedData } from "./staged-data.ts";
 import { DEPLOYMENTS_KEPT, FAILED_TASK_KEPT_MS } from "../../../src/features/stacks/limits.ts";
 import { description, idOf } from "../../support/samples.ts";
 import {
@@ -216,5 +217,14 @@ test("the status names a crashed task while the deployment goes on", async () =>
   expect(services.map(({ failedTask }) => failedTask?.error)).toEqual([
     "task: non-zero exit (1)",
     undefined,
+  ]);
+});
+
+test("explain offers no output of a task that never had a node", async () => {
+  const { staged } = await StagedData.start();
+  await staged.deploy(stack([app("web", "1", [], on("missing"))]));
+  const { findings } = await staged.swarm.api.explainStack("shop");
+  expect(findings.find(({ cause }) => cause === "deployment-failed")?.advice).toEqual([
+    expect.stringContaining("deploy again"),
   ]);
 });
