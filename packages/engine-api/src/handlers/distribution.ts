@@ -1,5 +1,6 @@
+import type { IncomingMessage } from "node:http";
 import { executorFor } from "@waggle/swarm-state";
-import { askEngine } from "../engine/ask-engine.ts";
+import { askEngine, readWhole } from "../engine/ask-engine.ts";
 import { forwardToEngine } from "../engine/forward.ts";
 import { requestHeaders } from "../engine/headers.ts";
 import { passOn } from "../engine/pass-on.ts";
@@ -30,7 +31,17 @@ async function inspect(exchange: Exchange): Promise<Reply> {
 async function inspectForUser(exchange: Exchange, image: string): Promise<Reply> {
   const engine = exchange.lookupEngine?.();
   if (engine === undefined || !IMAGE_NAME.test(image)) return withoutDigest();
-  return passOn(engine, exchange, { path: `/distribution/${image}/json` });
+  return passOn(engine, exchange, {
+    path: `/distribution/${image}/json`,
+    rewrite: withoutErrorText,
+  });
+}
+
+/** The Engine's errors can name its proxy, or quote another server. */
+async function* withoutErrorText(answer: IncomingMessage): AsyncGenerator<string> {
+  const text = await readWhole(answer.setEncoding("utf8"));
+  const message = `the lookup in the registry failed with status ${answer.statusCode}`;
+  yield answer.statusCode === 200 ? text : JSON.stringify({ message });
 }
 
 /**
