@@ -46,7 +46,7 @@ export async function valuesToImport(read: Values, options: LoadOptions): Promis
   if (changes.length === 0) return values;
   throw new Error(
     `the import would change ${changes.join(", ")}, because a line of ${file} has different values in different places. Nothing changed.` +
-      " Write such lines without quotes and references, or store the variables with `swarm-node env set`.",
+      " Write such lines without quotes and references, or store each variable with `swarm-node env set NAME`.",
   );
 }
 

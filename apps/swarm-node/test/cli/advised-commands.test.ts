@@ -65,5 +65,8 @@ it.each(
 // Alerts and the dashboard show findings unchanged, and there `docker` would ask the reader's own Engine.
 it("findings name `docker` only for the Engine of a node", () => {
   const commands = commandsIn("packages/swarm-manager/src/explain");
-  expect(commands.filter((text) => text.startsWith("docker"))).toEqual(["docker unpause X"]);
+  expect(commands.filter((text) => text.startsWith("docker"))).toEqual([
+    "docker volume create X",
+    "docker unpause X",
+  ]);
 });
