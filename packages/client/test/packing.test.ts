@@ -72,6 +72,15 @@ test("any change of any content arrives as it was sent", async () => {
   await fc.assert(property, { seed, numRuns: 40 });
 });
 
+test.each([1_000, 65_535, 65_536, 65_537, 131_072, 300_001, 2 ** 24])(
+  "content in chunks of %i bytes has the same pieces in every release",
+  async (size) => {
+    const content = inChunks(tarOf([noise("large", 1e6), ...FILES, Buffer.alloc(300_000)]), size);
+    const listed = await buffer(writeIndex([{ position: 0, content }]));
+    expect(createHash("sha256").update(listed).digest("hex").slice(0, 16)).toBe("d7ea2c3a9cbabedd");
+  },
+);
+
 test("a changed file costs about its size, and a new time of all files little more", async () => {
   const changed = FILES.map((file, at) => (at === 200 ? noise("changed", 5_000) : file));
   expect(await transfer(tarOf(FILES), tarOf(changed))).toBeLessThan(5_500);

@@ -1,5 +1,5 @@
 // Cuts a layer into pieces that stay the same when other parts of the layer change.
-import { createHash } from "node:crypto";
+import { createHash, type Hash } from "node:crypto";
 import { INDEX_PIECES_MAX, PIECE_BYTES_MAX, PIECE_BYTES_MIN } from "./limits.ts";
 
 const TAR_BLOCK_BYTES = 512;
@@ -9,7 +9,9 @@ const ENTRY_BYTES = KEY_BYTES + POSITION_BYTES;
 
 /** A random number for each value of a byte, as in FastCDC. */
 const GEAR = Int32Array.from({ length: 256 }, (_, byte) =>
-  hashOf(Buffer.from([byte])).readInt32BE(),
+  hashOf(Buffer.from([byte]))
+    .digest()
+    .readInt32BE(),
 );
 
 /** A piece ends where 13 bits of the rolling hash are 0. */
@@ -20,10 +22,10 @@ export type PieceIndex = ReadonlyMap<string, number>;
 
 /**
  * The pieces of a tar archive, in groups. Each header is a piece of its own, so a file stays the same piece when its time
- * changes. Large files, and all that is no archive, are cut where their content says.
+ * changes. Large files, and all that is no archive, are cut where their content says. Pieces share the memory of the chunks.
  */
 export async function* piecesOf(content: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer[]> {
-  let rest = Buffer.alloc(0);
+  let rest: Buffer = Buffer.alloc(0);
   let leftInFile = 0;
   const cutUntil = (restBytes: number): Buffer[] => {
     const pieces = [];
@@ -38,8 +40,14 @@ export async function* piecesOf(content: AsyncIterable<Uint8Array>): AsyncGenera
     return pieces;
   };
   for await (const chunk of content) {
-    rest = Buffer.concat([rest, chunk]);
-    yield cutUntil(PIECE_BYTES_MAX);
+    // Copies only as much as the pieces that begin in the previous chunk can need.
+    rest = Buffer.concat([rest, chunk.subarray(0, PIECE_BYTES_MAX)]);
+    const pieces = cutUntil(PIECE_BYTES_MAX);
+    if (chunk.length > PIECE_BYTES_MAX) {
+      const start = PIECE_BYTES_MAX - rest.length;
+      rest = Buffer.from(chunk.buffer, chunk.byteOffset + start, chunk.length - start);
+    }
+    yield [...pieces, ...cutUntil(PIECE_BYTES_MAX)];
   }
   yield cutUntil(0);
 }
@@ -65,12 +73,12 @@ function cutOf(bytes: Buffer, bytesMax: number): number {
  * Two pieces with one key would only make an upload fail, because the manager checks the SHA-256 of the whole blob. SHA-1 is up
  * to three times as fast. The prefix separates the published pairs of files that have the same SHA-1.
  */
-function hashOf(piece: Buffer): Buffer {
-  return createHash("sha1").update("piece").update(piece).digest();
+function hashOf(piece: Buffer): Hash {
+  return createHash("sha1").update("piece").update(piece);
 }
 
 export function keyOf(piece: Buffer): string {
-  return hashOf(piece).toString("latin1", 0, KEY_BYTES);
+  return hashOf(piece).digest("binary").slice(0, KEY_BYTES);
 }
 
 /** A blob, and the position of its first byte among the bases. */
