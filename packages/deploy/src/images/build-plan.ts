@@ -9,6 +9,8 @@ export interface BuildPlan {
   readonly platform: string | undefined;
   /** Its names for the images that this deployment has built in the same Engine. */
   readonly builtBases?: readonly string[];
+  /** Asks buildx for the fastest level of gzip. The upload decompresses the layers anyway. */
+  readonly fastCompression?: boolean | undefined;
   /** Gets the output of the build as it comes. */
   readonly onOutput: (text: string) => void;
 }

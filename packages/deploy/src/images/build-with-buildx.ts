@@ -31,14 +31,14 @@ export async function buildWithBuildx(shipment: ImageShipment, plan: BuildPlan):
 
 /** The arguments of `docker`. An inline Dockerfile is its input. */
 export function buildxArguments(
-  { build, tags, platform }: BuildPlan,
+  { build, tags, platform, fastCompression }: BuildPlan,
   secrets: ImageShipment["secrets"] = {},
   env: Environment = {},
 ): string[] {
   const pairs = (values: Readonly<Record<string, string>> = {}): string[] =>
     Object.entries(values).map(([name, value]) => `${name}=${value}`);
   const options: Record<string, readonly string[] | string | number | boolean | undefined> = {
-    load: true,
+    ...(fastCompression ? { output: "type=docker,compression-level=1" } : { load: true }),
     progress: "plain",
     tag: tags,
     platform,

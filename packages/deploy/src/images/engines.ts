@@ -21,6 +21,8 @@ export interface Engine {
   readonly mayShareLoopback: boolean;
   /** Whether it is reached by a socket of this machine, so that its bind mounts are this machine's files. */
   readonly isOnThisMachine?: boolean;
+  /** Whether it lists containerd among its components, as Docker's Engine does and Podman does not. */
+  readonly hasContainerd?: boolean;
   /** Its address for `docker`. Absent for the Engine of a manager. */
   readonly host?: string;
 }
@@ -62,11 +64,12 @@ export async function findLocalEngine(env: Environment): Promise<Engine | undefi
 async function engineAt(api: DeployClient, mayShareLoopback = false): Promise<Engine | undefined> {
   const version = await api.version({ timeoutMs: DOCKER_ANSWER_TIMEOUT_MS }).catch(() => undefined);
   const { Os, Arch, Platform } = (version ?? {}) as EngineVersion;
+  const components = version?.Components?.map(({ Name }) => Name) ?? [];
   // A node with an Engine adds itself to its components. Without one, it stands for the Engine.
-  const isBareNode =
-    Platform?.Name === "Waggle" && !version?.Components?.some(({ Name }) => Name === "Waggle");
+  const isBareNode = Platform?.Name === "Waggle" && !components.includes("Waggle");
   if (Os === undefined || Arch === undefined || isBareNode) return undefined;
-  return { api, platform: platformOf(Os, Arch), mayShareLoopback };
+  const hasContainerd = components.includes("containerd");
+  return { api, platform: platformOf(Os, Arch), mayShareLoopback, hasContainerd };
 }
 
 export async function inspectImage({ api }: Engine, image: string): Promise<EngineImage> {
@@ -171,6 +174,9 @@ function routeTo(host: string, env: Environment): ClientOptions {
 export interface Builders {
   local(): Promise<Engine | undefined>;
   manager(): Promise<Engine | undefined>;
+  /** False if the user asks for the classic builder. */
+  readonly allowsBuildx: boolean;
+  /** Whether buildx is allowed and installed. */
   hasBuildx(): Promise<boolean>;
   /** Those of the nodes, the most frequent first. */
   platforms(): Promise<readonly string[]>;
@@ -191,11 +197,13 @@ export function createBuilders({ client, env }: Deployment): Builders {
   let manager: Promise<Engine | undefined> | undefined;
   let buildx: Promise<string | undefined> | undefined;
   let platforms: Promise<readonly string[]> | undefined;
+  const allowsBuildx = env["DOCKER_BUILDKIT"] !== "0";
   return {
     local: () => (local ??= findLocalEngine(env)),
     manager: () => (manager ??= engineAt(client)),
+    allowsBuildx,
     hasBuildx: async () =>
-      env["DOCKER_BUILDKIT"] !== "0" &&
+      allowsBuildx &&
       (await (buildx ??= askProgram(["docker", "buildx", "version"], env))) !== undefined,
     platforms: () => (platforms ??= platformsOfNodes(client)),
     close: async () => (await local)?.api.close(),

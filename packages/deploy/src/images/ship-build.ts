@@ -53,18 +53,14 @@ export async function shipBuild(shipment: ImageShipment, source: BuildSource): P
 async function orderFor(shipment: ImageShipment, node: BuildNode): Promise<BuildOrder> {
   const { builders, notify } = shipment;
   const { source } = node;
-  const [platform, local, hasBuildx] = await Promise.all([
-    platformFor(shipment, source),
-    builders.local(),
-    builders.hasBuildx(),
-  ]);
+  const [platform, local] = await Promise.all([platformFor(shipment, source), builders.local()]);
   if (source.platform === undefined && (await builders.platforms()).length > 1)
     notify(
       source.name,
       `the image is built for ${platform}, and runs only on such nodes. "platform" chooses another one`,
     );
   const [key] = buildsIn(node).flatMap((each) => keyForBuildx(each.source.build) ?? []);
-  if (key !== undefined && (local === undefined || !hasBuildx))
+  if (key !== undefined && (local === undefined || !(await builders.hasBuildx())))
     throw new Error(
       `build.${key} needs a Docker Engine and the docker command with buildx on this machine. Install them, or remove the key`,
     );
@@ -93,16 +89,17 @@ async function runBuild(shipment: ImageShipment, order: BuildOrder): Promise<str
   const { node, engine, platform, onUnpacking } = order;
   const { name, build, image } = node.source;
   const onManager = engine.host === undefined;
-  const usesBuildx = !onManager && (await shipment.builders.hasBuildx());
+  const { builders, signal } = shipment;
   shipment.emit({ type: "building", source: name, onManager });
-  return withOutput(shipment, name, async (show) => {
+  return withOutput(shipment, name, async (output) => {
     let plan: BuildPlan = {
       build: { ...build, additional_contexts: contextsOf(node) },
       tags: [repositoryOf(name), ...(image ? [image] : []), ...(build.tags ?? [])],
       platform: platform === engine.platform ? undefined : platform,
       builtBases: [...node.bases.keys()],
+      fastCompression: engine.hasContainerd,
       onOutput: (text) => {
-        show(text);
+        output.append(text);
         if (UNPACKING.test(text)) onUnpacking?.();
       },
     };
@@ -111,7 +108,16 @@ async function runBuild(shipment: ImageShipment, order: BuildOrder): Promise<str
       await provideBases(shipment, engine, plan, node.externalImages);
       plan = { ...plan, build: { ...plan.build, pull: false } };
     }
-    return usesBuildx ? buildWithBuildx(shipment, plan) : buildWithEngine(shipment, engine, plan);
+    if (!onManager && builders.allowsBuildx) {
+      try {
+        return await buildWithBuildx(shipment, plan);
+      } catch (error) {
+        // Asking beforehand would delay each build by one more start of docker and its plugin.
+        if (signal.aborted || (await builders.hasBuildx())) throw error;
+        output.clear();
+      }
+    }
+    return buildWithEngine(shipment, engine, plan);
   });
 }
 
@@ -143,11 +149,16 @@ async function platformFor(
   return chosen;
 }
 
+interface BuildOutput {
+  append(text: string): void;
+  clear(): void;
+}
+
 /** Reports the latest line of a long build now and then, and the end of the output if it fails. Repeats it once after a lost snapshot. */
 async function withOutput(
   { emit, signal }: ImageShipment,
   source: string,
-  build: (onOutput: (text: string) => void) => Promise<string>,
+  build: (output: BuildOutput) => Promise<string>,
 ): Promise<string> {
   let output = "";
   let shown = "";
@@ -160,7 +171,11 @@ async function withOutput(
     if (line !== shown) emit({ type: "build-progress", source, line });
     shown = line;
   }, BUILD_PROGRESS_INTERVAL_MS);
-  const attempt = () => build((text) => (output = (output + text).slice(-BUILD_OUTPUT_CHARS_MAX)));
+  const attempt = () =>
+    build({
+      append: (text) => (output = (output + text).slice(-BUILD_OUTPUT_CHARS_MAX)),
+      clear: () => (output = ""),
+    });
   try {
     return await attempt().catch((error: unknown) => {
       if (LOST_SNAPSHOT.test(output + messageOf(error))) return attempt();

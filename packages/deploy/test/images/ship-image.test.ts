@@ -47,6 +47,8 @@ async function startEngine(layout: Layout, Architecture = "amd64") {
     env: { DOCKER_HOST: `unix://${path}` },
     layers: [Buffer.alloc(300_000, "base"), Buffer.from("code")],
     saves: 0,
+    builds: 0,
+    Components: [] as { Name: string }[],
     isPulled: true,
     /** What lacks a layer, until a build has downloaded it. */
     incomplete: undefined as "description" | "export" | undefined,
@@ -68,9 +70,20 @@ async function startEngine(layout: Layout, Architecture = "amd64") {
     const Id = digestOf(Buffer.concat(engine.layers));
     engine.isPulled ||= url.includes("/images/create");
     const [, pushedName] = /images\/(.*)\/push/.exec(url) ?? [];
-    if (url.startsWith("/build")) engine.incomplete = undefined;
-    const { incomplete, RepoDigests } = engine;
-    const image = { Id, Architecture, RootFS, RepoTags: ["web"], RepoDigests, Size: 0 };
+    if (url.startsWith("/build")) {
+      engine.builds++;
+      engine.incomplete = undefined;
+    }
+    const { incomplete, RepoDigests, Components } = engine;
+    const image = {
+      Id,
+      aux: { ID: Id },
+      Architecture,
+      RootFS,
+      RepoTags: ["web"],
+      RepoDigests,
+      Size: 0,
+    };
     const empty = incomplete === "description" &&
       url.includes("/images/") && { Os: "", RootFS: {} };
     if (pushedName !== undefined)
@@ -85,7 +98,8 @@ async function startEngine(layout: Layout, Architecture = "amd64") {
       void save(layout, engine.layers.slice(incomplete ? 1 : 0)).then((archive) =>
         response.end(archive),
       );
-    } else response.end(JSON.stringify({ ...image, Os: "linux", Arch: "amd64", ...empty }));
+    } else
+      response.end(JSON.stringify({ ...image, Os: "linux", Arch: "amd64", Components, ...empty }));
   });
   await once(server.listen(path), "listening");
   onTestFinished(() => void server.close());
@@ -191,6 +205,44 @@ test.each([
     "the build failed",
   );
   expect(await readFile(join(context, "docker.ran"), "utf8")).toBe(attempts);
+});
+
+test.each([
+  { DOCKER_BUILDKIT: "", exitCode: 0, calls: "build ", isBuiltByEngine: false },
+  { DOCKER_BUILDKIT: "", exitCode: 125, calls: "build version ", isBuiltByEngine: true },
+  { DOCKER_BUILDKIT: "0", exitCode: 0, calls: "", isBuiltByEngine: true },
+])("the Engine builds only if buildx is missing or turned off: %j", async (row) => {
+  const docker = `#!/bin/sh
+    printf "$2 " >>"$0.calls"; exit ${row.exitCode}`;
+  const context = await folderWith({ docker, "docker.calls": "", Dockerfile: "FROM scratch" });
+  const engine = await startEngine("plain");
+  const env = { ...engine.env, PATH: context, DOCKER_BUILDKIT: row.DOCKER_BUILDKIT };
+  const { ship } = await createLaptop(createManager().client, env);
+  await ship({ kind: "build", name: "web", build: { context } });
+  expect(await readFile(join(context, "docker.calls"), "utf8")).toBe(row.calls);
+  expect(engine.builds > 0).toBe(row.isBuiltByEngine);
+});
+
+test.each([
+  ["containerd", "--output=type=docker,compression-level=1"],
+  ["Podman Engine", "--load=true"],
+])("an Engine with the component %s gets its image with %s", async (Name, option) => {
+  const context = await folderWith({ docker: `#!/bin/sh\nprintf %s "$3" >"$0.option"` });
+  const engine = await startEngine("plain");
+  engine.Components.push({ Name });
+  const { ship } = await createLaptop(createManager().client, { ...engine.env, PATH: context });
+  await ship({ kind: "build", name: "web", build: { context } });
+  expect(await readFile(join(context, "docker.option"), "utf8")).toBe(option);
+});
+
+test("a build that fails without buildx does not show the usage of docker", async () => {
+  const context = await folderWith({ docker: "#!/bin/sh\necho unknown flag; exit 125" });
+  const { env } = await startEngine("plain");
+  const { ship, events } = await createLaptop(createManager().client, { ...env, PATH: context });
+  await expect(ship({ kind: "build", name: "web", build: { context } })).rejects.toThrow(
+    "Dockerfile",
+  );
+  expect(events.map(({ type }) => type)).toEqual(["building"]);
 });
 
 test.each(["description", "export"] as const)(
