@@ -139,7 +139,9 @@ describe("doctor network", { tags }, () => {
     await block("-p udp --dport 4788 -j DROP");
     await applyFixes(await untilProblems(["h1", "h2"], ["fault h1 -> h2 node-port"]));
     const problems = await untilProblems(["h1", "h2"], ["fault h1 -> h2 wireguard-port"]);
-    expect(problems[0]?.fix).toBe("on h2: iptables -I INPUT -p udp --dport 4788 -j ACCEPT");
+    expect(problems[0]?.fix).toBe(
+      `on h2: iptables -I INPUT -s ${hosts.get("h1").address} -p udp --dport 4788 -j ACCEPT`,
+    );
     await hosts.get("h2").run(["iptables", "-F", "INPUT"]);
   });
 
@@ -191,7 +193,9 @@ describe("doctor network", { tags }, () => {
       ["warning n3 overlay", "fault h1 -> n3 relay-port"],
     );
     expect(overlay?.message).toContain("requires root");
-    expect(relay?.fix).toContain("on n3: iptables -I INPUT -p tcp --dport 4789 -j ACCEPT");
+    expect(relay?.fix).toContain(
+      `on n3: iptables -I INPUT -s ${hosts.get("h1").address} -p tcp --dport 4789 -j ACCEPT`,
+    );
   });
 
   test("checks a node behind NAT, and warns until the swarm encrypts its networks", async () => {

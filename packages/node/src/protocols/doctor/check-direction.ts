@@ -5,7 +5,14 @@ import { WIREGUARD_PORT_DEFAULT } from "@waggle/host-network";
 import type { NetworkSpec } from "@waggle/swarm-state";
 import type { Finding } from "../../base/finding.ts";
 import type { CheckedNode } from "./checked-node.ts";
-import { onNode, openPath, openPort, openTunnels, RESTART } from "./fixes.ts";
+import {
+  onNode,
+  openPath,
+  openPort,
+  openTunnels,
+  openTunnelsWithIptables,
+  RESTART,
+} from "./fixes.ts";
 import type { Datagram } from "./messages.ts";
 
 /** One direction between two nodes. */
@@ -171,7 +178,10 @@ function judgePort(
 /** VXLAN inside of WireGuard passes the node's own firewall too. */
 function blockedInside({ to, vxlanPort }: Direction): Outcome {
   const message = `the firewall of ${to.name} blocks UDP port ${vxlanPort}. Encrypted networks need that port over IPv6 on its devices wgle-*`;
-  const problem = { message, fix: openTunnels(to, vxlanPort) ?? openPort(to, "udp", vxlanPort) };
+  const problem = {
+    message,
+    fix: openTunnels(to, vxlanPort) ?? openTunnelsWithIptables(to, vxlanPort),
+  };
   return { check: "vxlan-port", what: `UDP ${vxlanPort}`, problem };
 }
 

@@ -12,6 +12,8 @@ export interface FixedNode {
 /** Traffic that a firewall must accept, in the words of each program. */
 interface Opening {
   readonly hook: "input" | "forward";
+  /** Set if the traffic has only this version of IP. */
+  readonly family?: "ip" | "ip6" | undefined;
   readonly ufw: string;
   readonly firewalld: string;
   readonly iptables: readonly string[];
@@ -44,7 +46,7 @@ const DNS: Opening = {
   nft: ['iifname "wgl-*" ct status dnat'],
 };
 
-/** How to let packets reach a port of a node. With the IP address `source`, ufw and firewalld open it for no other. */
+/** How to let packets reach a port of a node. With the IP address `source`, it is opened for no other. */
 export function openPort(
   node: FixedNode,
   protocol: "tcp" | "udp",
@@ -52,8 +54,10 @@ export function openPort(
   source = "",
 ): string {
   const family = isIP(source);
+  const ip = family === 6 ? "ip6" : "ip";
   const opening: Opening = {
     hook: "input",
+    family: family === 0 ? undefined : ip,
     ufw:
       family === 0
         ? `ufw allow ${port}/${protocol}`
@@ -62,21 +66,35 @@ export function openPort(
       family === 0
         ? `--add-port=${port}/${protocol}`
         : `--add-rich-rule='rule family=ipv${family} source address=${source} port port=${port} protocol=${protocol} accept'`,
-    iptables: [`-p ${protocol} --dport ${port}`],
-    nft: [`${protocol} dport ${port}`],
+    iptables: [`${family === 0 ? "" : `-s ${source} `}-p ${protocol} --dport ${port}`],
+    nft: [`${family === 0 ? "" : `${ip} saddr ${source} `}${protocol} dport ${port}`],
   };
   const between = `allow ${protocol.toUpperCase()} port ${port} in the firewalls between the nodes, such as a security group`;
   if (node.firewall !== undefined) return open(node, opening) ?? between;
-  const plain = onNode(node, iptablesCommand("iptables", "filter", "INPUT", opening));
+  const plain = onNode(node, iptablesCommand(`${ip}tables`, "filter", "INPUT", opening));
   return `${between}. For ufw and firewalld, run \`${OPEN_FIREWALLS}\`. For plain iptables, ${plain}`;
 }
 
-/** How to let VXLAN pass inside of WireGuard. `undefined` unless the node has ufw or firewalld. */
+/** VXLAN inside of WireGuard. The port stays closed on all other devices. */
+function tunnelOpening(port: number): Opening {
+  return {
+    hook: "input",
+    family: "ip6",
+    ufw: `ufw allow in on wgle-+ to any port ${port} proto udp`,
+    firewalld: "--zone=trusted --add-interface=wgle-+",
+    iptables: [`-i wgle-+ -p udp --dport ${port}`],
+    nft: [`iifname "wgle-*" udp dport ${port}`],
+  };
+}
+
+/** How to let VXLAN pass inside of WireGuard. `undefined` if no known rules of this node can block it. */
 export function openTunnels(node: FixedNode, port: number): string | undefined {
-  if (node.firewall?.manager === undefined) return undefined;
-  const ufw = `ufw allow in on wgle-+ to any port ${port} proto udp`;
-  const firewalld = "--zone=trusted --add-interface=wgle-+";
-  return open(node, { hook: "input", ufw, firewalld, iptables: [], nft: [] });
+  return open(node, tunnelOpening(port));
+}
+
+/** The same for rules that the node cannot list, such as those of ip6tables-legacy. */
+export function openTunnelsWithIptables(node: FixedNode, port: number): string {
+  return onNode(node, iptablesCommand("ip6tables", "filter", "INPUT", tunnelOpening(port)));
 }
 
 /** How to let packets pass that get lost before they reach the node. */
@@ -113,7 +131,10 @@ function open(node: FixedNode, opening: Opening): string | undefined {
   if (manager === "ufw") return onNode(node, opening.ufw);
   if (manager === "firewalld")
     return onNode(node, `firewall-cmd --permanent ${opening.firewalld} && firewall-cmd --reload`);
-  const all = chains.filter(({ hook }) => hook === opening.hook);
+  const all = chains.filter(
+    ({ hook, family }) =>
+      hook === opening.hook && (family === "inet" || family === (opening.family ?? family)),
+  );
   // The node opens the FORWARD chain of iptables itself.
   const others = all.filter(({ table, name }) => table !== "filter" || name !== "FORWARD");
   const commands = (others.length > 0 ? others : all).map(({ family, table, name, hook }) => {

@@ -1,5 +1,10 @@
 import { expect, it } from "vitest";
-import { openForwarding, openPort } from "../../../src/protocols/doctor/fixes.ts";
+import {
+  openForwarding,
+  openPort,
+  openTunnels,
+  openTunnelsWithIptables,
+} from "../../../src/protocols/doctor/fixes.ts";
 import { chainSchema, type Firewall } from "../../../src/protocols/doctor/messages.ts";
 
 it.each<[Firewall, string]>([
@@ -35,6 +40,31 @@ it("opens a port of ufw only for the node that needs it", () => {
   const node = { name: "a", firewall: { manager: "ufw" as const, chains: [] } };
   expect(openPort(node, "tcp", 2377, "10.0.0.2")).toBe(
     "on a: ufw allow from 10.0.0.2 to any port 2377 proto tcp",
+  );
+});
+
+const INPUT_CHAINS: Firewall["chains"] = [
+  { family: "ip", table: "filter", name: "INPUT", hook: "input" },
+  { family: "ip6", table: "filter", name: "INPUT", hook: "input" },
+  { family: "inet", table: "wall", name: "in", hook: "input" },
+];
+
+it.each([
+  ["ip", "10.0.0.2"],
+  ["ip6", "fd00::2"],
+])("opens a port of %stables and nftables only for the node that needs it", (ip, source) => {
+  expect(openPort({ name: "a", firewall: { chains: INPUT_CHAINS } }, "udp", 4789, source)).toBe(
+    `on a: ${ip}tables -I INPUT -s ${source} -p udp --dport 4789 -j ACCEPT` +
+      ` && nft 'insert rule inet wall in ${ip} saddr ${source} udp dport 4789 accept'`,
+  );
+});
+
+it("opens the port of encrypted networks only on their devices", () => {
+  const plain = "on a: ip6tables -I INPUT -i wgle-+ -p udp --dport 4789 -j ACCEPT";
+  expect(openTunnels({ name: "a", firewall: { chains: [] } }, 4789)).toBeUndefined();
+  expect(openTunnelsWithIptables({ name: "a", firewall: undefined }, 4789)).toBe(plain);
+  expect(openTunnels({ name: "a", firewall: { chains: INPUT_CHAINS } }, 4789)).toBe(
+    `${plain} && nft 'insert rule inet wall in iifname "wgle-*" udp dport 4789 accept'`,
   );
 });
 
