@@ -32,7 +32,9 @@ test("a network is opened for published ports when its Engine changes to nftable
   await executor.open!({ onChange: () => undefined });
   await expect.poll(conditions).toMatchObject([{ subject: "firewall" }]);
 
+  // After a drain, no task of this network may ever return.
   networks.set(name, closed);
+  await expect.poll(conditions).toEqual([]);
   await executor.close!();
   await prepare("third");
   expect(networks.get(name)).toMatchObject(open);

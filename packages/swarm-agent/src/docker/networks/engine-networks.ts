@@ -160,8 +160,14 @@ export async function findClosedNetworks(
 ): Promise<NodeCondition | undefined> {
   const filters = { label: [`${NODE_LABEL}=${nodeId}`] };
   const answer = await engine.call("GET", "/networks", { query: { filters } });
-  if (!listAt(answer).some(isClosed)) return undefined;
-  const message =
-    "the Docker Engine uses nftables now, and drops connections to published ports in the networks that it had before. Drain this node once";
-  return { kind: "host", subject: "firewall", message };
+  for (const network of listAt(answer).filter(isClosed)) {
+    // The list omits containers. Stopped ones keep a network, but the next task replaces it.
+    const found = await engine.call("GET", `/networks/${textAt(network, "Name")}`);
+    if (entriesAt(found, "Containers").length === 0) continue;
+    const message =
+      "the Docker Engine uses nftables now, and drops connections to published ports in the networks that it had before." +
+      ` Run \`swarm-node node update --availability drain ${nodeId}\`, and make the node active again when its tasks have stopped`;
+    return { kind: "host", subject: "firewall", message };
+  }
+  return undefined;
 }
