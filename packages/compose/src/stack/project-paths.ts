@@ -28,7 +28,7 @@ export async function projectMount(
   if (stats === undefined && isNeeded) {
     report.refuse(
       place.kind === "files" && place.reason === "earlier"
-        ? `${shown} does not exist, but the stack has its files. Create it, or write ${choiceText(shown, "volume")}`
+        ? `${shown} does not exist, but the stack has its files. Create it, or write ${choiceText(project, shown, "volume")}`
         : `${shown} does not exist. Create it, or correct the path`,
     );
     return undefined;

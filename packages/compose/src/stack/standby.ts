@@ -146,7 +146,7 @@ function mountUser({ project, folders }: Scope, key: string, mount: Mount, repor
     report.notice(`${source} is a path of the host, and is not copied. Put its data into a volume`);
   else if (folders.placeOf(source).kind === "files") {
     const shown = shownPath(project, source);
-    const advice = `If it holds data, write ${choiceText(shown, "volume")}`;
+    const advice = `If it holds data, write ${choiceText(project, shown, "volume")}`;
     return { key, obstacle: `${shown} is sent as read-only files. ${advice}` };
   }
   return serviceUser(project.model, key);

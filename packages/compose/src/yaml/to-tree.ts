@@ -15,7 +15,7 @@ import { readPlain } from "./scalars.ts";
 
 const REPEATED_KEY_ADVICE = new Map([
   ["<<", " To merge several, write `<<: [*a, *b]`."],
-  // Each notice about a path shows this key with one entry.
+  // A message about a path may show this key with one entry.
   ["x-folders", " List all paths there, such as `x-folders: { ./data: volume, ./site: files }`."],
 ]);
 

@@ -35,6 +35,14 @@ test.each(["./file", "./site", "./data", "./app.db", "./.erlang.cookie"])(
   },
 );
 
+test("the choices for several paths go under one key", async () => {
+  const text = web('volumes: ["./file:/a", "./site:/b", "./data:/c"]');
+  const hints = (await messagesOf(text)).matchAll(/`([^`]+)` under the top-level key `x-folders`/g);
+  const entries = [...hints].map(([, entry]) => `\n  ${entry}`);
+  expect(entries).toHaveLength(3);
+  expect(await messagesOf(`${text}x-folders:${entries.join("")}`)).toBe("");
+});
+
 const COOKIE = 'image: a, volumes: ["./.erlang.cookie:/a", "./site:/b"]';
 
 test.each([

@@ -28,7 +28,7 @@ test("a file becomes a config with its mode, and a private one a secret", async 
     ],
   });
   expect(notices).toEqual([
-    "2: services.web.volumes: ./empty becomes a config, which is read-only. If the service writes to it, write `x-folders: { ./empty: volume }`.",
+    "2: services.web.volumes: ./empty becomes a config, which is read-only. If the service writes to it, write `./empty: volume` under the top-level key `x-folders`.",
     "2: services.web.volumes: ./key becomes a secret, which is read-only and belongs to user 5.",
   ]);
 });

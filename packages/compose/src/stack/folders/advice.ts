@@ -12,7 +12,7 @@ export function howToWrite({ project, folders }: Context, path: string): string 
   // Processes have no volumes, and those of global services cannot be filled.
   if (users.some(({ image, deploy }) => image === "process" || deploy?.mode?.startsWith("global")))
     return "If the service writes to it, mount an absolute path of the nodes";
-  const choice = choiceText(shownPath(project, path), "volume");
+  const choice = choiceText(project, shownPath(project, path), "volume");
   const tasks = users.reduce((sum, { deploy, scale }) => sum + (deploy?.replicas ?? scale ?? 1), 0);
   if (tasks <= 1) return `If the service writes to it, write ${choice}`;
   // The managers warn of a cluster whose members share a volume.
@@ -32,8 +32,8 @@ export function howToWrite({ project, folders }: Context, path: string): string 
 }
 
 /** A further sentence on how a path that is a volume becomes files. Empty for a file that may be too large for that. */
-export function howToSend(shown: string, stats: Stats | undefined): string {
+export function howToSend({ project }: Context, shown: string, stats: Stats | undefined): string {
   if (stats?.isFile() === true && stats.size >= FILE_BYTES_END.secret) return "";
   const create = stats === undefined ? "create it, and " : "";
-  return `. To send its files with each deployment instead, ${create}write ${choiceText(shown, "files")}`;
+  return `. To send its files with each deployment instead, ${create}write ${choiceText(project, shown, "files")}`;
 }

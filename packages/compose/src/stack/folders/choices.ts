@@ -46,7 +46,12 @@ function typeOf(entry: unknown, report: Report): unknown {
   return "type" in entry ? entry.type : "volume";
 }
 
-/** The text that makes this choice for a path such as `./data`. */
-export function choiceText(shown: string, choice: FolderChoice): string {
-  return `\`x-folders: { ${/^[\w./-]+$/.test(shown) ? shown : JSON.stringify(shown)}: ${choice} }\``;
+/** The text that makes this choice for a path such as `./data`. It has the key only if pasting it cannot repeat that key. */
+export function choiceText({ model }: Project, shown: string, choice: FolderChoice): string {
+  const entry = `${/^[\w./-]+$/.test(shown) ? shown : JSON.stringify(shown)}: ${choice}`;
+  const mounts = Object.values(model.services).flatMap(({ volumes = [] }) => volumes);
+  const paths = new Set(mounts.filter(({ type }) => type === "bind").map(({ source }) => source));
+  return paths.size > 1 || "x-folders" in model
+    ? `\`${entry}\` under the top-level key \`x-folders\``
+    : `\`x-folders: { ${entry} }\``;
 }

@@ -25,7 +25,7 @@ export async function folderVolumeMount(
   const { source = "", target = "", read_only: ReadOnly } = mount;
   const shown = shownPath(project, source);
   const stats = await statOf(source);
-  const instead = howToSend(shown, stats);
+  const instead = howToSend(context, shown, stats);
   if (isProcess)
     report.refuse(
       `${shown} holds data, and a process cannot have a volume. Mount an absolute path of the node, or use a container image${instead}`,
