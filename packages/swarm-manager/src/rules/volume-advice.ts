@@ -1,4 +1,4 @@
-import type { StandbyCopy, View, Volume } from "@waggle/swarm-state";
+import { clusterOf, type StandbyCopy, type View, type Volume } from "@waggle/swarm-state";
 import { awaitedBackupOf, pathOfPin, unconfirmedSince } from "@waggle/swarm-state/internal";
 import { NAMED_VOLUMES_MAX } from "./limits.ts";
 import { newerCopiesOf, surveyChoices } from "./newer-copies.ts";
@@ -43,8 +43,18 @@ export function waysOut(view: View, volume: Volume, nowMs?: number): string[] {
   return [
     ...failoverAdvice(view, volume, nowMs),
     first,
+    ...backupAdvice(view, volume),
     `Restore an export on another node: \`swarm-node volume import ${name} FILE --node NODE\`.`,
     ...release,
+  ];
+}
+
+/** The restore, if the volume's node is lost and a backup with volumes was made. */
+function backupAdvice(view: View, { name, nodeId }: Volume): string[] {
+  const hasBackup = clusterOf(view)?.lastBackup?.withVolumesAtMs !== undefined;
+  if (!hasBackup || !isNodeLost(view, nodeId)) return [];
+  return [
+    `Restore it from a backup, and lose later writes: \`swarm-node volume restore ${name} --backup FILE --key-file KEY_FILE --node NODE\`.`,
   ];
 }
 

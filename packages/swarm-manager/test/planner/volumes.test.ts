@@ -227,6 +227,20 @@ test("a node with a volume is removed only by force, and a release lets the task
   expect(swarm.tasks("db").at(-1)?.requiredVolumes).toBeUndefined();
 });
 
+test("the volume of a removed node can come from a backup, if one has volumes", async () => {
+  const swarm = await start();
+  await swarm.deploy(service("db", ["data"], { on: "!=a" }));
+  await crash(swarm, "b");
+  await swarm.api.removeNode({ id: idOf("b"), force: true });
+  await swarm.pass();
+  await swarm.api.recordBackup!({ hasVolumes: false });
+  expect(await swarm.explain("service", "db")).not.toContain("backup");
+  await swarm.api.recordBackup!({ hasVolumes: true });
+  expect(await swarm.explain("service", "db")).toContain(
+    "`swarm-node volume restore data --backup FILE --key-file KEY_FILE --node NODE`",
+  );
+});
+
 test("on a node that returns, a new task waits until the old one has stopped", async () => {
   const swarm = await start();
   const labels = { ...PINNED, "waggle.keep-returned-tasks": "false" };

@@ -138,3 +138,11 @@ test("an own certificate must fit its key and name", { tags: ["openssl"] }, asyn
     "need an own certificate, or none",
   );
 });
+
+test("labels that an earlier release stored need a forced update, because the same spec replaces no task", async () => {
+  const swarm = await startServing();
+  const spec = routed("web", {});
+  await swarm.deploy({ ...spec, labels: {} });
+  await swarm.store.update((tx) => tx.update({ ...tx.byName("service", "web")!, spec }));
+  expect(await swarm.explain("service")).toContain("`swarm-node service update --force web`");
+});
