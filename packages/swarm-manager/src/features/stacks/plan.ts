@@ -212,7 +212,7 @@ async function warningsOf(
     ...(await wouldLeaveData(context, started)),
   ];
   return [
-    ...findings.map(({ text, details }) => [text, ...details].join(" ")),
+    ...findings.map(({ text, details }) => `${text} ${details.join("; ")}`.trimEnd()),
     ...serviceWarnings(view, service.spec),
   ];
 }

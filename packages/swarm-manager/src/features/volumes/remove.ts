@@ -111,6 +111,8 @@ function forget(tx: Transaction, name: string, nodeId: string | undefined): void
   const stored = volumeNamed(tx, name);
   if (stored === undefined) return;
   if (nodeId !== undefined) {
+    // The node reports the deleted copy for a moment. Unless it stays a former node, that copy would get the next pin.
+    if (stored.nodeId === "") return;
     tx.update({ ...stored, formerNodeIds: stored.formerNodeIds?.filter((id) => id !== nodeId) });
     return;
   }

@@ -1,6 +1,6 @@
 import type { Volume } from "@waggle/swarm-state";
 import { volumeId } from "@waggle/swarm-state/internal";
-import { beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test, vi } from "vitest";
 import type { StackSpec } from "../../../src/index.ts";
 import { advance } from "../../../src/features/stacks/advance.ts";
 import { setNode } from "../../../src/features/volumes/writes.ts";
@@ -228,6 +228,12 @@ test("a task that has waited long for a move gets time for the scheduler when th
   });
 });
 
+test("a plan separates the reasons why nodes cannot run a task", async () => {
+  await data.kill("c");
+  const { warnings } = await data.plan(stack([service("web", "1", on("c"))]));
+  expect(warnings.join()).toMatch(/would stay pending\. \d node.*; \d node/);
+});
+
 describe("removal", () => {
   const remove = (node?: string) =>
     staged.swarm.api.removeVolume!({ name: "rows", nodeId: node && idOf(node) });
@@ -248,6 +254,26 @@ describe("removal", () => {
     await expect(remove("b")).rejects.toThrow("has the present data");
     await remove("c");
     expect(holders()).toEqual(["b"]);
+  });
+
+  test("of an older copy lets a task start empty there, also if the node reports it late", async () => {
+    const { swarm } = staged;
+    await swarm.api.removeStack({ name: "shop" });
+    await staged.pass(10_000);
+    await swarm.api.releaseVolume({ name: "rows" });
+    await swarm.store.update((tx) =>
+      tx.update({ ...tx.get("volume", volumeId("rows"))!, formerNodeIds: ["c", "b"].map(idOf) }),
+    );
+    await staged.submit(shop(on("c")));
+    await staged.pass(1_000);
+    expect(await swarm.explain("service", "db")).toContain("volume rm rows --node NODE");
+    vi.spyOn(data, "report").mockResolvedValueOnce();
+    await remove("c");
+    await staged.pass(1_000);
+    await data.report("c");
+    await staged.pass(1_000);
+    expect(data.nodesOf("db")).toEqual(["c"]);
+    expect(swarm.tasks("db").at(-1)?.requiredVolumes).toBeUndefined();
   });
 
   test("spares the present data on a node that shares their Engine", async () => {
