@@ -78,7 +78,9 @@ test("a service can name an image only when a majority of the managers has it", 
   await serve(run, image);
   await expect(send(run, image.layer, 3)).rejects.toThrow("no room for images and bundles");
   await run.advance(1_000);
-  expect(await explain(run, "/nodes/host-3")).toContain("no room for images and bundles");
+  expect(await explain(run, "/nodes/host-3")).toMatch(
+    /no room for images and bundles.*`swarm-node df`/,
+  );
 
   run.host(3).disk.isFull = false;
   await run.advance(15_000);
@@ -282,11 +284,26 @@ test("a demoted manager stays until its successor has the blobs", async () => {
   await run.advance(15_000);
   await run.call(1, ({ nodes }) => nodes.update("host-1", (spec) => ({ ...spec, Role: "worker" })));
   await run.advance(5_000);
-  expect(await explain(run, "/nodes/host-1")).toContain("It stays a manager until");
+  const explained = await explain(run, "/nodes/host-1");
+  expect(explained).toContain("It stays a manager until");
+  expect(explained).toContain("Keep it running");
+  expect(explained).not.toContain("stop it");
   next.disk.isFull = false;
   await run.timeUntil(async () => !(await holds(run.host(1), image.layer)));
   expect(run.host(1).manager).toBeUndefined();
   expect(await has(run, image, 2)).toBe(true);
+});
+
+test("a demoted manager that the quorum does not need may be stopped to end its wait", async () => {
+  const run = await startScenario(3, 0);
+  run.host(3).disk.isFull = true;
+  await upload(run, imageOf("a"));
+  await run.call(1, ({ nodes }) => nodes.update("host-2", (spec) => ({ ...spec, Role: "worker" })));
+  await run.advance(5_000);
+  expect(await explain(run, "/nodes/host-2")).toContain("without these copies, stop it");
+  await run.settle(run.host(2).stop());
+  await run.advance(90_000);
+  expect((await run.call(1, ({ nodes }) => nodes.inspect("host-2"))).ManagerStatus).toBeUndefined();
 });
 
 test("what no spec or revision names is deleted after a day, and so is an abandoned upload", async () => {

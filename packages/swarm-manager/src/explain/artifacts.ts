@@ -5,7 +5,7 @@ import {
   imageCopyOf,
   storedImageDigest,
 } from "@waggle/swarm-state/internal";
-import { missingCopies } from "../rules/artifact-copies.ts";
+import { isMajority, missingCopies } from "../rules/artifact-copies.ts";
 import { DEMOTION_WAIT_MS } from "../rules/limits.ts";
 import { counted, durationText } from "../rules/words.ts";
 import { info, problem } from "./context.ts";
@@ -43,9 +43,14 @@ export function waitingDemotion(view: View, node: Node): readonly Finding[] {
       ? `It has the last copy of ${last} of them, so this wait has no deadline.`
       : `Others have a copy of each, so it waits for at most ${durationText(DEMOTION_WAIT_MS)}.`,
   ];
+  const others = [...view.listBy("node", "role", "member")]
+    .filter(({ id, status }) => id !== node.id && status.state === "ready")
+    .map(({ id }) => id);
   const advice = [
     "If this lasts, run `swarm-node explain node NODE` for the other managers: a disk may be full.",
-    "To demote it without these copies, stop it.",
+    isMajority(view, others)
+      ? "To demote it without these copies, stop it, and wait until it is marked as down."
+      : "Keep it running: without it, the swarm loses its quorum.",
   ];
   return [problem("demotion-waits", text, { details, advice })];
 }

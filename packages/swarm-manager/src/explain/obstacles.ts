@@ -54,8 +54,11 @@ export function obstaclesOf(filter: NodeFilter, attempt: Attempt): readonly Obst
     }
     case "resources":
       return shortages(attempt);
-    case "capability":
-      return [{ text: filter.details ?? "", remedy: "add what it lacks" }];
+    case "capability": {
+      // The details of a finding name only the first obstacle of each node.
+      const text = filter.details ?? "";
+      return [{ text, remedy: `add what it lacks (it has ${text})` }];
+    }
     case "constraints":
       return task.spec.placement.constraints
         .filter(

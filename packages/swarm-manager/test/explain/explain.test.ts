@@ -117,6 +117,7 @@ describe("a pending task", () => {
     const swarm = await StagedSwarm.start(["a"]);
     await swarm.deploy(spec(1, { container: { ...container, image: "nginx" } }));
     expect(await swarm.explain("service")).toContain("- 1 node (a): no container engine");
+    expect(await swarm.explain("service")).toContain("what it lacks (it has no container engine");
   });
 
   it("has an image for another platform", async () => {

@@ -38,6 +38,10 @@ const ADVICE: readonly (readonly [kind: string, text: string])[] = [
   ["state", "the manager needs it, and compacts it by itself"],
 ];
 
+/** The swarm may be the smallest user of a full disk. */
+const OTHER_FILES =
+  "  other files: on the node, `sudo du -xah DISK | sort -h | tail -n 30` lists the largest";
+
 /** `df` */
 export function addDfCommand(program: CliCommand, io: CliIo): void {
   program
@@ -70,6 +74,7 @@ export function renderDisks(nodes: readonly NodeDisksJson[], options?: TableOpti
   const advice = ADVICE.filter(([kind]) => kinds.has(kind)).map(
     ([kind, text]) => `  ${kind}: ${text}`,
   );
+  if (disks.length > 0) advice.push(OTHER_FILES);
   const notes = nodes.flatMap(({ Hostname, Error: error, Warnings }) =>
     error === undefined
       ? Warnings.map((text) => `Node ${Hostname}: ${text}.`)

@@ -50,5 +50,6 @@ test(
     ])
       expect(shown).toMatch(new RegExp(`^h1 +${row}`, "m"));
     expect(shown).toContain("swarm-node volume rm NAME");
+    expect(shown).toMatch(/other files: .*du -xah DISK/);
   },
 );

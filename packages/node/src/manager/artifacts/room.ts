@@ -52,7 +52,7 @@ export class StoreRoom {
   get problem(): string {
     return (
       `The manager's disk has no room for images and bundles: ${STORE_RESERVE_BYTES / 1e9} GB of ${this.#directory} must stay` +
-      " free for the swarm's state. Free some space, for example with `docker system prune`."
+      " free for the swarm's state. `swarm-node df` shows what uses the space, and how to free it."
     );
   }
 }

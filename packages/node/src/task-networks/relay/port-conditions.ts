@@ -5,7 +5,7 @@ export const RELAY_IS_FULL: NodeCondition = {
   kind: "host",
   subject: "relay",
   message:
-    "the relay is near its limit of memory or open files, so it closes idle connections and may refuse new ones. Add memory, or spread the clients over more nodes",
+    "the relay is near its limit of memory or open files, so it closes idle connections and may refuse new ones. Spread the clients over more nodes. Or give the node more memory or a higher limit of open files, and reboot its machine",
 };
 
 /** Finds the ports that the relay should have opened, but has not. */
