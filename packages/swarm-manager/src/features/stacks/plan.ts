@@ -212,7 +212,12 @@ async function warningsOf(
     ...(await wouldLeaveData(context, started)),
   ];
   return [
-    ...findings.map(({ text, details }) => `${text} ${details.join("; ")}`.trimEnd()),
+    ...findings.map(({ text, details }) => details.reduce(appendDetail, text)),
     ...serviceWarnings(view, service.spec),
   ];
+}
+
+/** A detail may be a sentence or a phrase. */
+function appendDetail(text: string, detail: string): string {
+  return /[.:]$/.test(text) ? `${text} ${detail}` : `${text}; ${detail}`;
 }
