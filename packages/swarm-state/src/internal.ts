@@ -93,7 +93,7 @@ export { isScaledToZero, openRunOf } from "./objects/service.ts";
 export { targetPortsOf } from "./objects/target-ports.ts";
 export { annotationsOf, shownDesiredState } from "./objects/task.ts";
 export { BACKUP_RECORDS_SINCE } from "./objects/cluster.ts";
-export { POINTS_SINCE, STANDBYS_SINCE } from "./objects/standby.ts";
+export { MOMENTS_SINCE, POINTS_SINCE, STANDBYS_SINCE } from "./objects/standby.ts";
 export {
   awaitedBackupOf,
   awaitingBackup,

@@ -11,6 +11,9 @@ export const STANDBYS_SINCE = 13;
 /** The first state version with points in time, restores of volumes, and copies that outlast their standby. */
 export const POINTS_SINCE = 14;
 
+/** The first state version that records the revision and the moment of data. */
+export const MOMENTS_SINCE = 17;
+
 /** On a service, a duration such as `5m`: another node keeps a copy of its volumes that is at most this old. */
 export const STANDBY_EVERY_LABEL = "waggle.standby.every";
 

@@ -6,7 +6,7 @@ import { KINDS, type SwarmObject } from "./object.ts";
  * or a value that earlier managers would reject or lose. Such content is refused until all managers of the swarm
  * understand it; see `Cluster.stateVersion`.
  */
-export const STATE_VERSION = 16;
+export const STATE_VERSION = 17;
 
 /** The part of the object that managers of earlier releases do not understand. Its path is empty if the kind is new. */
 export function newContentOf(object: SwarmObject): NewContent | undefined {
