@@ -32,9 +32,11 @@ export function rollBackStack(
   stack: string,
   options: RollbackOptions = {},
 ): Promise<DeployResult> {
+  const { points = [] } = options;
   const request = {
     Revision: options.revision,
     ...(options.withData === true && { WithData: true }),
+    ...(points.length > 0 && { Points: points }),
   };
   return applyToStack(deploymentOf(client, stack, options), request, options);
 }
@@ -90,7 +92,7 @@ export async function applyToStack(
     emit({ type: "notice", subject: stack, message });
   }
   emit({ type: "submitted", revision });
-  if (!detach) await followRevision(deployment, revision);
+  if (!detach) await followRevision(deployment, revision, plan.Point);
   return { stack, plan, revision };
 }
 

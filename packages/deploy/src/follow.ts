@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type {
   RevisionFailureJson,
   RevisionJson,
+  StackPlanJson,
   StackJson,
   StackServiceStatusJson,
 } from "@waggle/client";
@@ -17,7 +18,11 @@ const READ = { timeoutMs: limits.DEPLOY_READ_TIMEOUT_MS };
  * Reports the progress of a revision until it is deployed and all services are ready.
  * @throws DeployError if it fails or is replaced, after its rollback has ended.
  */
-export async function followRevision(deployment: Deployment, number: number): Promise<void> {
+export async function followRevision(
+  deployment: Deployment,
+  number: number,
+  point?: StackPlanJson["Point"],
+): Promise<void> {
   const { client, stack: name, emit } = deployment;
   const reportOutput = createOutputReporter(deployment);
   const watch = createWatch(deployment, {
@@ -36,6 +41,10 @@ export async function followRevision(deployment: Deployment, number: number): Pr
   };
   const latest = await watch.untilEnded(number);
   const own = await find(number, latest);
+  if (point !== undefined && own?.State === "deployed" && own.PointVolumes === undefined) {
+    const message = `Warning: the point ${point.Name} could not be taken in time, so the deployment went on without it. See \`swarm-node explain stack ${name}\`.`;
+    emit({ type: "warning", message });
+  }
   if (own?.State === "deployed") return watch.untilReady(number);
   if (own?.Failure === undefined)
     throw new DeployError(

@@ -27,7 +27,7 @@ export interface DeployOptions extends ApplyOptions {
   readonly onFailure?: "rollback" | "stop" | undefined;
   /** How long each service may take to become ready. Default: that of the managers. */
   readonly timeoutMs?: number | undefined;
-  /** Takes no point in time of the volumes first. Default: a deployment that may change their data takes one. */
+  /** Takes no point in time of the volumes first. Default: it takes one of the volumes that keep points. */
   readonly withoutPoint?: boolean | undefined;
 }
 
@@ -35,6 +35,8 @@ export interface DeployOptions extends ApplyOptions {
 export interface RollbackOptions extends ApplyOptions {
   /** The revision to return to. Default: the last good one before the present one. */
   readonly revision?: number | undefined;
-  /** The volumes go back too, to their last point in time of that revision. `confirm` is always asked then. Default: false. */
+  /** The volumes go back too, to the latest moment of that revision. `confirm` is always asked then. Default: false. */
   readonly withData?: boolean | undefined;
+  /** With `withData`: the ids or names of the entries of `volume history` to use in place of that moment. */
+  readonly points?: readonly string[] | undefined;
 }

@@ -250,6 +250,8 @@ export type { LastBackup } from "./objects/cluster.ts";
 export type { CopySurvey, SurveyedCopy } from "./objects/volume.ts";
 export type { DataAccess, DataFacts } from "./data-access.ts";
 export type { DiskReport, DiskRoom, DiskUse, NodeDisk } from "./disk-report.ts";
+export type { DataOrigin, SetAsideData } from "./objects/data-origin.ts";
+export { type AdvanceRequest, type CopyBarrier, VOLUME_MOMENTS_FEATURE } from "./copy-barriers.ts";
 export { ROLES } from "./objects/user.ts";
 export type { Caller, Role, User, UserInvitation, UserKey } from "./objects/user.ts";
 export type { Volume, VolumeMove, VolumeReplica, VolumeRestore } from "./objects/volume.ts";

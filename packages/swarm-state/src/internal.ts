@@ -112,6 +112,7 @@ export { wholeArchive } from "./tar/scanner.ts";
 export { isPaused, startsUnhealthy, taskReasonOf, wasInterrupted } from "./task-reason.ts";
 export { portRanges, portSpan } from "./objects/port-ranges.ts";
 export { USAGE_POINTS_MAX, USAGE_STEP_MS } from "./task-usage.ts";
+export { COPY_BARRIERS, CopyBarriers } from "./copy-barriers.ts";
 export { stageName } from "./volume-access.ts";
 export { IMAGE_COPY_SINCE } from "./objects/container-spec.ts";
 export {

@@ -1,5 +1,7 @@
+import type { AdvanceRequest } from "./copy-barriers.ts";
 import { followsCompose, IMAGE_LABEL, PULL_POLICY_LABEL } from "./objects/compose-rules.ts";
 import type { ContainerSpec } from "./objects/container-spec.ts";
+import type { DataOrigin } from "./objects/data-origin.ts";
 import type { Labels } from "./objects/fields.ts";
 import type { Task } from "./objects/task.ts";
 import type { MoveAttempt } from "./volume-files.ts";
@@ -35,6 +37,12 @@ export interface CopyRequest {
   readonly keepMs?: number | undefined;
   /** The name of this point. A point with a name is not thinned out. */
   readonly name?: string | undefined;
+  /** The revision that has last run on the volumes. The store records it with this point. */
+  readonly origin?: DataOrigin | undefined;
+  /** The same id for all copies that must show one instant. The sender then waits at each `CopyBarrier`. */
+  readonly moment?: string | undefined;
+  /** With `moment`: pauses the containers even if their files seem idle. */
+  readonly mustPause?: boolean | undefined;
 }
 
 /** A copy that has arrived, and is on disk. */
@@ -102,6 +110,8 @@ export interface VolumeCopies {
   inspect(storeId: string): Promise<StoredCopy | undefined>;
   /** What has changed in the volumes of this node since the copy `base`. Yields at least every few seconds. */
   changes(request: CopyRequest & { readonly base: string }): AsyncIterable<Uint8Array>;
+  /** Leads a copy of this node with a `moment` through its barriers. Needs `VOLUME_MOMENTS_FEATURE`. */
+  advance?(request: AdvanceRequest): Promise<void>;
   /** Applies all changes to the store, or none. Refuses a volume with another identity than in the store, or in `known`. */
   receive(
     request: CopyRequest,

@@ -1,3 +1,4 @@
+import type { DataOrigin } from "./objects/data-origin.ts";
 import type { Progress } from "./volume-copies.ts";
 
 /** In `engine.features` of a node that answers the calls of {@link VolumePoints}. */
@@ -10,6 +11,10 @@ export interface VolumePoint {
   readonly atMs: number;
   /** The `name` in the request of its copy. */
   readonly name?: string | undefined;
+  /** The revision that had last run on the volumes when the copy began. Earlier releases recorded none. */
+  readonly origin?: DataOrigin | undefined;
+  /** The points of other stores with this id show the same instant. */
+  readonly moment?: string | undefined;
   /** The size of all its files. */
   readonly bytes: number;
   /** The room that it takes in addition to the later points. */

@@ -128,14 +128,19 @@ export async function describeRestoredData(
   { stacks }: Client,
   { stack, revision }: Pick<DeployResult, "stack" | "revision">,
 ): Promise<string> {
-  const { RestoredData: restored = [] } =
+  const { RestoredData: restored = [], ReplacedRevision: replaced } =
     (await stacks.history(stack)).find(({ Number }) => Number === revision) ?? {};
-  return renderLines(
-    restored.map(
-      ({ Volume, Time, Replaced }) =>
-        `Volume ${Volume} has its data of ${Time.replace(/\.\d+/, "")}. The later ones are kept as ${Replaced} in \`swarm-node volume history ${Volume}\`.`,
-    ),
+  const lines = restored.map(
+    ({ Volume, Time, Replaced }) =>
+      `Volume ${Volume} has its data of ${Time.replace(/\.\d+/, "")}. The later ones are kept as ${Replaced} in \`swarm-node volume history ${Volume}\`.`,
   );
+  const [first] = restored;
+  if (first !== undefined && replaced !== undefined) {
+    lines.push(
+      `To undo this rollback, run \`swarm-node stack rollback ${stack} ${replaced} --with-data --point ${first.Replaced}\`.`,
+    );
+  }
+  return renderLines(lines);
 }
 
 /** Names the volumes that the plan could not know: only a node sees the `VOLUME`s of an image. */

@@ -44,6 +44,7 @@ export interface DeployFlags extends ApplyFlags {
 /** The options of `stack rollback`. */
 export interface RollbackFlags extends ApplyFlags {
   readonly withData: boolean;
+  readonly point?: readonly string[];
 }
 
 interface Reporting {
@@ -99,6 +100,7 @@ export async function runRollback(
     ...optionsOf(flags, io),
     revision: flags.revision,
     withData: flags.withData,
+    points: flags.point,
     onEvent: emit,
   };
   const result = await rollBackStack(client, stack, options);

@@ -58,8 +58,10 @@ export type DeployRequestJson = Optional<{
   NewPaths: readonly string[];
   /** Takes no point in time first. Managers of earlier releases refuse it: send it only if the plan has `KeepsPoints`. */
   WithoutPoint: boolean;
-  /** Only in a rollback: the volumes go back too, to the last point in time of that revision. */
+  /** Only in a rollback: the volumes go back too, to the latest moment of that revision. */
   WithData: boolean;
+  /** With `WithData`: the ids or names of other entries in the histories of the volumes. */
+  Points: readonly string[];
 }>;
 
 /** Where the content of a revision comes from. The managers store it without a check against any repository. */
@@ -202,6 +204,8 @@ export interface RevisionJson {
   readonly RestoredData?:
     | readonly { readonly Volume: string; readonly Time: string; readonly Replaced: string }[]
     | undefined;
+  /** The revision that ran on the data that this rollback replaces. A rollback with data to it undoes this one. */
+  readonly ReplacedRevision?: number | undefined;
   /** The services that a rollback does not restore. */
   readonly KeptImages?: readonly KeptImageJson[] | undefined;
   readonly Failure?: RevisionFailureJson | undefined;

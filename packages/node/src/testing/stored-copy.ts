@@ -17,7 +17,7 @@ export type Files = Readonly<
 >;
 
 /** The volumes of a store at one instant. */
-export interface StoredPoint {
+export interface StoredPoint extends Pick<VolumePoint, "origin" | "moment"> {
   files: Files;
   id?: string | undefined;
   atMs?: number | undefined;
@@ -44,10 +44,11 @@ export function pointsOf(copy: StoredFiles): StoredPoint[] {
 }
 
 export function historyOf(copy: StoredFiles): StoreHistory {
-  const points = pointsOf(copy).map(({ id = "", atMs = 0, name, files, damage }): VolumePoint => {
+  const points = pointsOf(copy).map((point): VolumePoint => {
+    const { id = "", atMs = 0, name, origin, moment, files, damage } = point;
     const bytes = bytesOf(files);
     const found = damage === "noticed" ? DAMAGE : undefined;
-    return { id, atMs, name, bytes, ownBytes: bytes, damage: found };
+    return { id, atMs, name, origin, moment, bytes, ownBytes: bytes, damage: found };
   });
   const { files, gaveUpAtMs } = copy;
   const changes = Object.entries(files).map(
@@ -64,8 +65,8 @@ export function historyOf(copy: StoredFiles): StoreHistory {
 /** The points that stay when a new copy replaces `last`. They reach back at least `keepMs` from `last`. */
 export function pointsAfter(last: StoredFiles | undefined, keepMs: number): StoredPoint[] {
   if (last === undefined) return [];
-  const { files, id, atMs = 0, name, damage } = last;
-  const points = [...(last.earlier ?? []), { files, id, atMs, name, damage }];
+  const { files, id, atMs = 0, name, origin, moment, damage } = last;
+  const points = [...(last.earlier ?? []), { files, id, atMs, name, origin, moment, damage }];
   const lastTooOld = points.findLastIndex((point) => atMs - (point.atMs ?? 0) >= keepMs);
   return points.slice(Math.max(lastTooOld, 0));
 }

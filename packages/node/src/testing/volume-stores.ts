@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { TaskAccessError } from "@waggle/swarm-state";
 import type {
+  CopyBarrier,
   CopyRequest,
   CopyResult,
   CopyStage,
@@ -10,6 +11,7 @@ import type {
   VolumeCopies,
   VolumePoints,
 } from "@waggle/swarm-state";
+import { CopyBarriers } from "@waggle/swarm-state/internal";
 import {
   bytesOf,
   DAMAGE,
@@ -72,6 +74,8 @@ export class SimulatedStores {
   readonly #turns = new Map<string, number>();
   /** The reads of points that are under way. */
   readonly #reads = new Set<PointRequest>();
+  readonly #paused = new Set<readonly string[]>();
+  readonly #barriers = new CopyBarriers();
   readonly #now: () => number;
   #onChange: (() => void) | undefined;
   #count = 0;
@@ -88,6 +92,11 @@ export class SimulatedStores {
     if (point !== undefined) point.damage ??= "unnoticed";
   }
 
+  /** Whether the containers of this volume are paused until the other copies of a moment are. */
+  isPaused(name: string): boolean {
+    return [...this.#paused].some((names) => names.includes(name));
+  }
+
   /** What the node reports of its stores. */
   inventory(): NodeVolumes["stored"] {
     const stored = [...this.copies].flatMap(([storeId, { reported = [] }]) =>
@@ -100,6 +109,7 @@ export class SimulatedStores {
   watch(onChange: () => void): void {
     this.#onChange = onChange;
     this.#reads.clear();
+    this.#paused.clear();
   }
 
   points(host: StoreHost): VolumePoints {
@@ -142,6 +152,7 @@ export class SimulatedStores {
         return { names: Object.keys(files), base: baseOf(copy), damage };
       },
       changes: (request) => this.#changes(host, request),
+      advance: (request) => this.#barriers.advance(request, new AbortController().signal),
       receive: (request, changes, progress) => this.#receive(host, request, changes, progress),
       copyHere: (request, progress) => {
         const base = baseOf(this.copies.get(request.storeId));
@@ -260,6 +271,8 @@ export class SimulatedStores {
         yield Buffer.from(" ");
       }
     }
+    yield* this.#wait(host, request, "sent");
+    yield* this.#wait(host, request, "ready");
     const isPaused = maxPauseMs > 0 && names.some((name) => host.usersOf(name).length > 0);
     const pauseMs = isPaused ? this.pauseMs : 0;
     if (isPaused) this.pauses++;
@@ -268,10 +281,23 @@ export class SimulatedStores {
         reason: "pause-too-short",
       });
     const files = Object.fromEntries(maxPauseMs > 0 ? names.map(read) : early);
+    this.#paused.add(names);
+    try {
+      yield* this.#wait(host, request, "paused");
+    } finally {
+      this.#paused.delete(names);
+    }
     const base = String(++this.#count);
     this.#sent.set(storeId, { files, base });
     const end: Sent = { files, base, pauseMs, isPartial: sent?.base === request.base };
     yield Buffer.from(JSON.stringify(end));
+  }
+
+  /** Yields signs of life until the copy may pass. */
+  async *#wait(host: StoreHost, request: CopyRequest, at: CopyBarrier): AsyncGenerator<Uint8Array> {
+    if (request.moment === undefined) return;
+    const passed = this.#barriers.wait(request, at, new AbortController().signal).then(() => true);
+    while (!(await Promise.race([passed, host.pause(10 * STEP_MS)]))) yield Buffer.from(" ");
   }
 
   async #receive(
@@ -309,7 +335,7 @@ export class SimulatedStores {
   }
 
   #commit(request: CopyRequest, { files, base, isPartial }: Sent, atMs: number): StoredFiles {
-    const { storeId, keepMs, name, names, isTemporary } = request;
+    const { storeId, keepMs, name, origin, moment, names, isTemporary } = request;
     const last = this.copies.get(storeId);
     const copy: StoredFiles = {
       files,
@@ -322,6 +348,8 @@ export class SimulatedStores {
         .slice(0, 8),
       atMs,
       name,
+      origin,
+      moment,
       // Only a copy that sends everything replaces a damaged block.
       damage: isPartial === true ? last?.damage : undefined,
       earlier: keepMs === undefined ? undefined : pointsAfter(last, keepMs),

@@ -1,7 +1,7 @@
 // The point that a deployment takes first, and rollbacks that bring it back.
 import { expect, test, vi } from "vitest";
 import type { DeployRequest } from "@waggle/swarm-manager";
-import { Bookshop, DATA, type Edition, LOG } from "../simulation/bookshop.ts";
+import { Bookshop, DATA, type Edition, LOG, UPLOADS } from "../simulation/bookshop.ts";
 
 const SECOND = { version: 2, migratesTo: "second" };
 
@@ -52,12 +52,11 @@ test.each<[string, Edition, Edition]>([
   ]);
 });
 
-test("no point is taken for a change without data, without `keep`, or if the user wants none", async () => {
+test("no point is taken without `keep`, or if the user wants none", async () => {
   const shop = await Bookshop.start(1, 2);
   const deployments = [
-    await shop.deploy({ version: 2 }),
     await shop.deploy({ version: 3, migratesTo: "third" }, { withoutPoint: true }),
-    await shop.deploy({ version: 3, migratesTo: "third", keep: null }),
+    await shop.deploy({ version: 3, migratesTo: "third", keep: null }, { withoutPoint: true }),
     await shop.deploy({ version: 4, migratesTo: "fourth", keep: null }),
   ];
   expect(deployments.map(({ state, point }) => [state, point])).toEqual(
@@ -171,4 +170,77 @@ test("a plan says what a revision takes from a standby", async () => {
   ] as const)
     expect((await plan(shop, { spec: shop.spec(edition) })).warnings.join()).toMatch(warning);
   expect((await plan(shop, { spec: shop.spec({ keep: "30d" }) })).warnings).toEqual([]);
+});
+
+test("a deployment without a job goes on if its point is impossible, and no later point gets its name", async () => {
+  const shop = await Bookshop.start(1, 2);
+  const { stores } = shop.home.tasks.volumes;
+  stores.pauseMs = 6_000;
+  expect(await shop.deploy({ version: 2 })).toMatchObject({ state: "deployed", skipsPoint: true });
+  stores.pauseMs = 10;
+  await shop.mark("second");
+  expect(await namesOf(shop)).toEqual([]);
+});
+
+test("the points of two services show one instant, also after a failed attempt", async () => {
+  const edition = { every: "1h", hasUploads: true };
+  const shop = await Bookshop.start(1, 2, edition);
+  const [rows, uploads] = [DATA, UPLOADS].map((name) => shop.hostOf(shop.volume(name)?.nodeId));
+  // Each changed byte takes time, so the database's copy ends long after the other.
+  shop.write("x".repeat(40));
+  shop.standby.tasks.volumes.stores.isFull = true;
+  await shop.submit({ spec: shop.spec({ ...edition, ...SECOND }) });
+  for (let order = 1; shop.deployment?.point?.isTaken !== true; order++) {
+    if (shop.volume()?.standby?.problem)
+      for (const { tasks } of shop.run.swarm.hosts) tasks.volumes.stores.isFull = false;
+    const [left, right] = [rows.tasks.volumes, uploads.tasks.volumes];
+    if (!left.stores.isPaused(DATA) && !right.stores.isPaused(UPLOADS)) {
+      left.contents.set(DATA, String(order));
+      right.contents.set(UPLOADS, String(order));
+    }
+    await shop.run.advance(200);
+  }
+  await shop.untilDeployed();
+  expect((await plan(shop, { withData: true })).warnings.join()).not.toContain("apart");
+  await rollBack(shop);
+  expect(shop.texts()[0]).toMatch(/^\d+$/);
+  expect(uploads.tasks.volumes.contents.get(UPLOADS)).toBe(shop.texts()[0]);
+});
+
+test("without a moment, the user chooses the points of two services", async () => {
+  const shop = await Bookshop.start(1, 2, { hasUploads: true });
+  await shop.run.advance(20_000);
+  await shop.deploy({ ...SECOND, hasUploads: true }, { withoutPoint: true });
+  const refusal = await rollBack(shop).then(() => "", String);
+  expect(refusal).toMatch(/you must choose.*Nothing changed.*rollback shop 1 --with-data --point/);
+  const points = Array.from(refusal.matchAll(/--point (\w+)/g), ([, id]) => id);
+  expect((await plan(shop, { withData: true, points })).warnings.join()).toContain("apart");
+  await expect(rollBack(shop, { points: ["typo"] })).rejects.toThrow("has the point typo");
+  await rollBack(shop, { points });
+  expect(shop.texts()).toEqual(["first", "first"]);
+});
+
+test("code does not get data that lack its migration, even if it has run on them", async () => {
+  const shop = await Bookshop.start(1, 2, { every: "1h" });
+  await shop.deploy({ ...SECOND, every: "1h" });
+  const early = (await shop.history()).find(({ name }) => name === "before-revision-2")!;
+  expect(early.origin).toMatchObject({ revision: 1, isDeployed: true });
+  await shop.restore({ point: early.id });
+  await shop.deploy({ version: 3, migratesTo: "third", every: "1h" });
+  await expect(rollBack(shop)).rejects.toThrow("revision 2 may lack its migration");
+  await expect(rollBack(shop, { points: [early.id] })).rejects.toThrow("before the jobs");
+  const aside = (await shop.history()).find(({ storeId }) => storeId === undefined)!;
+  await rollBack(shop, { points: [aside.id] });
+  expect(shop.texts()).toEqual(["second", "second"]);
+});
+
+test("the next rollback with data undoes one, unless a part of its data is gone", async () => {
+  const shop = await Bookshop.start(1, 2, { every: "1h" });
+  await shop.deploy({ ...SECOND, every: "1h" });
+  shop.write("last");
+  await rollBack(shop);
+  const { data, rollbackTo } = await rollBack(shop);
+  expect([rollbackTo, ...shop.texts()]).toEqual([2, "last", "last"]);
+  shop.home.tasks.volumes.contents.delete(`${LOG}-before-restore-${data?.moveId.slice(0, 8)}`);
+  await expect(rollBack(shop)).rejects.toThrow(`${LOG} no longer has before-restore-`);
 });

@@ -7,7 +7,7 @@ import { type Scenario, startScenario } from "./scenario.ts";
 import { networkSpec } from "./service-specs.ts";
 import { serviceOf, volume } from "./shop.ts";
 
-export const [DATA, LOG] = ["shop_data", "shop_log"];
+export const [DATA, LOG, UPLOADS] = ["shop_data", "shop_log", "shop_uploads"];
 
 /** Managers load this code on demand, and virtual time must not pass meanwhile. */
 await import("../../src/protocols/volumes/client.ts");
@@ -27,6 +27,8 @@ export interface Edition {
   /** Default: `7d`. With `null`, there are no points. */
   readonly keep?: string | null;
   readonly isApiBroken?: boolean;
+  /** Whether the API has a volume of its own. */
+  readonly hasUploads?: boolean;
 }
 
 /** The stack `shop`: an API, its migration, and a database with two volumes. Only tests and migrations write to these. */
@@ -185,7 +187,11 @@ export class Bookshop {
       services: [
         { ...db, spec: { ...db.spec, task }, preStart: [] },
         {
-          ...serviceOf("shop_api", { env: [...env, ...flaw] }),
+          ...serviceOf(
+            "shop_api",
+            { env: [...env, ...flaw], ...(edition.hasUploads && { mounts: [volume(UPLOADS)] }) },
+            edition.hasUploads ? { labels } : {},
+          ),
           dependsOn: [
             { service: "shop_db", condition: "healthy", isRequired: true, restarts: false },
           ],

@@ -1,6 +1,6 @@
 import { mkdir, realpath, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { UnpackOptions } from "@waggle/swarm-state";
+import type { CopyBarrier, CopyRequest, UnpackOptions } from "@waggle/swarm-state";
 import { checkStore } from "../../src/docker/copies/check.ts";
 import { Chain } from "../../src/docker/copies/points/chain.ts";
 import { changesOfPoint } from "../../src/docker/copies/points/rewind.ts";
@@ -13,7 +13,7 @@ import { testFolder } from "./folder.ts";
 
 const ignoreProgress = (): void => undefined;
 
-export interface CopyOptions {
+export interface CopyOptions extends Pick<CopyRequest, "origin" | "moment" | "mustPause"> {
   readonly maxPauseMs?: number;
   readonly isThorough?: boolean;
   readonly isTemporary?: boolean;
@@ -22,6 +22,8 @@ export interface CopyOptions {
   /** Runs when a record leaves the sender. */
   readonly onRecord?: (change: Change) => void;
   readonly onPause?: () => void;
+  readonly onResume?: () => void;
+  readonly onBarrier?: (barrier: CopyBarrier) => unknown;
   /** Whether the pause ends at its limit. */
   readonly isLate?: boolean;
   readonly keepMs?: number;
@@ -61,17 +63,20 @@ export async function openCopies(parent?: string) {
         options.onPause?.();
         return Promise.resolve();
       },
-      resume: () =>
-        Promise.resolve({ pauseMs: 1, hasHeld: true, wasLate: options.isLate ?? false }),
+      resume: () => {
+        options.onResume?.();
+        return Promise.resolve({ pauseMs: 1, hasHeld: true, wasLate: options.isLate ?? false });
+      },
+      waitAt: async (barrier: CopyBarrier) => void (await options.onBarrier?.(barrier)),
     };
-    const { identity = "", askedAtNs } = options;
+    const { identity = "" } = options;
     const volumes = Object.entries({ a, b }).map(([name, folder]) => ({
       name,
       folder,
       identity,
       labels: {},
     }));
-    const request = { volumes, workFolder: join(root, "work"), maxPauseMs, isThorough, askedAtNs };
+    const request = { ...options, volumes, workFolder: join(root, "work"), maxPauseMs, isThorough };
     async function* watched(base: string): AsyncGenerator<Change> {
       for await (const change of changesOf({ ...request, base }, containers, () => undefined)) {
         if (change.type === "blocks") seen.blockBytes += change.data.length;

@@ -4,6 +4,7 @@ import { findStack } from "./stack-members.ts";
 
 /** A point that a deployment in progress has asked for. */
 export interface WantedPoint extends DeploymentPoint {
+  readonly stackId: string;
   readonly name: string;
 }
 
@@ -13,17 +14,23 @@ export function pointNameOf(revision: number): string {
 }
 
 /** It lasts until the deployment has ended, because only then do the services themselves ask for points. */
-export function wantedPointOf({ deployment }: Stack): WantedPoint | undefined {
+export function wantedPointOf({ id, deployment }: Stack): WantedPoint | undefined {
   const { state, point, number } = deployment;
-  return state === "deploying" ? point && { ...point, name: pointNameOf(number) } : undefined;
+  if (state !== "deploying" || point === undefined) return undefined;
+  return { ...point, stackId: id, name: pointNameOf(number) };
 }
 
-/** The latest point that a deployment wants of one of these volumes. */
-export function wantedPointFor(view: View, names: readonly string[]): WantedPoint | undefined {
+/** The points that deployments want of these volumes, in the order in which they asked. */
+export function wantedPointsFor(view: View, names: readonly string[]): WantedPoint[] {
   return [...view.list("stack")]
     .flatMap((stack) => wantedPointOf(stack) ?? [])
     .filter(({ volumes }) => volumes.some((name) => names.includes(name)))
-    .sort((a, b) => b.askedAtMs - a.askedAtMs)[0];
+    .sort((a, b) => a.askedAtMs - b.askedAtMs);
+}
+
+/** The first of these that a deployment still waits for. */
+export function awaitedPointFor(view: View, names: readonly string[]): WantedPoint | undefined {
+  return wantedPointsFor(view, names).find(({ isTaken }) => isTaken !== true);
 }
 
 /** Whether a restore may replace its volumes. One of a rollback must wait until that has stopped the newer services. */

@@ -4,7 +4,12 @@ import { flag, matching, number, oneOf, text } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { amount, count, longText, objectId, requiredName, shortText } from "./fields.ts";
 import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
-import { POINTS_SINCE, type StandbySettings, standbySettingsSchema } from "./standby.ts";
+import {
+  MOMENTS_SINCE,
+  POINTS_SINCE,
+  type StandbySettings,
+  standbySettingsSchema,
+} from "./standby.ts";
 import { type Caller, callerSchema } from "./user.ts";
 
 /** Why a service did not become ready. */
@@ -45,7 +50,11 @@ export interface DeploymentPoint {
   readonly volumes: readonly string[];
   /** For volumes whose services ask for points only from this revision on. */
   readonly settings: StandbySettings;
+  /** Whether the deployment continues without the point, if that cannot be taken soon. */
+  readonly isOptional?: boolean | undefined;
   readonly isTaken?: boolean | undefined;
+  /** The `moment` of its points, if several stores have taken them at one instant. */
+  readonly moment?: string | undefined;
 }
 
 const DATA_PHASES = ["staging", "stopping", "swapping", "done"] as const;
@@ -58,6 +67,8 @@ export interface DeploymentData {
   readonly phase: (typeof DATA_PHASES)[number];
   /** The ids of the services that must have stopped before the swap. */
   readonly stopped?: readonly string[] | undefined;
+  /** The number of the deployment that ran on the replaced data. */
+  readonly replaces?: number | undefined;
 }
 
 /** One attempt to make a stack as a revision describes it. Users know it by its number. */
@@ -85,10 +96,14 @@ export interface Deployment {
   readonly isForced?: boolean | undefined;
   /** Paths of the host at which no node had files. The nodes of the first tasks create them. */
   readonly newPaths?: readonly string[] | undefined;
-  /** The user wants no point in time before it. */
+  /** It has no point in time: the user wants none, or an optional one could not be taken. */
   readonly skipsPoint?: boolean | undefined;
   readonly point?: DeploymentPoint | undefined;
   readonly data?: DeploymentData | undefined;
+  /** Only in the history: it ended before it reached a service or replaced data. */
+  readonly isUntouched?: boolean | undefined;
+  /** Once it has succeeded: the deployments in which its jobs ran. Its services need their effects. */
+  readonly jobsRanIn?: readonly number[] | undefined;
   readonly failure?: DeploymentFailure | undefined;
 }
 
@@ -171,7 +186,9 @@ export const deploymentSchema: Schema<Deployment> = record<Deployment>({
       askedAtMs: number(),
       volumes: list(requiredName, LIST_ITEMS_MAX),
       settings: standbySettingsSchema,
+      isOptional: optional(flag, { since: MOMENTS_SINCE }),
       isTaken: optional(flag),
+      moment: optional(objectId, { since: MOMENTS_SINCE }),
     }),
     { since: POINTS_SINCE },
   ),
@@ -181,9 +198,12 @@ export const deploymentSchema: Schema<Deployment> = record<Deployment>({
       points: list(record({ volume: requiredName, atMs: number() }), LIST_ITEMS_MAX),
       phase: oneOf(DATA_PHASES),
       stopped: optional(list(objectId, LIST_ITEMS_MAX)),
+      replaces: optional(count, { since: MOMENTS_SINCE }),
     }),
     { since: POINTS_SINCE },
   ),
+  isUntouched: optional(flag, { since: MOMENTS_SINCE }),
+  jobsRanIn: optional(list(count, LIST_ITEMS_MAX), { since: MOMENTS_SINCE }),
   failure,
 });
 

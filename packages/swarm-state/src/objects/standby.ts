@@ -45,7 +45,7 @@ export interface StandbyPoints {
   readonly gaveUpAtMs?: number | undefined;
   /** The time of the latest point that may be damaged. */
   readonly damagedAtMs?: number | undefined;
-  /** `askedAtMs` of the last `DeploymentPoint` that was taken. */
+  /** `askedAtMs` of the last `DeploymentPoint` that was taken. Only leaders before state version 17 write it. */
   readonly askedAtMs?: number | undefined;
 }
 

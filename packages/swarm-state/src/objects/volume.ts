@@ -2,9 +2,17 @@ import { LIST_ITEMS_MAX } from "../limits.ts";
 import { list, optional, record } from "../schema/composites.ts";
 import { flag, number, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
+import { dataOriginSchema, setAsideDataSchema } from "./data-origin.ts";
+import type { DataOrigin, SetAsideData } from "./data-origin.ts";
 import { count, longText, objectId, requiredName, shortText } from "./fields.ts";
 import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
-import { POINTS_SINCE, standbySchema, STANDBYS_SINCE, type VolumeStandby } from "./standby.ts";
+import {
+  MOMENTS_SINCE,
+  POINTS_SINCE,
+  standbySchema,
+  STANDBYS_SINCE,
+  type VolumeStandby,
+} from "./standby.ts";
 
 /** The first state version with volumes. */
 export const VOLUMES_SINCE = 8;
@@ -53,6 +61,8 @@ export interface VolumeMove {
       }
     | undefined;
   readonly restore?: VolumeRestore | undefined;
+  /** Of the data that a restore or a failover brings, if their point records it. */
+  readonly origin?: DataOrigin | undefined;
   /** Counts from 1. Each attempt begins with the first phase. */
   readonly attempt: number;
   readonly phase: (typeof MOVE_PHASES)[number];
@@ -112,6 +122,10 @@ export interface Volume extends ObjectWithoutSpec {
   /** Why the last move failed. */
   readonly failure?: string | undefined;
   readonly standby?: VolumeStandby | undefined;
+  /** The origin of the data of the last restore or failover. `undone` includes what that has undone. */
+  readonly restoredFrom?: DataOrigin | undefined;
+  /** What the last restores have set aside, oldest first. Users may have deleted these data. */
+  readonly asides?: readonly SetAsideData[] | undefined;
 }
 
 /** Schema of {@link Volume}. */
@@ -148,6 +162,7 @@ export const volumeSchema: Schema<Volume> = record<Volume>({
         }),
         { since: POINTS_SINCE },
       ),
+      origin: optional(dataOriginSchema, { since: MOMENTS_SINCE }),
       attempt: count,
       phase: oneOf(MOVE_PHASES),
       copiedBytes: count,
@@ -176,6 +191,8 @@ export const volumeSchema: Schema<Volume> = record<Volume>({
   }),
   failure: optional(longText),
   standby: optional(standbySchema, { since: STANDBYS_SINCE }),
+  restoredFrom: optional(dataOriginSchema, { since: MOMENTS_SINCE }),
+  asides: optional(list(setAsideDataSchema, LIST_ITEMS_MAX), { since: MOMENTS_SINCE }),
 });
 
 /** The `partialImportId` of a volume that waits for its data from the backup of this time. Every state version can store it. */

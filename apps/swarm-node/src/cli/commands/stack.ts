@@ -70,7 +70,11 @@ function addRollbackCommand(stack: CliCommand, io: CliIo): void {
     )
     .flag(
       "--with-data",
-      "also return the volumes to their last point in time of that revision; later writes are kept aside",
+      "also return the volumes to the latest moment of that revision; later writes are kept aside",
+    )
+    .listOption(
+      "--point <id>",
+      "with --with-data: use this id or name of `volume history` instead (repeatable)",
     )
     .argument("[revision]", "its number (default: the last good one before this)", readRevision);
   rollback.clientAction(

@@ -86,10 +86,12 @@ function secondsOf(text: string): number {
   }
 }
 
-function noteOf({ Name, Damage, Store, Volume, WholeCopy }: VolumeHistoryEntryJson): string {
+function noteOf(entry: VolumeHistoryEntryJson): string {
+  const { Name, Revision, Damage, Store, Volume, WholeCopy } = entry;
   const notes = [
     Name,
     Store === undefined ? `volume ${Volume}` : WholeCopy && `latest in ${Store}`,
+    Revision && `revision ${Revision}`,
     Damage && `damaged: ${Damage}`,
   ];
   return notes.filter(Boolean).join("; ");

@@ -96,6 +96,7 @@ const deployRequest = record("DeployRequest", {
     newPaths: field("NewPaths", nullable(list(text))),
     withoutPoint: field("WithoutPoint", optional(flag)),
     withData: field("WithData", optional(flag)),
+    points: field("Points", nullable(list(text))),
   },
   // A request whose spec is misspelt would be a rollback.
   isStrict: true,

@@ -49,6 +49,7 @@ export function writeRevision({ failure, source, ...deployment }: Deployment): R
             Replaced: `before-restore-${deployment.data?.moveId.slice(0, 8)}`,
           }))
         : undefined,
+    ReplacedRevision: deployment.data?.replaces,
     KeptImages: deployment.keptImages?.map(({ service, revision, reason, message }) => ({
       Service: service,
       Revision: revision,

@@ -1,15 +1,17 @@
 import type { VolumeCopies } from "@waggle/swarm-state";
+import { COPY_BARRIERS } from "@waggle/swarm-state/internal";
 import * as z from "zod";
 import type { StreamClient } from "../../peer/streams/client.ts";
 import type { StreamHandlers } from "../../peer/streams/server.ts";
 import type { StreamTable } from "../../peer/streams/table.ts";
-import { labels, moveAttempt, name, objectId } from "./format.ts";
+import { labels, moveAttempt, name, objectId, pointRecord } from "./format.ts";
 
 const storeId = objectId;
 const names = z.array(name).readonly();
 const copiedVolumes = z.array(z.object({ name, identity: z.string() })).readonly();
 const into = z.object({ name, labels: labels.optional() });
 const stages = z.array(z.object({ name, into: into.optional(), ...moveAttempt })).readonly();
+const barrier = z.enum(COPY_BARRIERS).optional();
 const storedCopy = z.object({ names, base: z.string(), damage: z.string().optional() });
 
 const copyRequest = z.object({
@@ -22,7 +24,8 @@ const copyRequest = z.object({
   restored: names.optional(),
   nowMs: z.number().optional(),
   keepMs: z.number().positive().optional(),
-  name: z.string().optional(),
+  ...pointRecord,
+  mustPause: z.boolean().optional(),
 });
 
 const copyAnswer = z.object({
@@ -49,6 +52,7 @@ const imageRequest = z.object({
 export const COPY_CALLS = {
   inspect: { request: z.object({ storeId }), answer: z.object({ stored: storedCopy.optional() }) },
   changes: { request: copyRequest.extend({ base: z.string() }), receives: "bytes" },
+  advance: { request: z.object({ storeId, moment: objectId, pass: barrier, until: barrier }) },
   receive: { request: copyRequest, sends: "bytes", receives: "progress", answer: copyAnswer },
   copyHere: { request: copyRequest, receives: "progress", answer: copyAnswer },
   unpack: {
@@ -66,6 +70,7 @@ export function remoteCopies(node: StreamClient<typeof COPY_CALLS>): VolumeCopie
   return {
     inspect: async (storeId) => (await node.ask({ type: "inspect", storeId })).stored,
     changes: (request) => node.download({ ...request, type: "changes" }),
+    advance: (request) => node.ask({ ...request, type: "advance" }),
     receive: async (request, upload, progress) =>
       (await node.ask({ ...request, type: "receive" }, { upload, progress })).result,
     copyHere: async (request, progress) =>
@@ -82,6 +87,7 @@ export function copyHandlers(copies: VolumeCopies): StreamHandlers<typeof COPY_C
   return {
     inspect: async ({ storeId }) => ({ stored: await copies.inspect(storeId) }),
     changes: (request) => copies.changes(request),
+    advance: async (request) => copies.advance?.(request),
     receive: async (request, { upload, progress }) => ({
       result: await copies.receive(request, upload, progress),
     }),

@@ -10,6 +10,20 @@ export const labels = z.record(z.string(), z.string());
 /** The fields of a `MoveAttempt`. */
 export const moveAttempt = { moveId: objectId, attempt: z.number().int() };
 
+/** What a store records with a point. */
+export const pointRecord = {
+  name: z.string().optional(),
+  origin: z
+    .object({
+      stackId: objectId,
+      revision: z.number().int().nonnegative(),
+      isDeployed: z.boolean(),
+      undone: z.array(z.number().int().nonnegative()).readonly().optional(),
+    })
+    .optional(),
+  moment: objectId.optional(),
+};
+
 const sentError = z.object({
   // A later release may have more codes.
   code: z

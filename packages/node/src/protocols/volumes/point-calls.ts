@@ -3,12 +3,12 @@ import * as z from "zod";
 import type { StreamClient } from "../../peer/streams/client.ts";
 import type { StreamHandlers } from "../../peer/streams/server.ts";
 import type { StreamTable } from "../../peer/streams/table.ts";
-import { name, objectId as storeId } from "./format.ts";
+import { name, objectId as storeId, pointRecord } from "./format.ts";
 
 const point = z.object({
   id: z.string().regex(/^[\da-f]{8}$/),
   atMs: z.number(),
-  name: z.string().optional(),
+  ...pointRecord,
   bytes: z.number(),
   ownBytes: z.number(),
   damage: z.string().optional(),

@@ -67,6 +67,7 @@ const containers: Containers = {
   list: () => call("list"),
   pause: (ids) => call("pause", ids),
   resume: () => call("resume"),
+  waitAt: (barrier) => call("waitAt", barrier),
 };
 
 try {

@@ -13,7 +13,12 @@ import type {
   VolumeCopies,
   VolumePoints,
 } from "@waggle/swarm-state";
-import { type Progress, storeIdOf, storeVolumeName } from "@waggle/swarm-state/internal";
+import {
+  CopyBarriers,
+  type Progress,
+  storeIdOf,
+  storeVolumeName,
+} from "@waggle/swarm-state/internal";
 import { textAt } from "../../base/json.ts";
 import { isExecutorError, textOf } from "../../errors.ts";
 import { PROGRAM_TIMEOUT_MS } from "../../limits.ts";
@@ -40,6 +45,7 @@ export class EngineCopies {
   readonly #folders: FolderVolumes;
   readonly #volumes: StoreVolumes;
   readonly #locks = new StoreLocks();
+  readonly #barriers = new CopyBarriers();
   #isUsable = false;
 
   constructor(parts: ExecutorParts, folders: FolderVolumes) {
@@ -53,13 +59,14 @@ export class EngineCopies {
     return {
       inspect: (storeId) => this.#inspect(storeId, signal),
       changes: (request) => this.#changes(request, signal),
+      advance: (request) => this.#barriers.advance(request, signal),
       receive: (request, input, progress) =>
         this.#fillStore(request, signal, (folder, lockSignal) =>
           inThread("receive", { ...request, folder }, { signal: lockSignal, progress, input }),
         ),
       copyHere: (request, progress) =>
         this.#fillStore(request, signal, async (folder, lockSignal, askedAtNs) => {
-          const { source, containers } = await openSource(this.#parts, request);
+          const { source, containers } = await this.#openSource(request, lockSignal);
           const job = { ...request, ...source, folder, askedAtNs };
           return inThread("copyHere", job, { signal: lockSignal, progress, containers });
         }),
@@ -205,11 +212,15 @@ export class EngineCopies {
   ): AsyncGenerator<Uint8Array> {
     const askedAtNs = process.hrtime.bigint();
     await this.#requireUsable().catch(rethrow);
-    const { source, containers } = await openSource(this.#parts, request).catch(rethrow);
+    const { source, containers } = await this.#openSource(request, signal).catch(rethrow);
     const job = { ...request, ...source, askedAtNs };
     yield* outputOf((output) =>
       inThread("send", job, { signal, containers, output }).catch(rethrow),
     );
+  }
+
+  #openSource(request: CopyRequest, signal: AbortSignal): ReturnType<typeof openSource> {
+    return openSource(this.#parts, request, (at) => this.#barriers.wait(request, at, signal));
   }
 
   /** Copies need the programs of GNU. Another cp may empty a file instead of setting its attributes. */

@@ -62,7 +62,7 @@ export class IncomingCopy {
   }
 
   async write(changes: AsyncIterable<Change>): Promise<{ summary: Summary; end: End }> {
-    const { isTemporary, keepMs, name, nowMs = Date.now() } = this.#options;
+    const { isTemporary, keepMs, name, origin, moment, nowMs = Date.now() } = this.#options;
     mkdirSync(this.#path("data"), { recursive: true, mode: 0o700 });
     await writeRecords(this.#path("journal"), this.#journal(changes));
     const [begun, end] = [this.#begun, this.#end];
@@ -74,7 +74,8 @@ export class IncomingCopy {
     const { head, manifest, last } = begun;
     const atMs = nowMs + end.afterMs;
     const storeMs = keepMs === undefined ? undefined : nextStoreMs(last?.summary, atMs, keepMs);
-    const summary = { ...manifest.summarize(head, end.isWhole), atMs, storeMs, name };
+    const point = { atMs, storeMs, name, origin, moment };
+    const summary = { ...manifest.summarize(head, end.isWhole), ...point };
     await writeRecords(this.#path("manifest"), manifest.records(summary), this.#reserveRoom);
     // The files may grow by as much as the journal has.
     await this.#reserveRoom(statSync(this.#path("journal")).size);

@@ -1,8 +1,9 @@
+import type { VolumePoint } from "@waggle/swarm-state";
 import { COPY_BLOCK_BYTES } from "./limits.ts";
 import { type Change, type Entry, type Head, readRecords } from "./records.ts";
 
 /** The first record of a manifest. */
-export interface Summary extends Head {
+export interface Summary extends Head, Pick<VolumePoint, "name" | "origin" | "moment"> {
   readonly isWhole: boolean;
   readonly files: number;
   readonly bytes: number;
@@ -10,7 +11,6 @@ export interface Summary extends Head {
   readonly atMs?: number | undefined;
   /** That instant by the clock of the store. Present if that keeps points in time; see `nextStoreMs`. */
   readonly storeMs?: number | undefined;
-  readonly name?: string | undefined;
   /** By volume, the latest modification time of its entries. Earlier releases wrote none. */
   readonly changedAtMs?: Readonly<Record<string, number>> | undefined;
 }

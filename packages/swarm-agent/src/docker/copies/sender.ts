@@ -1,11 +1,12 @@
 import { randomUUID } from "node:crypto";
 import { mkdirSync, readdirSync, rmSync, statfsSync } from "node:fs";
 import { join } from "node:path";
-import { type CopyRequest, TaskAccessError } from "@waggle/swarm-state";
+import { setTimeout as delay } from "node:timers/promises";
+import { type CopyBarrier, type CopyRequest, TaskAccessError } from "@waggle/swarm-state";
 import type { Progress } from "@waggle/swarm-state/internal";
 import { syncFileSystem } from "../../system/sync.ts";
 import { changedBlocks, type Content } from "./blocks.ts";
-import { COPY_PASSES_MAX, COPY_SHORT_PASS_MS } from "./limits.ts";
+import { COPY_PASSES_MAX, COPY_SHORT_PASS_MS, COPY_SIGN_OF_LIFE_MS } from "./limits.ts";
 import { type Difference, Passes } from "./passes.ts";
 import { type Change, type Head, readRecords, writeRecords } from "./records.ts";
 import { roomIn, withoutRoom } from "./room.ts";
@@ -21,6 +22,8 @@ export interface Containers {
   pause: (ids: readonly string[]) => Promise<void>;
   /** Ends the pause, if there is one. */
   resume: () => Promise<{ pauseMs: number; hasHeld: boolean; wasLate: boolean } | undefined>;
+  /** Resolves when all copies of the same moment have reached this barrier. */
+  waitAt: (barrier: CopyBarrier) => Promise<void>;
 }
 
 /** A volume to copy. `folder` has no link in its path. */
@@ -41,7 +44,9 @@ export interface Asked {
 
 type Request = Source &
   Asked &
-  Pick<CopyRequest, "maxPauseMs" | "isThorough"> & { readonly base: string };
+  Pick<CopyRequest, "maxPauseMs" | "isThorough" | "moment" | "mustPause"> & {
+    readonly base: string;
+  };
 
 /**
  * The records that change the copy `base` into one of the present. Their data are valid until the next record. It sends what
@@ -67,8 +72,8 @@ export async function* changesOf(
 
     const passes = new Passes(volumes, index, scratch);
     const copy = { request, containers, scratch, progress, passes };
-    const sentWhileRunning = yield* whileRunning(copy);
-    const { isWhole, atMs, pauseMs } = sentWhileRunning ?? (yield* inPause(copy));
+    const send = request.moment === undefined ? sendAlone : sendWithOthers;
+    const { isWhole, atMs, pauseMs } = yield* send(copy);
 
     await index.write(join(workFolder, id), join(scratch, "index"));
     yield { type: "end", isWhole, pauseMs, afterMs: atMs - startMs };
@@ -105,6 +110,45 @@ interface Sent {
   readonly pauseMs: number;
 }
 
+async function* sendAlone(copy: Copy): AsyncGenerator<Change, Sent> {
+  return (yield* whileRunning(copy)) ?? (yield* inPause(copy));
+}
+
+/** Sends the files of the instant at which all copies of the moment are at the barrier `paused`. */
+async function* sendWithOthers(copy: Copy): AsyncGenerator<Change, Sent> {
+  const { request, passes } = copy;
+  let idle = yield* whileRunning(copy);
+  const hasWaitedLong = yield* waitAt(copy, "sent");
+  // What has changed meanwhile would prolong the pause.
+  if (hasWaitedLong) {
+    idle = yield* whileRunning({ ...copy, request: { ...request, isThorough: false } });
+  }
+  if (idle === undefined || request.mustPause === true) return yield* inPause(copy);
+
+  // Files that are the same before and after that instant need no pause.
+  yield* waitAt(copy, "ready");
+  const atMs = performance.now();
+  yield* waitAt(copy, "paused");
+  if (isEmpty(await passes.compare("unsure"))) return { ...idle, atMs };
+  throw new TaskAccessError("unavailable", "the files changed during a copy without a pause");
+}
+
+/** Sends signs of life until the other copies of the moment are here too. Returns whether it sent any. */
+async function* waitAt(
+  { request, containers, progress }: Copy,
+  barrier: CopyBarrier,
+): AsyncGenerator<Change, boolean> {
+  if (request.moment === undefined) return false;
+  const passed = containers.waitAt(barrier).then(() => true);
+  let hasSent = false;
+  while (!(await Promise.race([passed, delay(COPY_SIGN_OF_LIFE_MS, false)]))) {
+    progress();
+    hasSent = true;
+    yield { type: "busy" };
+  }
+  return hasSent;
+}
+
 /** Returns `undefined` if the copy needs a pause. */
 async function* whileRunning({
   request,
@@ -131,19 +175,15 @@ async function* whileRunning({
   return isWhole || request.maxPauseMs === 0 ? { isWhole, atMs, pauseMs: 0 } : undefined;
 }
 
-/** Nothing is sent in the pause, so the network cannot prolong it. */
-async function* inPause({
-  request,
-  containers,
-  passes,
-  scratch,
-  progress,
-}: Copy): AsyncGenerator<Change, Sent> {
+/** Nothing is sent in the pause, so a slow network does not prolong it. */
+async function* inPause(copy: Copy): AsyncGenerator<Change, Sent> {
+  const { request, containers, passes, scratch, progress } = copy;
   const spool = join(scratch, "spool");
   const clones = new Map<string, Content>();
   // A clone first waits for the dirty pages of its file.
   await sync(request);
   const before = await containers.list();
+  yield* waitAt(copy, "ready");
   await containers.pause(runningIdsOf(before));
   const atMs = performance.now();
   const spoolChanges = async (): Promise<void> => {
@@ -156,10 +196,13 @@ async function* inPause({
     await writeRecords(spool, changes, roomIn(scratch, { isTemporary: true }));
   };
   // The containers must run again before any error is thrown.
-  const [outcome] = await Promise.allSettled([spoolChanges()]);
+  const outcomes = await Promise.allSettled([
+    request.moment === undefined ? undefined : containers.waitAt("paused"),
+    spoolChanges(),
+  ]);
   const { pauseMs = 0, hasHeld = false, wasLate = false } = (await containers.resume()) ?? {};
   if (wasLate) throw tooShort(request);
-  if (outcome.status === "rejected") throw outcome.reason;
+  for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
   const isOfOneInstant = hasHeld && passes.missed === 0 && (await areSame(containers, before));
   if (!isOfOneInstant)
     throw new TaskAccessError(

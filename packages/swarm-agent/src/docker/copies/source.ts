@@ -23,6 +23,7 @@ const IDENTITY_FILE = "waggle-identity";
 export async function openSource(
   parts: ExecutorParts,
   request: CopyRequest,
+  waitAt: Containers["waitAt"],
 ): Promise<{ readonly source: Source; readonly containers: Containers }> {
   const volumes: SourceVolume[] = [];
   let workFolder: string | undefined;
@@ -43,7 +44,10 @@ export async function openSource(
   }
   if (workFolder === undefined)
     throw new TaskAccessError("invalid-argument", "a copy needs a volume");
-  return { source: { volumes, workFolder }, containers: containersOf(parts, request) };
+  return {
+    source: { volumes, workFolder },
+    containers: { ...containersOf(parts, request), waitAt },
+  };
 }
 
 async function requireLocalVolume({ engine }: ExecutorParts, name: string): Promise<unknown> {
@@ -71,7 +75,10 @@ async function provideIdentity(file: string): Promise<string> {
   return readText(file);
 }
 
-function containersOf(parts: ExecutorParts, { names, maxPauseMs }: CopyRequest): Containers {
+function containersOf(
+  parts: ExecutorParts,
+  { names, maxPauseMs }: CopyRequest,
+): Omit<Containers, "waitAt"> {
   let pause: Pause | undefined;
   return {
     list: async () => {

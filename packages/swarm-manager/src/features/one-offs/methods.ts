@@ -1,3 +1,4 @@
+import { STACK_LABEL } from "@waggle/swarm-state";
 import type { Service, ServiceSpec, TerminalSize, Transaction, View } from "@waggle/swarm-state";
 import {
   isOneOff,
@@ -23,6 +24,7 @@ import { withFork } from "../../explain/fork.ts";
 import { checkParameters, requestId } from "../../requests.ts";
 import { requireObject } from "../../require.ts";
 import { isRestricted, requireOwner } from "../../rules/ownership.ts";
+import { requireNoDataRollback } from "../stacks/data/abandoned-writers.ts";
 import { writeFile } from "../stacks/files.ts";
 import { DEPLOY_ANSWER_MS, STACK_TEXT_MAX } from "../stacks/limits.ts";
 import { stackSpecSchema } from "../stacks/methods.ts";
@@ -70,6 +72,7 @@ export const oneOffWrites: WriteMethods<OneOffWrites> = {
       await store.update((tx) => {
         requireRoom(tx);
         const spec = validSpec(oneOffSpec(tx, originIn(tx), request.command, id));
+        requireNoDataRollback(tx, spec.labels[STACK_LABEL] ?? "");
         writeNewService(tx, { id, spec, newId });
       });
       return requireObject(store.view(), "service", id);

@@ -14,7 +14,7 @@ import { contentOf, deploymentsOf, lastGoodOf } from "../../rules/stack-members.
 import { durationText } from "../../rules/words.ts";
 import { transactionOf } from "../users/access/guard.ts";
 import { dataStep } from "./data-first.ts";
-import { beginDeployment, type Order } from "./deployments.ts";
+import { beginDeployment, jobRunsOf, type Order } from "./deployments.ts";
 import { awaitedJobs, cancelJobs, givenUpAtMs } from "./earlier-jobs.ts";
 import { hasOtherImage, keepImages, type MixedRollback, switchImages } from "./kept-images.ts";
 import {
@@ -169,7 +169,8 @@ function record({ tx, rollout }: Writing, name: string, change: Partial<ServiceP
 function end(writing: Writing, stack: Stack, { failure, isFinal }: End): Stack {
   const { tx, rollout } = writing;
   const state = failure === undefined ? "deployed" : "failed";
-  const ended: Stack = { ...stack, deployment: { ...stack.deployment, state, failure } };
+  const jobsRanIn = failure === undefined ? jobRunsOf(tx, stack) : undefined;
+  const ended: Stack = { ...stack, deployment: { ...stack.deployment, state, failure, jobsRanIn } };
   if (failure === undefined) {
     for (const { id } of removableNetworks(rollout)) tx.delete("network", id);
     return ended;

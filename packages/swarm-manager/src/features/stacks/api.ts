@@ -38,10 +38,12 @@ export interface DeployRequest {
   readonly force?: boolean | undefined;
   /** Those `newPaths` of the plan that the nodes create as empty folders. Default: none. */
   readonly newPaths?: readonly string[] | undefined;
-  /** Takes no point in time of the volumes first. Default: a deployment that may change their data does. */
+  /** Takes no point in time of the volumes first. Default: it takes one of the volumes that keep points. */
   readonly withoutPoint?: boolean | undefined;
-  /** Only in a rollback: the volumes go back too, to the last point in time of that revision. Default: they stay as they are. */
+  /** Only in a rollback: the volumes go back too, to the latest moment of that revision. Default: they stay as they are. */
   readonly withData?: boolean | undefined;
+  /** Only with `withData`: the ids or names of other entries in the histories of the volumes. A volume with none of them stays as it is. */
+  readonly points?: readonly string[] | undefined;
 }
 
 /** The change of one object. */

@@ -1,6 +1,12 @@
 import type { Deployment, DeploymentFailure, Stack } from "@waggle/swarm-state";
 import { deepEqual } from "../../internal/deep-equal.ts";
-import { deadlineOfPoint, neededPoint, volumesWithoutPoint } from "./data/point-first.ts";
+import { isUntouched, runsOf } from "../../rules/revision-runs.ts";
+import {
+  deadlineOfOptionalPoint,
+  deadlineOfPoint,
+  neededPoint,
+  volumesOfPoint,
+} from "./data/point-first.ts";
 import { advanceData, dataProgressText } from "./data/rollback-steps.ts";
 import { awaitedJobs } from "./earlier-jobs.ts";
 import type { Rollout } from "./rollout.ts";
@@ -9,7 +15,7 @@ import type { Writing } from "./write-service.ts";
 
 /** The next step of what a deployment does with data. */
 export type DataStep =
-  | { readonly type: "record"; readonly change: Pick<Deployment, "point" | "data"> }
+  | { readonly type: "record"; readonly change: Pick<Deployment, "point" | "skipsPoint" | "data"> }
   | { readonly type: "wait"; readonly untilMs: number }
   | { readonly type: "fail"; readonly failure: DeploymentFailure };
 
@@ -27,13 +33,17 @@ export function dataStep(writing: Writing, stack: Stack, times: Times): DataStep
   }
   if (skipsPoint === true || point?.isTaken === true) return undefined;
   if (point === undefined) {
-    const isUntouched = stack.progress.every(({ state }) => state === "waiting");
     // A point in the middle of an earlier migration would be of little use.
-    const isItsTurn = isUntouched && awaitedJobs(rollout).length === 0;
-    const needed = isItsTurn ? neededPoint(rollout, times.nowMs) : undefined;
+    const isItsTurn = isUntouched(stack) && awaitedJobs(rollout).length === 0;
+    const needed = isItsTurn ? neededPoint(rollout, runsOf(stack).at(-1), times.nowMs) : undefined;
     return needed && { type: "record", change: { point: needed } };
   }
-  const [first] = volumesWithoutPoint(rollout.view, point)
+  if (point.isOptional === true) {
+    const untilMs = deadlineOfOptionalPoint(rollout.view, point);
+    if (untilMs > times.nowMs) return { type: "wait", untilMs };
+    return { type: "record", change: { point: undefined, skipsPoint: true } };
+  }
+  const [first] = volumesOfPoint(rollout.view, point)
     .map((volume) => deadlineOfPoint(stack, volume, times))
     .sort((a, b) => a.atMs - b.atMs);
   if (first === undefined)
@@ -47,7 +57,7 @@ export function dataStep(writing: Writing, stack: Stack, times: Times): DataStep
 export function dataWaitText({ view }: Rollout, { point, data }: Deployment): string | undefined {
   if (data !== undefined && data.phase !== "done") return dataProgressText(view, data);
   if (point === undefined || point.isTaken === true) return undefined;
-  const problem = volumesWithoutPoint(view, point).find(({ standby }) => standby?.problem)?.standby
+  const problem = volumesOfPoint(view, point).find(({ standby }) => standby?.problem)?.standby
     ?.problem;
   return `waits for a point in time of ${point.volumes.join(", ")}${problem ? `. ${problem.message.replace(/\.$/, "")}` : ""}`;
 }

@@ -8,7 +8,8 @@ import { contentOf, deploymentsOf, findStack } from "../../rules/stack-members.t
 import type { DeployRequest } from "./api.ts";
 import { type Located, locateData } from "./data/locate.ts";
 import { pinAhead } from "./data/pin-ahead.ts";
-import { type RollbackData, rollbackDataOf } from "./data/rollback-points.ts";
+import type { RollbackData } from "./data/rollback-data.ts";
+import { rollbackDataOf } from "./data/rollback-points.ts";
 import { beginRestoringData } from "./data/rollback-steps.ts";
 import { beginDeployment, recordsSource } from "./deployments.ts";
 import { requireNoAwaitedJob } from "./earlier-jobs.ts";

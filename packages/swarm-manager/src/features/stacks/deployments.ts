@@ -5,7 +5,9 @@ import {
   type Transaction,
   type View,
 } from "@waggle/swarm-state";
-import { SOURCES_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
+import { MOMENTS_SINCE, SOURCES_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
+import { runsAtOnce } from "../../control/methods/service.ts";
+import { isUntouched } from "../../rules/revision-runs.ts";
 import { cancelJobs } from "./earlier-jobs.ts";
 import { firstProgress } from "./first-progress.ts";
 import { DEPLOYMENTS_KEPT } from "./limits.ts";
@@ -31,8 +33,10 @@ export function beginDeployment(
   const number = (before.at(-1)?.number ?? 0) + 1;
   const deployment: Deployment = { ...order, number, createdAtMs: tx.nowMs, state: "deploying" };
   const good = lastGoodOf(before);
+  const marksLast = stack && isUntouched(stack) && understoodVersion(tx) >= MOMENTS_SINCE;
   const history = before
     .filter((each) => each === good || each.number > number - DEPLOYMENTS_KEPT)
+    .map((each) => (marksLast && each === before.at(-1) ? { ...each, isUntouched: true } : each))
     .map((each): Deployment =>
       each.state === "deploying" ? { ...each, state: "replaced" } : each,
     );
@@ -49,6 +53,19 @@ export function beginDeployment(
     history,
     progress: [...rollout.progress.values()],
   };
+}
+
+/** `jobsRanIn` for the latest deployment, which has just succeeded. A rollback runs no jobs, and relies on those of its target. */
+export function jobRunsOf(view: View, stack: Stack): readonly number[] | undefined {
+  if (understoodVersion(view) < MOMENTS_SINCE) return undefined;
+  const all = deploymentsOf(stack);
+  const { rollbackTo } = stack.deployment;
+  if (rollbackTo !== undefined) return all.find(({ number }) => number === rollbackTo)?.jobsRanIn;
+  const numbers = contentOf(view, stack.deployment).services.flatMap(({ spec }) => {
+    const job = runsAtOnce(spec) ? view.byName("service", spec.name)?.jobStatus : undefined;
+    return (job && all.findLast(({ createdAtMs }) => createdAtMs <= job.startedAtMs)?.number) ?? [];
+  });
+  return numbers.length === 0 ? undefined : [...new Set(numbers)];
 }
 
 /** Deletes the stack and its revisions, but not what they describe. Its failed tasks are no longer kept. */

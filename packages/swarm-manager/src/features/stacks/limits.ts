@@ -70,5 +70,11 @@ export const NETWORK_ROOM_FACTOR = 3;
 /** A deployment waits this long for its point in time while the standby has a problem. That is enough for two attempts. */
 export const POINT_PROBLEM_MS_MAX = 45_000;
 
+/** A deployment that runs no job, and changes no image of a service with data, waits this long for its point in time. */
+export const OPTIONAL_POINT_MS_MAX = 45_000;
+
+/** Such a deployment continues without a point when a problem of a standby has lasted this long. */
+export const OPTIONAL_POINT_PROBLEM_MS_MAX = 15_000;
+
 /** Variables, secrets and configs in each list of a partial rollback's message. Further ones are counted. */
 export const NAMED_VALUES_MAX = 20;

@@ -1,4 +1,4 @@
-import { deploymentSourceSchema, POINTS_SINCE } from "@waggle/swarm-state/internal";
+import { deploymentSourceSchema, MOMENTS_SINCE, POINTS_SINCE } from "@waggle/swarm-state/internal";
 import {
   deploymentSchema,
   fileContentSchema,
@@ -61,6 +61,7 @@ const deployRequest = record<DeployRequest>({
   newPaths: optional(list(anyText, STACK_OBJECTS_MAX)),
   withoutPoint: optional(flag),
   withData: optional(flag, { since: POINTS_SINCE }),
+  points: optional(list(shortText, STACK_OBJECTS_MAX), { since: MOMENTS_SINCE }),
 });
 
 /** Plans and explanations are loaded on demand, as for other objects. */

@@ -18,9 +18,11 @@ import { clustersIn } from "../../planner/clusters/members.ts";
 import { isLive, wasAssigned } from "../../planner/task-facts.ts";
 import { formerUsersOf } from "../../planner/volumes/filters.ts";
 import { pointNameOf } from "../../rules/deployment-points.ts";
+import { runsOf } from "../../rules/revision-runs.ts";
 import { isBetweenRuns, isScheduledJob, startRun } from "../../rules/schedules/runs.ts";
 import { findStack } from "../../rules/stack-members.ts";
 import type { DeployRequest, StackChange, StackPlan } from "./api.ts";
+import { interruptionWarnings } from "./data/abandoned-writers.ts";
 import { describeData, leftVolumeWarnings } from "./data/describe.ts";
 import { unmountedVolumeWarnings } from "./data/left-volumes.ts";
 import { locateData } from "./data/locate.ts";
@@ -28,7 +30,8 @@ import { findNewPaths } from "./data/new-paths.ts";
 import { pinAhead } from "./data/pin-ahead.ts";
 import { placesOf } from "./data/places.ts";
 import { neededPoint } from "./data/point-first.ts";
-import { rollbackDataOf, rollbackDataWarnings } from "./data/rollback-points.ts";
+import { rollbackDataWarnings } from "./data/rollback-data.ts";
+import { rollbackDataOf } from "./data/rollback-points.ts";
 import { recordsSource } from "./deployments.ts";
 import { earlierImageWarnings } from "./earlier-images.ts";
 import { jobWarnings, requireNoAwaitedJob } from "./earlier-jobs.ts";
@@ -110,7 +113,7 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
     present: latest,
     restores: proposal.restores,
     recordsSource: recordsSource(view),
-    point: point && { name: pointNameOf((latest?.number ?? 0) + 1), volumes: point.volumes },
+    point: changes.length === 0 ? undefined : point,
     keepsPoints: understoodVersion(view) >= POINTS_SINCE,
     keepsStandbys: understoodVersion(view) >= STANDBYS_SINCE,
   };
@@ -127,7 +130,9 @@ function warningsBeforeRehearsal(
   return [
     ...(mustWait ? [] : jobWarnings(plannedRollout(work, request, proposal), work.time.nowMs)),
     ...(request.spec === undefined ? [] : movedTagWarnings(view, proposal.content)),
-    ...(request.withData === true ? [] : earlierImageWarnings(view, request.name, proposal)),
+    ...(request.withData === true
+      ? interruptionWarnings(view, request.name)
+      : earlierImageWarnings(view, request.name, proposal)),
   ];
 }
 
@@ -142,8 +147,13 @@ function warningsAfterRehearsal(
 }
 
 function plannedPoint(work: ForkWork, request: DeployRequest, proposal: Proposal) {
-  if (request.withoutPoint === true) return undefined;
-  return neededPoint(plannedRollout(work, request, proposal), work.time.nowMs);
+  if (request.withoutPoint === true || request.withData === true) return undefined;
+  const stack = findStack(work.fork.view(), request.name);
+  const running = stack && runsOf(stack).at(-1);
+  const point = neededPoint(plannedRollout(work, request, proposal), running, work.time.nowMs);
+  return (
+    point && { name: pointNameOf((stack?.deployment.number ?? 0) + 1), volumes: point.volumes }
+  );
 }
 
 async function plannedData(work: PlanWork, request: DeployRequest, proposal: Proposal) {

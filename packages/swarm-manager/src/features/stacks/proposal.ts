@@ -48,6 +48,9 @@ export async function propose(context: ForkWork, request: DeployRequest): Promis
   const { name, spec, rollbackTo } = request;
   requireStackAccess(context.caller, name);
   about(`stack ${name}`, () => validateName(name));
+  if (request.points !== undefined && request.withData !== true) {
+    throw invalid("--point needs --with-data. Nothing changed.");
+  }
   if (spec === undefined) {
     const restores = rollbackTarget(fork.view(), request);
     return { content: contentOf(fork.view(), restores), files: [], restores };
@@ -157,10 +160,10 @@ function rollbackTarget(
   const known = all.filter(({ number }) => number <= (version ?? Infinity));
   const present = known.pop();
   // After a rollback that has left the data, such as an automatic one, the user wants the data of the same revision.
-  const lacksData = withData === true && present?.data?.phase !== "done";
-  const restored = lacksData
-    ? known.find(({ number }) => number === present?.rollbackTo)
-    : undefined;
+  // After one with data, the user wants to undo it.
+  const hasData = present?.data?.phase === "done";
+  const wanted = hasData ? present.data.replaces : present?.rollbackTo;
+  const restored = withData === true ? known.find(({ number }) => number === wanted) : undefined;
   if (restored !== undefined) return restored;
   const isLeft = (other: Deployment): boolean =>
     present?.state === "deployed" && deepEqual(contentOf(view, other), contentOf(view, present));

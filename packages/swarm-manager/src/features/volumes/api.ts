@@ -121,7 +121,7 @@ export interface VolumeFailoverRequest {
 }
 
 /** Data that a volume had: a point in time, or a whole volume that a restore, a failover or a move has left. */
-export interface HistoryEntry extends Pick<VolumePoint, "name" | "damage"> {
+export interface HistoryEntry extends Pick<VolumePoint, "name" | "origin" | "moment" | "damage"> {
   /** That of the point. For a whole volume, `before-restore-ID`, `before-failover-ID` or `on-NODE`. */
   readonly id: string;
   readonly nodeId: string;
@@ -136,6 +136,8 @@ export interface HistoryEntry extends Pick<VolumePoint, "name" | "damage"> {
   readonly isWholeCopy?: boolean | undefined;
   /** Of a whole copy or a whole volume: the latest modification time of its files, if that is known. */
   readonly changedAtMs?: number | undefined;
+  /** When a restore replaced these data, if the state records that. */
+  readonly setAsideAtMs?: number | undefined;
   /** The name under which the node has the data. */
   readonly volume: string;
   /** The volumes that go back together with this one. */

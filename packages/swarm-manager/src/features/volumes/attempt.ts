@@ -9,6 +9,7 @@ import { clearanceOf } from "../../rules/deployment-points.ts";
 import { namedNode } from "../../rules/words.ts";
 import { MOVE_PROGRESS_MS, MOVE_SILENCE_MS } from "./limits.ts";
 import { failed, type MovingVolume, updateMoves } from "./moving.ts";
+import { withOriginRecords } from "./origins.ts";
 import { arriveRestored } from "./restore/arrive.ts";
 import { type RestoreContext, RestoreSteps } from "./restore/steps.ts";
 import { afterArrival } from "./standby/fields.ts";
@@ -140,7 +141,9 @@ export class Attempt {
       if (untouched.every(Boolean)) await this.#setOverwriting(this.#volumes, false);
       throw error;
     }
-    await updateMoves(store, this.#volumes, arriveRestored);
+    await updateMoves(store, this.#volumes, (tx, volume) =>
+      arriveRestored(tx, withOriginRecords(tx, volume)),
+    );
   }
 
   #restoreContextOf({ id }: MovingVolume): RestoreContext {
@@ -172,7 +175,7 @@ export class Attempt {
   async #arrive(hasData: (volume: MovingVolume) => boolean): Promise<void> {
     const created = new Set(this.#volumes.filter(hasData).map(({ id }) => id));
     await updateMoves(this.#context.store, this.#volumes, (tx, volume) => {
-      setNode(tx, afterArrival(tx, volume), {
+      setNode(tx, afterArrival(tx, withOriginRecords(tx, volume)), {
         nodeId: volume.move.toNodeId,
         isCreated: created.has(volume.id),
       });

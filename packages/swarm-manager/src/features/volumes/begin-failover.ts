@@ -12,6 +12,7 @@ import { quoted } from "../../rules/words.ts";
 import type { HistoryEntry, VolumeFailoverRequest, VolumeHistory } from "./api.ts";
 import { requireFewMoves, requireResting } from "./begin-move.ts";
 import { cancelCompanions } from "./moving.ts";
+import { storableOrigin } from "./origins.ts";
 import { notPinned, validateTarget } from "./validate.ts";
 import { writeMove } from "./writes.ts";
 
@@ -43,6 +44,7 @@ export function beginFailover(
       `the standby copy of volume ${request.name} is on ${placeOf(tx, nodeId)}. Nothing changed. That node must be ready and active.`,
     );
   requireFewMoves(tx);
+  const point = history.entries.find((each) => each.storeId === storeId && each.isWholeCopy);
   const groupId = newId();
   const group = named === undefined ? [] : groupOf(tx, named).map(({ name }) => name);
   for (const name of new Set([...group, ...names])) {
@@ -68,6 +70,7 @@ export function beginFailover(
         hasPoints,
         allowsDamage: request.allowDamage === true || undefined,
       },
+      origin: storableOrigin(tx, point?.origin),
       replaces: false,
       attempt: 0,
       phase: "checking",

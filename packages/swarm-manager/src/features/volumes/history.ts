@@ -1,5 +1,5 @@
 import { volumeNamed } from "@waggle/swarm-state";
-import type { StoreHistory, View, VolumeStore } from "@waggle/swarm-state";
+import type { Node, StoreHistory, View, VolumeStore } from "@waggle/swarm-state";
 import { withDeadline } from "@waggle/swarm-state/internal";
 import type { ControlContext } from "../../control/method.ts";
 import { groupOf } from "../../planner/volumes/users.ts";
@@ -27,6 +27,11 @@ export function asideIdOf(kind: "restore" | "failover", groupId: string): string
 
 export function asideNameOf(name: string, asideId: string): string {
   return `${name.slice(0, 200)}-${asideId}`;
+}
+
+/** Points have the time of the system. The clock of the state can be ahead of that. */
+export function toSystemTime({ clock, systemClock = clock }: HistoryAsker, ms: number): number {
+  return ms - Math.max(0, (clock?.now() ?? 0) - (systemClock?.now() ?? 0));
 }
 
 /** Asks the nodes for all copies of a volume but the one in use. The state says only whom to ask. Never rejects. */
@@ -109,11 +114,15 @@ async function otherVolumesOf(
   name: string,
 ): Promise<HistoryEntry[]> {
   const prefix = asideNameOf(name, "");
-  const pinnedId = volumeNamed(view, name)?.nodeId ?? "";
+  const { nodeId: pinnedId, asides: recorded = [] } = volumeNamed(view, name) ?? {};
+  const recordOf = (id: string): Partial<HistoryEntry> | undefined => {
+    const aside = recorded.find((each) => each.id === id);
+    return aside && { origin: aside.origin, setAsideAtMs: toSystemTime(asker, aside.atMs) };
+  };
   const holders = nodesWith(view, name);
   // What was set aside stays on its node when the volume leaves.
   const questions = [...view.list("node")].flatMap((node) => {
-    const names = node.description?.engine.volumes?.items.map((item) => item.name) ?? [];
+    const names = volumesOn(view, node);
     const asides = names
       .filter((each) => each.startsWith(prefix) && isAsideId(each.slice(prefix.length)))
       .map((place) => {
@@ -131,6 +140,7 @@ async function otherVolumesOf(
   return (await measure(asker, questions))
     .filter(({ answer }) => answer !== "missing")
     .map(({ node, place, id, together, answer }) => ({
+      ...recordOf(id),
       id,
       nodeId: node.id,
       volume: place,
@@ -139,6 +149,16 @@ async function otherVolumesOf(
       bytes: bytesOf(answer),
       others: volumeNamed(view, name) ? companionsAmong(view, name, together) : [],
     }));
+}
+
+/** The volumes that the node reports. What its last restores have set aside may not be in its report yet. */
+function volumesOn(view: View, { id, description }: Node): string[] {
+  const reported = description?.engine.volumes?.items.map(({ name }) => name) ?? [];
+  const recent = [...view.listBy("volume", "node", id)].flatMap(({ name, asides }) => {
+    const last = asides?.at(-1);
+    return last?.nodeId === id ? asideNameOf(name, last.id) : [];
+  });
+  return [...new Set([...reported, ...recent])];
 }
 
 /** An empty folder has a time too, but no data. */

@@ -105,3 +105,9 @@ export const STANDBY_IMAGE_MS_MAX = 1_800_000;
 
 /** How often that node is asked again to load the same images. For a tag without a digest, it asks the registry each time. */
 export const STANDBY_IMAGE_AGAIN_MS = 3_600_000;
+
+/** Standby copies of one node that can show one instant. Beyond that, a deployment takes its points one after the other. */
+export const MOMENT_COPIES_PER_NODE_MAX = 16;
+
+/** Restores of a volume for which the state records the origin of the replaced data. */
+export const ASIDES_RECORDED_MAX = 20;

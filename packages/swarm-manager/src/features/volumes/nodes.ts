@@ -1,4 +1,9 @@
-import { TaskAccessError, VOLUME_COPIES_FEATURE, VOLUME_POINTS_FEATURE } from "@waggle/swarm-state";
+import {
+  TaskAccessError,
+  VOLUME_COPIES_FEATURE,
+  VOLUME_MOMENTS_FEATURE,
+  VOLUME_POINTS_FEATURE,
+} from "@waggle/swarm-state";
 import type { Node, VolumeAccess, VolumeDeparture } from "@waggle/swarm-state";
 import { chooseCopyWay } from "@waggle/swarm-state/internal";
 import type { OpenVolumes } from "../../ports/volumes.ts";
@@ -11,6 +16,11 @@ export function offersCopies({ description }: Node): boolean {
 /** Whether the node reports that it knows points in time, and restores. */
 export function offersPoints({ description }: Node): boolean {
   return description?.engine.features?.includes(VOLUME_POINTS_FEATURE) === true;
+}
+
+/** Whether the node reports that its copies can wait for those of other nodes. */
+export function offersMoments(node: Node | undefined): boolean {
+  return node?.description?.engine.features?.includes(VOLUME_MOMENTS_FEATURE) === true;
 }
 
 /** Marks a volume that has left this node as an old copy. A node that copies through its Engine cannot do that. */

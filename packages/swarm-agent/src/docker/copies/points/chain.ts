@@ -117,8 +117,8 @@ export function pointIdOf({ id }: Pick<Summary, "id">): string {
 }
 
 function pointOf(summary: Summary, ownBytes: number, damage: string | undefined): VolumePoint {
-  const { atMs = 0, name, bytes } = summary;
-  return { id: pointIdOf(summary), atMs, name, bytes, ownBytes, damage };
+  const { atMs = 0, name, origin, moment, bytes } = summary;
+  return { id: pointIdOf(summary), atMs, name, origin, moment, bytes, ownBytes, damage };
 }
 
 function hashOf(text: string): string {

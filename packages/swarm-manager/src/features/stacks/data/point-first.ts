@@ -1,46 +1,74 @@
-// Before a deployment can ruin data, the standbys of its volumes take a point in time.
+// Before a deployment changes a service, the standbys of its volumes take a point in time.
 import { volumeNamed } from "@waggle/swarm-state";
 import type {
+  Deployment,
   DeploymentFailure,
   DeploymentPoint,
+  ServiceSpec,
   Stack,
   StackService,
   View,
   Volume,
 } from "@waggle/swarm-state";
-import { POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
+import { MOMENTS_SINCE, POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { runsAtOnce } from "../../../control/methods/service.ts";
 import { volumesOf } from "../../../planner/volumes/users.ts";
+import { deployedServices } from "../../../rules/stack-members.ts";
 import { standbySettingsOf } from "../../../rules/standby.ts";
 import { durationText } from "../../../rules/words.ts";
-import { hasPoint } from "../../volumes/standby/points.ts";
 import { isReplaced } from "../earlier-jobs.ts";
-import { POINT_PROBLEM_MS_MAX } from "../limits.ts";
+import {
+  OPTIONAL_POINT_MS_MAX,
+  OPTIONAL_POINT_PROBLEM_MS_MAX,
+  POINT_PROBLEM_MS_MAX,
+} from "../limits.ts";
 import type { Rollout } from "../rollout.ts";
 import type { Times } from "../verdict.ts";
 import { changesImageOnData } from "./shared-data.ts";
 
-/** The point that the deployment needs: if it runs a job, or changes the image of a service with data, and volumes keep points. */
-export function neededPoint(rollout: Rollout, nowMs: number): DeploymentPoint | undefined {
-  const { view, content, isRollback } = rollout;
-  if (isRollback || understoodVersion(view) < POINTS_SINCE) return undefined;
-  const owners = content.services.flatMap(({ spec }) => {
+/**
+ * The point that the deployment takes, if volumes keep points. It is required if the deployment runs a job, or changes the
+ * image of a service with data. `running` is the deployment that this one replaces.
+ */
+export function neededPoint(
+  rollout: Rollout,
+  running: Deployment | undefined,
+  nowMs: number,
+): DeploymentPoint | undefined {
+  const { view, content, isRollback, isForced } = rollout;
+  if (understoodVersion(view) < POINTS_SINCE) return undefined;
+  const live = deployedServices(view, rollout.name).map(({ spec }) => spec);
+  // The labels of this revision count too, so that `keep` can come with the migration that needs it.
+  const point = pointOf(view, [...content.services.map(({ spec }) => spec), ...live], nowMs);
+  if (point === undefined) return undefined;
+  if (!isRollback && content.services.some((each) => mayChangeData(rollout, each))) return point;
+  // Nothing delays the way out of a failed deployment.
+  const isUrgent = isForced || (isRollback && running?.state !== "deployed");
+  if (isUrgent || understoodVersion(view) < MOMENTS_SINCE) return undefined;
+  const optional = pointOf(view, live, nowMs);
+  return optional && { ...optional, isOptional: true };
+}
+
+/** A point of those volumes of these services that have data, and keep points. */
+function pointOf(
+  view: View,
+  specs: readonly ServiceSpec[],
+  askedAtMs: number,
+): DeploymentPoint | undefined {
+  const owners = specs.flatMap((spec) => {
     const live = view.byName("service", spec.name);
-    const names = [live?.spec ?? spec, spec].flatMap((each) =>
+    const names = [...new Set([live?.spec ?? spec, spec])].flatMap((each) =>
       volumesOf(view, { id: live?.id ?? "", spec: each }),
     );
     const volumes = names.flatMap((name) => volumeNamed(view, name) ?? []);
-    // The labels of this revision count too, so that `keep` can come with the migration that needs it.
     const all = [standbySettingsOf(spec), ...volumes.map(({ standby }) => standby?.settings)];
     const settings = all.find((each) => each?.keepMs !== undefined);
     const created = volumes.filter(({ isCreated }) => isCreated).map(({ name }) => name);
     return settings === undefined || created.length === 0 ? [] : [{ settings, created }];
   });
   const [first] = owners;
-  if (first === undefined || !content.services.some((each) => mayChangeData(rollout, each)))
-    return undefined;
   const volumes = [...new Set(owners.flatMap(({ created }) => created))].sort();
-  return { askedAtMs: nowMs, settings: first.settings, volumes };
+  return first && { askedAtMs, settings: first.settings, volumes };
 }
 
 function mayChangeData(rollout: Rollout, wanted: StackService): boolean {
@@ -55,11 +83,11 @@ function mayChangeData(rollout: Rollout, wanted: StackService): boolean {
   return present !== undefined && changesImageOnData(view, present, wanted.spec);
 }
 
-/** The volumes of which the point is not taken yet. */
-export function volumesWithoutPoint(view: View, point: DeploymentPoint): Volume[] {
+/** The volumes of the point that still have data. */
+export function volumesOfPoint(view: View, point: DeploymentPoint): Volume[] {
   return point.volumes
     .flatMap((name) => volumeNamed(view, name) ?? [])
-    .filter((volume) => volume.isCreated && !hasPoint(volume, point));
+    .filter(({ isCreated }) => isCreated);
 }
 
 /** When the deployment gives up waiting for the point of this volume, and why. */
@@ -74,4 +102,13 @@ export function deadlineOfPoint(
   const message = `no point in time of volume ${name} was taken within ${durationText(waitMs)}, so no service was changed. ${cause} To deploy without a point, add --no-point`;
   const atMs = Math.max((deployment.point?.askedAtMs ?? 0) + waitMs, graceUntilMs);
   return { atMs, failure: { service: standby?.askedBy ?? stack, message } };
+}
+
+/** When the deployment continues without its optional point. A lasting problem of a standby does not delay it. */
+export function deadlineOfOptionalPoint(view: View, point: DeploymentPoint): number {
+  const problems = volumesOfPoint(view, point).flatMap(({ standby }) => standby?.problem ?? []);
+  return Math.min(
+    point.askedAtMs + OPTIONAL_POINT_MS_MAX,
+    ...problems.map(({ sinceMs }) => sinceMs + OPTIONAL_POINT_PROBLEM_MS_MAX),
+  );
 }

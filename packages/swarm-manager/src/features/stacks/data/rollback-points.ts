@@ -1,97 +1,197 @@
 // Which points in time `stack rollback --with-data` restores.
-import type { View } from "@waggle/swarm-state";
+import type { Deployment, Stack, View } from "@waggle/swarm-state";
 import { POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
-import { precondition } from "../../../errors.ts";
+import { type ControlError, precondition } from "../../../errors.ts";
 import { volumesOf } from "../../../planner/volumes/users.ts";
-import { pointNameOf } from "../../../rules/deployment-points.ts";
-import { contentOf, deploymentsOf, requireStack } from "../../../rules/stack-members.ts";
 import { exactTimeText } from "../../../rules/exact-time.ts";
-import { durationText } from "../../../rules/words.ts";
-import type { HistoryEntry } from "../../volumes/api.ts";
-import { type HistoryAsker, historyOf } from "../../volumes/history.ts";
+import { contentOf, deploymentsOf, requireStack } from "../../../rules/stack-members.ts";
+import type { HistoryEntry, VolumeHistory } from "../../volumes/api.ts";
+import { type HistoryAsker, historyOf, toSystemTime } from "../../volumes/history.ts";
+import { lacks } from "../../volumes/origins.ts";
 import type { DeployRequest } from "../api.ts";
 import type { Proposal } from "../proposal.ts";
+import { endedRunsOf, momentSavedBy, sameCodeAs, type SavedMoment } from "./last-moment.ts";
+import { type ChosenPoint, isOneMoment, type RollbackData, timeOf } from "./rollback-data.ts";
 
-/** The data of a rollback. */
-export interface RollbackData {
-  readonly points: readonly HistoryEntry[];
-  /** The volumes and paths of the revision that have no point from its time. */
-  readonly unchanged: readonly string[];
+/** What the choice is made from. */
+interface Search {
+  readonly asker: HistoryAsker;
+  readonly stack: Stack;
+  readonly target: Deployment;
+  readonly sameCode: readonly Deployment[];
+  /** By the names of the target's volumes. */
+  readonly histories: ReadonlyMap<string, VolumeHistory>;
 }
 
+type Choice = Pick<RollbackData, "points" | "note">;
+
 /**
- * Asks the nodes for the last data that the restored revision had: the point that was taken before the next revision, or
- * else the last one before that began. `undefined` unless the request is a rollback with data.
- * @throws ControlError `failed-precondition` if no volume has one, or a node is silent.
+ * Asks the nodes for the latest moment of the restored revision, or for the points that the user has named.
+ * `undefined` unless the request is a rollback with data.
+ * @throws ControlError `failed-precondition` if these are out of reach, or the user must choose.
  */
 export async function rollbackDataOf(
   asker: HistoryAsker,
   view: View,
-  request: Pick<DeployRequest, "name" | "withData">,
-  { restores }: Pick<Proposal, "restores">,
+  request: Pick<DeployRequest, "name" | "withData" | "points">,
+  { restores: target }: Pick<Proposal, "restores">,
 ): Promise<RollbackData | undefined> {
-  if (request.withData !== true || restores === undefined) return undefined;
+  if (request.withData !== true || target === undefined) return undefined;
   const stack = requireStack(view, request.name);
   if (understoodVersion(view) < POINTS_SINCE)
     throw precondition(
       "a rollback with data needs this release on every manager. Nothing changed.",
     );
-  const next = deploymentsOf(stack).find(({ number }) => number === restores.number + 1);
-  if (next === undefined)
-    throw precondition(
-      `the revision after ${restores.number} is not in the history, so it is unknown when that ended. Nothing changed.`,
-    );
-  // Points have the time of the system. The clock of the state can be ahead of that.
-  const { clock, systemClock = clock } = asker;
-  const aheadMs = Math.max(0, (clock?.now() ?? 0) - (systemClock?.now() ?? 0));
-  const span = { fromMs: restores.createdAtMs - aheadMs, toMs: next.createdAtMs - aheadMs };
-  const names = contentOf(view, restores).services.flatMap(({ spec }) =>
+  const mounted = contentOf(view, target).services.flatMap(({ spec }) =>
     volumesOf(view, { id: view.byName("service", spec.name)?.id ?? "", spec }),
   );
-  const found = await Promise.all(
-    [...new Set(names)].sort().map(async (name) => {
-      const history = await historyOf(asker, view, name);
-      const point = lastPointOf(history.entries, span, pointNameOf(next.number));
-      // Restoring only some of the volumes, or an older point than there is, would not be what the user has asked for.
-      if (history.isIncomplete === true && point?.name !== pointNameOf(next.number))
-        throw precondition(
-          [`volume ${name} cannot go back now. Nothing changed.`, ...history.warnings].join(" "),
-        );
-      return { name, point };
-    }),
-  );
-  const points = found.flatMap(({ point }) => point ?? []);
-  if (points.length === 0)
-    throw precondition(
-      `no volume of stack ${stack.name} has a point in time from revision ${restores.number}, which ended at ${exactTimeText(span.toMs)}.` +
-        " Nothing changed. Only volumes with `x-standby: { keep: … }` have points. See `swarm-node volume history NAME`, or roll back without --with-data.",
-    );
-  return { points, unchanged: found.filter(({ point }) => !point).map(({ name }) => name) };
+  const names = [...new Set(mounted)].sort();
+  const sameCode = sameCodeAs(view, stack, target);
+  const asked = names.map(async (name) => [name, await historyOf(asker, view, name)] as const);
+  const search = { asker, stack, target, sameCode, histories: new Map(await Promise.all(asked)) };
+  const { points: named = [] } = request;
+  const choice = named.length > 0 ? namedPoints(search, named) : latestMoment(search);
+  const unchanged = names.filter((name) => !choice.points.some(({ volume }) => volume === name));
+  return { ...choice, unchanged };
 }
 
-/** `entries` are latest first. */
-function lastPointOf(
-  entries: readonly HistoryEntry[],
-  { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number },
-  wantedName: string,
-): HistoryEntry | undefined {
-  // A stack that was removed and deployed again repeats its numbers.
-  const points = entries.filter(({ storeId, atMs = 0 }) => storeId !== undefined && atMs >= fromMs);
-  return (
-    points.findLast(({ name }) => name === wantedName) ??
-    points.find(({ atMs = 0 }) => atMs <= toMs)
-  );
+function latestMoment(search: Search): Choice {
+  const { stack, target, sameCode } = search;
+  const runs = endedRunsOf(stack, target, sameCode);
+  const [run] = runs;
+  if (run === undefined) {
+    const cause = `no kept deployment has replaced revision ${target.number}`;
+    throw mustChoose(search, cause, lastPointsOf(search, target));
+  }
+  const { deployment, next, lastMoment } = run;
+  const { number } = deployment;
+  const points = lastMoment
+    ? pointsOfMoment(search, lastMoment)
+    : lastPointsOf(search, deployment, next);
+  const isRecorded = points.every(({ entry }) => entry.origin?.isDeployed === true);
+  if (points.length === 0 || (!lastMoment && !(isRecorded && isOneMoment(points)))) {
+    throw mustChoose(search, `no point was taken when revision ${number} was replaced`, points);
+  }
+  if (deployment.state !== "deployed" || points.some((point) => lacksJobs(search, point))) {
+    throw mustChoose(search, `the last data of revision ${number} may lack its migration`, points);
+  }
+  const own = runs.find((each) => each.deployment.number === target.number)?.lastMoment;
+  if (own === undefined || own === lastMoment) return { points };
+  const note = `Revision ${target.number} ran again as revision ${number}, so these are its latest data. For the earlier ones, add --point ${own.name}.`;
+  return { points, note };
 }
 
-/** What the rollback gives up, for its plan. */
-export function rollbackDataWarnings({ points, unchanged }: RollbackData, nowMs: number): string[] {
-  const restored = points.map(({ volume, id, name = id, atMs = nowMs }) => {
-    const lost = durationText(Math.round((nowMs - atMs) / 1e3) * 1e3);
-    return `Volume ${volume} goes back to the point ${name} of ${exactTimeText(atMs)}. All writes of the last ${lost} are given up. They are kept aside.`;
+function namedPoints(search: Search, names: readonly string[]): Choice {
+  const { stack, target, sameCode } = search;
+  const moments = deploymentsOf(stack).flatMap((each) => momentSavedBy(each) ?? []);
+  const points = [...new Set(names)].flatMap((name) => {
+    const moment = moments.find((each) => each.name === name);
+    const found = moment
+      ? pointsOfMoment(search, moment)
+      : findPoints(search, (entry) => entry.id === name || entry.name === name);
+    if (found.length > 0) return found;
+    const warnings = [...search.histories.values()].flatMap((each) => each.warnings);
+    throw refusal(`no volume of revision ${target.number} has the point ${name}`, warnings);
   });
-  const left = unchanged.map(
-    (name) =>
-      `${name} has no point from that time, so its data stay as they are. An older image may refuse or damage them.`,
+  for (const point of points) {
+    const { volume, entry } = point;
+    if (points.some((other) => other !== point && other.volume === volume)) {
+      throw refusal(`--point names two points of volume ${volume}`);
+    }
+    const hasRunOnIt = sameCode.some(({ number }) => number === entry.origin?.revision);
+    if (!hasRunOnIt && lacksJobs(search, point)) {
+      const cause = `the point ${entry.id} of ${volume} is from before the jobs of revision ${target.number}`;
+      throw refusal(cause, [`It belongs to revision ${entry.origin?.revision}.`]);
+    }
+  }
+  const isDoubted = points.some((point) => lacksJobs(search, point));
+  const note = `These data may lack the migration of revision ${target.number}. A rollback runs no jobs.`;
+  return isDoubted ? { points, note } : { points };
+}
+
+/** @throws ControlError unless each of its volumes still has its point. */
+function pointsOfMoment(search: Search, { name, volumes, has }: SavedMoment): ChosenPoint[] {
+  const points = findPoints(search, (entry) => has(entry) && isOfStack(search, entry)).filter(
+    ({ volume }) => volumes.includes(volume),
   );
-  return [...restored, ...left];
+  for (const [volume, history] of search.histories) {
+    if (!volumes.includes(volume) || points.some((each) => each.volume === volume)) continue;
+    requireComplete(volume, history);
+    throw refusal(`volume ${volume} no longer has ${name}`, [
+      `Choose other points in \`swarm-node volume history ${volume}\`, and name them with --point.`,
+    ]);
+  }
+  return points;
+}
+
+/** The last ordinary point of each volume from the run of a deployment. */
+function lastPointsOf(search: Search, run: Deployment, next?: Deployment): ChosenPoint[] {
+  for (const [volume, history] of search.histories) requireComplete(volume, history);
+  const fromMs = toSystemTime(search.asker, run.createdAtMs);
+  // The next revision may have started while a copy was under way.
+  const toMs = toSystemTime(search.asker, next?.createdAtMs ?? Infinity);
+  return findPoints(search, (entry) => {
+    const { storeId, origin, atMs = 0 } = entry;
+    const isOfRun = origin ? origin.revision === run.number : atMs >= fromMs;
+    return storeId !== undefined && isOfStack(search, entry) && isOfRun && atMs <= toMs;
+  });
+}
+
+/** The latest matching entry of each volume that has one. */
+function findPoints(
+  { histories }: Search,
+  matches: (entry: HistoryEntry) => boolean,
+): ChosenPoint[] {
+  return [...histories].flatMap(([volume, { entries }]) => {
+    const entry = entries.find(matches);
+    return entry === undefined ? [] : { volume, entry };
+  });
+}
+
+/** A stack that was removed and deployed again repeats the names of its points. */
+function isOfStack({ asker, stack }: Search, { origin, storeId, atMs = 0 }: HistoryEntry): boolean {
+  if (storeId === undefined || origin?.stackId === stack.id) return true;
+  return atMs >= toSystemTime(asker, stack.createdAtMs);
+}
+
+/** Whether the record of the point shows that no deployment of the target's code has run all its jobs on it. */
+function lacksJobs({ stack, sameCode }: Search, { entry: { origin } }: ChosenPoint): boolean {
+  if (origin?.stackId !== stack.id) return false;
+  return sameCode.every(
+    ({ state, jobsRanIn = [] }) =>
+      state !== "deployed" || jobsRanIn.some((number) => lacks(origin, number)),
+  );
+}
+
+/** A node that is silent may have the right point. */
+function requireComplete(volume: string, { isIncomplete, warnings }: VolumeHistory): void {
+  if (isIncomplete === true) throw refusal(`volume ${volume} cannot go back now`, warnings);
+}
+
+/** The refusal that offers the closest points, with the command that takes them. */
+function mustChoose(
+  { stack, target }: Search,
+  cause: string,
+  closest: readonly ChosenPoint[],
+): ControlError {
+  if (closest.length === 0) {
+    return refusal(
+      `no volume of stack ${stack.name} has a point in time from the last run of revision ${target.number}`,
+      [
+        "Only volumes with `x-standby: { keep: … }` have points.",
+        "Name other points of `swarm-node volume history NAME` with --point, or roll back without --with-data.",
+      ],
+    );
+  }
+  const times = closest.map(({ volume, entry }) => `${volume} of ${exactTimeText(timeOf(entry))}`);
+  const flags = [...new Set(closest.map(({ entry }) => `--point ${entry.id}`))].join(" ");
+  return refusal(`${cause}, so you must choose its data`, [
+    `The latest are ${times.join(" and ")}.`,
+    `To take these, run \`swarm-node stack rollback ${stack.name} ${target.number} --with-data ${flags}\`.`,
+    "`swarm-node volume history NAME` lists the others.",
+  ]);
+}
+
+function refusal(cause: string, advice: readonly string[] = []): ControlError {
+  return precondition([`${cause}. Nothing changed.`, ...new Set(advice)].join(" "));
 }

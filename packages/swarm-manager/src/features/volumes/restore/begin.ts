@@ -10,6 +10,7 @@ import { requireFewMoves, requireResting } from "../begin-move.ts";
 import { asideNameOf } from "../history.ts";
 import { cancelCompanions } from "../moving.ts";
 import { offersPoints } from "../nodes.ts";
+import { storableOrigin } from "../origins.ts";
 import { validateTarget } from "../validate.ts";
 import { writeMove } from "../writes.ts";
 
@@ -17,7 +18,7 @@ import { writeMove } from "../writes.ts";
 export const PRESENT = "now";
 
 /** One volume that a restore replaces. */
-export interface Restoration {
+export interface Restoration extends Pick<VolumeMove, "origin"> {
   readonly name: string;
   readonly source: NonNullable<VolumeMove["source"]>;
   readonly restore: VolumeRestore;
@@ -63,12 +64,13 @@ export function restorationsOf(
 
 /** `entry` is from the history of the volume `listed`, and has the volume `name` too. */
 export function restorationOf(entry: HistoryEntry, listed: string, name: string): Restoration {
-  const { nodeId, storeId, id, atMs, volume } = entry;
+  const { nodeId, storeId, id, atMs, volume, origin } = entry;
   // Volumes that were set aside together have the same ending.
   const source = { nodeId, name: volume === listed ? name : asideNameOf(name, id) };
   return {
     name,
     source,
+    origin,
     restore: { atMs, point: storeId === undefined ? undefined : { storeId, id } },
   };
 }
@@ -96,7 +98,7 @@ export function beginRestore(
   { groupId, nodeId, newId }: { groupId: string; nodeId?: string | undefined; newId: () => string },
 ): void {
   requireFewMoves(tx);
-  for (const [at, { name, source, restore }] of restorations.entries()) {
+  for (const [at, { name, source, restore, origin }] of restorations.entries()) {
     endStrandedMove(tx, volumeNamed(tx, name));
     requireResting(tx, volumeNamed(tx, name));
     if (isNodeLost(tx, source.nodeId))
@@ -113,6 +115,7 @@ export function beginRestore(
       toNodeId: target.id,
       source,
       restore,
+      origin: storableOrigin(tx, origin),
       replaces: true,
       isEarly: true,
       attempt: 0,

@@ -1,8 +1,17 @@
-import type { CopyRequest, CopyResult, Node, Volume, VolumeCopies } from "@waggle/swarm-state";
-import { copyVolumes } from "@waggle/swarm-state/internal";
+import type {
+  CopyBarrier,
+  CopyRequest,
+  CopyResult,
+  Node,
+  Volume,
+  VolumeCopies,
+} from "@waggle/swarm-state";
+import { COPY_BARRIERS, copyVolumes } from "@waggle/swarm-state/internal";
 import { STANDBY_SILENCE_MS } from "../limits.ts";
 import { failed } from "../moving.ts";
+import { currentOrigin } from "../origins.ts";
 import { copiedOf } from "./fields.ts";
+import type { Moment } from "./moments.ts";
 import { type StandbyRun, whileAdvancing } from "./run.ts";
 
 /** A copy that has arrived in its store. */
@@ -15,8 +24,9 @@ export function copyGroup(
   run: StandbyRun,
   nodes: { readonly source: Node; readonly target: Node },
   options: Pick<CopyRequest, "storeId" | "maxPauseMs" | "isThorough" | "keepMs" | "name">,
+  moment?: Moment,
 ): Promise<ArrivedCopy> {
-  const { systemClock, open, group } = run;
+  const { store, systemClock, open, group } = run;
   const isRestored = ({ standby, sinceMs }: Volume): boolean =>
     standby?.copy?.storeId === options.storeId && standby.copy.source?.sinceMs !== sinceMs;
   const request: CopyRequest = {
@@ -24,6 +34,8 @@ export function copyGroup(
     names: group.created.map(({ name }) => name),
     known: copiedOf(group.created),
     restored: group.created.filter(isRestored).map(({ name }) => name),
+    origin: currentOrigin(store.view(), group.created),
+    ...(moment?.id !== undefined && { moment: moment.id, mustPause: moment.mustPause }),
     nowMs: systemClock.now(),
     isTemporary: false,
   };
@@ -33,20 +45,35 @@ export function copyGroup(
     const target = open(nodes.target, signal).copies;
     if (source === undefined || target === undefined)
       throw failed("this manager cannot copy volumes");
-    if (nodes.source.id === nodes.target.id)
-      return { ...(await target.copyHere(request, progress)), sentBytes: 0 };
-    let sentBytes = 0;
     // The store is inspected first, which can take seconds. A point must not seem older than it is.
     const receive: VolumeCopies["receive"] = (_request, ...rest) =>
       target.receive({ ...request, nowMs: systemClock.now() }, ...rest);
-    const result = await copyVolumes(
-      { source, target: { ...target, receive } },
-      request,
-      (bytes) => {
-        sentBytes += bytes;
-        progress();
-      },
-    );
+    let sentBytes = 0;
+    const count = (bytes: number): void => {
+      sentBytes += bytes;
+      progress();
+    };
+    const [result] = await Promise.all([
+      nodes.source.id === nodes.target.id
+        ? target.copyHere(request, progress)
+        : copyVolumes({ source, target: { ...target, receive } }, request, count),
+      moment && leadThroughBarriers(source, request, (at) => moment.meet(run, at, signal)),
+    ]);
     return { ...result, sentBytes };
   });
+}
+
+async function leadThroughBarriers(
+  source: VolumeCopies,
+  { storeId, moment }: CopyRequest,
+  meetOthers: (barrier: CopyBarrier) => Promise<void>,
+): Promise<void> {
+  if (moment === undefined) return;
+  let pass: CopyBarrier | undefined;
+  for (const until of COPY_BARRIERS) {
+    await source.advance?.({ storeId, moment, pass, until });
+    await meetOthers(until);
+    pass = until;
+  }
+  await source.advance?.({ storeId, moment, pass });
 }

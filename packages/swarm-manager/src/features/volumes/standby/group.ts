@@ -8,7 +8,7 @@ import {
 import { hasPlatform, meetsConstraints } from "../../../planner/placement.ts";
 import { doubtOf } from "../../../planner/volumes/filters.ts";
 import { allUsersOf, volumesOf } from "../../../planner/volumes/users.ts";
-import { wantedPointFor } from "../../../rules/deployment-points.ts";
+import { wantedPointsFor } from "../../../rules/deployment-points.ts";
 import { standbySettingsOf, usableCopyOf } from "../../../rules/standby.ts";
 import { isNodeLost, placeOf, waysOut } from "../../../rules/volume-advice.ts";
 import { nodeNames } from "../../../rules/words.ts";
@@ -33,7 +33,7 @@ export function readGroup(view: View, volumes: readonly Volume[]): Group {
   const [askedBy] = wishes.map(({ service }) => service).sort();
   const keepsPoints = wishes.some(({ keepMs }) => keepMs !== undefined);
   const names = created.map(({ name }) => name);
-  const ofDeployment = keepsPoints ? undefined : wantedPointFor(view, names)?.settings;
+  const ofDeployment = keepsPoints ? undefined : wantedPointsFor(view, names).at(-1)?.settings;
   const all = ofDeployment === undefined ? wishes : [...wishes, ofDeployment];
   if (all.length === 0) return { volumes, created, users, settings: undefined, askedBy };
   const keepMs = Math.max(...all.map((each) => each.keepMs ?? 0));

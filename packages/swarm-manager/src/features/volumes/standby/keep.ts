@@ -8,6 +8,7 @@ import { checkNode, checkStores } from "./check.ts";
 import { chooseTarget, hasNewCandidate, presentTarget } from "./choose.ts";
 import { copyGroup } from "./copy.ts";
 import { failoverAdvice, whyNoSource } from "./group.ts";
+import type { Moment } from "./moments.ts";
 import { askForPoints, awaitedPoint } from "./points.ts";
 import { recordCopy, recordExpiry, recordProblem, recordSettings, recordTarget } from "./record.ts";
 import { CopyBlockedError, type StandbyRun } from "./run.ts";
@@ -29,7 +30,7 @@ export async function keepStandby(run: StandbyRun, retries: RetryState): Promise
   await recordSettings(run);
 
   const [volume] = group.created;
-  const point = volume && awaitedPoint(run, volume);
+  const point = awaitedPoint(run);
   let areStoresWhole = true;
   // A deployment must not wait for a check.
   if (retries.checkStoresAtMs <= clock.now() && point === undefined) {
@@ -52,7 +53,8 @@ export async function keepStandby(run: StandbyRun, retries: RetryState): Promise
     if (startAtMs > clock.now())
       return point ? startAtMs : Math.min(startAtMs, retries.checkStoresAtMs);
 
-    await makeCopy(run, standby);
+    if (point === undefined) await makeCopy(run, standby);
+    else await run.moments.takePart(run, point, (moment) => makeCopy(run, standby, moment));
     retries.noteSuccess();
     return clock.now();
   } catch (error) {
@@ -64,7 +66,7 @@ export async function keepStandby(run: StandbyRun, retries: RetryState): Promise
 }
 
 /** The steps of one copy: choose a store, check its node, copy, and record the result. @throws CopyBlockedError, TaskAccessError */
-async function makeCopy(run: StandbyRun, standby: WantedStandby): Promise<void> {
+async function makeCopy(run: StandbyRun, standby: WantedStandby, moment?: Moment): Promise<void> {
   const { store, clock } = run;
   const { volume, settings, retries, point } = standby;
   const startMs = clock.now();
@@ -74,7 +76,8 @@ async function makeCopy(run: StandbyRun, standby: WantedStandby): Promise<void> 
 
   const chosen = await chooseTarget(run, volume, retries.failedNodeIds);
   const isRecorded = await recordTarget(run, chosen);
-  if (!isRecorded) return;
+  if (!isRecorded) run.ended.abort();
+  run.ended.signal.throwIfAborted();
 
   const target = requireObject(store.view(), "node", chosen.nodeId);
   await checkNode(run, target);
@@ -88,17 +91,12 @@ async function makeCopy(run: StandbyRun, standby: WantedStandby): Promise<void> 
     keepMs: settings.keepMs,
     name: point?.name,
   };
-  const copy = await copyGroup(run, { source, target }, options);
+  const copy = await copyGroup(run, { source, target }, options, moment);
 
   const kept = await askForPoints(run, { node: target, storeId }, settings);
   if (point !== undefined && kept === undefined)
     throw failed(`node ${hostnameOf(target)} keeps no points in time. It needs this release`);
-  const askedAtMs = point?.askedAtMs ?? volume.standby?.copy?.points?.askedAtMs;
-  await recordCopy(run, chosen, copy, {
-    startMs,
-    comparedAtMs,
-    points: kept && { ...kept, askedAtMs },
-  });
+  await recordCopy(run, chosen, copy, { startMs, comparedAtMs, points: kept });
 }
 
 /** The last copy, unless something is wrong with it or with its store. */

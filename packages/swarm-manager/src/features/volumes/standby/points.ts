@@ -1,25 +1,13 @@
 // What a standby's run does for points in time.
-import type { Node, StandbyPoints, StandbySettings, Volume } from "@waggle/swarm-state";
-import { type WantedPoint, wantedPointFor } from "../../../rules/deployment-points.ts";
+import type { Node, StandbyPoints, StandbySettings } from "@waggle/swarm-state";
+import { awaitedPointFor, type WantedPoint } from "../../../rules/deployment-points.ts";
 import { askNode, type StandbyRun } from "./run.ts";
 
 /** The point that a deployment waits for. */
-export function awaitedPoint(
-  { store, group }: StandbyRun,
-  volume: Volume,
-): WantedPoint | undefined {
+export function awaitedPoint({ store, group, moments }: StandbyRun): WantedPoint | undefined {
   const names = group.created.map(({ name }) => name);
-  const wanted = wantedPointFor(store.view(), names);
-  return wanted !== undefined && !hasPoint(volume, wanted) && wanted.isTaken !== true
-    ? wanted
-    : undefined;
-}
-
-export function hasPoint(
-  { standby }: Volume,
-  { askedAtMs }: Pick<WantedPoint, "askedAtMs">,
-): boolean {
-  return (standby?.copy?.points?.askedAtMs ?? -Infinity) >= askedAtMs;
+  const point = awaitedPointFor(store.view(), names);
+  return point && names.some((name) => !moments.hasStored(point, name)) ? point : undefined;
 }
 
 /** What the store has after a copy. `undefined` if it keeps no points. @throws TaskAccessError */

@@ -9,16 +9,17 @@ import {
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";
 import { groupOf, volumesOf } from "../../../planner/volumes/users.ts";
-import { wantedPointOf } from "../../../rules/deployment-points.ts";
+import { awaitedPointFor, wantedPointOf } from "../../../rules/deployment-points.ts";
 import { changesOnlyStandby } from "../../../rules/standby.ts";
 import { STANDBY_CHECK_MS, STANDBY_COPIES_AT_ONCE_MAX } from "../limits.ts";
 import { noVolumes } from "../nodes.ts";
 import { type Group, isNeededByMove, readGroup } from "./group.ts";
 import { keepStandby } from "./keep.ts";
+import { Moments, usesBarriers } from "./moments.ts";
 import type { StandbyRun } from "./run.ts";
 import { RetryState } from "./schedule.ts";
 
-type StandbyContext = Omit<StandbyRun, "group" | "ended">;
+type StandbyContext = Omit<StandbyRun, "group" | "moments" | "ended">;
 
 /** Keeps the standby copies fresh. A key is the name of a volume. The first volume of a group does the work for all. */
 export function createStandbyReconciler({
@@ -36,6 +37,7 @@ class StandbyReconciler implements LeaderReconciler {
   readonly #retries = new Map<string, RetryState>();
   /** Ends the present run of a group, by the name of each of its volumes. */
   readonly #runs = new Map<string, AbortController>();
+  readonly #moments = new Moments((name) => this.#enqueue?.(name));
   #enqueue: ((name: string) => void) | undefined;
 
   constructor(context: StandbyContext) {
@@ -52,6 +54,9 @@ class StandbyReconciler implements LeaderReconciler {
   }
 
   placeOf(name: string, view: View): Place {
+    // Copies that wait for each other must all run at once.
+    const point = awaitedPointFor(view, [name]);
+    if (point !== undefined && usesBarriers(view, point)) return { lane: name, rank: 0 };
     return { lane: volumeNamed(view, name)?.nodeId ?? "", rank: 0 };
   }
 
@@ -64,7 +69,7 @@ class StandbyReconciler implements LeaderReconciler {
 
   keysOf(change: Change, view: View): string[] {
     const { object } = change;
-    if (object.kind === "stack") return keysOfStack(object, change);
+    if (object.kind === "stack") return this.#keysOfStack(object, change);
     if (object.kind === "task" || !hasStandbys(view)) return [];
     // An update never changes the kind of an object.
     const previous = change.type === "update" ? change.previous : undefined;
@@ -76,6 +81,15 @@ class StandbyReconciler implements LeaderReconciler {
       return keysOfService(view, object, previous as Service | undefined);
     if (object.kind === "node") return this.#keysOfNode(view, object, previous as Node | undefined);
     return object.kind === "cluster" ? this.allKeys(view) : [];
+  }
+
+  /** The volumes of which a deployment has begun or ceased to want a point. */
+  #keysOfStack(stack: Stack, change: Change): string[] {
+    const wanted = change.type === "delete" ? undefined : wantedPointOf(stack);
+    const before = wantedPointOf(change.type === "update" ? (change.previous as Stack) : stack);
+    if (deepEqual(wanted, before)) return [];
+    this.#moments.end(stack.id);
+    return [...(wanted?.volumes ?? []), ...(before?.volumes ?? [])];
   }
 
   #interruptForVolume(volume: Volume, previous: Volume | undefined): void {
@@ -128,7 +142,7 @@ class StandbyReconciler implements LeaderReconciler {
     const unlink = forwardAbort(signal, ended);
     for (const { name } of group.volumes) this.#runs.set(name, ended);
     try {
-      return await keepStandby({ ...this.#context, group, ended }, retries);
+      return await keepStandby({ ...this.#context, group, moments: this.#moments, ended }, retries);
     } finally {
       unlink();
       ended.abort();
@@ -151,12 +165,4 @@ function keysOfService(view: View, service: Service, previous: Service | undefin
   if (previous === undefined) return volumesOf(view, service);
   if (deepEqual(previous.spec, service.spec)) return [];
   return [...volumesOf(view, previous), ...volumesOf(view, service)];
-}
-
-/** The volumes of which a deployment has begun or ceased to want a point. */
-function keysOfStack(stack: Stack, change: Change): string[] {
-  const wanted = wantedPointOf(stack);
-  const before = change.type === "update" ? wantedPointOf(change.previous as Stack) : undefined;
-  if (wanted?.askedAtMs === before?.askedAtMs) return [];
-  return [...(wanted?.volumes ?? []), ...(before?.volumes ?? [])];
 }

@@ -4,6 +4,7 @@ import type { Clock } from "../../../clock.ts";
 import type { MoveContext } from "../attempt.ts";
 import { STANDBY_ASK_MS_MAX } from "../limits.ts";
 import type { Group } from "./group.ts";
+import type { Moments } from "./moments.ts";
 
 /** One run of the reconciler for one group of volumes. A run makes at most one copy. */
 export interface StandbyRun extends MoveContext {
@@ -12,6 +13,7 @@ export interface StandbyRun extends MoveContext {
   readonly systemClock: Pick<Clock, "now">;
   /** The group as it was when the run began. */
   readonly group: Group;
+  readonly moments: Moments;
   /** Aborting it ends all calls of this run to nodes. */
   readonly ended: AbortController;
 }

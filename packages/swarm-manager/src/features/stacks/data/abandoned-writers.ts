@@ -1,0 +1,83 @@
+// What must stop before a rollback swaps the data. A task can write over the network, without mounting a volume.
+import { type Service, STACK_LABEL, type Transaction, type View } from "@waggle/swarm-state";
+import { isOneOff } from "@waggle/swarm-state/internal";
+import { runsAtOnce } from "../../../control/methods/service.ts";
+import { precondition } from "../../../errors.ts";
+import { isTaskDirty } from "../../../planner/task-dirt.ts";
+import { mayStillRun } from "../../../planner/task-facts.ts";
+import { findStack, membersOf } from "../../../rules/stack-members.ts";
+import { isReplaced } from "../earlier-jobs.ts";
+import type { Rollout } from "../rollout.ts";
+import { update, type Writing } from "../write-service.ts";
+
+/**
+ * Stops the services that the rollback changes, scheduled runs and one-off commands. It also removes the jobs that have
+ * run since the point, so that the next deployment runs them again. Returns the ids of the services whose tasks must end.
+ */
+export function stopWriters(writing: Writing, pointAtMs: number): string[] {
+  const { tx, rollout } = writing;
+  const writers = membersOf(tx, "service", rollout.name).filter((service) => {
+    if (isInterrupted(tx, service)) return true;
+    if (runsAtOnce(service.spec)) return (service.jobStatus?.startedAtMs ?? Infinity) >= pointAtMs;
+    return isReplaced(rollout, service) || hasOutdatedTask(tx, service);
+  });
+  for (const service of writers) {
+    const { spec } = service;
+    if (spec.mode.type !== "replicated" || runsAtOnce(spec)) remove(tx, rollout, service);
+    else update(writing, service, { spec: { ...spec, mode: { ...spec.mode, replicas: 0 } } });
+  }
+  return [...new Set([...writers.map(({ id }) => id), ...removedServices(tx, rollout.name)])];
+}
+
+export function runsAnyTask(view: View, serviceId: string): boolean {
+  return [...view.tasksOfService(serviceId)].some((task) => mayStillRun(view, task));
+}
+
+/** Names the work that a rollback with data would stop half way. */
+export function interruptionWarnings(view: View, stack: string): string[] {
+  return membersOf(view, "service", stack)
+    .filter((service) => isInterrupted(view, service))
+    .map(
+      ({ spec }) =>
+        `The ${isOneOff(spec) ? "one-off command" : "job"} ${spec.name} is running, and is stopped half way.`,
+    );
+}
+
+/** A command that starts during a rollback could have the abandoned code. @throws ControlError */
+export function requireNoDataRollback(view: View, stack: string): void {
+  const { state, data } = findStack(view, stack)?.deployment ?? {};
+  if (state !== "deploying" || data === undefined) return;
+  throw precondition(
+    `stack ${stack} is being rolled back with its data. Nothing was started. Try again when that has ended.`,
+  );
+}
+
+/** Even a run with the restored code would act on what it has read from the abandoned data. */
+function isInterrupted(view: View, { id, spec, schedule }: Service): boolean {
+  if (isOneOff(spec)) return true;
+  return schedule !== undefined && runsAnyTask(view, id);
+}
+
+/** As when the rollback replaces one without data, which has written the service but not ended its tasks. */
+function hasOutdatedTask(view: View, service: Service): boolean {
+  return [...view.tasksOfService(service.id)].some(
+    (task) => mayStillRun(view, task) && isTaskDirty(service, task, view.get("node", task.nodeId)),
+  );
+}
+
+/** Those of the stack whose tasks are still stopping, such as a job that `--force` has cancelled. */
+function removedServices(view: View, stack: string): string[] {
+  return [...view.servicesOfTasks({ label: `${STACK_LABEL}=${stack}` })].filter(
+    (id) =>
+      view.get("service", id) === undefined &&
+      [...view.tasksOfService(id)].some(
+        (task) => task.service.labels[STACK_LABEL] === stack && mayStillRun(view, task),
+      ),
+  );
+}
+
+function remove(tx: Transaction, { progress }: Rollout, { id, spec }: Service): void {
+  tx.delete("service", id);
+  const entry = progress.get(spec.name);
+  if (entry !== undefined) progress.set(spec.name, { ...entry, serviceId: undefined });
+}

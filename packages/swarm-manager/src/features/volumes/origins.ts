@@ -1,0 +1,74 @@
+// Records which revision has run on the data of a volume, across restores and failovers.
+import { STACK_LABEL } from "@waggle/swarm-state";
+import type { DataOrigin, Stack, Transaction, View, Volume } from "@waggle/swarm-state";
+import { MOMENTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
+import { allUsersOf } from "../../planner/volumes/users.ts";
+import { runsOf } from "../../rules/revision-runs.ts";
+import { deploymentsOf, findStack } from "../../rules/stack-members.ts";
+import { asideIdOf } from "./history.ts";
+import { ASIDES_RECORDED_MAX } from "./limits.ts";
+import { groupIdOf, type MovingVolume } from "./moving.ts";
+import { isInPlace } from "./writes.ts";
+
+/** The origin of the current data of a group of volumes. `undefined` if no stack has run on them. */
+export function currentOrigin(view: View, group: readonly Volume[]): DataOrigin | undefined {
+  const [volume] = group;
+  const stack = volume && stackUsing(view, volume);
+  if (stack === undefined) return undefined;
+  // A rollback learns only in its next step that its data have arrived.
+  const { state, data } = stack.deployment;
+  const hasArrived = state === "deploying" && data?.phase === "swapping" && !volume?.move;
+  const run = hasArrived ? stack.deployment : runsOf(stack).at(-1);
+  if (run === undefined) return undefined;
+  const undone = group.flatMap(({ restoredFrom }) =>
+    restoredFrom?.stackId === stack.id ? (restoredFrom.undone ?? []) : [],
+  );
+  return {
+    stackId: stack.id,
+    revision: run.number,
+    isDeployed: run.state === "deployed",
+    undone: [...new Set(undone)],
+  };
+}
+
+/** Whether the data may lack the effects of this deployment of their stack. */
+export function lacks({ revision, isDeployed, undone = [] }: DataOrigin, number: number): boolean {
+  return number > revision || (number === revision && !isDeployed) || undone.includes(number);
+}
+
+/** The origin for a move, if all managers can store it. */
+export function storableOrigin(view: View, origin: DataOrigin | undefined): DataOrigin | undefined {
+  return understoodVersion(view) >= MOMENTS_SINCE ? origin : undefined;
+}
+
+/** The volume with the records of a restore or a failover whose data have just arrived. */
+export function withOriginRecords(tx: Transaction, volume: MovingVolume): MovingVolume {
+  const { move, nodeId, partialImportId, asides = [] } = volume;
+  const goesBack = (move.restore ?? move.failover) !== undefined;
+  if (!goesBack || understoodVersion(tx) < MOMENTS_SINCE) return volume;
+  const restored = { ...volume, restoredFrom: move.origin && withUndone(tx, move.origin) };
+  // On another node, only an old copy is set aside. An earlier import may have left half its data.
+  if (move.restore === undefined || !isInPlace(volume) || partialImportId !== move.id) {
+    return restored;
+  }
+  const id = asideIdOf("restore", groupIdOf(move));
+  const aside = { id, nodeId, atMs: tx.nowMs, origin: currentOrigin(tx, [volume]) };
+  return { ...restored, asides: [...asides, aside].slice(-ASIDES_RECORDED_MAX) };
+}
+
+/** Adds the deployments since the origin, and forgets those that no kept one refers to. */
+function withUndone(view: View, origin: DataOrigin): DataOrigin | undefined {
+  const stack = view.get("stack", origin.stackId);
+  if (stack === undefined) return undefined;
+  const known = deploymentsOf(stack).flatMap(({ number, jobsRanIn = [] }) => [
+    number,
+    ...jobsRanIn,
+  ]);
+  return { ...origin, undone: [...new Set(known)].filter((number) => lacks(origin, number)) };
+}
+
+function stackUsing(view: View, { name, owner = "" }: Volume): Stack | undefined {
+  const names = allUsersOf(view, name).flatMap(({ service }) => service.labels[STACK_LABEL] ?? []);
+  const [user = owner] = names.sort();
+  return findStack(view, names.includes(owner) ? owner : user);
+}

@@ -1,0 +1,40 @@
+import { LIST_ITEMS_MAX } from "../limits.ts";
+import { list, optional, record } from "../schema/composites.ts";
+import { flag, number } from "../schema/scalars.ts";
+import type { Schema } from "../schema/schema.ts";
+import { count, objectId, shortText } from "./fields.ts";
+
+/** Which revision of a stack had last run on some data. */
+export interface DataOrigin {
+  /** A stack that is removed and deployed again repeats its numbers, but not its id. */
+  readonly stackId: string;
+  /** The number of a deployment. */
+  readonly revision: number;
+  /** Whether that deployment had succeeded. Otherwise the data may lack its migration. */
+  readonly isDeployed: boolean;
+  /** The deployments whose effects a restore or a failover has taken out of the data. */
+  readonly undone?: readonly number[] | undefined;
+}
+
+/** The data that a restore has replaced. They are in a volume of their own. */
+export interface SetAsideData {
+  /** `before-restore-ID`. It is the same for all volumes of that restore. */
+  readonly id: string;
+  readonly nodeId: string;
+  readonly atMs: number;
+  readonly origin?: DataOrigin | undefined;
+}
+
+export const dataOriginSchema: Schema<DataOrigin> = record<DataOrigin>({
+  stackId: objectId,
+  revision: count,
+  isDeployed: flag,
+  undone: optional(list(count, LIST_ITEMS_MAX)),
+});
+
+export const setAsideDataSchema: Schema<SetAsideData> = record<SetAsideData>({
+  id: shortText,
+  nodeId: objectId,
+  atMs: number(),
+  origin: optional(dataOriginSchema),
+});
