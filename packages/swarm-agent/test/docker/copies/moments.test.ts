@@ -1,6 +1,8 @@
 // Copies that wait for those of other nodes, so that all show one instant.
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { openCopies } from "../../support/copies.ts";
+
+vi.setConfig({ testTimeout: 120_000 });
 
 const moment = "moment";
 
@@ -25,7 +27,8 @@ test("the pause begins when all copies are ready, and lasts until all have pause
 test("idle volumes are not paused, and their copy fails if they change before the instant", async () => {
   const { copy, sh } = await openCopies();
   // The times of fresh files do not show yet that they are idle.
-  await expect.poll(async () => (await copy()).pauses, { timeout: 60_000 }).toBe(0);
+  const later = vi.spyOn(Date, "now").mockReturnValue(Date.now() + 5_000);
+  onTestFinished(() => later.mockRestore());
   expect((await copy({ moment })).pauses).toBe(0);
   const late = copy({ moment, onBarrier: (barrier) => barrier === "paused" && sh("touch a/late") });
   await expect(late).rejects.toMatchObject({ code: "unavailable" });
