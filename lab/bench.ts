@@ -1,5 +1,5 @@
 // `npm run bench`: measures how fast swarms react, and how fast their containers communicate. See docs/BENCHMARKS.md.
-//   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,deaths,endpoints,networks,relay,routes,dashboard,deploy,volumes,points,logs,locks,small,idle,workers,thousand,memory] [--rounds 5] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--quick] [--json]
+//   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,deaths,endpoints,networks,relay,routes,dashboard,deploy,volumes,points,pauses,logs,locks,small,idle,workers,thousand,memory] [--rounds 5] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
@@ -19,6 +19,7 @@ import {
 } from "./bench/networks.ts";
 import { measureNodeLosses } from "./bench/node-losses.ts";
 import { measureOrchestration } from "./bench/orchestration.ts";
+import { measurePauses } from "./bench/pauses.ts";
 import { measureRelay, missingForRelay } from "./bench/relay.ts";
 import { measureReplace } from "./bench/replace.ts";
 import { measureRoutes, missingForRoutes } from "./bench/routes.ts";
@@ -61,6 +62,7 @@ const parts = new Map<string, Part>([
   ["deploy", { measure: measureDeploy, missing: missingForDeploy }],
   ["volumes", { measure: measureVolumes, missing: missingForVolumes }],
   ["points", { measure: measurePointsAlone, missing: missingForPoints, isLong: true }],
+  ["pauses", { measure: measurePauses, missing: missingForPoints, isLong: true }],
   ["logs", { measure: measureLogs, missing: missingForLogs }],
   ["locks", { measure: measureLocks, missing: missingForLocks }],
   ["small", { measure: measureSmall, missing: missingForSmall }],
