@@ -1,6 +1,7 @@
 import node from "eslint-plugin-n";
 import { defineConfig, globalIgnores } from "eslint/config";
 import tseslint from "typescript-eslint";
+import { catchRule } from "./scripts/catch-rule.ts";
 import {
   allowedImports,
   coreFolders,
@@ -181,7 +182,7 @@ export default defineConfig(
   labImports("**/*.{ts,mjs}"),
   Object.entries(labPathImports).map(([file, allowed]) => labImports(file, allowed)),
   {
-    plugins: { waggle: { rules: { layers: layerRule, codes: messageRule } } },
+    plugins: { waggle: { rules: { layers: layerRule, codes: messageRule, catches: catchRule } } },
     rules: { "waggle/layers": "error" },
   },
   {
@@ -189,6 +190,11 @@ export default defineConfig(
     // The first files translate the texts of earlier releases, and the last one those of the Docker Engine.
     ignores: ["**/earlier-releases.ts", "packages/swarm-agent/src/docker/engine/errors.ts"],
     rules: { "waggle/codes": "error" },
+  },
+  {
+    // This code changes users' data, so it must not take an error of the disk for a missing file.
+    files: ["packages/swarm-agent/src/docker/{copies,volumes}/**/*.ts"],
+    rules: { "waggle/catches": "error" },
   },
   {
     files: ["**/{test,benchmarks,examples}/**/*.ts", "{scripts,lab}/**/*.ts"],

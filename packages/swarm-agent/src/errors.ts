@@ -102,6 +102,14 @@ export function systemCodeOf(error: unknown): string | undefined {
   return typeof error.code === "string" ? error.code : undefined;
 }
 
+/** Whether a system call has failed. Such an error says nothing about the content of a file. */
+export function isSystemError(error: unknown): boolean {
+  // Node has no code for some errors of file systems, such as EUCLEAN.
+  return (
+    (error instanceof Error && "syscall" in error) || /^E[A-Z]+$/.test(systemCodeOf(error) ?? "")
+  );
+}
+
 /** Whether a full disk has caused the error. `tar` and the Docker Engine return no code for that, only a text. */
 export function lacksSpace(error: unknown): boolean {
   if (error instanceof TaskAccessError && error.reason === "disk-full") return true;

@@ -1,6 +1,5 @@
 import { dirname, join } from "node:path";
 import { type Mount, type Task, TaskAccessError } from "@waggle/swarm-state";
-import { textAt } from "../base/json.ts";
 import type { TemplateNode } from "../base/templates.ts";
 import type { KnownDisks } from "../disks/known-disks.ts";
 import { dataMountsOf, hostPlaceOf, needsNoFiles } from "../disks/task-places.ts";
@@ -10,7 +9,7 @@ import { isWithin } from "../system/mount-table.ts";
 import type { EngineClient } from "./engine/client.ts";
 import { isEngineAway, toStepError } from "./engine/errors.ts";
 import { readEngineInfo } from "./engine/info.ts";
-import { inspectVolume, isLocalVolume, mountpointOf } from "./engine/volumes.ts";
+import { type EngineVolume, inspectVolume } from "./engine/volumes.ts";
 import type { EngineWatch } from "./engine/watch.ts";
 
 interface Parts {
@@ -86,8 +85,8 @@ export class EngineDisks {
     );
     if (hostPlaces.length > 0) return this.known.findMissing(hostPlaces);
     // The Engine mounts the others itself, and only while a container runs.
-    if (volume !== undefined && !isLocalVolume(volume)) return undefined;
-    const path = mountpointOf(volume) || (await this.#futureFolderOf(name, signal));
+    if (volume !== undefined && !volume.isLocal) return undefined;
+    const path = volume?.mountpoint ?? (await this.#futureFolderOf(name, signal));
     const allVolumes = dirname(dirname(path));
     const missing = await this.known.findMissing([{ name: allVolumes, path: allVolumes }]);
     if (missing !== undefined) return missing;
@@ -114,10 +113,10 @@ function mountOf(place: string): DataMount {
   return { type: place.startsWith("/") ? "bind" : "volume", source: place, readOnly: false };
 }
 
-function withOptionsOf(volume: unknown, mount: DataMount): DataMount {
+function withOptionsOf(volume: EngineVolume, mount: DataMount): DataMount {
   const options = {
-    o: textAt(volume, "Options", "o"),
-    device: textAt(volume, "Options", "device"),
+    o: volume.options.get("o") ?? "",
+    device: volume.options.get("device") ?? "",
   };
   return { ...mount, volume: { ...mount.volume, driver: { name: "local", options } } };
 }

@@ -11,8 +11,8 @@ export type OpenVolumes = (signal: AbortSignal) => VolumeAccess;
 /** Connects the three ways to copy a volume: through the Engine, with GNU tar, and by changed blocks. */
 export function createVolumeAccess(parts: ExecutorParts, nodeId: string): OpenVolumes {
   const locks = new VolumeLocks();
-  const folders = new FolderVolumes(parts.engine, nodeId, locks);
-  const volumes = new EngineVolumes(parts.engine, nodeId, locks, folders);
+  const folders = new FolderVolumes(parts, nodeId, locks);
+  const volumes = new EngineVolumes(parts, nodeId, locks, folders);
   const copies = new EngineCopies(parts, folders);
   return (signal) => {
     const throughEngine = volumes.access(signal);

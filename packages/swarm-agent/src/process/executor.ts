@@ -18,7 +18,7 @@ import { hostPlacesOf } from "../disks/task-places.ts";
 import { ExecutorError, unsupported } from "../errors.ts";
 import { signalNumber } from "../execution/signals.ts";
 import type { Controller, Executor, TaskContext } from "../executor.ts";
-import { ignoreMissing, isAccessible, readText } from "../system/files.ts";
+import { ignoreMissing, isAccessible, readKernelFile } from "../system/files.ts";
 import { isRoot } from "../system/processes.ts";
 import { holdBundles } from "./bundle.ts";
 import { resolveCommand, resolveTaskCommand } from "./command.ts";
@@ -65,7 +65,7 @@ async function findFeatures(path: string): Promise<readonly ProcessFeature[]> {
 
 /** Root in a container usually may not. */
 async function mayMount(): Promise<boolean> {
-  const status = await readText("/proc/self/status");
+  const status = await readKernelFile("/proc/self/status");
   const capabilities = /^CapEff:\s*([\da-f]+)$/m.exec(status)?.[1] ?? "0";
   return ((BigInt(`0x${capabilities}`) >> CAP_SYS_ADMIN) & 1n) === 1n;
 }

@@ -4,7 +4,7 @@ import { isReportedVolume, storeIdOf } from "@waggle/swarm-state/internal";
 import { at, listAt, numberAt, textAt } from "../base/json.ts";
 import type { EngineClient } from "../docker/engine/client.ts";
 import { listContainers } from "../docker/engine/containers.ts";
-import { mountpointOf } from "../docker/engine/volumes.ts";
+import { type EngineVolume, listVolumes, parseVolumes } from "../docker/engine/volumes.ts";
 import { MEASURE_MS_MAX } from "../docker/limits.ts";
 import type { EngineFolders } from "./engine-folders.ts";
 import { writablePathsOf } from "./find-disks.ts";
@@ -65,7 +65,7 @@ export function listEngineUses(
         path: images,
         bytes: Math.max(0, numberAt(each, "SizeRw")),
       })),
-      ...(isRoot ? [] : volumesIn(usage)),
+      ...(isRoot ? [] : toUses(parseVolumes(usage))),
     ];
   };
   const listLogs: ListUses = async () =>
@@ -74,17 +74,14 @@ export function listEngineUses(
       name: labels.get(SERVICE_LABEL),
       path: join(root, "containers", id),
     }));
-  const listVolumes: ListUses = async () => volumesIn(await engine.call("GET", "/volumes"));
-  return isRoot ? [listLogs, listVolumes, askEngine] : [listLogs, askEngine];
+  const listVolumeUses: ListUses = async () => toUses(await listVolumes(engine));
+  return isRoot ? [listLogs, listVolumeUses, askEngine] : [listLogs, askEngine];
 }
 
 /** A volume that is only another name for a folder of the host counts as a path. */
-function volumesIn(answer: unknown): UseToCount[] {
-  return listAt(answer, "Volumes").flatMap((volume) => {
-    const [name, path] = [textAt(volume, "Name"), mountpointOf(volume)];
-    if (!path.startsWith("/") || /\br?bind\b/.test(textAt(volume, "Options", "o"))) return [];
-    const size = at(volume, "UsageData", "Size");
-    const bytes = typeof size === "number" && size >= 0 ? size : undefined;
+function toUses(volumes: readonly EngineVolume[]): UseToCount[] {
+  return volumes.flatMap(({ name, mountpoint: path, options, bytes }) => {
+    if (!path.startsWith("/") || /\br?bind\b/.test(options.get("o") ?? "")) return [];
     if (storeIdOf(name) !== undefined) return { kind: "copy", name, path, bytes };
     return { kind: isReportedVolume(name) ? "volume" : "other-volume", name, path, bytes };
   });

@@ -1,4 +1,5 @@
-import { access, open, opendir, readFile, rename } from "node:fs/promises";
+import { lstatSync } from "node:fs";
+import { access, lstat, open, opendir, readFile, rename } from "node:fs/promises";
 import { dirname } from "node:path";
 import { systemCodeOf } from "../errors.ts";
 
@@ -8,7 +9,24 @@ export function ignoreMissing(error: unknown): undefined {
   if (systemCodeOf(error) !== "ENOENT" && systemCodeOf(error) !== "ESRCH") throw error;
 }
 
-/** Without `mode`: whether the path exists. */
+/** For `.catch`: the result is `undefined` after an error with one of these codes. Throws all other errors again. */
+export function ignoreCodes(...codes: readonly string[]): (error: unknown) => undefined {
+  return (error) => {
+    if (!codes.includes(systemCodeOf(error) ?? "")) throw error;
+  };
+}
+
+/** Follows no link at the end of the path. Rejects if the disk cannot tell. */
+export async function pathExists(path: string): Promise<boolean> {
+  return (await lstat(path).catch(ignoreMissing)) !== undefined;
+}
+
+/** As {@link pathExists}. Node's `existsSync` returns false after any error. */
+export function pathExistsSync(path: string | URL): boolean {
+  return lstatSync(path, { throwIfNoEntry: false }) !== undefined;
+}
+
+/** False after any error. Use {@link pathExists} for a decision about data. */
 export function isAccessible(path: string, mode?: number): Promise<boolean> {
   return access(path, mode).then(
     () => true,
@@ -39,9 +57,15 @@ export async function syncEntries(folder: string): Promise<void> {
   await handle.sync().finally(() => handle.close());
 }
 
-/** The text of a file. Empty if the file cannot be read. */
-export function readText(path: string): Promise<string> {
-  return readFile(path, "utf8").catch(() => "");
+/** The text of a file. Empty if the file does not exist. Rejects after any other error. */
+export async function readText(path: string): Promise<string> {
+  return (await readFile(path, "utf8").catch(ignoreMissing)) ?? "";
+}
+
+/** As {@link readText}, for `/proc` and control groups. Also empty if the kernel does not show the file to this process. */
+export async function readKernelFile(path: string): Promise<string> {
+  // A control group gives ENODEV while it is removed, and ENOTSUP if it has threads instead of processes.
+  return (await readText(path).catch(ignoreCodes("EACCES", "EPERM", "ENODEV", "ENOTSUP"))) ?? "";
 }
 
 /** A file is never empty in this sense. `undefined` if this process may not look. */

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { constants } from "node:os";
 import { systemCodeOf } from "../errors.ts";
-import { ignoreMissing, readText } from "./files.ts";
+import { ignoreMissing, readKernelFile } from "./files.ts";
 
 /** Reads a file of a process in `/proc`. Empty if there is no such process. */
 export async function readProc(pid: number, name: string): Promise<string> {
@@ -47,5 +47,5 @@ export function tryKill(pid: number): void {
 
 /** An id that changes with each boot. Empty on other systems than Linux. */
 export async function readBootId(): Promise<string> {
-  return (await readText("/proc/sys/kernel/random/boot_id")).trim();
+  return (await readKernelFile("/proc/sys/kernel/random/boot_id")).trim();
 }

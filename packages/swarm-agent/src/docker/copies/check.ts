@@ -6,7 +6,8 @@ import { readText, writeFileAtomically } from "../../system/files.ts";
 import { CHECK_BYTES_PER_SECOND, CHECK_FILE_BYTES_MIN, CHECK_PART_BYTES } from "./limits.ts";
 import { Chain } from "./points/chain.ts";
 import { checkedFrames } from "./points/delta.ts";
-import { roomIn } from "./room.ts";
+import { isDamage } from "./records.ts";
+import { ignoreDiskFull, roomIn } from "./room.ts";
 import type { Store } from "./store.ts";
 
 /** How far the check of a store is. It is only a hint: without it, the check begins again. */
@@ -27,7 +28,7 @@ interface Item {
 export async function checkStore(store: Store, progress: Progress): Promise<void> {
   const chain = new Chain(store.folder);
   const makeRoom = (bytes: number): Promise<boolean> => chain.makeRoom(bytes);
-  await roomIn(store.folder, { isTemporary: false, makeRoom })(1).catch(() => undefined);
+  await roomIn(store.folder, { isTemporary: false, makeRoom })(1).catch(ignoreDiskFull);
 
   const file = join(store.folder, "checked");
   const position = parsePosition(await readText(file));
@@ -60,7 +61,10 @@ async function itemsOf(store: Store, chain: Chain, progress: Progress): Promise<
     bytes: link.bytes,
     check: async () => {
       const frames = Readable.from(checkedFrames(link.path)).resume();
-      await finished(frames).catch(() => chain.markDamaged(link));
+      await finished(frames).catch((error: unknown) => {
+        if (!isDamage(error)) throw error;
+        return chain.markDamaged(link);
+      });
       progress();
     },
   }));
@@ -70,7 +74,8 @@ async function itemsOf(store: Store, chain: Chain, progress: Progress): Promise<
 function parsePosition(text: string): Position {
   try {
     return JSON.parse(text) as Position;
-  } catch {
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
     return { done: 0, atMs: 0, restMs: 0 };
   }
 }

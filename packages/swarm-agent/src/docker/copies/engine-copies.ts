@@ -19,17 +19,17 @@ import {
   storeIdOf,
   storeVolumeName,
 } from "@waggle/swarm-state/internal";
-import { textAt } from "../../base/json.ts";
 import { isExecutorError, textOf } from "../../errors.ts";
 import { PROGRAM_TIMEOUT_MS } from "../../limits.ts";
 import { collected } from "../../system/collect.ts";
-import { runProgram } from "../../system/run-program.ts";
+import { ProgramError, runProgram } from "../../system/run-program.ts";
 import { listVolumes } from "../engine/volumes.ts";
 import { STORE_LABEL } from "../labels.ts";
 import { VOLUME_STAGE_KEPT_MS } from "../limits.ts";
 import type { ExecutorParts } from "../parts.ts";
 import { rethrow } from "../volumes/engine-calls.ts";
 import type { FolderVolumes } from "../volumes/folder-volumes.ts";
+import { logFailure } from "../volumes/log-failure.ts";
 import { setAside } from "../volumes/swap.ts";
 import { Chain } from "./points/chain.ts";
 import { isOlder, openSource } from "./source.ts";
@@ -94,14 +94,14 @@ export class EngineCopies {
 
   /** Deletes the temporary stores that a crash has left. Never rejects. */
   async removeForgotten(): Promise<void> {
-    const stores = await listVolumes(this.#parts.engine, `${STORE_LABEL}=temporary`).catch(
-      () => [],
-    );
-    for (const volume of stores) {
-      const storeId = storeIdOf(textAt(volume, "Name"));
-      const isOld = await isOlder(folderOf(volume), VOLUME_STAGE_KEPT_MS);
-      if (storeId === undefined || !isOld || this.#locks.isLocked(storeId)) continue;
-      await this.#remove(storeId).catch(() => undefined);
+    const { engine, logger } = this.#parts;
+    const onError = logFailure(logger, "delete the temporary copies of interrupted moves");
+    const stores = await listVolumes(engine, { label: `${STORE_LABEL}=temporary` }).catch(onError);
+    for (const volume of stores ?? []) {
+      const storeId = storeIdOf(volume.name);
+      const isOld = await isOlder(folderOf(volume), VOLUME_STAGE_KEPT_MS).catch(onError);
+      if (storeId === undefined || isOld !== true || this.#locks.isLocked(storeId)) continue;
+      await this.#remove(storeId).catch(onError);
     }
   }
 
@@ -146,12 +146,17 @@ export class EngineCopies {
     // The sender starts no earlier than this, so the copy never seems newer than it is.
     const startMs = performance.now();
     const askedAtNs = process.hrtime.bigint();
-    const { afterMs, ...result } = await this.#withLock(
+    const { afterMs, thinningError, ...result } = await this.#withLock(
       request.storeId,
       { signal, kind: "change" },
       async (lockSignal) =>
         receive(await this.#volumes.provide(request.storeId, request), lockSignal, askedAtNs),
     );
+    if (thinningError !== undefined)
+      this.#parts.logger.warn("could not remove old points in time; the next copy tries again", {
+        storeId: request.storeId,
+        error: thinningError,
+      });
     return { ...result, ageMs: performance.now() - startMs - afterMs };
   }
 
@@ -241,8 +246,9 @@ async function isGnuProgram(program: string): Promise<boolean> {
   try {
     const version = await runProgram(program, ["--version"], { timeoutMs: PROGRAM_TIMEOUT_MS });
     return version.includes("(GNU ");
-  } catch {
-    return false;
+  } catch (error) {
+    if (error instanceof ProgramError) return false;
+    throw error;
   }
 }
 

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { CopiedVolume, CopyRequest, StoredCopy } from "@waggle/swarm-state";
 import type { Progress } from "@waggle/swarm-state/internal";
+import { ignoreCodes } from "../../system/files.ts";
 import { syncFileSystem } from "../../system/sync.ts";
 import { type Write, writeInto } from "./file-writer.ts";
 import { COPY_BLOCK_BYTES, COPY_ENTRIES_MAX } from "./limits.ts";
@@ -111,7 +112,7 @@ export class IncomingCopy {
     if (keepMs === undefined || stored === undefined) return begun;
     const lastManifest =
       head.base === ""
-        ? await this.#store.manifest(stored.summary.id).catch(() => undefined)
+        ? await this.#store.manifest(stored.summary.id).catch(ignoreDamaged)
         : manifest.clone();
     // Earlier releases wrote no time.
     const { atMs = statSync(join(this.#store.folder, "manifest")).mtimeMs } = stored.summary;
@@ -132,8 +133,8 @@ export class IncomingCopy {
         : deltaOfChanges(replacement, this.#overwritten);
     const path = this.#chain.pathFrom(head);
     mkdirSync(this.#chain.folder, { recursive: true });
-    // A copy that has failed may have left its delta.
-    await this.#chain.removeLoose();
+    // A copy that has failed may have left its delta. An unreadable point must not stop copies; thinning reports it.
+    await this.#chain.removeLoose().catch(ignoreCodes("EIO"));
     try {
       await writeDelta(path, delta, this.#reserveRoom);
       if (found.damage) await this.#chain.markDamaged({ path });
@@ -147,6 +148,11 @@ export class IncomingCopy {
   #path(name: string): string {
     return join(this.#store.folder, "incoming", name);
   }
+}
+
+/** No point can lead back to a malformed manifest. */
+function ignoreDamaged(error: unknown): undefined {
+  if (!(error instanceof TaskAccessError && error.reason === "damaged")) throw error;
 }
 
 /** @throws Error if the manifest grows beyond what a sender of ours can have. */

@@ -1,4 +1,5 @@
 import type { VolumePoint } from "@waggle/swarm-state";
+import { isSystemError, systemCodeOf, textOf } from "../../errors.ts";
 import { COPY_BLOCK_BYTES } from "./limits.ts";
 import { type Change, type Entry, type Head, readRecords } from "./records.ts";
 
@@ -94,10 +95,18 @@ export class Manifest {
   }
 }
 
-/** `undefined` if the manifest is missing, or does not begin with a summary. */
+/** `undefined` if the manifest is missing, or does not begin with a summary. Rejects if the disk cannot read it. */
 export async function readSummary(path: string): Promise<Summary | undefined> {
   const records = readRecords<Summary>(path, COPY_BLOCK_BYTES);
-  const first = await records.next().catch(() => undefined);
+  const first = await records.next().catch((cause: unknown) => {
+    const code = systemCodeOf(cause);
+    if (!isSystemError(cause) || code === "ENOENT") return undefined;
+    // The error of a read does not name its file.
+    throw Object.assign(
+      new Error(`cannot read ${path}: ${textOf(cause)}. Check the disk`, { cause }),
+      { code },
+    );
+  });
   await records.return(undefined);
   return first?.done === false && Array.isArray(first.value.volumes) ? first.value : undefined;
 }

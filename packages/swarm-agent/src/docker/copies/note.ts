@@ -1,5 +1,6 @@
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { readText, writeFileAtomically } from "../../system/files.ts";
+import { ignoreMissing, writeFileAtomically } from "../../system/files.ts";
 
 /** Why no changes may build on the copy `id` of a store. */
 export interface Note {
@@ -11,8 +12,8 @@ export interface Note {
 
 /** A note on another copy than `id` does not count. */
 export async function readNote(storeFolder: string, id: string): Promise<Note | undefined> {
-  const text = await readText(join(storeFolder, "note"));
-  if (text === "") return undefined;
+  const text = await readFile(join(storeFolder, "note"), "utf8").catch(ignoreMissing);
+  if (text === undefined) return undefined;
   const note = JSON.parse(text) as Note;
   return note.id === id ? note : undefined;
 }

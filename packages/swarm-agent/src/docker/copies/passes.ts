@@ -198,6 +198,7 @@ function tryClone(from: string, to: string): boolean {
   try {
     copyFileSync(from, to, constants.COPYFILE_FICLONE_FORCE);
     return true;
+    // eslint-disable-next-line waggle/catches -- File systems refuse with many codes. The caller then reads the file, and gets any error of the disk.
   } catch {
     return false;
   }

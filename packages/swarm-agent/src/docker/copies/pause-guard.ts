@@ -124,8 +124,14 @@ export class PauseGuard implements Pause {
   }
 
   async #areAll(states: readonly string[]): Promise<boolean> {
-    const found = await Promise.all(this.#options.all.map(({ file }) => freezerState(file)));
-    return found.every((state) => states.includes(state));
+    try {
+      const found = await Promise.all(this.#options.all.map(({ file }) => freezerState(file)));
+      return found.every((state) => states.includes(state));
+    } catch (error) {
+      // The copy fails, so the containers need not wait for the limit.
+      await this.#thaw();
+      throw error;
+    }
   }
 }
 

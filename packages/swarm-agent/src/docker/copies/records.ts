@@ -2,6 +2,7 @@
 import { appendFileSync, createReadStream } from "node:fs";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 import type { CopiedVolume, Labels } from "@waggle/swarm-state";
+import { isSystemError, systemCodeOf } from "../../errors.ts";
 import { collected } from "../../system/collect.ts";
 import { COPY_RECORD_BYTES_MAX, COPY_SIGN_OF_LIFE_MS, COPY_STEP_BYTES } from "./limits.ts";
 
@@ -118,6 +119,11 @@ export async function* readRecords<T>(
   partBytes: number = COPY_STEP_BYTES / 4,
 ): AsyncGenerator<T> {
   yield* decoded<T>(collected(createReadStream(path, { highWaterMark: partBytes })));
+}
+
+/** Whether the error of a read means that the file is missing or malformed, or that the disk has lost one of its blocks. */
+export function isDamage(error: unknown): boolean {
+  return !isSystemError(error) || ["ENOENT", "EIO"].includes(systemCodeOf(error) ?? "");
 }
 
 /** Joins records into parts, and compresses each. */

@@ -41,6 +41,11 @@ export function isDiskFull(error: unknown): boolean {
   return error instanceof TaskAccessError ? error.reason === "disk-full" : lacksSpace(error);
 }
 
+/** For `.catch`. Throws all other errors again. */
+export function ignoreDiskFull(error: unknown): void {
+  if (!isDiskFull(error)) throw error;
+}
+
 /** The bytes that a copy must leave free. */
 function reserveOf({ bsize, blocks }: StatsFs, isTemporary: boolean): number {
   const fifthOfDisk = (bsize * blocks) / 5;

@@ -2,7 +2,7 @@ import { rename } from "node:fs/promises";
 import { syncEntries } from "../../system/files.ts";
 import type { Content } from "./blocks.ts";
 import { readStamp, type Stamp } from "./listing.ts";
-import { readRecords, writeRecords } from "./records.ts";
+import { isDamage, readRecords, writeRecords } from "./records.ts";
 
 /** An entry as a store has it. */
 export interface Sent {
@@ -43,8 +43,8 @@ export class SentIndex {
         });
         index.#lastFile = Math.max(index.#lastFile, file);
       }
-    } catch {
-      // A file that cannot be read counts as incomplete.
+    } catch (error) {
+      if (!isDamage(error)) throw error;
     }
     return undefined;
   }

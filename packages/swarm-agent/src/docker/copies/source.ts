@@ -2,9 +2,9 @@ import { randomUUID } from "node:crypto";
 import { readdir, realpath, rm, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { type CopyRequest, TaskAccessError } from "@waggle/swarm-state";
-import { readText, writeFileAtomically } from "../../system/files.ts";
+import { ignoreMissing, readText, writeFileAtomically } from "../../system/files.ts";
 import { listContainers } from "../engine/containers.ts";
-import { isLocalVolume, mountpointOf, requireVolume } from "../engine/volumes.ts";
+import { type EngineVolume, requireVolume } from "../engine/volumes.ts";
 import type { ExecutorParts } from "../parts.ts";
 import { RUNNING } from "../volumes/engine-calls.ts";
 import { ownLabelsOf } from "../volumes/stage.ts";
@@ -30,7 +30,7 @@ export async function openSource(
   for (const name of request.names.toSorted()) {
     await parts.disks.requireDiskOf(name);
     const volume = await requireLocalVolume(parts, name);
-    const mountpoint = mountpointOf(volume);
+    const { mountpoint } = volume;
     const parent = dirname(mountpoint);
     // The first volume has the work folder for all of them.
     workFolder ??= join(parent, COPY_PREFIX + request.storeId);
@@ -50,9 +50,9 @@ export async function openSource(
   };
 }
 
-async function requireLocalVolume({ engine }: ExecutorParts, name: string): Promise<unknown> {
+async function requireLocalVolume({ engine }: ExecutorParts, name: string): Promise<EngineVolume> {
   const volume = await requireVolume(engine, name);
-  if (isLocalVolume(volume)) return volume;
+  if (volume.isLocal) return volume;
   throw new TaskAccessError("unimplemented", `a driver or a mount has the data of volume ${name}`);
 }
 
@@ -99,6 +99,6 @@ function containersOf(
 
 /** Whether the path exists, and has not changed for this time. */
 export async function isOlder(path: string, ageMs: number): Promise<boolean> {
-  const stats = await stat(path).catch(() => undefined);
+  const stats = await stat(path).catch(ignoreMissing);
   return stats !== undefined && Date.now() - stats.mtimeMs > ageMs;
 }

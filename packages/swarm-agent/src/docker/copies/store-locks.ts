@@ -56,7 +56,7 @@ export class StoreLocks {
     const controller = new AbortController();
     const stopForwarding = forwardAbort(signal, controller);
     const result = Promise.resolve(earlier.at(-1)?.ended).then(() => work(controller.signal));
-    const claim = { kind, controller, ended: result.catch(() => undefined) };
+    const claim = { kind, controller, ended: Promise.allSettled([result]) };
     this.#claims.set(storeId, [...earlier, claim]);
 
     await claim.ended;

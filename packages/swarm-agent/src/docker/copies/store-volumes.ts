@@ -1,12 +1,11 @@
 import { rename } from "node:fs/promises";
 import { join } from "node:path";
 import { storeVolumeName } from "@waggle/swarm-state/internal";
-import { textAt } from "../../base/json.ts";
 import { DISK_PROGRAM_TIMEOUT_MS } from "../../limits.ts";
 import { ignoreMissing, syncEntries } from "../../system/files.ts";
 import { runProgram } from "../../system/run-program.ts";
 import type { EngineClient } from "../engine/client.ts";
-import { createVolume, inspectVolume, isLocalVolume, mountpointOf } from "../engine/volumes.ts";
+import { createVolume, type EngineVolume, inspectVolume } from "../engine/volumes.ts";
 import { STORE_LABEL, STORED_VOLUMES_LABEL } from "../labels.ts";
 import { removeVolume } from "../volumes/engine-calls.ts";
 import { readSummary } from "./manifest.ts";
@@ -48,8 +47,8 @@ export class StoreVolumes {
     const name = storeVolumeName(storeId);
     const spareName = `${name}-spare`;
     const volume = await inspectVolume(engine, name);
-    const isStandby = textAt(volume, "Labels", STORE_LABEL) === "standby";
-    if (isStandby && isLocalVolume(volume)) {
+    const isStandby = volume?.labels.get(STORE_LABEL) === "standby";
+    if (isStandby && volume.isLocal) {
       const spare = await this.#create(spareName, await describe(folderOf(volume)));
       await moveStore(folderOf(volume), spare);
       await removeVolume(engine, name);
@@ -80,8 +79,8 @@ export class StoreVolumes {
 }
 
 /** The folder of a store. Only root can enter it: the files keep their owners and modes once they are unpacked. */
-export function folderOf(volume: unknown): string {
-  return join(mountpointOf(volume), "store-1");
+export function folderOf(volume: EngineVolume): string {
+  return join(volume.mountpoint, "store-1");
 }
 
 async function describe(folder: string): Promise<Parameters<StoreVolumes["provide"]>[1]> {

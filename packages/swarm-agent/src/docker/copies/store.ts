@@ -1,17 +1,9 @@
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  statSync,
-  utimesSync,
-} from "node:fs";
+import { mkdirSync, readdirSync, renameSync, rmSync, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { type CopyResult, type StoredCopy, TaskAccessError } from "@waggle/swarm-state";
 import type { Progress } from "@waggle/swarm-state/internal";
-import { systemCodeOf, textOf } from "../../errors.ts";
-import { syncEntries } from "../../system/files.ts";
+import { isSystemError, systemCodeOf, textOf } from "../../errors.ts";
+import { pathExistsSync, syncEntries } from "../../system/files.ts";
 import { syncFileSystem } from "../../system/sync.ts";
 import { digestOf, hashesOf } from "./blocks.ts";
 import { type Write, writeInto } from "./file-writer.ts";
@@ -23,7 +15,11 @@ import { thinOut } from "./points/thin-out.ts";
 import { type Change, readRecords } from "./records.ts";
 
 /** `afterMs` is the time from the call of the sender until the instant of the copy. */
-export type Received = Omit<CopyResult, "ageMs"> & { readonly afterMs: number };
+export type Received = Omit<CopyResult, "ageMs"> & {
+  readonly afterMs: number;
+  /** Why the store has more points than needed. The copy itself has succeeded. */
+  readonly thinningError?: string | undefined;
+};
 
 /** The copy in a store, with what only this node needs to know of it. */
 export interface InspectedCopy extends StoredCopy {
@@ -77,12 +73,11 @@ export class Store {
     });
     await syncFileSystem(this.folder);
     renameSync(this.#path("incoming"), this.#path("complete"));
-    await syncEntries(this.folder);
     await this.#apply();
     if (options.isThorough) await this.verify(summary);
-    await thinOut(this.folder, { latest: summary, keepMs: options.keepMs ?? 0 }, this.#progress);
+    const thinningError = await this.#thinOut(summary, options);
     const { bytes, volumes } = summary;
-    return { afterMs: end.afterMs, pauseMs: end.pauseMs, bytes, volumes };
+    return { afterMs: end.afterMs, pauseMs: end.pauseMs, bytes, volumes, thinningError };
   }
 
   /** Reads all contents. @throws TaskAccessError `unavailable` if one differs: the next copy then sends everything. */
@@ -97,11 +92,24 @@ export class Store {
     await this.#fail(id, `${manifest.nameOf(content.file)} differs from the original`);
   }
 
-  /** @throws TaskAccessError `unavailable` */
+  /** @throws TaskAccessError `unavailable` if it is malformed, or the error of the disk. */
   manifest(id: string): Promise<Manifest> {
-    return Manifest.read(this.#path("manifest")).catch((error: unknown) =>
-      this.#fail(id, textOf(error)),
-    );
+    return Manifest.read(this.#path("manifest")).catch((error: unknown) => {
+      if (isSystemError(error)) throw error;
+      return this.#fail(id, textOf(error));
+    });
+  }
+
+  /** Resolves to the text of an error. That only leaves more points than needed. */
+  async #thinOut(latest: Summary, { keepMs = 0 }: ReceiveOptions): Promise<string | undefined> {
+    try {
+      await thinOut(this.folder, { latest, keepMs }, this.#progress);
+      return undefined;
+    } catch (error) {
+      // This throws if the job was interrupted.
+      this.#progress();
+      return textOf(error);
+    }
   }
 
   #hasIntact({ file, size, digest }: FileRecord): boolean {
@@ -117,7 +125,10 @@ export class Store {
 
   /** Applies the committed copy in `complete/`, if there is one. */
   async #apply(): Promise<void> {
-    if (existsSync(this.#path("complete/manifest"))) {
+    if (!pathExistsSync(this.#path("complete"))) return;
+    // The commit must be durable before a content changes, also if the call that renamed the folder has failed.
+    await syncEntries(this.folder);
+    if (pathExistsSync(this.#path("complete/manifest"))) {
       await this.#applyContents();
       await this.#applyManifest();
     }
@@ -155,13 +166,15 @@ export class Store {
   ): Promise<string | undefined> {
     const { mtimeMs } = statSync(this.#path("manifest"));
     const found = { files: 0, bytes: 0, isNewer: false };
-    await listFolder(this.#path("data"), (path, stamp) => {
+    const problem = await listFolder(this.#path("data"), (path, stamp) => {
       if (path === "") return;
       const { size, entry } = readStamp(stamp);
       found.files++;
       found.bytes += size;
       found.isNewer ||= note === undefined && Number(entry.mtime) * 1_000 > mtimeMs;
     });
+    if (problem !== undefined && pathExistsSync(this.#path("data")))
+      return `its files cannot be listed: ${problem}`;
     const isSame = found.files === files && found.bytes === bytes && !found.isNewer;
     return isSame ? undefined : "its files were changed or deleted";
   }

@@ -1,4 +1,3 @@
-import { existsSync } from "node:fs";
 import type { Writable } from "node:stream";
 import { finished, pipeline } from "node:stream/promises";
 import { Worker } from "node:worker_threads";
@@ -17,6 +16,7 @@ import {
   type SentError,
 } from "@waggle/swarm-state/internal";
 import { collected } from "../../system/collect.ts";
+import { pathExistsSync } from "../../system/files.ts";
 import { COPY_HEAP_MB_MAX } from "./limits.ts";
 import type { Asked, Containers, Source } from "./sender.ts";
 import type { Received } from "./store.ts";
@@ -76,7 +76,7 @@ export async function inThread<Name extends keyof Jobs>(
   request: Parameters<Jobs[Name]>[0],
   ends: Ends,
 ): Promise<Awaited<ReturnType<Jobs[Name]>>> {
-  if (!existsSync(FILE))
+  if (!pathExistsSync(FILE))
     throw new TaskAccessError("unimplemented", `its program lacks the file ${FILE.pathname}`);
   const thread = new JobThread(name, request, ends);
   return (await thread.untilEnded()) as Awaited<ReturnType<Jobs[Name]>>;

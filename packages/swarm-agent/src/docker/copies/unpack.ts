@@ -1,4 +1,4 @@
-import { appendFileSync, existsSync, lstatSync, mkdirSync, rmSync } from "node:fs";
+import { appendFileSync, lstatSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import {
@@ -9,6 +9,7 @@ import {
 } from "@waggle/swarm-state";
 import { type Progress, TAR_BLOCK_BYTES } from "@waggle/swarm-state/internal";
 import { DISK_PROGRAM_TIMEOUT_MS } from "../../limits.ts";
+import { pathExistsSync } from "../../system/files.ts";
 import { runProgram } from "../../system/run-program.ts";
 import { unpackFolder } from "../volumes/tar.ts";
 import { changedBlocks } from "./blocks.ts";
@@ -109,7 +110,7 @@ async function copyContents(
     mkdirSync(copies, { recursive: true });
     for (const { file } of files.values()) {
       const path = join(folder, "data", String(file));
-      if (check === "none" && !existsSync(path)) continue;
+      if (check === "none" && !pathExistsSync(path)) continue;
       for (const change of changedBlocks(path, { file, hashes: "" })) {
         progress();
         if (change.type === "blocks") await reserveRoom(change.data.length);

@@ -1,12 +1,11 @@
 import { type DataAccess, type DataFacts, TaskAccessError } from "@waggle/swarm-state";
 import { orTimeout } from "@waggle/swarm-state/internal";
-import { at, listAt, textAt } from "../../base/json.ts";
 import { textOf } from "../../errors.ts";
 import { diskUsage } from "../../system/disk-usage.ts";
 import { isEmptyFolder } from "../../system/files.ts";
 import { listContainers, removeContainer } from "../engine/containers.ts";
 import { isEngineAway, isRefusal } from "../engine/errors.ts";
-import { deleteVolume, inspectVolume, isLocalVolume, mountpointOf } from "../engine/volumes.ts";
+import { deleteVolume, inspectVolume, parseVolumes } from "../engine/volumes.ts";
 import { TASK_LABEL } from "../labels.ts";
 import {
   CHANGE_TIME_AGE_MS_MAX,
@@ -50,8 +49,8 @@ export class EngineData implements DataAccess {
     }
     const volume = await inspectVolume(this.#parts.engine, place).catch(rethrow);
     if (volume === undefined) return undefined;
-    if (!isLocalVolume(volume)) return {};
-    const folder = mountpointOf(volume);
+    if (!volume.isLocal) return {};
+    const folder = volume.mountpoint;
     const isEmpty = await isEmptyFolder(folder);
     if (typeof isEmpty === "boolean")
       return { isEmpty, ...(await this.#count(place, () => this.#countFolder(folder))) };
@@ -120,13 +119,7 @@ export class EngineData implements DataAccess {
     this.#engineUsage ??= this.#parts.engine
       .call("GET", "/system/df", options)
       .finally(() => (this.#engineUsage = undefined));
-    const volumes = listAt(await this.#engineUsage, "Volumes");
-    const bytes = at(
-      volumes.find((each) => textAt(each, "Name") === name),
-      "UsageData",
-      "Size",
-    );
-    return typeof bytes === "number" && bytes >= 0 ? bytes : undefined;
+    return parseVolumes(await this.#engineUsage).find((each) => each.name === name)?.bytes;
   }
 }
 

@@ -8,11 +8,10 @@ import {
   sleep,
   storeIdOf,
 } from "@waggle/swarm-state/internal";
-import { listAt, textAt } from "../../base/json.ts";
+import { textAt } from "../../base/json.ts";
 import { repeat } from "../../base/waits.ts";
 import { jsonLines } from "../engine/connection.ts";
-import { labelsOf } from "../engine/container.ts";
-import { isLocalVolume } from "../engine/volumes.ts";
+import { type EngineVolume, listVolumes } from "../engine/volumes.ts";
 import { STORED_VOLUMES_LABEL } from "../labels.ts";
 import {
   FIRST_CONTACT_MS,
@@ -92,12 +91,12 @@ export class VolumeInventory {
 
   async #read(signal: AbortSignal): Promise<void> {
     const { engine } = this.#parts;
-    const listed = listAt(await engine.call("GET", "/volumes", { signal }), "Volumes");
+    const listed = await listVolumes(engine, { signal });
     const stored = storedIn(listed);
     const all = listed
-      .filter((volume) => isReportedVolume(textAt(volume, "Name")))
-      .filter((volume) => textAt(volume, "Name").length <= NAME_LENGTH_MAX)
-      .sort((a, b) => (textAt(a, "Name") < textAt(b, "Name") ? -1 : 1));
+      .filter((volume) => isReportedVolume(volume.name))
+      .filter((volume) => volume.name.length <= NAME_LENGTH_MAX)
+      .sort((a, b) => (a.name < b.name ? -1 : 1));
     const engineId = all.length > 0 && textAt(await engine.call("GET", "/info", { signal }), "ID");
     const volumes: NodeVolumes = {
       items: all.slice(0, NODE_VOLUMES_MAX).map((volume) => itemOf(volume, String(engineId))),
@@ -115,24 +114,24 @@ function changesReport(name: string): boolean {
 }
 
 /** The volumes in the stores of standbys, by the labels of these stores. */
-function storedIn(volumes: readonly unknown[]): NonNullable<NodeVolumes["stored"]> {
+function storedIn(volumes: readonly EngineVolume[]): NonNullable<NodeVolumes["stored"]> {
   const stored = volumes.flatMap((volume) => {
-    const storeId = storeIdOf(textAt(volume, "Name"));
-    const names = textAt(volume, "Labels", STORED_VOLUMES_LABEL).split(",").filter(isVolumeName);
+    const storeId = storeIdOf(volume.name);
+    const names = (volume.labels.get(STORED_VOLUMES_LABEL) ?? "").split(",").filter(isVolumeName);
     return storeId === undefined ? [] : names.map((name) => ({ name, storeId }));
   });
   return stored.sort((a, b) => a.storeId.localeCompare(b.storeId)).slice(0, NODE_VOLUMES_MAX);
 }
 
-function itemOf(volume: unknown, engineId: string): NodeVolume {
-  const labels = labelsOf(volume, "Labels");
+function itemOf(volume: EngineVolume, engineId: string): NodeVolume {
+  const { labels } = volume;
   const stack = labels.get(STACK_LABEL) ?? labels.get(COMPOSE_PROJECT_LABEL);
   // Cloned machines have the same id.
-  const origin = `${engineId} ${textAt(volume, "CreatedAt")}`;
+  const origin = `${engineId} ${volume.createdAt}`;
   return {
-    name: textAt(volume, "Name"),
+    name: volume.name,
     identity: createHash("sha256").update(origin).digest("base64url").slice(0, 8),
     ...(stack !== undefined && { stack: stack.slice(0, NAME_LENGTH_MAX) }),
-    ...(!isLocalVolume(volume) && { isMounted: true }),
+    ...(!volume.isLocal && { isMounted: true }),
   };
 }

@@ -1,36 +1,54 @@
 import { type Labels, TaskAccessError } from "@waggle/swarm-state";
-import { listAt, textAt } from "../../base/json.ts";
+import { at, listAt, textAt } from "../../base/json.ts";
 import type { EngineClient } from "./client.ts";
+import { labelsOf } from "./container.ts";
 import { ignoring } from "./containers.ts";
 import { isRefusal } from "./errors.ts";
 
-/** Resolves to the Engine's JSON of the volume. One that exists stays as it is. */
-export function createVolume(
+/** A volume, as the Docker Engine describes it. */
+export interface EngineVolume {
+  readonly name: string;
+  /** The folder with its files. A volume plugin may leave it empty. */
+  readonly mountpoint: string;
+  /** Whether it is a plain folder. Other volumes show their files only while a container mounts them. */
+  readonly isLocal: boolean;
+  readonly createdAt: string;
+  readonly labels: ReadonlyMap<string, string>;
+  /** The options of its driver. */
+  readonly options: ReadonlyMap<string, string>;
+  /** Only `/system/df` reports the size. */
+  readonly bytes: number | undefined;
+}
+
+/** A volume that exists stays as it is. */
+export async function createVolume(
   engine: EngineClient,
   name: string,
   labels: Labels,
   options?: Readonly<Record<string, string>>,
-): Promise<unknown> {
+): Promise<EngineVolume> {
   const body = { Name: name, Labels: labels, DriverOpts: options };
-  return engine.call("POST", "/volumes/create", { body });
+  return parseVolume(await engine.call("POST", "/volumes/create", { body }));
 }
 
-/** The JSON of the volumes that have a label, which is `KEY` or `KEY=VALUE`. */
+/** All volumes, or those with a `label`, which is `KEY` or `KEY=VALUE`. */
 export async function listVolumes(
   engine: EngineClient,
-  label: string,
-): Promise<readonly unknown[]> {
-  const query = { filters: { label: [label] } };
-  return listAt(await engine.call("GET", "/volumes", { query }), "Volumes");
+  { label, signal }: { readonly label?: string; readonly signal?: AbortSignal } = {},
+): Promise<EngineVolume[]> {
+  const query = label === undefined ? {} : { filters: { label: [label] } };
+  return parseVolumes(await engine.call("GET", "/volumes", { query, signal }));
 }
 
-/** The Engine's JSON of a volume. `undefined` if it does not exist. */
+/** `undefined` if the volume does not exist. */
 export function inspectVolume(
   engine: EngineClient,
   name: string,
   signal?: AbortSignal,
-): Promise<unknown> {
-  return engine.call("GET", volumePath(name), { signal }).catch(ignoring(isNoSuchVolume));
+): Promise<EngineVolume | undefined> {
+  return engine
+    .call("GET", volumePath(name), { signal })
+    .then(parseVolume, ignoring(isNoSuchVolume));
 }
 
 /** Fails if a container has mounted the volume. */
@@ -43,20 +61,28 @@ export async function requireVolume(
   engine: EngineClient,
   name: string,
   signal?: AbortSignal,
-): Promise<unknown> {
+): Promise<EngineVolume> {
   const volume = await inspectVolume(engine, name, signal);
   if (volume !== undefined) return volume;
   throw new TaskAccessError("not-found", `the Docker Engine has no volume ${name}`);
 }
 
-/** Whether the volume with this JSON is a plain folder. Others show their files only while a container has them. */
-export function isLocalVolume(volume: unknown): boolean {
-  return textAt(volume, "Driver") === "local" && textAt(volume, "Options", "type") === "";
+/** The volumes in a response of `/volumes` or `/system/df`. */
+export function parseVolumes(response: unknown): EngineVolume[] {
+  return listAt(response, "Volumes").map(parseVolume);
 }
 
-/** The folder with the files of the volume with this JSON. Empty if there is no volume. */
-export function mountpointOf(volume: unknown): string {
-  return textAt(volume, "Mountpoint");
+function parseVolume(json: unknown): EngineVolume {
+  const size = at(json, "UsageData", "Size");
+  return {
+    name: textAt(json, "Name"),
+    mountpoint: textAt(json, "Mountpoint"),
+    isLocal: textAt(json, "Driver") === "local" && textAt(json, "Options", "type") === "",
+    createdAt: textAt(json, "CreatedAt"),
+    labels: labelsOf(json, "Labels"),
+    options: labelsOf(json, "Options"),
+    bytes: typeof size === "number" && size >= 0 ? size : undefined,
+  };
 }
 
 function volumePath(name: string): string {

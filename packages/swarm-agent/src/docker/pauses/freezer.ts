@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { readText } from "../../system/files.ts";
+import { readKernelFile } from "../../system/files.ts";
 import { directoryOf, parseMounts } from "../../system/mount-table.ts";
 
 const V1_FILE = "freezer.state";
@@ -13,7 +13,7 @@ export async function findFreezer(
   containerId: string,
   mountsFile = "/proc/self/mountinfo",
 ): Promise<string | undefined> {
-  const mounts = parseMounts(await readText(mountsFile));
+  const mounts = parseMounts(await readKernelFile(mountsFile));
   const v1 = mounts.find(({ type, options }) => type === "cgroup" && options.includes("freezer"));
   const mount = v1 ?? mounts.find(({ type }) => type === "cgroup2");
   const line = v1 ? String.raw`\d+:[^:]*\bfreezer\b[^:]*` : "0:";
@@ -33,8 +33,8 @@ export function wordsOf(file: string): { readonly FROZEN: string; readonly THAWE
 
 /** A group that is gone counts as thawed. */
 export async function freezerState(file: string): Promise<"thawed" | "freezing" | "frozen"> {
-  const word = (await readText(file)).trim();
+  const word = (await readKernelFile(file)).trim();
   if (word === "" || word === wordsOf(file).THAWED) return "thawed";
-  const events = word === "1" ? await readText(join(file, "../cgroup.events")) : "";
+  const events = word === "1" ? await readKernelFile(join(file, "../cgroup.events")) : "";
   return word === "FROZEN" || events.includes("frozen 1") ? "frozen" : "freezing";
 }

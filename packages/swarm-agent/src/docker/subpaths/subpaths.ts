@@ -3,7 +3,6 @@ import { type FileHandle, mkdir, rmdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Mount, Task } from "@waggle/swarm-state";
 import { CREATE_SUBPATH_LABEL } from "@waggle/swarm-state/internal";
-import { textAt } from "../../base/json.ts";
 import { isTaskId } from "../../base/task-id.ts";
 import { expanderOf, type TemplateNode } from "../../base/templates.ts";
 import { ExecutorError, failAs, textOf, unsupported } from "../../errors.ts";
@@ -11,6 +10,7 @@ import { ignoreMissing, isAccessible } from "../../system/files.ts";
 import { isRoot } from "../../system/processes.ts";
 import { runProgram } from "../../system/run-program.ts";
 import type { EngineClient } from "../engine/client.ts";
+import { createVolume } from "../engine/volumes.ts";
 import { CALL_TIMEOUT_MS } from "../limits.ts";
 import { openSubpath, pathOfHandle } from "./open-subpath.ts";
 
@@ -92,9 +92,7 @@ async function open(
   const Labels = Object.fromEntries(
     Object.entries(labels).map(([key, text]) => [key, expand(text)]),
   );
-  const volume = await engine.call("POST", "/volumes/create", { body: { Name, Labels } });
-  const root = textAt(volume, "Mountpoint");
-  const hasFiles = textAt(volume, "Driver") === "local" && textAt(volume, "Options", "type") === "";
+  const { mountpoint: root, isLocal: hasFiles } = await createVolume(engine, Name, Labels);
   if (!hasFiles || !(await isAccessible(root))) return undefined;
   return openSubpath(root, subpath, creates(mount)).catch((cause: unknown) => {
     const message = `${subpath} in the volume ${Name} ${textOf(cause)}. Put it there, or change the mount at ${mount.target}`;

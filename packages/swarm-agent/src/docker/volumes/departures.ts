@@ -1,31 +1,31 @@
 import { appendFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { Task, VolumeDeparture } from "@waggle/swarm-state";
-import { textAt } from "../../base/json.ts";
-import { ExecutorError } from "../../errors.ts";
-import { readText } from "../../system/files.ts";
-import { mountpointOf } from "../engine/volumes.ts";
+import { ExecutorError, textOf } from "../../errors.ts";
+import { ignoreCodes, readText, syncEntries } from "../../system/files.ts";
+import type { EngineVolume } from "../engine/volumes.ts";
 
 /** A file beside the mountpoint, so it vanishes with the volume. Each line is `SINCE NODE`. */
-function fileOf(volume: unknown): string {
-  return join(dirname(mountpointOf(volume)), "waggle-left");
+function fileOf(volume: EngineVolume): string {
+  return join(dirname(volume.mountpoint), "waggle-left");
 }
 
-/** Records that a pin of the volume with this JSON has ended. */
+/** Records that a pin of the volume has ended. */
 export async function noteDeparture(
-  volume: unknown,
+  volume: EngineVolume,
   { sinceMs, to }: VolumeDeparture,
 ): Promise<void> {
-  await appendFile(fileOf(volume), `${sinceMs} ${to}\n`, { flush: true });
+  await appendFile(fileOf(volume), `${sinceMs} ${to}\n`);
+  await syncEntries(fileOf(volume));
+  await syncEntries(dirname(volume.mountpoint));
 }
 
-/** Managers with an outdated state may use a pin that has ended. @throws ExecutorError `start-failed` */
-export async function requireCurrentPin(volume: unknown, { pins = [] }: Task): Promise<void> {
-  const name = textAt(volume, "Name");
+/** Managers with an outdated state may use a pin that has ended. @throws ExecutorError */
+export async function requireCurrentPin(volume: EngineVolume, { pins = [] }: Task): Promise<void> {
+  const { name } = volume;
   const pin = pins.find((each) => each.name === name);
   if (pin === undefined) return;
-  // A node that cannot reach the folder has no records.
-  const lines = (await readText(fileOf(volume))).split("\n");
+  const lines = await readDepartures(volume);
   const prefix = `${pin.sinceMs} `;
   const departure = lines.find((line) => line.startsWith(prefix));
   if (departure === undefined) return;
@@ -35,4 +35,15 @@ export async function requireCurrentPin(volume: unknown, { pins = [] }: Task): P
     `volume ${name} has moved from this node to ${to}, but the managers have lost that change. Use the newer data with` +
       ` \`swarm-node volume move ${name} ${to} --no-copy\`, or name this node there to accept its old copy`,
   );
+}
+
+async function readDepartures(volume: EngineVolume): Promise<string[]> {
+  try {
+    // A node without root may not enter the folder, so it has written no records.
+    const text = await readText(fileOf(volume)).catch(ignoreCodes("EACCES"));
+    return text?.split("\n") ?? [];
+  } catch (cause) {
+    const message = `cannot tell whether volume ${volume.name} has moved to another node: ${textOf(cause)}. Check the disk of ${fileOf(volume)}`;
+    throw new ExecutorError("temporary", message, { cause });
+  }
 }

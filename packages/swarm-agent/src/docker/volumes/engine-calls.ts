@@ -1,10 +1,9 @@
 import { type Labels, TaskAccessError, type MoveAttempt } from "@waggle/swarm-state";
-import { textAt } from "../../base/json.ts";
 import { lacksSpace, textOf } from "../../errors.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { inspectContainer, listContainers, removeContainer } from "../engine/containers.ts";
 import { isEngineAway } from "../engine/errors.ts";
-import { deleteVolume } from "../engine/volumes.ts";
+import { deleteVolume, type EngineVolume } from "../engine/volumes.ts";
 import { TASK_LABEL } from "../labels.ts";
 import { HOLDER_LABEL } from "./holders.ts";
 import { COPY_LABEL } from "./required.ts";
@@ -44,9 +43,9 @@ export async function removeVolume(engine: EngineClient, name: string): Promise<
   await deleteVolume(engine, name);
 }
 
-/** The write that created the volume with this JSON. */
-export function copyOf(volume: unknown): MoveAttempt | undefined {
-  const [moveId = "", attempt] = textAt(volume, "Labels", COPY_LABEL).split(".");
+/** The write that created the volume. */
+export function copyOf(volume: EngineVolume): MoveAttempt | undefined {
+  const [moveId = "", attempt] = (volume.labels.get(COPY_LABEL) ?? "").split(".");
   return moveId === "" ? undefined : { moveId, attempt: Number(attempt) };
 }
 

@@ -2,23 +2,17 @@ import { TaskAccessError } from "@waggle/swarm-state";
 import type { VolumeAccess, VolumeFacts, VolumeWriteOptions } from "@waggle/swarm-state";
 import { orAborted, stageName, wholeArchive } from "@waggle/swarm-state/internal";
 import { listAt, textAt } from "../../base/json.ts";
+import type { AgentLogger } from "../../events.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { cutOff, readBody } from "../engine/connection.ts";
-import { labelsOf } from "../engine/container.ts";
 import { listContainers, pathOf } from "../engine/containers.ts";
-import {
-  createVolume,
-  deleteVolume,
-  inspectVolume,
-  isLocalVolume,
-  mountpointOf,
-  requireVolume,
-} from "../engine/volumes.ts";
+import { createVolume, deleteVolume, inspectVolume, requireVolume } from "../engine/volumes.ts";
 import { checksumsOf, folderLike, peek, type PeekedArchive } from "./archives.ts";
 import { copyOf, isLater, removeVolume, rethrow, RUNNING, withCopyLabel } from "./engine-calls.ts";
 import type { FolderVolumes } from "./folder-volumes.ts";
 import { HOLDER_FOLDER, HOLDER_LABEL, Holders } from "./holders.ts";
 import { afterAllAttempts, type VolumeLocks } from "./locks.ts";
+import { logFailure } from "./log-failure.ts";
 import { unusedMarkOf } from "./required.ts";
 import { contentPathOf, readStage, STAGE_LABEL } from "./stage.ts";
 import { syncFolder } from "./sync-folder.ts";
@@ -29,13 +23,20 @@ type EngineCalls = Pick<VolumeAccess, "inspect" | "read" | "checksums" | "write"
 /** Reads and writes volumes through the archive routes of the Docker Engine. This works without root. */
 export class EngineVolumes {
   readonly #engine: EngineClient;
+  readonly #logger: AgentLogger;
   readonly #holders: Holders;
   readonly #locks: VolumeLocks;
   readonly #folders: FolderVolumes;
 
-  constructor(engine: EngineClient, nodeId: string, locks: VolumeLocks, folders: FolderVolumes) {
+  constructor(
+    { engine, logger }: { engine: EngineClient; logger: AgentLogger },
+    nodeId: string,
+    locks: VolumeLocks,
+    folders: FolderVolumes,
+  ) {
     this.#engine = engine;
-    this.#holders = new Holders(engine, nodeId);
+    this.#logger = logger;
+    this.#holders = new Holders({ engine, logger }, nodeId);
     this.#locks = locks;
     this.#folders = folders;
   }
@@ -62,11 +63,9 @@ export class EngineVolumes {
     const users = await this.#engine.call("GET", "/containers/json", { query, signal });
     return {
       // Cloned machines have the same id.
-      identity: `${textAt(info, "ID")} ${textAt(volume, "CreatedAt")}`,
-      isLocal: isLocalVolume(volume),
-      labels: Object.fromEntries(
-        [...labelsOf(volume, "Labels")].filter(([key]) => key !== STAGE_LABEL),
-      ),
+      identity: `${textAt(info, "ID")} ${volume.createdAt}`,
+      isLocal: volume.isLocal,
+      labels: Object.fromEntries([...volume.labels].filter(([key]) => key !== STAGE_LABEL)),
       moveId: copyOf(volume)?.moveId,
       users: listAt(users).map((user) => String(listAt(user, "Names")[0]).replace(/^\//, "")),
     };
@@ -103,9 +102,11 @@ export class EngineVolumes {
     const created = await createVolume(this.#engine, name, withCopyLabel(options.labels, options));
     try {
       await this.#fill(name, peeked, signal);
-      await orAborted(syncFolder(mountpointOf(created)), signal);
+      await orAborted(syncFolder(created.mountpoint), signal);
     } catch (error) {
-      await this.#discard(name, options.moveId).catch(() => undefined);
+      await this.#discard(name, options.moveId).catch(
+        logFailure(this.#logger, `delete the incomplete volume ${name}`),
+      );
       throw error;
     }
   }
@@ -145,7 +146,7 @@ export class EngineVolumes {
 
   async #discard(name: string, moveId: string): Promise<void> {
     const volume = await inspectVolume(this.#engine, name);
-    if (copyOf(volume)?.moveId !== moveId) return;
+    if (volume === undefined || copyOf(volume)?.moveId !== moveId) return;
     const stage = await readStage(volume);
     if (stage !== undefined) return this.#folders.remove(stage);
     await this.#requireUnused(name, moveId);

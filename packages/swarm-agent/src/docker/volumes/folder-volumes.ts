@@ -3,13 +3,14 @@ import { join } from "node:path";
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { VolumeDeparture, VolumeFiles, VolumeStageOptions } from "@waggle/swarm-state";
 import { stageName } from "@waggle/swarm-state/internal";
+import type { AgentLogger } from "../../events.ts";
 import { syncFileSystem } from "../../system/sync.ts";
 import type { EngineClient } from "../engine/client.ts";
 import {
   createVolume,
+  type EngineVolume,
   inspectVolume,
   listVolumes,
-  mountpointOf,
   requireVolume,
 } from "../engine/volumes.ts";
 import { VOLUME_STAGE_KEPT_MS } from "../limits.ts";
@@ -17,6 +18,7 @@ import { noteDeparture } from "./departures.ts";
 import { digestsOf } from "./digests.ts";
 import { isLater, removeVolume, rethrow, withCopyLabel } from "./engine-calls.ts";
 import { afterAllAttempts, type VolumeLocks } from "./locks.ts";
+import { logFailure } from "./log-failure.ts";
 import { findObstacle } from "./obstacle.ts";
 import {
   contentPathOf,
@@ -35,14 +37,20 @@ type Fill = (folder: string, signal: AbortSignal) => Promise<string[]>;
 /** Reads and writes the folders of an Engine's volumes directly. This needs root and GNU tar. */
 export class FolderVolumes {
   readonly #engine: EngineClient;
+  readonly #logger: AgentLogger;
   readonly #locks: VolumeLocks;
   readonly #nodeId: string;
   /** The search for an obstacle that runs, or that has found none. */
   #search: Promise<string | undefined> | undefined;
 
-  constructor(engine: EngineClient, nodeId: string, locks: VolumeLocks) {
+  constructor(
+    { engine, logger }: { engine: EngineClient; logger: AgentLogger },
+    nodeId: string,
+    locks: VolumeLocks,
+  ) {
     this.#nodeId = nodeId;
     this.#engine = engine;
+    this.#logger = logger;
     this.#locks = locks;
   }
 
@@ -91,9 +99,11 @@ export class FolderVolumes {
       const labels = withCopyLabel({ ...options.labels, [STAGE_LABEL]: name }, options);
       const volume = await createVolume(this.#engine, stageName(options.moveId), labels);
       try {
-        return await fillStage(mountpointOf(volume), fill, signal);
+        return await fillStage(volume.mountpoint, fill, signal);
       } catch (error) {
-        await this.#removeIfStage(volume).catch(() => undefined);
+        await this.#removeIfStage(volume).catch(
+          logFailure(this.#logger, `delete the incomplete volume ${volume.name}`),
+        );
         throw error;
       }
     });
@@ -109,11 +119,16 @@ export class FolderVolumes {
 
   /** Finishes the swaps that a crash has interrupted, and deletes the stages that no move needs. Never rejects. */
   async settle(): Promise<void> {
-    const volumes = await listVolumes(this.#engine, STAGE_LABEL).catch(() => []);
-    for (const volume of volumes) await this.#settleStage(volume).catch(() => undefined);
+    const volumes = await listVolumes(this.#engine, { label: STAGE_LABEL }).catch(
+      logFailure(this.#logger, "list the volumes of interrupted moves"),
+    );
+    for (const volume of volumes ?? [])
+      await this.#settleStage(volume).catch(
+        logFailure(this.#logger, `clean up the volume ${volume.name}`),
+      );
   }
 
-  async #settleStage(volume: unknown): Promise<void> {
+  async #settleStage(volume: EngineVolume): Promise<void> {
     const listed = await readStage(volume);
     if (listed === undefined || this.#locks.isLocked(listed.name)) return;
     // The stage may have changed since the list was made, so it is read again under its lock.
@@ -133,6 +148,8 @@ export class FolderVolumes {
         throw new TaskAccessError("failed", "the copy has vanished from the target");
       if (stage.state === "complete") await swap(this.#engine, stage, replaces);
       else if (isHalfSwapped(stage)) await finishSwap(this.#engine, stage);
+      // An earlier attempt may have ended between its last rename and its syncs.
+      else await syncFileSystem(stage.mountpoint);
     });
   }
 
@@ -144,7 +161,7 @@ export class FolderVolumes {
   async *#read<T>(name: string, read: (folder: string) => AsyncIterable<T>): AsyncGenerator<T> {
     try {
       const volume = await requireVolume(this.#engine, name);
-      yield* read(join(mountpointOf(volume), contentPathOf(volume)));
+      yield* read(join(volume.mountpoint, contentPathOf(volume)));
     } catch (error) {
       rethrow(error);
     }
@@ -158,7 +175,8 @@ export class FolderVolumes {
   }
 
   async #stageOf(moveId: string): Promise<Stage | undefined> {
-    return readStage(await inspectVolume(this.#engine, stageName(moveId)));
+    const volume = await inspectVolume(this.#engine, stageName(moveId));
+    return volume && readStage(volume);
   }
 
   /** @throws TaskAccessError `unavailable` if the present stage is not of an earlier attempt, or its swap has begun. */
@@ -170,7 +188,7 @@ export class FolderVolumes {
     await this.remove(stage);
   }
 
-  async #removeIfStage(volume: unknown): Promise<void> {
+  async #removeIfStage(volume: EngineVolume): Promise<void> {
     const stage = await readStage(volume);
     if (stage !== undefined) await this.remove(stage);
   }

@@ -1,9 +1,11 @@
 import { Readable } from "node:stream";
 import { textAt } from "../../base/json.ts";
+import type { AgentLogger } from "../../events.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { readBody } from "../engine/connection.ts";
 import { listContainers, removeContainer } from "../engine/containers.ts";
 import { isRefusal } from "../engine/errors.ts";
+import { logFailure } from "./log-failure.ts";
 
 /** Where a holder has its volume. */
 export const HOLDER_FOLDER = "volume";
@@ -16,18 +18,23 @@ const EMPTY_ARCHIVE = new Uint8Array(1024);
 /** Containers that only mount a volume, for the Engine's archive routes. They are never started. */
 export class Holders {
   readonly #engine: EngineClient;
+  readonly #logger: AgentLogger;
   readonly #nodeId: string;
   #openCount = 0;
   #swept: Promise<void> = Promise.resolve();
 
-  constructor(engine: EngineClient, nodeId: string) {
+  constructor({ engine, logger }: { engine: EngineClient; logger: AgentLogger }, nodeId: string) {
     this.#engine = engine;
+    this.#logger = logger;
     this.#nodeId = nodeId;
   }
 
   /** Returns the id of a new container. Pass it to `close`. @throws EngineError */
   async open(volume: string): Promise<string> {
-    if (this.#openCount === 0) this.#swept = this.#sweep().catch(() => undefined);
+    if (this.#openCount === 0)
+      this.#swept = this.#sweep().catch(
+        logFailure(this.#logger, "remove the containers of earlier copies"),
+      );
     this.#openCount++;
     try {
       await this.#swept;
@@ -44,7 +51,9 @@ export class Holders {
 
   /** Never rejects. A container that stays is removed before the next copy. */
   async close(id: string): Promise<void> {
-    await removeContainer(this.#engine, id).catch(() => undefined);
+    await removeContainer(this.#engine, id).catch(
+      logFailure(this.#logger, "remove the container of a copy"),
+    );
     this.#openCount--;
   }
 

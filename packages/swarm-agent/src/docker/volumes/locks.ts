@@ -45,7 +45,7 @@ export class VolumeLocks {
     const controller = new AbortController();
     const stopForwarding = forwardAbort(request.signal, controller);
     const result = Promise.resolve(previous?.ended).then(() => work(controller.signal));
-    const claim = { request, controller, ended: result.catch(() => undefined) };
+    const claim = { request, controller, ended: Promise.allSettled([result]) };
     this.#lastClaims.set(name, claim);
 
     await claim.ended;

@@ -1,8 +1,8 @@
 import { listAt } from "../../base/json.ts";
-import { isAccessible } from "../../system/files.ts";
+import { ignoreCodes, pathExists } from "../../system/files.ts";
 import { isRoot } from "../../system/processes.ts";
 import type { EngineClient } from "../engine/client.ts";
-import { createVolume, deleteVolume, mountpointOf } from "../engine/volumes.ts";
+import { createVolume, deleteVolume } from "../engine/volumes.ts";
 import { hasGnuTar } from "./tar.ts";
 
 /**
@@ -32,7 +32,8 @@ async function mapsUserIds(engine: EngineClient): Promise<boolean> {
 async function canSeeFolders(engine: EngineClient, nodeId: string): Promise<boolean> {
   const name = `waggle-probe-${nodeId}`;
   const probe = await createVolume(engine, name, {});
-  const isVisible = await isAccessible(mountpointOf(probe));
-  await deleteVolume(engine, name);
-  return isVisible;
+  const isVisible = await pathExists(probe.mountpoint)
+    .catch(ignoreCodes("EACCES"))
+    .finally(() => deleteVolume(engine, name));
+  return isVisible === true;
 }

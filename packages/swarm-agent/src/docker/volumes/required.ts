@@ -1,6 +1,5 @@
 import type { Task } from "@waggle/swarm-state";
 import { externalSourcesOf } from "@waggle/swarm-state/internal";
-import { textAt } from "../../base/json.ts";
 import { ExecutorError } from "../../errors.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { deleteVolume, inspectVolume } from "../engine/volumes.ts";
@@ -24,12 +23,12 @@ export async function checkRequiredVolumes(
   const external = externalSourcesOf(spec);
   for (const name of new Set([...requiredVolumes, ...external])) {
     const volume = await inspectVolume(engine, name, signal);
-    await requireCurrentPin(volume, task);
-    const [moveId = ""] = textAt(volume, "Labels", COPY_LABEL).split(".");
-    // The task may write to the volume from now on, so the move that brought it must not delete it any more.
-    if (moveId !== "") await deleteVolume(engine, unusedMarkOf(moveId));
     if (volume === undefined)
       throw external.includes(name) ? lacksExternalVolume(name) : lacksPinnedVolume(name);
+    await requireCurrentPin(volume, task);
+    const [moveId = ""] = (volume.labels.get(COPY_LABEL) ?? "").split(".");
+    // The task may write to the volume from now on, so the move that brought it must not delete it any more.
+    if (moveId !== "") await deleteVolume(engine, unusedMarkOf(moveId));
   }
 }
 

@@ -1,10 +1,8 @@
 import { readdir, rename } from "node:fs/promises";
 import { join } from "node:path";
 import type { Labels, MoveAttempt } from "@waggle/swarm-state";
-import { textAt } from "../../base/json.ts";
 import { ignoreMissing, syncEntries } from "../../system/files.ts";
-import { labelsOf } from "../engine/container.ts";
-import { mountpointOf } from "../engine/volumes.ts";
+import type { EngineVolume } from "../engine/volumes.ts";
 import { copyOf } from "./engine-calls.ts";
 import { COPY_LABEL } from "./required.ts";
 
@@ -27,17 +25,17 @@ export interface Stage {
   readonly target: { readonly name: string; readonly labels: Labels };
 }
 
-/** `undefined` if the volume with this JSON is no stage. */
-export async function readStage(volume: unknown): Promise<Stage | undefined> {
-  const targetName = textAt(volume, "Labels", STAGE_LABEL);
+/** `undefined` if the volume is no stage. */
+export async function readStage(volume: EngineVolume): Promise<Stage | undefined> {
+  const targetName = volume.labels.get(STAGE_LABEL) ?? "";
   const copy = copyOf(volume);
   if (targetName === "" || copy === undefined) return undefined;
-  const mountpoint = mountpointOf(volume);
+  const { name, mountpoint } = volume;
   const folders = await namesIn(mountpoint);
   const state = STATES.find((each) => folders.includes(each)) ?? "incoming";
   const hasNew = (await namesIn(join(mountpoint, state))).includes("new");
   const target = { name: targetName, labels: ownLabelsOf(volume) };
-  return { name: textAt(volume, "Name"), copy, mountpoint, state, hasNew, target };
+  return { name, copy, mountpoint, state, hasNew, target };
 }
 
 /** Changes the state of a stage. When this resolves, the change survives a crash. */
@@ -55,16 +53,15 @@ export function isHalfSwapped({ state, hasNew }: Stage): boolean {
   return state === "swapping" && hasNew;
 }
 
-/** The labels of the volume with this JSON, without those of copies. */
-export function ownLabelsOf(volume: unknown): Labels {
-  const labels = [...labelsOf(volume, "Labels")];
+/** The labels of the volume, without those of copies. */
+export function ownLabelsOf(volume: EngineVolume): Labels {
+  const labels = [...volume.labels];
   return Object.fromEntries(labels.filter(([key]) => key !== COPY_LABEL && key !== STAGE_LABEL));
 }
 
-/** Where the volume with this JSON has its files, below its mountpoint. */
-export function contentPathOf(volume: unknown): string {
-  const isStage = textAt(volume, "Labels", STAGE_LABEL) !== "";
-  return isStage ? "complete/new/." : ".";
+/** Where the volume has its files, below its mountpoint. */
+export function contentPathOf(volume: EngineVolume): string {
+  return volume.labels.has(STAGE_LABEL) ? "complete/new/." : ".";
 }
 
 async function namesIn(folder: string): Promise<string[]> {

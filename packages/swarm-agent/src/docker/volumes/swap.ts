@@ -1,13 +1,19 @@
-import { lstat, rename, rmdir, writeFile } from "node:fs/promises";
+import { rename, rmdir, unlink } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { type SetAsideOptions, TaskAccessError } from "@waggle/swarm-state";
 import { systemCodeOf, textOf } from "../../errors.ts";
-import { ignoreMissing, readText, syncEntries } from "../../system/files.ts";
+import {
+  ignoreMissing,
+  pathExists,
+  readText,
+  syncEntries,
+  writeFileAtomically,
+} from "../../system/files.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { removeContainer } from "../engine/containers.ts";
 import { isEngineAway } from "../engine/errors.ts";
-import { createVolume, inspectVolume, isLocalVolume, mountpointOf } from "../engine/volumes.ts";
+import { createVolume, type EngineVolume, inspectVolume } from "../engine/volumes.ts";
 import { removableUsers, removeVolume } from "./engine-calls.ts";
 import { ownLabelsOf, setState, type Stage } from "./stage.ts";
 
@@ -39,10 +45,10 @@ export async function finishSwap(engine: EngineClient, stage: Stage): Promise<vo
   try {
     await moveNewDataIn(engine, stage);
   } catch (cause) {
-    const hasOld = await exists(oldData);
-    const hasNew = await exists(newData);
+    const hasOld = await pathExists(oldData);
+    const hasNew = await pathExists(newData);
     const hasMovedNothing = hasNew && !hasOld;
-    if (hasMovedNothing) await setState(stage, "swapping", "complete");
+    if (hasMovedNothing) await cancelSwap(stage);
     const isOldDataInPlace = systemCodeOf(cause) === "ENOTEMPTY" && !hasOld;
     const code = isEngineAway(cause) || isOldDataInPlace ? "unavailable" : "failed";
     const hint = hasOld && hasNew ? `. The old and the new data are in ${swapping}` : "";
@@ -58,17 +64,19 @@ export async function setAside(
 ): Promise<void> {
   const existing = await inspectVolume(engine, name);
   if (existing === undefined || (await wasBroughtBy(moveId, existing))) return;
-  if (!isLocalVolume(existing))
+  if (!existing.isLocal)
     throw new TaskAccessError("failed", `a driver or a mount has the data of volume ${name}`);
   // This throws if a container still needs the volume.
   await removableUsers(engine, name);
   // If a crash has interrupted an earlier call, the folder may be missing or empty. It must not replace the saved data then.
-  const isGone = await removeIfEmpty(mountpointOf(existing));
+  const isGone = await removeIfEmpty(existing.mountpoint);
   if (!isGone) {
-    const newFolder = mountpointOf(await createVolume(engine, newName, {}));
-    await rename(mountpointOf(existing), newFolder);
-    await syncEntries(dirname(newFolder));
+    const { mountpoint } = await createVolume(engine, newName, {});
+    await rename(existing.mountpoint, mountpoint);
   }
+  // An earlier call may have ended between its rename and this sync.
+  const saved = await inspectVolume(engine, newName);
+  if (saved !== undefined) await syncParents(saved);
   if (!keepsVolume) await removeVolume(engine, name);
 }
 
@@ -79,9 +87,9 @@ function foldersOf({ mountpoint }: Stage) {
 }
 
 /** If this fails, nothing has changed, and the stage is `complete` again. */
-async function moveOldDataOut(volume: unknown, stage: Stage): Promise<void> {
+async function moveOldDataOut(volume: EngineVolume, stage: Stage): Promise<void> {
   try {
-    await rename(mountpointOf(volume), foldersOf(stage).oldData).catch(ignoreMissing);
+    await rename(volume.mountpoint, foldersOf(stage).oldData).catch(ignoreMissing);
   } catch (error) {
     await setState(stage, "swapping", "complete");
     throw error;
@@ -94,31 +102,41 @@ async function moveNewDataIn(engine: EngineClient, stage: Stage): Promise<void> 
   const { swapping, newData } = foldersOf(stage);
   const existing = await inspectVolume(engine, name);
   if (existing !== undefined) {
-    await rmdir(mountpointOf(existing)).catch(ignoreMissing);
+    await rmdir(existing.mountpoint).catch(ignoreMissing);
     // The Engine cannot change labels, so the volume is created again.
     if (!isDeepStrictEqual(ownLabelsOf(existing), labels)) await removeVolume(engine, name);
   }
   const volume = await createVolume(engine, name, labels);
-  await rename(newData, mountpointOf(volume));
-  await writeFile(arrivalFileOf(volume), stage.copy.moveId).catch(() => undefined);
-  const folderOfVolume = dirname(mountpointOf(volume));
-  const folderOfAllVolumes = dirname(folderOfVolume);
-  await Promise.all([folderOfVolume, folderOfAllVolumes, swapping].map(syncEntries));
+  // The marker comes first, so that the new data are never in the volume without it.
+  await writeFileAtomically(arrivalFileOf(volume), stage.copy.moveId);
+  await rename(newData, volume.mountpoint);
+  await syncParents(volume);
+  await syncEntries(swapping);
+}
+
+/** Makes a stage `complete` again, after a swap that has moved no data. The Engine may be away. */
+async function cancelSwap(stage: Stage): Promise<void> {
+  const target = { mountpoint: join(stage.mountpoint, "../..", stage.target.name, "_data") };
+  if (await wasBroughtBy(stage.copy.moveId, target)) await unlink(arrivalFileOf(target));
+  await setState(stage, "swapping", "complete");
+}
+
+/** Makes the path of a volume's folder durable. The Engine does not sync a volume that it creates. */
+async function syncParents({ mountpoint }: EngineVolume): Promise<void> {
+  await syncEntries(dirname(mountpoint));
+  await syncEntries(dirname(dirname(mountpoint)));
 }
 
 /** A file beside the mountpoint, with the id of the move that brought the data. */
-function arrivalFileOf(volume: unknown): string {
-  return join(dirname(mountpointOf(volume)), "waggle-move");
+function arrivalFileOf(volume: Pick<EngineVolume, "mountpoint">): string {
+  return join(dirname(volume.mountpoint), "waggle-move");
 }
 
-async function wasBroughtBy(moveId: string, volume: unknown): Promise<boolean> {
+async function wasBroughtBy(
+  moveId: string,
+  volume: Pick<EngineVolume, "mountpoint">,
+): Promise<boolean> {
   return (await readText(arrivalFileOf(volume))) === moveId;
-}
-
-/** A mountpoint may be a symbolic link, which leads nowhere after it was moved. So this follows no link. */
-async function exists(path: string): Promise<boolean> {
-  const stats = await lstat(path).catch(() => undefined);
-  return stats !== undefined;
 }
 
 /** Resolves to whether the folder is gone now. */
@@ -126,7 +144,9 @@ async function removeIfEmpty(folder: string): Promise<boolean> {
   try {
     await rmdir(folder).catch(ignoreMissing);
     return true;
-  } catch {
-    return false;
+  } catch (error) {
+    // ENOTDIR: the mountpoint is a symbolic link.
+    if (["ENOTEMPTY", "EEXIST", "ENOTDIR"].includes(systemCodeOf(error) ?? "")) return false;
+    throw error;
   }
 }

@@ -1,20 +1,24 @@
-import { ProgramTimeoutError } from "../../system/run-program.ts";
+import { access, constants } from "node:fs/promises";
+import { systemCodeOf } from "../../errors.ts";
+import { ignoreCodes } from "../../system/files.ts";
+import { ProgramError } from "../../system/run-program.ts";
 import { syncAllFileSystems, syncFileSystem } from "../../system/sync.ts";
 
 /**
  * The Engine does not sync after a copy. If this process cannot see the folder, this writes all file systems. That does not
  * reach an Engine in a virtual machine.
- * @throws ProgramTimeoutError if the disk hangs, because the data are then known not to be on it. Other errors are ignored.
+ * @throws if the disk hangs or reports an error, because the data may then not be on it.
  */
 export async function syncFolder(path: string): Promise<void> {
-  try {
-    await syncFileSystem(path);
-  } catch (error) {
-    rethrowTimeout(error);
-    await syncAllFileSystems().catch(rethrowTimeout);
-  }
+  const isVisible = process.platform === "linux" && (await mayRead(path));
+  await (isVisible ? syncFileSystem(path) : syncAllFileSystems()).catch((error: unknown) => {
+    const lacksProgram = error instanceof ProgramError && systemCodeOf(error.cause) === "ENOENT";
+    if (!lacksProgram) throw error;
+  });
 }
 
-function rethrowTimeout(error: unknown): void {
-  if (error instanceof ProgramTimeoutError) throw error;
+async function mayRead(path: string): Promise<boolean> {
+  return (
+    (await access(path, constants.R_OK).then(() => true, ignoreCodes("ENOENT", "EACCES"))) ?? false
+  );
 }

@@ -1,6 +1,6 @@
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { readText } from "../../system/files.ts";
+import { ignoreCodes, readKernelFile, readText } from "../../system/files.ts";
 import { tryKill } from "../../system/processes.ts";
 import { READ_START_TIME } from "../identity.ts";
 import { EXEC_SWEEPS_MAX } from "../limits.ts";
@@ -33,7 +33,8 @@ export async function killExecs(files: TaskFiles): Promise<void> {
   if (records === undefined) return;
   const isSameBoot = (await files.launchedInBoot()) === (await table.bootId());
   for (const name of isSameBoot ? records : []) {
-    const line = await readText(join(files.execs, name));
+    // A task must end on a broken disk too. The sweep below finds the process without its record.
+    const line = (await readText(join(files.execs, name)).catch(ignoreCodes("EIO"))) ?? "";
     const identity = table.parseIdentity(line.trim());
     if (identity !== undefined && (await table.isAlive(identity))) tryKill(-identity.pid);
   }
@@ -50,7 +51,7 @@ async function killMarked(variable: string): Promise<boolean> {
   let isFound = false;
   for (const name of await readdir("/proc").catch(() => [])) {
     if (!/^\d+$/.test(name)) continue;
-    const environment = await readText(`/proc/${name}/environ`);
+    const environment = await readKernelFile(`/proc/${name}/environ`);
     if (!environment.split("\0").includes(variable)) continue;
     isFound = true;
     tryKill(Number(name));

@@ -6,7 +6,7 @@ import { sleep } from "@waggle/swarm-state/internal";
 import { type AgentClock, monotonicMs } from "../../clock.ts";
 import { ExecutorError, startFailed, systemCodeOf, textOf } from "../../errors.ts";
 import { KILL_TIMEOUT_MS } from "../../limits.ts";
-import { readText } from "../../system/files.ts";
+import { readKernelFile } from "../../system/files.ts";
 import { kill } from "../../system/processes.ts";
 import { KILLED_POLL_MS } from "../limits.ts";
 import { findHierarchies } from "./hierarchies.ts";
@@ -103,7 +103,7 @@ export function enterGroups(groups: readonly string[]): readonly string[] {
 export async function ranOutOfMemory(groups: readonly string[]): Promise<boolean> {
   for (const group of groups) {
     for (const file of ["memory.events", "memory.oom_control"]) {
-      const text = await readText(join(group, file));
+      const text = await readKernelFile(join(group, file));
       if (/^oom_kill [1-9]/m.test(text)) return true;
     }
   }
@@ -138,7 +138,7 @@ async function removeGroup(group: string): Promise<boolean> {
   for (const entry of await readdir(group, { withFileTypes: true })) {
     if (entry.isDirectory()) await removeGroup(join(group, entry.name));
   }
-  const pids = await readText(join(group, "cgroup.procs"));
+  const pids = await readKernelFile(join(group, "cgroup.procs"));
   for (const pid of pids.split("\n").map(Number)) {
     // 0 is a process that this node cannot see.
     if (pid > 1) kill(pid, constants.signals.SIGKILL);

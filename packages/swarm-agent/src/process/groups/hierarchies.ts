@@ -1,6 +1,6 @@
 import { constants } from "node:fs";
 import { dirname, join } from "node:path";
-import { isAccessible, readText } from "../../system/files.ts";
+import { isAccessible, readKernelFile } from "../../system/files.ts";
 import { directoryOf, parseMounts } from "../../system/mount-table.ts";
 
 /** What control groups can limit. */
@@ -36,8 +36,8 @@ export interface HierarchySources {
 export async function findHierarchies(
   sources: HierarchySources = {},
 ): Promise<readonly Hierarchy[]> {
-  const mounts = parseMounts(await readText(sources.mounts ?? "/proc/self/mountinfo"));
-  const own = await readText(sources.ownGroups ?? "/proc/self/cgroup");
+  const mounts = parseMounts(await readKernelFile(sources.mounts ?? "/proc/self/mountinfo"));
+  const own = await readKernelFile(sources.ownGroups ?? "/proc/self/cgroup");
   const found: Hierarchy[] = [];
   for (const line of own.split("\n")) {
     const [, id = "", controllers = "", path = ""] = /^(\d+):([^:]*):(.+)$/.exec(line) ?? [];
@@ -72,7 +72,8 @@ async function findUnified(root: string, own: string): Promise<Hierarchy | undef
     const delegated = await asUnified(join(parent, DELEGATED_UNIT));
     if (delegated !== undefined) return { ...delegated, isDelegated: true };
     const isMachineRoot = parent === root && !(await isAccessible(join(parent, "cgroup.type")));
-    const isFree = isMachineRoot || (await readText(join(parent, "cgroup.procs"))).trim() === "";
+    const isFree =
+      isMachineRoot || (await readKernelFile(join(parent, "cgroup.procs"))).trim() === "";
     const found = isFree ? await asUnified(parent) : undefined;
     if (found !== undefined) return found;
     if (parent === root || !parent.startsWith(root)) return undefined;
@@ -82,7 +83,7 @@ async function findUnified(root: string, own: string): Promise<Hierarchy | undef
 async function asUnified(parent: string): Promise<Hierarchy | undefined> {
   const files = ["cgroup.procs", "cgroup.subtree_control"].map((name) => join(parent, name));
   if (!(await Promise.all([parent, ...files].map(isWritable))).every(Boolean)) return undefined;
-  const controllers = (await readText(join(parent, "cgroup.controllers"))).split(/\s+/);
+  const controllers = (await readKernelFile(join(parent, "cgroup.controllers"))).split(/\s+/);
   return { version: 2, resources: RESOURCES.filter((name) => controllers.includes(name)), parent };
 }
 

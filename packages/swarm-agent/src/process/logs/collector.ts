@@ -288,7 +288,7 @@ export class LogCollector {
   async #recover(): Promise<CollectorState> {
     const text = await readText(join(this.#options.directory, "state.json"));
     const state = parseCollectorState(text);
-    const size = (await stat(this.#currentPath).catch(() => undefined))?.size ?? 0;
+    const size = (await stat(this.#currentPath).catch(ignoreMissing))?.size ?? 0;
     // Lines that were written but not saved in the state will be read again.
     if (size > state.logBytes) await truncate(this.#currentPath, state.logBytes);
     // If the file is smaller, the log was rotated just before the crash, and the saved lines are in the previous file.

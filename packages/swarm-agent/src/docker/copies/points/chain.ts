@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { readdir, rm, stat, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import type { StoreHistory, VolumePoint } from "@waggle/swarm-state";
-import { ignoreMissing, isAccessible } from "../../../system/files.ts";
+import { ignoreCodes, ignoreMissing, pathExists } from "../../../system/files.ts";
 import { readSummary, type Summary } from "../manifest.ts";
 import { readNote } from "../note.ts";
 
@@ -73,7 +73,7 @@ export class Chain {
   }
 
   isDamaged({ path }: Pick<Link, "path">): Promise<boolean> {
-    return isAccessible(path + DAMAGED);
+    return pathExists(path + DAMAGED);
   }
 
   async markDamaged({ path }: Pick<Link, "path">): Promise<void> {
@@ -94,9 +94,11 @@ export class Chain {
     return true;
   }
 
-  /** Never rejects, because the disk may still be full. */
+  /** The disk may still be full, and a store without points lacks the folder. */
   async noteGivingUp(): Promise<void> {
-    await writeFile(join(this.folder, GAVE_UP_FILE), "").catch(() => undefined);
+    await writeFile(join(this.folder, GAVE_UP_FILE), "").catch(
+      ignoreCodes("ENOSPC", "EDQUOT", "ENOENT"),
+    );
   }
 
   /** Deletes the deltas that lead back from no point. Call it only while no copy is arriving. */

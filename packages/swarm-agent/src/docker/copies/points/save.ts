@@ -1,6 +1,6 @@
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Progress } from "@waggle/swarm-state/internal";
+import { pathExistsSync } from "../../../system/files.ts";
 import {
   blocksIn,
   changedBlocks,
@@ -106,7 +106,7 @@ export function deltaOfWholeCopy(
       const next = successors.get(content.file);
       if (next !== undefined && isSame(content, next)) continue;
       const path = join(folder, String(content.file));
-      if (!existsSync(path)) {
+      if (!pathExistsSync(path)) {
         onDamage();
         continue;
       }

@@ -9,6 +9,9 @@ import { writeDelta } from "./delta.ts";
 import { keptPoints } from "./retention.ts";
 import { mergeLinks, rewind } from "./rewind.ts";
 
+/** A merged delta, until it is on the disk. */
+const MERGED_FILE = "merged";
+
 /** Removes the points of a store that are too old, or too close to another one. It can be interrupted at any step. */
 export async function thinOut(
   storeFolder: string,
@@ -32,9 +35,8 @@ export async function thinOut(
   const lastToMerge = spans.findLastIndex((span) => span.length > 1);
   try {
     await mergeSpans(storeFolder, spans.slice(0, lastToMerge + 1), progress);
-  } catch {
-    // A full disk or a damaged delta only leaves more points than needed. This throws if the job was interrupted.
-    progress();
+  } finally {
+    await rm(join(chain.folder, MERGED_FILE), { force: true });
   }
   await chain.removeLoose();
 }
@@ -46,7 +48,7 @@ async function mergeSpans(
 ): Promise<void> {
   if (spans.length === 0) return;
   const chain = new Chain(storeFolder);
-  const merged = join(chain.folder, "merged");
+  const merged = join(chain.folder, MERGED_FILE);
   const manifest = await Manifest.read(join(storeFolder, "manifest"));
   let unread: Link[] = [];
   for (const span of spans) {
