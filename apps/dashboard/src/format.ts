@@ -42,12 +42,6 @@ export function formatDuration(ms: number): string {
   return ms < DAY_MS ? `${Math.floor(ms / 3_600_000)} h` : count(Math.floor(ms / DAY_MS), "day");
 }
 
-/** The size of a volume, as the command line prints it: `12 kB`, `41.5 MB`, `1.2 GB`. */
-export function formatVolumeSize(bytes: number): string {
-  if (bytes < 1e6) return `${Math.ceil(bytes / 1e3)} kB`;
-  return bytes < 1e9 ? `${(bytes / 1e6).toFixed(1)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
-}
-
 export function formatBytes(bytes: number): string {
   const units = ["B", "KiB", "MiB", "GiB", "TiB"];
   const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));

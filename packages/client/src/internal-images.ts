@@ -38,3 +38,9 @@ export function imageOfService(
   const given = labels["com.docker.stack.image"]?.replaceAll(/^[^/]*:\d+\/|@.*/g, "");
   return `waggle.invalid/${given ?? name.toLowerCase()}${digest}`;
 }
+
+/** The size of an image or a volume: `12 kB`, `41.5 MB`, `1.2 GB` */
+export function sizeText(bytes: number): string {
+  if (bytes < 1e6) return `${Math.ceil(bytes / 1e3)} kB`;
+  return bytes < 1e9 ? `${(bytes / 1e6).toFixed(1)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
+}

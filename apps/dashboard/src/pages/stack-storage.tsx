@@ -1,9 +1,10 @@
 import type { PinnedVolumeJson } from "@waggle/client";
+import { sizeText } from "@waggle/client/internal/images";
 import type { Storage, UsedObject } from "@waggle/node/dashboard";
 import { nowMs } from "../data/clock.ts";
 import { conditionOf, nodeName, nodes } from "../data/swarm.ts";
 import { useJson } from "../data/use-json.ts";
-import { compareNames, formatDuration, formatVolumeSize } from "../format.ts";
+import { compareNames, formatDuration } from "../format.ts";
 import { VOLUME_SIZES_MS } from "../limits.ts";
 import { Badge, ErrorText, NodeLink, Panel, ServiceLink, Unknown } from "../parts/basics.tsx";
 import { Table } from "../parts/table.tsx";
@@ -81,7 +82,7 @@ function Size({ volume }: { readonly volume: PinnedVolumeJson | undefined }) {
   const used = copies.filter(({ Node }) => pinned === undefined || Node.ID === pinned.ID);
   const known = used.flatMap(({ Bytes }) => Bytes ?? []);
   if (known.length === 0) return <Unknown />;
-  const sum = formatVolumeSize(known.reduce((total, bytes) => total + bytes, 0));
+  const sum = sizeText(known.reduce((total, bytes) => total + bytes, 0));
   return <>{known.length < used.length ? `at least ${sum}` : sum}</>;
 }
 
@@ -126,7 +127,7 @@ function Place({ pin }: { readonly pin: Pin }) {
       {conditionOf(node) !== "ready" && <Badge word={conditionOf(node)} />}
       {move !== undefined && (
         <span class="badge busy">
-          moves to {nodeName(move.toNodeId)}, {formatVolumeSize(move.copiedBytes)} copied
+          moves to {nodeName(move.toNodeId)}, {sizeText(move.copiedBytes)} copied
         </span>
       )}
     </span>

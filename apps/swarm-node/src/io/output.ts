@@ -89,11 +89,7 @@ export function collect(value: string, previous: readonly string[] = []): readon
   return [...previous, value];
 }
 
-/** `12 kB`, `41.5 MB`, `1.2 GB` */
-export function sizeText(bytes: number): string {
-  if (bytes < 1e6) return `${Math.ceil(bytes / 1e3)} kB`;
-  return bytes < 1e9 ? `${(bytes / 1e6).toFixed(1)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
-}
+export { sizeText } from "@waggle/client/internal/images";
 
 /** What follows `docker` in the node's messages, and what follows `swarm-node` for the same. The first match counts. */
 const COMMANDS: readonly (readonly [RegExp, string])[] = [

@@ -13,11 +13,14 @@ export function rangesOf(ports: readonly PortJson[]): PortRange[] {
 
 /** Such as `20000-20004,20006`. */
 export function numbersText(ports: readonly PortJson[]): string {
-  const spanOf = (run: PortRange): string => {
-    const first = numberOf(run[0]);
-    return run.length === 1 ? `${first}` : `${first}-${first + run.length - 1}`;
-  };
-  return runsOf(ports).map(spanOf).join(",");
+  return runsOf(ports)
+    .map((run) => spanText(numberOf(run[0]), run))
+    .join(",");
+}
+
+/** `80` for a range of one port, and `80-82` for one of three. */
+export function spanText(first: number, { length }: PortRange): string {
+  return length === 1 ? `${first}` : `${first}-${first + length - 1}`;
 }
 
 function runsOf(ports: readonly PortJson[]): PortRange[] {
@@ -25,11 +28,21 @@ function runsOf(ports: readonly PortJson[]): PortRange[] {
   const sorted = ports.toSorted(
     (a, b) => kindOf(a).localeCompare(kindOf(b)) || numberOf(a) - numberOf(b),
   );
+  return joinPorts(
+    sorted,
+    (port, last) => kindOf(port) === kindOf(last) && numberOf(port) === numberOf(last) + 1,
+  );
+}
+
+/** Joins each port to the range before it, if it `follows` the last port of that range. */
+export function joinPorts(
+  sorted: readonly PortJson[],
+  follows: (port: PortJson, last: PortJson) => boolean,
+): PortRange[] {
   const runs: [PortJson, ...PortJson[]][] = [];
   for (const port of sorted) {
     const run = runs.at(-1);
-    if (run && kindOf(port) === kindOf(run[0]) && numberOf(port) === numberOf(run[0]) + run.length)
-      run.push(port);
+    if (run && follows(port, run.at(-1) ?? run[0])) run.push(port);
     else runs.push([port]);
   }
   return runs;

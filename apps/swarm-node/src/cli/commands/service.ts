@@ -3,6 +3,7 @@ import type { Client, PortJson, ServiceJson, ServiceResult } from "@waggle/clien
 import { type CliIo, type FormatOptions, printCreated, printWarnings } from "../../io/cli-io.ts";
 import { byName, shortId } from "../../io/output.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
+import { joinPorts, spanText } from "../../reach/port-ranges.ts";
 import type { CliCommand } from "../context.ts";
 import { CREATE_EXAMPLES } from "../help.ts";
 import { addObjectCommands, type Kind, OBJECT_NAME } from "../objects.ts";
@@ -177,31 +178,27 @@ export function replicasText(service: ServiceJson): string {
 
 /** As docker prints them: `*:8080-8081->80-81/tcp`. Ports that are open only on the nodes of tasks begin with `host`. */
 export function portsText(ports: readonly PortJson[]): string {
-  const ranges: { prefix: string; outer: number; inner: number; suffix: string; more: number }[] =
-    [];
   const sorted = ports.toSorted(
     (a, b) =>
       Number(a.Protocol === "udp") - Number(b.Protocol === "udp") ||
       (a.PublishedPort ?? 0) - (b.PublishedPort ?? 0),
   );
-  for (const port of sorted) {
-    const { PublishMode, HostIP, PublishedPort: outer = 0, TargetPort: inner = 0, Protocol } = port;
-    const [prefix, suffix] = [HostIP ?? (PublishMode === "host" ? "host" : "*"), Protocol ?? "tcp"];
-    const last = ranges.at(-1);
-    const isSameKind = last?.prefix === prefix && last.suffix === suffix;
-    if (
-      isSameKind &&
-      outer === (last.outer && last.outer + last.more + 1) &&
-      inner - last.inner === last.more + 1
-    )
-      last.more += 1;
-    else ranges.push({ prefix, outer, inner, suffix, more: 0 });
-  }
+  const ranges = joinPorts(sorted, (port, previous) => {
+    const [next, last] = [portParts(port), portParts(previous)];
+    const isSameKind = next.prefix === last.prefix && next.suffix === last.suffix;
+    return (
+      isSameKind && next.outer === (last.outer && last.outer + 1) && next.inner === last.inner + 1
+    );
+  });
   return ranges
-    .map(({ prefix, outer, inner, suffix, more }) => {
-      const span = (first: number): string =>
-        more === 0 ? `${first}` : `${first}-${first + more}`;
-      return `${prefix}${outer === 0 ? "" : `:${span(outer)}`}->${span(inner)}/${suffix}`;
+    .map((range) => {
+      const { prefix, outer, inner, suffix } = portParts(range[0]);
+      return `${prefix}${outer === 0 ? "" : `:${spanText(outer, range)}`}->${spanText(inner, range)}/${suffix}`;
     })
     .join(", ");
+}
+
+function portParts({ PublishMode, HostIP, PublishedPort, TargetPort, Protocol }: PortJson) {
+  const prefix = HostIP ?? (PublishMode === "host" ? "host" : "*");
+  return { prefix, outer: PublishedPort ?? 0, inner: TargetPort ?? 0, suffix: Protocol ?? "tcp" };
 }

@@ -8,6 +8,7 @@ import {
   wasInterrupted,
 } from "@waggle/swarm-state/internal";
 import { isJob } from "../../control/methods/service.ts";
+import { hasHealthCheck } from "../../planner/clusters/members.ts";
 import { hadToLeaveNode } from "../../planner/restart-policy.ts";
 import { FAILING_DEPENDENT_MS_MAX, FAILING_MS_MAX, UNHEALTHY_UPDATE_MS_MAX } from "./limits.ts";
 import type { Rollout } from "./rollout.ts";
@@ -38,7 +39,10 @@ export function patienceOf(rollout: Rollout, name: string, timeoutMs: number): P
   // Many files leave out `depends_on`.
   const others = isFirst ? [...rollout.services.keys()].filter(isStarting) : starting;
   // Only a health check tells when a service answers.
-  const unchecked = others.filter((other) => other !== name && !hasCheck(rollout, other));
+  const unchecked = others.filter((other) => {
+    const spec = rollout.services.get(other)?.spec;
+    return other !== name && (spec === undefined || !hasHealthCheck(spec));
+  });
   const awaits = unchecked.find(
     (other) => rollout.isFirstStart(other) && !dependenciesOf(rollout, other).has(name),
   );
@@ -87,11 +91,6 @@ function dependenciesOf({ services }: Rollout, name: string): Set<string> {
 function isJobIn({ services }: Rollout, name: string): boolean {
   const spec = services.get(name)?.spec;
   return spec !== undefined && isJob(spec);
-}
-
-function hasCheck({ services }: Rollout, name: string): boolean {
-  const [kind = "NONE"] = services.get(name)?.spec.task.container.healthCheck?.test ?? [];
-  return kind !== "NONE";
 }
 
 /**
