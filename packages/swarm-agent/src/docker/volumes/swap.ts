@@ -100,6 +100,8 @@ async function moveOldDataOut(volume: EngineVolume, stage: Stage): Promise<void>
 async function moveNewDataIn(engine: EngineClient, stage: Stage): Promise<void> {
   const { name, labels } = stage.target;
   const { swapping, newData } = foldersOf(stage);
+  // An earlier attempt may have changed the state without syncing it.
+  await syncEntries(stage.mountpoint);
   const existing = await inspectVolume(engine, name);
   if (existing !== undefined) {
     await rmdir(existing.mountpoint).catch(ignoreMissing);
