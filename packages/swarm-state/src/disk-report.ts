@@ -11,6 +11,8 @@ export interface NodeDisk {
   readonly mountPoint: string;
   /** Absent if the disk does not answer. */
   readonly room?: DiskRoom | undefined;
+  /** True if the node or a task should write to the disk, but it is read-only. */
+  readonly isReadOnly?: boolean | undefined;
 }
 
 /** Something that takes room on a node. */

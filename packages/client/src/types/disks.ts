@@ -19,6 +19,8 @@ export interface DiskJson {
   readonly Room: Readonly<
     Record<"TotalBytes" | "FreeBytes" | "TotalInodes" | "FreeInodes", number>
   > | null;
+  /** True if the node or a task should write to the disk, but it is read-only. Otherwise absent. */
+  readonly ReadOnly?: boolean;
 }
 
 /** Something that takes room on a node. @sealed */

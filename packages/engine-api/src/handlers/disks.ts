@@ -61,7 +61,7 @@ function writeReport({
   warnings,
 }: DiskReport): Pick<NodeDisksJson, "Disks" | "Uses" | "Warnings"> {
   return {
-    Disks: disks.map(({ mountPoint, room }) => ({
+    Disks: disks.map(({ mountPoint, room, isReadOnly }) => ({
       MountPoint: mountPoint,
       Room:
         room === undefined
@@ -72,6 +72,7 @@ function writeReport({
               TotalInodes: room.totalInodes,
               FreeInodes: room.freeInodes,
             },
+      ...(isReadOnly === true && { ReadOnly: true }),
     })),
     Uses: uses.map(({ kind, name = "", mountPoint = "", bytes = null }): DiskUseJson => ({
       Kind: kind,

@@ -1,5 +1,5 @@
-import { statfs } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
+import { readDiskSpace } from "@waggle/swarm-agent/internal";
 import type { MachineLoad } from "../base/platform.ts";
 
 type Space = MachineLoad["Disk"];
@@ -19,10 +19,10 @@ export function createSpaceMeter(waitMs: number): (folders: readonly string[]) =
 async function leastSpace(folders: readonly string[]): Promise<Space> {
   let least: Space;
   for (const folder of folders) {
-    const disk = await statfs(folder).catch(() => undefined);
+    const disk = await readDiskSpace(folder).catch(() => undefined);
     // A size of 0 means that the file system has no limit.
-    if (disk === undefined || disk.blocks === 0) continue;
-    const space = { FreeBytes: disk.bavail * disk.bsize, TotalBytes: disk.blocks * disk.bsize };
+    if (disk === undefined || disk.totalBytes === 0) continue;
+    const space = { FreeBytes: disk.freeBytes, TotalBytes: disk.totalBytes };
     if (least === undefined || space.FreeBytes < least.FreeBytes) least = space;
   }
   return least;

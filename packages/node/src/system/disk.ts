@@ -1,4 +1,4 @@
-import { open, readdir, readFile, rename, rm, stat, statfs } from "node:fs/promises";
+import { open, readdir, readFile, rename, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import type { Disk } from "../base/platform.ts";
 
@@ -28,7 +28,8 @@ export const systemDisk: Disk = {
     await handle.sync().finally(() => handle.close());
   },
   freeBytes: async (folder) => {
-    const { bavail, bsize } = await statfs(folder);
-    return bavail * bsize;
+    // Client commands load this file, and must not load the agent.
+    const { readDiskSpace } = await import("@waggle/swarm-agent/internal");
+    return (await readDiskSpace(folder)).freeBytes;
   },
 };

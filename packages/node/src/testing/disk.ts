@@ -19,6 +19,8 @@ export class SimulatedDisk {
   isReadOnly = false;
   /** The free bytes of a second disk of 100 GB at `/data`, which the node only measures. `undefined`: it hangs. */
   freeDataBytes: number | undefined = 100e9;
+  /** Whether the disk with the data of tasks is read-only. */
+  isDataReadOnly = false;
   readonly #random: Random;
   readonly #memory = new Map<string, string>();
   #files: FaultVfs;
@@ -56,6 +58,7 @@ export class SimulatedDisk {
     return {
       mountPoint: "/data",
       room: { totalBytes: 100e9, freeBytes, totalInodes: 0, freeInodes: 0 },
+      isReadOnly: this.isDataReadOnly,
     };
   }
 

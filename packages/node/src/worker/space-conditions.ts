@@ -11,7 +11,7 @@ import {
 const ADVICE = "`swarm-node df` shows what takes the room, and how to free it";
 
 interface Trouble {
-  readonly level: "low" | "full" | "silent";
+  readonly level: "low" | "full" | "silent" | "read-only";
   /** It has no measured figure, because each new text is a write to the state. */
   readonly text: string;
 }
@@ -19,6 +19,11 @@ interface Trouble {
 const SILENT: Trouble = {
   level: "silent",
   text: "does not answer: check its device or its server",
+};
+
+const READ_ONLY: Trouble = {
+  level: "read-only",
+  text: "is read-only: look for errors with `dmesg`, repair it, and mount it for writing. If tasks only read it, add `:ro` to their mounts",
 };
 
 /** Turns a series of measurements into conditions that do not come and go. */
@@ -33,10 +38,14 @@ export class SpaceConditions {
 
   update(disks: readonly NodeDisk[]): NodeCondition[] {
     const rooms = new Map(disks.map(({ mountPoint, room }) => [mountPoint, room]));
+    const readOnly = new Set(
+      disks.filter((disk) => disk.isReadOnly).map((disk) => disk.mountPoint),
+    );
     for (const name of new Set([...this.#disks.keys(), ...rooms.keys()])) {
       const { trouble, missed = 0 } = this.#disks.get(name) ?? {};
       const room = rooms.get(name);
-      if (room !== undefined)
+      if (readOnly.has(name)) this.#disks.set(name, { trouble: READ_ONLY, missed: 0 });
+      else if (room !== undefined)
         this.#disks.set(name, { trouble: this.#judge(room, trouble), missed: 0 });
       else if (missed < SPACE_CHECKS_MISSED_MAX)
         this.#disks.set(name, { trouble, missed: missed + 1 });
@@ -55,7 +64,7 @@ export class SpaceConditions {
     const lacksInodes = (times: number): boolean =>
       room.freeInodes < times * share * room.totalInodes;
     const full = before?.level === "full" ? SPACE_FULL_UNTIL : SPACE_FULL_BELOW;
-    const low = before === undefined || before === SILENT ? 1 : SPACE_LOW_UNTIL;
+    const low = before?.level === "low" || before?.level === "full" ? SPACE_LOW_UNTIL : 1;
     const trouble = (level: Trouble["level"], text: string): Trouble => ({
       level,
       text: `${text}. ${ADVICE}`,

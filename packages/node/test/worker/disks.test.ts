@@ -56,6 +56,20 @@ test("a disk near its mark gives one alert, a full one another, and the node sti
   expect([messages.length, receiver.open.size]).toEqual([3, 0]);
 });
 
+test("a worker's read-only disk with free space gives an alert, and stays in the report", async () => {
+  const receiver = new AlertReceiver((text) => expect.fail(text));
+  const run = await startScenario(1, 1, undefined, { onWebhook: receiver.onWebhook });
+  await run.call(1, ({ alerts }) => alerts.set({ Webhook: ALERT_URLS.webhook }));
+  run.host(2).disk.isDataReadOnly = true;
+  await run.advance(120_000);
+  expect(receiver.messages[0]?.text).toContain("the disk at /data is read-only");
+  const nodes = await run.call(1, (client) => (client as FullClient).disks());
+  expect(nodes.map(({ Disks }) => Disks[0]!.ReadOnly)).toEqual([undefined, true]);
+  run.host(2).disk.isDataReadOnly = false;
+  await run.advance(120_000);
+  expect(receiver.open.size).toBe(0);
+});
+
 test("the report names a node that does not answer", async () => {
   const run = await startScenario(1, 1);
   run.host(2).crash("power");

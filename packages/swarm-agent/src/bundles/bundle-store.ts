@@ -1,4 +1,4 @@
-import { statfs, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type BlobReference, BUNDLES_FEATURE, type Mount, type Task } from "@waggle/swarm-state";
 import { bundlesOf, isDigest } from "@waggle/swarm-state/internal";
@@ -12,6 +12,7 @@ import {
   BUNDLE_PROGRESS_INTERVAL_MS,
   BUNDLE_SWEEP_INTERVAL_MS,
 } from "../limits.ts";
+import { readDiskSpace } from "../system/disk-space.ts";
 import { readText } from "../system/files.ts";
 import { FolderCache } from "./folder-cache.ts";
 import { Tree } from "./tree.ts";
@@ -162,8 +163,8 @@ export class BundleStore {
 }
 
 async function requireSpace(folder: string, { size }: BlobReference): Promise<void> {
-  const { bavail, bsize } = await statfs(folder);
-  const lackingBytes = size + BUNDLE_DISK_RESERVE_BYTES - bavail * bsize;
+  const { freeBytes } = await readDiskSpace(folder);
+  const lackingBytes = size + BUNDLE_DISK_RESERVE_BYTES - freeBytes;
   if (lackingBytes > 0)
     throw new Error(`the node's disk is too full: free ${Math.ceil(lackingBytes / 1e6)} MB`);
 }

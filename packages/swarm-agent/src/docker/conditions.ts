@@ -1,10 +1,11 @@
-import { access, constants } from "node:fs/promises";
+import { access, constants, realpath } from "node:fs/promises";
 import type { NodeCondition } from "@waggle/swarm-state";
 import { repeat } from "../base/waits.ts";
-import { systemCodeOf, textOf } from "../errors.ts";
+import { textOf } from "../errors.ts";
 import { DISK_CHECK_INTERVAL_MS } from "../limits.ts";
 import { diskProblemOf } from "../system/disk-problem.ts";
-import { isAccessible } from "../system/files.ts";
+import { ignoreCodes, isAccessible, readKernelFile } from "../system/files.ts";
+import { parseMounts, readOnlyCause } from "../system/mount-table.ts";
 import { LIST_INTERVAL_MS } from "./limits.ts";
 import { findClosedNetworks } from "./networks/engine-networks.ts";
 import type { ExecutorParts } from "./parts.ts";
@@ -14,14 +15,22 @@ import type { ExecutorParts } from "./parts.ts";
  * cannot see the folder.
  */
 async function rootProblemOf(root: string, hadProblem: boolean): Promise<string | undefined> {
-  const tryWrite = (): Promise<void> =>
-    access(root, constants.W_OK).catch((error: unknown) => {
-      // Only root may write there, but others may ask for the free space.
-      if (systemCodeOf(error) !== "EACCES") throw error;
-    });
+  const tryWrite = async (): Promise<void> => {
+    // Only root may write there, but others may ask for the free space.
+    await access(root, constants.W_OK).catch(ignoreCodes("EACCES"));
+    if (await hasFailedExt4(root)) throw Object.assign(new Error("read-only"), { code: "EROFS" });
+  };
   const isVisible = await isAccessible(root);
   const problem = isVisible ? await diskProblemOf(root, tryWrite, hadProblem) : undefined;
   return problem && `the disk of the Docker Engine (${root}) ${problem}`;
+}
+
+/** `access` succeeds on an ext4 that has stopped writing after an error. Only the table of mounts shows that. */
+async function hasFailedExt4(path: string): Promise<boolean> {
+  const table = await readKernelFile("/proc/self/mountinfo");
+  // The table has several lines for each container, so a healthy node does not parse it.
+  if (!/,(?:emergency_ro|shutdown)\b/.test(table)) return false;
+  return readOnlyCause(parseMounts(table), await realpath(path)) === "failed";
 }
 
 type Parts = Pick<

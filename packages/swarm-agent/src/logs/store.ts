@@ -1,10 +1,11 @@
-import { type FileHandle, mkdir, open, readdir, rename, rm, statfs } from "node:fs/promises";
+import { type FileHandle, mkdir, open, readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Task } from "@waggle/swarm-state";
 import { logOriginOf, oneAtATime, orTimeout } from "@waggle/swarm-state/internal";
 import { atMost } from "../base/waits.ts";
 import type { AgentClock } from "../clock.ts";
 import { AgentError } from "../errors.ts";
+import { readDiskSpace } from "../system/disk-space.ts";
 import { ignoreMissing, syncEntries } from "../system/files.ts";
 import {
   budgetOf,
@@ -156,8 +157,6 @@ async function writeLog(path: string, header: KeptHeader, records: ReturnType<Co
 }
 
 async function diskSpaceOf(folder: string): Promise<DiskSpace> {
-  const { bsize, blocks, bavail } = await statfs(folder);
-  // A total of 0 means that the file system has no limit.
-  if (blocks === 0) return { totalBytes: Infinity, freeBytes: Infinity };
-  return { totalBytes: bsize * blocks, freeBytes: bsize * bavail };
+  const { totalBytes, freeBytes } = await readDiskSpace(folder);
+  return { totalBytes: totalBytes === 0 ? Infinity : totalBytes, freeBytes };
 }

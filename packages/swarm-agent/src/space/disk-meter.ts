@@ -6,11 +6,19 @@ import { readRecords } from "../disks/disk-records.ts";
 import { RECORDS_FOLDER } from "../disks/known-disks.ts";
 import { type Machine, thisMachine } from "../disks/locate.ts";
 import { EngineClient } from "../docker/engine/client.ts";
+import { systemCodeOf } from "../errors.ts";
 import { ROOM_ANSWER_MS } from "../limits.ts";
+import { type DiskSpace, readDiskSpace } from "../system/disk-space.ts";
 import { EngineFolders } from "./engine-folders.ts";
-import { findDisks, type FoundDisk, mountPointsBelow, writablePathsOf } from "./find-disks.ts";
+import {
+  findDisks,
+  type FoundDisk,
+  mountPointsBelow,
+  type WatchedPath,
+  writablePathsOf,
+  writableVolumesOf,
+} from "./find-disks.ts";
 import { listEngineUses, listTaskUses, type UseToCount } from "./list-uses.ts";
-import { readRoom } from "./read-room.ts";
 import { UseCounter } from "./use-counter.ts";
 
 /** Measures the disks of a node. Both calls end in time, also if a disk or the Docker Engine hangs. */
@@ -31,24 +39,27 @@ export interface DiskMeterOptions {
   readonly tasks: () => readonly Task[];
   readonly node: TemplateNode;
   readonly clock?: AgentClock;
-  readonly machine?: Pick<Machine, "mounts"> & { readonly readRoom: typeof readRoom };
+  readonly machine?: Pick<Machine, "mounts"> & { readonly readDiskSpace: typeof readDiskSpace };
 }
 
 /** Creates a meter for this machine. It does nothing between calls. */
 export function createDiskMeter(options: DiskMeterOptions): DiskMeter {
   return new Meter({
     clock: createSystemClock(),
-    machine: { ...thisMachine, readRoom },
+    machine: { ...thisMachine, readDiskSpace },
     ...options,
   });
 }
+
+/** `undefined` if this process cannot see the disk. */
+type Reading = DiskRoom | "failed" | undefined;
 
 class Meter implements DiskMeter {
   readonly #options: Required<DiskMeterOptions>;
   readonly #engineFolders: EngineFolders;
   readonly #counter: UseCounter;
   /** By mount point. A disk that hangs gets no second question. */
-  readonly #reading = new Map<string, Promise<DiskRoom | undefined>>();
+  readonly #reading = new Map<string, Promise<Reading>>();
   #engine: EngineClient | undefined;
   #searching: Promise<void> | undefined;
   #found: readonly FoundDisk[] = [];
@@ -82,38 +93,56 @@ class Meter implements DiskMeter {
     const mounts = await machine.mounts();
     if (this.#engine !== undefined) await this.#engineFolders.refresh(this.#engine, mounts);
     const ofTasks = writablePathsOf(tasks(), node);
+    const written = new Set(writableVolumesOf(tasks(), node));
     // A link in the folder of a volume may lead to another disk.
     const records = await readRecords(join(directories.docker, RECORDS_FOLDER)).catch(() => []);
     const ofVolumes = [...records].flatMap(([name, { mountPoint }]) =>
-      name.startsWith("/") ? [] : mountPoint,
+      name.startsWith("/") ? [] : { path: mountPoint, isWritten: written.has(name) },
     );
-    const paths = [
-      directories.docker,
-      ...this.#engineFolders.all(mounts),
+    const paths: WatchedPath[] = [
+      { path: directories.docker, isWritten: true },
+      ...this.#engineFolders.all(mounts, written),
       ...ofVolumes,
-      ...ofTasks,
-      ...mountPointsBelow(ofTasks, mounts),
+      ...ofTasks.map((path) => ({ path, isWritten: true })),
+      ...mountPointsBelow(ofTasks, mounts).map((path) => ({ path, isWritten: "maybe" as const })),
     ];
-    this.#found = await findDisks(paths, mounts);
+    this.#found = await findDisks(paths, mounts, this.#found);
   }
 
   /** Empty if this process cannot see the disk, as that of an Engine in a virtual machine. */
   async #measure(disk: FoundDisk): Promise<NodeDisk[]> {
-    const { mountPoint } = disk;
+    const { mountPoint, isReadOnly } = disk;
     const reading =
       this.#reading.get(mountPoint) ??
       this.#read(disk).finally(() => this.#reading.delete(mountPoint));
     this.#reading.set(mountPoint, reading);
     const room = await orTimeout(this.#options.clock, ROOM_ANSWER_MS, reading);
-    if (room === "timeout") return [{ mountPoint }];
-    return room === undefined ? [] : [{ mountPoint, room }];
+    if (room === undefined) return [];
+    return [
+      { mountPoint, ...(typeof room === "object" && { room }), ...(isReadOnly && { isReadOnly }) },
+    ];
   }
 
-  async #read({ paths, type }: FoundDisk): Promise<DiskRoom | undefined> {
+  async #read({ paths, type }: FoundDisk): Promise<Reading> {
+    let reading: Reading;
     for (const path of paths) {
-      const room = await this.#options.machine.readRoom(path, type).catch(() => undefined);
-      if (room !== undefined) return room;
+      try {
+        return toReported(await this.#options.machine.readDiskSpace(path, type));
+      } catch (error) {
+        if (!["ENOENT", "ENOTDIR", "EACCES", "EPERM"].includes(systemCodeOf(error) ?? ""))
+          reading = "failed";
+      }
     }
-    return undefined;
+    return reading;
   }
+}
+
+/** JSON has no `Infinity`. */
+function toReported({ totalBytes, freeBytes, totalInodes, freeInodes }: DiskSpace): DiskRoom {
+  return {
+    totalBytes,
+    freeBytes: Math.min(freeBytes, totalBytes),
+    totalInodes,
+    freeInodes: Math.min(freeInodes, totalInodes),
+  };
 }

@@ -1,10 +1,11 @@
 import { readFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { listAt, textAt } from "../base/json.ts";
 import { type AgentClock, monotonicMs } from "../clock.ts";
 import type { EngineClient } from "../docker/engine/client.ts";
 import { ENGINE_FOLDERS_AGE_MS, ROOM_ANSWER_MS } from "../limits.ts";
 import { isWithin, type Mount } from "../system/mount-table.ts";
+import type { WatchedPath } from "./find-disks.ts";
 
 const SYSTEM_CONTAINERD = /^(?:\/var)?\/run\/containerd\/containerd\.sock$/;
 const UPPER_LAYER = /^upperdir=(\/.*)\/io\.containerd\.snapshotter\./;
@@ -32,7 +33,7 @@ export class EngineFolders {
   }
 
   /** The folders that may each have a disk of their own. The Engine mounts volumes of other drivers below its root. */
-  all(mounts: readonly Mount[]): string[] {
+  all(mounts: readonly Mount[], writtenVolumes: ReadonlySet<string>): WatchedPath[] {
     const { root, images } = this;
     if (root === undefined || images === undefined) return [];
     const [volumes, plugins] = [join(root, "volumes"), join(root, "plugins")];
@@ -41,7 +42,14 @@ export class EngineFolders {
       .filter(
         (path) => dirname(path) === root || isWithin(path, volumes) || isWithin(path, plugins),
       );
-    return [root, images, volumes, ...below];
+    const isWritten = (path: string): WatchedPath["isWritten"] =>
+      isWithin(path, volumes)
+        ? writtenVolumes.has(relative(volumes, path).split("/")[0] ?? "")
+        : "maybe";
+    return [
+      ...[root, images, volumes].map((path) => ({ path, isWritten: true })),
+      ...below.map((path) => ({ path, isWritten: isWritten(path) })),
+    ];
   }
 
   async #ask(engine: EngineClient): Promise<void> {

@@ -1,6 +1,6 @@
-import { statfs } from "node:fs/promises";
 import { systemCodeOf, textOf } from "../errors.ts";
 import { DISK_FREE_BYTES_MIN } from "../limits.ts";
+import { readDiskSpace } from "./disk-space.ts";
 
 const FULL = "is full: free some space";
 
@@ -16,11 +16,10 @@ export async function diskProblemOf(
 ): Promise<string | undefined> {
   try {
     await tryWrite();
-    const { bsize, blocks, bfree, bavail, files, ffree } = await statfs(folder);
-    const freeBytes = bsize * (process.getuid?.() === 0 ? bfree : bavail);
-    // A total of 0 means that the file system has no such limit.
-    const hasNoSpace = blocks > 0 && freeBytes < DISK_FREE_BYTES_MIN * (hadProblem ? 2 : 1);
-    return hasNoSpace || (files > 0 && ffree === 0) ? FULL : undefined;
+    const space = await readDiskSpace(folder);
+    const freeBytes = process.getuid?.() === 0 ? space.freeBytesForRoot : space.freeBytes;
+    const hasNoSpace = freeBytes < DISK_FREE_BYTES_MIN * (hadProblem ? 2 : 1);
+    return hasNoSpace || space.freeInodes === 0 ? FULL : undefined;
   } catch (error) {
     const code = systemCodeOf(error);
     // Too many open files say nothing about the disk.

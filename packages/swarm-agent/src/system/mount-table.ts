@@ -9,7 +9,10 @@ export interface Mount {
   readonly root: string;
   readonly directory: string;
   readonly type: string;
+  /** Those of the file system, which all of its mounts share. */
   readonly options: readonly string[];
+  /** Whether this mount has the option `ro`, whatever its file system has. */
+  readonly isReadOnly?: boolean;
 }
 
 /** In a container, only a part of the tree may be mounted. */
@@ -25,12 +28,15 @@ export function directoryOf(
 export function parseMounts(text: string): readonly Mount[] {
   return text.split("\n").flatMap((line) => {
     const [before = "", after = ""] = line.split(" - ");
-    const [id = "", parentId = "", device = "", root, directory] = before
+    const [id = "", parentId = "", device = "", root, directory, flags = ""] = before
       .split(" ")
       .map(unescapeOctal);
     const [type, , options = ""] = after.split(" ");
     if (root === undefined || directory === undefined || type === undefined) return [];
-    return [{ id, parentId, device, root, directory, type, options: options.split(",") }];
+    const isReadOnly = flags.split(",").includes("ro");
+    return [
+      { id, parentId, device, root, directory, type, options: options.split(","), isReadOnly },
+    ];
   });
 }
 
@@ -39,17 +45,44 @@ export function parseMounts(text: string): readonly Mount[] {
  * make such mounts, and they show the same files.
  */
 export function mountAt(mounts: readonly Mount[], path: string): Mount | undefined {
+  let found: Mount | undefined;
+  for (const next of mountsTo(mounts, path))
+    if (found === undefined || !showsSameFiles(next, found)) found = next;
+  return found;
+}
+
+/**
+ * Why a path without links cannot be written. `undefined` if it can.
+ *
+ * - `mounted`: its mount is read-only, which may be intended.
+ * - `failed`: it was mounted for writing, but its file system has turned read-only, as after an error.
+ */
+export function readOnlyCause(
+  mounts: readonly Mount[],
+  path: string,
+): "mounted" | "failed" | undefined {
+  const mount = mountsTo(mounts, path).at(-1);
+  if (mount?.isReadOnly === true) return "mounted";
+  // After an error, newer releases of ext4 keep `rw`, and add one of the other two options.
+  const hasFailed = ["ro", "emergency_ro", "shutdown"].some((each) =>
+    mount?.options.includes(each),
+  );
+  return hasFailed ? "failed" : undefined;
+}
+
+/** The mounts that a path without links crosses, from the root. */
+function mountsTo(mounts: readonly Mount[], path: string): Mount[] {
   const above = mounts
     .filter(({ directory }) => isWithin(path, directory))
     .sort((a, b) => a.directory.length - b.directory.length);
   const childOf = (parent: Mount): Mount | undefined =>
     above.find((each) => each !== parent && each.parentId === parent.id);
-  let found = above.find(
+  const root = above.find(
     (each) => !above.some((other) => other !== each && other.id === each.parentId),
   );
-  for (let next = found; next !== undefined; next = childOf(next))
-    if (found === undefined || !showsSameFiles(next, found)) found = next;
-  return found;
+  const crossed: Mount[] = [];
+  for (let next = root; next !== undefined; next = childOf(next)) crossed.push(next);
+  return crossed;
 }
 
 /** Whether the path is the folder, or lies below it. */

@@ -3,13 +3,14 @@ import { mkdir, realpath, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Task } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
+import { RECORDS_FOLDER } from "../../src/disks/known-disks.ts";
 import type { EngineClient } from "../../src/docker/engine/client.ts";
 import { COUNT_WAIT_MS, ROOM_ANSWER_MS } from "../../src/limits.ts";
 import { createDiskMeter } from "../../src/space/disk-meter.ts";
 import { EngineFolders } from "../../src/space/engine-folders.ts";
-import { readRoom } from "../../src/space/read-room.ts";
+import { readDiskSpace } from "../../src/system/disk-space.ts";
 import { UseCounter } from "../../src/space/use-counter.ts";
-import type { Mount } from "../../src/system/mount-table.ts";
+import { type Mount, parseMounts } from "../../src/system/mount-table.ts";
 import { createManualClock } from "../support/clock.ts";
 import { testFolder } from "../support/folder.ts";
 
@@ -29,12 +30,12 @@ function mount(directory: string, more: Partial<Mount> = {}): Mount {
   };
 }
 
-/** A meter with an invented table of mounts, and a task that mounts these paths. Remote disks hang. */
+/** A meter with an invented table of mounts, and a task that mounts these paths. Remote disks hang, and a type such as `EIO` fails. */
 function setup(top: string, table: Mount[], paths: string[]) {
   const clock = createManualClock();
   const asked: string[] = [];
   const mounts = paths.map((source) => ({
-    type: "bind",
+    type: source.startsWith("/") ? "bind" : "volume",
     source,
     readOnly: source.endsWith("read"),
   }));
@@ -47,9 +48,11 @@ function setup(top: string, table: Mount[], paths: string[]) {
     clock,
     machine: {
       mounts: () => Promise.resolve([mount("/"), ...table]),
-      readRoom: (path, type) => {
+      readDiskSpace: (path, type) => {
         asked.push(path);
-        return type === "nfs4" ? never() : Promise.resolve(room);
+        if (type?.startsWith("E"))
+          return Promise.reject(Object.assign(new Error(type), { code: type }));
+        return type === "nfs4" ? never() : Promise.resolve({ ...room, freeBytesForRoot: 1 });
       },
     },
   });
@@ -62,7 +65,7 @@ test("finds each disk to which a task may write once, also behind a link or belo
   const table = [
     ...["/linked", "/data/wal", "/read", "/unused"].map((path) => mount(path)),
     mount("/again", { device: "/linked", root: "/part" }),
-    mount("/data/cd", { options: ["ro"] }),
+    mount("/data/cd", { options: ["ro"], isReadOnly: true }),
   ];
   const { meter } = setup(top, table, ["/again", join(top, "link"), "/data", "/read"]);
   expect((await meter.disks()).map(({ mountPoint }) => mountPoint)).toEqual([
@@ -70,6 +73,68 @@ test("finds each disk to which a task may write once, also behind a link or belo
     "/linked",
     "/data/wal",
   ]);
+});
+
+/** A mount with the options of the mount and of its file system, as the kernel lists them. */
+function listed(directory: string, own: string, shared: string, type = "ext4"): readonly Mount[] {
+  return parseMounts(
+    `${directory} / ${directory} / ${directory} ${own},relatime - ${type} /dev/sdb ${shared}`,
+  );
+}
+
+async function readOnlyDisks({ meter }: ReturnType<typeof setup>) {
+  return (await meter.disks()).filter((disk) => disk.isReadOnly).map((disk) => disk.mountPoint);
+}
+
+test.each([
+  ["ro", "ro"],
+  ["ro", "rw"],
+  ["rw", "ro"],
+  ["rw", "rw,errors=remount-ro,emergency_ro"],
+])(
+  "a mount with %s of a file system with %s is read-only, unless tasks only read it",
+  async (own, shared) => {
+    const table = ["/state", "/data", "/read"].flatMap((path) => listed(path, own, shared));
+    expect(await setup("/state", table, ["/data/db", "/read"]).meter.disks()).toEqual([
+      { mountPoint: "/state", room, isReadOnly: true },
+      { mountPoint: "/data", room, isReadOnly: true },
+    ]);
+  },
+);
+
+test("a mount below a task's path is a problem if it has turned read-only, and not if it always was", async () => {
+  const table = [
+    ...listed("/data/wal", "rw", "rw,errors=remount-ro"),
+    ...listed("/data/failed", "rw", "ro"),
+    ...listed("/data/snapshot", "ro", "rw"),
+    ...listed("/data/image", "rw", "ro", "squashfs"),
+  ];
+  const node = setup("/state", table, ["/data"]);
+  expect(await readOnlyDisks(node)).toEqual(["/data/failed"]);
+  table.splice(0, 1, ...listed("/data/wal", "ro", "ro"));
+  await node.meter.disks();
+  expect(await readOnlyDisks(node)).toEqual(["/data/wal", "/data/failed"]);
+});
+
+test("a writable mount of a folder on itself counts, and not the read-only one under it", async () => {
+  const inner = mount("/data/db", { parentId: "/data", device: "/data", root: "/db" });
+  const table = [...listed("/data", "ro", "rw"), inner];
+  expect(await readOnlyDisks(setup("/state", table, ["/data/db"]))).toEqual([]);
+});
+
+test("the read-only disk of a volume is a problem if a task writes to the volume", async () => {
+  const top = await testFolder();
+  await mkdir(join(top, RECORDS_FOLDER));
+  const places = { db: { mountPoint: "/db" }, read: { mountPoint: "/read" } };
+  await writeFile(join(top, RECORDS_FOLDER, "disks.json"), JSON.stringify({ places }));
+  const table = ["/db", "/read"].flatMap((path) => listed(path, "ro", "ro"));
+  expect(await readOnlyDisks(setup(top, table, ["db", "read"]))).toEqual(["/db"]);
+});
+
+test("a disk that reports an error stays in the list, unlike one that this process cannot see", async () => {
+  const table = [mount("/broken", { type: "EIO" }), mount("/hidden", { type: "EACCES" })];
+  const { meter } = setup("/state", table, ["/broken", "/hidden"]);
+  expect(await meter.disks()).toEqual([{ mountPoint: "/", room }, { mountPoint: "/broken" }]);
 });
 
 test("a disk that hangs gets one question, and hides no other", async () => {
@@ -87,10 +152,10 @@ test("a disk that hangs gets one question, and hides no other", async () => {
 });
 
 test.runIf(process.platform === "linux")("a child process reads the same figures", async () => {
-  expect((await readRoom("/dev", "nfs4")).totalBytes).toBe(
-    (await readRoom("/dev", "tmpfs")).totalBytes,
+  expect((await readDiskSpace("/dev", "nfs4")).totalBytes).toBe(
+    (await readDiskSpace("/dev", "tmpfs")).totalBytes,
   );
-  await expect(readRoom("/no/such/folder", "nfs4")).rejects.toThrow("no figures");
+  await expect(readDiskSpace("/no/such/folder", "nfs4")).rejects.toThrow("no figures");
 });
 
 test("finds the store of containerd by a container, and remembers it", async () => {
@@ -105,7 +170,7 @@ test("finds the store of containerd by a container, and remembers it", async () 
   const folders = new EngineFolders(createManualClock());
   await folders.refresh(engine, mounts);
   await folders.refresh(engine, []);
-  expect(folders.all(mounts)).toEqual([
+  expect(folders.all(mounts, new Set()).map(({ path }) => path)).toEqual([
     "/docker",
     "/store",
     "/docker/volumes",

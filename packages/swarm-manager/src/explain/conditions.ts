@@ -28,7 +28,7 @@ export function partOf(view: View, { kind, subject = "" }: NodeCondition): strin
     case "port":
       return `port ${subject}`;
     case "space":
-      return "its disk space";
+      return subject.startsWith("read-only:") ? "a read-only disk" : "its disk space";
     case "store":
       return "its store of images and bundles";
     case "users":

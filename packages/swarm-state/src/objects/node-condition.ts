@@ -9,7 +9,7 @@ import { shortText } from "./fields.ts";
  *
  * - `engine`: the Docker Engine does not answer.
  * - `disk`: a disk is full or cannot be written. With the subject `engine`, it is only that of the Docker Engine.
- * - `space`: a disk has little room for programs, or does not answer. The node still gets tasks. The subject is e.g. `low:/srv`.
+ * - `space`: a disk is nearly full, is read-only, or does not answer. The node still gets tasks. The subject is e.g. `low:/srv`.
  * - `network`: an overlay network cannot be set up. The subject is its id; without one, all networks.
  * - `port`: a published port cannot be opened. The subject is e.g. `8080/tcp`.
  * - `host`: the machine lacks a program or a setting, so some traffic fails. The subject is its name.

@@ -80,11 +80,16 @@ export function renderDisks(nodes: readonly NodeDisksJson[], options?: TableOpti
       ? Warnings.map((text) => `Node ${Hostname}: ${text}.`)
       : `Node ${Hostname} did not answer: ${error}.`,
   );
+  const readOnly = nodes.flatMap(({ Hostname, Disks }) =>
+    Disks.filter(({ ReadOnly }) => ReadOnly).map(
+      ({ MountPoint }) => `Node ${Hostname}: the disk at ${MountPoint} is read-only.`,
+    ),
+  );
   const parts = [
     table(["NODE", "DISK", "SIZE", "FREE", "USED", "INODES USED"], disks),
     table(["NODE", "KIND", "NAME", "SIZE", "DISK"], uses),
     renderLines(advice.length === 0 ? [] : ["To free room:", ...advice]),
-    renderLines(notes),
+    renderLines([...readOnly, ...notes]),
   ];
   return parts.filter((part) => part !== "").join("\n");
 }
@@ -94,8 +99,9 @@ function roomColumns({ Room: room }: DiskJson): string[] {
   const used = (free: number, total: number): string =>
     total === 0 ? "-" : `${Math.ceil((100 * (total - free)) / total)}%`;
   return [
-    sizeText(room.TotalBytes),
-    sizeText(room.FreeBytes),
+    ...[room.TotalBytes, room.FreeBytes].map((bytes) =>
+      room.TotalBytes === 0 ? "-" : sizeText(bytes),
+    ),
     used(room.FreeBytes, room.TotalBytes),
     used(room.FreeInodes, room.TotalInodes),
   ];

@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
-import { open, rm, statfs } from "node:fs/promises";
+import { open, rm } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import type { Finding } from "@waggle/node/internal";
+import { readDiskSpace } from "@waggle/swarm-agent/internal";
 import { codeOf, messageOf } from "../../errors.ts";
 import * as limits from "../../limits.ts";
 import { reportOn } from "./report.ts";
@@ -16,8 +17,8 @@ export async function checkDisk(dataDirectory: string, isWorker: boolean): Promi
   while (!existsSync(directory) && directory !== dirname(directory)) directory = dirname(directory);
   const findings: Finding[] = [];
   try {
-    const { bavail, bsize } = await statfs(directory);
-    findings.push(judgeSpace(directory, bavail * bsize));
+    const { freeBytes } = await readDiskSpace(directory);
+    findings.push(judgeSpace(directory, freeBytes));
     findings.push(judgeLatency(await measureSyncs(directory), isWorker));
   } catch (error) {
     const message = `cannot write to ${directory} (${messageOf(error)})`;
@@ -56,6 +57,7 @@ async function measureSyncs(directory: string): Promise<number[]> {
 export function judgeSpace(directory: string, freeBytes: number): Finding {
   const message = `${Math.floor(freeBytes / 1e6)} MB free in ${directory}`;
   const space = reportOn("disk-space", "disk space");
+  if (freeBytes === Infinity) return space.ok(`the disk of ${directory} reports no limit`);
   if (freeBytes >= limits.DOCTOR_DISK_WARNING_BYTES) return space.ok(message);
   const level = freeBytes < limits.DOCTOR_DISK_FAULT_BYTES ? "fault" : "warning";
   return space[level](message, "delete files there, or unused images: docker image prune --all");

@@ -50,7 +50,15 @@ const DATA_CALLS = {
   disks: {
     request: z.object({}),
     answer: z.object({
-      disks: z.array(z.object({ mountPoint: z.string(), room: room.optional() })).readonly(),
+      disks: z
+        .array(
+          z.object({
+            mountPoint: z.string(),
+            room: room.optional(),
+            isReadOnly: z.boolean().optional(),
+          }),
+        )
+        .readonly(),
       uses: z.array(use).readonly(),
       warnings: z.array(z.string()).readonly(),
     }),

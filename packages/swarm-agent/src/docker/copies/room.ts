@@ -1,8 +1,10 @@
-import type { StatsFs } from "node:fs";
-import { statfs } from "node:fs/promises";
 import { TaskAccessError } from "@waggle/swarm-state";
 import { lacksSpace, systemCodeOf, textOf } from "../../errors.ts";
+import { type DiskSpace, readDiskSpace } from "../../system/disk-space.ts";
 import { COPY_RESERVE_BYTES, COPY_SYNC_BYTES } from "./limits.ts";
+
+/** A free inode counts as one block of a usual file system. */
+const BYTES_PER_INODE = 4_096;
 
 /** How a writer shares its disk. */
 export interface RoomOptions {
@@ -23,7 +25,7 @@ export function roomIn(
     bytesUntilCheck -= bytes;
     while (bytesUntilCheck < 0) {
       await afterStep?.();
-      const disk = await statfs(folder);
+      const disk = await readDiskSpace(folder);
       const reserve = reserveOf(disk, isTemporary);
       bytesUntilCheck = Math.min(COPY_SYNC_BYTES, usableBytesOf(disk, reserve) - bytes);
       if (bytesUntilCheck < 0 && (await makeRoom?.(-bytesUntilCheck)) !== true)
@@ -47,17 +49,16 @@ export function ignoreDiskFull(error: unknown): void {
 }
 
 /** The bytes that a copy must leave free. */
-function reserveOf({ bsize, blocks }: StatsFs, isTemporary: boolean): number {
-  const fifthOfDisk = (bsize * blocks) / 5;
+function reserveOf({ totalBytes }: DiskSpace, isTemporary: boolean): number {
+  const fifthOfDisk = totalBytes / 5;
   const ofStandby = Math.min(COPY_RESERVE_BYTES, fifthOfDisk);
   return isTemporary ? ofStandby / 10 : ofStandby;
 }
 
-/** The bytes that a copy may still write. Inodes limit that too: each counts as one block. */
-function usableBytesOf({ bsize, bavail, files, ffree }: StatsFs, reserve: number): number {
-  // A total of 0 means that the file system has no such limit.
-  const usableInodes = files === 0 ? Infinity : ffree - files / 20;
-  return Math.min(bsize * bavail - reserve, usableInodes * bsize);
+/** The bytes that a copy may still write. Inodes limit that too. */
+function usableBytesOf({ freeBytes, totalInodes, freeInodes }: DiskSpace, reserve: number): number {
+  const usableInodes = freeInodes - totalInodes / 20;
+  return Math.min(freeBytes - reserve, usableInodes * BYTES_PER_INODE);
 }
 
 /** The error of a sender whose disk is full has a code with which a move goes on through tar, which needs no room there. */

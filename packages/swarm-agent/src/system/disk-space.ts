@@ -1,0 +1,105 @@
+import { spawn } from "node:child_process";
+import { statfs } from "node:fs/promises";
+import { Socket } from "node:net";
+import { text } from "node:stream/consumers";
+import { DISK_TIMEOUT_MS } from "../limits.ts";
+
+/** `statfs` does not block on these file systems. */
+const PROMPT_TYPE = /^(?:ext[234]|xfs|btrfs|tmpfs|overlay)$/;
+
+/** Linux's numbers for types of file systems. virtiofs has that of FUSE. */
+const FUSE = 0x65735546;
+const BTRFS = 0x9123683e;
+
+/** Larger figures are placeholders, such as the 16 EiB of s3fs, or negative numbers without their sign. */
+const FIGURE_MAX = 2 ** 62;
+
+/** What `stat` prints if the disk works, but this process cannot reach the path. */
+const UNREACHABLE = /No such file|Not a directory|Permission denied/;
+
+/** The result of `statfs`. Blocks have the size `frsize`, which only new releases of Node report. */
+export type DiskFigures = Readonly<
+  Record<"type" | "bsize" | "blocks" | "bfree" | "bavail" | "files" | "ffree", number>
+> & { readonly frsize?: number };
+
+/** The space of a file system, without root's reserve. Without a limit, the total is 0 and the free amount is `Infinity`. */
+export interface DiskSpace {
+  readonly totalBytes: number;
+  readonly freeBytes: number;
+  readonly freeBytesForRoot: number;
+  readonly totalInodes: number;
+  readonly freeInodes: number;
+}
+
+/** By path. A disk that hangs gets no second call, because each takes a thread that the Raft log needs. */
+const pending = new Map<string, Promise<DiskSpace>>();
+
+/**
+ * Measures the disk of a path. Rejects if the path cannot be reached, and may never settle.
+ * @param type Of the file system, from the table of mounts. A child process asks one that may hang.
+ */
+export function readDiskSpace(path: string, type?: string): Promise<DiskSpace> {
+  const reading =
+    pending.get(path) ??
+    readFigures(path, type)
+      .then(toDiskSpace)
+      .finally(() => pending.delete(path));
+  pending.set(path, reading);
+  return reading;
+}
+
+/** Tells real limits from the placeholders that network file systems report. */
+export function toDiskSpace(figures: DiskFigures): DiskSpace {
+  const { type, bsize, frsize = bsize, files, ffree } = figures;
+  const toBytes = (blocks: number): number =>
+    blocks > 0 && blocks * frsize < FIGURE_MAX ? blocks * frsize : 0;
+  const size = toBytes(figures.blocks);
+  const available = Math.min(size, toBytes(figures.bavail));
+  const unused = Math.min(size, Math.max(available, toBytes(figures.bfree)));
+  const totalBytes = size - unused + available;
+  // btrfs has no reserve for root. Its further unused blocks cannot take data.
+  const forRoot = type === BTRFS ? available : unused;
+  // Ceph reports the files that exist as the total. It has -1 free inodes, or 0 through FUSE.
+  const limitsInodes =
+    files > 0 && files < FIGURE_MAX && ffree <= files && ffree >= (type === FUSE ? 1 : 0);
+  return {
+    totalBytes,
+    freeBytes: totalBytes === 0 ? Infinity : available,
+    freeBytesForRoot: totalBytes === 0 ? Infinity : forRoot,
+    totalInodes: limitsInodes ? files : 0,
+    freeInodes: limitsInodes ? ffree : Infinity,
+  };
+}
+
+async function readFigures(path: string, type: string | undefined): Promise<DiskFigures> {
+  if (type !== undefined && !PROMPT_TYPE.test(type)) return statfsInChild(path, { mayHang: true });
+  const figures: DiskFigures = await statfs(path);
+  // The `bsize` of virtiofs can be 256 times the size of its blocks.
+  return figures.type === FUSE && figures.frsize === undefined ? statfsInChild(path) : figures;
+}
+
+/** Unlike `runProgram`, this waits for a child that no signal ends, so that the caller starts no second one. */
+async function statfsInChild(path: string, { mayHang = false } = {}): Promise<DiskFigures> {
+  const child = spawn("stat", ["-f", "-c", "0x%t %S %b %f %a %c %d", path], {
+    env: { PATH: process.env["PATH"], LC_ALL: "C" },
+    stdio: ["ignore", "pipe", "pipe"],
+    signal: AbortSignal.timeout(DISK_TIMEOUT_MS),
+    killSignal: "SIGKILL",
+  });
+  let failure: Error | undefined;
+  child.on("error", (error) => (failure = error));
+  // A disk that hangs must not keep the node from exiting.
+  if (mayHang) {
+    child.unref();
+    for (const pipe of [child.stdout, child.stderr]) if (pipe instanceof Socket) pipe.unref();
+  }
+  const [output, complaint] = await Promise.all([text(child.stdout), text(child.stderr)]);
+  const [type = 0, bsize = 0, blocks = 0, bfree = 0, bavail = 0, files = 0, ffree] = output
+    .split(" ")
+    .map(Number);
+  if (ffree !== undefined) return { type, bsize, blocks, bfree, bavail, files, ffree };
+  const code = UNREACHABLE.test(complaint) ? "ENOENT" : "EIO";
+  throw (
+    failure ?? Object.assign(new Error(`no figures for ${path}: ${complaint.trim()}`), { code })
+  );
+}
