@@ -83,7 +83,10 @@ export class FaultyDisk {
   #interceptPrograms(): void {
     for (const name of ["spawn", "execFile"])
       this.#replace(childProcess, name, (real, [program, args, ...rest]) => {
-        const path = (args as string[]).find((arg) => arg.startsWith(this.#root));
+        const words = args as string[];
+        // Without arguments, sync writes all file systems.
+        const path =
+          words.length === 0 ? this.#root : words.find((word) => word.startsWith(this.#root));
         const error = this.#record(program === "sync" ? "syncfs" : String(program), [path]);
         if (error !== undefined) return real("false", [], ...rest);
         if (program !== "sync") return real(program, args, ...rest);

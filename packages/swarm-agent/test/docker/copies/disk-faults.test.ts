@@ -17,7 +17,7 @@ const ignoreProgress = (): void => undefined;
 const COMMIT = /^rename store\/incoming store\/complete$/;
 const CONTENTS = /^(write|rename \S+) store\/data\//;
 const NEW_MANIFEST = /^rename \S+ store\/manifest$/;
-const MERGE = /^rename store\/points\/merged/;
+const MERGE = /^rename store\/points\/merged \S+$/;
 const COPY_RULES = [
   { synced: /^write store\/(incoming|points)\//, before: COMMIT },
   { synced: COMMIT, before: CONTENTS },

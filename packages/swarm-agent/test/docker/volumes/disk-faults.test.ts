@@ -16,6 +16,7 @@ import { EngineVolumes } from "../../../src/docker/volumes/engine-volumes.ts";
 import { FolderVolumes } from "../../../src/docker/volumes/folder-volumes.ts";
 import { VolumeLocks } from "../../../src/docker/volumes/locks.ts";
 import { setAside } from "../../../src/docker/volumes/swap.ts";
+import { syncFolder } from "../../../src/docker/volumes/sync-folder.ts";
 import { packFolder } from "../../../src/docker/volumes/tar.ts";
 import { systemCodeOf } from "../../../src/errors.ts";
 import { failEachOperation, FaultyDisk } from "../../support/disk-faults.ts";
@@ -200,6 +201,13 @@ test("a copy through the Engine fails if its sync does", async () => {
   await expect(
     new FaultyDisk(parts.root).run(write, (operation) => operation === "syncfs db/_data"),
   ).rejects.toThrow("sync: ");
+});
+
+test("a node that cannot see the folder of a volume syncs all file systems", async () => {
+  const { root } = await setup();
+  const disk = new FaultyDisk(root);
+  await disk.run(() => syncFolder(join(root, "hidden")));
+  expect(disk.trace).toContain("syncfs .");
 });
 
 test("a failed clean-up is logged", async () => {
