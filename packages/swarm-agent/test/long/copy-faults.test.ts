@@ -3,11 +3,11 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { expect, test } from "vitest";
-import { changesOfPoint } from "../../../src/docker/copies/points/rewind.ts";
-import type { Change } from "../../../src/docker/copies/records.ts";
-import { Store } from "../../../src/docker/copies/store.ts";
-import { type CopyOptions, openCopies } from "../../support/copies.ts";
-import { failEachOperation, FaultyDisk } from "../../support/disk-faults.ts";
+import { changesOfPoint } from "../../src/docker/copies/points/rewind.ts";
+import type { Change } from "../../src/docker/copies/records.ts";
+import { Store } from "../../src/docker/copies/store.ts";
+import { type CopyOptions, openCopies } from "../support/copies.ts";
+import { failEachOperation, FaultyDisk } from "../support/disk-faults.ts";
 
 const HOUR_MS = 3_600_000;
 const KEEP = { keepMs: 100 * HOUR_MS, isRunning: false };
