@@ -20,15 +20,26 @@ export interface NewTaskOptions {
   readonly restartLoop?: Task["restartLoop"];
 }
 
-/** Adds the first version of a task to the plan, in state `new`. Only tasks of global services have a node already. */
+/** Adds a new task to the plan. */
 export function createTask(
   { view, service, newId, out }: ServiceContext,
+  replica: ReplicaName,
+  options: NewTaskOptions,
+): ObjectDraft<Task> {
+  const draft = draftTask({ view, service, newId, nowMs: out.nowMs }, replica, options);
+  out.create(replicaGroup(service.id, replica), draft);
+  return draft;
+}
+
+/** The first version of a task, in state `new`. Only tasks of global services have a node already. */
+export function draftTask(
+  { view, service, newId, nowMs }: Omit<ServiceContext, "out"> & { readonly nowMs: number },
   replica: ReplicaName,
   { waits, startAfterMs, restarts, like, movedFrom, restartLoop }: NewTaskOptions,
 ): ObjectDraft<Task> {
   const spec = like?.spec ?? taskSpecOf(service);
   const keptVolumes = keptVolumesFor(view, service, { ...replica, spec });
-  const draft: ObjectDraft<Task> = {
+  return {
     kind: "task",
     id: newId(),
     serviceId: service.id,
@@ -37,7 +48,7 @@ export function createTask(
     nodeId: replica.nodeId,
     spec,
     specVersion: like?.specVersion ?? service.specVersion,
-    status: newStatus("new", "created", out.nowMs),
+    status: newStatus("new", "created", nowMs),
     desiredState: waits || startsInTwoSteps(view, service) ? "ready" : "running",
     startAfterMs,
     restarts,
@@ -47,8 +58,6 @@ export function createTask(
     ...(movedFrom && { movedFrom: ifStorable(view, movedFrom) }),
     ...(restartLoop && { restartLoop }),
   };
-  out.create(replicaGroup(service.id, replica), draft);
-  return draft;
 }
 
 /** The status of a task on which no agent has reported yet. */

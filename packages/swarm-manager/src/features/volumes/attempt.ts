@@ -13,6 +13,7 @@ import { withOriginRecords } from "./origins.ts";
 import { arriveRestored } from "./restore/arrive.ts";
 import { type RestoreContext, RestoreSteps } from "./restore/steps.ts";
 import { afterArrival } from "./standby/fields.ts";
+import { startUsers } from "./start-users.ts";
 import { stageFailover, StoreTransfer } from "./through-store.ts";
 import { Transfer, type TransferContext } from "./transfer.ts";
 import { validateStop } from "./validate.ts";
@@ -24,6 +25,7 @@ export interface MoveContext {
   readonly store: SwarmStore;
   readonly clock: Clock;
   readonly open: OpenVolumes;
+  readonly newId: () => string;
 }
 
 /**
@@ -141,9 +143,10 @@ export class Attempt {
       if (untouched.every(Boolean)) await this.#setOverwriting(this.#volumes, false);
       throw error;
     }
-    await updateMoves(store, this.#volumes, (tx, volume) =>
-      arriveRestored(tx, withOriginRecords(tx, volume)),
-    );
+    await updateMoves(store, this.#volumes, (tx, volume) => {
+      arriveRestored(tx, withOriginRecords(tx, volume));
+      startUsers(tx, volume.name, this.#context.newId);
+    });
   }
 
   #restoreContextOf({ id }: MovingVolume): RestoreContext {
@@ -179,6 +182,7 @@ export class Attempt {
         nodeId: volume.move.toNodeId,
         isCreated: created.has(volume.id),
       });
+      startUsers(tx, volume.name, this.#context.newId);
     });
   }
 

@@ -10,7 +10,7 @@ import { groupIdOf, messageOf, type MovingVolume, movingVolumes, updateMoves } f
 import { markOldCopy, noVolumes } from "./nodes.ts";
 import { isInPlace } from "./writes.ts";
 
-type Context = Pick<LeaderContext, "store" | "clock" | "logger" | "openVolumes">;
+type Context = Pick<LeaderContext, "store" | "clock" | "newId" | "logger" | "openVolumes">;
 
 /** Carries out the moves of volumes. A key is the id of a group that moves together. A new leader starts a new attempt. */
 export function createVolumeReconciler(context: Context): LeaderReconciler {
@@ -25,8 +25,8 @@ class VolumeReconciler implements LeaderReconciler {
   /** `ended` is aborted when a move of the group has succeeded, failed or was cancelled. */
   readonly #groups = new Map<string, { volumes: MovingVolume[]; ended: AbortController }>();
 
-  constructor({ store, clock, openVolumes: open = noVolumes, logger }: Context) {
-    this.#context = { store, clock, open };
+  constructor({ store, clock, newId, openVolumes: open = noVolumes, logger }: Context) {
+    this.#context = { store, clock, newId, open };
     this.#logger = logger;
   }
 

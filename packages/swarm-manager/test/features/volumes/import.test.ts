@@ -12,7 +12,7 @@ import { createVolumeReconciler } from "../../../src/features/volumes/reconciler
 import { silentLogger } from "../../../src/logger.ts";
 import { startReconcilers } from "../../../src/loop/reconcilers.ts";
 import { spec, StagedSwarm } from "../../explain/staged-swarm.ts";
-import { idOf } from "../../support/samples.ts";
+import { createIds, idOf } from "../../support/samples.ts";
 // Imports that overwrite a volume on its own node.
 
 const engine = { version: "28", labels: {}, executors: ["docker"], features: [VOLUMES_FEATURE] };
@@ -38,7 +38,13 @@ async function start() {
   await swarm.deploy(spec(1, defaultTaskSpec({ image: "postgres", mounts }), { labels }));
   let access = working;
   let serial = 0;
-  const context = { store, clock, openVolumes: () => access, logger: silentLogger };
+  const context = {
+    store,
+    clock,
+    newId: createIds(),
+    openVolumes: () => access,
+    logger: silentLogger,
+  };
   startReconcilers([createVolumeReconciler(context)], context);
   /** Returns the error of the import, and how many tasks run after it. */
   const importWith = async (faults: Partial<VolumeAccess>) => {

@@ -13,7 +13,7 @@ import { recoverCluster } from "../../../src/index.ts";
 import { silentLogger } from "../../../src/logger.ts";
 import { type RunningReconcilers, startReconcilers } from "../../../src/loop/reconcilers.ts";
 import { spec, StagedSwarm } from "../../explain/staged-swarm.ts";
-import { idOf } from "../../support/samples.ts";
+import { createIds, idOf } from "../../support/samples.ts";
 // Which volumes a move takes along, which targets it refuses, and what a recovery does to it.
 
 const engine = { version: "28", labels: {}, executors: ["docker"], features: [VOLUMES_FEATURE] };
@@ -52,7 +52,7 @@ async function start(services: ServiceSpec[], stateVersion = STATE_VERSION) {
     checksums: () => Readable.from(["same"]),
     discard: (name) => Promise.resolve(void target.volumes.delete(name)),
   });
-  const context = { store, clock, openVolumes: open, logger: silentLogger };
+  const context = { store, clock, newId: createIds(), openVolumes: open, logger: silentLogger };
   let running: RunningReconcilers;
   const mover = {
     start: () => void (running = startReconcilers([createVolumeReconciler(context)], context)),
