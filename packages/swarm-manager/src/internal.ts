@@ -12,3 +12,4 @@ export { standbyOf } from "./rules/standby.ts";
 export { VolumeExport } from "./features/volumes/export.ts";
 export type { ExportContext, ExportedVolume } from "./features/volumes/export-context.ts";
 export { isBackupLate } from "./rules/backups.ts";
+export { isStandbyImage } from "./features/volumes/standby/images.ts";

@@ -107,6 +107,31 @@ test("the target of a move gets the image while the task still runs", async () =
   await db.untilOn(run.host(3));
 });
 
+test("a worker with a standby copy gets the image of the volume's tasks, and no other", async () => {
+  const db = await Database.start(1, 3);
+  const { run } = db;
+  const [former, image] = [imageOf("a"), imageOf("b")];
+  const deploy = async ({ digest }: Image, every?: string) => {
+    const spec = db.spec(every);
+    const container = { ...spec.task.container, image: storedImageName("db", digest) };
+    await db.update({ ...spec, task: { ...spec.task, container } });
+    await run.advance(30_000);
+  };
+  for (const each of [former, image]) {
+    await upload(run, each);
+    await deploy(each, "10s");
+  }
+  const { standby } = db;
+  const read = ({ tasks }: SimulatedHost, { digest, layer }: Image) =>
+    run.settle(tasks.readBlob(digest, layer.digest));
+  const refusal = "no task of this node needs it";
+  expect(image.layer.bytes.equals(await read(standby, image))).toBe(true);
+  await expect(read(standby, former)).rejects.toThrow(refusal);
+  await expect(read(run.host(standby.number === 3 ? 4 : 3), image)).rejects.toThrow(refusal);
+  await deploy(image);
+  await expect(read(standby, image)).rejects.toThrow(refusal);
+});
+
 test("a late worker gets the blobs of its tasks and no others, also if managers hang", async () => {
   const run = await startScenario(3, 0);
   const [image, other] = [imageOf("abc", 600_000), imageOf("b")];

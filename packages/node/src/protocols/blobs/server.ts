@@ -1,5 +1,5 @@
 import { compressForLink, type Compressing } from "@waggle/client/internal/packing";
-import { isKeyOfNode } from "@waggle/swarm-manager/internal";
+import { isKeyOfNode, isStandbyImage } from "@waggle/swarm-manager/internal";
 import { findArtifact, hasEnded } from "@waggle/swarm-state";
 import type { BlobReference, SwarmStore, Task, View } from "@waggle/swarm-state";
 import { artifactsOf, oneAtATime } from "@waggle/swarm-state/internal";
@@ -122,13 +122,14 @@ function* tasksFor(view: View, nodeId: string): Generator<Task> {
     if (move?.toNodeId === nodeId) yield* view.listBy("task", "volume", name);
 }
 
-/** A worker gets only the blobs of its tasks. */
+/** A worker gets only the blobs of its tasks, and of the images that a failover to it would need. */
 function assertNeeded(view: View, worker: Peer, request: BlobRequest): void {
   if (request.type !== "copy" && isKeyOfNode(view, worker)) {
     const { artifact = "", digest } = request;
     const isPart = findArtifact(view, artifact)?.blobs.some((blob) => blob.digest === digest);
     for (const task of isPart === true ? tasksFor(view, worker.nodeId) : [])
       if (!hasEnded(task) && artifactsOf(task.spec.container).includes(artifact)) return;
+    if (isPart === true && isStandbyImage(view, worker.nodeId, artifact)) return;
   }
   throw new NodeError("unavailable", "no task of this node needs it");
 }

@@ -1,6 +1,6 @@
 import { executorFor, volumeNamed } from "@waggle/swarm-state";
-import type { ImageRequest, Node, View } from "@waggle/swarm-state";
-import { imageRequestOf, withDeadline } from "@waggle/swarm-state/internal";
+import type { ImageRequest, Node, Task, View } from "@waggle/swarm-state";
+import { artifactsOf, bundlesOf, imageRequestOf, withDeadline } from "@waggle/swarm-state/internal";
 import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";
 import { usersOf } from "../../../planner/volumes/pins.ts";
 import { usableCopyOf } from "../../../rules/standby.ts";
@@ -62,18 +62,32 @@ export function createStandbyImageLoader({
   };
 }
 
+/** Whether the node has a standby copy for which it loads the stored image with this digest. */
+export function isStandbyImage(view: View, nodeId: string, digest: string): boolean {
+  const hasImage = ({ spec: { container } }: Task): boolean =>
+    artifactsOf(container).includes(digest) && !bundlesOf(container).includes(digest);
+  return [...view.listBy("volume", "standby", nodeId)].some(
+    ({ name }) =>
+      standbyNodeOf(view, name)?.id === nodeId && containersOf(view, name).some(hasImage),
+  );
+}
+
 function standbyNodeOf(view: View, name: string): Node | undefined {
   const volume = volumeNamed(view, name);
   const copy = volume?.standby?.settings && usableCopyOf(view, volume);
   return copy && view.get("node", copy.nodeId);
 }
 
-/** The images of the containers that run with the volume. */
-function imagesOf(view: View, name: string): ImageRequest[] {
-  const running = usersOf(view, name).filter(
+/** The tasks whose containers run with the volume. */
+function containersOf(view: View, name: string): Task[] {
+  return usersOf(view, name).filter(
     (task) =>
       task.status.state === "running" && executorFor(task.spec.container.image) === "docker",
   );
+}
+
+function imagesOf(view: View, name: string): ImageRequest[] {
+  const running = containersOf(view, name);
   const requests = new Map(running.map(imageRequestOf).map((request) => [request.image, request]));
   return [...requests.values()].sort((a, b) => a.image.localeCompare(b.image));
 }
