@@ -17,12 +17,15 @@ export function nameOf({ ID, Hostname }: VolumeNodeJson): string {
 }
 
 /** `the copy on node b, last changed 2027-01-15T08:01:30Z` */
-export function copyText({ Node, Empty, ChangedAt }: VolumeCopyJson): string {
-  const change =
-    ChangedAt === undefined
-      ? "last change unknown"
-      : `last changed ${inSeconds(Date.parse(ChangedAt))}`;
-  return `the copy on node ${nameOf(Node)}, ${Empty === true ? "empty" : change}`;
+export function copyText(copy: VolumeCopyJson): string {
+  return `the copy on node ${nameOf(copy.Node)}, ${changeText(copy)}`;
+}
+
+function changeText({ Empty, ChangedAt }: VolumeCopyJson): string {
+  if (Empty === true) return "empty";
+  return ChangedAt === undefined
+    ? "last change unknown"
+    : `last changed ${inSeconds(Date.parse(ChangedAt))}`;
 }
 
 /** The copies that may have writes which a backup of this time lacks. */
@@ -36,13 +39,17 @@ export function newerThanBackup(
   );
 }
 
-/** One choice for each copy of the volume, and for the backup if it can be used. */
+/** One choice for each copy of the volume, and for the backup if it can be used. Old copies come last. */
 export function choicesOf(volume: PinnedVolumeJson, backupAtMs?: number): Choice[] {
   const { Name: name, Copies: copies = [], Standby: standby } = volume;
-  const choices = copies.map((copy) => ({
-    Data: copyText(copy),
+  const old = copies.filter((copy) => isOldCopy(volume, copy));
+  const choiceOf = (copy: VolumeCopyJson): Choice => ({
+    Data: old.includes(copy)
+      ? `the old copy on node ${nameOf(copy.Node)}, from before the volume moved, ${changeText(copy)}`
+      : copyText(copy),
     Command: `swarm-node volume move ${name} ${argumentOf(copy.Node, copies)} --no-copy`,
-  }));
+  });
+  const choices = copies.filter((copy) => !old.includes(copy)).map(choiceOf);
   const found = foundStandbyOf(volume);
   if (found !== undefined)
     choices.push({
@@ -59,7 +66,16 @@ export function choicesOf(volume: PinnedVolumeJson, backupAtMs?: number): Choice
       Data: `the backup, made ${inSeconds(backupAtMs)}`,
       Command: "swarm-node restore FILE --force",
     });
-  return choices;
+  return [...choices, ...old.map(choiceOf)];
+}
+
+/** Whether the volume has left the node of this copy, and that node reports no later change. */
+function isOldCopy(
+  { FormerNodes }: PinnedVolumeJson,
+  { Node, ChangedAt, MayBeNewer }: VolumeCopyJson,
+): boolean {
+  const hasChanged = MayBeNewer === true && ChangedAt !== undefined;
+  return !hasChanged && FormerNodes.some(({ ID }) => ID === Node.ID);
 }
 
 /** Why the answers of the nodes do not allow a start. `undefined` if they do. */

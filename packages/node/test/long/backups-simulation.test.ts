@@ -378,6 +378,23 @@ test("a copy from before the backup does not hold up a restore, and an unknown v
   });
 });
 
+test("a copy from before a move is the last choice, unless it has changed since the backup", async () => {
+  const run = await startShop();
+  await moveTo(run, "files", MANAGER);
+  const file = await backUp(run);
+  run.host(MANAGER).crash("power");
+  run.kill(WORKER);
+  expect((await restore(run, file))["files"]).toMatch(
+    /^waiting: [^;]*; the backup, [^;]*; the old copy on node host-2, from before the volume moved/,
+  );
+  volumesOn(run, WORKER).contents.set("files", "newer pictures");
+  await run.settle(run.host(WORKER).start());
+  await run.advance(60_000);
+  expect((await restore(run, file))["files"]).toMatch(
+    /^waiting: [^;]*; the copy on node host-2, [^;]*; the backup/,
+  );
+});
+
 test("a worker's copy waits for a choice if the restored machine has newer data", async () => {
   const run = await startShop();
   // This worker does not remember that the volume has left it.

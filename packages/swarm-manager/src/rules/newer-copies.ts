@@ -62,9 +62,24 @@ export function surveyLines(view: View, volume: Volume): string[] {
   ];
 }
 
-/** The choices that the nodes' answers give a user. Each entry is an alternative. */
-export function surveyChoices(view: View, { name, survey }: Volume): string[] {
+/** The choices that the nodes' answers give a user. Copies from before a move come last, after `others`. */
+export function surveyChoices(
+  view: View,
+  volume: Volume,
+  others: readonly string[] = [],
+): string[] {
+  const { name, survey, formerNodeIds = [] } = volume;
   const { copies = [], silentNodeIds = [] } = survey ?? {};
+  const changed = newerCopiesOf(volume, copies).filter((copy) => copy.changedAtMs !== undefined);
+  const isOld = (copy: SurveyedCopy): boolean =>
+    formerNodeIds.includes(copy.nodeId) && !changed.includes(copy);
+  const choicesOf = (some: readonly SurveyedCopy[], noun: string): string[] =>
+    some
+      .slice(0, NAMED_NODES_MAX)
+      .map(
+        ({ nodeId }) =>
+          `Use the ${noun} on node ${namedNode(view, nodeId).name}: \`swarm-node volume move ${name} ${nodeArgument(view, nodeId)} --no-copy\`.`,
+      );
   const silent = nodeNames(view, silentNodeIds);
   return [
     ...(silent === ""
@@ -72,11 +87,11 @@ export function surveyChoices(view: View, { name, survey }: Volume): string[] {
       : [
           `Start ${silent}. Remove a node that is lost for good: \`swarm-node node rm --force NODE\`.`,
         ]),
-    ...copies
-      .slice(0, NAMED_NODES_MAX)
-      .map(
-        ({ nodeId }) =>
-          `Use the copy on node ${namedNode(view, nodeId).name}: \`swarm-node volume move ${name} ${nodeArgument(view, nodeId)} --no-copy\`.`,
-      ),
+    ...choicesOf(
+      copies.filter((copy) => !isOld(copy)),
+      "copy",
+    ),
+    ...others,
+    ...choicesOf(copies.filter(isOld), "old copy"),
   ];
 }

@@ -15,10 +15,9 @@ export function waysOut(view: View, volume: Volume, nowMs?: number): string[] {
     : [];
   if (awaitedBackupOf(volume) !== undefined) {
     const restore = mayHaveNewerCopy(volume)
-      ? [
-          ...surveyChoices(view, volume),
+      ? surveyChoices(view, volume, [
           "Use the backup, without later writes: `swarm-node restore FILE --force`.",
-        ]
+        ])
       : ["Continue the restore: `swarm-node restore FILE --node NODE`.", ...release];
     return [...failoverAdvice(view, volume, nowMs), ...restore];
   }

@@ -1,5 +1,7 @@
+import type { Volume } from "@waggle/swarm-state";
+import { awaitingBackup } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
-import { howToUnite } from "../../src/rules/volume-advice.ts";
+import { howToUnite, waysOut } from "../../src/rules/volume-advice.ts";
 import { idOf } from "../support/samples.ts";
 import { StagedSwarm } from "./staged-swarm.ts";
 
@@ -12,4 +14,26 @@ test("a volume is moved to a path of the host, and a path is never moved", async
     ]);
   expect(adviceFor("rows")).toBe("Bring them to one node: `swarm-node volume move rows b`.");
   expect(adviceFor("web.1:/opt")).toContain("copy the files");
+});
+
+test("a copy from before a move comes after a newer copy and the backup", async () => {
+  const view = (await StagedSwarm.start()).store.view();
+  const copies = [
+    { nodeId: idOf("a"), changedAtMs: 1_000 },
+    { nodeId: idOf("b"), changedAtMs: 9_000 },
+  ];
+  const meta = { kind: "volume", id: "", version: 0, createdAtMs: 0, updatedAtMs: 0 } as const;
+  const volume: Volume = {
+    ...meta,
+    name: "rows",
+    nodeId: idOf("c"),
+    sinceMs: 2_000,
+    isCreated: true,
+    formerNodeIds: [idOf("a"), idOf("b")],
+    partialImportId: awaitingBackup(5_000),
+    survey: { copies, silentNodeIds: [] },
+  };
+  expect(waysOut(view, volume).join(" ")).toMatch(
+    /^Use the copy on node b.*Use the backup.*Use the old copy on node a/,
+  );
 });
