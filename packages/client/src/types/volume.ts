@@ -104,6 +104,8 @@ export interface VolumeHistoryJson {
   readonly Warnings: readonly string[];
   /** Whether a node that has points has not answered. */
   readonly Incomplete?: boolean | undefined;
+  /** Of an incomplete history: no point after this time is missing. Absent if that is not known. */
+  readonly CompleteAfter?: string | undefined;
 }
 
 /** A move, an import, a restore or a failover that is under way. */

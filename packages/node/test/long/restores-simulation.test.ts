@@ -257,3 +257,27 @@ test("the role deploy needs both volumes of a restore, and the stack of a rollba
     ["good", "good"],
   ]);
 });
+
+test("the history says how new the points of a dead node can be", async () => {
+  const shop = await Bookshop.start(1, 3);
+  const { run, home, standby: first } = shop;
+  const { volumes } = run.host(1).client;
+  const lose = async (host: typeof home) => {
+    host.crash("power");
+    await run.timeUntil(() => run.node(host.number).status.state === "down", 500);
+  };
+  await lose(first);
+  await run.advance(180_000);
+  await shop.mark("on another standby");
+  await lose(home);
+  await run.settle(volumes.failover(DATA));
+  await shop.untilMoved();
+  const { Entries, Incomplete, CompleteAfter = "" } = await run.settle(volumes.history(DATA));
+  const latest = Entries.find(({ Store }) => Store !== undefined)!;
+  expect(Incomplete).toBe(true);
+  expect(Date.parse(CompleteAfter)).toBeLessThan(Date.parse(latest.Time!));
+
+  await shop.mark("failed over");
+  await lose(shop.standby);
+  expect(await run.settle(volumes.history(DATA))).not.toHaveProperty("CompleteAfter");
+});

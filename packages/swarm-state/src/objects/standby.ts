@@ -32,6 +32,8 @@ export interface VolumeStore {
 /** A store that gets no further copies. It is deleted at this time, or later if it may have the last copy then. */
 export interface EarlierStore extends VolumeStore {
   readonly untilMs: number;
+  /** The instant of its last recorded copy. Absent if an earlier release has retired the store. */
+  readonly lastAtMs?: number | undefined;
 }
 
 /** The points in time of a store, as it has reported them after its last copy. */
@@ -119,6 +121,12 @@ export const standbySettingsSchema: Schema<StandbySettings> = record<StandbySett
   keepMs: optional(count, since),
 });
 
+const earlierSchema = record<EarlierStore>({
+  ...storeFields,
+  untilMs: number(),
+  lastAtMs: optional(number(), { since: MOMENTS_SINCE }),
+});
+
 const pointsSchema = record<StandbyPoints>({
   keepMs: count,
   count,
@@ -157,7 +165,7 @@ export const standbySchema: Schema<VolumeStandby> = record<VolumeStandby>({
       nodeId: optional(objectId),
     }),
   ),
-  earlier: optional(list(record({ ...storeFields, untilMs: number() }), LIST_ITEMS_MAX), since),
+  earlier: optional(list(earlierSchema, LIST_ITEMS_MAX), since),
   obsolete: optional(list(record(storeFields), LIST_ITEMS_MAX)),
   departures: optional(list(record({ nodeId: objectId, sinceMs: number() }), LIST_ITEMS_MAX)),
 });

@@ -47,7 +47,7 @@ export function describeEntry({
  * @throws Error if there is none, or a node that has not answered may have a better one.
  */
 export function findEntry(
-  { Entries: entries, Warnings: warnings, Incomplete }: VolumeHistoryJson,
+  { Entries: entries, Warnings: warnings, Incomplete, CompleteAfter = "" }: VolumeHistoryJson,
   volume: string,
   text: string,
 ): VolumeHistoryEntryJson {
@@ -57,7 +57,8 @@ export function findEntry(
   const seconds = text === "latest" ? Infinity : secondsOf(text);
   // The table shows whole seconds, and a time from it must select its own point.
   const found = points.find(({ Time = "" }) => Math.floor(Date.parse(Time) / 1_000) <= seconds);
-  if (found !== undefined && Incomplete !== true) return found;
+  const isBest = Incomplete !== true || Date.parse(found?.Time ?? "") > Date.parse(CompleteAfter);
+  if (found !== undefined && isBest) return found;
   const oldest = points.at(-1);
   const unknown =
     Incomplete === true

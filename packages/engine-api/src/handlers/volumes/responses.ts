@@ -143,7 +143,7 @@ function writeStandby(
 
 export async function writeHistory(
   control: FullControlApi,
-  { entries, warnings, isIncomplete }: VolumeHistory,
+  { entries, warnings, isIncomplete, completeAfterMs }: VolumeHistory,
   nowMs: number,
 ): Promise<VolumeHistoryJson> {
   const nodeOf = await createNodeWriter(control, new Set(entries.map(({ nodeId }) => nodeId)));
@@ -166,6 +166,7 @@ export async function writeHistory(
     })),
     Warnings: warnings.map((text) => visibleText(text)),
     Incomplete: isIncomplete,
+    CompleteAfter: toOptionalTime(completeAfterMs),
   };
 }
 

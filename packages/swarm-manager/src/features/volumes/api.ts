@@ -152,6 +152,8 @@ export interface VolumeHistory {
   readonly warnings: readonly string[];
   /** Whether a node that has points has not answered. */
   readonly isIncomplete?: boolean | undefined;
+  /** Of an incomplete history: no point after this time is missing. Absent if that is not known. */
+  readonly completeAfterMs?: number | undefined;
 }
 
 /** A request to replace the data of a volume. It has either `point` or `uploadId`. */

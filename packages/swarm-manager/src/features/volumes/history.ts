@@ -49,6 +49,7 @@ export async function historyOf(
     entries: entries.sort((a, b) => (b.atMs ?? 0) - (a.atMs ?? 0)),
     warnings: [...new Set(answers.flatMap(({ warnings }) => warnings))],
     isIncomplete: answers.some(({ isIncomplete }) => isIncomplete) || undefined,
+    completeAfterMs: completeAfter(answers),
   };
 }
 
@@ -64,6 +65,7 @@ async function pointsIn(
       entries: [],
       warnings: [`The points on ${place} are not listed${answer}.`],
       isIncomplete: true,
+      completeAfterMs: lastPointAtMs(view, name, storeId),
     };
   if (answer?.names.includes(name) !== true) return { entries: [], warnings: [] };
   const others = companionsAmong(view, name, answer.names);
@@ -84,6 +86,19 @@ async function pointsIn(
     entries,
     warnings: [`The disk of ${place} was full at ${when}, so old points were given up.`],
   };
+}
+
+/** The recorded time of a store's last point. `undefined` for a store that may have got later ones. */
+function lastPointAtMs(view: View, name: string, storeId: string): number | undefined {
+  const { target, copy, earlier } = volumeNamed(view, name)?.standby ?? {};
+  if (storeId === target?.storeId || storeId === copy?.storeId) return undefined;
+  return earlier?.find((store) => store.storeId === storeId)?.lastAtMs;
+}
+
+function completeAfter(answers: readonly VolumeHistory[]): number | undefined {
+  const missing = answers.filter(({ isIncomplete }) => isIncomplete);
+  const latestMs = Math.max(...missing.map(({ completeAfterMs = Infinity }) => completeAfterMs));
+  return Number.isFinite(latestMs) ? latestMs : undefined;
 }
 
 /** A text says why there is no answer. It continues a sentence that has named the node and its state. */

@@ -2,11 +2,17 @@ import type {
   CopiedVolume,
   EarlierStore,
   Transaction,
+  View,
   Volume,
   VolumeStandby,
   VolumeStore,
 } from "@waggle/swarm-state";
-import { POINTS_SINCE, understoodVersion, volumeId } from "@waggle/swarm-state/internal";
+import {
+  MOMENTS_SINCE,
+  POINTS_SINCE,
+  understoodVersion,
+  volumeId,
+} from "@waggle/swarm-state/internal";
 import { STANDBY_UNWANTED_MS } from "../../../rules/limits.ts";
 import { STANDBY_LEFTOVERS_MAX } from "../limits.ts";
 
@@ -54,7 +60,11 @@ export function withStandby<T extends Volume>(volume: T, change: VolumeStandby):
 }
 
 /** The earlier stores of the volume, with that of its last copy. That one stays for its points, and at least until `untilMs`. */
-export function withCopyAsEarlier({ standby }: Volume, untilMs = 0): readonly EarlierStore[] {
+export function withCopyAsEarlier(
+  view: View,
+  { standby }: Volume,
+  untilMs = 0,
+): readonly EarlierStore[] {
   const { copy, earlier = [] } = standby ?? {};
   if (copy === undefined || copy.isLost === true) return earlier;
   const pointsEndMs = copy.points === undefined ? 0 : copy.atMs + copy.points.keepMs;
@@ -62,12 +72,20 @@ export function withCopyAsEarlier({ standby }: Volume, untilMs = 0): readonly Ea
     nodeId: copy.nodeId,
     storeId: copy.storeId,
     untilMs: Math.max(untilMs, pointsEndMs),
+    ...lastCopyAt(view, copy),
   };
   const isKeptLonger = earlier.some(
     (each) => each.storeId === kept.storeId && each.untilMs >= kept.untilMs,
   );
   if (kept.untilMs === 0 || isKeptLonger) return earlier;
   return [...earlier.filter(({ storeId }) => storeId !== kept.storeId), kept];
+}
+
+function lastCopyAt(
+  view: View,
+  { atMs }: { readonly atMs: number },
+): Pick<EarlierStore, "lastAtMs"> {
+  return understoodVersion(view) < MOMENTS_SINCE ? {} : { lastAtMs: atMs };
 }
 
 /** The volume after the data of its move, failover or restore have arrived. */
@@ -81,7 +99,7 @@ export function afterArrival<T extends Volume>(tx: Transaction, volume: T): T {
   if ((failover ?? restore) === undefined && !isCopiedMove)
     return understoodVersion(tx) < POINTS_SINCE
       ? volume
-      : withStandby(volume, { earlier: withCopyAsEarlier(volume, untilMs) });
+      : withStandby(volume, { earlier: withCopyAsEarlier(tx, volume, untilMs) });
   const { copy, departures = [], obsolete = [] } = volume.standby ?? {};
   const leavesOldCopy = (failover ?? restore) !== undefined && nodeId !== "" && nodeId !== toNodeId;
   const change = {
@@ -91,14 +109,19 @@ export function afterArrival<T extends Volume>(tx: Transaction, volume: T): T {
   };
   const usesOtherStore = failover !== undefined && failover.storeId !== copy?.storeId;
   if (restore !== undefined || usesOtherStore) {
-    const earlier = withCopyAsEarlier(volume, untilMs).filter(
+    const earlier = withCopyAsEarlier(tx, volume, untilMs).filter(
       ({ storeId }) => storeId !== failover?.storeId,
     );
     const used =
       failover === undefined ? [] : [{ nodeId: toNodeId, storeId: failover.storeId, untilMs }];
     const leftovers =
       failover?.hasPoints === true
-        ? { earlier: [...earlier, ...used] }
+        ? {
+            earlier: [
+              ...earlier,
+              ...used.map((store) => ({ ...store, ...lastCopyAt(tx, failover) })),
+            ],
+          }
         : { earlier, obsolete: [...obsolete, ...used] };
     return withStandby(volume, { ...change, ...leftovers, copy: undefined });
   }
@@ -106,7 +129,7 @@ export function afterArrival<T extends Volume>(tx: Transaction, volume: T): T {
   if (copy?.nodeId !== toNodeId) return withStandby(volume, change);
   const others = volume.standby?.earlier?.filter(({ storeId }) => storeId !== copy.storeId);
   const earlier =
-    copy.points === undefined && failover !== undefined ? others : withCopyAsEarlier(volume);
+    copy.points === undefined && failover !== undefined ? others : withCopyAsEarlier(tx, volume);
   return withStandby(volume, { ...change, copy: undefined, earlier });
 }
 

@@ -37,7 +37,10 @@ export async function recordSettings(run: StandbyRun): Promise<void> {
   const turnedOffIds = new Set(turnedOff.map(({ id }) => id));
   await writeStandbys(run, (volume) =>
     turnedOffIds.has(volume.id)
-      ? { ...NO_STANDBY, earlier: withCopyAsEarlier(volume, clock.now() + STANDBY_UNWANTED_MS) }
+      ? {
+          ...NO_STANDBY,
+          earlier: withCopyAsEarlier(store.view(), volume, clock.now() + STANDBY_UNWANTED_MS),
+        }
       : { settings: undefined, problem: undefined },
   );
 }
@@ -105,7 +108,9 @@ export async function recordCopy(
     if (copied === undefined) return { problem: undefined };
     const source = { sinceMs, identity: copied.identity };
     const earlier =
-      standby?.copy?.storeId === storeId ? standby.earlier : withCopyAsEarlier(volume);
+      standby?.copy?.storeId === storeId
+        ? standby.earlier
+        : withCopyAsEarlier(run.store.view(), volume);
     return { problem: undefined, copy: { ...copy, source }, earlier };
   });
 }
