@@ -22,11 +22,19 @@ export function readTime(text: string): string {
   if (/^\d{1,12}(\.\d{1,9})?$/.test(text)) return text;
   const agoMs = readDurationMs(text);
   if (agoMs !== undefined) return (Math.max(0, Date.now() - agoMs) / 1_000).toFixed(3);
-  const timeMs = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : NaN;
+  const timeMs = parseDate(text);
   if (timeMs >= 0) return `${Math.floor(timeMs / 1_000)}${/\.\d{1,9}/.exec(text)?.[0] ?? ""}`;
   throw new InvalidArgumentError(
     "expected a time such as 10m, 1h30m, 2026-11-22T12:00:00Z, or Unix seconds.",
   );
+}
+
+/** Reads a date with an optional time, which is local unless it has a zone. `NaN` if there is no such date. */
+function parseDate(text: string): number {
+  const [date = "", day] = /^\d{4}-\d\d-(\d\d)/.exec(text) ?? [];
+  // `Date` turns February 30 into a day of March, and reads a date alone as UTC.
+  if (new Date(date).getUTCDate() !== Number(day)) return NaN;
+  return Date.parse(text === date ? `${date}T00:00` : text);
 }
 
 /** Collects `--filter`. */

@@ -44,7 +44,7 @@ export function describeEntry({
 
 /**
  * The entry that a user means: by its id, by its name, or the last point at or before a time.
- * @throws Error if there is none, or a node that has not answered may have a better one.
+ * @throws Error if there is none, the time is in the future, or a node that has not answered may have a better one.
  */
 export function findEntry(
   { Entries: entries, Warnings: warnings, Incomplete, CompleteAfter = "" }: VolumeHistoryJson,
@@ -55,6 +55,7 @@ export function findEntry(
   if (named !== undefined) return named;
   const points = entries.filter(({ Store }) => Store !== undefined);
   const seconds = text === "latest" ? Infinity : secondsOf(text);
+  if (text !== "latest") refuseFuture(text, seconds * 1_000, points[0]);
   // The table shows whole seconds, and a time from it must select its own point.
   const found = points.find(({ Time = "" }) => Math.floor(Date.parse(Time) / 1_000) <= seconds);
   const isBest = Incomplete !== true || Date.parse(found?.Time ?? "") > Date.parse(CompleteAfter);
@@ -76,6 +77,17 @@ export function findEntry(
       " ",
     ),
   );
+}
+
+/** The time of the newest point counts as past, because the clock of its node may be ahead. */
+function refuseFuture(text: string, timeMs: number, newest?: VolumeHistoryEntryJson): void {
+  const nowMs = Math.max(Date.now(), Date.parse(newest?.Time ?? "") || 0);
+  if (Math.round(timeMs) > nowMs) {
+    const [time, now] = [timeMs, nowMs].map((ms) => secondOf(new Date(ms).toISOString()));
+    throw new Error(
+      `${text === time ? text : `${text} (${time})`} is in the future: the current time is ${now}. Nothing changed. Use an earlier time, or \`latest\`.`,
+    );
+  }
 }
 
 /** `NaN` if the text is no time. A number is none, because it is more likely the id of a point that is gone. */
