@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { WaitingTaskJson } from "@waggle/client";
-import { untilUsersRun } from "../../src/cli/commands/volume-tasks.ts";
+import type { ServiceJson, WaitingTaskJson } from "@waggle/client";
+import { idleUsersText, untilUsersRun } from "../../src/cli/commands/volume-tasks.ts";
 
 /** Resolves to the virtual time that the command has waited. */
 async function waitWith(waitingAt: (ms: number) => WaitingTaskJson[]): Promise<number> {
@@ -29,4 +29,27 @@ test("a move fails with the reason if a task keeps ending, or never starts", asy
     "db does not run: non-zero exit (1)",
   );
   await expect(waitWith(() => pulling)).rejects.toThrow("its task is still preparing");
+});
+
+test("a move names the services of its volumes that do not run", async () => {
+  const service = (Name: string, Replicas: number, RunningTasks: number) =>
+    ({
+      Spec: { Name, Mode: { Replicated: { Replicas } } },
+      ServiceStatus: { RunningTasks },
+    }) as ServiceJson;
+  const all = [
+    service("db", 1, 1),
+    service("db2", 0, 0),
+    service("off", 0, 0),
+    service("setup", 1, 0),
+  ];
+  const volume = { Name: "data", Services: ["db", "off", "setup"], FormerNodes: [] };
+  const client = {
+    volumes: { list: () => Promise.resolve([volume]) },
+    services: { list: () => Promise.resolve(all) },
+  };
+  expect(await idleUsersText(client, ["data"])).toMatch(
+    /^off is scaled to 0.*\nsetup has ended.*\n$/,
+  );
+  expect(await idleUsersText(client, ["other"])).toBe("");
 });

@@ -2,7 +2,7 @@ import type { Client, PinnedVolumeJson } from "@waggle/client";
 import { type CliIo, explainInterrupt } from "../../io/cli-io.ts";
 import { oneLine } from "../../io/output.ts";
 import { nodeText, statusOf } from "./volume-table.ts";
-import { untilUsersRun } from "./volume-tasks.ts";
+import { idleUsersText, untilUsersRun } from "./volume-tasks.ts";
 
 export const DETACH = "do not wait; the managers go on, and `volume ls` shows how far they are";
 
@@ -56,5 +56,8 @@ export async function follow(
         ? `The later writes stay on node ${nodeText(begun.Node)}. No task uses them, also if that node returns.\n`
         : `Node ${nodeText(begun.Node)} keeps its copy, which no task uses.\n`,
     );
-  if (begun.Move !== undefined) await untilUsersRun(client, [name, ...others], io);
+  if (begun.Move === undefined) return;
+  await untilUsersRun(client, [name, ...others], io);
+  const idle = await idleUsersText(client, [name, ...others]);
+  if (idle !== "") io.err(idle);
 }

@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type Client, isClientError, type ServiceJson, type WaitingTaskJson } from "@waggle/client";
 import { isNotFound, servicesOfStack, STACK_LABEL } from "@waggle/client/internal";
 import type { CliIo } from "../../io/cli-io.ts";
-import { oneLine } from "../../io/output.ts";
+import { oneLine, renderLines } from "../../io/output.ts";
 import { removeEach } from "../objects.ts";
 import { removeStack } from "./stack-removal.ts";
 
@@ -112,4 +112,26 @@ export async function untilUsersRun(
     `the data have arrived, but ${first.Service} does not run: ${oneLine(first.Problem ?? `its task is still ${first.State}`)}.` +
       ` The managers keep trying. See \`swarm-node explain service ${first.Service}\`.`,
   );
+}
+
+/** One line for each replicated service of these volumes that has no running task. Call it after {@link untilUsersRun}. */
+export async function idleUsersText(
+  client: {
+    readonly volumes: Pick<Client["volumes"], "list">;
+    readonly services: Pick<Client["services"], "list">;
+  },
+  names: readonly string[],
+): Promise<string> {
+  const volumes = (await client.volumes.list()).filter(({ Name }) => names.includes(Name));
+  const users = volumes.flatMap(({ Services }) => Services);
+  if (users.length === 0) return "";
+  const services = await client.services.list({ status: true, filters: { name: users } });
+  const lines = services.flatMap(({ Spec: { Name: name, Mode }, ServiceStatus: status }) => {
+    if (!users.includes(name) || Mode.Replicated === undefined || status?.RunningTasks !== 0)
+      return [];
+    return Mode.Replicated.Replicas === 0
+      ? `${name} is scaled to 0, so it does not run. To start it: swarm-node service scale ${name}=1`
+      : `${name} has ended, and does not run. To run it again: swarm-node service update --force ${name}`;
+  });
+  return renderLines(lines);
 }
