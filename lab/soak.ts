@@ -1,5 +1,5 @@
 // `npm run soak`: runs the simulations with many seeds, or repeats one of them.
-//   npm run soak -- --seeds 2000 [--first 1] [--only raft|replica|operator|store-operator|gossip|swarm|shortage] [--jobs 2] [--coverage]
+//   npm run soak -- --seeds 2000 [--first 1] [--only raft|replica|operator|store-operator|gossip|swarm|shortage|history] [--jobs 2] [--coverage]
 //   npm run soak -- --only raft --replay 4711
 // Without `--only`, all of these and the following run one after the other. These four run in separate processes:
 //   storage      random crashes of the durable store on a simulated disk, by seeds

@@ -1,4 +1,8 @@
 import {
+  runHistorySeed,
+  traceHistorySeed,
+} from "../../packages/node/test/simulation/history/history-simulation.ts";
+import {
   runShortageSeed,
   traceShortageSeed,
 } from "../../packages/node/test/simulation/shortage-simulation.ts";
@@ -43,7 +47,8 @@ export type SimulationName =
   | "store-operator"
   | "gossip"
   | "swarm"
-  | "shortage";
+  | "shortage"
+  | "history";
 
 /** The simulations of the protocol cores, of whole Raft members and of whole swarms, by their names in `npm run soak`. */
 export const simulations: Readonly<Record<SimulationName, Simulation>> = {
@@ -57,6 +62,7 @@ export const simulations: Readonly<Record<SimulationName, Simulation>> = {
   gossip: { run: runSwimSeed, trace: traceSwimSeed },
   swarm: { run: runSwarmSeed, trace: traceSwarmSeed },
   shortage: { run: runShortageSeed, trace: traceShortageSeed },
+  history: { run: runHistorySeed, trace: traceHistorySeed },
 };
 
 export const simulationNames: readonly SimulationName[] = [
@@ -67,4 +73,5 @@ export const simulationNames: readonly SimulationName[] = [
   "gossip",
   "swarm",
   "shortage",
+  "history",
 ];

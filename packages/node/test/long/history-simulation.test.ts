@@ -1,0 +1,34 @@
+// A few seeds of `npm run soak -- --only history`.
+import { expect, test } from "vitest";
+import { runHistorySeed } from "../simulation/history/history-simulation.ts";
+
+const FIRST_SEED = Number(process.env["TEST_SEED"] ?? 1);
+const SEEDS = 30;
+
+/** A swarm that refuses everything must not pass. */
+const OUTCOMES = [
+  "deploy a migration succeeded",
+  "deploy a variable succeeded",
+  "deploy a flaw was rolled back",
+  "rollback succeeded",
+  "rollback with data succeeded",
+  "rollback with data was refused",
+  "undo succeeded",
+  "job run succeeded",
+  "run succeeded",
+  "restore succeeded",
+  "move succeeded",
+  "failover succeeded",
+  "drain succeeded",
+  "removal succeeded",
+];
+
+test("random commands leave the data that the model names", async () => {
+  const seen = new Set<string>();
+  for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+    const outcome = await runHistorySeed(seed);
+    if (!outcome.ok) expect.fail(outcome.violation);
+    for (const each of outcome.facts.coverage.keys()) seen.add(each);
+  }
+  expect(OUTCOMES.filter((each) => !seen.has(each))).toEqual([]);
+}, 600_000);
