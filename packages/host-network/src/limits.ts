@@ -148,3 +148,6 @@ export const CONNTRACK_AT_ONCE_MAX = 4;
 
 /** Time for which a long computation blocks the event loop, in milliseconds. */
 export const SLICE_MS = 10;
+
+/** The highest number of a group of sibling services. */
+export const SIBLING_GROUP_MAX = 2_147_483_648;

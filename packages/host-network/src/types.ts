@@ -104,6 +104,14 @@ export interface NetworkService {
   readonly id: string;
   readonly addresses: readonly ServiceAddress[];
   readonly ports: readonly PublishedPort[];
+  /** Services with the same number, from 1 to 2³¹, are siblings. Default: it has none. */
+  readonly siblingGroup?: number;
+  /**
+   * Whether members of its siblings see its virtual IP as the source of its TCP connections over IPv4. That needs
+   * `Member.replica`, and br_netfilter on both hosts, unless the connection goes to a virtual IP and stays on one host.
+   * Default: no.
+   */
+  readonly callsFromVirtualIp?: boolean;
 }
 
 /** Added or changed items, and ids of removed ones. Removing an unknown id does nothing. */

@@ -5,6 +5,7 @@ import {
   MTU_MAX,
   MTU_MIN,
   NAME_LENGTH_MAX,
+  SIBLING_GROUP_MAX,
   VXLAN_ID_MAX,
 } from "../limits.ts";
 import type { Member, NetworkService, OverlayNetwork } from "../types.ts";
@@ -61,8 +62,9 @@ export function checkMember({ id, host, hostKey, addresses, names }: Member): vo
 }
 
 /** Checks a service on its own. */
-export function checkService({ id, addresses, ports }: NetworkService): void {
+export function checkService({ id, addresses, ports, siblingGroup = 1 }: NetworkService): void {
   checkId("service", id);
+  checkInteger(`service ${id}: siblingGroup`, siblingGroup, [1, SIBLING_GROUP_MAX]);
   for (const { virtualIp, names } of addresses) {
     if (virtualIp !== undefined) checkAddress(`service ${id}: virtualIp`, virtualIp);
     checkNames(`service ${id}`, names);

@@ -1,5 +1,6 @@
 import type { Member } from "../types.ts";
 import type { HostConfig } from "./config.ts";
+import { siblingResources } from "./derive-siblings.ts";
 import { memberResources, networkResources, serviceResources } from "./derive.ts";
 import { addressesIn, servingMembers } from "./directory.ts";
 import type { Affected, NetworkModel } from "./model.ts";
@@ -94,7 +95,7 @@ export class HostResources {
           new Set(addressesIn(networkId, isInner(networkId, balancer) ? serving : ready)),
         ),
     });
-    this.resources.replace(`service ${id}`, wanted);
+    this.resources.replace(`service ${id}`, [...wanted, ...siblingResources(service, directory)]);
   }
 
   #isLost({ host }: Member): boolean {

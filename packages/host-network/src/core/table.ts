@@ -55,6 +55,9 @@ export const SETS = [
   "set direct { type ipv4_addr; }",
   // Members that are replicas, as pairs with themselves.
   "set replicas { type ipv4_addr . ipv4_addr; }",
+  // Member on this host → its group of siblings. Any member and its group → the virtual IP that its siblings see.
+  "map sibling_groups { type ipv4_addr : classid; }",
+  "map sibling_sources { type ipv4_addr . classid : ipv4_addr; }",
   // Members on lost hosts.
   "set lost { type ipv4_addr; }",
   // Interfaces between which packets must not be forwarded, because this host did not do so before.
@@ -74,6 +77,12 @@ const NOT_TAKEN = "ip daddr . meta l4proto . th dport != @taken";
  */
 const KEEP_SOURCE_OF_REPLICAS =
   "iif 0 ct original ip daddr @vip_addresses ip saddr . ip saddr @replicas ip daddr . ip daddr @replicas ip saddr . ip daddr != @replicas accept";
+
+/**
+ * Only the receiving host can give a connection a virtual IP as its source: each host has that address, so the answers would not
+ * leave this one. The packet goes to a member's interface, where its priority has no effect.
+ */
+const SHOW_VIRTUAL_IP_TO_SIBLINGS = `meta l4proto tcp ${NUMBER} set ip daddr map @sibling_groups snat to ip saddr . ${NUMBER} map @sibling_sources`;
 
 /** The first packet of a connection has the number of its member as its priority. */
 export function resetPriority(): string {
@@ -128,6 +137,7 @@ function translatingChains({ dnsPort }: TableOptions): TableDefinition["chains"]
       "type nat hook postrouting priority 90; policy accept;",
       resetPriority(),
       `meta l4proto udp ct mark & ${CONNECTION_MARK} == ${CONNECTION_MARK} ct mark set ct mark | ${UDP_FLOW_MARK}`,
+      SHOW_VIRTUAL_IP_TO_SIBLINGS,
       KEEP_SOURCE_OF_REPLICAS,
       // Clients on this host or in its networks need a new source address all the same.
       "ip daddr @direct ip saddr != @outbound fib saddr type != local accept",

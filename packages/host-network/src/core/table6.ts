@@ -3,7 +3,7 @@ import type { TableDefinition, TableOptions } from "./table.ts";
 import { CONNECTION_MARK, frameRules, resetPriority, SETS } from "./table.ts";
 
 /** The sets of `table.ts`, for IPv6. Source addresses are kept only for IPv4. */
-const SETS6 = SETS.filter((set) => !/^set (direct|replicas) /.test(set)).map((set) =>
+const SETS6 = SETS.filter((set) => !/^\w+ (direct|replicas|sibling_\w+) /.test(set)).map((set) =>
   set.replace(" {", "6 {").replaceAll("ipv4_addr", "ipv6_addr"),
 );
 

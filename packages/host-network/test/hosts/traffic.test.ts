@@ -133,6 +133,32 @@ describe("a service with a task on each of three hosts", { tags: ["hosts"] }, ()
     },
   );
 
+  test("only siblings see the virtual IP of a caller, on whichever address it calls them", async ({
+    skip,
+  }) => {
+    const setting = "/proc/sys/net/bridge/bridge-nf-call-iptables";
+    if (!existsSync(setting)) skip("needs the module br_netfilter");
+    const services = numbers.map((n) => ({
+      id: `kv${n}`,
+      addresses: [{ networkId: "1", virtualIp: `10.20.1.2${n}`, names: [] }],
+      ports: [],
+      siblingGroup: n === 3 ? 7 : 2 ** 31,
+      callsFromVirtualIp: n === 1,
+    }));
+    for (const number of numbers) {
+      await lab.hosts[number - 1]!.run(["sh", "-c", `echo 1 >${setting}`]);
+      const put = webState(lab, number)
+        .members.slice(0, 3)
+        .map((member, at) => ({ ...member, replica: "1", serviceId: `kv${at + 1}` }));
+      await lab.agents[number]!.call("apply", { members: { put }, services: { put: services } });
+    }
+    const ask = (from: number, to: string) => tasks[from]!.call("askAll", 1, "tcp", to, 80);
+    expect(await ask(1, "10.20.1.22")).toEqual(["web.2 to 10.20.1.21"]);
+    expect(await ask(1, "10.20.1.12")).toEqual(["web.2 to 10.20.1.21"]);
+    expect(await ask(1, "10.20.1.23")).toEqual(["web.3 to 10.20.1.11"]);
+    expect(await ask(2, "10.20.1.21")).toEqual(["web.1 to 10.20.1.12"]);
+  });
+
   test("nothing differs from what should be", async () => {
     for (const number of numbers) {
       await lab.agents[number]!.call("takeMessages");

@@ -55,7 +55,7 @@ export function isReserved(address: number, subnet: Subnet, engine: Subnet): boo
 }
 
 /** FNV-1a. */
-function hash(text: string): number {
+export function hash(text: string): number {
   let value = 0x811c9dc5;
   for (let at = 0; at < text.length; at++)
     value = Math.imul(value ^ text.charCodeAt(at), 0x01000193) >>> 0;

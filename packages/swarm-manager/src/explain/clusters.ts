@@ -1,9 +1,10 @@
 import type { Annotations, Task, View } from "@waggle/swarm-state";
 import { localVolumesOf } from "@waggle/swarm-state/internal";
 import { groupBy } from "../internal/maps.ts";
-import { clusterMembers, clusterOfService } from "../planner/clusters/members.ts";
-import { isMissing, type Member } from "../planner/clusters/members.ts";
+import { clusterOfService } from "../planner/clusters/lookup.ts";
+import { clusterMembers, isMissing, type Member } from "../planner/clusters/members.ts";
 import { isAvailable, wasAssigned } from "../planner/task-facts.ts";
+import { pinnedVolumesOf } from "../planner/volumes/pins.ts";
 import { namedNode } from "../rules/words.ts";
 import { info } from "./context.ts";
 import type { Finding } from "./explanation.ts";
@@ -39,8 +40,12 @@ export function missingMembers(members: readonly Member[]): Finding[] {
 
 /** The nodes that have several members, and without which no majority is left. */
 export function sharedNodes(view: View, members: readonly Member[]): Finding[] {
-  const taskOf = ({ live }: Member): Task | undefined => live.findLast(wasAssigned);
-  const byNode = groupBy(members, (member) => taskOf(member)?.nodeId ?? "");
+  const taskOf = ({ live }: Member): Task | undefined => live.findLast(wasAssigned) ?? live.at(-1);
+  const byNode = groupBy(members, (member) => {
+    const task = taskOf(member);
+    if (task === undefined) return "";
+    return wasAssigned(task) ? task.nodeId : (pinnedVolumesOf(view, task)[0]?.nodeId ?? "");
+  });
   return [...byNode].flatMap(([nodeId, here]) => {
     if (nodeId === "" || here.length < Math.max(2, members.length / 2)) return [];
     const node = namedNode(view, nodeId);

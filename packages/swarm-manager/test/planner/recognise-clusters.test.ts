@@ -42,6 +42,29 @@ test.for([
     [...each("main other", [volume]), ...each("copy", [volume, naming("main")])],
     ["main copy"],
   ],
+  [
+    "a first member with another name",
+    each("search node2 node3", [volume, naming("search,node2,node3")]),
+    ["search node2 node3"],
+  ],
+  [
+    "two series that name each other",
+    each("m1 m2 d1 d2", [volume, naming("m1,m2,d1,d2")]),
+    ["m1 m2 d1 d2"],
+  ],
+  [
+    "a series that is the client of another",
+    each("e1 e2 e3 pg1 pg2 pg3", [volume, naming("e1,e2,e3")]),
+    ["e1 e2 e3", "pg1 pg2 pg3"],
+  ],
+  [
+    "two separate pairs",
+    [
+      ...each("main copy", [volume, naming("main")]),
+      ...each("left right", [volume, naming("left")]),
+    ],
+    ["main copy", "left right"],
+  ],
   ["a volume for each slot", each("kv", [() => volume("d-{{.Task.Slot}}")], replicas(3)), ["kv"]],
   ["services with the label", each("web api", [], label("x")), ["web api"]],
   ["members that opt out", each("a1 a2 a3", [volume], label("false")), []],
@@ -52,6 +75,6 @@ test.for([
   ["different images", each("a1 a2 a3", [volume, (image) => ({ image })]), []],
   ["replicas with one volume", each("web", [volume], replicas(3)), []],
 ] as const)("the clusters among %s", ([, services, expected]) => {
-  const found = recogniseClusters(services).map((cluster) => cluster.services.join(" "));
+  const found = recogniseClusters(services, () => []).map((cluster) => cluster.services.join(" "));
   expect(found.map((names) => names.replaceAll("shop_", ""))).toEqual(expected);
 });

@@ -80,6 +80,10 @@ export interface NetworkService {
   readonly routedPorts?: readonly number[] | undefined;
   /** See `ServiceEndpoint.proxyProtocol`. */
   readonly proxyProtocol?: number | undefined;
+  /** The same for the services of a Compose project that run one program, its siblings. */
+  readonly siblingGroup?: number | undefined;
+  /** Whether its siblings see its virtual IP as the source of its TCP connections. */
+  readonly callsFromVirtualIp?: boolean | undefined;
 }
 
 /**
@@ -127,6 +131,8 @@ const endpointSchema = record<NetworkService>({
   targetPorts: optional(targetPortsSchema),
   routedPorts: optional(list(portNumber, LIST_ITEMS_MAX)),
   proxyProtocol: optional(integer(1, 2)),
+  siblingGroup: optional(integer(1, 2 ** 31)),
+  callsFromVirtualIp: optional(flag),
 });
 
 /** Schema of {@link Dependency}. */

@@ -225,7 +225,7 @@ function roleOf({ serviceId, containerId, directNetworkId }: NetworkMember): Par
 }
 
 function toService(
-  { id, networks, ports }: NetworkService,
+  { id, networks, ports, siblingGroup, callsFromVirtualIp = false }: NetworkService,
   known: ReadonlyMap<string, Network>,
 ): HostService {
   const ingress = networks.find(({ networkId }) => known.get(networkId)?.spec.ingress === true);
@@ -238,6 +238,7 @@ function toService(
       ...(virtualAddress === undefined ? {} : { virtualIp: virtualAddress }),
     })),
     ports: ingress === undefined ? [] : ports.flatMap((port) => toPort(port, ingress.networkId)),
+    ...(siblingGroup !== undefined && { siblingGroup, callsFromVirtualIp }),
   };
 }
 

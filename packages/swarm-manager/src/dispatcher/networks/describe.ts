@@ -28,6 +28,7 @@ import { hostOf } from "../../addressing/host-of.ts";
 import { getOrInsert } from "../../internal/maps.ts";
 import { composeNameOf, namesOfOnlyReplica } from "./compose-names.ts";
 import { relayNetworksOfNode } from "./relay-networks.ts";
+import { siblingFieldsOf } from "./siblings.ts";
 
 /**
  * What agents get for a network: the network itself, its members and its services. Deeply frozen, so that it is encoded
@@ -49,7 +50,7 @@ export function describeObject(
     case "node":
       return describeNode(view, object);
     case "service":
-      return describeService(object);
+      return describeService(view, object);
     case "network":
       return object;
     default:
@@ -162,7 +163,7 @@ function hostKeyOf(
  * Undefined if the service is in no network. The ingress network is the one where the service has an address although
  * its spec does not name the network. There the service has published ports but no DNS name.
  */
-function describeService({ id, spec, endpoint }: Service): NetworkService | undefined {
+function describeService(view: View, { id, spec, endpoint }: Service): NetworkService | undefined {
   const namesIn = new Map<string, readonly string[]>();
   for (const { networkId, aliases } of spec.task.networks ?? []) {
     const names = [...(namesIn.get(networkId) ?? [spec.name]), ...aliases];
@@ -198,6 +199,7 @@ function describeService({ id, spec, endpoint }: Service): NetworkService | unde
     ...(targetPorts.length > 0 && { targetPorts: Object.freeze(targetPorts) }),
     ...(routedPorts.length > 0 && { routedPorts: Object.freeze(routedPorts) }),
     ...(endpoint?.proxyProtocol !== undefined && { proxyProtocol: endpoint.proxyProtocol }),
+    ...siblingFieldsOf(view, spec),
   });
 }
 

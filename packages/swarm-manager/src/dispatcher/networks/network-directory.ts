@@ -17,6 +17,7 @@ import { describeAttachments, describeObject, type NetworkItem, SITES } from "./
 import { ImpairedTasks } from "./impaired-tasks.ts";
 import { NetworkFeed, type NetworkFollower } from "./network-feed.ts";
 import { Participant } from "./participant.ts";
+import { servicesOfNewRevision } from "./siblings.ts";
 
 const ITEM_KINDS: Readonly<Partial<Record<ObjectKind, Dependency["kind"]>>> = {
   task: "member",
@@ -97,6 +98,8 @@ export class NetworkDirectory {
         for (const node of this.#view().listBy("node", "mode", "relay")) this.#refresh(node);
       }
     }
+    for (const change of changes)
+      for (const service of servicesOfNewRevision(this.#view(), change)) this.#refresh(service);
     if (this.#feeds.has(SITES)) this.#refreshSites(changes);
     for (const task of this.#impaired.takeOutdated(this.#view())) this.#refresh(task);
     for (const [feed, isUrgent] of this.#changed)

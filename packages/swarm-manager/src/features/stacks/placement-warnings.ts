@@ -1,8 +1,12 @@
 import type { RevisionSpec, View } from "@waggle/swarm-state";
 import { missingMembers, sharedNodes } from "../../explain/clusters.ts";
-import { clusterMembers, clustersIn } from "../../planner/clusters/members.ts";
-import { hasHealthCheck, steadyAfterMs } from "../../planner/clusters/members.ts";
-import { CLUSTER_LABEL } from "../../planner/clusters/recognise.ts";
+import { clustersIn, possibleSeriesOf } from "../../planner/clusters/lookup.ts";
+import { clusterMembers, hasHealthCheck, steadyAfterMs } from "../../planner/clusters/members.ts";
+import {
+  CLUSTER_LABEL,
+  namedOutsiders,
+  type ServiceCluster,
+} from "../../planner/clusters/recognise.ts";
 import { CLUSTER_MEMBERS_MAX } from "../../planner/limits.ts";
 import { durationText, nodeArgument, nodeNames } from "../../rules/words.ts";
 import type { StackChange } from "./api.ts";
@@ -14,7 +18,7 @@ export function clusterWarnings(
   changes: readonly StackChange[],
 ): string[] {
   const specs = content.services.map(({ spec }) => spec);
-  const clusters = clustersIn(content);
+  const clusters = clustersIn(before, content);
   const warnings = clusters.flatMap(({ services }) => {
     const spec = specs.find(({ name }) => name === services[0]);
     if (spec === undefined) return [];
@@ -42,7 +46,28 @@ export function clusterWarnings(
     warnings.push(
       `\`x-cluster\` has no effect on ${stray.name}. A cluster has 2 to ${CLUSTER_MEMBERS_MAX} replicas, and no jobs or global services.`,
     );
-  return warnings;
+  return [...warnings, ...(changes.length > 0 ? doubts(before, content, clusters) : [])];
+}
+
+/** The services that may be members of a cluster, and are not treated as such. */
+function doubts(view: View, content: RevisionSpec, clusters: readonly ServiceCluster[]): string[] {
+  const members = new Set(clusters.flatMap(({ services }) => services));
+  const advice =
+    "Give all members the same `x-cluster: NAME`, and other services `x-cluster: false`.";
+  const outsiders = clusters.flatMap((cluster) =>
+    namedOutsiders(content.services, cluster)
+      .filter((name) => !members.has(name))
+      .map(
+        (name) =>
+          `${name} is not in the cluster of ${cluster.services.join(", ")}, although they name it and share its image. ${advice}`,
+      ),
+  );
+  const series = content.services.flatMap(({ spec: { name } }) => {
+    const names = members.has(name) ? [] : possibleSeriesOf(content, name);
+    if (names[0] !== name || names.some((each) => view.byName("service", each))) return [];
+    return `${names.join(", ")} count as a cluster if their image has a \`VOLUME\`, which shows when they start. To decide it yourself, give each the same \`x-cluster: NAME\`, or \`x-cluster: false\`.`;
+  });
+  return [...outsiders, ...series];
 }
 
 /** A drain is easy to forget, and new volumes stay on the other nodes for good. */

@@ -14,7 +14,7 @@ import { FINDINGS_MAX } from "../../explain/limits.ts";
 import { explainMisfits, explainNoTask } from "../../explain/preview-change.ts";
 import { Simulation } from "../../explain/simulation.ts";
 import { wouldLeaveData } from "../../explain/volumes.ts";
-import { clustersIn } from "../../planner/clusters/members.ts";
+import { clustersIn } from "../../planner/clusters/lookup.ts";
 import { isLive, wasAssigned } from "../../planner/task-facts.ts";
 import { formerUsersOf } from "../../planner/volumes/filters.ts";
 import { pointNameOf } from "../../rules/deployment-points.ts";
@@ -107,7 +107,7 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
     changes,
     warnings: [...warnings],
     waitsFor,
-    clusters: clustersIn(proposal.content),
+    clusters: clustersIn(views.before, proposal.content),
     data: section.data,
     newPaths: newPaths.length === 0 ? undefined : newPaths,
     present: latest,

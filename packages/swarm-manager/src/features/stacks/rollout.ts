@@ -7,12 +7,8 @@ import type {
   View,
 } from "@waggle/swarm-state";
 import { getOrInsert } from "../../internal/maps.ts";
-import {
-  clusterMembers,
-  clusterOfService,
-  isMissing,
-  type Member,
-} from "../../planner/clusters/members.ts";
+import { clusterMembers, isMissing, type Member } from "../../planner/clusters/members.ts";
+import { clusterOfService } from "../../planner/clusters/lookup.ts";
 import type { ServiceCluster } from "../../planner/clusters/recognise.ts";
 import { contentOf, lastGoodOf } from "../../rules/stack-members.ts";
 import { hasReached, type Survey, surveyService } from "./survey.ts";

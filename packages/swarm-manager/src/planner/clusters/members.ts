@@ -1,13 +1,12 @@
-import { DEFAULT_UPDATE_CONFIG, executorFor, STACK_LABEL } from "@waggle/swarm-state";
-import type { Annotations, RevisionSpec, Service, ServiceSpec } from "@waggle/swarm-state";
+import { DEFAULT_UPDATE_CONFIG, executorFor } from "@waggle/swarm-state";
+import type { Annotations, Service, ServiceSpec } from "@waggle/swarm-state";
 import type { Stack, Task, View } from "@waggle/swarm-state";
 import { isPaused } from "@waggle/swarm-state/internal";
-import { getOrInsert } from "../../internal/maps.ts";
-import { findStack } from "../../rules/stack-members.ts";
 import { MEMBER_REPORT_WAIT_MS, NEW_MEMBER_WAIT_MS, UNCHECKED_MEMBER_WAIT_MS } from "../limits.ts";
 import { groupReplicas, isPresent } from "../replicas.ts";
 import { mayStillRun } from "../task-facts.ts";
-import { recogniseClusters, replicasOf, type ServiceCluster } from "./recognise.ts";
+import { clusterOfService, stackOf } from "./lookup.ts";
+import { replicasOf } from "./recognise.ts";
 
 /** A replica in a cluster. */
 export interface Member {
@@ -19,20 +18,6 @@ export interface Member {
   readonly running: Task | undefined;
   /** From when another member may stop. `Infinity` while this one is missing. */
   readonly steadyAtMs: number;
-}
-
-/** A revision never changes. */
-const recognised = new WeakMap<RevisionSpec, readonly ServiceCluster[]>();
-
-export function clustersIn(content: RevisionSpec): readonly ServiceCluster[] {
-  return getOrInsert(recognised, content, ({ services }) => recogniseClusters(services));
-}
-
-/** The cluster that the service is in, by the latest revision of its stack. */
-export function clusterOfService(view: View, service: Annotations): ServiceCluster | undefined {
-  const stack = stackOf(view, service);
-  const content = stack && view.get("revision", stack.deployment.revisionId)?.spec;
-  return content && clustersIn(content).find(({ services }) => services.includes(service.name));
 }
 
 /** All members of the service's cluster, including its own. Empty if it is in none. */
@@ -54,10 +39,6 @@ export function steadyAfterMs(spec: ServiceSpec): number {
 
 export function hasHealthCheck({ task }: ServiceSpec): boolean {
   return (task.container.healthCheck?.test[0] ?? "NONE") !== "NONE";
-}
-
-function stackOf(view: View, { labels }: Annotations): Stack | undefined {
-  return findStack(view, labels[STACK_LABEL] ?? "");
 }
 
 function membersOfService(view: View, stack: Stack, name: string): Member[] {

@@ -21,29 +21,62 @@ export interface ServiceCluster {
 
 type Group = readonly StackService[];
 
-/** Each rule gets the services that no rule before it has taken. */
-const RULES: readonly ((services: Group) => Group[])[] = [
-  labelledGroups,
-  (services) => groupsBy(services, seriesOf).filter(isClusterSeries),
-  (services) => groupsBy(services, imageOf).map(peersAmong),
-  (services) => services.filter(hasDataPerSlot).map((service) => [service]),
-];
+/** The paths at which a service has volumes of its image. A revision does not show them. */
+export type ImageVolumes = (service: string) => readonly string[];
 
-export function recogniseClusters(services: Group): ServiceCluster[] {
-  const left = new Set(
-    services.filter(({ spec }) => replicasOf(spec) > 0 && spec.labels[CLUSTER_LABEL] !== "false"),
+export function recogniseClusters(services: Group, imageVolumes: ImageVolumes): ServiceCluster[] {
+  const running = services.filter(({ spec }) => replicasOf(spec) > 0);
+  const unlabelled = running.filter(({ spec }) => !(CLUSTER_LABEL in spec.labels));
+  const series = groupsBy(unlabelled, seriesOf).filter((group) =>
+    isClusterSeries(group, imageVolumes),
   );
-  const clusters: ServiceCluster[] = [];
-  for (const rule of RULES)
-    for (const group of rule([...left])) {
-      for (const service of group) left.delete(service);
-      clusters.push({ services: group.map(({ spec }) => spec.name), size: sizeOf(group) });
-    }
-  return clusters.filter(({ size }) => size > 1 && size <= CLUSTER_MEMBERS_MAX);
+  const isInSeries = (service: StackService): boolean =>
+    series.some((group) => group.includes(service));
+  const links = groupsBy(unlabelled, imageOf).flatMap((group) =>
+    linksAmong(group).filter(([from, to]) => {
+      // One cluster can be the client of another, as Patroni is of etcd.
+      if (isInSeries(from) && isInSeries(to) && namedBy(to, [from]).length === 0) return false;
+      // Such as a primary and its replica. The parts of an application have no data of their own.
+      const targets = ownTargetsOf(to, group, imageVolumes);
+      return ownTargetsOf(from, group, imageVolumes).some((target) => targets.includes(target));
+    }),
+  );
+  const slotted = unlabelled.filter(hasDataPerSlot).map((service) => [service]);
+  return joinGroups(running, [...labelledGroups(running), ...series, ...links, ...slotted])
+    .map((group) => ({ services: group.map(({ spec }) => spec.name), size: sizeOf(group) }))
+    .filter(({ size }) => size > 1 && size <= CLUSTER_MEMBERS_MAX);
 }
 
-function labelledGroups(services: Group): Group[] {
-  const labelled = services.filter(({ spec }) => CLUSTER_LABEL in spec.labels);
+/** The services outside of a cluster that have a member's image, and that this member names. */
+export function namedOutsiders(services: Group, cluster: ServiceCluster): string[] {
+  const unlabelled = services.filter(({ spec }) => !(CLUSTER_LABEL in spec.labels));
+  const isMember = ({ spec }: StackService): boolean => cluster.services.includes(spec.name);
+  const links = groupsBy(unlabelled, imageOf)
+    .filter((group) => group.some(isMember))
+    .flatMap(linksAmong);
+  return [
+    ...new Set(
+      links.flatMap(([from, to]) => (isMember(from) && !isMember(to) ? to.spec.name : [])),
+    ),
+  ];
+}
+
+/** Merges the groups that share a service. The result has the order of `services`. */
+export function joinGroups(services: Group, groups: readonly Group[]): Group[] {
+  const groupOf = new Map<StackService, ReadonlySet<StackService>>();
+  for (const group of groups) {
+    const joined = new Set(group.flatMap((service) => [...(groupOf.get(service) ?? [service])]));
+    for (const service of joined) groupOf.set(service, joined);
+  }
+  const grouped = services.filter((service) => groupOf.has(service));
+  return [...groupBy(grouped, (service) => groupOf.get(service)).values()];
+}
+
+/** The groups that `x-cluster` gives. */
+export function labelledGroups(services: Group): Group[] {
+  const labelled = services.filter(
+    ({ spec }) => (spec.labels[CLUSTER_LABEL] ?? "false") !== "false",
+  );
   return [...groupBy(labelled, ({ spec }) => spec.labels[CLUSTER_LABEL]).values()];
 }
 
@@ -56,10 +89,14 @@ function groupsBy(services: Group, keyOf: (spec: ServiceSpec) => string): Group[
 }
 
 /** The same for `nats`, `nats-2` and `nats-c`, also while their images have different versions or builds. */
-function seriesOf({ name, labels, task }: ServiceSpec): string {
+export function seriesOf(spec: ServiceSpec): string {
+  return `${repositoryOf(spec)} ${spec.name.replace(/[_-]?\d+|[_-][a-z]$/g, "")}`;
+}
+
+/** The image without its version. Empty for a built image without a name. */
+export function repositoryOf({ labels, task }: ServiceSpec): string {
   const image = labels[IMAGE_LABEL] ?? task.container.image;
-  const repository = storedImageDigest(image) === undefined ? imageRepository(image) : "";
-  return `${repository} ${name.replace(/[_-]?\d+|[_-][a-z]$/g, "")}`;
+  return storedImageDigest(image) === undefined ? imageRepository(image) : "";
 }
 
 function imageOf({ task: { container } }: ServiceSpec): string {
@@ -67,30 +104,25 @@ function imageOf({ task: { container } }: ServiceSpec): string {
 }
 
 /** The members of Patroni and RabbitMQ do not name each other. But unlike numbered workers, each has an identity. */
-function isClusterSeries(group: Group): boolean {
+function isClusterSeries(group: Group, imageVolumes: ImageVolumes): boolean {
   const hasIdentity = (service: StackService): boolean =>
-    service.spec.task.container.hostname !== "" || ownTargetsOf(service, group).length > 0;
-  return (group.length > 2 && group.every(hasIdentity)) || linkedAmong(group).length > 0;
+    service.spec.task.container.hostname !== "" ||
+    ownTargetsOf(service, group, imageVolumes).length > 0;
+  return (group.length > 2 && group.every(hasIdentity)) || linksAmong(group).length > 0;
 }
 
-/** Such as a primary and its replica. Two unrelated databases do not name each other. */
-function peersAmong(group: Group): Group {
-  const targets = group.flatMap((service) => ownTargetsOf(service, group));
-  const common = targets.find((target, at) => targets.indexOf(target) < at) ?? "";
-  return linkedAmong(group.filter((service) => ownTargetsOf(service, group).includes(common)));
+/** Each pair of a service and another one that it names. */
+function linksAmong(group: Group): (readonly [StackService, StackService])[] {
+  return group.flatMap((from) => namedBy(from, group).map((to) => [from, to] as const));
 }
 
-/** The services whose command or variables name another one, and those that they name. */
-function linkedAmong(group: Group): Group {
-  const linked = new Set<StackService>();
-  for (const service of group) {
-    const { command, args, env } = service.spec.task.container;
-    const words = new Set([...command, ...args, ...env].join(" ").split(/[^\w-]+/));
-    const own = hostNamesOf(service);
-    const isNamed = (name: string): boolean => words.has(name) && !own.includes(name);
-    for (const other of group) if (hostNamesOf(other).some(isNamed)) linked.add(service).add(other);
-  }
-  return group.filter((service) => linked.has(service));
+/** The other services that the command or the variables of this one name. */
+function namedBy(service: StackService, group: Group): Group {
+  const { command, args, env } = service.spec.task.container;
+  const words = new Set([...command, ...args, ...env].join(" ").split(/[^\w-]+/));
+  const own = hostNamesOf(service);
+  const isNamed = (name: string): boolean => words.has(name) && !own.includes(name);
+  return group.filter((other) => hostNamesOf(other).some(isNamed));
 }
 
 /** Without their domain. The name of the image is left out: `postgres` is also a user and a command. */
@@ -103,11 +135,12 @@ function hostNamesOf({ spec, networks }: StackService): string[] {
 }
 
 /** Where the service has a volume or path that no other service of the group has. */
-function ownTargetsOf(service: StackService, group: Group): string[] {
+function ownTargetsOf(service: StackService, group: Group, imageVolumes: ImageVolumes): string[] {
   const others = group.filter((other) => other !== service).flatMap(dataMountsOf);
   return dataMountsOf(service)
     .filter(({ source }) => source === "" || others.every((other) => other.source !== source))
-    .map(({ target }) => target);
+    .map(({ target }) => target)
+    .concat(imageVolumes(service.spec.name));
 }
 
 function hasDataPerSlot(service: StackService): boolean {

@@ -1,6 +1,7 @@
-import type { Task, View } from "@waggle/swarm-state";
+import type { Annotations, Task, View } from "@waggle/swarm-state";
 import { addCount } from "../../internal/maps.ts";
-import { clusterOfService } from "../clusters/members.ts";
+import { dataOfMembers, homeOfMember } from "../clusters/data.ts";
+import { clusterOfService, latestContentOf, possibleSeriesOf } from "../clusters/lookup.ts";
 import type { UsedNode } from "../node-usage.ts";
 import { isLive, wasAssigned } from "../task-facts.ts";
 import { phaseOf } from "../updater/update-progress.ts";
@@ -13,6 +14,7 @@ export type TaskCount = (usage: UsedNode) => number;
  * Counts the live tasks of the group's service, without those that its oldest `count` tasks replace. With the order
  * start-first, those still run. If they counted, an update could put all replicas on one node. The services of a
  * cluster count as one, which spreads its members. Another member that `planned` replaces counts only on its new node.
+ * A member without a placed task counts where its data are.
  */
 export function countStaying(
   view: View,
@@ -21,16 +23,17 @@ export function countStaying(
   planned: readonly Task[],
 ): TaskCount {
   const { serviceId = "", service } = group.oldest() ?? {};
-  const cluster = service && clusterOfService(view, service);
-  const ids = cluster?.services.flatMap((name) => view.byName("service", name)?.id ?? []) ?? [
-    serviceId,
-  ];
+  const names = service === undefined ? [] : spreadTogether(view, service);
+  const ids =
+    names.length === 0
+      ? [serviceId]
+      : names.flatMap((name) => view.byName("service", name)?.id ?? []);
   const leaving = new Map<string, number>();
   const replace = (task: Task): void => {
     for (const old of view.tasksOfReplica(task))
       if (isLive(old) && wasAssigned(old)) addCount(leaving, old.nodeId, 1);
   };
-  if (cluster !== undefined)
+  if (names.length > 0)
     for (const task of planned)
       if (task.serviceId !== serviceId && ids.includes(task.serviceId)) replace(task);
   let left = phaseOf(view.get("service", serviceId)?.updateStatus) === "idle" ? 0 : count;
@@ -38,6 +41,35 @@ export function countStaying(
     if (left-- === 0) break;
     replace(task);
   }
+  const absent = service && countAbsentMembers(view, service, planned);
   return ({ node, liveByService }) =>
-    ids.reduce((sum, id) => sum + (liveByService.get(id) ?? 0), 0) - (leaving.get(node.id) ?? 0);
+    ids.reduce((sum, id) => sum + (liveByService.get(id) ?? 0), 0) -
+    (leaving.get(node.id) ?? 0) +
+    (absent?.get(node.id) ?? 0);
+}
+
+/** The `VOLUME` of an image shows only when its task is pinned, which is too late to spread it. */
+function spreadTogether(view: View, service: Annotations): readonly string[] {
+  const content = latestContentOf(view, service);
+  if (content === undefined) return [];
+  return clusterOfService(view, service)?.services ?? possibleSeriesOf(content, service.name);
+}
+
+/** By the node that they will start on. */
+function countAbsentMembers(
+  view: View,
+  service: Annotations,
+  planned: readonly Task[],
+): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const member of dataOfMembers(view, service)) {
+    const { serviceId, slot } = member;
+    const nodeId = homeOfMember(member);
+    if (nodeId === undefined) continue;
+    const isThere = (task: Task): boolean =>
+      task.serviceId === serviceId && task.slot === slot && task.nodeId === nodeId && isLive(task);
+    const tasks = [...view.tasksOfReplica({ serviceId, slot, nodeId })];
+    if (!tasks.some(isThere) && !planned.some(isThere)) addCount(counts, nodeId, 1);
+  }
+  return counts;
 }

@@ -9,7 +9,7 @@ import type {
 } from "@waggle/swarm-state";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { failureOf, ifStorable, originOf } from "../causes.ts";
-import { clusterOfService } from "../clusters/members.ts";
+import { clusterOfService } from "../clusters/lookup.ts";
 import { turnAtMs } from "../clusters/turn.ts";
 import { START_FIRST_WAIT_MS } from "../limits.ts";
 import { createTask } from "../new-task.ts";

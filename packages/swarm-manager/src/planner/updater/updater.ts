@@ -1,6 +1,6 @@
 import type { Task, View } from "@waggle/swarm-state";
 import { indexedView } from "@waggle/swarm-state/internal";
-import { clusterOfService } from "../clusters/members.ts";
+import { clusterOfService } from "../clusters/lookup.ts";
 import { UPDATE_TASKS_PER_PLAN_MAX } from "../limits.ts";
 import { isCrowdedOut } from "../node-filters.ts";
 import { createPlanBuilder, type ServiceContext } from "../plan-builder.ts";

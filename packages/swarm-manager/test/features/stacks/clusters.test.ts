@@ -1,7 +1,8 @@
 import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
 import { describe, expect, test } from "vitest";
+import { siblingFieldsOf } from "../../../src/dispatcher/networks/siblings.ts";
 import { app, named, on, StagedData } from "./staged-data.ts";
-import { after, FORCE, replicas, ROLLED_BACK, stack } from "./staged-stack.ts";
+import { after, FORCE, replicas, ROLLED_BACK, service, stack } from "./staged-stack.ts";
 
 const labels = { "waggle.compose": "true", "waggle.pin-volumes": "true" };
 const member = (number: number, version: string, more = {}) =>
@@ -237,3 +238,77 @@ test("members that give up a shared volume get a node each, as the plan foretell
   await staged.deploy(spec);
   expect(names.flatMap((name) => data.nodesOf(name)).sort()).toEqual(["a", "b", "c"]);
 });
+
+test.for([
+  ["redis", 2],
+  ["app", 0],
+] as const)(
+  "numbered services of %s take turns only if that image has a VOLUME",
+  async ([image, serving]) => {
+    const series = (version: string) =>
+      [1, 2, 3].map((n) => app(`kv${n}`, version, [], { labels, image }));
+    const first = await (await StagedData.start()).plan(stack(series("1")));
+    expect(first.warnings.join()).toMatch(/kv1, kv2, kv3 count as a cluster if .*x-cluster/);
+    const { data, staged, least } = await deployed(series("1"));
+    expect((await data.plan(stack(series("2")))).warnings.join()).not.toContain("x-cluster");
+    await staged.deploy(stack(series("2")));
+    expect(least()).toBe(serving);
+  },
+);
+
+test("members with a VOLUME are spread before it shows", async () => {
+  const busy = app("web", "1", [], { ...replicas(4), ...on("a") });
+  const { data, staged } = await deployed([busy]);
+  const names = ["kv1", "kv2", "kv3"];
+  await staged.deploy(
+    stack([busy, ...names.map((name) => app(name, "1", [], { image: "redis" }))]),
+  );
+  expect(names.flatMap((name) => data.nodesOf(name)).sort()).toEqual(["a", "b", "c"]);
+});
+
+test("the plan asks about a service that the members name", async () => {
+  const services = ["seed", "kv1", "kv2"].map((name) =>
+    service(name, "1", { container: { args: ["seed,kv1,kv2"] } }),
+  );
+  const { warnings } = await (await StagedData.start()).plan(stack(services));
+  expect(warnings.join()).toMatch(/seed is not in the cluster of kv1, kv2, .*x-cluster/);
+});
+
+test("a drain sends no member to the data of one that has no task", async () => {
+  const more = { labels: { ...labels, "waggle.cluster": "kv" } };
+  const busy = app("web", "1", [], { ...replicas(4), ...on("c") });
+  const first = [busy, member(1, "1", { ...more, ...on("a") })];
+  const { data, staged, swarm } = await deployed(first);
+  await staged.deploy(stack([...first, app("arbiter", "1", [], more)]));
+  const { id, version, spec } = staged.service("kv1")!;
+  await swarm.api.updateService({
+    id,
+    version,
+    spec: { ...spec, mode: { type: "replicated", replicas: 0 } },
+  });
+  await staged.pass(10_000);
+  expect(data.nodesOf("arbiter")).toEqual(["b"]);
+  await swarm.updateNode("b", { availability: "drain" });
+  await staged.pass(10_000);
+  expect(data.nodesOf("arbiter")).toEqual(["c"]);
+});
+
+test.for([
+  ["main", [true, false, undefined]],
+  ["tasks.main", [undefined, undefined, undefined]],
+] as const)(
+  "which services call from their virtual IP if one names %s",
+  async ([name, expected]) => {
+    const services = [
+      app("main", "1", [], { labels, image: "kv" }),
+      service("copy", "2", { labels, ...replicas(2), container: { image: "kv", args: [name] } }),
+      app("web", "1", [], { labels }),
+    ];
+    const { staged, swarm } = await deployed(services);
+    const fields = services.map(({ spec }) =>
+      siblingFieldsOf(swarm.store.view(), staged.service(spec.name)!.spec),
+    );
+    expect(fields.map(({ callsFromVirtualIp }) => callsFromVirtualIp)).toEqual(expected);
+    expect(fields[0]?.siblingGroup).toBe(fields[1]?.siblingGroup);
+  },
+);
