@@ -28,6 +28,8 @@ export interface VolumeMoveOptions extends CallOptions {
   readonly replace?: boolean | undefined;
   /** Uses the volume that the target has, as it is. */
   readonly noCopy?: boolean | undefined;
+  /** Lets one member of a cluster get other data while the others keep theirs. Default: that is refused. */
+  readonly alone?: boolean | undefined;
 }
 
 /** How to import a volume. The deadline includes the upload; its default is a day. */
@@ -62,6 +64,8 @@ export interface VolumeFailoverOptions extends CallOptions {
   readonly store?: string | undefined;
   /** Uses the copy also if some of its files are damaged. */
   readonly allowDamage?: boolean | undefined;
+  /** Lets one member of a cluster get other data while the others keep theirs. Default: that is refused. */
+  readonly alone?: boolean | undefined;
 }
 
 /** How to restore a volume. */
@@ -72,6 +76,10 @@ export interface VolumeRestoreOptions extends CallOptions {
   readonly node?: string | undefined;
   /** Leaves the `Others` of the point as they are. Default: they go back too, unless `into` is set. */
   readonly only?: boolean | undefined;
+  /** Lets one member of a cluster get other data while the others keep theirs. Default: that is refused. */
+  readonly alone?: boolean | undefined;
+  /** A volume of each other member of its cluster, with an entry of that history. All go back together. Default: none. */
+  readonly members?: readonly { readonly name: string; readonly point: string }[] | undefined;
 }
 
 /** How to wait for a move. The deadline is that of each request, and of a manager that does not answer. */
@@ -140,13 +148,27 @@ export function createVolumes(http: Connection): FullVolumes & VolumeRestores {
     list: ({ all, size, ...options } = {}) =>
       http.json("GET", "/swarm/volumes", { ...options, query: { all, size } }),
     inspect: (name, options) => http.json("GET", path(name), options),
-    move: (name, node, { replace, noCopy, ...options } = {}) =>
-      http.json("POST", `${path(name)}/move`, { ...options, query: { node, replace, noCopy } }),
-    failover: (name, { store, allowDamage, ...options } = {}) =>
-      http.json("POST", `${path(name)}/failover`, { ...options, query: { store, allowDamage } }),
+    move: (name, node, { replace, noCopy, alone, ...options } = {}) =>
+      http.json("POST", `${path(name)}/move`, {
+        ...options,
+        query: { node, replace, noCopy, alone },
+      }),
+    failover: (name, { store, allowDamage, alone, ...options } = {}) =>
+      http.json("POST", `${path(name)}/failover`, {
+        ...options,
+        query: { store, allowDamage, alone },
+      }),
     history: (name, options) => http.json("GET", `${path(name)}/history`, options),
-    restore: (name, point, { signal, timeoutMs, ...query } = {}) =>
-      http.json("POST", `${path(name)}/restore`, { signal, timeoutMs, query: { ...query, point } }),
+    restore: (name, point, { signal, timeoutMs, members, ...query } = {}) =>
+      http.json("POST", `${path(name)}/restore`, {
+        signal,
+        timeoutMs,
+        query: {
+          ...query,
+          point,
+          members: members?.map((each) => `${each.name}:${each.point}`).join(),
+        },
+      }),
     restoreArchive: (name, content, { signal, timeoutMs = IMPORT_TIMEOUT_MS, ...query } = {}) =>
       http.json("POST", `${path(name)}/restore-archive`, { signal, timeoutMs, query, content }),
     export: (name, { onWarning, ...options } = {}) =>

@@ -149,6 +149,8 @@ export interface PinnedVolumeJson {
    * their names. Absent without `Node`, and from earlier releases.
    */
   readonly Group?: string | undefined;
+  /** Of the volume of a cluster's member: the volumes and paths of the other members. Absent from lists, and from earlier releases. */
+  readonly ClusterVolumes?: readonly string[] | undefined;
   /** Nodes that had it before. Each keeps its copy until a user removes it. */
   readonly FormerNodes: readonly VolumeNodeJson[];
   /** All nodes that have it now, also `Node`. Absent from earlier releases. */

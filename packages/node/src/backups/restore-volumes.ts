@@ -109,7 +109,10 @@ async function importVolume(
     if (!lacksData(await volumes.inspect(name))) throw new Error("it has got other data meanwhile");
   }
   try {
-    const options = { node, replace: force, signal };
+    // Managers of earlier releases know no members, and refuse the parameter.
+    const alone =
+      (force && (await volumes.inspect(name)).ClusterVolumes !== undefined) || undefined;
+    const options = { node, replace: force, alone, signal };
     const begun = await feed(upload(), (source) => volumes.import(name, source, options));
     for (const warning of begun.Warnings ?? []) say(`Warning: ${warning}`);
     const { Node: target } = await volumes.waitForMove(begun, { signal });
@@ -120,7 +123,7 @@ async function importVolume(
     return { State: "restored", Detail: `on node ${target?.Hostname}${givenUp.join("")}` };
   } catch (error) {
     if (error instanceof NodeError || signal?.aborted === true) throw error;
-    return { State: "waiting", Detail: messageOf(error).replace("--replace", "--force") };
+    return { State: "waiting", Detail: messageOf(error).replace(/--replace|--alone/, "--force") };
   }
 }
 

@@ -4,10 +4,12 @@ import { isNotFound } from "@waggle/client/internal";
 import type { CliIo } from "../../io/cli-io.ts";
 import { formatAge, renderLines } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
+import { ALONE } from "./volume-cluster.ts";
 import { DETACH, follow } from "./volume-follow.ts";
 
 interface FailoverOptions {
   readonly allowDamage: boolean;
+  readonly alone?: true;
   readonly yes: boolean;
   readonly detach: boolean;
 }
@@ -24,6 +26,7 @@ export function addFailoverCommand(volume: CliCommand, nameHelp: string, io: Cli
     )
     .argument("<volume>", nameHelp)
     .flag("--allow-damage", "use the copy also if some of its files differ from their originals")
+    .option("--alone", ALONE)
     .flag("-y, --yes", "do not ask; needed without a terminal")
     .flag("-d, --detach", DETACH)
     .clientAction(async (client, name: string, options: FailoverOptions) => {
@@ -32,7 +35,7 @@ export function addFailoverCommand(volume: CliCommand, nameHelp: string, io: Cli
       const allowDamage = options.allowDamage || undefined;
       await follow(
         client,
-        await client.volumes.failover(name, { store, allowDamage }),
+        await client.volumes.failover(name, { store, allowDamage, alone: options.alone }),
         options,
         io,
       );

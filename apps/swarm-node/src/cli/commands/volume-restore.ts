@@ -1,10 +1,17 @@
-import { InvalidArgumentError } from "commander";
+import { InvalidArgumentError, Option } from "commander";
 import type { FullClient, PinnedVolumeJson } from "@waggle/client";
 import type { CliIo } from "../../io/cli-io.ts";
 import { ago, renderLines } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
 import { NODE_NAME, resolveSelf } from "../objects.ts";
 import { expandNames } from "../short-names.ts";
+import {
+  ALONE,
+  type MemberPoint,
+  pointsOfMembers,
+  refuseArchiveOfMember,
+  skewWarning,
+} from "./volume-cluster.ts";
 import { DETACH, follow } from "./volume-follow.ts";
 import { describeEntry, findEntry, POINT, renderVolumeHistory } from "./volume-history.ts";
 
@@ -14,6 +21,8 @@ interface RestoreOptions {
   readonly keyFile?: string;
   readonly node?: string;
   readonly only: boolean;
+  readonly alone?: true;
+  readonly allMembers?: true;
   readonly yes: boolean;
   readonly detach: boolean;
 }
@@ -24,6 +33,8 @@ interface Source {
   readonly text: string;
   /** The volumes that go back too. */
   readonly others: readonly string[];
+  /** The other members of its cluster, if they go back too. */
+  readonly members?: readonly MemberPoint[];
   readonly warning?: string | undefined;
   begin(node: string | undefined): Promise<PinnedVolumeJson>;
 }
@@ -65,6 +76,15 @@ export function addRestoreCommands(volume: CliCommand, nameHelp: string, io: Cli
       "--only",
       "leave the other volumes of its services as they are (default: they go back too)",
     )
+    .option("--alone", ALONE)
+    .addOption(
+      new Option("--all-members", "take all members of its cluster back together").conflicts([
+        "alone",
+        "only",
+        "into",
+        "backup",
+      ]),
+    )
     .flag("-y, --yes", "do not ask; needed without a terminal")
     .flag("-d, --detach", DETACH)
     .clientAction(
@@ -87,28 +107,35 @@ async function restore(
   const { into = name, backup } = options;
   if (backup !== undefined && point !== undefined)
     throw new InvalidArgumentError("name either a point or --backup. Nothing changed.");
+  if (backup !== undefined && options.alone !== true) await refuseArchiveOfMember(client, into);
   const source =
     backup === undefined
       ? await pointSource(client, { name, point }, options)
       : await backupSource(client, name, { ...options, backup }, io);
-  const names = [into, ...source.others];
+  const own = [into, ...source.others];
+  const ofMembers = (source.members ?? []).flatMap(({ name: first, entry }) =>
+    [first, ...entry.Others].map((each) => ({ name: each, text: describeEntry(entry) })),
+  );
+  const names = [...own, ...ofMembers.map((each) => each.name)];
+  const scope = (options.allMembers && " --all-members") ?? (options.alone && " --alone") ?? "";
   const before = (await client.volumes.list({ all: true })).filter(({ Name }) =>
     names.includes(Name),
   );
-  await confirm(source, { names, before }, options, io);
+  await confirm(source, { names: own, before }, options, io);
 
   const begun = await source.begin(options.node && (await resolveSelf(client, options.node)));
   const describe = ({ Node: node }: PinnedVolumeJson): string => {
     const aside = `before-restore-${(begun.Move?.GroupID ?? "").slice(0, 8)}`;
     const wasHere = before.some(({ Copies }) => Copies?.some((copy) => copy.Node.ID === node?.ID));
     return renderLines([
-      ...names.map(
+      ...own.map(
         (each) => `Volume ${each} on node ${node?.Hostname} has the data of ${source.text}.`,
       ),
+      ...ofMembers.map((each) => `Volume ${each.name} has the data of ${each.text}.`),
       ...(wasHere
         ? [
             `The replaced data are kept in ${names.map((each) => `${each}-${aside}`).join(", ")}, until you run \`swarm-node volume rm\`.`,
-            `To undo this: swarm-node volume restore ${into} ${aside}`,
+            `To undo this: swarm-node volume restore ${into} ${aside}${scope}`,
           ]
         : []),
     ]);
@@ -117,10 +144,11 @@ async function restore(
 }
 
 async function pointSource(
-  { volumes }: FullClient,
+  client: FullClient,
   { name, point }: { readonly name: string; readonly point: string | undefined },
-  { into, only }: RestoreOptions,
+  { into, only, alone, allMembers }: RestoreOptions,
 ): Promise<Source> {
+  const { volumes } = client;
   if (point === undefined && into === undefined)
     throw new InvalidArgumentError(
       `name a point or a time, or add --backup. Nothing changed. \`swarm-node volume history ${name}\` lists the points.`,
@@ -129,24 +157,30 @@ async function pointSource(
     return {
       text: `${name} as it is now`,
       others: [],
-      begin: (node) => volumes.restore(name, "now", { into, node }),
+      begin: (node) => volumes.restore(name, "now", { into, node, alone }),
     };
   const entry = findEntry(await volumes.history(name), name, point);
   const isInPlace = (into ?? name) === name;
+  const points = allMembers ? await pointsOfMembers(client, { name, entry }, point) : [];
+  const members =
+    points.length === 0
+      ? undefined
+      : points.map((each) => ({ name: each.name, point: each.entry.ID }));
   return {
+    members: points,
     text: isInPlace ? describeEntry(entry) : `${name} at ${describeEntry(entry)}`,
     others: isInPlace && !only ? entry.Others : [],
     warning:
       entry.Damage &&
       `Warning: ${entry.Damage}. If that affects these files, the restore fails, and changes nothing.`,
-    begin: (node) => volumes.restore(name, entry.ID, { into, node, only }),
+    begin: (node) => volumes.restore(name, entry.ID, { into, node, only, alone, members }),
   };
 }
 
 async function backupSource(
   { volumes }: FullClient,
   name: string,
-  { backup, keyFile, into = name }: RestoreOptions & { readonly backup: string },
+  { backup, keyFile, alone, into = name }: RestoreOptions & { readonly backup: string },
   io: CliIo,
 ): Promise<Source> {
   const { openBackupFile } = await import("../../backup.ts");
@@ -159,14 +193,14 @@ async function backupSource(
     others: [],
     begin: (node) => {
       io.err(`${into}: uploading\n`);
-      return volumes.restoreArchive(into, archive, { node, signal: io.signal });
+      return volumes.restoreArchive(into, archive, { node, alone, signal: io.signal });
     },
   };
 }
 
 /** Shows what the restore replaces, and asks. A new volume replaces nothing, so it needs no answer. */
 async function confirm(
-  { text, warning }: Source,
+  { text, warning, members = [] }: Source,
   {
     names,
     before,
@@ -177,10 +211,15 @@ async function confirm(
   const services = [...new Set(before.flatMap(({ Services }) => Services))];
   const lines = [
     `${names.join(", ")} will get the data of ${text}.`,
+    ...members.map(
+      ({ name, entry }) =>
+        `${[name, ...entry.Others].join(", ")} will get the data of ${describeEntry(entry)}.`,
+    ),
     services.length > 0 &&
       `${services.join(", ")} will stop for a moment, and start without all other writes.`,
     before.length > 0 && "The present data are kept aside, so you can undo this.",
     warning,
+    skewWarning(members),
   ];
   io.err(renderLines(lines.filter((line) => typeof line === "string")));
   if (yes || before.length === 0) return;

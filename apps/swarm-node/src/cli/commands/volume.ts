@@ -10,6 +10,7 @@ import {
   confirmVolumeRemoval,
   SKIP_QUESTION,
 } from "./confirm-deletion.ts";
+import { ALONE, refuseArchiveOfMember } from "./volume-cluster.ts";
 import { addExportCommand } from "./volume-export.ts";
 import { addFailoverCommand } from "./volume-failover.ts";
 import { DETACH, follow } from "./volume-follow.ts";
@@ -20,6 +21,7 @@ import { removeVolume } from "./volume-tasks.ts";
 
 interface MoveOptions {
   readonly replace: boolean;
+  readonly alone?: true;
   readonly detach: boolean;
   readonly yes: boolean;
   /** Only of `move`. */
@@ -65,12 +67,13 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
     .addOption(
       new Option("--no-copy", "use the volume that the node has, as it is").conflicts("replace"),
     )
+    .option("--alone", ALONE)
     .flag("-y, --yes", SKIP_QUESTION)
     .flag("-d, --detach", DETACH)
     .clientAction(async (client, name: string, given: string, options: MoveOptions) => {
       const node = await resolveSelf(client, given);
       if (options.replace) await confirmReplacingMove({ client, io, yes: options.yes }, name, node);
-      const how = { replace: options.replace, noCopy: !options.copy };
+      const how = { replace: options.replace, noCopy: !options.copy, alone: options.alone };
       const before = how.replace || how.noCopy ? await measureCopies(client) : [];
       const begun = await client.volumes.move(name, node, how);
       const move = { name, targetId: begun.Move?.To.ID ?? "", replace: how.replace };
@@ -106,15 +109,17 @@ function addArchiveCommands(volume: CliCommand, io: CliIo): void {
       "--replace",
       "delete a volume of this name that the node has, once the upload is complete",
     )
+    .option("--alone", ALONE)
     .flag("-y, --yes", SKIP_QUESTION)
     .flag("-d, --detach", DETACH)
     .clientAction(async (client, name: string, file: string | undefined, options: MoveOptions) => {
       const { openArchive } = await import("../../io/archives.ts");
+      if (options.alone !== true) await refuseArchiveOfMember(client, name);
       const node = options.node && (await resolveSelf(client, options.node));
       // Without a file, standard input has the archive, and cannot give an answer.
       const yes = options.yes || file === undefined || file === "-";
       if (options.replace) await confirmReplacingImport({ client, io, yes }, name, node);
-      const how = { node, replace: options.replace };
+      const how = { node, replace: options.replace, alone: options.alone };
       const begun = await client.volumes.import(name, await openArchive(file), how);
       await follow(client, begun, options, io);
     });

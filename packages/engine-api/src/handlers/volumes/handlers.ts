@@ -52,13 +52,16 @@ export function addVolumeHandlers(router: Router): void {
   );
   const known = ["names", "maxPauseMs", "asIs", "orStandby", "point", "node"];
   router.onStrict("/swarm/volumes/export", "admin", known, exportTogether);
-  router.onStrict("/swarm/volumes/:name/import", "deploy", ["node", "replace"], (exchange) =>
-    importVolume(exchange, { isRestore: false }),
+  router.onStrict(
+    "/swarm/volumes/:name/import",
+    "deploy",
+    ["node", "replace", "alone"],
+    (exchange) => importVolume(exchange, { isRestore: false }),
   );
   router.onStrict(
     "/swarm/volumes/:name/move",
     "admin",
-    ["node", "replace", "noCopy"],
+    ["node", "replace", "noCopy", "alone"],
     async (exchange) => {
       const { ports, query } = exchange;
       const control = requireControl(ports);
@@ -67,6 +70,7 @@ export function addVolumeHandlers(router: Router): void {
         nodeId: await findId(control, "node", query.get("node") ?? ""),
         replace: strictBooleanParameter(query, "replace"),
         withoutCopy: strictBooleanParameter(query, "noCopy"),
+        alone: strictBooleanParameter(query, "alone") || undefined,
       });
       const volume = await jsonOf(exchange);
       const nodeIds = move?.source === undefined ? [] : [move.source.nodeId, move.toNodeId];
@@ -86,7 +90,7 @@ function addRecoveryHandlers(router: Router): void {
   router.onStrict(
     "/swarm/volumes/:name/failover",
     "admin",
-    ["store", "allowDamage"],
+    ["store", "allowDamage", "alone"],
     async (exchange) => {
       const { ports, query } = exchange;
       const store = query.get("store");
@@ -94,6 +98,7 @@ function addRecoveryHandlers(router: Router): void {
         name: copyable(nameOf(exchange)),
         storeId: store === null ? undefined : (storeIdOf(store) ?? store),
         allowDamage: strictBooleanParameter(query, "allowDamage") || undefined,
+        alone: strictBooleanParameter(query, "alone") || undefined,
       });
       return json(await jsonOf(exchange));
     },
@@ -103,7 +108,7 @@ function addRecoveryHandlers(router: Router): void {
     const history = await control.getVolumeHistory(copyable(nameOf(exchange)));
     return json(await writeHistory(control, history, exchange.ports.now()));
   });
-  const known = ["point", "into", "node", "only"];
+  const known = ["point", "into", "node", "only", "alone", "members"];
   router.onStrict("/swarm/volumes/:name/restore", "deploy", known, async (exchange) => {
     const { ports, query } = exchange;
     const control = requireControl(ports);
@@ -114,12 +119,20 @@ function addRecoveryHandlers(router: Router): void {
       into: query.get("into") ?? undefined,
       nodeId: node === null ? undefined : await findId(control, "node", node),
       only: strictBooleanParameter(query, "only"),
+      alone: strictBooleanParameter(query, "alone") || undefined,
+      members: query.get("members")?.split(",").filter(Boolean).map(toMemberPoint),
     });
     return json(await jsonOf(exchange, name));
   });
-  router.onStrict("/swarm/volumes/:name/restore-archive", "admin", ["node"], (exchange) =>
+  router.onStrict("/swarm/volumes/:name/restore-archive", "admin", ["node", "alone"], (exchange) =>
     importVolume(exchange, { isRestore: true }),
   );
+}
+
+/** Reads `VOLUME:POINT`. */
+function toMemberPoint(text: string): { name: string; point: string } {
+  const [name = "", ...rest] = text.split(":");
+  return { name, point: rest.join(":") };
 }
 
 function nameOf({ params }: Exchange): string {
@@ -158,6 +171,7 @@ async function importVolume(
   const control = requireControl(ports);
   const name = copyable(nameOf(exchange));
   const replace = strictBooleanParameter(query, "replace");
+  const alone = strictBooleanParameter(query, "alone") || undefined;
   if (replace) requireAccess(caller, "admin", "replace a volume");
   requireOwnVolume(caller, name);
   const nodeId = await targetOf(control, name, query.get("node") ?? "");
@@ -190,8 +204,8 @@ async function importVolume(
     throw withContext("the upload failed, so nothing changed", cause);
   });
   try {
-    if (isRestore) await control.restoreVolume({ name, nodeId, uploadId });
-    else await control.moveVolume({ name, nodeId, replace, uploadId });
+    if (isRestore) await control.restoreVolume({ name, nodeId, uploadId, alone });
+    else await control.moveVolume({ name, nodeId, replace, uploadId, alone });
   } catch (error) {
     // After 500, the move may have begun.
     if (toApiError(error).status !== 500)

@@ -23,18 +23,7 @@ export async function writeVolumes(
   control: FullControlApi,
   views: readonly VolumeView[],
 ): Promise<PinnedVolumeJson[]> {
-  const ids = new Set(
-    views.flatMap(({ volume, standby, copies = [], otherStores = [], silentNodeIds = [] }) => [
-      ...silentNodeIds,
-      ...[...copies, ...otherStores].map(({ nodeId }) => nodeId),
-      standby?.points?.nodeId ?? "",
-      volume.nodeId,
-      standby?.copy?.nodeId ?? "",
-      volume.move?.toNodeId ?? "",
-      ...(volume.formerNodeIds ?? []),
-    ]),
-  );
-  const nodeOf = await createNodeWriter(control, ids);
+  const nodeOf = await createNodeWriter(control, new Set(views.flatMap(nodeIdsOf)));
   return views.map(
     ({
       volume: {
@@ -51,6 +40,7 @@ export async function writeVolumes(
       },
       services,
       group,
+      clusterVolumes,
       copies,
       silentNodeIds,
       standby,
@@ -63,6 +53,7 @@ export async function writeVolumes(
       Since: nodeId === "" ? undefined : toTime(sinceMs),
       Services: services,
       Group: group,
+      ClusterVolumes: clusterVolumes,
       FormerNodes: formerNodeIds.map(nodeOf),
       Copies: copies?.map((copy) => writeCopy(copy, nodeOf)),
       SilentNodes: silentNodeIds?.map(nodeOf),
@@ -87,6 +78,19 @@ export async function writeVolumes(
       })),
     }),
   );
+}
+
+function nodeIdsOf(view: VolumeView): string[] {
+  const { volume, standby, copies = [], otherStores = [], silentNodeIds = [] } = view;
+  return [
+    ...silentNodeIds,
+    ...[...copies, ...otherStores].map(({ nodeId }) => nodeId),
+    standby?.points?.nodeId ?? "",
+    volume.nodeId,
+    standby?.copy?.nodeId ?? "",
+    volume.move?.toNodeId ?? "",
+    ...(volume.formerNodeIds ?? []),
+  ];
 }
 
 function writeMove(move: VolumeMove, nodeOf: (id: string) => VolumeNodeJson): VolumeMoveJson {

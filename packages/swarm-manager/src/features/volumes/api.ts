@@ -58,6 +58,8 @@ export interface VolumeView {
     | undefined;
   /** No pin names it. `volume` has only its name then. */
   readonly isUnpinned?: boolean | undefined;
+  /** Only from `getVolume`, for the volume of a cluster's member: the volumes and paths of the other members. */
+  readonly clusterVolumes?: readonly string[] | undefined;
 }
 
 /** A request to bring a volume to a node. The other volumes of its users come with it, unless `withoutCopy` is set. */
@@ -68,6 +70,8 @@ export interface VolumeMoveRequest {
   readonly replace?: boolean | undefined;
   /** Uses the volume that the node has, as it is. The volume needs no pin yet. Default: no. */
   readonly withoutCopy?: boolean | undefined;
+  /** Lets one member of a cluster get other data while the others keep theirs. Default: that is refused. */
+  readonly alone?: boolean | undefined;
   /** An import: the content comes from the node's volume `waggle-import-UPLOAD`, which is deleted afterwards. */
   readonly uploadId?: string | undefined;
 }
@@ -118,6 +122,8 @@ export interface VolumeFailoverRequest {
   readonly storeId?: string | undefined;
   /** Uses the copy also if some of its files are damaged. Default: the failover fails then. */
   readonly allowDamage?: boolean | undefined;
+  /** Lets one member of a cluster get other data while the others keep theirs. Default: that is refused. */
+  readonly alone?: boolean | undefined;
 }
 
 /** Data that a volume had: a point in time, or a whole volume that a restore, a failover or a move has left. */
@@ -169,6 +175,10 @@ export interface VolumeRestoreRequest {
   readonly nodeId?: string | undefined;
   /** Leaves the `others` of the point as they are. Default: they go back too, unless `into` is set. */
   readonly only?: boolean | undefined;
+  /** Lets one member of a cluster get other data while the others keep theirs. Default: that is refused. */
+  readonly alone?: boolean | undefined;
+  /** A volume of each other member of its cluster, with an entry of that history. All go back together. Default: none. */
+  readonly members?: readonly { readonly name: string; readonly point: string }[] | undefined;
 }
 
 /** Reads the earlier data of volumes. */

@@ -1,7 +1,9 @@
 import { type Transaction, type View, type Volume, volumeNamed } from "@waggle/swarm-state";
-import { isVolumeName, pathOfPin, POINTS_SINCE } from "@waggle/swarm-state/internal";
-import { flag, optional, record, volumeSchema } from "@waggle/swarm-state/schema";
+import { isVolumeName, MOMENTS_SINCE, pathOfPin, POINTS_SINCE } from "@waggle/swarm-state/internal";
+import { flag, list, optional, record, volumeSchema } from "@waggle/swarm-state/schema";
 import { precondition } from "../../errors.ts";
+import { otherMembersOf } from "../../planner/clusters/data.ts";
+import { CLUSTER_MEMBERS_MAX } from "../../planner/limits.ts";
 import { mayStillRun } from "../../planner/task-facts.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
 import { anyText, requestId } from "../../requests.ts";
@@ -29,10 +31,18 @@ import { isRestricted, refusal } from "../../rules/ownership.ts";
 import { isReleasable } from "../../rules/standby.ts";
 import { beginFailover } from "./begin-failover.ts";
 import { beginMove } from "./begin-move.ts";
+import { requireWholeCluster } from "./cluster-guard.ts";
+import { restorationsOfMembers } from "./restore/members.ts";
 
 export const volumeReads: ReadMethods<VolumeReads> = {
   listVolumes: (view, request, context) => listVolumes(context, view, request),
-  getVolume: (view, name, context) => volumeView(context, view, requireVolume(view, name)),
+  getVolume: (view, name, context) => {
+    const found = volumeView(context, view, requireVolume(view, name));
+    const others = otherMembersOf(view, [name]).flatMap(({ volumes }) => volumes);
+    return others.length === 0
+      ? found
+      : { ...found, clusterVolumes: [...new Set(others.map((each) => each.name))] };
+  },
 };
 
 export const volumeWrites: WriteMethods<VolumeWrites> = {
@@ -42,11 +52,15 @@ export const volumeWrites: WriteMethods<VolumeWrites> = {
       nodeId: requestId,
       replace: optional(flag),
       withoutCopy: optional(flag),
+      alone: optional(flag),
       uploadId: optional(requestId),
     }),
     answer: volumeSchema,
     run: async ({ store, newId }, request) => {
-      await store.update((tx) => beginMove(tx, request, newId));
+      await store.update((tx) => {
+        beginMove(tx, request, newId);
+        requireWholeCluster(tx, request.name, request);
+      });
       return requireVolume(store.view(), request.name);
     },
   },
@@ -71,6 +85,7 @@ export const volumeFailovers: WriteMethods<VolumeFailovers> = {
       // An earlier leader would start from another copy than the one that the user has chosen.
       storeId: optional(requestId, { since: POINTS_SINCE }),
       allowDamage: optional(flag),
+      alone: optional(flag),
     }),
     answer: volumeSchema,
     timeoutMs: HISTORY_ANSWER_MS,
@@ -78,7 +93,10 @@ export const volumeFailovers: WriteMethods<VolumeFailovers> = {
       const { store, newId, caller } = context;
       if (isRestricted(caller)) throw refusal(caller, "start a service from a standby copy");
       const history = await historyOf(context, store.view(), request.name);
-      await store.update((tx) => beginFailover(tx, request, { history, newId }));
+      await store.update((tx) => {
+        beginFailover(tx, request, { history, newId });
+        requireWholeCluster(tx, request.name, request);
+      });
       return requireVolume(store.view(), request.name);
     },
   },
@@ -102,6 +120,11 @@ export const volumeRestores: WriteMethods<VolumeRestores> = {
       into: optional(anyText),
       nodeId: optional(requestId),
       only: optional(flag),
+      alone: optional(flag),
+      // An earlier leader would take only one member back.
+      members: optional(list(record({ name: anyText, point: anyText }), CLUSTER_MEMBERS_MAX), {
+        since: MOMENTS_SINCE,
+      }),
     }),
     answer: volumeSchema,
     timeoutMs: HISTORY_ANSWER_MS,
@@ -110,8 +133,11 @@ export const volumeRestores: WriteMethods<VolumeRestores> = {
       const { name, into = name, nodeId, uploadId: groupId = newId() } = request;
       validateRestore(request);
       const history = await historyOf(context, store.view(), name);
+      const ofMembers = await restorationsOfMembers(context, store.view(), request);
       await store.update((tx) => {
-        beginRestore(tx, restorationsOf(tx, request, history), { groupId, nodeId, newId });
+        const restorations = [...restorationsOf(tx, request, history), ...ofMembers];
+        beginRestore(tx, restorations, { groupId, nodeId, newId });
+        requireWholeCluster(tx, into, request);
       });
       return requireVolume(store.view(), into);
     },

@@ -1,8 +1,10 @@
-import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
+import { DEFAULT_UPDATE_CONFIG, volumeNamed } from "@waggle/swarm-state";
+import { awaitingBackup } from "@waggle/swarm-state/internal";
 import { describe, expect, test } from "vitest";
 import { siblingFieldsOf } from "../../../src/dispatcher/networks/siblings.ts";
 import { app, named, on, StagedData } from "./staged-data.ts";
 import { after, FORCE, replicas, ROLLED_BACK, service, stack } from "./staged-stack.ts";
+import { idOf } from "../../support/samples.ts";
 
 const labels = { "waggle.compose": "true", "waggle.pin-volumes": "true" };
 const member = (number: number, version: string, more = {}) =>
@@ -312,3 +314,16 @@ test.for([
     expect(fields[0]?.siblingGroup).toBe(fields[1]?.siblingGroup);
   },
 );
+
+test("the restore of a swarm imports a member only if no other one has kept its data", async () => {
+  const { swarm } = await deployed(three("1"));
+  const backupMs = swarm.clock.now();
+  const change = (name: string, fields: object) =>
+    swarm.store.update((tx) => tx.update({ ...volumeNamed(tx, name)!, ...fields }));
+  for (const name of ["data1", "data2"])
+    await change(name, { partialImportId: awaitingBackup(backupMs) });
+  const request = { name: "data1", nodeId: idOf("a"), uploadId: idOf("upload") };
+  await expect(swarm.api.moveVolume(request)).rejects.toThrow("and kv3 would not go back");
+  await change("data3", { sinceMs: backupMs + 1 });
+  await expect(swarm.api.moveVolume(request)).resolves.toMatchObject({ name: "data1" });
+});

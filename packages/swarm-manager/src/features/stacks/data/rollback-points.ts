@@ -12,6 +12,7 @@ import type { DeployRequest } from "../api.ts";
 import type { Proposal } from "../proposal.ts";
 import { endedRunsOf, momentSavedBy, sameCodeAs, type SavedMoment } from "./last-moment.ts";
 import { type ChosenPoint, isOneMoment, type RollbackData, timeOf } from "./rollback-data.ts";
+import { requireWholeClusters } from "./whole-clusters.ts";
 
 /** What the choice is made from. */
 interface Search {
@@ -52,6 +53,7 @@ export async function rollbackDataOf(
   const { points: named = [] } = request;
   const choice = named.length > 0 ? namedPoints(search, named) : latestMoment(search);
   const unchanged = names.filter((name) => !choice.points.some(({ volume }) => volume === name));
+  requireWholeClusters(view, names, unchanged);
   return { ...choice, unchanged };
 }
 

@@ -22,6 +22,8 @@ export interface Restoration extends Pick<VolumeMove, "origin"> {
   readonly name: string;
   readonly source: NonNullable<VolumeMove["source"]>;
   readonly restore: VolumeRestore;
+  /** The node that the user has chosen is for another member of the cluster. */
+  readonly ignoresNode?: boolean;
 }
 
 /** @throws ControlError `invalid-argument` */
@@ -30,6 +32,7 @@ export function validateRestore({
   into = name,
   point,
   uploadId,
+  members = [],
 }: VolumeRestoreRequest): void {
   for (const each of [name, into]) {
     if (pathOfPin(each) !== undefined)
@@ -41,7 +44,9 @@ export function validateRestore({
   }
   if ((point === undefined) === (uploadId === undefined))
     throw invalid("a restore needs either a point or an upload. Nothing changed.");
-  if (point === PRESENT && into === name)
+  if (members.length > 0 && into !== name)
+    throw invalid("the members of a cluster go back only in their own volumes. Nothing changed.");
+  if ((point === PRESENT && into === name) || members.some((each) => each.point === PRESENT))
     throw invalid("the present data can go only into another volume. Nothing changed.");
 }
 
@@ -98,12 +103,17 @@ export function beginRestore(
   { groupId, nodeId, newId }: { groupId: string; nodeId?: string | undefined; newId: () => string },
 ): void {
   requireFewMoves(tx);
-  for (const [at, { name, source, restore, origin }] of restorations.entries()) {
+  for (const [at, { name, source, restore, origin, ignoresNode }] of restorations.entries()) {
     endStrandedMove(tx, volumeNamed(tx, name));
     requireResting(tx, volumeNamed(tx, name));
     if (isNodeLost(tx, source.nodeId))
       throw precondition(`these data are on ${placeOf(tx, source.nodeId)}. Nothing changed.`);
-    const target = requireObject(tx, "node", homeOf(tx, name, nodeId) ?? nodeId ?? source.nodeId);
+    const wantedId = ignoresNode === true ? undefined : nodeId;
+    const target = requireObject(
+      tx,
+      "node",
+      homeOf(tx, name, wantedId) ?? wantedId ?? source.nodeId,
+    );
     validateTarget(tx, name, target);
     if (!offersPoints(target))
       throw precondition(

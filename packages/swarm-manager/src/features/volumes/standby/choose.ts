@@ -1,4 +1,5 @@
 import type { Node, Volume } from "@waggle/swarm-state";
+import { homeOfMember, otherMembersOf } from "../../../planner/clusters/data.ts";
 import { isAvailable } from "../../../planner/task-facts.ts";
 import { requireObject } from "../../../require.ts";
 import { SUITABLE_NODE, usableCopyOf } from "../../../rules/standby.ts";
@@ -135,6 +136,11 @@ function candidatesOf({ store, group }: StandbyRun, failedNodeIds: readonly stri
   const view = store.view();
   const failureRank = ({ id }: Node): number => failedNodeIds.indexOf(id);
   const roleRank = ({ spec }: Node): number => (spec.role === "manager" ? 0 : 1);
+  // A failover should not bring two members of a cluster together.
+  const homes = otherMembersOf(
+    view,
+    group.created.map(({ name }) => name),
+  ).map(homeOfMember);
   const standbysOn = ({ id }: Node): number => view.countBy("volume", "standby", id);
   return [...view.list("node")]
     .filter((node) => isAvailable(node) && offersCopies(node) && suits(node, group))
@@ -142,6 +148,7 @@ function candidatesOf({ store, group }: StandbyRun, failedNodeIds: readonly stri
       (a, b) =>
         failureRank(a) - failureRank(b) ||
         Number(offersPoints(b)) - Number(offersPoints(a)) ||
+        Number(homes.includes(a.id)) - Number(homes.includes(b.id)) ||
         roleRank(a) - roleRank(b) ||
         standbysOn(a) - standbysOn(b),
     )

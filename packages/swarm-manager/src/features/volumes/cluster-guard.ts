@@ -1,0 +1,47 @@
+// The members of a cluster remember what each has confirmed. One that has forgotten it may crash, or lose confirmed writes.
+import { type View, type Volume, volumeNamed } from "@waggle/swarm-state";
+import { awaitedBackupOf } from "@waggle/swarm-state/internal";
+import { precondition } from "../../errors.ts";
+import { otherMembersOf } from "../../planner/clusters/data.ts";
+import { groupIdOf, movingVolumes } from "./moving.ts";
+
+/**
+ * Checks the move that a transaction has just given to the volume. Unless the user has asked for it, that must not replace the
+ * data of only some members of a cluster. @throws ControlError `failed-precondition`
+ */
+export function requireWholeCluster(
+  view: View,
+  name: string,
+  { alone }: { readonly alone?: boolean | undefined },
+): void {
+  const volume = volumeNamed(view, name);
+  if (alone === true || volume?.move === undefined) return;
+  const groupId = groupIdOf(volume.move);
+  const replaced = movingVolumes(view).filter(
+    (each) => groupIdOf(each.move) === groupId && getsOtherData(each),
+  );
+  const others = otherMembersOf(
+    view,
+    replaced.map((each) => each.name),
+  ).filter(({ volumes }) => !volumes.every((other) => sharesBackup(volume, other)));
+  if (others.length === 0) return;
+  throw precondition(
+    `volume ${name} belongs to a member of a cluster, and ${others.map((each) => each.name).join(", ")} would not go back with it.` +
+      " A member with earlier data than the others may crash, or lose confirmed writes. Nothing changed." +
+      ` To take all members back, run \`swarm-node volume restore ${name} POINT --all-members\`. To replace only these data, add --alone.`,
+  );
+}
+
+function getsOtherData({ name, nodeId, newerNodeId, move }: Volume): boolean {
+  if (move === undefined) return false;
+  if ((move.restore ?? move.failover) !== undefined) return true;
+  if (move.source !== undefined) return move.source.name !== name;
+  return move.toNodeId !== nodeId && move.toNodeId !== newerNodeId;
+}
+
+/** The restore of a swarm imports one volume after the other. The other volume awaits the same backup, or has got its data since. */
+function sharesBackup(volume: Volume, other: Volume): boolean {
+  const backupMs = awaitedBackupOf(volume);
+  if (backupMs === undefined || volume.move?.failover !== undefined) return false;
+  return awaitedBackupOf(other) === backupMs || other.sinceMs > backupMs;
+}

@@ -1,0 +1,27 @@
+// A restore that takes all members of a cluster back. They stop together, and none starts before all have their earlier data.
+import type { View } from "@waggle/swarm-state";
+import { invalid } from "../../../errors.ts";
+import { otherMembersOf } from "../../../planner/clusters/data.ts";
+import type { VolumeRestoreRequest } from "../api.ts";
+import { type HistoryAsker, historyOf } from "../history.ts";
+import { type Restoration, restorationsOf } from "./begin.ts";
+
+/** Asks the nodes for the points that the request has chosen for the other members. @throws ControlError */
+export async function restorationsOfMembers(
+  asker: HistoryAsker,
+  view: View,
+  { name, members = [] }: VolumeRestoreRequest,
+): Promise<Restoration[]> {
+  const others = otherMembersOf(view, [name]).flatMap(({ volumes }) => volumes);
+  const stray = members.find((member) => others.every((other) => other.name !== member.name));
+  if (stray !== undefined)
+    throw invalid(
+      `volume ${stray.name} does not belong to another member of the cluster of ${name}. Nothing changed.`,
+    );
+  const found = await Promise.all(
+    members.map(async (member) =>
+      restorationsOf(view, member, await historyOf(asker, view, member.name)),
+    ),
+  );
+  return found.flat().map((restoration) => ({ ...restoration, ignoresNode: true }));
+}
