@@ -266,6 +266,7 @@ export type {
   StandbyPoints,
   StandbyProblem,
   StandbySettings,
+  StoreTransfer,
   VolumeStandby,
   VolumeStore,
 } from "./objects/standby.ts";
@@ -297,6 +298,7 @@ export {
 export {
   type PointRequest,
   type StoreHistory,
+  STORE_TRANSFERS_FEATURE,
   VOLUME_POINTS_FEATURE,
   type VolumePoint,
   type VolumePoints,

@@ -1,8 +1,11 @@
 import type { DataOrigin } from "./objects/data-origin.ts";
-import type { Progress } from "./volume-copies.ts";
+import type { CopyRequest, Progress } from "./volume-copies.ts";
 
 /** In `engine.features` of a node that answers the calls of {@link VolumePoints}. */
 export const VOLUME_POINTS_FEATURE = "volume-points";
+
+/** In `engine.features` of a node that also answers `sendStore` and `receiveStore`. */
+export const STORE_TRANSFERS_FEATURE = "store-transfers";
 
 /** The volumes of a store at one instant. */
 export interface VolumePoint {
@@ -58,4 +61,12 @@ export interface VolumePoints {
    * up old points if the disk is nearly full. Call it about once a minute.
    */
   check(storeId: string, progress: Progress): Promise<void>;
+  /** The whole store with its points, for `receiveStore`. This call disturbs no other. It fails if the store changes meanwhile. */
+  sendStore?(storeId: string): AsyncIterable<Uint8Array>;
+  /** Creates a store with a new id from what `sendStore` yields. The store has no copy until it is whole, checked and on disk. */
+  receiveStore?(
+    request: Pick<CopyRequest, "storeId" | "names">,
+    data: AsyncIterable<Uint8Array>,
+    progress: Progress,
+  ): Promise<void>;
 }

@@ -30,6 +30,8 @@ const PUBLIC_CAUSES: ReadonlySet<Finding["cause"]> = new Set([
   "cluster-member-missing",
   "cluster-shares-node",
   "standby",
+  "points-moving",
+  "points-stay",
 ] as const);
 
 /** The error of a task for users outside of its stack. Keeps only an exit code. */

@@ -12,6 +12,7 @@ import type { Random } from "@waggle/simkit";
 import {
   BUNDLES_FEATURE,
   executorFor,
+  STORE_TRANSFERS_FEATURE,
   VOLUME_COPIES_FEATURE,
   VOLUME_FILES_FEATURE,
   VOLUME_MOMENTS_FEATURE,
@@ -162,6 +163,9 @@ export class SimulatedTasks {
             VOLUME_FILES_FEATURE,
             VOLUME_COPIES_FEATURE,
             ...(this.volumes.knowsPoints ? [VOLUME_POINTS_FEATURE, VOLUME_MOMENTS_FEATURE] : []),
+            ...(this.volumes.knowsPoints && this.volumes.knowsTransfers
+              ? [STORE_TRANSFERS_FEATURE]
+              : []),
             "process-files",
             BUNDLES_FEATURE,
           ],

@@ -129,6 +129,14 @@ export class SimulatedStores {
         makeRoom(copy, this.roomForPoints, this.#now());
         for (const point of pointsOf(copy)) point.damage &&= "noticed";
       },
+      sendStore: (storeId) => this.#sendStore(host, storeId),
+      receiveStore: async ({ storeId, names }, data, progress) => {
+        const text = await this.#readAll(host, storeId, data, progress);
+        const copy = JSON.parse(text) as StoredFiles;
+        this.copies.set(storeId, { ...copy, linked: new Set(), reported: names });
+        this.#onChange?.();
+        await host.pause(STEP_MS);
+      },
     };
   }
 
@@ -144,12 +152,8 @@ export class SimulatedStores {
         await begin(storeId);
         const copy = this.copies.get(storeId);
         if (copy === undefined) return undefined;
-        const { files, linked } = copy;
-        const isChanged = [...linked].some(
-          (name) => host.contents.get(name) !== files[name]?.content,
-        );
-        const damage = isChanged || copy.damage === "noticed" ? DAMAGE : undefined;
-        return { names: Object.keys(files), base: baseOf(copy), damage };
+        const damage = wasWrittenTo(host, copy) || copy.damage === "noticed" ? DAMAGE : undefined;
+        return { names: Object.keys(copy.files), base: baseOf(copy), damage };
       },
       changes: (request) => this.#changes(host, request),
       advance: (request) => this.#barriers.advance(request, new AbortController().signal),
@@ -213,6 +217,21 @@ export class SimulatedStores {
     host.stage({ ...stage, name: into.name }, content, () => {
       if (!hasOwnFiles && into.name === name) copy.linked.add(name);
     });
+  }
+
+  /** Yields a space for each byte of the whole copy, and then the store as JSON. */
+  async *#sendStore(host: StoreHost, storeId: string): AsyncGenerator<Uint8Array> {
+    host.requireUsable();
+    const copy = this.copies.get(storeId);
+    if (copy === undefined) throw new TaskAccessError("not-found", "it has no copy");
+    for (let left = bytesOf(copy.files); left > 0; left--) {
+      await host.pause(STEP_MS);
+      yield Buffer.from(" ");
+    }
+    if (this.copies.get(storeId) !== copy)
+      throw new TaskAccessError("unavailable", "the copy changed while it was sent");
+    const damage = wasWrittenTo(host, copy) ? "noticed" : copy.damage;
+    yield Buffer.from(JSON.stringify({ ...copy, damage }));
   }
 
   /** Yields as `#changes` does. */
@@ -300,15 +319,13 @@ export class SimulatedStores {
     while (!(await Promise.race([passed, host.pause(10 * STEP_MS)]))) yield Buffer.from(" ");
   }
 
-  async #receive(
+  async #readAll(
     host: StoreHost,
-    request: CopyRequest,
+    storeId: string,
     changes: AsyncIterable<Uint8Array>,
     progress: () => void,
-  ): Promise<CopyResult> {
-    const { storeId, known = [], restored = [], nowMs = this.#now() } = request;
+  ): Promise<string> {
     const turn = this.#takeTurn(host, storeId);
-    const startMs = this.#now();
     let text = "";
     for await (const data of changes) {
       text += Buffer.from(data).toString();
@@ -319,6 +336,18 @@ export class SimulatedStores {
       throw new TaskAccessError("unavailable", "a later call has taken the store");
     if (this.isFull)
       throw new TaskAccessError("failed", "its disk is full", { reason: "disk-full" });
+    return text;
+  }
+
+  async #receive(
+    host: StoreHost,
+    request: CopyRequest,
+    changes: AsyncIterable<Uint8Array>,
+    progress: () => void,
+  ): Promise<CopyResult> {
+    const { storeId, known = [], restored = [], nowMs = this.#now() } = request;
+    const startMs = this.#now();
+    const text = await this.#readAll(host, storeId, changes, progress);
     const sent = JSON.parse(text) as Sent;
     const { files, pauseMs } = sent;
     const own = volumesIn(this.copies.get(storeId)?.files).filter(
@@ -365,4 +394,9 @@ export class SimulatedStores {
 
 function volumesIn(files: Files = {}): CopyResult["volumes"] {
   return Object.entries(files).map(([name, { identity }]) => ({ name, identity }));
+}
+
+/** Whether a task has changed files that the store shares with a volume. */
+function wasWrittenTo(host: StoreHost, { files, linked }: StoredFiles): boolean {
+  return [...linked].some((name) => host.contents.get(name) !== files[name]?.content);
 }

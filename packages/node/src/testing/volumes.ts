@@ -58,6 +58,8 @@ export class SimulatedVolumes {
   readonly stores: SimulatedStores;
   /** Set it to `false`, and restart the node, to simulate a release without points in time. */
   knowsPoints = true;
+  /** Likewise, for a release whose points cannot move to another node. */
+  knowsTransfers = true;
   /** Set it to simulate a node that copies through its Engine, and so writes straight into a volume. */
   obstacle: string | undefined = undefined;
   /** Add the name of a volume to simulate that its disk is not mounted. No new task and no copy can use it then. */

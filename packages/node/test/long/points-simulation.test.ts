@@ -48,7 +48,7 @@ test("a swarm of one node keeps points there, and a second node takes the next o
 
 test.each(["failover", "move"])("points outlive a %s, and then expire", async (kind) => {
   const shop = await Bookshop.start(1, 2, { keep: "2d" });
-  const { run, home, standby, storeId } = shop;
+  const { run, home, standby } = shop;
   const point = await shop.mark("good");
   await shop.mark("ruined");
   const request = { name: DATA, nodeId: standby.nodeId! };
@@ -61,7 +61,7 @@ test.each(["failover", "move"])("points outlive a %s, and then expire", async (k
   expect(await exported(shop, 1, { point })).toBe("good");
   expect([await shop.restore({ point }), shop.texts()]).toEqual([undefined, ["good", "good"]]);
   await pass(shop, 1);
-  expect(storeIds(shop)).toContain(storeId);
+  expect(await idsOf(shop)).toContain(point);
   await pass(shop, 1.1);
   expect(storeIds(shop)).toEqual([shop.storeId]);
 });
@@ -127,6 +127,10 @@ async function startAnew(): Promise<{ shop: Bookshop; storeId: string; point: st
   const heir = run.swarm.addHost();
   await run.settle(run.swarm.join(heir, "worker"));
   await run.timeUntil(() => shop.standby === heir);
+  // The first points follow in a store of their own. Without it, the new swarm finds only one.
+  await run.timeUntil(() => home.tasks.volumes.stores.copies.size === 0, 500);
+  const [first] = shop.volume()!.standby!.earlier!;
+  await run.settle(run.control.removeVolume!({ name: storeVolumeName(first!.storeId) }));
   const point = await shop.mark("good");
   await shop.mark("last");
   const { storeId } = shop;

@@ -134,6 +134,8 @@ test("the loss of an Engine is reported, and so is the next Engine", async () =>
       "volume-files",
       "volume-copies",
       "volume-points",
+      "volume-moments",
+      "store-transfers",
     ],
   });
   await engine.stop();

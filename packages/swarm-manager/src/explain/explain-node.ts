@@ -26,6 +26,7 @@ import type { Explanation, Finding } from "./explanation.ts";
 import { FINDINGS_MAX } from "./limits.ts";
 import { downText, heldFinding, votesOn } from "./outage.ts";
 import { createTrial } from "./placement.ts";
+import { pointsOfNode } from "./points.ts";
 import { standbysOfNode } from "./standby.ts";
 import { agreementOf, stateFindings } from "./state-check.ts";
 import { volumesOfNode } from "./volumes.ts";
@@ -70,7 +71,7 @@ export async function explainNode(
   const findings = [...clustersOfNode(view, node.id), ...findingsOfNode(context, node, facts)];
   // Backups concern the whole swarm, for which its managers stand.
   if (node.manager !== undefined) findings.push(...backupFindings(context));
-  findings.push(...stateFindings(view, facts.manager));
+  findings.push(...stateFindings(view, facts.manager), ...pointsOfNode(view, node));
   const { availability } = node.spec;
   const advice = [`Make it active: \`swarm-node node update --availability active ${name}\`.`];
   if (availability === "drain")

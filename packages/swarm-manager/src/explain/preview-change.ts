@@ -1,4 +1,11 @@
-import { hasEnded, type Service, type Task, type Transaction } from "@waggle/swarm-state";
+import {
+  hasEnded,
+  type Node,
+  type Service,
+  type Task,
+  type Transaction,
+  type View,
+} from "@waggle/swarm-state";
 import type { ControlContext } from "../control/method.ts";
 import { writeNodeSpec } from "../control/methods/node.ts";
 import { validSpec, writeNewService, writeServiceUpdate } from "../control/methods/service.ts";
@@ -22,6 +29,7 @@ import type {
 } from "./explanation.ts";
 import { FINDINGS_MAX, PREVIEWED_TASKS_MAX } from "./limits.ts";
 import { explainPending } from "./placement.ts";
+import { pointsOfNode } from "./points.ts";
 import { Simulation, type SimulationOptions } from "./simulation.ts";
 import { standbysOfNode } from "./standby.ts";
 import { wouldLeaveData } from "./volumes.ts";
@@ -53,6 +61,7 @@ export async function previewChange(
   const standbys = isDrain
     ? standbysOfNode({ view, nowMs: time.nowMs, pause }, change.nodeId).map(({ text }) => text)
     : [];
+  const drained = isDrain ? view.get("node", change.nodeId) : undefined;
   const clusters = isDrain ? clustersOfNode(view, change.nodeId) : [];
   const simulation = new Simulation(options);
   await simulation.prepare();
@@ -60,6 +69,7 @@ export async function previewChange(
   if (change.type === "create" || change.type === "update")
     validateTimes(change.spec, options.nextTime);
   const serviceId = fork.update((tx) => write(options.guard(tx), change, options));
+  const points = pointsAtStake(view, drained);
   const tasks =
     change.type === "update-node"
       ? view.tasksOfNode(change.nodeId)
@@ -91,16 +101,35 @@ export async function previewChange(
     stopped: await list(outcome.stopped, reasonToStop),
     pending: await list(outcome.pending, ({ status }) => status.error),
     problems: [
-      ...clusters.map((finding): Finding => ({ ...finding, severity: "problem" })),
+      ...[...clusters, ...points.problems].map((finding): Finding => ({
+        ...finding,
+        severity: "problem",
+      })),
       ...(await wouldLeaveData(context, outcome.started)),
       ...(isComplete ? await explainNoTask(context, view.get("service", serviceId)) : []),
       ...(await explainMisfits(context, outcome.pending)),
     ].slice(0, FINDINGS_MAX),
     notes: isComplete
-      ? [...standbys, ...notesOf(view.get("service", serviceId), outcome, time.nowMs - startMs)]
+      ? [
+          ...standbys,
+          ...points.notes,
+          ...notesOf(view.get("service", serviceId), outcome, time.nowMs - startMs),
+        ]
       : ["The change is too large to compute in full. This is its first part."],
     isComplete,
   };
+}
+
+/**
+ * `before` is the node before the drain. If it was drained already, points that have not left yet are a problem. That stops
+ * `machine rm` of earlier releases, which plans again after its drain, but does not wait for points.
+ */
+function pointsAtStake(view: View, before: Node | undefined) {
+  const findings = before ? pointsOfNode(view, requireObject(view, "node", before.id)) : [];
+  const isProblem = ({ cause }: Finding): boolean =>
+    cause === "points-stay" || (cause === "points-moving" && before?.spec.availability === "drain");
+  const notes = findings.filter((each) => !isProblem(each)).map(({ text }) => text);
+  return { problems: findings.filter(isProblem), notes };
 }
 
 function isPending(task: Task | undefined): boolean {

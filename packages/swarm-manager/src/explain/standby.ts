@@ -8,6 +8,7 @@ import { counted, durationText, firstFew, namedNode } from "../rules/words.ts";
 import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { FINDINGS_MAX } from "./limits.ts";
+import { pointsOfVolumes } from "./points.ts";
 
 /** The standby copies of the volumes that these services mount. */
 export async function standbysOfServices(
@@ -36,7 +37,7 @@ export async function standbysOfServices(
     if (own.every(({ nodeId }) => nodeId === ""))
       findings.push(problem("standby", text, { advice }));
   }
-  return [...findings, ...standbyFindings(context, volumes)];
+  return [...findings, ...standbyFindings(context, volumes), ...pointsOfVolumes(view, volumes)];
 }
 
 /** The standby copies that the node has, and those of its volumes. */

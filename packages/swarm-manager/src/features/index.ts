@@ -49,6 +49,7 @@ import { createVolumeReconciler } from "./volumes/reconciler.ts";
 import { createStandbyCleaner } from "./volumes/standby/cleaner.ts";
 import { createStandbyImageLoader } from "./volumes/standby/images.ts";
 import { createStandbyReconciler } from "./volumes/standby/reconciler.ts";
+import { createStoreMover } from "./volumes/standby/store-mover.ts";
 
 /** The reads that the features add to the control API. */
 export interface FeatureReads
@@ -88,6 +89,7 @@ const FEATURES = [
   { writes: since(10, volumeRemovals) },
   { writes: since(13, volumeFailovers), reconciler: createStandbyReconciler },
   { reconciler: createStandbyCleaner },
+  { reconciler: createStoreMover },
   { reconciler: createStandbyImageLoader },
   { reconciler: createPinConfirmer },
   { writes: since(14, backupWrites) },

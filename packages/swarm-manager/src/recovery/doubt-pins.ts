@@ -18,6 +18,7 @@ export function lastWriteOf(view: View): number {
  * until the leader has asked the nodes. Tasks that run go on.
  */
 export async function doubtPins(store: SwarmStore, stateAtMs: number): Promise<void> {
+  await forgetTransfers(store);
   const view = store.view();
   const keepers = nodesThatKeepVolumes(view);
   const mayBeElsewhere = (name: string): boolean => {
@@ -43,6 +44,15 @@ export async function doubtPins(store: SwarmStore, stateAtMs: number): Promise<v
       }
     }),
   );
+}
+
+/** A transfer may have ended since, and its new store then has the only points. Unrecorded, it is found and never deleted. */
+function forgetTransfers(store: SwarmStore): Promise<void> {
+  return store.update((tx) => {
+    for (const volume of [...tx.listBy("volume", "state", "standby")])
+      if (volume.standby?.transfers !== undefined)
+        tx.update({ ...volume, standby: { ...volume.standby, transfers: undefined } });
+  });
 }
 
 /** The volumes of the tasks that still wait for a node. */

@@ -1,11 +1,28 @@
 // Which stores have copies of a volume: those in its standby, and those that only their nodes know of.
-import { type View, type Volume, volumeNamed, type VolumeStore } from "@waggle/swarm-state";
+import {
+  type View,
+  type Volume,
+  volumeNamed,
+  type VolumeStandby,
+  type VolumeStore,
+} from "@waggle/swarm-state";
 import { storedKey } from "@waggle/swarm-state/internal";
 
 /** The stores of the volume's standby: the present one first, then earlier ones that are still kept. */
 export function recordedStoresOf({ standby }: Volume): VolumeStore[] {
   const stores = [standby?.copy, standby?.target, ...(standby?.earlier ?? []).toReversed()];
   return unique(stores.filter((store) => store !== undefined));
+}
+
+/** The stores with states of the volume that a new copy cannot bring back. */
+export function pointStoresOf({ copy, earlier = [] }: VolumeStandby = {}): readonly VolumeStore[] {
+  return copy?.points === undefined || copy.isLost === true ? earlier : [...earlier, copy];
+}
+
+/** Whether the next standby copy may go into this store. */
+export function receivesCopies(standby: VolumeStandby | undefined, storeId: string): boolean {
+  const { settings, copy, target } = standby ?? {};
+  return settings !== undefined && [copy?.storeId, target?.storeId].includes(storeId);
 }
 
 /** The stores with this volume that nodes report, and the state does not have. Another swarm has made them, or a state that was lost. */

@@ -91,6 +91,20 @@ export interface StandbyProblem {
   readonly nodeId?: string | undefined;
 }
 
+/** The move of a store with points in time to another node, where it gets a new id. */
+export interface StoreTransfer {
+  readonly from: VolumeStore;
+  /** The store that the current attempt fills. */
+  readonly to?: VolumeStore | undefined;
+  readonly sentBytes: number;
+  /** When `to` replaced `from` in the standby. `from` stays a little longer, for requests that have chosen it. */
+  readonly doneAtMs?: number | undefined;
+  /** Why the last attempt failed, and the times of the first and the last failure. */
+  readonly problem?:
+    | { readonly message: string; readonly sinceMs: number; readonly atMs: number }
+    | undefined;
+}
+
 /** The standby of a volume. The leader writes it, for all volumes of a group at once. */
 export interface VolumeStandby {
   /** Absent if no service asks for copies now. */
@@ -103,6 +117,7 @@ export interface VolumeStandby {
   readonly problem?: StandbyProblem | undefined;
   /** Oldest first. */
   readonly earlier?: readonly EarlierStore[] | undefined;
+  readonly transfers?: readonly StoreTransfer[] | undefined;
   /** The stores that are still to delete. */
   readonly obsolete?: readonly VolumeStore[] | undefined;
   /** The pins that a failover has ended. Their nodes have not marked their volume as an old copy yet. */
@@ -137,6 +152,14 @@ const pointsSchema = record<StandbyPoints>({
   askedAtMs: optional(number()),
 });
 
+const transferSchema = record<StoreTransfer>({
+  from: record(storeFields),
+  to: optional(record(storeFields)),
+  sentBytes: count,
+  doneAtMs: optional(number()),
+  problem: optional(record({ message: longText, sinceMs: number(), atMs: number() })),
+});
+
 export const standbySchema: Schema<VolumeStandby> = record<VolumeStandby>({
   settings: optional(standbySettingsSchema),
   askedBy: optional(shortText),
@@ -166,6 +189,7 @@ export const standbySchema: Schema<VolumeStandby> = record<VolumeStandby>({
     }),
   ),
   earlier: optional(list(earlierSchema, LIST_ITEMS_MAX), since),
+  transfers: optional(list(transferSchema, LIST_ITEMS_MAX), { since: MOMENTS_SINCE }),
   obsolete: optional(list(record(storeFields), LIST_ITEMS_MAX)),
   departures: optional(list(record({ nodeId: objectId, sinceMs: number() }), LIST_ITEMS_MAX)),
 });

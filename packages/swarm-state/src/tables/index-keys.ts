@@ -152,6 +152,7 @@ function entriesOfVolume({ nodeId, move, owner, replica, standby }: Volume): str
   const stores = [standby?.target, standby?.copy].flatMap((store) => store ?? []);
   const earlierIds = standby?.earlier?.map(({ storeId }) => storeId) ?? [];
   const ids = [...stores.flatMap((store) => [store.nodeId, store.storeId]), ...earlierIds];
+  for (const { from, to = from } of standby?.transfers ?? []) ids.push(from.storeId, to.storeId);
   for (const id of new Set(ids)) entries.push(indexEntry("standby", id));
   if (owner !== undefined) entries.push(indexEntry("label", `${STACK_LABEL}=${owner}`));
   if (replica !== undefined)

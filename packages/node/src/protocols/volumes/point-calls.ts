@@ -1,4 +1,4 @@
-import type { VolumePoints } from "@waggle/swarm-state";
+import { TaskAccessError, type VolumePoints } from "@waggle/swarm-state";
 import * as z from "zod";
 import type { StreamClient } from "../../peer/streams/client.ts";
 import type { StreamHandlers } from "../../peer/streams/server.ts";
@@ -26,6 +26,13 @@ export const POINT_CALLS = {
   history: { request: z.object({ storeId }), answer: z.object({ history: history.optional() }) },
   read: { request: z.object({ storeId, pointId: point.shape.id, name }), receives: "bytes" },
   check: { request: z.object({ storeId }), receives: "progress" },
+  // Only for nodes with the feature `store-transfers`.
+  sendStore: { request: z.object({ storeId }), receives: "bytes" },
+  receiveStore: {
+    request: z.object({ storeId, names: history.shape.names }),
+    sends: "bytes",
+    receives: "progress",
+  },
 } as const satisfies StreamTable;
 
 export function remotePoints(node: StreamClient<typeof POINT_CALLS>): VolumePoints {
@@ -33,6 +40,9 @@ export function remotePoints(node: StreamClient<typeof POINT_CALLS>): VolumePoin
     history: async (storeId) => (await node.ask({ type: "history", storeId })).history,
     read: (request) => node.download({ ...request, type: "read" }),
     check: (storeId, progress) => node.ask({ type: "check", storeId }, { progress }),
+    sendStore: (storeId) => node.download({ type: "sendStore", storeId }),
+    receiveStore: (request, upload, progress) =>
+      node.ask({ ...request, type: "receiveStore" }, { upload, progress }),
   };
 }
 
@@ -41,5 +51,12 @@ export function pointHandlers(points: VolumePoints): StreamHandlers<typeof POINT
     history: async ({ storeId }) => ({ history: await points.history(storeId) }),
     read: (request) => points.read(request),
     check: ({ storeId }, { progress }) => points.check(storeId, progress),
+    sendStore: ({ storeId }) => points.sendStore?.(storeId) ?? cannotTransfer(),
+    receiveStore: (request, { upload, progress }) =>
+      points.receiveStore?.(request, upload, progress) ?? cannotTransfer(),
   };
+}
+
+function cannotTransfer(): never {
+  throw new TaskAccessError("unimplemented", "its executor cannot move points in time");
 }

@@ -73,6 +73,8 @@ function acceptCopyCall({ open, logger }: VolumeServerOptions): Accept<typeof CO
 function acceptPointCall({ open, logger }: VolumeServerOptions): Accept<typeof POINT_CALLS> {
   return async (request, signal) => {
     if (request.type === "read") logger.info("volume access", { action: "read-point", request });
+    if (request.type === "sendStore" || request.type === "receiveStore")
+      logger.info("volume access", { action: request.type, request });
     const { points } = await open(signal);
     if (points !== undefined) return pointHandlers(points);
     throw new TaskAccessError("unimplemented", "its executor keeps no points in time");

@@ -5,8 +5,9 @@ import { toSentError } from "@waggle/swarm-state/internal";
 import { checkStore } from "./check.ts";
 import { COPY_SIGN_OF_LIFE_MS } from "./limits.ts";
 import { changesOfPoint } from "./points/rewind.ts";
-import { type Change, packed, unpacked } from "./records.ts";
+import { packed, unpacked } from "./records.ts";
 import { changesOf, type Containers } from "./sender.ts";
+import { receiveStore, recordsOfStore } from "./store-transfer.ts";
 import { Store } from "./store.ts";
 import type { Jobs, Message, Start } from "./thread.ts";
 import { unpackStore } from "./unpack.ts";
@@ -34,9 +35,11 @@ const JOBS: Jobs = {
     await send(changesOfPoint(folder, request, progress));
   },
   check: async ({ folder }) => checkStore(await Store.open(folder, progress), progress),
+  sendStore: ({ folder }) => send(recordsOfStore(folder, progress)),
+  receiveStore: ({ folder }) => receiveStore(folder, unpacked(process.stdin), progress),
 };
 
-async function send(changes: AsyncIterable<Change>): Promise<void> {
+async function send(changes: AsyncIterable<object>): Promise<void> {
   for await (const data of packed(changes))
     await new Promise((resolve) => process.stdout.write(data, resolve));
 }

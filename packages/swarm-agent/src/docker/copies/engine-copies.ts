@@ -83,6 +83,17 @@ export class EngineCopies {
     return {
       history: (storeId) => this.#history(storeId).catch(rethrow),
       read: (request) => this.#read(request, signal),
+      sendStore: (storeId) =>
+        outputOf((output) =>
+          this.#require(storeId)
+            .then((folder) => inThread("sendStore", { folder }, { signal, output }))
+            .catch(rethrow),
+        ),
+      receiveStore: ({ storeId, names }, input, progress) =>
+        this.#withLock(storeId, { signal, kind: "change" }, async (lockSignal) => {
+          const folder = await this.#volumes.provide(storeId, { names, isTemporary: false });
+          await inThread("receiveStore", { folder }, { signal: lockSignal, progress, input });
+        }),
       check: (storeId, progress) =>
         this.#withLock(storeId, { signal, kind: "check" }, async (lockSignal) => {
           const folder = await this.#volumes.find(storeId);

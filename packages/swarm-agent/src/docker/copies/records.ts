@@ -142,7 +142,7 @@ export function decompressed<T>(parts: AsyncIterable<Buffer>): AsyncGenerator<T>
 }
 
 /** The form between nodes: records whose data are compressed records. */
-export async function* packed(changes: Many<Change>): AsyncGenerator<Uint8Array> {
+export async function* packed(changes: Many<object>): AsyncGenerator<Uint8Array> {
   for await (const data of compressed(changes, 1)) {
     const start = Buffer.from("\0\0\0\x02\0\0\0\0{}");
     start.writeUInt32BE(data.length, 4);
@@ -150,7 +150,7 @@ export async function* packed(changes: Many<Change>): AsyncGenerator<Uint8Array>
   }
 }
 
-export function unpacked(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Change> {
+export function unpacked<T = Change>(stream: AsyncIterable<Uint8Array>): AsyncGenerator<T> {
   async function* parts(): AsyncGenerator<Buffer> {
     for await (const { data } of decoded<{ data: Buffer }>(stream, COPY_RECORD_BYTES_MAX))
       yield data;

@@ -63,7 +63,9 @@ export class StoreVolumes {
     const folder = await this.find(storeId);
     if (folder === undefined) return;
     // The Engine needs room to delete a volume, and would answer late for a large one.
-    await runProgram("rm", ["-rf", folder], { timeoutMs: DISK_PROGRAM_TIMEOUT_MS });
+    await runProgram("rm", ["-rf", folder, `${folder}-arriving`], {
+      timeoutMs: DISK_PROGRAM_TIMEOUT_MS,
+    });
     await removeVolume(this.#engine, storeVolumeName(storeId));
   }
 

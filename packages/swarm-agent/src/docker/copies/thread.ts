@@ -39,6 +39,8 @@ export interface Jobs {
   ): Promise<Unpacked[]>;
   readPoint(request: InStore<PointRequest>): Promise<void>;
   check(request: InStore): Promise<void>;
+  sendStore(request: InStore): Promise<void>;
+  receiveStore(request: InStore): Promise<void>;
 }
 
 export interface Start {

@@ -44,13 +44,19 @@ export async function historyOf(
     otherVolumesOf(asker, view, name),
     ...allStoresOf(view, name).map((store) => pointsIn(asker, view, { ...store, name })),
   ]);
-  const entries = [...answers.flatMap((answer) => answer.entries), ...volumes];
+  const entries = [...withoutRepeats(answers.flatMap((answer) => answer.entries)), ...volumes];
   return {
     entries: entries.sort((a, b) => (b.atMs ?? 0) - (a.atMs ?? 0)),
     warnings: [...new Set(answers.flatMap(({ warnings }) => warnings))],
     isIncomplete: answers.some(({ isIncomplete }) => isIncomplete) || undefined,
     completeAfterMs: completeAfter(answers),
   };
+}
+
+/** A machine that joins again may still have a store whose points have moved. The recorded store comes first. */
+function withoutRepeats(points: readonly HistoryEntry[]): HistoryEntry[] {
+  const seen = new Set<string>();
+  return points.filter(({ id, atMs }) => !seen.has(`${id} ${atMs}`) && seen.add(`${id} ${atMs}`));
 }
 
 async function pointsIn(

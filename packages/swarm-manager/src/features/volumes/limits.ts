@@ -73,6 +73,15 @@ export const STANDBY_CANDIDATES_MAX = 10;
 /** Stores to delete, and old copies to mark, that a volume remembers. */
 export const STANDBY_LEFTOVERS_MAX = 20;
 
+/** How often the progress of a store's transfer is stored. */
+export const TRANSFER_PROGRESS_MS = 5_000;
+
+/** The longest delay after the transfer of a store has failed. */
+export const TRANSFER_BACKOFF_MS_MAX = 300_000;
+
+/** How long a store stays after its transfer. A request that was listing its points has begun its restore by then. */
+export const TRANSFER_GRACE_MS = 10_000;
+
 /** How long an export may pause containers, unless the request or their services set that. */
 export const EXPORT_PAUSE_MS = 5_000;
 

@@ -45,3 +45,10 @@ export function failed(message: string): TaskAccessError {
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
+
+/** Whether a restore or a failover takes its data from this store. */
+export function isStoreRestored(view: View, storeId: string): boolean {
+  return movingVolumes(view).some(
+    ({ move }) => (move.failover ?? move.restore?.point)?.storeId === storeId,
+  );
+}

@@ -5,7 +5,7 @@ import { ControlError, precondition } from "../../errors.ts";
 import { requireObject } from "../../require.ts";
 import { isNodeLost, placeOf } from "../../rules/volume-advice.ts";
 import { REMOVAL_MS_MAX } from "./limits.ts";
-import { movingVolumes } from "./moving.ts";
+import { isStoreRestored } from "./moving.ts";
 import { withStandby } from "./standby/fields.ts";
 
 /** Deletes a store that gets no further copies, with all its volumes and points. @throws ControlError */
@@ -47,12 +47,13 @@ function nodeOfUnused(view: View, storeId: string): string {
     throw precondition(
       `${name} is the standby copy of volume ${owner.name}. Nothing changed. Turn that standby off first, or remove the volume.`,
     );
-  if (
-    movingVolumes(view).some(
-      ({ move }) => (move.failover ?? move.restore?.point)?.storeId === storeId,
-    )
-  )
+  if (isStoreRestored(view, storeId))
     throw precondition(`a volume is being restored from ${name}. Nothing changed.`);
+  const transfers = volumes.flatMap(({ standby }) => standby?.transfers ?? []);
+  if (transfers.some(({ to, doneAtMs }) => to?.storeId === storeId && doneAtMs === undefined))
+    throw precondition(
+      `points in time are moving into ${name}. Nothing changed. Try again when they have arrived.`,
+    );
   const earlier = volumes.flatMap(({ standby }) => standby?.earlier ?? []);
   const nodeId =
     earlier.find((each) => each.storeId === storeId)?.nodeId ??

@@ -7,7 +7,7 @@ import { recordStoreCheck } from "./record.ts";
 import { askNode, CopyBlockedError, type StandbyRun, whileAdvancing } from "./run.ts";
 
 /** Checks that the node can send and receive changes, which a standby needs. @throws CopyBlockedError, TaskAccessError */
-export async function checkNode(run: StandbyRun, node: Node): Promise<void> {
+export async function checkNode(run: Omit<StandbyRun, "group">, node: Node): Promise<void> {
   const subject = `Node ${namedNode(run.store.view(), node.id).name}`;
   const cannotCopy = (reason: string): Error =>
     new CopyBlockedError(`${subject} cannot copy volumes: ${reason}.`);

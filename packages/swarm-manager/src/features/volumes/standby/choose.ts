@@ -1,13 +1,13 @@
-import type { Node, Volume } from "@waggle/swarm-state";
+import type { Node, View, Volume } from "@waggle/swarm-state";
 import { homeOfMember, otherMembersOf } from "../../../planner/clusters/data.ts";
 import { isAvailable } from "../../../planner/task-facts.ts";
+import { suits, whyNoTransfer } from "../../../planner/volumes/store-places.ts";
 import { requireObject } from "../../../require.ts";
 import { SUITABLE_NODE, usableCopyOf } from "../../../rules/standby.ts";
 import { STANDBY_CANDIDATES_MAX, STANDBY_REPLACE_MS } from "../limits.ts";
 import { offersCopies, offersPoints } from "../nodes.ts";
 import { canKeepCopies, checkNode } from "./check.ts";
 import { pinsOf, type StandbyTarget } from "./fields.ts";
-import { suits } from "./group.ts";
 import { askNode, CopyBlockedError, type StandbyRun } from "./run.ts";
 
 /** The recorded target, if it was chosen for the present pins of the group, and its node still suits the group. */
@@ -65,14 +65,14 @@ export async function chooseTarget(
   return found === undefined || found.nodeId === present.nodeId ? (local ?? present) : found;
 }
 
-/** Whether the points are on the volume's own node, and another node has joined since the last one. */
+/** Whether the points are on the volume's own node, and another node has joined or changed since the last one. */
 export function hasNewCandidate(run: StandbyRun, { nodeId, standby }: Volume): boolean {
   const copy = standby?.copy;
   if (copy?.nodeId !== nodeId) return false;
-  return candidatesOf(run, []).some(({ createdAtMs }) => createdAtMs > copy.atMs);
+  return candidatesOf(run, []).some(({ updatedAtMs }) => updatedAtMs > copy.atMs);
 }
 
-/** A store on the volume's own node, for points in time. It never takes the place of a copy that a failover could use. */
+/** A store on the volume's own node, for points in time. It replaces a copy that a failover could use only after a drain. */
 function localTarget(
   { store, group, newId }: StandbyRun,
   volume: Volume,
@@ -80,13 +80,23 @@ function localTarget(
 ): StandbyTarget | undefined {
   const { nodeId, standby } = volume;
   if (present?.nodeId === nodeId) return present;
-  if (group.settings?.keepMs === undefined || usableCopyOf(store.view(), volume)) return undefined;
+  if (group.settings?.keepMs === undefined || hasLastingCopy(store.view(), volume))
+    return undefined;
   const copy = standby?.copy;
   const isInCopy = (each: Volume): boolean =>
     each.standby?.copy?.storeId === copy?.storeId &&
     each.standby?.copy?.source?.sinceMs === each.sinceMs;
   const storeId = copy?.nodeId === nodeId && group.created.every(isInCopy) ? copy.storeId : newId();
   return { nodeId, storeId, pins: pinsOf(group.created) };
+}
+
+/** Whether another node has a copy, and its points are not about to leave that node. */
+function hasLastingCopy(view: View, volume: Volume): boolean {
+  const node = view.get("node", usableCopyOf(view, volume)?.nodeId ?? "");
+  if (node === undefined) return false;
+  const home = requireObject(view, "node", volume.nodeId);
+  const canMove = [node, home].every((each) => whyNoTransfer(view, each) === undefined);
+  return !(canMove && node.spec.availability === "drain" && home.spec.availability !== "drain");
 }
 
 /**

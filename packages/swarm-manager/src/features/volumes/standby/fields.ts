@@ -1,6 +1,7 @@
 import type {
   CopiedVolume,
   EarlierStore,
+  StoreTransfer,
   Transaction,
   View,
   Volume,
@@ -14,6 +15,7 @@ import {
   volumeId,
 } from "@waggle/swarm-state/internal";
 import { STANDBY_UNWANTED_MS } from "../../../rules/limits.ts";
+import { pointStoresOf, receivesCopies } from "../../../rules/stores.ts";
 import { STANDBY_LEFTOVERS_MAX } from "../limits.ts";
 
 /** The store that gets the next copy of a standby. */
@@ -45,7 +47,8 @@ export function copiedOf(volumes: readonly Volume[]): CopiedVolume[] {
 /** Applies a change to the standby. The stores that it drops become obsolete. */
 export function withStandby<T extends Volume>(volume: T, change: VolumeStandby): T {
   const merged = { ...volume.standby, ...change };
-  const changed = { ...merged, earlier: lastFew(merged.earlier) };
+  const kept = { ...merged, earlier: lastFew(merged.earlier) };
+  const changed = { ...kept, transfers: validTransfersOf(kept) };
   const obsolete = new Map<string, VolumeStore>();
   for (const { nodeId, storeId } of [...(changed.obsolete ?? []), ...storesOf(volume.standby)])
     obsolete.set(storeId, { nodeId, storeId });
@@ -134,8 +137,25 @@ export function afterArrival<T extends Volume>(tx: Transaction, volume: T): T {
 }
 
 /** The stores that a standby uses. */
-function storesOf({ target, copy, earlier = [] }: VolumeStandby = {}): VolumeStore[] {
-  return [target, copy, ...earlier].filter((store) => store !== undefined);
+function storesOf({
+  target,
+  copy,
+  earlier = [],
+  transfers = [],
+}: VolumeStandby = {}): VolumeStore[] {
+  const moving = transfers.flatMap(({ from, to }) => [from, to]);
+  return [target, copy, ...earlier, ...moving].filter((store) => store !== undefined);
+}
+
+/** A transfer ends early if its source is given up, or gets copies again. */
+function validTransfersOf(standby: VolumeStandby): StoreTransfer[] | undefined {
+  const canMove = ({ storeId }: VolumeStore): boolean =>
+    pointStoresOf(standby).some((each) => each.storeId === storeId) &&
+    !receivesCopies(standby, storeId);
+  const valid = standby.transfers?.filter(
+    ({ from, doneAtMs }) => doneAtMs !== undefined || canMove(from),
+  );
+  return valid?.length === 0 ? undefined : valid;
 }
 
 function lastFew<T>(items: readonly T[] = []): T[] | undefined {

@@ -1,11 +1,5 @@
-import type { Node, StandbySettings, View, Volume, VolumeUser } from "@waggle/swarm-state";
-import {
-  conditionsOf,
-  pathOfPin,
-  POINTS_SINCE,
-  understoodVersion,
-} from "@waggle/swarm-state/internal";
-import { hasPlatform, meetsConstraints } from "../../../planner/placement.ts";
+import type { StandbySettings, View, Volume, VolumeUser } from "@waggle/swarm-state";
+import { pathOfPin, POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { doubtOf } from "../../../planner/volumes/filters.ts";
 import { allUsersOf, volumesOf } from "../../../planner/volumes/users.ts";
 import { wantedPointsFor } from "../../../rules/deployment-points.ts";
@@ -102,11 +96,4 @@ export function whyNoSource(view: View, { volumes }: Group): string | undefined 
 export function failoverAdvice(view: View, volume: Volume): string {
   if (usableCopyOf(view, volume) === undefined) return "";
   return ` To start from the standby copy, run \`swarm-node volume failover ${volume.name}\`.`;
-}
-
-/** Whether the node has room, and all users of the group could run there after a failover. */
-export function suits(node: Node, { volumes, users }: Group): boolean {
-  if (node.id === volumes[0]?.nodeId || node.spec.availability === "drain") return false;
-  if (conditionsOf(node).some(({ kind }) => kind === "disk")) return false;
-  return users.every(({ spec }) => meetsConstraints(node, spec) && hasPlatform(node, spec));
 }

@@ -23,7 +23,7 @@ export class CopyBlockedError extends Error {}
 
 /** Calls a node, with a deadline. */
 export function askNode<T>(
-  { clock, open, ended }: StandbyRun,
+  { clock, open, ended }: Omit<StandbyRun, "group">,
   node: Node,
   call: (access: VolumeAccess) => Promise<T>,
 ): Promise<T> {
@@ -37,7 +37,7 @@ export function askNode<T>(
 
 /** Runs long work on nodes. It ends if it does not call `progress` for `silenceMs`. @throws TaskAccessError */
 export async function whileAdvancing<T>(
-  { clock, ended }: StandbyRun,
+  { clock, ended }: Omit<StandbyRun, "group">,
   silenceMs: number,
   work: (signal: AbortSignal, progress: () => void) => Promise<T>,
 ): Promise<T> {

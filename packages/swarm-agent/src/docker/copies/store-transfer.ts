@@ -1,0 +1,116 @@
+// Moves a store to another node. Its files travel as they are, so the points keep their headers, and known damage stays known.
+import { mkdirSync, renameSync, rmSync, statSync, utimesSync } from "node:fs";
+import { readdir } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { TaskAccessError } from "@waggle/swarm-state";
+import type { Progress } from "@waggle/swarm-state/internal";
+import { ignoreMissing, syncEntries } from "../../system/files.ts";
+import { syncFileSystem } from "../../system/sync.ts";
+import { changedBlocks, digestOf, hashesOf } from "./blocks.ts";
+import { writeInto } from "./file-writer.ts";
+import { COPY_BLOCK_BYTES } from "./limits.ts";
+import type { Change } from "./records.ts";
+import { roomIn } from "./room.ts";
+
+/** A store is sent as its size, then the content and the name of each file, and then the number of its files. */
+export type StoreRecord =
+  | Change
+  | { readonly type: "size"; readonly bytes: number }
+  | { readonly type: "name"; readonly path: string; readonly mtimeMs: number }
+  | { readonly type: "count"; readonly files: number };
+
+const FOLDERS = ["data", "points"];
+/** The files that are sent. The receiver accepts no other path. */
+const STORE_FILE = /^(?:manifest|note|(?:data|points)\/\w[\w.-]*)$/;
+/** Each content is sent under this number, and then gets its name. */
+const UNNAMED = 0;
+
+/** Needs no lock, so it delays no restore. It fails instead if the store changes meanwhile. */
+export async function* recordsOfStore(
+  folder: string,
+  progress: Progress,
+): AsyncGenerator<StoreRecord> {
+  const version = versionOf(folder);
+  const paths = await filesOf(folder);
+  let bytes = 0;
+  for (const path of paths) {
+    const { size, blocks } = statSync(join(folder, path));
+    bytes += Math.min(size, blocks * 512);
+  }
+  yield { type: "size", bytes };
+  for (const path of paths) {
+    for (const change of changedBlocks(join(folder, path), { file: UNNAMED, hashes: "" })) {
+      progress();
+      yield change;
+    }
+    yield { type: "name", path, mtimeMs: statSync(join(folder, path)).mtimeMs };
+  }
+  const isSame = versionOf(folder) === version && (await filesOf(folder)).join() === paths.join();
+  if (!isSame) throw new TaskAccessError("unavailable", "the copy changed while it was sent");
+  yield { type: "count", files: paths.length };
+}
+
+/** Creates the store `folder`. It appears only when all its files are checked and on the disk. */
+export async function receiveStore(
+  folder: string,
+  records: AsyncIterable<StoreRecord>,
+  progress: Progress,
+): Promise<void> {
+  const arriving = `${folder}-arriving`;
+  try {
+    for (const name of FOLDERS) mkdirSync(join(arriving, name), { recursive: true, mode: 0o700 });
+    await writeFiles(arriving, records, progress);
+    await syncFileSystem(arriving);
+    renameSync(arriving, folder);
+    await syncEntries(dirname(folder));
+  } finally {
+    rmSync(arriving, { recursive: true, force: true });
+  }
+}
+
+async function writeFiles(
+  folder: string,
+  records: AsyncIterable<StoreRecord>,
+  progress: Progress,
+): Promise<void> {
+  const reserve = roomIn(folder, { isTemporary: false, afterStep: () => syncFileSystem(folder) });
+  const unnamed = join(folder, String(UNNAMED));
+  let [digest, files] = ["", -1];
+  for await (const record of records) {
+    progress();
+    // A store that does not fit is refused at once. Filling the disk would make other stores delete their points.
+    if (record.type === "size") await reserve(record.bytes);
+    else if (record.type === "count") files = record.files;
+    else if (record.type === "blocks" || record.type === "file") {
+      await reserve(record.type === "file" ? COPY_BLOCK_BYTES : record.data.length);
+      writeInto(folder, { ...record, file: UNNAMED });
+      if (record.type === "file") digest = record.digest;
+    } else if (record.type === "name") {
+      const { path, mtimeMs } = record;
+      if (!STORE_FILE.test(path)) throw new TaskAccessError("failed", `a copy has no file ${path}`);
+      if (digestOf(hashesOf(unnamed, progress)) !== digest)
+        throw new TaskAccessError("unavailable", `${path} differs from the original`);
+      // The store detects changes by hand from these times.
+      utimesSync(unnamed, mtimeMs / 1_000, mtimeMs / 1_000);
+      renameSync(unnamed, join(folder, path));
+    }
+  }
+  if ((await filesOf(folder)).length !== files)
+    throw new TaskAccessError("unavailable", "the copy is incomplete");
+}
+
+/** Changes with each copy into the store. */
+function versionOf(folder: string): string {
+  if (statSync(join(folder, "complete"), { throwIfNoEntry: false }) !== undefined)
+    throw new TaskAccessError("unavailable", "its last copy is still being applied");
+  const { ino, mtimeMs } = statSync(join(folder, "manifest"));
+  return `${ino} ${mtimeMs}`;
+}
+
+async function filesOf(folder: string): Promise<string[]> {
+  const paths = await readdir(folder);
+  for (const inner of FOLDERS)
+    for (const name of (await readdir(join(folder, inner)).catch(ignoreMissing)) ?? [])
+      paths.push(`${inner}/${name}`);
+  return paths.filter((path) => STORE_FILE.test(path)).sort();
+}

@@ -1,0 +1,90 @@
+// Where the stores of a standby belong: not on a drained node, and not on the node of their volumes.
+import { STORE_TRANSFERS_FEATURE } from "@waggle/swarm-state";
+import type { Node, StoreTransfer, View, Volume, VolumeUser } from "@waggle/swarm-state";
+import { conditionsOf, MOMENTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
+import { pointStoresOf, receivesCopies } from "../../rules/stores.ts";
+import { placeOf } from "../../rules/volume-advice.ts";
+import { hasPlatform, meetsConstraints } from "../placement.ts";
+import { isAvailable } from "../task-facts.ts";
+import { allUsersOf } from "./users.ts";
+
+/** A store with points in time, and the volumes that record it. */
+export interface PointStore {
+  readonly storeId: string;
+  readonly node: Node;
+  readonly volumes: readonly Volume[];
+  /** Whether it is a current standby copy. It can move only after a new copy has replaced it. */
+  readonly isCurrent: boolean;
+  readonly transfer: StoreTransfer | undefined;
+}
+
+/** `undefined` if no volume has points in this store, or if its node was removed. */
+export function pointStoreOf(view: View, storeId: string): PointStore | undefined {
+  const all = [...view.listBy("volume", "standby", storeId)];
+  const recordOf = ({ standby }: Volume) =>
+    pointStoresOf(standby).find((each) => each.storeId === storeId);
+  const volumes = all.filter(recordOf);
+  const node = view.get("node", volumes.map(recordOf)[0]?.nodeId ?? "");
+  const isCurrent = all.some(({ standby }) => receivesCopies(standby, storeId));
+  return node && { storeId, node, volumes, isCurrent, transfer: transferOf(view, storeId) };
+}
+
+/** The transfer whose source is this store. */
+export function transferOf(view: View, storeId: string): StoreTransfer | undefined {
+  return [...view.listBy("volume", "standby", storeId)]
+    .flatMap(({ standby }) => standby?.transfers ?? [])
+    .find(({ from }) => from.storeId === storeId);
+}
+
+/** Whether the store is on a drained node, or on the node of one of its volumes. */
+export function isMisplaced({ node, volumes }: PointStore): boolean {
+  return node.spec.availability === "drain" || volumes.some(({ nodeId }) => nodeId === node.id);
+}
+
+/** Why the node can neither send nor receive a store, with advice. */
+export function whyNoTransfer(view: View, node: Node): string | undefined {
+  if (node.status.state !== "ready") return `They are on ${placeOf(view, node.id)}. Start it.`;
+  if (node.description?.engine.features?.includes(STORE_TRANSFERS_FEATURE) !== true)
+    return "Their node runs an earlier release, or cannot reach its Docker Engine. Update it, or start the Engine.";
+  if (understoodVersion(view) < MOMENTS_SINCE)
+    return "A manager runs an earlier release. Update all managers.";
+  return undefined;
+}
+
+/** The nodes that can take a misplaced store, best first: that of the standby, other suitable ones, and the volumes' own. */
+export function destinationsOf(view: View, { node: source, volumes }: PointStore): Node[] {
+  const users = volumes.flatMap(({ name }) => allUsersOf(view, name));
+  const isHome = ({ id }: Node): boolean => volumes.some(({ nodeId }) => nodeId === id);
+  const isStandby = ({ id }: Node): boolean =>
+    volumes.some(({ standby }) => standby?.copy?.nodeId === id);
+  const isDrained = source.spec.availability === "drain";
+  const wantsCopy = volumes.some(({ standby }) => standby?.settings !== undefined);
+  const able = [...view.list("node")].filter(
+    (node) =>
+      node.id !== source.id &&
+      node.spec.availability !== "drain" &&
+      whyNoTransfer(view, node) === undefined,
+  );
+  const others = able.filter((node) => !isHome(node) && suits(node, { volumes, users }));
+  const standbys = others.filter(isStandby);
+  // A fresh copy matters more than old points, so it gets the disk space and the network first.
+  if (!isDrained && wantsCopy && standbys.length === 0) return [];
+  return [
+    ...standbys,
+    ...others.filter((node) => !isStandby(node) && isAvailable(node)),
+    ...(isDrained ? able.filter(isHome) : []),
+  ];
+}
+
+/** Whether the node has disk space, and all users of the volumes could run there after a failover. */
+export function suits(
+  node: Node,
+  {
+    volumes,
+    users,
+  }: { readonly volumes: readonly Volume[]; readonly users: readonly VolumeUser[] },
+): boolean {
+  if (node.id === volumes[0]?.nodeId || node.spec.availability === "drain") return false;
+  if (conditionsOf(node).some(({ kind }) => kind === "disk")) return false;
+  return users.every(({ spec }) => meetsConstraints(node, spec) && hasPlatform(node, spec));
+}
