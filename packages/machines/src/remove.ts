@@ -24,6 +24,7 @@ import {
   isNamed,
   nameOf,
 } from "./swarm/inventory.ts";
+import { awaitPoints } from "./swarm/points.ts";
 import { demote, isManager, isReady, warnOfManagerCount } from "./swarm/roles.ts";
 
 /** The options of `swarm-node machine rm`. */
@@ -200,9 +201,9 @@ async function takeOut(
   { force, leave, session }: TakeOutOptions,
 ): Promise<void> {
   const name = nameOf(node);
-  const checkLosses = async (state: string): Promise<void> => {
-    if (isReady(node)) await awaitMoves(client, node, session);
-    const losses = (await findLosses(client, node)).map((loss) => `\n  ${loss}`).join("");
+  const drained = "It is drained, and still in the swarm.";
+  const report = (state: string, lines: readonly string[]): void => {
+    const losses = lines.map((loss) => `\n  ${loss}`).join("");
     if (losses === "") return;
     if (!force)
       throw new MachineError(
@@ -211,11 +212,18 @@ async function takeOut(
       );
     session.say(`Warning: services need ${name}.${losses}`);
   };
+  const checkLosses = async (state: string): Promise<void> => {
+    if (isReady(node)) await awaitMoves(client, node, session);
+    report(state, await findLosses(client, node));
+  };
   await checkLosses("Nothing was changed.");
   for (const line of await findStandbys(client, node)) session.say(line);
-  if (node.Status.State === "ready") await drain(client, node, !force, session);
+  if (node.Status.State === "ready") {
+    await drain(client, node, !force, session);
+    report(drained, await awaitPoints(client, node, session));
+  }
   // A deployment may have pinned a volume since.
-  if (!force) await checkLosses("It is drained, and still in the swarm.");
+  if (!force) await checkLosses(drained);
   await demote(client, node, session);
   await leave();
   await client.nodes.remove(node.ID, { force: true });

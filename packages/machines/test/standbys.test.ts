@@ -1,6 +1,7 @@
 import type { Client, NodeJson, PinnedVolumeJson } from "@waggle/client";
 import { expect, test } from "vitest";
 import { findLosses, findStandbys } from "../src/swarm/drain.ts";
+import { awaitPoints } from "../src/swarm/points.ts";
 
 /** The volume `rows` is on node a, and its standby copy on node b. */
 function swarmWith(State: string, Findings: object[] = []): Client {
@@ -43,5 +44,37 @@ test("a cluster that lacks a member is named before the advice to move a volume"
   expect(await findLosses(client, { ID: "a" } as NodeJson)).toEqual([
     "It lacks db2. Bring it back.",
     expect.stringContaining("volume move rows"),
+  ]);
+});
+
+const finding = (Cause: string, Text: string) => ({ Cause, Text, Details: [Text], Advice: [] });
+
+/** Each question about node b gets the next of these answers. */
+async function awaitWith(answers: object[][], volumes: object[] = []) {
+  const said: string[] = [];
+  const client = {
+    nodes: { explain: () => Promise.resolve({ Findings: answers.shift() }) },
+    volumes: { list: () => Promise.resolve(volumes) },
+  } as unknown as Client;
+  const session = { say: (line: string) => said.push(line), signal: new AbortController().signal };
+  return { left: await awaitPoints(client, { ID: "b" } as NodeJson, session), said };
+}
+
+test("a removal waits for moving points, and warns of data that were set aside", async () => {
+  const answers = [
+    [finding("points-moving", "1 MB"), finding("data-stay", "aside")],
+    [finding("points-moving", "2 MB")],
+    [],
+  ];
+  expect(await awaitWith(answers)).toEqual({ left: [], said: ["Warning: aside", "1 MB"] });
+  expect(answers).toEqual([]);
+});
+
+test("points are named if their transfer fails, or if earlier managers do not move them", async () => {
+  const failing = [[finding("points-moving", "1 MB")], [finding("points-stay", "full")]];
+  expect((await awaitWith(failing)).left).toEqual(["full"]);
+  const volume = { Name: "rows", OtherStores: [{ Node: { ID: "b" }, Until: "later" }] };
+  expect((await awaitWith([[]], [volume])).left).toEqual([
+    expect.stringContaining("points in time of the volume rows"),
   ]);
 });

@@ -83,6 +83,11 @@ test.for<[string, Command, string[]]>([
     (asking) => confirmNodeRemoval(asking, "a"),
     [PRESENT, "volume log on a, 4 kB", "path db.1:/srv on a, size not known"],
   ],
+  [
+    "node rm --force of a standby's node",
+    (asking) => confirmNodeRemoval(asking, "c"),
+    ["the standby copy of rows on c, with 3 points in time, 45.0 MB"],
+  ],
 ])(
   "%s names the data and asks, but only in a terminal and without --yes",
   async ([, command, lines]) => {
@@ -95,5 +100,5 @@ test.for<[string, Command, string[]]>([
 
 test("a command that deletes nothing does not ask", async () => {
   expect(await named((asking) => confirmReplacingMove(asking, "rows", "c"), false)).toEqual([]);
-  expect(await named((asking) => confirmNodeRemoval(asking, "c"), false)).toEqual([]);
+  expect(await named((asking) => confirmNodeRemoval(asking, "b"), false)).toEqual([]);
 });

@@ -38,7 +38,10 @@ export async function findLosses(client: Client, node: NodeJson): Promise<string
       ...volumes.map((volume) => lossOf(volume, node)),
     ];
   const { Problems: problems } = await client.plan({ Action: "drain", Node: node.ID });
-  return problems.map(({ Text, Advice }) => [Text, ...Advice].join(" "));
+  // `awaitPoints` waits for the points that are moving.
+  return problems
+    .filter(({ Cause }) => Cause !== "points-moving")
+    .map(({ Text, Advice }) => [Text, ...Advice].join(" "));
 }
 
 function lossOf(volume: PinnedVolumeJson, { ID: id }: NodeJson): string {

@@ -1,6 +1,6 @@
 // What a simulated store holds: its whole copy, and the points in time before it.
 import { TaskAccessError } from "@waggle/swarm-state";
-import type { StoreHistory, VolumePoint } from "@waggle/swarm-state";
+import type { CopyResult, StoreHistory, VolumePoint } from "@waggle/swarm-state";
 
 export const DAMAGE = "a file differs from the original";
 
@@ -88,4 +88,8 @@ export function verify(point: StoredPoint): void {
 
 export function bytesOf(files: Files): number {
   return Object.values(files).reduce((sum, { content }) => sum + content.length, 0);
+}
+
+export function volumesIn(files: Files = {}): CopyResult["volumes"] {
+  return Object.entries(files).map(([name, { identity }]) => ({ name, identity }));
 }

@@ -22,6 +22,7 @@ import {
   pointsOf,
   type StoredFiles,
   verify,
+  volumesIn,
 } from "./stored-copy.ts";
 
 /** Each step and each changed byte takes this long, so that a test can interrupt a small copy. */
@@ -390,10 +391,6 @@ export class SimulatedStores {
     if (last === undefined && !isTemporary) this.#onChange?.();
     return copy;
   }
-}
-
-function volumesIn(files: Files = {}): CopyResult["volumes"] {
-  return Object.entries(files).map(([name, { identity }]) => ({ name, identity }));
 }
 
 /** Whether a task has changed files that the store shares with a volume. */

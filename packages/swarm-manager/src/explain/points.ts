@@ -34,7 +34,8 @@ export function pointsOfNode(view: View, node: Node): Finding[] {
     ),
   );
   const text = `Points in time of ${namesOf(moved)} have moved. Their old copy is deleted once no restore reads it.`;
-  if (moved.length > 0) findings.push(info("points-moving", text));
+  if (moved.length > 0)
+    findings.push(info("points-moving", text, { details: ["waiting to delete the old copy"] }));
   return [...findings, ...dataThatStay(view, node)];
 }
 

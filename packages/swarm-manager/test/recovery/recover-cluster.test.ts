@@ -1,3 +1,5 @@
+import type { Volume } from "@waggle/swarm-state";
+import { volumeId } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { initialiseCluster, recoverCluster } from "../../src/index.ts";
 import { otherManagers } from "../../src/internal.ts";
@@ -49,4 +51,28 @@ test("a store without the swarm's state, or of another swarm, is refused unchang
   });
   expect((await rejection(recoverCluster(store, self))).code).toBe("not-found");
   expect(store.view().count("node")).toBe(1);
+});
+
+test("the new store of a transfer is not deleted, because the transfer may have ended since", async () => {
+  const store = openStore();
+  await initialiseCluster(store, {
+    node: { ...self, id: self.nodeId, availability: "active" },
+    newId: createIds(),
+  });
+  const storeOn = (name: string) => ({ nodeId: idOf(name), storeId: idOf(`s${name}`) });
+  const earlier = [{ ...storeOn("w1"), untilMs: 1 }];
+  const standby = {
+    earlier,
+    transfers: [{ from: storeOn("w1"), to: storeOn("w2"), sentBytes: 0 }],
+  };
+  const pin = {
+    id: volumeId("rows"),
+    name: "rows",
+    nodeId: self.nodeId,
+    sinceMs: 0,
+    isCreated: true,
+  };
+  await store.update((tx) => tx.create<Volume>({ kind: "volume", ...pin, standby }));
+  await recoverCluster(store, self);
+  expect(store.view().get("volume", pin.id)?.standby).toEqual({ earlier });
 });

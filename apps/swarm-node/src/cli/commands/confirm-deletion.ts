@@ -105,12 +105,25 @@ export async function confirmNodeRemoval(asking: Asking, node: string): Promise<
   const volumes = await measuredVolumes(asking).catch(() => []);
   const lines = volumes.flatMap((volume) => {
     if (volume.Node?.ID === nodeId)
-      return [lineOf(volume, copyOn(volume, nodeId) ?? { Node: volume.Node })];
+      return [
+        lineOf(volume, copyOn(volume, nodeId) ?? { Node: volume.Node }),
+        ...pointLines(volume, nodeId),
+      ];
     const isHomeLost = ["down", "removed"].includes(volume.Node?.State ?? "removed");
-    return isHomeLost && volume.Standby?.Copy?.Node.ID === nodeId ? standbyLines(volume) : [];
+    const isLastCopy = isHomeLost && volume.Standby?.Copy?.Node.ID === nodeId;
+    return [
+      ...new Set([...(isLastCopy ? standbyLines(volume) : []), ...pointLines(volume, nodeId)]),
+    ];
   });
   const heading = "The swarm loses these data, which stay on the disk of the machine:";
   await confirm(asking, { heading, lines, question: "Remove the node?" });
+}
+
+/** The copies on the node that have points in time of the volume. */
+export function pointLines(volume: PinnedVolumeJson, nodeId: string): string[] {
+  const OtherStores = volume.OtherStores?.filter(({ Node }) => Node.ID === nodeId);
+  const current = volume.Standby?.Points?.Node.ID === nodeId ? standbyLines(volume) : [];
+  return [...current, ...earlierLines({ ...volume, OtherStores })];
 }
 
 interface Deletion {

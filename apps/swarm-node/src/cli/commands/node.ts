@@ -1,11 +1,12 @@
 import type { Client, NodeJson, NodeSpecJson } from "@waggle/client";
 import { managerCountWarning } from "@waggle/client/internal";
 import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
+import { oneLine } from "../../io/output.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
 import type { CliCommand } from "../context.ts";
 import { addObjectCommands, findNode, type Kind, NODE_NAME, resolveSelf } from "../objects.ts";
 import { pairs } from "../service-options/values.ts";
-import { confirmNodeRemoval, SKIP_QUESTION } from "./confirm-deletion.ts";
+import { confirmNodeRemoval, pointLines, SKIP_QUESTION } from "./confirm-deletion.ts";
 import { availabilityOption } from "./swarm.ts";
 import { localTasksInstead, printTasks, renderLocalTasks } from "./task-table.ts";
 
@@ -95,9 +96,11 @@ function withHostname(node: NodeJson): NodeJson {
 /** Without `force`, the managers refuse a node with pinned volumes, and name them. */
 async function removeNode(client: Client, name: string, force: boolean, io: CliIo): Promise<void> {
   // Managers of earlier releases have no volumes.
-  const volumes = force ? await client.volumes.list().catch(() => []) : [];
+  const volumes = await client.volumes.list().catch(() => []);
   const id = volumes.length === 0 ? name : (await client.nodes.inspect(name)).ID;
   await client.nodes.remove(id, { force });
+  for (const line of volumes.flatMap((volume) => pointLines(volume, id)))
+    io.err(`The swarm has lost ${oneLine(line)}. These data stay on the disk of the machine.\n`);
   for (const { Name: volume, Standby } of volumes.filter(({ Node: node }) => node?.ID === id))
     io.err(
       `Volume ${volume} was on this node, so its tasks wait.` +

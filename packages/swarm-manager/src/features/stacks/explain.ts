@@ -59,6 +59,7 @@ async function explainOpenService(
   const causes = (own?.findings ?? []).filter(
     ({ cause }) =>
       !["node-votes", "standby", "cluster-member-missing", "cluster-shares-node"].includes(cause) &&
+      !["points-moving", "points-stay"].includes(cause) &&
       !(hasFailed && cause === "update-paused"),
   );
   const problems = causes.filter(({ severity }) => severity === "problem");

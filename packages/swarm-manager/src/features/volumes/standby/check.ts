@@ -4,10 +4,10 @@ import { namedNode } from "../../../rules/words.ts";
 import { STANDBY_ASK_MS_MAX } from "../limits.ts";
 import { offersCopies } from "../nodes.ts";
 import { recordStoreCheck } from "./record.ts";
-import { askNode, CopyBlockedError, type StandbyRun, whileAdvancing } from "./run.ts";
+import { askNode, CopyBlockedError, type NodeRun, type StandbyRun, whileAdvancing } from "./run.ts";
 
 /** Checks that the node can send and receive changes, which a standby needs. @throws CopyBlockedError, TaskAccessError */
-export async function checkNode(run: Omit<StandbyRun, "group">, node: Node): Promise<void> {
+export async function checkNode(run: NodeRun, node: Node): Promise<void> {
   const subject = `Node ${namedNode(run.store.view(), node.id).name}`;
   const cannotCopy = (reason: string): Error =>
     new CopyBlockedError(`${subject} cannot copy volumes: ${reason}.`);

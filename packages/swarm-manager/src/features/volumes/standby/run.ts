@@ -18,12 +18,15 @@ export interface StandbyRun extends MoveContext {
   readonly ended: AbortController;
 }
 
+/** The part of a run that calls nodes. The transfer of a store needs no more. */
+export type NodeRun = Omit<StandbyRun, "group" | "moments">;
+
 /** A copy cannot begin, so no task was paused. The message is for users. */
 export class CopyBlockedError extends Error {}
 
 /** Calls a node, with a deadline. */
 export function askNode<T>(
-  { clock, open, ended }: Omit<StandbyRun, "group">,
+  { clock, open, ended }: NodeRun,
   node: Node,
   call: (access: VolumeAccess) => Promise<T>,
 ): Promise<T> {
@@ -37,7 +40,7 @@ export function askNode<T>(
 
 /** Runs long work on nodes. It ends if it does not call `progress` for `silenceMs`. @throws TaskAccessError */
 export async function whileAdvancing<T>(
-  { clock, ended }: Omit<StandbyRun, "group">,
+  { clock, ended }: NodeRun,
   silenceMs: number,
   work: (signal: AbortSignal, progress: () => void) => Promise<T>,
 ): Promise<T> {

@@ -21,8 +21,8 @@ import {
 } from "../limits.ts";
 import { isStoreRestored } from "../moving.ts";
 import { noVolumes } from "../nodes.ts";
-import { CopyBlockedError } from "./run.ts";
-import { transferStore, type TransferRun, writeTransfer } from "./store-transfer.ts";
+import { CopyBlockedError, type NodeRun } from "./run.ts";
+import { transferStore, writeTransfer } from "./store-transfer.ts";
 
 /**
  * Moves points in time off drained nodes, and off the node of their volumes. A key is the id of a store. Only stores that get
@@ -70,7 +70,7 @@ function changesPlaces(change: Change): boolean {
 }
 
 /** Does what is due for one store. Returns the time of the next run. */
-async function placeStore(run: TransferRun, storeId: string): Promise<number | undefined> {
+async function placeStore(run: NodeRun, storeId: string): Promise<number | undefined> {
   const { store, clock } = run;
   const view = store.view();
   const transfer = transferOf(view, storeId);
@@ -95,7 +95,7 @@ async function placeStore(run: TransferRun, storeId: string): Promise<number | u
 
 /** Hands the old store to the cleaner, once no request can still have chosen it. */
 async function releaseSource(
-  { store, clock }: TransferRun,
+  { store, clock }: NodeRun,
   storeId: string,
   doneAtMs: number,
 ): Promise<number> {
@@ -115,7 +115,7 @@ function retryAtMsOf(problem: StoreTransfer["problem"]): number {
 
 /** Records the first failure if no node takes the store. */
 async function tryDestinations(
-  run: TransferRun,
+  run: NodeRun,
   source: PointStore,
   destinations: readonly Node[],
 ): Promise<void> {
@@ -123,7 +123,8 @@ async function tryDestinations(
   let message = "";
   for (const destination of destinations)
     try {
-      return await transferStore(run, source, destination);
+      await transferStore(run, source, destination);
+      return;
     } catch (error) {
       if (run.ended.signal.aborted) return;
       if (!(error instanceof TaskAccessError || error instanceof CopyBlockedError)) throw error;

@@ -10,10 +10,7 @@ import { MOVE_SILENCE_MS, TRANSFER_PROGRESS_MS } from "../limits.ts";
 import { failed } from "../moving.ts";
 import { checkNode } from "./check.ts";
 import { withStandby } from "./fields.ts";
-import { type StandbyRun, whileAdvancing } from "./run.ts";
-
-/** One run of the reconciler for one store. */
-export type TransferRun = Omit<StandbyRun, "group">;
+import { type NodeRun, whileAdvancing } from "./run.ts";
 
 type Attempt = StoreTransfer & { readonly to: VolumeStore };
 
@@ -23,7 +20,7 @@ type Attempt = StoreTransfer & { readonly to: VolumeStore };
  * @throws CopyBlockedError, TaskAccessError
  */
 export async function transferStore(
-  run: TransferRun,
+  run: NodeRun,
   { storeId, node, volumes, transfer }: PointStore,
   destination: Node,
 ): Promise<void> {
