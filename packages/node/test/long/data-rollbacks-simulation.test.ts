@@ -185,7 +185,7 @@ test("a deployment without a job goes on if its point is impossible, and no late
 test("the points of two services show one instant, also after a failed attempt", async () => {
   const edition = { every: "1h", hasUploads: true };
   const shop = await Bookshop.start(1, 2, edition);
-  const [rows, uploads] = [DATA, UPLOADS].map((name) => shop.hostOf(shop.volume(name)?.nodeId));
+  const [rows, uploads] = [shop.home, shop.hostOf(shop.volume(UPLOADS)?.nodeId)];
   // Each changed byte takes time, so the database's copy ends long after the other.
   shop.write("x".repeat(40));
   shop.standby.tasks.volumes.stores.isFull = true;
@@ -213,7 +213,7 @@ test("without a moment, the user chooses the points of two services", async () =
   await shop.deploy({ ...SECOND, hasUploads: true }, { withoutPoint: true });
   const refusal = await rollBack(shop).then(() => "", String);
   expect(refusal).toMatch(/you must choose.*Nothing changed.*rollback shop 1 --with-data --point/);
-  const points = Array.from(refusal.matchAll(/--point (\w+)/g), ([, id]) => id);
+  const points = Array.from(refusal.matchAll(/--point (\w+)/g), ([, id = ""]) => id);
   expect((await plan(shop, { withData: true, points })).warnings.join()).toContain("apart");
   await expect(rollBack(shop, { points: ["typo"] })).rejects.toThrow("has the point typo");
   await rollBack(shop, { points });

@@ -6,8 +6,8 @@ import { EPOCH_MS } from "../../../src/testing/host.ts";
 import { SHOP } from "../shop.ts";
 import { specOf } from "./application.ts";
 import { check, type Revision, timeText, VOLUMES } from "./model.ts";
-import { attempt, eventually, homeOf, hasActiveJob, isHealthy, readVolumes } from "./session.ts";
-import { protectsTask, report, say, type Session, untilServing } from "./session.ts";
+import { attempt, eventually, homeOf, isHealthy, readVolumes } from "./session.ts";
+import { report, say, type Session, untilServing } from "./session.ts";
 
 type Request = Omit<DeployRequest, "name">;
 
@@ -77,8 +77,7 @@ async function changeData(session: Session, command: string, rollbackTo: number 
   const { random, model, application, revisions } = session;
   const target = model.targetOf(rollbackTo);
   const force = random.chance(0.5);
-  const wasHealthy = await isHealthy(session);
-  const mayRefuse = !wasHealthy || (!force && (await hasActiveJob(session)));
+  const mayRefuse = !(await isHealthy(session));
   const homes = await Promise.all(VOLUMES.map((name) => homeOf(session, name)));
   const web = application.find("web");
   const ended = await submit(
@@ -90,10 +89,7 @@ async function changeData(session: Session, command: string, rollbackTo: number 
   if (typeof ended === "string") {
     report(session, `${command} was refused`, ended);
     const isPromised = model.promises(target);
-    check(
-      !isPromised || mayRefuse || protectsTask(session, ended),
-      "a recorded moment is not refused",
-    );
+    check(!isPromised || mayRefuse, "a recorded moment is not refused");
     check(application.find("web") === web, "a refusal changes nothing");
     return false;
   }

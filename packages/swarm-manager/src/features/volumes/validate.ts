@@ -1,5 +1,5 @@
-import { PIN_VOLUMES_LABEL, volumeNamed } from "@waggle/swarm-state";
-import type { Node, View, Volume } from "@waggle/swarm-state";
+import { PIN_VOLUMES_LABEL, STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
+import type { Node, View, Volume, VolumeRestore } from "@waggle/swarm-state";
 import { awaitedBackupOf } from "@waggle/swarm-state/internal";
 import { ControlError, precondition } from "../../errors.ts";
 import { hasPlatform, meetsConstraints } from "../../planner/placement.ts";
@@ -35,7 +35,12 @@ export function validateSource(view: View, volume: Volume): void {
 }
 
 /** Checks that all users of a volume can run on the target of its move. @throws ControlError `failed-precondition` */
-export function validateTarget(view: View, name: string, node: Node): void {
+export function validateTarget(
+  view: View,
+  name: string,
+  node: Node,
+  { stack }: VolumeRestore = {},
+): void {
   const place = placeOf(view, node.id);
   const refusal = (reason: string, advice: string): Error =>
     precondition(`volume ${name} cannot go to ${place}${reason}. Nothing changed. ${advice}`);
@@ -46,6 +51,8 @@ export function validateTarget(view: View, name: string, node: Node): void {
     const { name: service } = task.service;
     if (node.spec.availability !== "active")
       throw refusal(`: ${service} could not start there`, "Make the node active first.");
+    // A rollback gives up the work of its own tasks, and its plan says so.
+    if (stack !== undefined && task.service.labels[STACK_LABEL] === stack) continue;
     if (task.jobIteration !== undefined)
       throw refusal(` now: job ${service} would be stopped half way`, "Wait until it has ended.");
     if (task.spec.restart.condition === "none")
@@ -73,7 +80,7 @@ export function validateStop(view: View, { name, move }: MovingVolume): void {
   const [other] = companionsOf(view, name, move.toNodeId);
   if (other !== undefined && move.restore === undefined)
     throw failed(`a user of volume ${name} has got ${other.name} meanwhile. Move the volume again`);
-  validateTarget(view, name, requireObject(view, "node", move.toNodeId));
+  validateTarget(view, name, requireObject(view, "node", move.toNodeId), move.restore);
 }
 
 function requireSupport(view: View, node: Node): void {

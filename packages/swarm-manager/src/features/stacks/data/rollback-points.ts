@@ -70,8 +70,7 @@ function latestMoment(search: Search): Choice {
   const points = lastMoment
     ? pointsOfMoment(search, lastMoment)
     : lastPointsOf(search, deployment, next);
-  const isRecorded = points.every(({ entry }) => entry.origin?.isDeployed === true);
-  if (points.length === 0 || (!lastMoment && !(isRecorded && isOneMoment(points)))) {
+  if (points.length === 0 || (!lastMoment && !isWholeMoment(search, points))) {
     throw mustChoose(search, `no point was taken when revision ${number} was replaced`, points);
   }
   if (deployment.state !== "deployed" || points.some((point) => lacksJobs(search, point))) {
@@ -81,6 +80,15 @@ function latestMoment(search: Search): Choice {
   if (own === undefined || own === lastMoment) return { points };
   const note = `Revision ${target.number} ran again as revision ${number}, so these are its latest data. For the earlier ones, add --point ${own.name}.`;
   return { points, note };
+}
+
+/** Whether ordinary points show one instant of a finished deployment, for all volumes that keep points. */
+function isWholeMoment({ histories }: Search, points: readonly ChosenPoint[]): boolean {
+  const withPoints = [...histories.values()].filter(({ entries }) =>
+    entries.some(({ storeId }) => storeId !== undefined),
+  );
+  const isDeployed = points.every(({ entry }) => entry.origin?.isDeployed === true);
+  return isDeployed && isOneMoment(points) && points.length === withPoints.length;
 }
 
 function namedPoints(search: Search, names: readonly string[]): Choice {
@@ -186,10 +194,10 @@ function mustChoose(
     );
   }
   const times = closest.map(({ volume, entry }) => `${volume} of ${exactTimeText(timeOf(entry))}`);
-  const flags = [...new Set(closest.map(({ entry }) => `--point ${entry.id}`))].join(" ");
+  const ids = [...new Set(closest.map(({ entry }) => entry.id))].join(" --point ");
   return refusal(`${cause}, so you must choose its data`, [
     `The latest are ${times.join(" and ")}.`,
-    `To take these, run \`swarm-node stack rollback ${stack.name} ${target.number} --with-data ${flags}\`.`,
+    `To take these, run \`swarm-node stack rollback ${stack.name} ${target.number} --with-data --point ${ids}\`.`,
     "`swarm-node volume history NAME` lists the others.",
   ]);
 }

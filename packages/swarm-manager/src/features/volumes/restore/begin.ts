@@ -114,7 +114,7 @@ export function beginRestore(
       "node",
       homeOf(tx, name, wantedId) ?? wantedId ?? source.nodeId,
     );
-    validateTarget(tx, name, target);
+    validateTarget(tx, name, target, restore);
     if (!offersPoints(target))
       throw precondition(
         `${placeOf(tx, target.id)} needs this release to restore a volume. Nothing changed.`,
