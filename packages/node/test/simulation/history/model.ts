@@ -54,8 +54,9 @@ interface Period extends Deployed {
   readonly cause: "deployment" | "rollback" | "rollback with data";
   readonly fromMs: number;
   readonly beganMigrated: boolean;
-  /** Whether a restore or a failover has brought data from before the period. */
-  hasForeignData?: boolean;
+  readonly firstData: State["data"];
+  /** Whether its last data may lack its migration. A rollback may ask then. */
+  isInDoubt?: boolean;
   moment?: Moment;
 }
 
@@ -76,6 +77,11 @@ function isMigrated({ data }: Pick<State, "data">, { schema }: Revision): boolea
   return false;
 }
 
+function contains(content: Write | undefined, wanted: Write | undefined): boolean {
+  for (let write = content; write; write = write.previous) if (write === wanted) return true;
+  return wanted === undefined;
+}
+
 const isNear = ({ fromMs, toMs }: State, atMs: number): boolean =>
   fromMs - TOLERANCE_MS <= atMs && atMs <= toMs + TOLERANCE_MS;
 
@@ -84,6 +90,8 @@ export class Model {
   readonly #periods: Period[] = [];
   /** The volumes whose data were replaced since the last check, each with the state after that. */
   readonly #replaced = new Map<string, State>();
+  /** The schemas whose deployment a restore or a failover has undone in some volume. */
+  readonly #undone = new Set<string>();
 
   get current(): Period {
     return this.#periods.at(-1)!;
@@ -114,9 +122,14 @@ export class Model {
 
   /** Records that a revision runs. `moment` belongs to the one that it replaces. */
   begin(deployed: Deployed, cause: Period["cause"], moment: Moment): void {
-    if (this.#periods.length > 0) this.current.moment = moment;
+    const last = this.#periods.at(-1);
+    if (last !== undefined) {
+      last.moment = moment;
+      last.isInDoubt = !last.beganMigrated || this.#undone.has(last.revision.schema);
+    }
+    const { fromMs, data: firstData } = this.#state;
     const beganMigrated = isMigrated(this.#state, deployed.revision);
-    this.#periods.push({ ...deployed, cause, fromMs: this.#state.fromMs, beganMigrated });
+    this.#periods.push({ ...deployed, cause, fromMs, firstData, beganMigrated });
   }
 
   /** A dead node may have had any moment. A healthy one takes along only the data that were set aside on it. */
@@ -127,11 +140,11 @@ export class Model {
 
   /** Whether a healthy swarm must accept a rollback with data to this revision. */
   promises(target: Deployed): boolean {
-    const { moment, hasForeignData = false } = this.#lastPeriodOf(target) ?? {};
+    const { moment, isInDoubt = false } = this.#lastPeriodOf(target) ?? {};
     const { revision, cause } = this.current;
     const hasItsData =
       target.revision === revision && cause !== "rollback" && target !== this.#periods.at(-2);
-    return moment?.isPromised === true && !hasForeignData && !hasItsData;
+    return moment?.isPromised === true && !isInDoubt && !hasItsData;
   }
 
   /** Call it after each command, and after the checks of the data that the command names. */
@@ -144,8 +157,12 @@ export class Model {
 
   /** Checks a restore or a failover. */
   checkRestored(volume: string, atMs: number): void {
-    this.#checkTime(volume, this.#take(volume).data[volume], atMs);
-    if (atMs < this.current.fromMs + TOLERANCE_MS) this.current.hasForeignData = true;
+    const found = this.#take(volume).data[volume];
+    this.#checkTime(volume, found, atMs);
+    for (const { cause, revision, fromMs, firstData } of this.#periods) {
+      const isKept = contains(found, firstData[volume]) && atMs >= fromMs + TOLERANCE_MS;
+      if (cause === "deployment" && !isKept) this.#undone.add(revision.schema);
+    }
   }
 
   /** Checks a rollback with data, whose output has these times. Returns the instant of the data that it has set aside. */

@@ -8,6 +8,8 @@ import {
   type StoreRecord,
 } from "../../../src/docker/copies/store-transfer.ts";
 import { openCopies } from "../../support/copies.ts";
+import { FaultyDisk } from "../../support/disk-faults.ts";
+import { findUnsynced } from "../../support/sync-order.ts";
 
 type Edit = (record: StoreRecord) => StoreRecord | Promise<StoreRecord>;
 
@@ -38,6 +40,19 @@ describe("the transfer of a store", { tags: ["root"] }, () => {
     expect([await points(moved), await inspect(moved)]).toEqual([await points(), await inspect()]);
     for (const [at, { id }] of (await points()).entries())
       expect(await restored(id, moved)).toBe(states[at]);
+  });
+
+  test("syncs its files before they count, and their name before it answers", async () => {
+    const { transfer, root } = await openStore();
+    const disk = new FaultyDisk(root);
+    await disk.run(transfer);
+    const commit = /^rename moved-arriving moved$/;
+    const rules = [
+      { synced: /moved-arriving\//, before: commit },
+      { synced: commit, before: /^end/ },
+    ];
+    expect(disk.trace).toContainEqual(expect.stringMatching(commit));
+    expect(findUnsynced([...disk.trace, "end"], rules)).toEqual([]);
   });
 
   test("creates nothing from records that are wrong, or do not fit on the disk", async () => {
