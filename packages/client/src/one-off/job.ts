@@ -140,7 +140,7 @@ export class OneOffJob {
   removedError(): ClientError {
     return this.#error(
       "interrupted",
-      "was removed: by a user, with its stack, or because this client was away for 45 s. It may have run in part",
+      "was removed: by a user or a rollback, with its stack, or because this client was away for 45 s. It may have run in part",
     );
   }
 

@@ -2,6 +2,7 @@
 import { expect, test, vi } from "vitest";
 import type { DeployRequest } from "@waggle/swarm-manager";
 import { Bookshop, DATA, type Edition, LOG, UPLOADS } from "../simulation/bookshop.ts";
+import { serviceOf } from "../simulation/shop.ts";
 
 const SECOND = { version: 2, migratesTo: "second" };
 
@@ -243,4 +244,33 @@ test("the next rollback with data undoes one, unless a part of its data is gone"
   expect([rollbackTo, ...shop.texts()]).toEqual([2, "last", "last"]);
   shop.home.tasks.volumes.contents.delete(`${LOG}-before-restore-${data?.moveId.slice(0, 8)}`);
   await expect(rollBack(shop)).rejects.toThrow(`${LOG} no longer has before-restore-`);
+});
+
+test("a service that depends on the database only through a job waits for it", async () => {
+  const shop = await Bookshop.start(1, 2);
+  const after = (service: string, condition: "healthy" | "completed") => [
+    { service, condition, isRequired: true, restarts: false },
+  ];
+  const { services, ...rest } = shop.spec({});
+  const [db, api] = [services[0]!, services[1]!];
+  const container = { ...db.spec.task.container, env: ["VERSION=1", "SIMULATED_START_MS=5000"] };
+  const job = serviceOf("shop_job", { env: ["SIMULATED_RUN_MS=100"] });
+  const mode = { type: "replicated-job", maxConcurrent: 1, totalCompletions: 1 } as const;
+  const chain = [
+    { ...db, spec: { ...db.spec, task: { ...db.spec.task, container } } },
+    {
+      ...job,
+      spec: { ...job.spec, mode, update: undefined, rollback: undefined },
+      dependsOn: after("shop_db", "healthy"),
+      preStart: [],
+    },
+    { ...api, dependsOn: after("shop_job", "completed") },
+  ];
+  await shop.submit({ spec: { ...rest, services: chain } });
+  await shop.untilDeployed();
+  await shop.deploy(SECOND);
+  await shop.submit({ withData: true });
+  await shop.run.timeUntil(() => shop.programs().includes("api:1"));
+  const states = [...shop.view!.tasksOfService(shop.view!.byName("service", "shop_db")!.id)];
+  expect(states.map(({ status }) => status.state)).toContain("running");
 });

@@ -125,7 +125,7 @@ export class Model {
     const last = this.#periods.at(-1);
     if (last !== undefined) {
       last.moment = moment;
-      last.isInDoubt = !last.beganMigrated || this.#undone.has(last.revision.schema);
+      last.isInDoubt = !this.#hasMigrationRun(last) || this.#undone.has(last.revision.schema);
     }
     const { fromMs, data: firstData } = this.#state;
     const beganMigrated = isMigrated(this.#state, deployed.revision);
@@ -198,6 +198,16 @@ export class Model {
     const isOneInstant = states.some((state) => VOLUMES.every((volume) => matches(state, volume)));
     check(isOneInstant, "all volumes show one instant", detail);
     return swapMs;
+  }
+
+  /** Whether the period began with the run of the migration on which a deployment of its revision relied. */
+  #hasMigrationRun({ revision, firstData }: Period): boolean {
+    return this.#periods.some((deployed) => {
+      if (deployed.cause !== "deployment" || deployed.revision !== revision) return false;
+      let run = deployed.firstData[ROWS];
+      while (run && run.writer !== "migration") run = run.previous;
+      return contains(firstData[ROWS], run);
+    });
   }
 
   #checkTime(volume: string, found: Write | undefined, atMs: number): void {

@@ -94,8 +94,12 @@ function stepsOfWaiting(
   const wanted = rollout.services.get(progress.name);
   if (wanted === undefined) return WAIT;
   const { name, obstacle, retryAtMs = 0, sinceMs } = progress;
-  if (rollout.isRollback && runsAtOnce(wanted.spec)) return record(name, { state: "ready" });
-  if (rollout.awaitedBy(wanted) !== undefined) return WAIT;
+  const mustWait = rollout.awaitedBy(wanted) !== undefined;
+  if (rollout.isRollback && runsAtOnce(wanted.spec)) {
+    // A service may depend on its restarting database only through this job.
+    return mustWait && rollout.restoresData ? WAIT : record(name, { state: "ready" });
+  }
+  if (mustWait) return WAIT;
   const member = awaitedMember(rollout, wanted);
   if (member !== undefined && member.steadyAtMs > times.nowMs)
     return waitForMember(rollout, times, name, member);

@@ -23,6 +23,8 @@ export class Rollout {
   readonly isRollback: boolean;
   /** It waits for no job of an earlier deployment. */
   readonly isForced: boolean;
+  /** Its services with data were all stopped, and start again. */
+  readonly restoresData: boolean;
   /** By the name of the service. */
   readonly progress: Map<string, ServiceProgress>;
   readonly services: ReadonlyMap<string, StackService>;
@@ -34,6 +36,7 @@ export class Rollout {
   constructor(
     view: View,
     setup: Pick<Rollout, "name" | "content" | "isRollback" | "isForced"> & {
+      readonly restoresData?: boolean;
       readonly good?: RevisionSpec | undefined;
     },
     progress: readonly ServiceProgress[],
@@ -43,6 +46,7 @@ export class Rollout {
     this.content = setup.content;
     this.isRollback = setup.isRollback;
     this.isForced = setup.isForced;
+    this.restoresData = setup.restoresData ?? false;
     this.#good = setup.good;
     this.progress = new Map(progress.map((entry) => [entry.name, entry]));
     this.services = new Map(setup.content.services.map((entry) => [entry.spec.name, entry]));
@@ -51,7 +55,8 @@ export class Rollout {
   /** The latest deployment of the stack. */
   static of(view: View, { name, deployment, history, progress }: Stack): Rollout {
     const isRollback = deployment.rollbackTo !== undefined;
-    const setup = { name, isRollback, isForced: deployment.isForced === true };
+    const restoresData = deployment.data !== undefined;
+    const setup = { name, isRollback, restoresData, isForced: deployment.isForced === true };
     const lastGood = lastGoodOf(history);
     const good = lastGood && view.get("revision", lastGood.revisionId)?.spec;
     return new Rollout(view, { ...setup, good, content: contentOf(view, deployment) }, progress);

@@ -65,11 +65,11 @@ export async function chooseTarget(
   return found === undefined || found.nodeId === present.nodeId ? (local ?? present) : found;
 }
 
-/** Whether the points are on the volume's own node, and another node has joined or changed since the last one. */
+/** Whether the points are on the volume's own node, and another node has joined or changed since the last copy began. */
 export function hasNewCandidate(run: StandbyRun, { nodeId, standby }: Volume): boolean {
   const copy = standby?.copy;
   if (copy?.nodeId !== nodeId) return false;
-  return candidatesOf(run, []).some(({ updatedAtMs }) => updatedAtMs > copy.atMs);
+  return candidatesOf(run, []).some(({ updatedAtMs }) => updatedAtMs >= copy.atMs - copy.tookMs);
 }
 
 /** A store on the volume's own node, for points in time. It replaces a copy that a failover could use only after a drain. */
