@@ -81,6 +81,8 @@ export interface VolumeHistoryEntryJson {
   readonly Node: VolumeNodeJson;
   /** The standby copy that has the point, as `waggle-copy-ID`. Absent for a whole volume. */
   readonly Store?: string | undefined;
+  /** The points of other volumes with this id show the same instant, as do those with the same `ID`. */
+  readonly Moment?: string | undefined;
   /** The revision of its stack that had last run on these data, if that is recorded. */
   readonly Revision?: number | undefined;
   /** Whether it is the latest point of that copy, which a failover would use. */

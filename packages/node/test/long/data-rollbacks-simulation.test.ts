@@ -256,11 +256,15 @@ test("a service that depends on the database only through a job waits for it", a
   const container = { ...db.spec.task.container, env: ["VERSION=1", "SIMULATED_START_MS=5000"] };
   const job = serviceOf("shop_job", { env: ["SIMULATED_RUN_MS=100"] });
   const mode = { type: "replicated-job", maxConcurrent: 1, totalCompletions: 1 } as const;
+  const task = {
+    ...job.spec.task,
+    restart: { ...job.spec.task.restart, condition: "none" as const },
+  };
   const chain = [
     { ...db, spec: { ...db.spec, task: { ...db.spec.task, container } } },
     {
       ...job,
-      spec: { ...job.spec, mode, update: undefined, rollback: undefined },
+      spec: { ...job.spec, mode, task, update: undefined, rollback: undefined },
       dependsOn: after("shop_db", "healthy"),
       preStart: [],
     },

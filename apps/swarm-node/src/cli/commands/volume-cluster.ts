@@ -47,9 +47,6 @@ export async function pointsOfMembers(
 
 /** Only a deployment and a restore record all members at once. */
 export function skewWarning(members: readonly MemberPoint[]): string | undefined {
-  if (
-    members.every(({ entry }) => entry.Name !== undefined || entry.ID.startsWith("before-restore-"))
-  )
-    return undefined;
+  if (new Set(members.map(({ entry }) => entry.Moment ?? entry.ID)).size <= 1) return undefined;
   return "Warning: these points are not from one instant. If the members disagree afterwards, restore the point of a deployment.";
 }

@@ -35,6 +35,8 @@ interface Source {
   readonly others: readonly string[];
   /** The other members of its cluster, if they go back too. */
   readonly members?: readonly MemberPoint[];
+  /** A warning if the points of the members show different instants. */
+  readonly skew?: string | undefined;
   readonly warning?: string | undefined;
   begin(node: string | undefined): Promise<PinnedVolumeJson>;
 }
@@ -168,6 +170,7 @@ async function pointSource(
       : points.map((each) => ({ name: each.name, point: each.entry.ID }));
   return {
     members: points,
+    skew: skewWarning([{ name, entry }, ...points]),
     text: isInPlace ? describeEntry(entry) : `${name} at ${describeEntry(entry)}`,
     others: isInPlace && !only ? entry.Others : [],
     warning:
@@ -200,7 +203,7 @@ async function backupSource(
 
 /** Shows what the restore replaces, and asks. A new volume replaces nothing, so it needs no answer. */
 async function confirm(
-  { text, warning, members = [] }: Source,
+  { text, warning, skew, members = [] }: Source,
   {
     names,
     before,
@@ -219,7 +222,7 @@ async function confirm(
       `${services.join(", ")} will stop for a moment, and start without all other writes.`,
     before.length > 0 && "The present data are kept aside, so you can undo this.",
     warning,
-    skewWarning(members),
+    skew,
   ];
   io.err(renderLines(lines.filter((line) => typeof line === "string")));
   if (yes || before.length === 0) return;

@@ -155,6 +155,7 @@ export async function writeHistory(
     Entries: entries.map((entry) => ({
       ID: visibleText(entry.id),
       Name: entry.name && visibleText(entry.name),
+      Moment: entry.moment,
       Revision: entry.origin?.revision,
       Time: toOptionalTime(entry.atMs),
       AgeMs: entry.atMs && Math.max(0, Math.round(nowMs - entry.atMs)),
