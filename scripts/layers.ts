@@ -155,7 +155,7 @@ const state: Layers = [
   ["base", "tar"],
   "schema",
   ["calls.ts", "objects"],
-  ["defaults.ts", "earlier-releases.ts", "errors.ts", "volume-copies.ts"],
+  ["defaults.ts", "earlier-releases.ts", "errors.ts", "copy-barriers.ts", "volume-copies.ts"],
   ["sent-error.ts", "task-reason.ts", "volume-points.ts"],
   ["session", "templates", "volume-access.ts"],
   ["copy-ways.ts", "mounts"],

@@ -77,6 +77,7 @@ test("a deployment whose point is impossible fails, and changes nothing", async 
     ["first", "first"],
   ]);
   expect(failure?.message).toMatch(/no service was changed.*pause.*--no-point/);
+  await expect(rollBack(shop)).rejects.toThrow("revision 2 has changed no service and no data");
   expect((await shop.deploy(SECOND, { withoutPoint: true })).state).toBe("deployed");
 });
 

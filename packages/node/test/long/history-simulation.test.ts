@@ -32,3 +32,12 @@ test("random commands leave the data that the model names", async () => {
   }
   expect(OUTCOMES.filter((each) => !seen.has(each))).toEqual([]);
 }, 600_000);
+
+test.each([
+  [47, "a node joins during a copy to the volume's own node"],
+  [535, "the target of a rollback leaves the history"],
+  [938, "a restore interrupts the first copy into a store"],
+])("seed %i, in which %s", async (seed) => {
+  const outcome = await runHistorySeed(seed);
+  expect(outcome.ok || outcome.violation).toBe(true);
+});

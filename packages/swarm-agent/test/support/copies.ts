@@ -67,7 +67,9 @@ export async function openCopies(parent?: string) {
         options.onResume?.();
         return Promise.resolve({ pauseMs: 1, hasHeld: true, wasLate: options.isLate ?? false });
       },
-      waitAt: async (barrier: CopyBarrier) => void (await options.onBarrier?.(barrier)),
+      waitAt: async (barrier: CopyBarrier) => {
+        await options.onBarrier?.(barrier);
+      },
     };
     const { identity = "" } = options;
     const volumes = Object.entries({ a, b }).map(([name, folder]) => ({

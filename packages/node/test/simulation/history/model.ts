@@ -6,6 +6,8 @@ export const VOLUMES = [ROWS, UPLOADS];
 /** How far a time in the output of a command may be from the true one. */
 const TOLERANCE_MS = 1_000;
 
+const REVISIONS_KEPT = 10;
+
 /** The content of a stack. Deployments with equal content have the same revision. */
 export interface Revision {
   readonly name: string;
@@ -140,11 +142,12 @@ export class Model {
 
   /** Whether a healthy swarm must accept a rollback with data to this revision. */
   promises(target: Deployed): boolean {
-    const { moment, isInDoubt = false } = this.#lastPeriodOf(target) ?? {};
+    const { number = 0, moment, isInDoubt = false } = this.#lastPeriodOf(target) ?? {};
     const { revision, cause } = this.current;
     const hasItsData =
       target.revision === revision && cause !== "rollback" && target !== this.#periods.at(-2);
-    return moment?.isPromised === true && !isInDoubt && !hasItsData;
+    const isKept = number > this.current.number - REVISIONS_KEPT;
+    return moment?.isPromised === true && isKept && !isInDoubt && !hasItsData;
   }
 
   /** Call it after each command, and after the checks of the data that the command names. */
@@ -155,9 +158,10 @@ export class Model {
     if (cause === "rollback with data") this.#checkWriters(revision, VOLUMES, fromMs);
   }
 
-  /** Checks a restore or a failover. */
-  checkRestored(volume: string, atMs: number): void {
-    const found = this.#take(volume).data[volume];
+  /** Checks a restore or a failover. If the data were the same already, `beganMs` says when. */
+  checkRestored(volume: string, atMs: number, beganMs: number): void {
+    const before = this.#states.findLast(({ fromMs }) => fromMs <= beganMs);
+    const found = this.#take(volume, before).data[volume];
     this.#checkTime(volume, found, atMs);
     for (const { cause, revision, fromMs, firstData } of this.#periods) {
       const isKept = contains(found, firstData[volume]) && atMs >= fromMs + TOLERANCE_MS;
@@ -237,8 +241,8 @@ export class Model {
     });
   }
 
-  #take(volume: string): State {
-    const swap = this.#replaced.get(volume) ?? this.#state;
+  #take(volume: string, unchanged = this.#state): State {
+    const swap = this.#replaced.get(volume) ?? unchanged;
     this.#replaced.delete(volume);
     return swap;
   }

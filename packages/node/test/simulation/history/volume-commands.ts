@@ -16,9 +16,10 @@ export async function restore(session: Session): Promise<void> {
   if (entries.length === 0) return;
   const { id, atMs = 0 } = random.pick(entries);
   say(session, `volume restore ${name} ${id}, of ${timeText(atMs - EPOCH_MS)}`);
+  const beganMs = session.swarm.nowMs;
   if (!(await follow(session, "restore", () => control.restoreVolume!({ name, point: id }))))
     return;
-  model.checkRestored(name, atMs - EPOCH_MS);
+  model.checkRestored(name, atMs - EPOCH_MS, beganMs);
   await untilServing(session, "restore");
 }
 
@@ -49,10 +50,11 @@ export async function failOver(session: Session): Promise<void> {
   }
   for (const name of names) {
     say(session, `volume failover ${name} from ${home.name}`);
+    const beganMs = session.swarm.nowMs;
     const begun = await follow(session, "failover", () => control.failoverVolume!({ name }));
     if (begun === undefined && !dies) return;
     check(begun?.move?.failover !== undefined, "a fresh standby can take over");
-    model.checkRestored(name, begun.move.failover.atMs - EPOCH_MS);
+    model.checkRestored(name, begun.move.failover.atMs - EPOCH_MS, beganMs);
   }
   await untilServing(session, "failover");
   if (dies) await endOutage(session, home);

@@ -1,8 +1,9 @@
 // Freezes control groups directly. `docker pause` needs the Engine to end it, and shows the container as unhealthy.
 import { constants } from "node:fs";
+import { access } from "node:fs/promises";
 import { TaskAccessError } from "@waggle/swarm-state";
 import { sleep } from "@waggle/swarm-state/internal";
-import { isAccessible } from "../../system/files.ts";
+import { ignoreCodes } from "../../system/files.ts";
 import { readProc } from "../../system/processes.ts";
 import { inspectContainer } from "../engine/containers.ts";
 import { FREEZE_POLL_MS } from "../limits.ts";
@@ -55,10 +56,15 @@ async function freezerOf({ engine }: Parts, id: string): Promise<Freezer & { isP
   if ((await readProc(process.pid, "cgroup")).includes(container.id))
     throw new TaskAccessError("failed", `${name} cannot be paused: the node runs in it`);
   const file = await findFreezer(groups, container.id);
-  if (file === undefined || !(await isAccessible(file, constants.W_OK)))
+  if (file === undefined || !(await isWritable(file)))
     throw new TaskAccessError(
       "failed",
       `${name} cannot be paused: the node needs write access to its control group`,
     );
   return { id: container.id, file, isPaused: container.status === "paused" };
+}
+
+async function isWritable(file: string): Promise<boolean> {
+  const refused = ignoreCodes("EACCES", "EPERM", "EROFS", "ENOENT");
+  return (await access(file, constants.W_OK).then(() => true, refused)) === true;
 }

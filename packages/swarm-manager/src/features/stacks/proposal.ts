@@ -1,4 +1,11 @@
-import type { Deployment, RevisionSpec, Service, StackService, View } from "@waggle/swarm-state";
+import type {
+  Deployment,
+  RevisionSpec,
+  Service,
+  Stack,
+  StackService,
+  View,
+} from "@waggle/swarm-state";
 import { imageRepository, renameRouteSecrets, toStackService } from "@waggle/swarm-state/internal";
 import { list, networkSpecSchema, stackServiceSchema } from "@waggle/swarm-state/schema";
 import { validateName } from "../../control/validate/values.ts";
@@ -15,6 +22,7 @@ import { deepEqual } from "../../internal/deep-equal.ts";
 import { checkParameters, readParameters } from "../../requests.ts";
 import { routeSpecsOf, validateRoutesFit } from "../../rules/endpoints/routes.ts";
 import { isRestricted, requireStackAccess } from "../../rules/ownership.ts";
+import { runsOf } from "../../rules/revision-runs.ts";
 import { validateTimes } from "../../rules/schedules/times.ts";
 import {
   contentOf,
@@ -147,7 +155,8 @@ function rollbackTarget(
   view: View,
   { name, rollbackTo, version, withData }: DeployRequest,
 ): Deployment {
-  const all = deploymentsOf(requireStack(view, name));
+  const stack = requireStack(view, name);
+  const all = deploymentsOf(stack);
   if (rollbackTo !== undefined) {
     const found = all.find(({ number }) => number === rollbackTo);
     if (found !== undefined) return found;
@@ -159,17 +168,29 @@ function rollbackTarget(
   }
   const known = all.filter(({ number }) => number <= (version ?? Infinity));
   const present = known.pop();
-  // After a rollback that has left the data, such as an automatic one, the user wants the data of the same revision.
-  // After one with data, the user wants to undo it.
-  const hasData = present?.data?.phase === "done";
-  const wanted = hasData ? present.data.replaces : present?.rollbackTo;
-  const restored = withData === true ? known.find(({ number }) => number === wanted) : undefined;
+  const restored = withData === true && present ? targetWithData(stack, present) : undefined;
   if (restored !== undefined) return restored;
   const isLeft = (other: Deployment): boolean =>
     present?.state === "deployed" && deepEqual(contentOf(view, other), contentOf(view, present));
   const found = known.findLast((other) => other.state === "deployed" && !isLeft(other));
   if (found !== undefined) return found;
   throw precondition(`stack ${name} has no earlier good revision to return to`);
+}
+
+/**
+ * After a rollback that has left the data, such as an automatic one, the user wants the data of the same revision. After one
+ * with data, the user wants to undo it. `undefined` after other deployments.
+ */
+function targetWithData(stack: Stack, latest: Deployment): Deployment | undefined {
+  const wanted = latest.data?.phase === "done" ? latest.data.replaces : latest.rollbackTo;
+  if (wanted !== undefined) {
+    return deploymentsOf(stack).find(({ number }) => number === wanted) ?? latest;
+  }
+  if (runsOf(stack).includes(latest)) return undefined;
+  throw precondition(
+    `revision ${latest.number} has changed no service and no data, so it needs no rollback with data. Nothing changed.` +
+      ` To go back further, name a revision of \`swarm-node stack history ${stack.name}\`.`,
+  );
 }
 
 /** What runs under the label of a stack that has no revisions yet. A failed first deployment returns to it. */

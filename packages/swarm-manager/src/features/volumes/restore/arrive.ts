@@ -11,8 +11,12 @@ import { isInPlace, setNode } from "../writes.ts";
 export function arriveRestored(tx: Transaction, volume: MovingVolume): void {
   const createdInGroup = (member: Volume): Volume[] =>
     groupOf(tx, member).filter(({ isCreated }) => isCreated);
-  const target = volume.standby?.target;
-  const keepsStore = isInPlace(volume) && target?.pins === pinsOf(createdInGroup(volume));
+  const { target, copy } = volume.standby ?? {};
+  // A store whose first copy was never recorded would take the restored volume for another one, and refuse it.
+  const keepsStore =
+    isInPlace(volume) &&
+    target?.pins === pinsOf(createdInGroup(volume)) &&
+    target.storeId === copy?.storeId;
   const arrived = keepsStore ? volume : afterArrival(tx, volume);
   setNode(tx, arrived, { nodeId: volume.move.toNodeId, isCreated: true });
   const restored = volumeNamed(tx, volume.name);
