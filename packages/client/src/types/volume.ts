@@ -123,6 +123,8 @@ export interface VolumeMoveJson {
   readonly TasksRun?: boolean | undefined;
   /** Whether the data come from the standby copy on `To`. */
   readonly Failover?: boolean | undefined;
+  /** Of a failover: the instant that its copy shows. */
+  readonly CopyTime?: string | undefined;
   /** Whether it is a restore, which sets the present data aside. */
   readonly Restore?: boolean | undefined;
   /** Why the last attempt failed. Another one follows. */

@@ -37,6 +37,7 @@ test.each([
   [47, "a node joins during a copy to the volume's own node"],
   [535, "the target of a rollback leaves the history"],
   [938, "a restore interrupts the first copy into a store"],
+  [1601, "a copy arrives while a failover begins"],
 ])("seed %i, in which %s", async (seed) => {
   const outcome = await runHistorySeed(seed);
   expect(outcome.ok || outcome.violation).toBe(true);

@@ -32,6 +32,9 @@ export async function follow(
   const isFailover = begun.Move?.Failover === true;
   if (others.length > 0 && !isFailover && describe === undefined)
     io.err(`${name}: its services also mount ${others.join(", ")}, so all move together\n`);
+  // A newer copy may have arrived while the user was reading the question.
+  const copyTime = begun.Move?.CopyTime?.replace(/\.\d+/, "");
+  if (copyTime !== undefined) io.err(`${name}: starting from the copy of ${copyTime}\n`);
   let shown = "";
   const onProgress = (volume: PinnedVolumeJson): void => {
     const line = `${name}: ${oneLine(statusOf(volume))}\n`;

@@ -102,6 +102,7 @@ function writeMove(move: VolumeMove, nodeOf: (id: string) => VolumeNodeJson): Vo
     CopiedBytes: move.copiedBytes,
     TasksRun: move.isEarly,
     Failover: move.failover && true,
+    CopyTime: toOptionalTime(move.failover?.atMs),
     Restore: move.restore && true,
     Problem: move.problem && visibleText(move.problem.message),
   };

@@ -121,7 +121,11 @@ async function follow(session: Session, command: string, begin: () => Promise<Vo
   );
   if (typeof result === "string") {
     report(session, `${command} failed`, result);
-    check(mayFail || protectsTask(session, result), `a ${command} succeeds in a healthy swarm`);
+    const isOvertaken = result.includes("a newer copy has arrived");
+    check(
+      mayFail || isOvertaken || protectsTask(session, result),
+      `a ${command} succeeds in a healthy swarm`,
+    );
     return undefined;
   }
   report(session, `${command} succeeded`, `on ${(await homeOf(session, result.name)).name}`);

@@ -116,7 +116,11 @@ export class Attempt {
   }
 
   async #failOver(): Promise<void> {
-    const swap = await stageFailover(this.#contextOf(), this.#volumes);
+    const view = this.#context.store.view();
+    const hasSource = this.#volumes.some(
+      ({ nodeId }) => view.get("node", nodeId)?.status.state === "ready",
+    );
+    const swap = await stageFailover(this.#contextOf(), this.#volumes, { hasSource });
     await this.#stopTasks();
     await swap();
     await this.#arrive(({ move }) => move.source !== undefined);

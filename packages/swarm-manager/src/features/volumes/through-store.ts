@@ -133,6 +133,7 @@ export class StoreTransfer {
 export async function stageFailover(
   context: Context,
   volumes: readonly MovingVolume[],
+  { hasSource }: { readonly hasSource: boolean },
 ): Promise<() => Promise<void>> {
   const [first] = volumes as [MovingVolume];
   const { toNodeId, failover } = first.move;
@@ -152,6 +153,7 @@ export async function stageFailover(
       .catch((error: unknown) => {
         throw withAdviceOnDamage(error, first.name);
       });
+  if (!hasBegunToSwap && hasSource) await requireNamedCopy(context, first);
   return async () => {
     for (const volume of volumes) {
       const { name, move } = volume;
@@ -161,6 +163,16 @@ export async function stageFailover(
       context.progress(0);
     }
   };
+}
+
+/** A copy that was under way when the failover began may have the very writes that the user wants to lose. */
+async function requireNamedCopy(context: Context, { move }: MovingVolume): Promise<void> {
+  const { storeId = "", atMs = Infinity } = move.failover ?? {};
+  const history = await context.open(move.toNodeId).points?.history(storeId);
+  if ((history?.points.at(-1)?.atMs ?? 0) <= atMs) return;
+  throw failed(
+    "a newer copy has arrived meanwhile. No volume was changed. To start from that one, fail over again",
+  );
 }
 
 /** Without its source, a damaged copy does not get better by waiting. */
