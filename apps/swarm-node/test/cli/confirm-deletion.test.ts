@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { NodeJson, PinnedVolumeJson } from "@waggle/client";
+import { ClientError, type NodeJson, type PinnedVolumeJson } from "@waggle/client";
 import {
   type Asking,
   confirmCopyRemoval,
@@ -101,4 +101,13 @@ test.for<[string, Command, string[]]>([
 test("a command that deletes nothing does not ask", async () => {
   expect(await named((asking) => confirmReplacingMove(asking, "rows", "c"), false)).toEqual([]);
   expect(await named((asking) => confirmNodeRemoval(asking, "b"), false)).toEqual([]);
+});
+
+test("node rm --force does not take a failed listing for a node without data", async () => {
+  const failingWith = (status: number) => (asking: Asking) => {
+    const list = () => Promise.reject(new ClientError("refused", "no listing", { status }));
+    return confirmNodeRemoval({ ...asking, client: { ...asking.client, volumes: { list } } }, "a");
+  };
+  await expect(named(failingWith(503), false)).rejects.toThrow("no listing");
+  expect(await named(failingWith(404), false)).toEqual([]);
 });

@@ -1,5 +1,6 @@
 // In a terminal, each command that deletes data names them with their size, and asks. Scripts are not asked.
 import type { Client, VolumeRestores, PinnedVolumeJson, VolumeCopyJson } from "@waggle/client";
+import { isNotFound } from "@waggle/client/internal";
 import type { CliIo } from "../../io/cli-io.ts";
 import { counted, oneLine, renderLines, sizeText } from "../../io/output.ts";
 import { copiesOf, nodeText } from "./volume-table.ts";
@@ -101,8 +102,7 @@ export async function confirmReplacingImport(
 export async function confirmNodeRemoval(asking: Asking, node: string): Promise<void> {
   if (!asks(asking)) return;
   const { ID: nodeId } = await asking.client.nodes.inspect(node);
-  // Managers of earlier releases have no volumes.
-  const volumes = await measuredVolumes(asking).catch(() => []);
+  const volumes = await measuredVolumes(asking).catch(emptyIfUnsupported);
   const lines = volumes.flatMap((volume) => {
     if (volume.Node?.ID === nodeId)
       return [
@@ -117,6 +117,12 @@ export async function confirmNodeRemoval(asking: Asking, node: string): Promise<
   });
   const heading = "The swarm loses these data, which stay on the disk of the machine:";
   await confirm(asking, { heading, lines, question: "Remove the node?" });
+}
+
+/** Handles a failed listing of volumes. Managers of earlier releases lack the route, and have no volumes. */
+export function emptyIfUnsupported(error: unknown): PinnedVolumeJson[] {
+  if (isNotFound(error)) return [];
+  throw error;
 }
 
 /** The copies on the node that have points in time of the volume. */

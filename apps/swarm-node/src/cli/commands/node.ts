@@ -6,7 +6,12 @@ import { renderTable, type TableOptions } from "../../io/table.ts";
 import type { CliCommand } from "../context.ts";
 import { addObjectCommands, findNode, type Kind, NODE_NAME, resolveSelf } from "../objects.ts";
 import { pairs } from "../service-options/values.ts";
-import { confirmNodeRemoval, pointLines, SKIP_QUESTION } from "./confirm-deletion.ts";
+import {
+  confirmNodeRemoval,
+  emptyIfUnsupported,
+  pointLines,
+  SKIP_QUESTION,
+} from "./confirm-deletion.ts";
 import { availabilityOption } from "./swarm.ts";
 import { localTasksInstead, printTasks, renderLocalTasks } from "./task-table.ts";
 
@@ -95,8 +100,7 @@ function withHostname(node: NodeJson): NodeJson {
 
 /** Without `force`, the managers refuse a node with pinned volumes, and name them. */
 async function removeNode(client: Client, name: string, force: boolean, io: CliIo): Promise<void> {
-  // Managers of earlier releases have no volumes.
-  const volumes = await client.volumes.list().catch(() => []);
+  const volumes = await client.volumes.list().catch(emptyIfUnsupported);
   const id = volumes.length === 0 ? name : (await client.nodes.inspect(name)).ID;
   await client.nodes.remove(id, { force });
   for (const line of volumes.flatMap((volume) => pointLines(volume, id)))
