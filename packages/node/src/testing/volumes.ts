@@ -42,6 +42,13 @@ class Contents extends Map<string, string> {
     return this;
   }
 
+  /** Keeps the time of the last change, as a real disk does. */
+  rename(name: string, newName: string): void {
+    this.set(newName, this.get(name) ?? "");
+    this.changedAtMs.set(newName, this.changedAtMs.get(name) ?? 0);
+    this.delete(name);
+  }
+
   override delete(name: string): boolean {
     const wasThere = super.delete(name);
     if (wasThere) this.onChange?.();
@@ -187,8 +194,8 @@ export class SimulatedVolumes {
         if (content === undefined || this.#arrivals.get(name) === moveId) return;
         if (usersOf(name).length > 0) throw failed(`a container uses volume ${name}`);
         // After a crash, the empty volume must not replace the data that were set aside.
-        if (content !== "") this.contents.set(as, content);
-        this.contents.delete(name);
+        if (content === "") this.contents.delete(name);
+        else this.#contents.rename(name, as);
         if (keepsVolume) this.contents.set(name, "");
       },
     };

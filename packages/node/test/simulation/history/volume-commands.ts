@@ -14,21 +14,13 @@ export async function restore(session: Session): Promise<void> {
   const name = random.pick(VOLUMES);
   const { entries } = await control.getVolumeHistory!(name);
   if (entries.length === 0) return;
-  const entry = random.pick(entries);
-  const [id, atMs] = [entry.id, timeOf(session, entry)];
+  const { id, atMs = 0 } = random.pick(entries);
   say(session, `volume restore ${name} ${id}, of ${timeText(atMs - EPOCH_MS)}`);
   const beganMs = session.swarm.nowMs;
   if (!(await follow(session, "restore", () => control.restoreVolume!({ name, point: id }))))
     return;
   model.checkRestored(name, atMs - EPOCH_MS, beganMs);
   await untilServing(session, "restore");
-}
-
-/** A real disk keeps the times of files that a failover sets aside. The simulated one reports the time of the rename. */
-function timeOf({ application, hosts }: Session, entry: HistoryEntry): number {
-  if (!entry.id.startsWith("before-failover-")) return entry.atMs ?? 0;
-  const host = hosts.find(({ nodeId }) => nodeId === entry.nodeId)!;
-  return EPOCH_MS + (application.contentOf(host, entry.volume)?.atMs ?? 0);
 }
 
 export async function move(session: Session, name = session.random.pick(VOLUMES)): Promise<void> {
