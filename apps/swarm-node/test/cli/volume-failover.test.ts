@@ -51,7 +51,7 @@ test("a failover first shows the copy, its other volumes, and the loss", async (
   expect(await ask({ answer: true })).toBe(
     "The standby copy of rows is on node b. It is from 2026-05-04 03:02:01 UTC, 3 minutes ago.\n" +
       "These volumes are in the same copy, and come too: log.\n" +
-      "db will start on b, without all that was written after that time.\n",
+      "New tasks of db will start on b, without all that was written after that time.\n",
   );
 });
 

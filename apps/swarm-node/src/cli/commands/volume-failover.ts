@@ -68,7 +68,7 @@ export async function confirmFailover(
   const lines = [
     `The standby copy of ${name} is on node ${to}. It is from ${time} UTC, ${formatAge(AgeMs)} ago.`,
     others.length > 0 && `These volumes are in the same copy, and come too: ${others.join(", ")}.`,
-    `${services || "The next task"} will start on ${to}, without all that was written after that time.`,
+    `${services ? `New tasks of ${services}` : "The next task"} will start on ${to}, without all that was written after that time.`,
     isElsewhere &&
       !["down", "removed"].includes(node.State) &&
       `Warning: node ${node.Hostname} is not down. If it has the data, this loses no write: \`swarm-node volume move ${name} ${to}\`.`,
