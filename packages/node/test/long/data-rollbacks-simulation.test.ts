@@ -134,8 +134,28 @@ test("a rollback with data is refused without a point, and while the node of the
   await expect(rollBack(shop, { rollbackTo: 3 })).rejects.toThrow("Nothing changed");
   const { number } = shop.standby;
   run.kill(number);
-  await expect(rollBack(shop)).rejects.toThrow(/cannot go back now. Nothing changed/);
+  await expect(rollBack(shop)).rejects.toThrow(
+    /cannot go back now. Nothing changed.* with --point/,
+  );
   expect([shop.deployment?.number, shop.texts()]).toEqual([3, ["third", "third"]]);
+});
+
+test("the plan of a rollback with data names the tasks that it cannot stop", async () => {
+  const shop = await Bookshop.start(1, 3);
+  const lost = shop.run.swarm.hosts.findLast((host) => ![shop.home, shop.standby].includes(host))!;
+  const first = shop.spec({});
+  const billing = serviceOf("shop_billing", {}, { mode: { type: "global" } });
+  await shop.submit({
+    spec: { ...first, services: [...first.services, { ...billing, preStart: [] }] },
+  });
+  await shop.untilDeployed();
+  const warning = new RegExp(`Node ${lost.name} is down.* cannot stop .*shop_billing`);
+  expect((await plan(shop, { withData: true })).warnings.join("\n")).not.toMatch(warning);
+
+  shop.run.kill(lost.number);
+  await shop.run.timeUntil(() => shop.view?.get("node", lost.nodeId!)?.status.state === "down");
+  await shop.run.advance(60_000);
+  expect((await plan(shop, { withData: true })).warnings.join("\n")).toMatch(warning);
 });
 
 test("a rollback whose point is damaged, or whose restore is cancelled, stops no service", async () => {

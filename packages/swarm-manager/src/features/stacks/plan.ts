@@ -22,7 +22,7 @@ import { runsOf } from "../../rules/revision-runs.ts";
 import { isBetweenRuns, isScheduledJob, startRun } from "../../rules/schedules/runs.ts";
 import { findStack } from "../../rules/stack-members.ts";
 import type { DeployRequest, StackChange, StackPlan } from "./api.ts";
-import { interruptionWarnings } from "./data/abandoned-writers.ts";
+import { interruptionWarnings, unreachableTaskWarnings } from "./data/abandoned-writers.ts";
 import { describeData, leftVolumeWarnings } from "./data/describe.ts";
 import { unmountedVolumeWarnings } from "./data/left-volumes.ts";
 import { locateData } from "./data/locate.ts";
@@ -131,7 +131,10 @@ function warningsBeforeRehearsal(
     ...(mustWait ? [] : jobWarnings(plannedRollout(work, request, proposal), work.time.nowMs)),
     ...(request.spec === undefined ? [] : movedTagWarnings(view, proposal.content)),
     ...(request.withData === true
-      ? interruptionWarnings(view, request.name)
+      ? [
+          ...interruptionWarnings(view, request.name),
+          ...unreachableTaskWarnings(view, request.name),
+        ]
       : earlierImageWarnings(view, request.name, proposal)),
   ];
 }

@@ -69,7 +69,7 @@ async function pointsIn(
   if (typeof answer === "string")
     return {
       entries: [],
-      warnings: [`The points on ${place} are not listed${answer}.`],
+      warnings: [`Points are not listed for ${place}${answer}.`],
       isIncomplete: true,
       completeAfterMs: lastPointAtMs(view, name, storeId),
     };

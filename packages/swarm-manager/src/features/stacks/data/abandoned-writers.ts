@@ -1,11 +1,19 @@
 // What must stop before a rollback swaps the data. A task can write over the network, without mounting a volume.
-import { type Service, STACK_LABEL, type Transaction, type View } from "@waggle/swarm-state";
+import {
+  hasEnded,
+  type Service,
+  STACK_LABEL,
+  type Transaction,
+  type View,
+} from "@waggle/swarm-state";
 import { isOneOff } from "@waggle/swarm-state/internal";
 import { runsAtOnce } from "../../../control/methods/service.ts";
 import { precondition } from "../../../errors.ts";
+import { getOrInsert } from "../../../internal/maps.ts";
 import { isTaskDirty } from "../../../planner/task-dirt.ts";
-import { mayStillRun } from "../../../planner/task-facts.ts";
+import { mayStillRun, wasAssigned } from "../../../planner/task-facts.ts";
 import { findStack, membersOf } from "../../../rules/stack-members.ts";
+import { namedNode } from "../../../rules/words.ts";
 import { isReplaced } from "../earlier-jobs.ts";
 import type { Rollout } from "../rollout.ts";
 import { update, type Writing } from "../write-service.ts";
@@ -41,6 +49,23 @@ export function interruptionWarnings(view: View, stack: string): string[] {
       ({ spec }) =>
         `The ${isOneOff(spec) ? "one-off command" : "job"} ${spec.name} is running, and is stopped half way.`,
     );
+}
+
+/** Names the tasks on nodes that are down. Such a node may only be cut off from the managers. */
+export function unreachableTaskWarnings(view: View, stack: string): string[] {
+  const servicesByNode = new Map<string, Set<string>>();
+  for (const { id, spec } of membersOf(view, "service", stack)) {
+    for (const task of view.tasksOfService(id)) {
+      const isDown = view.get("node", task.nodeId)?.status.state === "down";
+      if (!isDown || !wasAssigned(task) || hasEnded(task)) continue;
+      getOrInsert(servicesByNode, task.nodeId, () => new Set()).add(spec.name);
+    }
+  }
+  return [...servicesByNode].map(
+    ([nodeId, services]) =>
+      `Node ${namedNode(view, nodeId).name} is down, so the rollback cannot stop its tasks of ${[...services].sort().join(", ")}.` +
+      " If they still run, they may write to the restored data. Make sure that the machine is off.",
+  );
 }
 
 /** A command that starts during a rollback could have the abandoned code. @throws ControlError */

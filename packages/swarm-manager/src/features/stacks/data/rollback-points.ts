@@ -175,7 +175,11 @@ function lacksJobs({ stack, sameCode }: Search, { entry: { origin } }: ChosenPoi
 
 /** A node that is silent may have the right point. */
 function requireComplete(volume: string, { isIncomplete, warnings }: VolumeHistory): void {
-  if (isIncomplete === true) throw refusal(`volume ${volume} cannot go back now`, warnings);
+  if (isIncomplete !== true) return;
+  throw refusal(`volume ${volume} cannot go back now`, [
+    ...warnings,
+    `Try again when that node answers, or name other points of \`swarm-node volume history ${volume}\` with --point.`,
+  ]);
 }
 
 /** The refusal that offers the closest points, with the command that takes them. */
