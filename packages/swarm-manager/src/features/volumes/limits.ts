@@ -10,6 +10,12 @@ export const MOVE_RETRY_MS = 3_000;
 /** A move is given up if its attempts have failed for this time. The volume then stays where it was. */
 export const MOVE_GIVE_UP_MS = 300_000;
 
+/** The longest pause between two attempts to delete the temporary volumes of a move. */
+export const CLEANUP_RETRY_MS_MAX = 60_000;
+
+/** After this time, the leader leaves those volumes to their node. */
+export const CLEANUP_GIVE_UP_MS = 3_600_000;
+
 /** How often the progress of a move is stored. */
 export const MOVE_PROGRESS_MS = 1_000;
 

@@ -1,10 +1,11 @@
 import { type Change, TaskAccessError, type View, volumeNamed } from "@waggle/swarm-state";
-import { chooseCopyWay, forwardAbort, stageName, withDeadline } from "@waggle/swarm-state/internal";
+import { forwardAbort, stageName, withDeadline } from "@waggle/swarm-state/internal";
 import type { Logger } from "../../logger.ts";
 import type { LeaderContext, LeaderReconciler, Subject } from "../../loop/reconcilers.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
 import { namedNode, nodeArgument } from "../../rules/words.ts";
 import { Attempt, type MoveContext } from "./attempt.ts";
+import { cleanUpTarget } from "./cleanup.ts";
 import { MOVE_ERROR_CHARS_MAX, MOVE_GIVE_UP_MS, MOVE_RETRY_MS, MOVE_SILENCE_MS } from "./limits.ts";
 import { groupIdOf, messageOf, type MovingVolume, movingVolumes, updateMoves } from "./moving.ts";
 import { markOldCopy, noVolumes } from "./nodes.ts";
@@ -22,6 +23,7 @@ class VolumeReconciler implements LeaderReconciler {
   readonly retry = { minMs: MOVE_RETRY_MS, maxMs: MOVE_RETRY_MS };
   readonly #context: MoveContext;
   readonly #logger: Logger;
+  readonly #leadership = new AbortController();
   /** `ended` is aborted when a move of the group has succeeded, failed or was cancelled. */
   readonly #groups = new Map<string, { volumes: MovingVolume[]; ended: AbortController }>();
 
@@ -40,6 +42,10 @@ class VolumeReconciler implements LeaderReconciler {
     return users?.some(({ serviceId }) => services.some(({ id }) => id === serviceId)) ?? false;
   }
 
+  watch(): () => void {
+    return () => this.#leadership.abort();
+  }
+
   keysOf({ object }: Change, view: View): string[] {
     return object.kind === "volume" ? this.allKeys(view) : [];
   }
@@ -54,8 +60,13 @@ class VolumeReconciler implements LeaderReconciler {
       ended.abort();
       this.#groups.delete(id);
       changed.push(id);
+      const context = {
+        ...this.#context,
+        logger: this.#logger,
+        leadership: this.#leadership.signal,
+      };
       for (const volume of gone) {
-        void this.#cleanUpTarget(volume);
+        void cleanUpTarget(context, volume);
         void this.#markOldCopy(volume);
       }
     }
@@ -124,49 +135,6 @@ class VolumeReconciler implements LeaderReconciler {
       );
     } catch (error) {
       this.#logger.warn({ volume: name, nodeId, error }, "could not mark the old copy of a volume");
-    }
-  }
-
-  /**
-   * Deletes what a move has left on its target. Never rejects. Call it right after the move has ended: only that state
-   * shows whether it has succeeded. The node refuses to delete a volume that a task may have used.
-   */
-  async #cleanUpTarget({ name, move }: MovingVolume): Promise<void> {
-    const { store, clock, open } = this.#context;
-    const node = store.view().get("node", move.toNodeId);
-    if (node === undefined || move.source === undefined) return;
-    const { nodeId, failure, partialImportId } = volumeNamed(store.view(), name) ?? {};
-    const hasArrived = nodeId === move.toNodeId && failure === undefined;
-    // The stage of such a move may have the only whole data.
-    const wasOverwriting = partialImportId === move.id;
-    // A temporary store has the id of the first move of its group. A restore has one for each volume, and an import has none.
-    const isRestore = move.restore !== undefined;
-    const mayHaveStore = isRestore || (groupIdOf(move) === move.id && move.source.name === name);
-    try {
-      await withDeadline(clock, MOVE_SILENCE_MS, async (signal) => {
-        const target = open(node, signal);
-        if (!wasOverwriting) await target.discard(stageName(move.id), move.id);
-        if (!hasArrived) await target.discard(name, move.id);
-        if (mayHaveStore) {
-          const way = await chooseCopyWay(target);
-          if (way.name === "changes") await way.copies.remove(move.id);
-        }
-        // This finishes a swap that was interrupted.
-        if (wasOverwriting) await target.inspect(name);
-      });
-      // The volumes of a restore may be from different times now, so a user must decide.
-      if (!wasOverwriting || isRestore) return;
-      // The node has whole data now, or no volume, and then rejects the tasks.
-      await store.update((tx) => {
-        const volume = volumeNamed(tx, name);
-        if (volume?.partialImportId === move.id)
-          tx.update({ ...volume, partialImportId: undefined });
-      });
-    } catch (error) {
-      this.#logger.warn(
-        { volume: name, nodeId: node.id, error },
-        "could not delete what a move may have left on its target",
-      );
     }
   }
 }

@@ -6,8 +6,8 @@ import {
   VOLUMES_FEATURE,
 } from "@waggle/swarm-state";
 import type { VolumeAccess, VolumeFiles } from "@waggle/swarm-state";
-import { expect, test } from "vitest";
-import { MOVE_GIVE_UP_MS } from "../../../src/features/volumes/limits.ts";
+import { expect, test, vi } from "vitest";
+import { CLEANUP_GIVE_UP_MS, MOVE_GIVE_UP_MS } from "../../../src/features/volumes/limits.ts";
 import { createVolumeReconciler } from "../../../src/features/volumes/reconciler.ts";
 import { silentLogger } from "../../../src/logger.ts";
 import { startReconcilers } from "../../../src/loop/reconcilers.ts";
@@ -45,7 +45,7 @@ async function start() {
     openVolumes: () => access,
     logger: silentLogger,
   };
-  startReconcilers([createVolumeReconciler(context)], context);
+  const leadership = startReconcilers([createVolumeReconciler(context)], context);
   /** Returns the error of the import, and how many tasks run after it. */
   const importWith = async (faults: Partial<VolumeAccess>) => {
     access = { ...working, ...faults };
@@ -57,7 +57,7 @@ async function start() {
     expect(move).toBeUndefined();
     return [failure, swarm.tasks().filter(({ status }) => status.state === "running").length];
   };
-  return { swarm, importWith };
+  return { swarm, leadership, importWith };
 }
 
 test("an import that cannot begin is given up, and the task keeps running", async () => {
@@ -122,4 +122,34 @@ test("the task starts with its old data if the node refuses the swap", async () 
     "the disk is full. The old data are unchanged",
     1,
   ]);
+});
+
+test.each([
+  ["succeeded", staged],
+  ["failed", { ...staged, swap: full }],
+])("a node that was away when its import %s later deletes only the stage", async (_, files) => {
+  const { swarm, importWith } = await start();
+  const discard = vi.fn<VolumeAccess["discard"]>(away);
+  await importWith({ files, discard });
+  discard.mockReset().mockResolvedValue();
+  await swarm.pass(MOVE_GIVE_UP_MS);
+  expect(discard.mock.calls.map(([name]) => name)).toEqual([`waggle-import-${idOf("upload1")}`]);
+});
+
+test("a stage that may have the only whole data is not deleted later", async () => {
+  const { importWith } = await start();
+  const discard = vi.fn<VolumeAccess["discard"]>(away);
+  await importWith({ write: full, discard });
+  expect(discard.mock.calls.map(([name]) => name)).toEqual(["data"]);
+});
+
+test.each(["leadership", "deadline"])("the cleanup ends with its %s", async (end) => {
+  const { swarm, leadership, importWith } = await start();
+  const discard = vi.fn(away);
+  await importWith({ files: staged, discard });
+  if (end === "leadership") leadership.stop();
+  else await swarm.pass(CLEANUP_GIVE_UP_MS);
+  discard.mockClear();
+  await swarm.pass(MOVE_GIVE_UP_MS);
+  expect(discard).not.toHaveBeenCalled();
 });
