@@ -11,6 +11,7 @@ const PACKAGE_MANAGER = /^(\S*\/)?(npm|npx|pnpm|yarn) |\/(npm|npx)-cli\.js /;
 export function abortWithNpm(interrupted: AbortController): Promise<void> {
   const watch = async (): Promise<void> => {
     const launchers = await findLaunchers();
+    if (launchers.length === 0) return;
     const timer = setInterval(() => {
       void Promise.all(launchers.map(isRunning)).then((running) => {
         if (!running.includes(false)) return;

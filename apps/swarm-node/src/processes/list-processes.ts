@@ -1,4 +1,5 @@
 import { execFile } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import { promisify } from "node:util";
 
@@ -20,21 +21,32 @@ export async function listProcesses(): Promise<readonly ProcessEntry[]> {
 }
 
 export async function isRunning(pid: number): Promise<boolean> {
-  if (process.platform === "linux") return (await readProcess(pid)) !== undefined;
-  return (await listByPs()).some((entry) => entry.pid === pid);
+  if (process.platform !== "linux") return (await listByPs()).some((entry) => entry.pid === pid);
+  try {
+    // A node may call this each second, and the thread pool costs ten times more than the read.
+    return parentIn(readFileSync(`/proc/${pid}/stat`, "latin1")) !== undefined;
+  } catch {
+    // The process has ended.
+    return false;
+  }
+}
+
+/** The parent's pid in the text of `/proc/PID/stat`. `undefined` for a zombie. */
+function parentIn(stat: string): number | undefined {
+  // The program name is in brackets, and can contain spaces and brackets.
+  const [state, parentPid] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  return state === "Z" || state === "X" ? undefined : Number(parentPid);
 }
 
 /** Reads `/proc`, because container images often have no `ps`. */
 async function readProcess(pid: number): Promise<ProcessEntry | undefined> {
   try {
-    const stat = await readFile(`/proc/${pid}/stat`, "latin1");
-    // The program name is in brackets, and can contain spaces and brackets.
-    const [state, parentPid] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-    if (state === "Z" || state === "X") return undefined;
+    const parentPid = parentIn(await readFile(`/proc/${pid}/stat`, "latin1"));
+    if (parentPid === undefined) return undefined;
     const command = await readFile(`/proc/${pid}/cmdline`, "utf8");
     return {
       pid,
-      parentPid: Number(parentPid),
+      parentPid,
       command: command.replace(/\0+$/, "").replaceAll("\0", " "),
     };
   } catch {

@@ -100,7 +100,7 @@ export function addRunCommand(program: CliCommand, io: CliIo): void {
       const options = command.optsWithGlobals<RunOptions>();
       const stopped = new AbortController();
       if (options.exitWithStdin) process.stdin.on("end", () => stopped.abort()).resume();
-      if (io.env["npm_execpath"] !== undefined) {
+      else if (io.env["npm_execpath"] !== undefined) {
         const { abortWithNpm } = await import("../../processes/abort-with-npm.ts");
         void abortWithNpm(stopped);
       }
