@@ -3,6 +3,7 @@ import { waitUntil } from "@waggle/local-swarm/testing";
 import { missingForHosts } from "@waggle/test-hosts";
 import { residentKib, statusOf } from "../support/processes.ts";
 import { type PartOptions, type Report, seconds } from "./figures.ts";
+import { failManagers } from "./thousand/fail-managers.ts";
 import { CrowdedSwarm } from "./thousand/swarm.ts";
 import { watchDowns } from "./watch-downs.ts";
 import { takeNotes } from "./workers/notes.ts";
@@ -12,7 +13,7 @@ export function missingForThousand(): string | undefined {
   return missingForHosts({ engines: false, programs: { curl: "curl" } });
 }
 
-/** Whole nodes, many in each process, join, start all their tasks at once, rest, and lose some of their number. */
+/** Whole nodes, many in each process, join, start all their tasks at once, rest, and lose some of their number. Then the managers fail. */
 export async function measureThousand(options: PartOptions): Promise<Report> {
   const { agents, isQuick, say, restSeconds = isQuick ? 60 : 600 } = options;
   const count = agents ?? (isQuick ? 20 : 1_000);
@@ -20,6 +21,7 @@ export async function measureThousand(options: PartOptions): Promise<Report> {
   say(`starting ${MANAGERS} managers and ${count} workers`);
   const swarm = await CrowdedSwarm.start(count, options.killed ?? Math.ceil(count / 10), opened);
   const downs = watchDowns(swarm.api);
+  const firstTerm = await swarm.term();
 
   const { figures, rows, note } = takeNotes(say);
   /** Notes when each wait ends, then the cost of the whole step and the false verdicts so far. */
@@ -39,6 +41,7 @@ export async function measureThousand(options: PartOptions): Promise<Report> {
     const accused = sum(metric("swim_accused_total"));
     note(`${name}: false verdicts so far`, `${verdicts}; ${accused} accusations`);
     note(`${name}: healthy tasks replaced so far`, String(await swarm.replacedOnLiving()));
+    note(`${name}: elections so far`, String((await swarm.term()) - firstTerm));
   };
 
   const joined = swarm.join(say);
@@ -63,6 +66,7 @@ export async function measureThousand(options: PartOptions): Promise<Report> {
     "all replicas run again": allDown.then(() => swarm.untilRunning(count)),
   };
   await step(`${killed} are killed`, afterKill, killed);
+  await failManagers(swarm, restSeconds, note);
   return { rows: [`${count} whole nodes:`, ...rows], json: { thousand: figures } };
 }
 

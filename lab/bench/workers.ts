@@ -44,6 +44,7 @@ async function runWorkers(swarm: LargeSwarm, say: PartOptions["say"], script: Sc
   const { killed, note } = script;
   const count = swarm.workers.length;
   const downs = watchDowns(swarm.api);
+  const firstTerm = await swarm.term();
   const noteFaults = async (when: string, dead = 0): Promise<void> => {
     const metric = await swarm.metrics();
     const inGossip = faultsOf(metric("swim_failed_total"), metric("swim_accused_total"), dead);
@@ -67,6 +68,7 @@ async function runWorkers(swarm: LargeSwarm, say: PartOptions["say"], script: Sc
     noteTime(`${killed} are killed → all replicas run again`, swarm.untilRunning(count)),
   ]);
   await noteFaults("the end", killed);
+  note("elections", String((await swarm.term()) - firstTerm));
   return joinsMs;
 }
 

@@ -16,13 +16,16 @@ export function watchedNode({ host }: Machine): WatchedNode {
 /** Runs a service in a swarm of many workers, and waits for what its nodes know. */
 export abstract class WatchedSwarm {
   readonly managers: readonly Machine[];
-  readonly api: Client;
   /** A join that fails is repeated. */
   joinAttempts = 0;
 
   protected constructor(managers: readonly Machine[]) {
     this.managers = managers;
-    this.api = managers[0]!.node.client;
+  }
+
+  /** That of the first manager that runs. */
+  get api(): Client {
+    return this.#runningManagers()[0]!.node.client;
   }
 
   /** The workers that were not killed. */
@@ -60,6 +63,30 @@ export abstract class WatchedSwarm {
     return waitUntil(`${count} nodes to be ready`, look, WAIT);
   }
 
+  /** Waits until each living node has a session with a manager. */
+  untilConnected(): Promise<true> {
+    const look = async (): Promise<true | undefined> => {
+      const sessions = await this.#ofManagers("dispatcher_sessions");
+      return sessions.reduce((sum, each) => sum + each) >= this.#nodes().length || undefined;
+    };
+    return waitUntil("all nodes to have a session", look, WAIT);
+  }
+
+  /** Waits until a manager leads, and resolves to it. */
+  leader(): Promise<Machine> {
+    const look = async (): Promise<Machine | undefined> => {
+      const nodes = await this.api.nodes.list({ filters: { role: "manager" } });
+      const name = nodes.find((node) => node.ManagerStatus?.Leader)?.Description.Hostname;
+      return this.#runningManagers().find(({ host }) => host.name === name);
+    };
+    return waitUntil("a leader", look, WAIT);
+  }
+
+  /** The term of Raft. Each election raises it. */
+  async term(): Promise<number> {
+    return Math.max(...(await this.#ofManagers("raft_term")));
+  }
+
   /** Waits until so many replicas run on living workers. */
   async untilRunning(replicas: number): Promise<true> {
     const ids = await this.#livingIds();
@@ -75,7 +102,7 @@ export abstract class WatchedSwarm {
   /** The number of tasks that the leader has given up, although their worker lives. */
   async replacedOnLiving(): Promise<number> {
     const ids = await this.#livingIds();
-    const tasks = await this.api.tasks.list();
+    const tasks = await waitUntil("the list of tasks", () => this.api.tasks.list(), WAIT);
     return tasks.filter(
       ({ DesiredState, NodeID }) => DesiredState !== "running" && ids.has(NodeID ?? ""),
     ).length;
@@ -83,7 +110,7 @@ export abstract class WatchedSwarm {
 
   async #livingIds(): Promise<Set<string>> {
     const names = new Set(this.living.map(({ hostname }) => hostname));
-    const nodes = await this.api.nodes.list();
+    const nodes = await waitUntil("the list of nodes", () => this.api.nodes.list(), WAIT);
     const living = nodes.filter((node) => names.has(node.Description.Hostname ?? ""));
     return new Set(living.map(({ ID }) => ID));
   }
@@ -102,10 +129,10 @@ export abstract class WatchedSwarm {
     return waitUntil(`all nodes to know ${count} ${state} members`, look, { ...WAIT, pollMs: 200 });
   }
 
-  /** Reads the gossip's metrics of the living nodes. The function returns the value of one metric on each. */
+  /** Reads the metrics of the living nodes. The function returns the value of one metric on each. */
   async metrics(nodes = this.#nodes()): Promise<(name: string) => number[]> {
     const urls = nodes.map(({ metricsUrl }) => metricsUrl);
-    const script = 'curl -sS --fail-early "$@" | grep ^waggle_swim_';
+    const script = 'curl -sS --fail-early "$@" | grep -E "^waggle_(swim|raft|dispatcher)_"';
     const text = await this.managers[0]!.host.run(["sh", "-c", script, "sh", ...urls], WAIT);
     return (name) => {
       const lines = text.matchAll(new RegExp(`^waggle_${name} (.*)$`, "gm"));
@@ -115,7 +142,15 @@ export abstract class WatchedSwarm {
     };
   }
 
+  async #ofManagers(name: string): Promise<number[]> {
+    return (await this.metrics(this.#runningManagers().map(watchedNode)))(name);
+  }
+
+  #runningManagers(): readonly Machine[] {
+    return this.managers.filter(({ node }) => node.isRunning);
+  }
+
   #nodes(): readonly WatchedNode[] {
-    return [...this.living, ...this.managers.map(watchedNode)];
+    return [...this.living, ...this.#runningManagers().map(watchedNode)];
   }
 }
