@@ -23,6 +23,11 @@ export interface SwimConfig {
    * that the number doubles. Deadlines stay as they are. Default: never.
    */
   readonly rareProbesFrom?: number;
+  /**
+   * From this number of members, a member that is not suspect has twice the time for its ack, and once more each time that the
+   * number doubles. A false suspicion ends with news for all, so its cost grows with the cluster. Not for `probeNow`. Default: never.
+   */
+  readonly patientProbesFrom?: number;
   /** Whether to start a probe while others are in flight. memberlist skips the interval instead. */
   readonly parallelProbes: boolean;
   /** A relay sends a nack after this time without an ack. It must arrive before the requester gives its verdict. */

@@ -185,7 +185,8 @@ function validateConfig(config: SwimConfig): void {
   requireInteger(config.indirectProbes, "indirectProbes", [0, 16]);
   requireInteger(config.restingProbeRounds ?? 1, "restingProbeRounds", [1, 64]);
   requireInteger(config.joinGossipRounds ?? 1, "joinGossipRounds", [1, 64]);
-  require((config.rareProbesFrom ?? Infinity) >= 2, "rareProbesFrom must be at least 2");
+  for (const name of ["rareProbesFrom", "patientProbesFrom"] as const)
+    require((config[name] ?? Infinity) >= 2, `${name} must be at least 2`);
   requireInteger(config.gossipFanout, "gossipFanout", [1, 16]);
   requireInteger(config.retransmitMultiplier, "retransmitMultiplier", [1, 16]);
   requireInteger(config.suspicionConfirmations, "suspicionConfirmations", [0, 16]);

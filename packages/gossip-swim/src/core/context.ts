@@ -85,7 +85,16 @@ export class Context {
 
   /** How many times rarer periodic work is, because of the size of the cluster; see `rareProbesFrom`. */
   get stretch(): number {
-    const share = this.roster.activeCount / (this.config.rareProbesFrom ?? Infinity);
+    return this.#factorFrom(this.config.rareProbesFrom);
+  }
+
+  /** How many times longer a member that is not suspect has for its ack; see `patientProbesFrom`. */
+  get patience(): number {
+    return this.#factorFrom(this.config.patientProbesFrom);
+  }
+
+  #factorFrom(members = Infinity): number {
+    const share = this.roster.activeCount / members;
     return share < 1 ? 1 : 2 + Math.floor(Math.log2(share));
   }
 
@@ -136,9 +145,13 @@ export class Context {
   /** Queues a message about a member for all others. It replaces an older one about the same member. */
   broadcast(name: string, rumour: RumourMessage, isPatient = false): void {
     this.dropNews(name);
-    const isCollected = rumour.type !== "suspect" && this.distributor === this.roster.self;
-    const queue = isCollected ? this.batched.collected : this.rumours;
-    queue.put(name, encodeMessage(rumour), isPatient);
+    this.#queueFor(name, rumour).put(name, encodeMessage(rumour), isPatient);
+  }
+
+  #queueFor(name: string, { type }: RumourMessage): BroadcastQueue {
+    if (type === "suspect") return this.rumours;
+    if (this.batched.isArriving && name !== this.localName) return this.batched.received;
+    return this.distributor === this.roster.self ? this.batched.collected : this.rumours;
   }
 
   /** Stops spreading the message about a member. Returns it, unless a batch has spread it already. */

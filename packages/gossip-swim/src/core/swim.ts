@@ -126,10 +126,13 @@ class Swim implements SwimCore {
       this.#ctx.malformed += dropped;
       const [first] = messages;
       const needsGossip = first?.type !== NO_GOSSIP.type || first.sequence !== NO_GOSSIP.sequence;
+      this.#ctx.batched.isArriving = !needsGossip;
       for (const message of messages) this.#handleMessage(from, message, needsGossip);
     } catch (error) {
       if (!isCodecError(error)) throw error;
       this.#ctx.malformed += 1;
+    } finally {
+      this.#ctx.batched.isArriving = false;
     }
   }
 

@@ -103,3 +103,31 @@ test("a cluster above `rareProbesFrom` sends half as much at rest", () => {
   const rare = startCluster({ config: { rareProbesFrom: 50 } }).pass(20_000);
   expect(rare / startCluster().pass(20_000)).toBeCloseTo(0.5, 1);
 });
+
+test("joins share fewer batches as the cluster grows beyond `rareProbesFrom`", () => {
+  const batchesWith = (rareProbesFrom: number): number => {
+    const { cluster, pass } = startCluster({ config: { rareProbesFrom, joinGossipRounds: 8 } });
+    const sizes = new Set<number>();
+    const known = (): number => cluster.core(victims[0]!).counts().members.alive;
+    for (let at = 0; at < 30; at += 1) {
+      cluster.start(`newcomer-${at}`);
+      cluster.join(`newcomer-${at}`, distributors);
+      pass(500);
+      sizes.add(known());
+    }
+    pass(6_000);
+    expect(known()).toBe(names.length + 30);
+    return sizes.size;
+  };
+  expect(batchesWith(3)).toBeLessThan(0.7 * batchesWith(50));
+});
+
+test("above `patientProbesFrom`, a pause of 3 s causes no suspicion, and a crash is still found", () => {
+  const { cluster, pass, allHold, eventsOf } = startCluster({ config: { patientProbesFrom: 15 } });
+  cluster.pause(victims[0]!, 3_000);
+  pass(10_000);
+  expect(eventsOf("suspect")).toEqual([]);
+  for (const name of victims) cluster.crash(name);
+  pass(15_000);
+  expect(allHold(victims, "dead")).toBe(true);
+});

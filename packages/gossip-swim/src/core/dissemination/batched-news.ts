@@ -13,6 +13,8 @@ export class BatchedNews {
   readonly handedOver: Map<string, HandedOver> = new Map<string, HandedOver>();
   /** Those that came in batches, until the next member on the ring is known to have them. */
   received: BroadcastQueue = new BroadcastQueue();
+  /** Whether the packet that is being handled is a batch. Its news of other members then enter `received` directly. */
+  isArriving = false;
 
   /** Returns the removed message, unless a batch has spread it already. */
   remove(name: string): Uint8Array | undefined {

@@ -32,10 +32,11 @@ export function takeBack({ batched, rumours }: Context, dueMs: number): void {
   }
 }
 
-/** Call it when a message of a batch was handled. All members get it, so it needs no gossip, unless this node knows better. */
+/** Call it when a message of a batch was handled. All members get it, so this node stops its own gossip of it, unless it knows better. */
 export function noteBatched(ctx: Context, message: AliveMessage | DeadMessage): void {
   const { batched, roster, hasLeft } = ctx;
   const { name, incarnation } = message.type === "alive" ? message.announcement : message;
+  if (batched.received.has(name)) return;
   const slot = roster.find(name);
   if (hasLeft || slot === undefined || incarnation !== roster.incarnationOf(slot)) return;
   if (message.type === "alive" && !roster.isAlive(slot)) return;

@@ -30,7 +30,9 @@ export class Distribution {
     const { size, patientSize } = this.#ctx.batched.collected;
     if (size === 0 || this.#delivery !== undefined) return;
     const { config, nowMs, slowdown, stretch } = this.#ctx;
-    const intervals = size > patientSize ? 1 : (config.joinGossipRounds ?? 1);
+    // Each batch costs a packet for each member, so joins wait for longer in a larger cluster.
+    const forJoins = (config.joinGossipRounds ?? 1) * Math.max(1, stretch / 2);
+    const intervals = size > patientSize ? 1 : forJoins;
     const gapMs = config.gossipIntervalMs * Math.max(intervals, slowdown, stretch);
     const dueMs = Math.max(nowMs, this.#deliveredMs + gapMs);
     if (dueMs >= this.#dueMs) return;

@@ -6,6 +6,7 @@ import { assert } from "../../internal/assert.ts";
 import { mix32 } from "../../internal/hash.ts";
 import { PartsDigest } from "../../internal/parts-digest.ts";
 import { SLOW } from "../pace.ts";
+import { toAddress } from "./announcement.ts";
 
 const STATES = ["none", "alive", "suspect", "dead", "left"] as const;
 const NUMBERS = { alive: 1, suspect: 2, dead: 3, left: 4 } as const;
@@ -177,7 +178,8 @@ export class Roster {
     const announcement = this.announcementOf(slot);
     return Object.freeze({
       name: announcement.name,
-      address: this.addressOf(slot),
+      // `addressOf` would keep it, which takes a fifth more memory for each member.
+      address: toAddress(announcement),
       meta,
       state: this.stateOf(slot),
       incarnation: this.incarnationOf(slot),

@@ -124,7 +124,9 @@ export class Prober {
 
   /** Probes a member on request. Returns true if a probe of it is in flight. */
   probe(slot: Slot): boolean {
-    return this.#probes.size < probesMax ? this.#begin(slot) : this.#probed.has(slot);
+    return this.#probes.size < probesMax
+      ? this.#begin(slot, { isUrgent: true })
+      : this.#probed.has(slot);
   }
 
   /**
@@ -139,13 +141,14 @@ export class Prober {
       this.probe(slot);
   }
 
-  #begin(slot: Slot): boolean {
+  #begin(slot: Slot, { isUrgent = false } = {}): boolean {
     if (this.#probed.has(slot)) return true;
     const { config, roster, health, nowMs } = this.#ctx;
     if (!roster.isActive(slot)) return false;
-    const slowdown = this.#ctx.slowdownWith(slot);
+    const patience = isUrgent || !roster.isAlive(slot) ? 1 : this.#ctx.patience;
+    const factor = Math.max(this.#ctx.slowdownWith(slot), patience);
     const sequence = this.#nextSequence();
-    const allowedMs = config.probeIntervalMs * Math.max(health.factor, slowdown);
+    const allowedMs = config.probeIntervalMs * Math.max(health.factor, factor);
     this.#probes.set(sequence, {
       slot,
       incarnation: roster.incarnationOf(slot),
@@ -156,7 +159,7 @@ export class Prober {
       isOver: false,
     });
     this.#probed.add(slot);
-    this.#ctx.schedule({ kind: "probe-timeout", sequence }, slowdown * config.probeTimeoutMs);
+    this.#ctx.schedule({ kind: "probe-timeout", sequence }, factor * config.probeTimeoutMs);
     this.#ping(slot, sequence);
     return true;
   }

@@ -61,14 +61,14 @@ export class Sync {
   /** Compares digests with a random member, or exchanges the whole state: the latter less often in larger clusters. */
   syncRound(turn: number): void {
     if (!this.#syncRound.isDue(turn)) return;
-    const { config, hooks, roster, order, random, rumours, slowdown, isViewShared } = this.#ctx;
+    const { config, hooks, roster, order, random, slowdown, isViewShared } = this.#ctx;
     this.#syncRound.set(
       this.#spread(Math.max(slowdown, this.#ctx.stretch) * config.syncIntervalMs),
     );
     this.metaFetches.retry();
     this.#ctx.isViewShared = false;
     // A stream costs as much as a hundred packets, if it has a TLS handshake.
-    if (isViewShared || (rumours.patientSize > 0 && random.next() > SHARE_DURING_NEWS)) return;
+    if (isViewShared || (this.#isNewsSpreading() && random.next() > SHARE_DURING_NEWS)) return;
     const [peer] = order.sample(1, (slot) => roster.isAlive(slot));
     if (peer === undefined || !this.#ctx.mayBother(peer)) return;
     const isKin = roster.announcementOf(peer).extensions > 0;
@@ -154,6 +154,11 @@ export class Sync {
       return true;
     };
     this.#streams.open(to, digestMessage(this.#ctx), { onAnswer });
+  }
+
+  #isNewsSpreading(): boolean {
+    const { rumours, batched } = this.#ctx;
+    return rumours.patientSize + batched.received.patientSize > 0;
   }
 
   #spread(meanMs: number): number {

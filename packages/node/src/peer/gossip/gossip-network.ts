@@ -66,7 +66,9 @@ async function keepJoined(
 ): Promise<void> {
   const isAlone = (): boolean => driver.counts().members.alive <= 1;
   let wake = (): void => undefined;
-  driver.subscribe(() => wake());
+  driver.subscribe(({ member }) => {
+    if (member.state !== "alive") wake();
+  });
   onAbort(signal, () => wake());
   const isIdle = (): boolean => !signal.aborted && !isAlone();
   while (!signal.aborted) {
@@ -91,6 +93,7 @@ const SWARM_GOSSIP = {
   suspicionScaleMin: 2,
   restingProbeRounds: 5,
   rareProbesFrom: 56,
+  patientProbesFrom: 224,
   localSuspicions: true,
   joinGossipRounds: 8,
   compressFromBytes: Infinity,

@@ -53,7 +53,8 @@ export class Reachability {
 
   /** Call it when the node's state in gossip changes. */
   nodeChanged(nodeId: string): void {
-    this.#decide([nodeId]);
+    // Most nodes of a large swarm share no network with this one.
+    if (this.#placesOfNode.has(nodeId)) this.#decide([nodeId]);
   }
 
   allChanged(): void {
