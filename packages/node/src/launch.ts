@@ -4,6 +4,7 @@ import { createConditions } from "./base/conditions.ts";
 import type { NodeContext } from "./base/context.ts";
 import { readIdentity } from "./base/identity/identity-file.ts";
 import { LOCKED } from "./base/identity/lock.ts";
+import { createTicks } from "./base/ticks.ts";
 import { createEnginePorts } from "./engine/engine-ports.ts";
 import { createNodeState, type NodeState } from "./membership/node-state.ts";
 import { endAsCopy, resumeUnlessCopy } from "./membership/refused-copy.ts";
@@ -21,7 +22,7 @@ import { standInOf } from "./task-networks/overlay/stand-in.ts";
 /** Addresses are as a user types them. */
 export interface LaunchOptions extends Omit<
   NodeContext,
-  "conditions" | "inTurn" | "tenancy" | "onCopyRefused" | "onNewAddress" | "enginePorts"
+  "conditions" | "ticks" | "inTurn" | "tenancy" | "onCopyRefused" | "onNewAddress" | "enginePorts"
 > {
   /** Where to serve metrics. Default: nowhere. */
   readonly metricsAddress?: string | undefined;
@@ -53,6 +54,7 @@ export async function launchNode<Api extends { close(): Promise<void> }>(
     listenAddress: listen && formatAddress(listen),
     peerAddresses: options.peerAddresses?.map(readPeerAddress),
     conditions: createConditions(logger),
+    ticks: createTicks(platform.clock, () => state.member?.identity.trust?.swarmSize ?? 0),
     tenancy: await platform.machine.openTenancy?.(options),
     inTurn: (change) => state.inTurn(change),
     onCopyRefused: (address) => void endAsCopy(context, state, address),

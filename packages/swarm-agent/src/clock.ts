@@ -12,6 +12,8 @@ export interface AgentClock {
   monotonic?(): number;
   /** Calls `run` once after `delayMs`. */
   setTimer(delayMs: number, run: () => void): AgentTimer;
+  /** The same for a periodic check. It may run some seconds early or late, so that checks share a wake-up. Default: `setTimer`. */
+  setCheckTimer?(delayMs: number, run: () => void): AgentTimer;
 }
 
 /** The system clock. Its timers do not keep the process alive. */
@@ -30,4 +32,11 @@ export function createSystemClock(): AgentClock {
 /** The time for durations, by {@link AgentClock.monotonic}. */
 export function monotonicMs(clock: AgentClock): number {
   return clock.monotonic?.() ?? clock.now();
+}
+
+/** The timers for periodic checks, by {@link AgentClock.setCheckTimer}. */
+export function checkTimers(clock: AgentClock): Pick<AgentClock, "setTimer"> {
+  return {
+    setTimer: (delayMs, run) => clock.setCheckTimer?.(delayMs, run) ?? clock.setTimer(delayMs, run),
+  };
 }

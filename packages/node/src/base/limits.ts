@@ -22,13 +22,20 @@ export const ENGINE_SEARCH_INTERVAL_MS = 2_000;
 /** Time for a socket to answer whether it belongs to a Docker Engine. */
 export const ENGINE_PROBE_MS = 2_000;
 
+/** Interval of the timer that the periodic checks of a node share. */
+export const TICK_MS = 5_000;
+
+/** The same in a swarm of more than so many nodes, where more machines pay for it, and less depends on each. */
+export const LARGE_SWARM_TICK_MS = 10_000;
+export const LARGE_SWARM_NODES = 32;
+
 /** Time for the disks to report their free space. Then the node reports its load without it. */
 export const LOAD_DISK_WAIT_MS = 200;
 
 /** Memory of a machine or control group up to which the node always keeps its heap tight, and compiles less code. */
 export const SMALL_MACHINE_BYTES = 1_610_612_736;
 
-/** Interval at which a node on a larger machine decides whether its heap is tight or roomy. */
+/** Interval at which a busy node on a larger machine decides whether its heap is tight or roomy. */
 export const HEAP_CHECK_MS = 2_000;
 
 /** The heap is roomy when the node has used this much CPU time above this share of a core. */

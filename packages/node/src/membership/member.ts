@@ -108,6 +108,7 @@ export class Member {
       remote: () => this.#otherManagers(),
       isCutOff: () => this.manager?.hasLeader() === false,
       platform,
+      ticks: context.ticks,
       logger,
       signal: this.#stopped.signal,
     });

@@ -5,6 +5,8 @@ import { createProcessExecutor } from "@waggle/swarm-agent/process";
 import { messageOf, NodeError } from "../base/errors.ts";
 import type { ExecutorPort } from "../base/platform.ts";
 import { engineSocketOf } from "../base/setup.ts";
+import { agentClock } from "../base/ticks.ts";
+import { systemClock } from "./clock.ts";
 import { oomScoreOfTasks } from "./own-memory.ts";
 
 /**
@@ -56,7 +58,8 @@ export const systemExecutors: ExecutorPort = {
   create: (context, { nodeId, networks, relay, artifacts, onDocker }) => {
     const { dataDirectory, hostname, lateEngine, apiSockets, logger } = context;
     const oomScoreBase = oomScoreOfTasks();
-    const common = { nodeHostname: hostname, networks, relay, artifacts, oomScoreBase };
+    const clock = agentClock(systemClock, context.ticks);
+    const common = { nodeHostname: hostname, networks, relay, artifacts, oomScoreBase, clock };
     const dockerAt = (socketPath: string): Executor => {
       const directory = join(dataDirectory, "agent");
       const options = { ...common, nodeId, socketPath, apiSockets, directory, logger };

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
 import { lstat, readFile } from "node:fs/promises";
 import { get } from "node:http";
 import { isAbsolute, join, resolve } from "node:path";
@@ -86,6 +87,8 @@ export async function contextHost(env: Variables): Promise<string> {
 
 /** Who answers at a socket. */
 function probe(socketPath: string): Promise<"engine" | "node" | "silent" | "closed"> {
+  // A node without an Engine asks every few seconds, and a request costs a hundred times more.
+  if (!existsSync(socketPath)) return Promise.resolve("closed");
   return new Promise((answer) => {
     const signal = AbortSignal.timeout(ENGINE_PROBE_MS);
     get({ socketPath, path: "/_ping", agent: false, signal }, (response) => {

@@ -37,32 +37,45 @@ export async function fitProcessToMemory(memoryBytes?: number): Promise<void> {
   }
 }
 
-/** A tight heap needs more collections. So the heap is roomy while the process is busy, or has a large state. */
+/**
+ * A tight heap needs more collections. So the heap is roomy while the process is busy, or has a large state. Work causes
+ * collections, so they start the checks, and an idle process needs no timer.
+ */
 export function followWork(
   v8: Pick<typeof V8, "getHeapSpaceStatistics" | "getHeapStatistics" | "setFlagsFromString">,
+  onCollection = (call: () => void): void => new PerformanceObserver(call).observe({ type: "gc" }),
 ): void {
   let flags = TIGHT_HEAP;
   let isRoomy = false;
-  let cpuMs: number | undefined;
+  let checkedAtMs = performance.now();
+  /** The start does not count as work. */
+  let checkedCpuMs: number | undefined;
   let busyMs = 0;
+  let timer: NodeJS.Timeout | undefined;
   const setFlags = (): void => {
     const young = v8.getHeapSpaceStatistics().find((space) => space.space_name === "new_space");
     const roomy = (young?.space_size ?? 0) < HEAP_YOUNG_BYTES_MAX ? ROOMY_HEAP : GROWN_HEAP;
     const wanted = isRoomy ? roomy : TIGHT_HEAP;
     if (wanted !== flags) v8.setFlagsFromString((flags = wanted));
   };
-  // The young generation may double with each collection.
-  new PerformanceObserver(setFlags).observe({ type: "gc" });
-  setInterval(() => {
+  const check = (): void => {
     const { user, system } = process.cpuUsage();
-    const nowMs = (user + system) / 1_000;
-    const extraMs = nowMs - (cpuMs ?? nowMs) - HEAP_CHECK_MS * HEAP_BUSY_CPU_SHARE;
-    cpuMs = nowMs;
+    const [nowMs, cpuMs] = [performance.now(), (user + system) / 1_000];
+    const extraMs = cpuMs - (checkedCpuMs ?? cpuMs) - (nowMs - checkedAtMs) * HEAP_BUSY_CPU_SHARE;
+    [checkedAtMs, checkedCpuMs] = [nowMs, cpuMs];
     busyMs = Math.min(Math.max(0, busyMs + extraMs), 2 * HEAP_BUSY_MS);
     const isBusy = busyMs > (isRoomy ? 0 : HEAP_BUSY_MS);
     isRoomy = isBusy || v8.getHeapStatistics().used_heap_size > HEAP_LARGE_BYTES;
     setFlags();
-  }, HEAP_CHECK_MS).unref();
+    // No collection shows the end of the work.
+    clearTimeout(timer);
+    if (isBusy) timer = setTimeout(check, HEAP_CHECK_MS).unref();
+  };
+  onCollection(() => {
+    if (performance.now() - checkedAtMs >= HEAP_CHECK_MS) check();
+    // The young generation may double with each collection.
+    else setFlags();
+  });
 }
 
 /** The relay and the other helpers inherit the score. A score that the operator has set stays. */

@@ -6,7 +6,6 @@ import { type HostAddress, isOwnDevice } from "../base/addresses.ts";
 import type { NodeContext } from "../base/context.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
 import type { Identity } from "../base/identity/identity.ts";
-import type { Platform } from "../base/platform.ts";
 import { localAddressOf } from "../peer/network/member-addresses.ts";
 import { BALANCER_NOTICE_MS, IPV6_ADDRESS_CHECK_MS, METRICS_ANSWER_MS } from "./limits.ts";
 import { type NodeNetworks, openNodeNetworks } from "./overlay/node-networks.ts";
@@ -72,7 +71,7 @@ export class TaskTraffic {
     }));
     // Most hosts have no IPv6 address, and then need no process for the relay.
     if (hasOverlay && relay.host === "::")
-      this.#stopIpv6Watch = whenHostHasIpv6(context.platform, () => {
+      this.#stopIpv6Watch = whenHostHasIpv6(context, () => {
         const published = relay.routing.serveIpv6();
         if (published) ports.update({ complete: false, changed: [], removed: [] }, published);
       });
@@ -141,11 +140,11 @@ export class TaskTraffic {
  * Calls `onFound` once, as soon as this host has an IPv6 address that other networks can reach. That may be at once, or
  * only after a router has advertised one. Returns a cancel function.
  */
-function whenHostHasIpv6({ network, clock }: Platform, onFound: () => void): () => void {
+function whenHostHasIpv6({ platform, ticks }: NodeContext, onFound: () => void): () => void {
   let cancel: (() => void) | undefined;
   const check = (): void => {
-    if (network.addresses().some(isReachableIpv6)) onFound();
-    else cancel = clock.setTimer(IPV6_ADDRESS_CHECK_MS, check, { ref: false });
+    if (platform.network.addresses().some(isReachableIpv6)) onFound();
+    else cancel = ticks.setTimer(IPV6_ADDRESS_CHECK_MS, check);
   };
   check();
   return () => cancel?.();

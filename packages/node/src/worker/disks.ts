@@ -3,7 +3,6 @@ import type { Agent } from "@waggle/swarm-agent";
 import { createDiskMeter, type DiskMeter } from "@waggle/swarm-agent/internal";
 import type { NodeDescription } from "@waggle/swarm-state";
 import { sleep } from "@waggle/swarm-state/internal";
-import { inBackground } from "../base/clock.ts";
 import type { NodeContext } from "../base/context.ts";
 import { messageOf } from "../base/errors.ts";
 import { engineSocketOf } from "../base/setup.ts";
@@ -36,7 +35,7 @@ export function openDiskMeter(
 
 /** Reports the disks that have little room as conditions, until `signal` is aborted. */
 export async function watchSpace(
-  { conditions, diskWarningPercent = 0, logger, platform }: NodeContext,
+  { conditions, diskWarningPercent = 0, logger, ticks }: NodeContext,
   meter: DiskMeter,
   signal: AbortSignal,
 ): Promise<void> {
@@ -48,6 +47,6 @@ export async function watchSpace(
     } catch (error) {
       logger.warn("could not measure the disks", { reason: messageOf(error) });
     }
-    await sleep(inBackground(platform.clock), SPACE_CHECK_MS, signal);
+    await sleep(ticks, SPACE_CHECK_MS, signal);
   }
 }

@@ -25,6 +25,7 @@ import type { NodeNetwork } from "../peer/network/node-network.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
 import { endRelay, type RunningRelay } from "../task-networks/relay/start-node-relay.ts";
 import type { NodeContext } from "../base/context.ts";
+import { agentClock } from "../base/ticks.ts";
 import type { ExecutorOptions } from "../base/platform.ts";
 import { localAddressOf } from "../peer/network/member-addresses.ts";
 import { serveAgent } from "./serve-agent.ts";
@@ -189,11 +190,7 @@ function localOptions(
         relayPort: usesCertificates === true ? (relay?.relay.peerPort ?? 0) : undefined,
         routePorts: relay?.routing.routePorts,
       }),
-    clock: {
-      now: clock.now,
-      monotonic: clock.awake,
-      setTimer: (delayMs, run) => ({ cancel: clock.setTimer(delayMs, run, { ref: false }) }),
-    },
+    clock: agentClock(clock, context.ticks),
     random: random.next,
     bootId: context.platform.machine.bootId,
     // Kept logs need the files of a real disk.

@@ -21,6 +21,7 @@ const context: NodeContext = {
   platform: systemPlatform,
   logger: createSilentLogger(),
   conditions: createConditions(createSilentLogger()),
+  ticks: systemPlatform.clock,
   inTurn: (change) => change(),
   enginePorts: () => expect.unreachable(),
 };

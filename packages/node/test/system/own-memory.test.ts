@@ -36,7 +36,7 @@ test("a node that could not lower its score raises that of its tasks; without sc
 });
 
 test("the heap is roomy while the node is busy or has a large state, and tight again afterwards", () => {
-  vi.useFakeTimers({ toFake: ["setInterval"] });
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
   const usage = { user: 5e6, system: 0 };
   const spy = vi.spyOn(process, "cpuUsage").mockReturnValue(usage);
   onTestFinished(() => {
@@ -45,15 +45,20 @@ test("the heap is roomy while the node is busy or has a large state, and tight a
   });
   const heap = { ...getHeapStatistics(), used_heap_size: 30e6 };
   let flags = "";
-  followWork({
-    getHeapSpaceStatistics,
-    getHeapStatistics: () => heap,
-    setFlagsFromString: (text) => void (flags = text),
-  });
+  let collect = (): void => undefined;
+  followWork(
+    {
+      getHeapSpaceStatistics,
+      getHeapStatistics: () => heap,
+      setFlagsFromString: (text) => void (flags = text),
+    },
+    (call) => (collect = call),
+  );
   const isRoomyAfter = (checks: number, cpuShare: number): boolean => {
     for (let check = 0; check < checks; check++) {
       usage.user += HEAP_CHECK_MS * 1_000 * cpuShare;
       vi.advanceTimersByTime(HEAP_CHECK_MS);
+      if (cpuShare > 0) collect();
     }
     return flags.includes("--no-optimize-for-size");
   };
@@ -62,8 +67,9 @@ test("the heap is roomy while the node is busy or has a large state, and tight a
   expect(isRoomyAfter(100, 0.9)).toBe(true);
   expect(isRoomyAfter(3, 0)).toBe(true);
   expect(isRoomyAfter(10, 0)).toBe(false);
+  expect(vi.getTimerCount()).toBe(0);
   heap.used_heap_size = HEAP_LARGE_BYTES + 1;
-  expect(isRoomyAfter(1, 0)).toBe(true);
+  expect(isRoomyAfter(1, 0.01)).toBe(true);
 });
 
 /** Node 20 runs these tests only after a build, and cannot load the source. */

@@ -1,13 +1,13 @@
 import { forwardAbort, onAbort, sleep } from "@waggle/swarm-state/internal";
-import type { AgentClock } from "../clock.ts";
+import { type AgentClock, checkTimers } from "../clock.ts";
 
-/** Runs `work` after each pause of `intervalMs`, until `signal` is aborted. Errors are ignored: the next run tries again. */
+/** Runs `work` after each pause of about `intervalMs`, until `signal` is aborted. Errors are ignored: the next run tries again. */
 export async function repeat(
   { clock, intervalMs, signal }: { clock: AgentClock; intervalMs: number; signal: AbortSignal },
   work: () => unknown,
 ): Promise<void> {
   for (;;) {
-    await sleep(clock, intervalMs, signal);
+    await sleep(checkTimers(clock), intervalMs, signal);
     if (signal.aborted) return;
     try {
       await work();

@@ -1,8 +1,8 @@
-import { readFile, readlink, stat } from "node:fs/promises";
+import { readlink, realpath, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { LINKS_IN_PATH_MAX } from "../limits.ts";
-import { ignoreMissing, isEmptyFolder } from "../system/files.ts";
-import { type Mount, mountAt, parseMounts } from "../system/mount-table.ts";
+import { isEmptyFolder } from "../system/files.ts";
+import { type Mount, mountAt, readMounts } from "../system/mount-table.ts";
 
 /** A call to such a file system hangs while its server is away, and blocks one of the few threads of this process. */
 const REMOTE_TYPE = /^(?:nfs\d?|cifs|smb3|ceph|9p|afs|lustre|fuse(?:\..*)?)$/;
@@ -31,8 +31,7 @@ export interface Machine {
 
 /** The machine that this process runs on. */
 export const thisMachine: Machine = {
-  mounts: async () =>
-    parseMounts((await readFile("/proc/self/mountinfo", "utf8").catch(ignoreMissing)) ?? ""),
+  mounts: () => Promise.resolve().then(readMounts),
   birthOf: async (folder) => {
     const stats = await stat(folder, { bigint: true }).catch(() => undefined);
     return stats === undefined || stats.birthtimeNs === 0n ? undefined : String(stats.birthtimeNs);
@@ -82,6 +81,13 @@ export function isRemote(mounts: readonly Mount[], path: string): boolean {
 
 /** Unlike `realpath`, this also follows a link that leads nowhere, as a link to a missing disk does. */
 export async function followLinks(path: string, mounts: readonly Mount[]): Promise<string> {
+  // One call is much cheaper than one for each name, but a link could lead it to a disk that hangs.
+  const mayHang = mounts.some(({ type }) => REMOTE_TYPE.test(type));
+  const found = mayHang ? undefined : await realpath(path).catch(() => undefined);
+  return found ?? followByName(path, mounts);
+}
+
+async function followByName(path: string, mounts: readonly Mount[]): Promise<string> {
   const namesLeft = path.split("/");
   let reached = "/";
   let links = 0;

@@ -4,8 +4,8 @@ import { repeat } from "../base/waits.ts";
 import { textOf } from "../errors.ts";
 import { DISK_CHECK_INTERVAL_MS } from "../limits.ts";
 import { diskProblemOf } from "../system/disk-problem.ts";
-import { ignoreCodes, isAccessible, readKernelFile } from "../system/files.ts";
-import { parseMounts, readOnlyCause } from "../system/mount-table.ts";
+import { ignoreCodes, isAccessible } from "../system/files.ts";
+import { EXT4_STOPPED, readMounts, readOnlyCause } from "../system/mount-table.ts";
 import { LIST_INTERVAL_MS } from "./limits.ts";
 import { findClosedNetworks } from "./networks/engine-networks.ts";
 import type { ExecutorParts } from "./parts.ts";
@@ -27,10 +27,9 @@ async function rootProblemOf(root: string, hadProblem: boolean): Promise<string 
 
 /** `access` succeeds on an ext4 that has stopped writing after an error. Only the table of mounts shows that. */
 async function hasFailedExt4(path: string): Promise<boolean> {
-  const table = await readKernelFile("/proc/self/mountinfo");
-  // The table has several lines for each container, so a healthy node does not parse it.
-  if (!/,(?:emergency_ro|shutdown)\b/.test(table)) return false;
-  return readOnlyCause(parseMounts(table), await realpath(path)) === "failed";
+  const mounts = readMounts();
+  const hasAny = mounts.some(({ options }) => options.some((each) => EXT4_STOPPED.includes(each)));
+  return hasAny && readOnlyCause(mounts, await realpath(path)) === "failed";
 }
 
 type Parts = Pick<

@@ -8,7 +8,8 @@ import { SESSION_INDEX_FRESH_MS } from "./limits.ts";
 
 /** The processes of a machine. */
 interface ProcessSource {
-  list(): Promise<readonly number[]>;
+  /** May return the same array while `lastPid` is the same. */
+  list(lastPid: number): Promise<readonly number[]>;
   /** The pid that the kernel has assigned last. Pids rise, and begin again at a limit. */
   lastPid(): Promise<number>;
   /** `NaN` if the process has ended or is hidden. */
@@ -24,28 +25,38 @@ interface ProcessSource {
  * a call follows the new processes, not all of the machine. Calls at the same time share one pass.
  */
 export function createSessionIndex(source: ProcessSource): (id: number) => Promise<number[]> {
-  let known = { sessions: new Map<number, number>(), lastPid: 0, atMs: -Infinity };
+  let known = { pids: [] as readonly number[], lastPid: 0, atMs: -Infinity };
+  let sessionByPid = new Map<number, number>();
+  let pidsBySession = new Map<number, number[]>();
   let pass: Promise<void> | undefined;
 
   const update = async (): Promise<void> => {
     const atMs = source.now();
     const lastPid = await source.lastPid();
+    const pids = await source.list(lastPid);
     const isFresh = atMs - known.atMs < SESSION_INDEX_FRESH_MS;
-    const sessions = new Map<number, number>();
-    for (const pid of await source.list()) {
-      const isSame = isFresh && !isAssignedBetween(pid, known.lastPid, lastPid);
-      const session = isSame ? known.sessions.get(pid) : undefined;
-      sessions.set(pid, session ?? (await source.sessionOf(pid)));
+    if (!isFresh || pids !== known.pids)
+      await index(pids, (pid) => isFresh && !isAssignedBetween(pid, known.lastPid, lastPid));
+    known = { pids, lastPid, atMs };
+  };
+
+  const index = async (pids: readonly number[], isSame: (pid: number) => boolean) => {
+    const before = sessionByPid;
+    sessionByPid = new Map();
+    pidsBySession = new Map();
+    for (const pid of pids) {
+      const id = (isSame(pid) ? before.get(pid) : undefined) ?? (await source.sessionOf(pid));
+      sessionByPid.set(pid, id);
+      const members = pidsBySession.get(id);
+      if (members === undefined) pidsBySession.set(id, [pid]);
+      else members.push(pid);
     }
-    known = { sessions, lastPid, atMs };
   };
 
   return async (id) => {
     await (pass ??= update().finally(() => (pass = undefined)));
     // The first process may have been read before it started the session.
-    const pids = [id];
-    for (const [pid, session] of known.sessions) if (session === id && pid !== id) pids.push(pid);
-    return pids;
+    return [id, ...(pidsBySession.get(id) ?? []).filter((pid) => pid !== id)];
   };
 }
 
@@ -63,8 +74,7 @@ function readLastPid(): number {
 let listed = { lastPid: 0, pids: [] as readonly number[] };
 
 /** Reads the list again only if the machine has a new process. So it may name some that have ended. */
-async function listPids(): Promise<readonly number[]> {
-  const lastPid = readLastPid();
+async function listPids(lastPid: number): Promise<readonly number[]> {
   // Some sandboxes always report 0.
   if (lastPid === 0 || lastPid !== listed.lastPid)
     listed = { lastPid, pids: (await readdir("/proc")).map(Number).filter(Number.isInteger) };

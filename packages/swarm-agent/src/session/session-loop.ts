@@ -8,7 +8,7 @@ import type {
   Trust,
 } from "@waggle/swarm-state";
 import { forwardAbort, orTimeout, sleep } from "@waggle/swarm-state/internal";
-import { type AgentClock, type AgentTimer, monotonicMs } from "../clock.ts";
+import { type AgentClock, type AgentTimer, checkTimers, monotonicMs } from "../clock.ts";
 import { textOf } from "../errors.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
 import {
@@ -338,7 +338,8 @@ export class SessionLoop {
 
   #scheduleDescription(): void {
     this.#descriptionTimer?.cancel();
-    this.#descriptionTimer = this.#options.clock.setTimer(DESCRIPTION_REFRESH_MS, () => {
+    const timers = checkTimers(this.#options.clock);
+    this.#descriptionTimer = timers.setTimer(DESCRIPTION_REFRESH_MS, () => {
       this.refreshDescription();
       this.#scheduleDescription();
     });

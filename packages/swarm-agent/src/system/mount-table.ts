@@ -1,4 +1,9 @@
+import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
+import { ignoreCodes } from "./files.ts";
+
+/** After an error, newer releases of ext4 keep `rw`, and add one of these options. */
+export const EXT4_STOPPED: readonly string[] = ["emergency_ro", "shutdown"];
 
 /** A line of `/proc/PID/mountinfo`. */
 export interface Mount {
@@ -22,6 +27,22 @@ export function directoryOf(
 ): string {
   const below = relative(root, path);
   return below.startsWith("..") ? directory : join(directory, below);
+}
+
+let lastRead = { text: "", mounts: [] as readonly Mount[] };
+
+/**
+ * The mounts that this process sees. Empty on a system without `/proc`. An idle node calls this often, so it parses only a
+ * table that has changed, and avoids the thread pool, which would need a round trip for each 4 KB. The read touches no disk.
+ */
+export function readMounts(): readonly Mount[] {
+  try {
+    const text = readFileSync("/proc/self/mountinfo", "utf8");
+    if (text !== lastRead.text) lastRead = { text, mounts: parseMounts(text) };
+  } catch (error) {
+    ignoreCodes("ENOENT", "EACCES", "EPERM")(error);
+  }
+  return lastRead.mounts;
 }
 
 /** Fields: id, parent, device, root, directory, options, optional ones, `-`, type, source, options of the file system. */
@@ -63,10 +84,7 @@ export function readOnlyCause(
 ): "mounted" | "failed" | undefined {
   const mount = mountsTo(mounts, path).at(-1);
   if (mount?.isReadOnly === true) return "mounted";
-  // After an error, newer releases of ext4 keep `rw`, and add one of the other two options.
-  const hasFailed = ["ro", "emergency_ro", "shutdown"].some((each) =>
-    mount?.options.includes(each),
-  );
+  const hasFailed = ["ro", ...EXT4_STOPPED].some((each) => mount?.options.includes(each));
   return hasFailed ? "failed" : undefined;
 }
 

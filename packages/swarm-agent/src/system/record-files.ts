@@ -1,4 +1,14 @@
-import { access, constants, mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
+import {
+  access,
+  constants,
+  mkdir,
+  readdir,
+  readFile,
+  rm,
+  stat,
+  unlink,
+  writeFile,
+} from "node:fs/promises";
 import { join } from "node:path";
 import { AgentError } from "../errors.ts";
 import { TASK_RECORD_BYTES_MAX } from "../limits.ts";
@@ -46,7 +56,7 @@ export const nodeRecordFiles: RecordFiles = {
 async function tryWrite(folder: string): Promise<void> {
   const path = join(folder, "disk-check");
   await writeFile(path, "\n", { mode: 0o600 });
-  await rm(path);
+  await unlink(path);
 }
 
 async function readBounded(path: string): Promise<string> {

@@ -1,6 +1,6 @@
 import type { NodeCondition } from "@waggle/swarm-state";
 import { forwardAbort, orTimeout, sleep } from "@waggle/swarm-state/internal";
-import type { AgentClock } from "../clock.ts";
+import { type AgentClock, checkTimers } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
 import { DISK_CHECK_INTERVAL_MS, DISK_CHECKS_PER_WRITE, DISK_TIMEOUT_MS } from "../limits.ts";
 import type { RecordFiles } from "../system/record-files.ts";
@@ -35,7 +35,7 @@ export class DiskWatch {
       this.#pause = new AbortController();
       const release = forwardAbort(signal, this.#pause);
       await this.#check(signal);
-      await sleep(clock, DISK_CHECK_INTERVAL_MS, this.#pause.signal);
+      await sleep(checkTimers(clock), DISK_CHECK_INTERVAL_MS, this.#pause.signal);
       release();
     }
   }

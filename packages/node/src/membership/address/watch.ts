@@ -1,8 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { sleep } from "@waggle/swarm-state/internal";
 import { type Address, parseAddress } from "@waggle/transport";
-import { isBehindNat } from "../../base/addresses.ts";
-import { inBackground } from "../../base/clock.ts";
+import { type Host, isBehindNat } from "../../base/addresses.ts";
 import type { NodeContext } from "../../base/context.ts";
 import { messageOf } from "../../base/errors.ts";
 import {
@@ -45,7 +44,7 @@ export class AddressWatch {
 
   /** Resolves after the signal is aborted. Never rejects. */
   async run(): Promise<void> {
-    const { platform, dataDirectory, logger } = this.#context;
+    const { platform, dataDirectory, logger, ticks } = this.#context;
     const { signal } = this.#options;
     this.#record = await readAddressRecord(platform.disk, dataDirectory);
     let logged = "";
@@ -55,20 +54,23 @@ export class AddressWatch {
         logged = messageOf(error);
         logger.warn("cannot record or follow the machine's address", { error: logged });
       });
-      await sleep(inBackground(platform.clock), ADDRESS_CHECK_MS, signal);
+      await sleep(ticks, ADDRESS_CHECK_MS, signal);
     }
     this.#report(undefined);
   }
 
   async #check(): Promise<void> {
     const { addresses } = this.#options;
-    const host = this.#context.platform.network;
+    const { network } = this.#context.platform;
+    // Each list of the interfaces takes several system calls.
+    const listed = network.addresses();
+    const host = { ...network, addresses: () => listed };
     if (this.#record !== undefined && isLost(this.#record, addresses, host)) {
       this.#report(describeLostAddress(this.#record, addresses, host));
       return this.#follow(this.#record);
     }
     this.#successor = undefined;
-    this.#report(await this.#problemBehindNat());
+    this.#report(await this.#problemBehindNat(host));
     const record = observeAddress(addresses, host);
     if (record !== undefined && !isDeepStrictEqual(record, this.#record)) await this.#store(record);
   }
@@ -87,9 +89,9 @@ export class AddressWatch {
   }
 
   /** No interface shows that a router has another address. Only other nodes see that. */
-  async #problemBehindNat(): Promise<string | undefined> {
+  async #problemBehindNat(machine: Host): Promise<string | undefined> {
     const { addresses, network, peers, signal } = this.#options;
-    const { clock, network: machine } = this.#context.platform;
+    const { clock } = this.#context.platform;
     const own = addresses.advertiseAddress;
     if (!isBehindNat(parseAddress(own).host, machine)) return undefined;
     if (clock.awake() >= this.#seen.dueMs) {

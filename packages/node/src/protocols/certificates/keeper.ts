@@ -6,6 +6,7 @@ import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import type { IdentityStore } from "../../base/identity/identity-store.ts";
 import type { Credentials } from "../../base/identity/identity.ts";
 import type { Logger } from "../../base/logger.ts";
+import type { Ticks } from "../../base/ticks.ts";
 import type { Platform, Random } from "../../base/platform.ts";
 import { askAnyManager } from "../../peer/rpc/ask-managers.ts";
 import {
@@ -60,6 +61,7 @@ export interface KeeperOptions {
   /** Whether this node is a manager without a leader. It may have missed changes then. */
   readonly isCutOff: () => boolean;
   readonly platform: Pick<Platform, "clock" | "random">;
+  readonly ticks: Ticks;
   readonly logger: Logger;
   /** Ends `run`. */
   readonly signal: AbortSignal;
@@ -107,7 +109,7 @@ export class CertificateKeeper {
 
   /** Never rejects. */
   async run(): Promise<void> {
-    const { signal, logger, isCutOff } = this.#options;
+    const { signal, logger, isCutOff, ticks } = this.#options;
     const backoff = new Backoff(RENEWAL_RETRY_MS_MIN, RENEWAL_RETRY_MS_MAX);
     while (!signal.aborted) {
       this.#woken = new AbortController();
@@ -115,7 +117,7 @@ export class CertificateKeeper {
         await this.#round();
         this.forgetProblem();
         backoff.reset();
-        await sleep(this.#clock, CERTIFICATE_CHECK_MS, this.#woken.signal);
+        await sleep(ticks, CERTIFICATE_CHECK_MS, this.#woken.signal);
         this.#isTrustDoubted ||= !this.#woken.signal.aborted && isCutOff();
       } catch (error) {
         const problem = explainRefusal(error);

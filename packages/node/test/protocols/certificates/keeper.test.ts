@@ -31,6 +31,7 @@ function keep(onRequest: (identity: IdentityStore, keyHash: string) => number) {
   const stopped = new AbortController();
   const keeper = new CertificateKeeper({
     platform: systemPlatform,
+    ticks: systemClock,
     identity,
     local: () => [],
     remote: () => [

@@ -1,0 +1,46 @@
+import type { AgentClock } from "@waggle/swarm-agent";
+import type { Clock } from "./clock.ts";
+import { LARGE_SWARM_NODES, LARGE_SWARM_TICK_MS, TICK_MS } from "./limits.ts";
+
+/** Timers for periodic checks. They do not keep the process alive. */
+export type Ticks = Pick<Clock, "setTimer">;
+
+/**
+ * An idle node pays for each wake-up, so its checks share one timer. A delay that is a multiple of `TICK_MS` ends with a tick,
+ * up to one tick early or late. Any other delay gets a timer of its own.
+ */
+export function createTicks(clock: Pick<Clock, "setTimer">, swarmSize: () => number): Ticks {
+  const waiting = new Set<{ leftMs: number; readonly call: () => void }>();
+  let isTicking = false;
+  const schedule = (): void => {
+    const tickMs = swarmSize() > LARGE_SWARM_NODES ? LARGE_SWARM_TICK_MS : TICK_MS;
+    isTicking = waiting.size > 0;
+    if (isTicking) clock.setTimer(tickMs, () => tick(tickMs), { ref: false });
+  };
+  const tick = (passedMs: number): void => {
+    schedule();
+    for (const timer of [...waiting]) {
+      timer.leftMs -= passedMs;
+      if (timer.leftMs <= 0 && waiting.delete(timer)) timer.call();
+    }
+  };
+  return {
+    setTimer: (delayMs, call) => {
+      if (delayMs % TICK_MS !== 0) return clock.setTimer(delayMs, call, { ref: false });
+      const timer = { leftMs: delayMs, call };
+      waiting.add(timer);
+      if (!isTicking) schedule();
+      return () => void waiting.delete(timer);
+    },
+  };
+}
+
+/** The clock of a node's agent and executors. */
+export function agentClock(clock: Clock, ticks: Ticks): AgentClock {
+  return {
+    now: clock.now,
+    monotonic: clock.awake,
+    setTimer: (delayMs, run) => ({ cancel: clock.setTimer(delayMs, run, { ref: false }) }),
+    setCheckTimer: (delayMs, run) => ({ cancel: ticks.setTimer(delayMs, run) }),
+  };
+}
