@@ -1,31 +1,31 @@
 import type { Node, SwarmStore } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
+import { writeHalved } from "../internal/write-halved.ts";
 import type { Logger } from "../logger.ts";
 import { isHeld } from "../planner/task-facts.ts";
-import {
-  HOLD_MS,
-  HOLD_MS_MAX,
-  OVERLOADED_RELEASE_INTERVAL_MS,
-  RELEASE_ALL_MS,
-  RELEASE_INTERVAL_MS,
-} from "./limits.ts";
+import { HOLD_MS, NODES_PER_TRANSACTION_MAX } from "./limits.ts";
 import type { OwnTrouble } from "./own-trouble.ts";
+import { paceOf } from "./pace.ts";
 
 interface BrakeOptions {
   readonly store: SwarmStore;
   readonly clock: Clock;
   readonly trouble: OwnTrouble;
   readonly isOverloaded: () => boolean;
+  readonly swarmSize: () => number;
   readonly logger: Logger;
 }
 
-/** Lets the planners replace the tasks of held nodes: after a wait, and then one node after the other. */
+/** Lets the planners replace the tasks of held nodes: after a wait, and then at a rate that follows the size of the swarm. */
 export class Brake {
   readonly #options: BrakeOptions;
   /** Since when this leader knows that a node is held, by node id, oldest first. */
   readonly #heldSinceMs = new Map<string, number>();
   #mostHeld = 0;
+  /** When the last node would have been released, had there been an interval before each node of a burst. */
   #releasedAtMs = -Infinity;
+  /** Nodes whose release is being written. */
+  readonly #releasing = new Set<string>();
   #returnedAtMs = -Infinity;
   #cancelTimer: (() => void) | undefined;
 
@@ -54,40 +54,46 @@ export class Brake {
 
   /** A node stays first until its release is stored, so a failed write is repeated. */
   #advance(): void {
-    const { clock, trouble, isOverloaded } = this.#options;
-    const [first] = this.#heldSinceMs;
-    if (first === undefined) return;
-    const [nodeId, sinceMs] = first;
-    const intervalMs = isOverloaded()
-      ? OVERLOADED_RELEASE_INTERVAL_MS
-      : Math.min(RELEASE_INTERVAL_MS, Math.ceil(RELEASE_ALL_MS / this.#mostHeld));
-    const dueAtMs = Math.max(
-      sinceMs + HOLD_MS,
-      // While held nodes return, the others are likely to follow.
-      Math.min(this.#returnedAtMs + HOLD_MS, sinceMs + HOLD_MS_MAX),
-      this.#releasedAtMs + intervalMs,
-      trouble.recoveredAtMs(),
-    );
+    const { clock, trouble, isOverloaded, swarmSize } = this.#options;
+    const { holdMsMax, intervalMs, burst } = paceOf(this.#mostHeld, swarmSize(), isOverloaded());
     const nowMs = clock.now();
-    const isDue = dueAtMs <= nowMs;
-    this.#cancelTimer = trouble.setTimerAt(isDue ? nowMs + intervalMs : dueAtMs, () =>
-      this.#advance(),
-    );
-    if (!isDue) return;
-    this.#releasedAtMs = nowMs;
-    void this.#release(nodeId);
+    const dueIds: string[] = [];
+    let wakeAtMs = nowMs + intervalMs;
+    for (const [nodeId, sinceMs] of this.#heldSinceMs) {
+      if (this.#releasing.has(nodeId)) continue;
+      const turnAtMs = this.#releasedAtMs + intervalMs;
+      const dueAtMs = Math.max(
+        sinceMs + HOLD_MS,
+        // While held nodes return, the others are likely to follow.
+        Math.min(this.#returnedAtMs + HOLD_MS, sinceMs + holdMsMax),
+        turnAtMs,
+        trouble.recoveredAtMs(sinceMs + holdMsMax),
+      );
+      if (dueAtMs > nowMs || dueIds.length === NODES_PER_TRANSACTION_MAX) {
+        wakeAtMs = dueAtMs;
+        break;
+      }
+      this.#releasedAtMs = Math.max(turnAtMs, nowMs - (burst - 1) * intervalMs);
+      dueIds.push(nodeId);
+    }
+    this.#cancelTimer = trouble.setTimerAt(wakeAtMs, () => this.#advance());
+    if (dueIds.length > 0) void this.#release(dueIds);
   }
 
-  async #release(nodeId: string): Promise<void> {
+  async #release(nodeIds: readonly string[]): Promise<void> {
     const { store, logger } = this.#options;
+    for (const id of nodeIds) this.#releasing.add(id);
     try {
-      await store.update((tx) => {
-        const node = tx.get("node", nodeId);
-        if (node?.outage === undefined || !isHeld(node)) return;
-        tx.update({ ...node, outage: { ...node.outage, isHeld: undefined } });
-      });
+      await writeHalved(nodeIds, (part) =>
+        store.update((tx) => {
+          for (const node of part.map((id) => tx.get("node", id)))
+            if (node?.outage !== undefined && isHeld(node))
+              tx.update({ ...node, outage: { ...node.outage, isHeld: undefined } });
+        }),
+      );
     } catch (error) {
-      logger.warn({ error, nodeId }, "could not release the tasks of a node; trying again");
+      logger.warn({ error, nodeIds }, "could not release the tasks of nodes; trying again");
     }
+    for (const id of nodeIds) this.#releasing.delete(id);
   }
 }

@@ -34,6 +34,9 @@ export const SILENCE_MS = 2_000;
 /** A timer that is later than this shows that the leader was stalled. */
 export const TIMER_LATE_MS = 1_000;
 
+/** A stall up to this length is short. A busy leader has one after the other, so they postpone nothing for ever. */
+export const SHORT_STALL_MS_MAX = 10_000;
+
 /** Nodes that fail within this time count as failed at once. */
 export const AT_ONCE_MS = 10_000;
 
@@ -67,8 +70,14 @@ export const RELEASE_INTERVAL_MS = 10_000;
 /** The interval is shorter if all held nodes would take longer than this. */
 export const RELEASE_ALL_MS = 300_000;
 
-/** The interval while the swarm is overloaded, however many nodes are held. */
+/** While the swarm is overloaded, the tasks of one node are replaced in this time, however many nodes are held. */
 export const OVERLOADED_RELEASE_INTERVAL_MS = 30_000;
+
+/** In a large swarm, those of this share of the nodes are. */
+export const OVERLOADED_RELEASE_SHARE = 0.02;
+
+/** Up to this share of held nodes is no mass failure. They do not wait for other nodes that return, or for short stalls. */
+export const FEW_HELD_SHARE_MAX = 0.05;
 
 /** The shortest value of the settings `nodeDownMs` and `nodeRestartMs` of a swarm. */
 export const NODE_WAIT_MS_MIN = 1_000;

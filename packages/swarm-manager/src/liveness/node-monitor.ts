@@ -102,6 +102,7 @@ class Monitor implements NodeMonitor {
       logger,
       trouble: this.#trouble,
       isOverloaded: () => isOverloaded(this.#records, clock.now()),
+      swarmSize: () => this.#records.size,
     });
     this.#holders = new SessionHolders({
       clock,

@@ -1,7 +1,7 @@
 import type { Clock } from "../clock.ts";
 import type { NodeFacts } from "./decide.ts";
 import type { GossipPort } from "../ports/gossip.ts";
-import { SILENCE_MS, TIMER_LATE_MS } from "./limits.ts";
+import { SHORT_STALL_MS_MAX, SILENCE_MS, TIMER_LATE_MS } from "./limits.ts";
 import type { LivenessOptions } from "./options.ts";
 
 /** Notices that the leader itself is or was cut off or stalled. Healthy nodes then look as if they had failed. */
@@ -10,6 +10,7 @@ export class OwnTrouble {
   readonly #gossip: GossipPort;
   readonly #options: LivenessOptions;
   #stallEndedAtMs = -Infinity;
+  #longStallEndedAtMs = -Infinity;
   /** When a silence first postponed a verdict. Its start does not count, since the leader may have been frozen. */
   #silenceNoticedAtMs = -Infinity;
 
@@ -25,14 +26,17 @@ export class OwnTrouble {
     return this.#clock.setTimer(dueAtMs - this.#clock.now(), () => {
       const nowMs = this.#clock.now();
       if (nowMs - dueAtMs > TIMER_LATE_MS) this.#stallEndedAtMs = nowMs;
+      if (nowMs - dueAtMs > SHORT_STALL_MS_MAX) this.#longStallEndedAtMs = nowMs;
       call();
     });
   }
 
-  /** Until when nodes may still be returning after the last trouble. */
-  recoveredAtMs(): number {
-    return (
-      Math.max(this.#stallEndedAtMs, this.#silenceEndedAtMs()) + this.#options.sessionAbsenceMs
+  /** Until when nodes may still be returning after the last trouble. Short stalls count only until `deadlineMs`. */
+  recoveredAtMs(deadlineMs = Infinity): number {
+    const { sessionAbsenceMs } = this.#options;
+    return Math.max(
+      Math.min(this.#stallEndedAtMs + sessionAbsenceMs, deadlineMs),
+      Math.max(this.#longStallEndedAtMs, this.#silenceEndedAtMs()) + sessionAbsenceMs,
     );
   }
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { createNodeMonitor } from "../../src/index.ts";
+import { createLeaderService, createNodeMonitor } from "../../src/index.ts";
+import { chunksOf } from "../../src/internal/chunks.ts";
 import { createFakeGossip } from "../support/fake-gossip.ts";
 import { createManualClock } from "../support/manual-clock.ts";
 import { create, openStore } from "../support/open-store.ts";
@@ -14,9 +15,12 @@ async function lead(workers: number) {
   const killed = new Set<string>();
   const isPortClosed = (id: string) => Promise.resolve(killed.has(id));
   const gossip = Object.assign(createFakeGossip(), { isPortClosed });
-  const monitor = createNodeMonitor({ store, clock, gossip });
+  const lag = { ms: 0 };
+  const setTimer = (ms: number, call: () => void) => clock.setTimer(ms && ms + lag.ms, call);
+  const monitor = createNodeMonitor({ store, clock: { now: () => clock.now(), setTimer }, gossip });
+  const service = createLeaderService({ store, sessions: monitor, now: () => clock.now() });
   const nodes = Array.from({ length: workers }, (_, at) => node(`w${at}x`));
-  await create(store, managerNode("m1", 1), ...nodes);
+  for (const part of chunksOf([managerNode("m1", 1), ...nodes], 100)) await create(store, ...part);
   const ids = nodes.map(({ id }) => id);
   const sessionOf = (nodeId: string) => ({ managerId, nodeId, sessionId: nodeId });
   monitor.start();
@@ -38,7 +42,13 @@ async function lead(workers: number) {
     const { status, outage } = store.view().get("node", id)!;
     return outage?.isHeld === true ? "held" : status.state;
   };
-  return { clock, gossip, ids, first: ids[0]!, killed, report, close, losePower, stateOf };
+  const connect = (id: string) => {
+    gossip.say(id, "alive");
+    const description = store.view().get("node", id)!.description!;
+    return service.sessionOpened({ ...sessionOf(id), description, address: description.address });
+  };
+  const actions = { report, close, connect, losePower };
+  return { clock, lag, gossip, monitor, ids, first: ids[0]!, killed, stateOf, ...actions };
 }
 
 test("a node that is dead in gossip stays until its session is silent too", async () => {
@@ -107,6 +117,38 @@ describe("the brake", () => {
     await clock.advance(60_000);
     await losePower(ids[12]!);
     expect(ids.filter((id) => stateOf(id) === "down")).toHaveLength(13);
+  });
+
+  test.each([
+    ["nothing else happens", false, 0],
+    ["slow nodes go down and return", true, 0],
+    ["the leader's timers are late", false, 1_500],
+  ])("releases 20 of 2,000 overloaded nodes after 30 s while %s", async (_, flaps, lagMs) => {
+    const { clock, lag, ids, report, connect, losePower, stateOf } = await lead(2_000);
+    const [lost, slow] = [ids.slice(0, 20), ids.slice(-300)];
+    report(slow, 0);
+    lag.ms = lagMs;
+    for (const id of lost) await losePower(id);
+    for (let round = 0; round < 5; round++) {
+      expect(new Set(lost.map(stateOf))).toEqual(new Set(["held"]));
+      const away = flaps ? slow.splice(0, 10) : [];
+      await losePower(...away);
+      await clock.advance(7_000);
+      expect(away.filter((id) => stateOf(id) !== "held")).toEqual([]);
+      await Promise.all(away.map(connect));
+    }
+    expect(lost.filter((id) => stateOf(id) === "down")).toHaveLength(20);
+  });
+
+  test("holds the rest of a mass failure while its nodes return", async () => {
+    const { clock, ids, connect, losePower, stateOf } = await lead(200);
+    const away = ids.slice(0, 100);
+    await losePower(...away);
+    for (const id of away) {
+      await clock.advance(1_000);
+      expect(stateOf(id)).toBe("held");
+      await connect(id);
+    }
   });
 
   test("is slower while many sessions answer late, but not for a killed process", async () => {
