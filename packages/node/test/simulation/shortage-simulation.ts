@@ -2,6 +2,7 @@
 import { createRandom, type Random } from "@waggle/simkit";
 import { createSimulatedSwarm, type SimulatedSwarm } from "../../src/testing/index.ts";
 import { findDifference } from "./convergence.ts";
+import { checkCuts, chooseCuts } from "./lasting-cuts.ts";
 import { beginShortage } from "./shortage.ts";
 import { StateChecker } from "./state-checker.ts";
 import type { SwarmOutcome } from "./swarm-simulation.ts";
@@ -24,7 +25,7 @@ class Run {
     this.#random = random;
   }
 
-  async go(): Promise<void> {
+  async go(managers: number): Promise<void> {
     const [swarm, random] = [this.#swarm, this.#random];
     const Mode = { Replicated: { Replicas: swarm.hosts.length } };
     const TaskTemplate = { ContainerSpec: { Image: "nginx" } };
@@ -33,6 +34,7 @@ class Run {
     await swarm.settle(swarm.host(1).client.services.create(spec));
     await this.#converge();
     await swarm.advance(random.range(0, 5_000));
+    if (random.chance(0.4)) return this.#cutForLong(managers);
     if (random.chance(0.3)) await this.#loseWorker(random.pick(["process", "power"] as const));
     const before = this.#running();
     const hasPartition = random.chance(0.25);
@@ -41,6 +43,22 @@ class Run {
     const moved = before.filter((id) => !this.#running().includes(id));
     // A node that is slow and then cut off may be silent for too long.
     if (moved.length > 0 && !hasPartition) throw new Error(`${moved.length} healthy tasks moved`);
+  }
+
+  async #cutForLong(managers: number): Promise<void> {
+    const [swarm, random] = [this.#swarm, this.#random];
+    const cuts = chooseCuts(swarm, managers, random);
+    this.#count(cuts.kind);
+    const slow = random.chance(0.5)
+      ? swarm.hosts.slice(managers).filter(() => random.chance(0.5))
+      : [];
+    if (slow.length > 0) this.#count("cut during a shortage");
+    // Workers that must change their manager need several round trips for that.
+    const end = beginShortage(swarm, slow, random.range(300, cuts.lost.length > 0 ? 1_000 : 4_000));
+    await checkCuts(swarm, cuts);
+    end();
+    swarm.network.heal();
+    await this.#converge();
   }
 
   async #loseWorker(kind: "process" | "power"): Promise<void> {
@@ -114,15 +132,16 @@ export async function runShortageSeed(seed: number): Promise<SwarmOutcome> {
   const fail = (text: string): void => void violations.push(text);
   let record: (what: string) => void = () => undefined;
   const checker = new StateChecker({ record: (what) => record(what), fail });
+  const managers = random.pick([1, 3]);
   const swarm = await createSimulatedSwarm({
     seed,
-    managers: random.pick([1, 3]),
+    managers,
     workers: random.chance(LARGE_SHARE) ? 34 : 2 + random.integer(6),
     onApplied: (event, view) => checker.onApplied(event, view),
   });
   record = (what) => swarm.record("state", what);
   const run = new Run(swarm, random);
-  await run.go().catch((error: unknown) => fail(String(error)));
+  await run.go(managers).catch((error: unknown) => fail(String(error)));
   const facts = { digest: swarm.digest(), coverage: run.coverage, trace: swarm.trace };
   const [violation] = violations;
   return violation === undefined

@@ -130,7 +130,8 @@ function writeSession(tx: Transaction, session: SessionOpened): void {
   tx.update({ ...withStatus(tx, node, status), description, manager, hostname: undefined });
 }
 
-function markReady(tx: Transaction, nodeId: string): void {
+/** For a node that has a session. */
+export function markReady(tx: Transaction, nodeId: string): void {
   const node = tx.get("node", nodeId);
   if (node === undefined || node.status.state === "ready" || node.description === undefined) return;
   // The session that announced the restart can still be open.

@@ -48,7 +48,7 @@ export function findingsOfNode(
 ): Finding[] {
   const { view } = context;
   const name = nodeArgument(view, node.id);
-  const findings = [...liveness(view, node, suspicion), ...conditionFindings(view, node)];
+  const findings = [...liveness(context, node, suspicion), ...conditionFindings(view, node)];
   findings.push(...waitingDemotion(view, node));
   findings.push(...volumesOfNode(context, node), ...standbysOfNode(context, node.id));
   if (manager?.reachability === "unreachable") {
@@ -99,7 +99,12 @@ function summaryOf(view: View, node: Node): string {
   return `${state} Reserved: ${cpus}, ${bytesText(usage.memoryBytes)} of ${bytesText(total.memoryBytes)}.`;
 }
 
-function* liveness(view: View, node: Node, suspicion: Suspicion | undefined): Generator<Finding> {
+function* liveness(
+  context: ExplainContext,
+  node: Node,
+  suspicion: Suspicion | undefined,
+): Generator<Finding> {
+  const { view } = context;
   const { status, outage } = node;
   const doctor = "Run `swarm-node doctor` on that machine.";
   const firewall =
@@ -120,8 +125,13 @@ function* liveness(view: View, node: Node, suspicion: Suspicion | undefined): Ge
     const text = `It was marked as down because ${downText(status.message)}.`;
     yield problem("node-down", text, { atMs: outage?.atMs, advice: [first, remove] });
     yield* votesOn(view, node.id, outage);
-    if (isHeld(node) && node.spec.availability !== "drain") yield heldFinding(view, node);
+    if (isHeld(node) && node.spec.availability !== "drain") yield heldFinding(context, node);
     return;
+  } else if (status.state === "unknown") {
+    const text = "It has no working session with a manager, so it gets no new tasks.";
+    const details = ["it keeps its tasks until it is marked as down"];
+    const advice = [`Check the network between it and the managers, in both directions. ${doctor}`];
+    yield problem("node-suspected", text, { details, advice });
   }
   yield* restart(view, node);
   if (status.state === "disconnected") return;

@@ -1,8 +1,10 @@
 import type { Node, NodeOutage, View } from "@waggle/swarm-state";
 import { HOLD_MS } from "../liveness/limits.ts";
+import { paceOf } from "../liveness/pace.ts";
 import { DOWN_MESSAGES } from "../planner/causes.ts";
+import { isHeld } from "../planner/task-facts.ts";
 import { durationText, namedNode, nodeArgument, nodeNames } from "../rules/words.ts";
-import { info, problem } from "./context.ts";
+import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 
 const CAUSES: Readonly<Record<keyof typeof DOWN_MESSAGES, string>> = {
@@ -10,18 +12,21 @@ const CAUSES: Readonly<Record<keyof typeof DOWN_MESSAGES, string>> = {
   declaredDead: "it stopped answering the other nodes",
   unknownToLeader: "it opened no session after a change of leader, and did not answer in gossip",
   onlyGossip: "it lost its session and opened no new one, although it answered in gossip",
+  silent: "it stopped answering its manager, although it answered in gossip",
   unreachable: "it stopped answering the managers and the other nodes",
   notRestarted: "it did not return from a restart in time",
 };
 
 /** Why the tasks of a node that is down are not replaced yet. */
-export function heldFinding(view: View, { id, outage }: Node): Finding {
+export function heldFinding(context: ExplainContext, { id, outage }: Node): Finding {
+  const { view } = context;
   const node = namedNode(view, id);
   const text = `Node ${node.name} is down, but its tasks are not replaced yet, because many nodes have failed or answer late.`;
   const drain = `swarm-node node update --availability drain ${nodeArgument(view, id)}`;
   return problem("replacement-held", text, {
     details: [
-      `the network or an overload is the likely cause, so replacement waits ${durationText(HOLD_MS)}, and then goes slowly, node by node`,
+      `the network or an overload is the likely cause, so replacement waits ${durationText(HOLD_MS)}, and then goes at a limited rate`,
+      releaseText(context, outage?.atMs ?? context.nowMs),
     ],
     advice: [
       "Check the network between the nodes, and their load.",
@@ -30,6 +35,28 @@ export function heldFinding(view: View, { id, outage }: Node): Finding {
     atMs: outage?.atMs,
     related: [node],
   });
+}
+
+/** When the brake releases a node that is held since `sinceMs`. A range, because only the leader knows the load. */
+function releaseText({ view, nowMs }: ExplainContext, sinceMs: number): string {
+  const nodes = [...view.list("node")];
+  const times = nodes.filter(isHeld).map(({ outage }) => outage?.atMs ?? sinceMs);
+  const ahead = times.filter((atMs) => atMs < sinceMs).length;
+  const lastTurn = times.filter((atMs) => atMs <= sinceMs).length;
+  const fast = paceOf(times.length, nodes.length, false);
+  const slow = paceOf(times.length, nodes.length, true);
+  const firstMs = Math.max(
+    0,
+    sinceMs + HOLD_MS - nowMs,
+    (ahead + 1 - fast.burst) * fast.intervalMs,
+  );
+  const lastMs = (holdMs: number, intervalMs: number): number =>
+    Math.max(0, sinceMs + holdMs - nowMs) + lastTurn * intervalMs;
+  const text = (ms: number): string => durationText(Math.ceil(ms / 1_000) * 1_000);
+  const usual = text(lastMs(HOLD_MS, fast.intervalMs));
+  const latest = text(lastMs(slow.holdMsMax, slow.intervalMs));
+  const later = latest === usual ? "" : `, or in up to ${latest} while nodes return or answer late`;
+  return `its tasks move in about ${text(firstMs)} to ${usual}${later}; a new leader begins the wait again`;
 }
 
 /** The end of the sentence `It was marked as down because …`, for a `NodeStatus.message`. */

@@ -55,7 +55,7 @@ export function topicsOf(context: ExplainContext, task: Task, history: readonly 
     }));
   else if (!isLive(task)) add(`stopped/${task.stopCause}`, () => stopped(view, task, history));
   else if (node !== undefined && isHeld(node))
-    add(`held/${node.id}`, () => heldFinding(view, node));
+    add(`held/${node.id}`, () => heldFinding(context, node));
   else if (isUnassigned(task))
     add(`pending/${task.specVersion}/${task.nodeId}`, () => explainPending(context, task));
   else if (state !== "running") {

@@ -13,8 +13,10 @@ export interface NodeFacts {
   readonly sessionOpen: boolean;
   /** For how long its open session has been silent, or 0 if it is not late. Default: its manager does not report that. */
   readonly sessionSilentMs?: number | undefined;
-  /** When a node without a session last gave a sign of life, if it may only be slow. Default: its process has ended. */
+  /** When a node last gave a sign of life outside of an open session, if it may only be slow. Default: its process has ended. */
   readonly heardAtMs?: number | undefined;
+  /** When the manager of its open session last reported. Default: never. */
+  readonly reportedAtMs?: number | undefined;
   /** When its newest session was opened. `undefined` if this leader does not know of any. */
   readonly sessionOpenedAtMs: number | undefined;
   /** When its last session ended. `undefined` while one is open, or if this leader does not know of any. */
@@ -47,8 +49,8 @@ const KEEP: Verdict = { type: "keep", wakeAtMs: undefined };
 /**
  * Decides whether a node is down. A pure function. Two sources count: the node's session with a manager, and gossip. If
  * only one of them fails, the node is not down yet. It is down when both fail, when its agent has shut down, or after a
- * long time without a session. A session fails by a long silence, or by the end of the node's process.
- * For a node that restarts, only the time counts.
+ * long time without a working session. A session fails by a long silence, or by the end of the node's process.
+ * For a node that restarts, only the time counts. A node whose session answers is never down.
  */
 export function decideNodeLiveness(
   facts: NodeFacts,
@@ -57,6 +59,7 @@ export function decideNodeLiveness(
 ): Verdict {
   // A node that is down, or that never connected, changes its state only by opening a session.
   if (facts.state === "down" || !facts.described) return KEEP;
+  if (facts.sessionOpen && facts.sessionSilentMs === 0) return KEEP;
   if (facts.bye && !facts.sessionOpen) return { type: "down", message: DOWN_MESSAGES.shutDown };
   const { restartingSinceMs, leadingSinceMs } = facts;
   const { restartGraceMs = DEFAULT_NODE_RESTART_MS, adoptionGraceMs } = options;
@@ -67,52 +70,68 @@ export function decideNodeLiveness(
   const verdict = decideBySources(facts, nowMs, options);
   if (verdict.type === "keep" || facts.isRestartExpected !== true) return verdict;
   // With a session, the node is probably back already, and gossip is late.
-  return facts.sessionOpen
-    ? downAt(facts.gossipSinceMs + restartGraceMs, nowMs, verdict.message)
+  return facts.sessionOpen && facts.gossip !== "alive"
+    ? downAt(missedSinceMs(facts) + restartGraceMs, nowMs, verdict.message)
     : { type: "down", message: RESTARTING_MESSAGE, isRestart: true };
 }
 
-/** Whether its session is late, or gossip misses the node and no newer session contradicts that. */
+/** Whether the node is out of reach, its session is late, or gossip misses it and no newer session contradicts that. */
 export function seemsFailed(facts: NodeFacts): boolean {
-  if ((facts.sessionSilentMs ?? 0) > 0) return true;
+  if (facts.state === "unknown" || (facts.sessionSilentMs ?? 0) > 0) return true;
   if (facts.gossip === "alive" || facts.gossip === "left") return false;
   return !facts.sessionOpen || isGossipNewerThanSession(facts);
 }
 
 function decideBySources(facts: NodeFacts, nowMs: number, options: LivenessOptions): Verdict {
   const { gossip, heardAtMs = -Infinity } = facts;
-  if (gossip === "left" && isGossipNewerThanSession(facts))
-    return decideDeadInGossip(facts, nowMs, options);
-  const silenceMs = silenceMsOf(options);
-  if (facts.sessionOpen) return decideWithSession(facts, nowMs, silenceMs);
+  if (facts.sessionOpen) return decideWithSession(facts, nowMs, options);
   const verdict = decideWithoutSession(facts, nowMs, options);
   if (gossip === "alive" || verdict.type === "keep") return verdict;
-  return downAt(heardAtMs + silenceMs, nowMs, verdict.message);
+  return downAt(heardAtMs + silenceMsOf(options), nowMs, verdict.message);
 }
 
-function decideWithSession(facts: NodeFacts, nowMs: number, silenceMs: number): Verdict {
+function decideWithSession(facts: NodeFacts, nowMs: number, options: LivenessOptions): Verdict {
   const { gossip, sessionSilentMs } = facts;
-  if (gossip === "alive") return KEEP;
+  const silenceMs = silenceMsOf(options);
+  if (gossip === "alive")
+    return (sessionSilentMs ?? 0) < Math.max(silenceMs, onlyGossipMs(options))
+      ? KEEP
+      : { type: "down", message: DOWN_MESSAGES.silent };
   const message = gossip === "dead" ? DOWN_MESSAGES.declaredDead : DOWN_MESSAGES.unreachable;
   if (sessionSilentMs !== undefined)
     return sessionSilentMs < silenceMs ? KEEP : { type: "down", message };
   // A manager that reports nothing may not report the end of the session either. A slow node refutes its death in this time.
-  const isDead = gossip === "dead" && isGossipNewerThanSession(facts);
-  return isDead ? downAt(facts.gossipSinceMs + silenceMs, nowMs, message) : KEEP;
+  return isGoneInGossip(facts) ? downAt(missedSinceMs(facts) + silenceMs, nowMs, message) : KEEP;
+}
+
+/** The session counted until its manager's last report, however old the verdict of gossip is. */
+function missedSinceMs({ gossipSinceMs, reportedAtMs = -Infinity, ...facts }: NodeFacts): number {
+  return facts.sessionSilentMs === undefined
+    ? Math.max(gossipSinceMs, reportedAtMs)
+    : gossipSinceMs;
+}
+
+/** For how long gossip alone keeps a node that may not have noticed the failure of its session. It tries several managers in that time. */
+function onlyGossipMs({ adoptionGraceMs, sessionAbsenceMs }: LivenessOptions): number {
+  return Math.max(2 * adoptionGraceMs, sessionAbsenceMs);
 }
 
 function decideWithoutSession(facts: NodeFacts, nowMs: number, options: LivenessOptions): Verdict {
-  if (facts.gossip === "dead" && isGossipNewerThanSession(facts))
-    return decideDeadInGossip(facts, nowMs, options);
+  if (isGoneInGossip(facts)) return decideDeadInGossip(facts, nowMs, options);
   const { gossip, sessionLostAtMs, leadingSinceMs } = facts;
   if (sessionLostAtMs === undefined) {
-    // This leader knows of no session. If gossip sees the node alive, its stored state stays.
-    if (gossip === "alive") return KEEP;
+    // This leader knows of no session.
+    if (gossip === "alive")
+      return downAt(leadingSinceMs + onlyGossipMs(options), nowMs, DOWN_MESSAGES.onlyGossip);
     return downAt(leadingSinceMs + options.adoptionGraceMs, nowMs, DOWN_MESSAGES.unknownToLeader);
   }
   return gossip === "alive"
     ? downAt(sessionLostAtMs + options.sessionAbsenceMs, nowMs, DOWN_MESSAGES.onlyGossip)
     : downAt(sessionLostAtMs + options.sessionLossGraceMs, nowMs, DOWN_MESSAGES.unreachable);
+}
+
+function isGoneInGossip(facts: NodeFacts): boolean {
+  return (facts.gossip === "dead" || facts.gossip === "left") && isGossipNewerThanSession(facts);
 }
 
 /** If the session was opened after gossip began to miss the node, the node is alive; only gossip does not reach it. */

@@ -28,6 +28,30 @@ export const HEARTBEAT_GAP_MS = 5_000;
 /** Time without a report after which a manager is silent. It sends one every 2 s. */
 export const MANAGER_SILENCE_MS = 4_000;
 
+/** A silent manager that does not answer in Raft either, after this many such times in a row, is cut off. Its sessions count as lost. */
+export const MANAGER_MISSES_MAX = 3;
+
+/** For this time after its last periodic report, a manager that answers in Raft counts as reporting. */
+export const REPORT_DELAY_MS_MAX = 30_000;
+
+/** Time without a session after which a node gets no new tasks. */
+export const NO_SESSION_MS = 10_000;
+
+/** Added to that for each node of the swarm, because each change of a node's state is a write. */
+export const NO_SESSION_MS_PER_NODE = 5;
+
+/** If more nodes than this wait for a session, the managers are the likely cause. */
+export const RECONNECTING_NODES_MIN = 10;
+
+/** In a large swarm, it must be more than this share of the nodes. */
+export const RECONNECTING_SHARE_MIN = 0.05;
+
+/** Such nodes keep their tasks until none of them has opened a session for this time. */
+export const RECONNECTION_PAUSE_MS = 30_000;
+
+/** Added to that for each node of the swarm, because agents wait longer in a large one. */
+export const RECONNECTION_PAUSE_MS_PER_NODE = 30;
+
 /** Time without any gossip after which a leader takes itself for cut off. Otherwise two packets arrive per second. */
 export const SILENCE_MS = 2_000;
 
@@ -36,6 +60,9 @@ export const TIMER_LATE_MS = 1_000;
 
 /** A stall up to this length is short. A busy leader has one after the other, so they postpone nothing for ever. */
 export const SHORT_STALL_MS_MAX = 10_000;
+
+/** Short stalls postpone the verdict on a node by at most this time. */
+export const SHORT_STALLS_DELAY_MS_MAX = 60_000;
 
 /** Nodes that fail within this time count as failed at once. */
 export const AT_ONCE_MS = 10_000;

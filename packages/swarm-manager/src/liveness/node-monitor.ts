@@ -1,7 +1,7 @@
 import type { ChangeEvent, Node, SwarmStore, Transaction } from "@waggle/swarm-state";
 import { type Clock, nextTurn } from "../clock.ts";
 import { ControlError } from "../errors.ts";
-import type { SessionObserver } from "../dispatcher/leader-service.ts";
+import { markReady, type SessionObserver } from "../dispatcher/leader-service.ts";
 import type {
   LateSessions,
   SessionClosed,
@@ -10,21 +10,15 @@ import type {
 } from "../dispatcher/leader-port.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { getOrInsert } from "../internal/maps.ts";
-import { writeHalved } from "../internal/write-halved.ts";
 import { silentLogger, type Logger } from "../logger.ts";
 import { ifStorable, wasShutDown } from "../planner/causes.ts";
 import { Brake } from "./brake.ts";
 import { decideNodeLiveness, type NodeFacts, type Verdict } from "./decide.ts";
 import { isOverloaded, replacementsLeft } from "./failures.ts";
-import type { GossipPort, Suspicion } from "../ports/gossip.ts";
-import {
-  NODES_PER_TURN_MAX,
-  NODES_PER_TRANSACTION_MAX,
-  PROBE_AFTER_SILENCE_MS,
-  WRITE_RETRY_DELAY_MS,
-} from "./limits.ts";
+import type { GossipPort } from "../ports/gossip.ts";
+import { NODES_PER_TURN_MAX, PROBE_AFTER_SILENCE_MS } from "./limits.ts";
 import { NodeRecord } from "./node-record.ts";
-import { accusersOf } from "./outage.ts";
+import { accusersOf, currentSuspicion } from "./outage.ts";
 import {
   resolveLivenessOptions,
   slowedDown,
@@ -32,7 +26,10 @@ import {
   type LivenessOptions,
 } from "./options.ts";
 import { OwnTrouble } from "./own-trouble.ts";
+import { isBackInReach, OUT_OF_REACH_MESSAGE, outOfReachAtMs } from "./reach.ts";
+import { Reconnection } from "./reconnection.ts";
 import { SessionHolders } from "./session-holders.ts";
+import { WriteQueue } from "./write-queue.ts";
 
 /** Options of {@link createNodeMonitor}. */
 export interface NodeMonitorOptions {
@@ -40,6 +37,8 @@ export interface NodeMonitorOptions {
   readonly clock: Clock;
   readonly gossip: GossipPort;
   readonly options?: Partial<LivenessOptions>;
+  /** Whether a manager has just answered the leader in Raft. Default: only gossip shows that a silent manager is lost. */
+  readonly isInContact?: (managerId: string) => boolean;
   /** Default: no logging. */
   readonly logger?: Logger;
 }
@@ -67,34 +66,33 @@ function isManager(node: Node | undefined): boolean {
   return node !== undefined && (node.manager !== undefined || node.spec.role === "manager");
 }
 
+type Down = Extract<Verdict, { type: "down" }>;
+
 class Monitor implements NodeMonitor {
   readonly #store: SwarmStore;
   readonly #clock: Clock;
   readonly #gossip: GossipPort;
   readonly #options: LivenessOptions;
-  readonly #logger: Logger;
   readonly #trouble: OwnTrouble;
   readonly #brake: Brake;
   readonly #records = new Map<string, NodeRecord>();
   readonly #holders: SessionHolders;
-  /** Nodes that are down or restart, but are not stored as such yet. */
-  readonly #downIds = new Set<string>();
+  readonly #reconnection: Reconnection;
+  readonly #writes: WriteQueue;
   /** Nodes that wait for their check, because there were too many for one turn of the event loop. */
   readonly #uncheckedIds = new Set<string>();
   /** `#options` with the settings of the swarm. */
   #times: LivenessOptions;
   #leadingSinceMs = 0;
   #unsubscribe: (() => void) | undefined;
-  #cancelRetry: () => void = () => undefined;
-  #writing = false;
 
-  constructor({ store, clock, gossip, options, logger = silentLogger }: NodeMonitorOptions) {
+  constructor(given: NodeMonitorOptions) {
+    const { store, clock, gossip, options, isInContact, logger = silentLogger } = given;
     this.#store = store;
     this.#clock = clock;
     this.#gossip = gossip;
     this.#options = resolveLivenessOptions(options);
     this.#times = this.#options;
-    this.#logger = logger;
     this.#trouble = new OwnTrouble(clock, gossip, this.#options);
     this.#brake = new Brake({
       store,
@@ -104,12 +102,13 @@ class Monitor implements NodeMonitor {
       isOverloaded: () => isOverloaded(this.#records, clock.now()),
       swarmSize: () => this.#records.size,
     });
-    this.#holders = new SessionHolders({
-      clock,
-      gossip,
-      records: this.#records,
-      onChanged: (nodeIds) => void this.#checkInTurns(nodeIds),
-    });
+    const records = this.#records;
+    const onChanged = (nodeIds: readonly string[]): void => void this.#checkInTurns(nodeIds);
+    this.#holders = new SessionHolders({ clock, gossip, records, isInContact, onChanged });
+    this.#reconnection = new Reconnection(clock, records, onChanged);
+    const isLeading = (): boolean => this.#unsubscribe !== undefined;
+    const write = this.#markAll.bind(this);
+    this.#writes = new WriteQueue({ store, clock, logger, isLeading, write });
   }
 
   start(): void {
@@ -127,20 +126,19 @@ class Monitor implements NodeMonitor {
   stop(): void {
     this.#unsubscribe?.();
     this.#unsubscribe = undefined;
-    this.#cancelRetry();
-    this.#cancelRetry = () => undefined;
+    this.#writes.clear();
     for (const record of this.#records.values()) record.cancelTimer();
     this.#brake.stop();
     this.#records.clear();
     this.#holders.stop();
-    this.#downIds.clear();
+    this.#reconnection.stop();
     this.#uncheckedIds.clear();
   }
 
   sessionOpened(session: Pick<SessionOpened, "managerId" | "nodeId" | "sessionId">): void {
     this.#requireLeading();
     this.#requireManager(session.managerId);
-    if (this.#open(session.managerId, session)) this.#check(session.nodeId);
+    if (this.#open(session.managerId, session)) this.#check(session.nodeId, { isOpening: true });
   }
 
   sessionClosed({ nodeId, sessionId, reason, silentMs = Infinity }: SessionClosed): void {
@@ -212,9 +210,7 @@ class Monitor implements NodeMonitor {
     this.#holders.review(nodeId);
     this.#check(nodeId);
     // A node is usually down before gossip declares it dead. Then its outage is completed.
-    if (state !== "dead" || node.status.state !== "down") return;
-    this.#downIds.add(nodeId);
-    void this.#writeDown();
+    if (state === "dead" && node.status.state === "down") this.#writes.add(nodeId);
   }
 
   #onEvent({ changes, restored }: ChangeEvent): void {
@@ -261,7 +257,7 @@ class Monitor implements NodeMonitor {
   #forget(nodeId: string): void {
     this.#records.get(nodeId)?.cancelTimer();
     this.#records.delete(nodeId);
-    this.#downIds.delete(nodeId);
+    this.#reconnection.note(nodeId, undefined);
     this.#brake.stored(nodeId, undefined);
   }
 
@@ -271,32 +267,50 @@ class Monitor implements NodeMonitor {
   }
 
   #factsOf(node: Node): NodeFacts {
-    const facts = this.#recordOf(node.id).facts(node, this.#leadingSinceMs, (id) =>
-      this.#holders.isReporting(id),
-    );
+    const facts = this.#recordOf(node.id).facts(node, this.#leadingSinceMs, this.#holders);
     return this.#gossip.isPortClosed === undefined ? { ...facts, heardAtMs: undefined } : facts;
   }
 
-  #decide(node: Node): Verdict {
-    const facts = this.#factsOf(node);
+  #decide(node: Node, facts: NodeFacts): Verdict {
+    const nowMs = this.#clock.now();
     const times = slowedDown(this.#times, this.#gossip.slowdown?.(node.id) ?? 1);
-    const verdict = decideNodeLiveness(facts, this.#clock.now(), times);
-    if (verdict.type === "keep" || wasShutDown(verdict)) return verdict;
-    const wakeAtMs = this.#trouble.doubtsUntilMs(facts);
-    return wakeAtMs > this.#clock.now() ? { type: "keep", wakeAtMs } : verdict;
+    const verdict = decideNodeLiveness(facts, nowMs, times);
+    // Without a goodbye or a closed port, the news that it has left may be stale.
+    const hasEnded = facts.bye || facts.heardAtMs === undefined;
+    if (verdict.type === "keep" || (wasShutDown(verdict) && hasEnded)) return verdict;
+    let wakeAtMs = this.#reconnection.postpone(node.id, facts);
+    if (wakeAtMs <= nowMs) {
+      const sinceMs = (this.#recordOf(node.id).overdueSinceMs ??= nowMs);
+      wakeAtMs = this.#trouble.doubtsUntilMs(facts, sinceMs);
+    }
+    return wakeAtMs > nowMs ? { type: "keep", wakeAtMs } : verdict;
   }
 
-  #check(nodeId: string): void {
+  /** With `isOpening`, the leader service marks the node as ready, together with its new description. */
+  #check(nodeId: string, { isOpening = false } = {}): void {
     const node = this.#store.view().get("node", nodeId);
     if (node === undefined) return;
     this.#recordOf(nodeId).stored(node);
     this.#brake.stored(nodeId, node);
-    if (node.status.state === "ready") void this.#askPort(nodeId);
-    const verdict = this.#decide(node);
-    this.#wake(nodeId, verdict.type === "keep" ? verdict.wakeAtMs : undefined);
-    if (verdict.type === "keep") return;
-    this.#downIds.add(nodeId);
-    void this.#writeDown();
+    const facts = this.#factsOf(node);
+    if (facts.state === "ready" || facts.state === "unknown") void this.#askPort(nodeId);
+    this.#reconnection.note(nodeId, facts);
+    const next = this.#plan(node, facts);
+    if (next !== undefined && !(next === "ready" && isOpening)) this.#writes.add(nodeId);
+  }
+
+  /** Returns the change of the node's state that is due, and sets the timer for the next one. */
+  #plan(node: Node, facts: NodeFacts): Down | "unknown" | "ready" | undefined {
+    const record = this.#recordOf(node.id);
+    record.cancelTimer();
+    const verdict = this.#decide(node, facts);
+    if (verdict.type === "down") return verdict;
+    const unknownAtMs = outOfReachAtMs(facts, this.#records.size);
+    if (unknownAtMs <= this.#clock.now()) return "unknown";
+    const atMs = Math.min(unknownAtMs, verdict.wakeAtMs ?? Infinity);
+    if (atMs < Infinity)
+      record.cancelTimer = this.#trouble.setTimerAt(atMs, () => this.#check(node.id));
+    return isBackInReach(facts) ? "ready" : undefined;
   }
 
   /** Finds out whether the process of a missing node has ended. A manager may have its session with itself, and nothing reports that end. */
@@ -314,61 +328,35 @@ class Monitor implements NodeMonitor {
     this.#check(nodeId);
   }
 
-  #wake(nodeId: string, atMs: number | undefined): void {
-    const record = this.#recordOf(nodeId);
-    record.cancelTimer();
-    if (atMs !== undefined)
-      record.cancelTimer = this.#trouble.setTimerAt(atMs, () => this.#check(nodeId));
-  }
-
-  /** Nodes that fail during one transaction are written together in the next. */
-  async #writeDown(): Promise<void> {
-    if (this.#writing) return;
-    this.#writing = true;
-    this.#cancelRetry();
-    while (this.#unsubscribe !== undefined && this.#downIds.size > 0) {
-      const nodeIds = [...this.#downIds].slice(0, NODES_PER_TRANSACTION_MAX);
-      for (const id of nodeIds) this.#downIds.delete(id);
-      try {
-        await writeHalved(nodeIds, (part) =>
-          this.#store.update((tx) => this.#markAllDown(tx, part)),
-        );
-      } catch (error) {
-        for (const id of nodeIds) this.#downIds.add(id);
-        this.#logger.warn(
-          { error, nodes: nodeIds.length },
-          "could not mark nodes as down; trying again",
-        );
-        this.#retryLater();
-        break;
-      }
-    }
-    this.#writing = false;
-  }
-
-  #markAllDown(tx: Transaction, nodeIds: readonly string[]): void {
-    let left = replacementsLeft(tx, (node) => this.#factsOf(node));
+  #markAll(tx: Transaction, nodeIds: readonly string[]): void {
+    if (this.#unsubscribe === undefined) return;
+    let left: number | undefined;
     const holdsSilent = isOverloaded(this.#records, this.#clock.now());
-    const mayReplace = (nodeId: string): boolean =>
-      (!holdsSilent || this.#recordOf(nodeId).port === "closed") && left-- > 0;
-    for (const id of nodeIds) this.#markDown(tx, id, mayReplace);
+    const mayReplace = (nodeId: string): boolean => {
+      left ??= replacementsLeft(tx, (node) => this.#factsOf(node));
+      return (!holdsSilent || this.#recordOf(nodeId).port === "closed") && left-- > 0;
+    };
+    for (const id of nodeIds) this.#mark(tx, id, mayReplace);
   }
 
-  #markDown(tx: Transaction, nodeId: string, mayReplace: (nodeId: string) => boolean): void {
+  #mark(tx: Transaction, nodeId: string, mayReplace: (nodeId: string) => boolean): void {
     const node = tx.get("node", nodeId);
     if (node === undefined) return;
-    const accusers = accusersOf(this.#currentSuspicion(nodeId));
+    const accusers = accusersOf(currentSuspicion(this.#gossip, nodeId));
     if (node.status.state === "down" && node.outage !== undefined) {
       if (node.outage.declaredBy === undefined && accusers.declaredBy !== undefined)
         tx.update({ ...node, outage: { ...node.outage, ...accusers } });
       return;
     }
     // Decide again: the node may have come back in the meantime.
-    const verdict = this.#decide(node);
-    if (verdict.type === "keep") {
-      if (verdict.wakeAtMs !== undefined) this.#wake(nodeId, verdict.wakeAtMs);
-      return;
-    }
+    const verdict = this.#plan(node, this.#factsOf(node));
+    if (verdict === "ready") markReady(tx, nodeId);
+    if (verdict === "unknown")
+      tx.update({
+        ...node,
+        status: { ...node.status, state: verdict, message: OUT_OF_REACH_MESSAGE },
+      });
+    if (typeof verdict !== "object") return;
     const { message } = verdict;
     if (verdict.isRestart === true) {
       tx.update({ ...node, status: { ...node.status, state: "disconnected", message } });
@@ -382,16 +370,5 @@ class Monitor implements NodeMonitor {
       ...(!wasShutDown({ message }) && !mayReplace(nodeId) && { isHeld: true }),
     });
     tx.update({ ...node, status: { ...node.status, state: "down", message }, outage });
-  }
-
-  /** Gossip also remembers suspicions of earlier outages. */
-  #currentSuspicion(nodeId: string): Suspicion | undefined {
-    const state = this.#gossip.stateOf(nodeId);
-    return state === "suspect" || state === "dead" ? this.#gossip.suspicionOf?.(nodeId) : undefined;
-  }
-
-  #retryLater(): void {
-    if (this.#unsubscribe === undefined) return;
-    this.#cancelRetry = this.#clock.setTimer(WRITE_RETRY_DELAY_MS, () => void this.#writeDown());
   }
 }

@@ -10,6 +10,11 @@ interface OpenSession {
   silentMs: number;
 }
 
+interface Reports {
+  isReporting(managerId: string): boolean;
+  reportedAtMs(managerId: string): number;
+}
+
 /** What the current leader knows of one node. Not stored. */
 export class NodeRecord {
   /** By session id, oldest first. */
@@ -28,6 +33,8 @@ export class NodeRecord {
   port: "unknown" | "asked" | "closed" = "unknown";
   /** When a late session last answered. */
   answeredLateAtMs: number | undefined;
+  /** Since when the node would be down, if the leader had no trouble of its own. */
+  overdueSinceMs: number | undefined;
   /** Cancels the timer for the next decision. */
   cancelTimer: () => void = () => undefined;
 
@@ -42,6 +49,7 @@ export class NodeRecord {
     this.#sessions.set(sessionId, { managerId, silentMs: 0 });
     this.port = "unknown";
     this.#lostAtMs = undefined;
+    this.overdueSinceMs = undefined;
     this.#bye = false;
     const oldest = this.#sessions.keys().next().value;
     if (this.#sessions.size > SESSIONS_PER_NODE_MAX && oldest !== undefined) {
@@ -53,11 +61,17 @@ export class NodeRecord {
     return this.#sessions.size > 0;
   }
 
+  hasSessionAt(managerId: string): boolean {
+    return [...this.#sessions.values()].some((session) => session.managerId === managerId);
+  }
+
   late(sessionId: string, silentMs: number, nowMs: number): void {
     const session = this.#sessions.get(sessionId);
     if (session === undefined) return;
     session.silentMs = silentMs;
-    if (silentMs === 0) this.answeredLateAtMs = nowMs;
+    if (silentMs > 0) return;
+    this.answeredLateAtMs = nowMs;
+    this.overdueSinceMs = undefined;
   }
 
   /** `bye` counts even if this leader did not know the session, unless the node has another one. */
@@ -103,13 +117,10 @@ export class NodeRecord {
     else this.#restartingSinceMs = undefined;
   }
 
-  facts(
-    node: Node,
-    leadingSinceMs: number,
-    isReporting: (managerId: string) => boolean,
-  ): NodeFacts {
-    const silences = [...this.#sessions.values()]
-      .filter(({ managerId }) => isReporting(managerId))
+  facts(node: Node, leadingSinceMs: number, reports: Reports): NodeFacts {
+    const sessions = [...this.#sessions.values()];
+    const silences = sessions
+      .filter(({ managerId }) => reports.isReporting(managerId))
       .map(({ silentMs }) => silentMs);
     return {
       state: node.status.state,
@@ -117,6 +128,7 @@ export class NodeRecord {
       sessionOpen: this.hasSession,
       sessionSilentMs: silences.length > 0 ? Math.min(...silences) : undefined,
       heardAtMs: this.port === "closed" ? undefined : this.#heardAtMs,
+      reportedAtMs: Math.max(...sessions.map(({ managerId }) => reports.reportedAtMs(managerId))),
       sessionOpenedAtMs: this.#openedAtMs,
       sessionLostAtMs: this.#lostAtMs,
       bye: this.#bye,

@@ -1,7 +1,12 @@
 import type { Clock } from "../clock.ts";
 import type { NodeFacts } from "./decide.ts";
 import type { GossipPort } from "../ports/gossip.ts";
-import { SHORT_STALL_MS_MAX, SILENCE_MS, TIMER_LATE_MS } from "./limits.ts";
+import {
+  SHORT_STALL_MS_MAX,
+  SHORT_STALLS_DELAY_MS_MAX,
+  SILENCE_MS,
+  TIMER_LATE_MS,
+} from "./limits.ts";
 import type { LivenessOptions } from "./options.ts";
 
 /** Notices that the leader itself is or was cut off or stalled. Healthy nodes then look as if they had failed. */
@@ -32,7 +37,7 @@ export class OwnTrouble {
   }
 
   /** Until when nodes may still be returning after the last trouble. Short stalls count only until `deadlineMs`. */
-  recoveredAtMs(deadlineMs = Infinity): number {
+  recoveredAtMs(deadlineMs: number): number {
     const { sessionAbsenceMs } = this.#options;
     return Math.max(
       Math.min(this.#stallEndedAtMs + sessionAbsenceMs, deadlineMs),
@@ -41,7 +46,10 @@ export class OwnTrouble {
   }
 
   /** Until when the failure of this node may be the leader's own. Ask again then. */
-  doubtsUntilMs({ sessionOpenedAtMs = -Infinity, sessionLostAtMs }: NodeFacts): number {
+  doubtsUntilMs(
+    { sessionOpenedAtMs = -Infinity, sessionLostAtMs }: NodeFacts,
+    overdueSinceMs: number,
+  ): number {
     const nowMs = this.#clock.now();
     const heardAtMs = nowMs - (this.#gossip.silence?.().currentMs ?? 0);
     // A node that crashes closes its session before the silence. So the crash of the only other node is no doubt.
@@ -54,7 +62,9 @@ export class OwnTrouble {
     }
     // The session of a returning node can arrive before its first packet.
     const hasReturned = sessionOpenedAtMs > this.#silenceEndedAtMs() - SILENCE_MS;
-    return hasReturned && sessionOpenedAtMs >= this.#stallEndedAtMs ? nowMs : this.recoveredAtMs();
+    return hasReturned && sessionOpenedAtMs >= this.#stallEndedAtMs
+      ? nowMs
+      : this.recoveredAtMs(overdueSinceMs + SHORT_STALLS_DELAY_MS_MAX);
   }
 
   #silenceEndedAtMs(): number {

@@ -1,12 +1,18 @@
 import type { Clock } from "../clock.ts";
 import { getOrInsert } from "../internal/maps.ts";
 import type { GossipPort } from "../ports/gossip.ts";
-import { MANAGER_SILENCE_MS } from "./limits.ts";
+import { MANAGER_MISSES_MAX, MANAGER_SILENCE_MS, REPORT_DELAY_MS_MAX } from "./limits.ts";
 import type { NodeRecord } from "./node-record.ts";
 
 interface Holder {
   reportedAtMs: number;
-  /** Absent while the manager is silent. Those of earlier releases always are. */
+  /** Whether its periodic reports arrive. Managers of earlier releases send none. */
+  isPunctual: boolean;
+  punctualAtMs?: number;
+  /** Whether it answered in Raft at the last check, and its periodic reports, if any, may only be late. */
+  isExcused: boolean;
+  /** Checks in a row at which it was silent, and did not answer in Raft either. */
+  misses: number;
   cancelTimer?: (() => void) | undefined;
   /** While the manager seems to have failed, the sessions that it had: their nodes by session id. */
   suspended?: Map<string, string> | undefined;
@@ -16,13 +22,14 @@ interface SessionHoldersOptions {
   readonly clock: Clock;
   readonly gossip: Pick<GossipPort, "stateOf" | "probeNow">;
   readonly records: ReadonlyMap<string, NodeRecord>;
+  readonly isInContact: ((managerId: string) => boolean) | undefined;
   /** Called with the nodes for which the decision may have changed. */
   readonly onChanged: (nodeIds: readonly string[]) => void;
 }
 
 const NONE: ReadonlySet<string> = new Set();
 
-/** The managers that have or had sessions. One that fails cannot report the end of its sessions, so they are closed here. */
+/** The managers that have or had sessions. One that fails or is cut off cannot report the end of its sessions, so they are closed here. */
 export class SessionHolders {
   readonly #options: SessionHoldersOptions;
   readonly #holders = new Map<string, Holder>();
@@ -35,8 +42,14 @@ export class SessionHolders {
     return this.#holders.has(nodeId);
   }
 
+  /** A manager that answers in Raft would report the end of a session, even if its periodic reports are late, or it sends none. */
   isReporting(managerId: string): boolean {
-    return this.#holders.get(managerId)?.cancelTimer !== undefined;
+    const holder = this.#holders.get(managerId);
+    return holder !== undefined && (holder.isPunctual || holder.isExcused);
+  }
+
+  reportedAtMs(managerId: string): number {
+    return this.#holders.get(managerId)?.reportedAtMs ?? -Infinity;
   }
 
   ids(): Iterable<string> {
@@ -46,25 +59,30 @@ export class SessionHolders {
   /** Call it when a manager reports a session. */
   add(managerId: string): Holder {
     const reportedAtMs = this.#options.clock.now();
-    const holder = getOrInsert(this.#holders, managerId, () => ({ reportedAtMs }));
+    const holder = getOrInsert(this.#holders, managerId, () => ({
+      reportedAtMs,
+      isPunctual: false,
+      isExcused: false,
+      misses: 0,
+    }));
     holder.reportedAtMs = reportedAtMs;
+    holder.misses = 0;
+    if (holder.cancelTimer === undefined && this.#options.isInContact !== undefined)
+      this.#watch(managerId, holder);
     return holder;
   }
 
   /** Call it with each periodic report. While they arrive, the manager keeps its sessions, whatever gossip says of it. */
   heard(managerId: string): void {
-    const { clock, gossip, records, onChanged } = this.#options;
     const holder = this.add(managerId);
-    holder.cancelTimer?.();
-    holder.cancelTimer = clock.setTimer(MANAGER_SILENCE_MS, () => {
-      holder.cancelTimer = undefined;
-      gossip.probeNow(managerId);
-      this.review(managerId);
-      onChanged([...records.keys()].filter((id) => gossip.stateOf(id) === "dead"));
-    });
-    const record = records.get(managerId);
+    const wasSilent = !this.isReporting(managerId);
+    holder.isPunctual = true;
+    holder.punctualAtMs = holder.reportedAtMs;
+    this.#watch(managerId, holder);
+    const record = this.#options.records.get(managerId);
     if (record !== undefined) record.port = "unknown";
     this.review(managerId);
+    if (wasSilent) this.#options.onChanged(this.#nodesAt(managerId));
   }
 
   /** Call it with news of any node. */
@@ -74,8 +92,8 @@ export class SessionHolders {
     if (holder === undefined) return;
     const state = gossip.stateOf(nodeId);
     const isSilent = !this.isReporting(nodeId);
-    if (state === "left" && isSilent) this.closeAll(nodeId, NONE);
-    else if (records.get(nodeId)?.port === "closed" || (state === "dead" && isSilent))
+    const isGone = state === "dead" || state === "left" || holder.misses >= MANAGER_MISSES_MAX;
+    if (records.get(nodeId)?.port === "closed" || (isGone && isSilent))
       holder.suspended = new Map([
         ...(holder.suspended ?? []),
         ...this.#close(nodeId, holder, NONE),
@@ -106,6 +124,30 @@ export class SessionHolders {
   stop(): void {
     for (const { cancelTimer } of this.#holders.values()) cancelTimer?.();
     this.#holders.clear();
+  }
+
+  #watch(managerId: string, holder: Holder): void {
+    const { clock, gossip, isInContact, onChanged } = this.#options;
+    holder.cancelTimer?.();
+    holder.cancelTimer = clock.setTimer(MANAGER_SILENCE_MS, () => {
+      const wasReporting = this.isReporting(managerId);
+      if (holder.isPunctual) gossip.probeNow(managerId);
+      holder.isPunctual = false;
+      if (isInContact !== undefined) {
+        const delayMs = clock.now() - (holder.punctualAtMs ?? Infinity);
+        holder.misses = isInContact(managerId) ? 0 : holder.misses + 1;
+        holder.isExcused = holder.misses === 0 && delayMs < REPORT_DELAY_MS_MAX;
+        if (holder.isExcused) holder.reportedAtMs = clock.now();
+        this.#watch(managerId, holder);
+      }
+      if (holder.misses <= MANAGER_MISSES_MAX) this.review(managerId);
+      if (wasReporting !== this.isReporting(managerId)) onChanged(this.#nodesAt(managerId));
+    });
+  }
+
+  #nodesAt(managerId: string): string[] {
+    const { records } = this.#options;
+    return [...records].filter(([, record]) => record.hasSessionAt(managerId)).map(([id]) => id);
   }
 
   #close(managerId: string, holder: Holder, still: ReadonlySet<string>): Map<string, string> {

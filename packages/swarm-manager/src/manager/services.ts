@@ -54,7 +54,14 @@ export function createServices(
   const stateVersion = (): number =>
     options.holdStateVersion === true ? stateVersionOf(store.view()) : STATE_VERSION;
   const membership = createRaftMembership(raft, peers);
-  const monitor = createNodeMonitor(shared);
+  const monitor = createNodeMonitor({
+    ...shared,
+    isInContact: (managerId) => {
+      const raftId = store.view().get("node", managerId)?.manager?.raftId;
+      const peer = raft.status().core.peers.find(({ id }) => id === raftId);
+      return managerId === self.nodeId || peer?.recentlyActive === true;
+    },
+  });
   const versions = new StateVersionReconciler(shared);
   const service = createLeaderService({
     store,

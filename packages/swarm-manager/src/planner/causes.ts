@@ -23,6 +23,7 @@ export const DOWN_MESSAGES = {
   declaredDead: "heartbeat failure: reported dead by gossip",
   unknownToLeader: "heartbeat failure: no session, and not alive in gossip",
   onlyGossip: "heartbeat failure: no session, although alive in gossip",
+  silent: "heartbeat failure: session silent, although alive in gossip",
   unreachable: "heartbeat failure: session lost, and not alive in gossip",
   notRestarted: "heartbeat failure: not back from a restart",
 } as const;

@@ -27,6 +27,8 @@ export class DispatcherRig {
   /** Put in front of the leader service; may fail or wait. */
   gate = (): Promise<void> => Promise.resolve();
   calls: string[] = [];
+  /** It has a timer for each node without a session. */
+  monitor!: ReturnType<typeof createNodeMonitor>;
   readonly dispatcher = createDispatcher({
     managerId: M1,
     store: this.store,
@@ -69,6 +71,7 @@ export class DispatcherRig {
   #createLeader(): LeaderPort {
     const { store, clock, gossip } = this;
     const monitor = createNodeMonitor({ store, clock, gossip });
+    this.monitor = monitor;
     monitor.start();
     const service = createLeaderService({ store, sessions: monitor, now: () => clock.now() });
     const guard = async (call: string, run: () => Promise<void>): Promise<void> => {

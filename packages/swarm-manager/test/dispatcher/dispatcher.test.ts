@@ -192,6 +192,7 @@ describe("an agent is told", () => {
     expect(channel.take()).toEqual([]);
     await rig.clock.advance(1);
     expect(summary(channel.take())).toEqual([["incremental", "c running", "a shutdown", "b gone"]]);
+    rig.monitor.stop();
     expect(rig.clock.timers).toBe(0);
   });
 

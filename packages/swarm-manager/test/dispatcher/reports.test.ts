@@ -181,6 +181,7 @@ describe("a leader", () => {
     expect(rig.calls.sort()).toEqual(["closed lost", "opened"]);
     expect(rig.store.view().get("node", N1)!.status.state).toBe("ready");
     await rig.clock.advance(60_000);
+    rig.monitor.stop();
     expect(rig.clock.timers).toBe(0);
   });
 

@@ -463,6 +463,17 @@ describe("a node", () => {
     );
   });
 
+  it("has no session, and later says when its held tasks move", async () => {
+    const swarm = await StagedSwarm.start();
+    for (const name of ["b", "c"]) await swarm.disconnect(name);
+    await swarm.pass(11_000, 2);
+    expect(await swarm.explain("node", "b")).toContain("so it gets no new tasks");
+    await swarm.pass(14_000, 2);
+    expect(await swarm.explain("node", "b")).toContain(
+      "its tasks move in about 20 s to 40 s, or in up to 3 min while nodes return or answer late",
+    );
+  });
+
   it("is suspected, but still has its session", async () => {
     const swarm = await StagedSwarm.start();
     swarm.suspect("b", ["a", "c"]);

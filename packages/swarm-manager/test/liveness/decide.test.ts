@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decideNodeLiveness, LIVENESS_DEFAULTS, type NodeFacts } from "../../src/index.ts";
+import { isBackInReach, outOfReachAtMs } from "../../src/liveness/reach.ts";
 
 const START = 100_000;
 const facts: NodeFacts = {
@@ -27,7 +28,7 @@ describe("a node with a session", () => {
     expect(at({ gossip: "suspect", gossipSinceMs: START + 1 }, 1e9).type).toBe("keep");
   });
 
-  test("is down only if the session is silent, and gossip misses the node too", () => {
+  test("is down soon only if the session is silent, and gossip misses the node too", () => {
     const dead = { gossip: "dead", gossipSinceMs: START + 5_000 } as const;
     expect(at({ ...dead, sessionSilentMs: 13_000 }, 1e9).type).toBe("keep");
     expect(at({ sessionSilentMs: 13_500 }, 1e9).type).toBe("keep");
@@ -82,8 +83,8 @@ describe("under a new leader", () => {
     leadingSinceMs: START,
   } as const;
 
-  test("a node that is alive in gossip is kept", () => {
-    expect(at(unheard, 1e9)).toEqual({ type: "keep", wakeAtMs: undefined });
+  test("a node that is alive in gossip has a minute to open a session", () => {
+    expect(at(unheard, 0)).toEqual({ type: "keep", wakeAtMs: START + 60_000 });
   });
 
   test("a node that nobody sees is down after the adoption grace, not before", () => {
@@ -143,5 +144,67 @@ describe("in every case", () => {
         expect(decideNodeLiveness(any, verdict.wakeAtMs, LIVENESS_DEFAULTS).type).toBe("down");
       }),
     );
+  });
+});
+
+describe("the whole table", () => {
+  const times = [START - 1, START, START + 1];
+  /** Every combination of these values, and of all that gossip and the state can say. */
+  const rows = (sessions: { [K in keyof NodeFacts]?: NodeFacts[K][] }): NodeFacts[] =>
+    Object.entries<readonly unknown[] | undefined>({
+      state: ["ready", "unknown", "disconnected"],
+      gossip: ["alive", "suspect", "dead", "left", "unknown"],
+      gossipSinceMs: times,
+      suspectedAtMs: [undefined, START - 1],
+      leadingSinceMs: [START - 1, START],
+      heardAtMs: [undefined, START],
+      bye: [false, true],
+      isRestartExpected: [false, true],
+      ...sessions,
+    })
+      .reduce(
+        (all, [key, values = []]) =>
+          all.flatMap((row) => values.map((value) => ({ ...row, [key]: value }))),
+        [facts],
+      )
+      .map((row) => (row.state === "disconnected" ? { ...row, restartingSinceMs: START } : row));
+  const missing = rows({
+    sessionOpen: [false],
+    sessionOpenedAtMs: [undefined, START],
+    sessionLostAtMs: [undefined, START],
+  });
+  const unreachable = [...missing, ...rows({ sessionSilentMs: [60_000] })];
+
+  test("a node that cannot get its tasks gets no new ones, and has a deadline", () => {
+    const getsTasks = (row: NodeFacts) =>
+      row.state === "ready" ? outOfReachAtMs(row, 0) > START + 10_000 : isBackInReach(row);
+    expect(unreachable.find(getsTasks)).toBeUndefined();
+    expect(unreachable.find((row) => at(row, 60_001).type === "keep")).toBeUndefined();
+    const hasNoTimer = (row: NodeFacts) => {
+      const verdict = at(row, 1);
+      return verdict.type === "keep" && verdict.wakeAtMs === undefined;
+    };
+    expect(unreachable.find(hasNoTimer)).toBeUndefined();
+  });
+
+  test("no gossip replaces the tasks of a node whose session answers", () => {
+    const answering = rows({ sessionSilentMs: [0], sessionOpenedAtMs: times });
+    expect(answering.find((row) => at(row, 1e9).type === "down")).toBeUndefined();
+    expect(answering.find((row) => row.state !== "ready" && !isBackInReach(row))).toBeUndefined();
+  });
+
+  test("nor if it is late, its manager's report is late, or it has just left its manager", () => {
+    const recently = START + 1e6 - 13_000;
+    const lately = [
+      ...rows({ sessionSilentMs: [13_000] }),
+      ...rows({ reportedAtMs: [recently] }),
+      ...rows({
+        sessionOpen: [false],
+        bye: [false],
+        sessionLostAtMs: [recently],
+        heardAtMs: [recently],
+      }),
+    ].filter(({ state }) => state !== "disconnected");
+    expect(lately.find((row) => at(row, 1e6).type === "down")).toBeUndefined();
   });
 });

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from "vitest";
-import { createNodeMonitor, type NodeMonitor } from "../../src/index.ts";
+import { createLeaderService, createNodeMonitor, type NodeMonitor } from "../../src/index.ts";
 import { NODES_PER_TURN_MAX } from "../../src/liveness/limits.ts";
 import { createFakeGossip, type FakeGossip } from "../support/fake-gossip.ts";
 import { createManualClock, settle, type ManualClock } from "../support/manual-clock.ts";
@@ -33,10 +33,11 @@ const open = (sessionId = "s1", nodeId = N1, managerId = M1) =>
 const close = (reason: "bye" | "lost" = "lost", sessionId = "s1", managerId = M1) =>
   monitor.sessionClosed({ managerId, nodeId: N1, sessionId, reason });
 
-/** A leader that has led for long, with a session of N1. */
+/** A leader that has led for long, with a session of each node. */
 const settled = async () => {
   monitor.start();
   open();
+  for (const id of [M1, M2]) open(id, id, id);
   await clock.advance(60_000);
 };
 
@@ -118,7 +119,7 @@ describe("a node with a temporary problem", () => {
     await settled();
     close();
     await clock.advance(14_999);
-    expect(statusOf(N1)).toBe("ready");
+    expect(statusOf(N1)).toBe("unknown: no session with a manager");
     await clock.advance(1);
     expect(statusOf(N1)).toBe("down: heartbeat failure: no session, although alive in gossip");
   });
@@ -297,10 +298,14 @@ describe("a manager that could not report the end of its sessions", () => {
 });
 
 describe("a new leader", () => {
-  test("keeps nodes that gossip sees, with or without a session", async () => {
+  test("gives no tasks to a node that only gossip sees, and then marks it as down", async () => {
     monitor.start();
-    await clock.advance(1e6);
-    expect(statusOf(N1)).toBe("ready");
+    await clock.advance(11_000);
+    expect(statusOf(N1)).toMatch(/^unknown/);
+    await clock.advance(48_999);
+    expect(statusOf(N1)).toMatch(/^unknown/);
+    await clock.advance(1);
+    expect(statusOf(N1)).toMatch(/^down/);
   });
 
   test("gives unseen nodes their grace time, and adopts announced ones", async () => {
@@ -308,7 +313,11 @@ describe("a new leader", () => {
     monitor = createNodeMonitor({ store, clock, gossip });
     monitor.start();
     await clock.advance(29_000);
-    monitor.sessionsAnnounced({
+    await createLeaderService({
+      store,
+      sessions: monitor,
+      now: () => clock.now(),
+    }).announceSessions({
       managerId: M1,
       sessions: [
         { nodeId: N1, sessionId: "s1" },
@@ -336,7 +345,7 @@ describe("a new leader", () => {
     expect(() => open("s2")).toThrow(expect.objectContaining({ code: "no-leader" }));
     await clock.advance(60_000);
     monitor.start();
-    await clock.advance(60_000);
+    await clock.advance(10_000);
     expect(statusOf(N1)).toBe("ready");
     monitor.stop();
   });
@@ -361,7 +370,9 @@ test("a verdict that could not be written is written later, if it still holds", 
 test("many failed nodes are written in few transactions", async () => {
   const ids = Array.from({ length: 200 }, (_, at) => `w${at}x`);
   await create(store, ...ids.map((id) => node(id)));
-  await settled();
+  monitor.start();
+  for (const id of [N1, M1, M2]) open(id, id);
+  await clock.advance(5_000);
   let events = 0;
   store.subscribe(() => (events += 1));
   for (const id of ids) gossip.say(idOf(id), "dead");

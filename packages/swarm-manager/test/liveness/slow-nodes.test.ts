@@ -9,7 +9,7 @@ import { idOf, managerNode, node } from "../support/samples.ts";
 const managerId = idOf("m1");
 
 /** A leader that has led for long. All nodes have their session with one other manager. */
-async function lead(workers: number) {
+async function lead(workers: number, contact: { isInContact?: () => boolean } = {}) {
   const clock = createManualClock();
   const store = openStore(() => clock.now());
   const killed = new Set<string>();
@@ -17,7 +17,12 @@ async function lead(workers: number) {
   const gossip = Object.assign(createFakeGossip(), { isPortClosed });
   const lag = { ms: 0 };
   const setTimer = (ms: number, call: () => void) => clock.setTimer(ms && ms + lag.ms, call);
-  const monitor = createNodeMonitor({ store, clock: { now: () => clock.now(), setTimer }, gossip });
+  const monitor = createNodeMonitor({
+    store,
+    clock: { now: () => clock.now(), setTimer },
+    gossip,
+    ...contact,
+  });
   const service = createLeaderService({ store, sessions: monitor, now: () => clock.now() });
   const nodes = Array.from({ length: workers }, (_, at) => node(`w${at}x`));
   for (const part of chunksOf([managerNode("m1", 1), ...nodes], 100)) await create(store, ...part);
@@ -82,7 +87,7 @@ test.each([
   close(first);
   gossip.say(first, "suspect");
   await clock.advance(ms - 1);
-  expect(stateOf(first)).toBe("ready");
+  expect(stateOf(first)).toBe(port === "open" ? "unknown" : "ready");
   await clock.advance(1);
   expect(stateOf(first)).toBe("down");
 });
@@ -98,6 +103,103 @@ test("a manager that is dead in gossip keeps its sessions while it reports", asy
   expect([managerId, first].map(stateOf)).toEqual(["ready", "ready"]);
   await clock.advance(1);
   expect([managerId, first].map(stateOf)).toEqual(["down", "ready"]);
+});
+
+test("a silent node that is alive in gossip gets no tasks until it answers, and has a deadline", async () => {
+  const { clock, first, report, stateOf } = await lead(3);
+  const states = [];
+  for (const silentMs of [13_000, 13_500, 0, 59_500, 60_000]) {
+    report([first], silentMs);
+    await clock.advance(1);
+    states.push(stateOf(first));
+  }
+  expect(states).toEqual(["ready", "unknown", "ready", "unknown", "down"]);
+});
+
+test("the sessions of a manager that only gossip reaches are lost until it answers again", async () => {
+  let isInContact = true;
+  const { clock, first, stateOf } = await lead(3, { isInContact: () => isInContact });
+  isInContact = false;
+  await clock.advance(23_000);
+  expect(stateOf(first)).toBe("unknown");
+  isInContact = true;
+  await clock.advance(4_000);
+  expect(stateOf(first)).toBe("ready");
+  isInContact = false;
+  await clock.advance(27_000);
+  expect(stateOf(first)).toBe("held");
+});
+
+test("a manager that answers in Raft needs no reports, unless it has sent some", async () => {
+  const { clock, gossip, first, report, stateOf } = await lead(3, { isInContact: () => true });
+  gossip.say(first, "dead");
+  await clock.advance(600_000);
+  expect(stateOf(first)).toBe("ready");
+  report([], 0);
+  await clock.advance(45_000);
+  expect(stateOf(first)).toBe("down");
+});
+
+test("stale news that a manager has left does not end its sessions for good", async () => {
+  const { clock, gossip, first, report, stateOf } = await lead(3);
+  report([], 0);
+  await clock.advance(4_000);
+  gossip.say(managerId, "left");
+  for (let count = 0; count < 30; count++) {
+    await clock.advance(2_000);
+    report([], 0);
+  }
+  expect([managerId, first].map(stateOf)).toEqual(["ready", "ready"]);
+});
+
+test("a leader whose timers are always late still marks a node as down", async () => {
+  const { clock, lag, first, close, stateOf } = await lead(3);
+  lag.ms = 1_500;
+  close(first);
+  await clock.advance(80_000);
+  expect(stateOf(first)).toBe("down");
+});
+
+describe("while many nodes open their sessions again", () => {
+  test.each(["a new leader", "a restarted follower"])(
+    "with %s, only the lost ones go down",
+    async (who) => {
+      const { clock, gossip, monitor, ids, killed, connect, close, stateOf } = await lead(300);
+      const [crashed = "", lost = "", flapping = "", ...healthy] = ids;
+      if (who === "a new leader") monitor.stop();
+      monitor.start();
+      monitor.sessionsAnnounced({ managerId, sessions: [] });
+      await connect(managerId);
+      const states = ["alive", "unknown", "suspect", "dead"] as const;
+      healthy.forEach((id, at) => gossip.say(id, states[at % 4]!));
+      killed.add(crashed);
+      gossip.say(crashed, "dead");
+      await clock.advance(2_500);
+      expect(stateOf(crashed)).toMatch(/down|held/);
+      for (const part of chunksOf(healthy, 30)) {
+        await clock.advance(35_000);
+        expect(new Set(part.map(stateOf))).toEqual(new Set(["unknown"]));
+        await Promise.all(part.map(connect));
+      }
+      for (let count = 0; count < 13; count++) {
+        await connect(flapping);
+        close(flapping);
+        await clock.advance(5_000);
+      }
+      expect(stateOf(lost)).toBe("down");
+      expect(new Set(healthy.map(stateOf))).toEqual(new Set(["ready"]));
+    },
+  );
+
+  test("a dead node waits only until the others are back", async () => {
+    const { clock, gossip, monitor, ids, first, connect, stateOf } = await lead(50);
+    monitor.sessionsAnnounced({ managerId, sessions: [] });
+    gossip.say(first, "dead");
+    await clock.advance(14_000);
+    for (const id of [managerId, ...ids.slice(1)]) await connect(id);
+    await clock.advance(1);
+    expect(stateOf(first)).toBe("down");
+  });
 });
 
 describe("the brake", () => {

@@ -131,7 +131,7 @@ export interface NodeDescription {
   readonly conditions?: readonly NodeCondition[] | undefined;
 }
 
-/** Whether the node is available. `ready`: it has a session with a manager. `disconnected`: it restarts. */
+/** Whether the node is available. `ready`: it has a session with a manager. `unknown`: it has none, but is not down. `disconnected`: it restarts. */
 export type NodeState = "unknown" | "down" | "ready" | "disconnected";
 
 /** The node's state as the leader sees it. */

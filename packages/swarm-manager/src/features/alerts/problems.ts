@@ -148,11 +148,13 @@ async function problemsOf(
   return findings.map((finding) => ({ key, subject, finding, causeCodes }));
 }
 
-/** The problems of a node. Those of standby copies are left out, because they are reported for their services. */
+/** The problems of a node. Those of standby copies are left out, because they are reported for their services. So are suspicions, which end soon either way. */
 function ofNode(context: ExplainContext, node: Node, manager: ManagerView | undefined): Problem[] {
   const subject = `node ${namedNode(context.view, node.id).name}`;
   return findingsOfNode(context, node, { manager, suspicion: undefined })
-    .filter((finding) => isProblem(finding) && finding.cause !== "standby")
+    .filter(
+      (finding) => isProblem(finding) && !["standby", "node-suspected"].includes(finding.cause),
+    )
     .map((finding) => {
       const { cause, text } = finding;
       // Each condition of a node is an alert of its own. All findings of a node that is down are one alert.
