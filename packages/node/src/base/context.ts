@@ -1,10 +1,12 @@
 import type { Availability } from "@waggle/swarm-state";
 import type { Platform } from "./platform.ts";
 import type { NodeSetup } from "./setup.ts";
+import type { Ticks } from "./ticks.ts";
 
 /** The parts of a node that do not depend on its swarm. */
 export interface NodeContext extends NodeSetup {
   readonly platform: Platform;
+  readonly ticks: Ticks;
 }
 
 /** A user's options for a new member. */

@@ -94,7 +94,7 @@ export interface ExecutorPort {
 
 export interface ExecutorOptions extends Pick<
   DockerExecutorOptions,
-  "nodeId" | "relay" | "artifacts"
+  "nodeId" | "relay" | "artifacts" | "clock"
 > {
   readonly networks: NonNullable<DockerExecutorOptions["networks"]>;
   /** Called when there is an executor for containers. */

@@ -4,7 +4,6 @@ import type { GenericResource, Labels, SwarmStore } from "@waggle/swarm-state";
 import type { Conditions } from "./conditions.ts";
 import type { Logger } from "./logger.ts";
 import type { DashboardSettings, UserSettings } from "./settings.ts";
-import type { Ticks } from "./ticks.ts";
 
 /** What a node got at its start, besides its platform. */
 export interface NodeSetup {
@@ -56,7 +55,6 @@ export interface NodeSetup {
   readonly program: NodeProgram;
   readonly logger: Logger;
   readonly conditions: Conditions;
-  readonly ticks: Ticks;
   /** Default: nothing of earlier nodes is removed. */
   readonly tenancy?: Tenancy | undefined;
   /** Called when the managers refuse this node because another process runs as it, at this address. */

@@ -1,8 +1,8 @@
 import { uptime } from "node:os";
 import type { Clock } from "../base/clock.ts";
 
-/** How often {@link createMonotonicClock} checks whether the machine was suspended. */
-const SUSPENSION_CHECK_MS = 1_000;
+/** A suspension makes the wall clock jump. The uptime costs three system calls, so it is read only after a jump of this size. */
+const JUMP_MS = 1_000;
 
 /**
  * Returns milliseconds that only grow, and include the time while the machine was suspended. `performance.now()` stands
@@ -11,14 +11,16 @@ const SUSPENSION_CHECK_MS = 1_000;
 export function createMonotonicClock(
   awakeMs: () => number = () => performance.now(),
   uptimeMs: () => number = () => uptime() * 1_000,
+  wallMs: () => number = () => Date.now(),
 ): () => number {
   const offsetMs = uptimeMs() - awakeMs();
-  let checkedAtMs = awakeMs();
+  let checkedLeadMs = wallMs() - awakeMs();
   let suspendedMs = 0;
   return () => {
     const nowMs = awakeMs();
-    if (nowMs - checkedAtMs >= SUSPENSION_CHECK_MS) {
-      checkedAtMs = nowMs;
+    const leadMs = wallMs() - nowMs;
+    if (Math.abs(leadMs - checkedLeadMs) >= JUMP_MS) {
+      checkedLeadMs = leadMs;
       const apartMs = uptimeMs() - nowMs - offsetMs;
       // Some systems give the uptime in whole seconds.
       if (apartMs - suspendedMs > 2_000) suspendedMs = apartMs;

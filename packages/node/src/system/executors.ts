@@ -5,8 +5,6 @@ import { createProcessExecutor } from "@waggle/swarm-agent/process";
 import { messageOf, NodeError } from "../base/errors.ts";
 import type { ExecutorPort } from "../base/platform.ts";
 import { engineSocketOf } from "../base/setup.ts";
-import { agentClock } from "../base/ticks.ts";
-import { systemClock } from "./clock.ts";
 import { oomScoreOfTasks } from "./own-memory.ts";
 
 /**
@@ -55,11 +53,17 @@ export function lateExecutor(
 
 /** Processes, and containers if the node has a Docker Engine. */
 export const systemExecutors: ExecutorPort = {
-  create: (context, { nodeId, networks, relay, artifacts, onDocker }) => {
+  create: (context, { nodeId, networks, relay, artifacts, clock, onDocker }) => {
     const { dataDirectory, hostname, lateEngine, apiSockets, logger } = context;
     const oomScoreBase = oomScoreOfTasks();
-    const clock = agentClock(systemClock, context.ticks);
-    const common = { nodeHostname: hostname, networks, relay, artifacts, oomScoreBase, clock };
+    const common = {
+      nodeHostname: hostname,
+      networks,
+      relay,
+      artifacts,
+      oomScoreBase,
+      ...(clock && { clock }),
+    };
     const dockerAt = (socketPath: string): Executor => {
       const directory = join(dataDirectory, "agent");
       const options = { ...common, nodeId, socketPath, apiSockets, directory, logger };

@@ -170,7 +170,8 @@ function localOptions(
   networks: NodeNetworks,
   { onDocker, relay, artifacts, usesCertificates }: Partial<StartAgentOptions> = {},
 ): Omit<AgentOptions, "dial" | "initialManagers"> {
-  const { clock, random, disk, executors } = context.platform;
+  const { random, disk, executors } = context.platform;
+  const clock = agentClock(context.platform.clock, context.ticks);
   return {
     nodeId,
     directory: join(context.dataDirectory, "agent"),
@@ -179,6 +180,7 @@ function localOptions(
       networks,
       relay: relay?.routing,
       artifacts,
+      clock,
       onDocker: (executor) => onDocker?.(executor),
     }),
     describe: () =>
@@ -190,7 +192,7 @@ function localOptions(
         relayPort: usesCertificates === true ? (relay?.relay.peerPort ?? 0) : undefined,
         routePorts: relay?.routing.routePorts,
       }),
-    clock: agentClock(clock, context.ticks),
+    clock,
     random: random.next,
     bootId: context.platform.machine.bootId,
     // Kept logs need the files of a real disk.

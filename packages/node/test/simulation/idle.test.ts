@@ -50,7 +50,7 @@ function countWork({ network }: SimulatedSwarm, worker: SimulatedHost) {
 
 test.each([
   { nodes: 3, timers: 102, datagrams: 138, frames: 12, interfaces: 12, disks: 4, otherCalls: 0 },
-  { nodes: 56, timers: 45, datagrams: 78, frames: 12, interfaces: 6, disks: 3, otherCalls: 0 },
+  { nodes: 56, timers: 32, datagrams: 52, frames: 12, interfaces: 6, disks: 3, otherCalls: 0 },
 ])("a worker with a task is idle among $nodes nodes", async ({ nodes, ...budget }) => {
   const run = await startScenario(1, nodes - 2, 1);
   const worker = run.swarm.addHost();

@@ -92,7 +92,7 @@ async function keepJoined(
 const SWARM_GOSSIP = {
   suspicionScaleMin: 2,
   restingProbeRounds: 5,
-  rareProbesFrom: 56,
+  rareProbesFrom: 28,
   patientProbesFrom: 224,
   localSuspicions: true,
   joinGossipRounds: 8,
