@@ -75,7 +75,7 @@ function promote({ view, service, out }: ServiceContext, replica: Replica, task:
   // A node that is away has not stopped the old task. It would start this one beside it, with the same volumes.
   const isBeside = (old: Task) => old !== task && old.nodeId === task.nodeId && !hasEnded(old);
   const shared = replica.tasks.some(isBeside) ? view.get("node", task.nodeId) : undefined;
-  if (shared?.status.state === "down" || shared?.status.state === "disconnected") return;
+  if (shared !== undefined && shared.status.state !== "ready") return;
   const stopping = replica.tasks.filter((other) => isStopping(view, other));
   // A successor may have fetched its image for minutes before the old task was told to stop.
   const stopsMs = preparesFirst(view, service) ? stopping.map((old) => old.updatedAtMs) : [];

@@ -260,7 +260,7 @@ describe("the change from a shared secret", () => {
     const swarm = await LocalSwarm.start(secret);
     await swarm.advance(HOUR_MS);
     const worker = await swarm.register();
-    await swarm.report(worker);
+    await swarm.session(undefined, worker);
     await certifyManager(swarm);
     await swarm.advance(HOUR_MS);
     await swarm.change(worker, { status: { state: "down", message: "", address: "" } });

@@ -334,7 +334,7 @@ describe("lost and drained nodes", () => {
     expect(stuck.task("t000001").desiredState).toBe("running");
   });
 
-  it.each(["down", "disconnected"] as const)(
+  it.each(["down", "disconnected", "unknown"] as const)(
     "starts no task beside the old one on a node that is %s, and waits again when it returns",
     (nodeState) => {
       const outage = { atMs: 0, message: "", isHeld: true };
