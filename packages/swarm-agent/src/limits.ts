@@ -46,7 +46,7 @@ export const SESSION_OPEN_TIMEOUT_MS = 5_000;
 /** Delay after the second failure in a row. It doubles with each further one. */
 export const SESSION_BACKOFF_MS_MIN = 100;
 
-/** Longest delay between attempts. When the managers are back after an outage, all nodes reconnect within this time. */
+/** Longest delay between attempts, except in a swarm of hundreds: see `OUTAGE_SPREAD_MS_PER_NODE`. */
 export const SESSION_BACKOFF_MS_MAX = 8_000;
 
 /** Longest delay before an attempt with a manager that has not failed in this round. So lost managers do not hide the last one. */
@@ -227,6 +227,15 @@ export const GRACE_PERIOD_MS_MAX: number = 24 * 60 * 60 * 1000;
  * total at most `SESSION_BACKOFF_MS_MAX`. Otherwise their handshakes would delay the election of the next leader.
  */
 export const RECONNECT_SPREAD_MS_PER_NODE = 1;
+
+/** Time without a session after which the managers are probably away or overloaded. Otherwise the node is down by now. */
+export const OUTAGE_AFTER_MS = 15_000;
+
+/** Time per node of the swarm over which agents spread their attempts from then on. The leader waits longer than that for them. */
+export const OUTAGE_SPREAD_MS_PER_NODE = 20;
+
+/** The most in total. A new leader waits 60 s for a single node. */
+export const OUTAGE_SPREAD_MS_MAX = 48_000;
 
 /** Additional time to connect per node of the swarm, in milliseconds: all others may wait for a handshake too. */
 export const DIAL_TIMEOUT_MS_PER_NODE = 5;

@@ -1,5 +1,8 @@
 import { backoffMs } from "@waggle/swarm-state/internal";
 import {
+  OUTAGE_AFTER_MS,
+  OUTAGE_SPREAD_MS_MAX,
+  OUTAGE_SPREAD_MS_PER_NODE,
   RECONNECT_SPREAD_MS_PER_NODE,
   SESSION_BACKOFF_MS_MAX,
   SESSION_BACKOFF_MS_MIN,
@@ -17,6 +20,16 @@ export function reconnectDelayMs(
   if (failuresInARow <= 1) return 0;
   const full = backoffMs(failuresInARow - 2, { minMs: SESSION_BACKOFF_MS_MIN, maxMs: longestMs });
   return full * (0.5 + random() / 2);
+}
+
+/**
+ * What a large swarm adds to that delay in a long outage. If attempts came faster than handshakes end, all of them would time out,
+ * and the overload would never pass.
+ */
+export function outageDelayMs(absentMs: number, swarmSize: number, random: () => number): number {
+  const spreadMs = Math.min(swarmSize * OUTAGE_SPREAD_MS_PER_NODE, OUTAGE_SPREAD_MS_MAX);
+  if (absentMs < OUTAGE_AFTER_MS || spreadMs <= SESSION_BACKOFF_MS_MAX) return 0;
+  return random() * (spreadMs - SESSION_BACKOFF_MS_MAX);
 }
 
 /** A random delay, so that the agents of a lost manager do not all connect to the others at once. */

@@ -25,7 +25,7 @@ import {
   SMALL_SWARM_NODES_MAX,
 } from "../limits.ts";
 import { AppliedIndex } from "./applied-index.ts";
-import { reconnectDelayMs, reconnectSpreadMs } from "./backoff.ts";
+import { outageDelayMs, reconnectDelayMs, reconnectSpreadMs } from "./backoff.ts";
 import type { ManagerList } from "./manager-list.ts";
 import { runSession, type Session, type SessionMessage, type SessionOutcome } from "./session.ts";
 import type { DialManager } from "./session.ts";
@@ -147,10 +147,13 @@ export class SessionLoop {
     let failures = 0;
     let fatal = false;
     let longestMs = SESSION_BACKOFF_MS_MAX;
+    let absentSinceMs = monotonicMs(clock);
     while (!stopped()) {
-      const pauseMs = fatal
+      const backoffMs = fatal
         ? SESSION_BACKOFF_MS_MAX
         : reconnectDelayMs(failures, random, longestMs);
+      const absentMs = monotonicMs(clock) - absentSinceMs;
+      const pauseMs = backoffMs + outageDelayMs(absentMs, this.#swarmSize(), random);
       if (pauseMs > 0) await this.#wait(pauseMs);
       if (stopped()) return;
       const startedAtMs = monotonicMs(clock);
@@ -158,6 +161,7 @@ export class SessionLoop {
       // When a stable session is lost, there is no backoff.
       const wasOpen = outcome?.kind === "lost" && outcome.opened;
       const stable = wasOpen && monotonicMs(clock) - startedAtMs >= SESSION_STABLE_MS;
+      if (stable) absentSinceMs = monotonicMs(clock);
       failures = stable ? 1 : failures + 1;
       fatal = outcome?.kind === "refused" && outcome.fatal;
       const isRoundOpen = outcome !== undefined && !wasOpen && managers.hasUntried();

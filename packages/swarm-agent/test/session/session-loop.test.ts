@@ -185,3 +185,27 @@ test("a known return of a manager ends the pause before the next attempt", async
   await settle();
   expect(fake.dialled).toHaveLength(2);
 });
+
+test.each([
+  { size: 256, late: 35 },
+  { size: 2_048, late: 7 },
+  { size: 16_384, late: 6 },
+])(
+  "among $size nodes, an agent dials $late times in two minutes of a long outage",
+  async (each) => {
+    const { clock, fake, session } = await setup({ swarmSize: () => each.size, random: () => 0.5 });
+    const first = await session(0);
+    first.accept();
+    await clock.advance(2_000);
+    fake.broken.set(id("m0"), "refuse").set(id("m1"), "refuse");
+    first.cut();
+    const dialsIn = async (ms: number) => {
+      const before = fake.dialled.length;
+      await clock.advance(ms);
+      return fake.dialled.length - before;
+    };
+    // The node is not down yet, so it hurries.
+    expect(await dialsIn(15_000)).toBeGreaterThanOrEqual(8);
+    expect(await dialsIn(120_000)).toBe(each.late);
+  },
+);
