@@ -31,15 +31,19 @@ export async function measureWorkers(options: PartOptions): Promise<Report> {
   const { machines } = swarm;
   const { figures, rows, note } = takeNotes(say);
   const script = { killed: options.killed ?? Math.ceil(count / 10), restSeconds };
-  const joinsMs = await runWorkers(swarm, say, { ...script, note });
+  await runWorkers(swarm, say, { ...script, note });
   for (const { node } of swarm.machines) node.signal("SIGKILL");
   const hosts = machines.map(({ host }) => host);
   await Promise.all(hosts.slice(-script.killed).map((host) => host.reconnect()));
-  await runSerf(hosts, joinsMs, { ...script, note: (what, text) => note(`Serf: ${what}`, text) });
+  say(`starting ${hosts.length} Serf agents`);
+  try {
+    await runSerf(hosts, { ...script, note: (what, text) => note(`Serf: ${what}`, text) });
+  } catch (error) {
+    note("Serf: did not finish", String(error));
+  }
   return { rows: [`${count} real workers:`, ...rows], json: { workers: figures } };
 }
 
-/** Resolves to the times at which the workers began to join, counted from the first. */
 async function runWorkers(swarm: LargeSwarm, say: PartOptions["say"], script: Script) {
   const { killed, note } = script;
   const count = swarm.workers.length;
@@ -51,7 +55,7 @@ async function runWorkers(swarm: LargeSwarm, say: PartOptions["say"], script: Sc
     note(`false verdicts until ${when}`, `${inGossip}, ${downs() - dead} down`);
   };
   let noteTime = stopwatch(script);
-  const joinsMs = await noteTime("all have joined and are ready", swarm.join(say));
+  await noteTime("all have joined and are ready", swarm.join(say));
   note("joins that were repeated", String(swarm.joinAttempts - count));
   await noteTime("all know each other by gossip", swarm.untilKnown("alive", MANAGERS + count));
   await noteFaults("all have joined");
@@ -69,11 +73,9 @@ async function runWorkers(swarm: LargeSwarm, say: PartOptions["say"], script: Sc
   ]);
   await noteFaults("the end", killed);
   note("elections", String((await swarm.term()) - firstTerm));
-  return joinsMs;
 }
 
-/** The agents join at the pace that the workers had. */
-async function runSerf(hosts: readonly Host[], joinsMs: readonly number[], script: Script) {
+async function runSerf(hosts: readonly Host[], script: Script) {
   const { killed, note } = script;
   const serf = new SerfCluster(hosts.slice(0, MANAGERS));
   const joining = hosts.slice(MANAGERS);
@@ -82,15 +84,13 @@ async function runSerf(hosts: readonly Host[], joinsMs: readonly number[], scrip
       `false verdicts until ${when}`,
       faultsOf(serf.counts("verdicts"), serf.counts("accusations"), dead),
     );
-  let noteTime = stopwatch(script);
-  await Promise.all(joining.map((host, at) => sleep(joinsMs[at]).then(() => serf.start(host))));
-  await noteTime("all know each other by gossip", serf.untilKnown("alive", hosts.length));
+  await serf.join(joining);
   noteFaults("all have joined");
   const pids = joining.map((host) => serf.pidOn(host));
   await rest(pids, script);
   noteFaults("the end of the rest");
 
-  noteTime = stopwatch(script);
+  const noteTime = stopwatch(script);
   await Promise.all(hosts.slice(-killed).map((host) => host.cutOff()));
   for (const host of hosts.slice(-killed)) serf.kill(host);
   await noteTime(`${killed} are killed → all know it`, serf.untilKnown("dead", killed));

@@ -1,9 +1,17 @@
 import { randomBytes } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
 import { waitUntil } from "@waggle/local-swarm/testing";
 import type { Host } from "@waggle/test-hosts";
 import { startOn } from "../start-on.ts";
 
-const WAIT = { timeoutMs: 600_000, pollMs: 200 };
+const WAIT = { timeoutMs: 180_000, pollMs: 200 };
+
+/** A steady stream of joins keeps all agents gossiping. Hundreds of them then fill a slow machine, suspect each other, and do not recover. */
+const JOIN_PAUSE_MS = 4_000;
+
+/** The size of a group of joins, times the agents that must learn of it. */
+const NEWS_PER_GROUP = 400;
+const GROUP_SIZE_MAX = 10;
 
 /** What the log of one agent shows. */
 interface Agent {
@@ -24,11 +32,22 @@ export class SerfCluster {
 
   constructor(seeds: readonly Host[]) {
     this.#seeds = seeds;
-    for (const host of seeds) this.start(host);
+    for (const host of seeds) this.#start(host);
+  }
+
+  /** Starts agents in groups, and waits until all know each other. */
+  async join(hosts: readonly Host[]): Promise<void> {
+    const waiting = [...hosts];
+    while (waiting.length > 0) {
+      await sleep(JOIN_PAUSE_MS);
+      const size = Math.min(GROUP_SIZE_MAX, Math.ceil(NEWS_PER_GROUP / this.#agents.size));
+      for (const host of waiting.splice(0, size)) this.#start(host);
+    }
+    await this.untilKnown("alive", this.#agents.size);
   }
 
   /** Starts an agent, which joins the seeds. */
-  start(host: Host): void {
+  #start(host: Host): void {
     const { pid, output } = startOn(host, [
       ...["serf", "agent", `-node=${host.name}`, `-bind=${host.address}`, `-encrypt=${this.#key}`],
       ...this.#seeds.filter((seed) => seed !== host).map(({ address }) => `-retry-join=${address}`),

@@ -40,19 +40,15 @@ export class LargeSwarm extends WatchedSwarm {
     return [...this.managers, ...this.workers];
   }
 
-  /** Resolves to the times at which the joins began, counted from the first. */
-  async join(say: (text: string) => void): Promise<number[]> {
+  async join(say: (text: string) => void): Promise<void> {
     const { JoinTokens: tokens } = await this.api.swarm.inspect();
     const RemoteAddrs = this.managers.map(({ host }) => host.address);
     const request = { ListenAddr: "0.0.0.0:2377", RemoteAddrs, JoinToken: tokens.Worker };
-    const startsMs: number[] = [];
     const progress = countJoins(say);
-    await mapLimited(this.workers, AT_ONCE, ({ node }) => {
-      startsMs.push(performance.now());
-      return this.joinNode(node.client, request).then(progress);
-    });
+    await mapLimited(this.workers, AT_ONCE, ({ node }) =>
+      this.joinNode(node.client, request).then(progress),
+    );
     await this.untilReady();
-    return startsMs.map((ms) => ms - startsMs[0]!);
   }
 
   /** Cuts the last workers off, and kills their nodes. */
