@@ -54,14 +54,7 @@ export function createServices(
   const stateVersion = (): number =>
     options.holdStateVersion === true ? stateVersionOf(store.view()) : STATE_VERSION;
   const membership = createRaftMembership(raft, peers);
-  const monitor = createNodeMonitor({
-    ...shared,
-    isInContact: (managerId) => {
-      const raftId = store.view().get("node", managerId)?.manager?.raftId;
-      const peer = raft.status().core.peers.find(({ id }) => id === raftId);
-      return managerId === self.nodeId || peer?.recentlyActive === true;
-    },
-  });
+  const monitor = createNodeMonitor({ ...shared, isInContact: (id) => isInContact(options, id) });
   const versions = new StateVersionReconciler(shared);
   const service = createLeaderService({
     store,
@@ -118,6 +111,12 @@ export function createServices(
     ],
   });
   return { local, joins, certificates, dispatcher, leader, leadership, answer };
+}
+
+function isInContact({ self, store, raft }: ManagerOptions, managerId: string): boolean {
+  const raftId = store.view().get("node", managerId)?.manager?.raftId;
+  const peer = raft.status().core.peers.find(({ id }) => id === raftId);
+  return managerId === self.nodeId || peer?.recentlyActive === true;
 }
 
 /** @throws ControlError `no-leader`; otherwise the error of the read. */
