@@ -131,3 +131,15 @@ test("above `patientProbesFrom`, a pause of 3 s causes no suspicion, and a crash
   pass(15_000);
   expect(allHold(victims, "dead")).toBe(true);
 });
+
+test("a suspect learns of a local suspicion that was lost in a short partition", () => {
+  const { cluster, pass, allHold, eventsOf } = startCluster();
+  const accuser = names.at(-1)!;
+  cluster.partition([accuser], names.slice(0, -1));
+  const suspicions = () => eventsOf("suspect").filter(({ at }) => at === accuser);
+  // The accuser probes its successor in each round anyway, but not the others.
+  while (suspicions().length < 3) pass(100);
+  cluster.heal();
+  pass(4_000);
+  expect(allHold(names, "alive")).toBe(true);
+});

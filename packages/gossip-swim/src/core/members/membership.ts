@@ -104,6 +104,12 @@ export class Membership {
     this.handleSuspect(rumour, reason, this.#ctx.keepsDoubtsLocal);
   }
 
+  /** Gossip does not repeat a local suspicion. If nobody has confirmed it, it may have been lost, so the suspect gets it again. */
+  remindSuspects(): void {
+    if (!this.#ctx.keepsDoubtsLocal || this.#suspicions.size === 0) return;
+    for (const slot of this.#suspicions.unconfirmed()) this.#requestRefutation(slot);
+  }
+
   handleDead(rumour: DeadMessage): void {
     const { roster, nowMs } = this.#ctx;
     const { name, incarnation, from } = rumour;

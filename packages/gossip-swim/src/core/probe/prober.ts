@@ -96,6 +96,7 @@ export class Prober {
     if (!this.#round.isDue(turn)) return;
     const { config, order, roster, slowdown } = this.#ctx;
     this.#round.set(this.#intervalMs());
+    this.#parts.membership.remindSuspects();
     if (!config.parallelProbes && this.#probed.size > 0) return;
     const onLap = (): void => {
       this.#parts.membership.reap();

@@ -108,6 +108,12 @@ export class Suspicions {
     return suspicion && { accusers: [...suspicion.accusers], startedMs: suspicion.startedMs };
   }
 
+  /** The suspects whose only accuser is this node. */
+  *unconfirmed(): Iterable<Slot> {
+    for (const [slot, { accusers }] of this.#bySlot)
+      if (accusers.size === 1 && accusers.has(this.#ctx.localName)) yield slot;
+  }
+
   /** Gives every suspect more time after a stall of this node, which may have missed a refutation. */
   prolong(byMs: number): void {
     const { nowMs } = this.#ctx;
