@@ -2,6 +2,7 @@ import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import { promisify } from "node:util";
+import { codeOf } from "../errors.ts";
 
 /** A running process on this machine. Zombies are not included. */
 export interface ProcessEntry {
@@ -12,6 +13,7 @@ export interface ProcessEntry {
 }
 
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
+const ENDED = ["ENOENT", "ESRCH"];
 
 export async function listProcesses(): Promise<readonly ProcessEntry[]> {
   if (process.platform !== "linux") return listByPs();
@@ -25,9 +27,9 @@ export async function isRunning(pid: number): Promise<boolean> {
   try {
     // A node may call this each second, and the thread pool costs ten times more than the read.
     return parentIn(readFileSync(`/proc/${pid}/stat`, "latin1")) !== undefined;
-  } catch {
-    // The process has ended.
-    return false;
+  } catch (error) {
+    // Another error, such as a lack of file descriptors, says nothing about the process.
+    return !ENDED.includes(codeOf(error));
   }
 }
 
