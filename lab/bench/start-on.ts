@@ -7,8 +7,13 @@ import type { Host } from "@waggle/test-hosts";
 export function startOn(
   host: Host,
   argv: readonly string[],
-): { pid: number; input: Writable; output: Interface } {
+): { pid: number; kill: () => void; input: Writable; output: Interface } {
   const [file, ...args] = host.command(argv);
-  const { pid, stdin, stdout } = spawn(file, args, { stdio: ["pipe", "pipe", "inherit"] });
-  return { pid: pid!, input: stdin, output: createInterface({ input: stdout }) };
+  const child = spawn(file, args, { stdio: ["pipe", "pipe", "inherit"] });
+  return {
+    pid: child.pid!,
+    kill: () => child.kill("SIGKILL"),
+    input: child.stdin,
+    output: createInterface({ input: child.stdout }),
+  };
 }

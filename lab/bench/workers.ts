@@ -77,7 +77,7 @@ async function runWorkers(swarm: LargeSwarm, say: PartOptions["say"], script: Sc
 
 async function runSerf(hosts: readonly Host[], script: Script) {
   const { killed, note } = script;
-  const serf = new SerfCluster(hosts.slice(0, MANAGERS));
+  using serf = new SerfCluster(hosts.slice(0, MANAGERS));
   const joining = hosts.slice(MANAGERS);
   const noteFaults = (when: string, dead = 0): void =>
     note(

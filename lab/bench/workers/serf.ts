@@ -16,6 +16,7 @@ const GROUP_SIZE_MAX = 10;
 /** What the log of one agent shows. */
 interface Agent {
   readonly pid: number;
+  readonly kill: () => void;
   readonly alive: Set<string>;
   readonly dead: Set<string>;
   /** How often it has learned that a member is dead. */
@@ -24,8 +25,8 @@ interface Agent {
   accusations: number;
 }
 
-/** Serf agents with their defaults and with encryption, one on each host. They end with their hosts. */
-export class SerfCluster {
+/** Serf agents with their defaults and with encryption, one on each host. */
+export class SerfCluster implements Disposable {
   readonly #key = randomBytes(16).toString("base64");
   readonly #seeds: readonly Host[];
   readonly #agents = new Map<Host, Agent>();
@@ -48,12 +49,19 @@ export class SerfCluster {
 
   /** Starts an agent, which joins the seeds. */
   #start(host: Host): void {
-    const { pid, output } = startOn(host, [
+    const { pid, kill, output } = startOn(host, [
       ...["serf", "agent", `-node=${host.name}`, `-bind=${host.address}`, `-encrypt=${this.#key}`],
       ...this.#seeds.filter((seed) => seed !== host).map(({ address }) => `-retry-join=${address}`),
       "-retry-interval=1s",
     ]);
-    const agent: Agent = { pid, alive: new Set(), dead: new Set(), verdicts: 0, accusations: 0 };
+    const agent: Agent = {
+      pid,
+      kill,
+      alive: new Set(),
+      dead: new Set(),
+      verdicts: 0,
+      accusations: 0,
+    };
     this.#agents.set(host, agent);
     output.on("line", (line) => {
       if (line.includes("memberlist: Refuting")) agent.accusations += 1;
@@ -67,8 +75,13 @@ export class SerfCluster {
   }
 
   kill(host: Host): void {
-    process.kill(this.pidOn(host), "SIGKILL");
+    this.#agents.get(host)!.kill();
     this.#agents.delete(host);
+  }
+
+  /** Overloaded agents would leave no CPU for the removal of their hosts. */
+  [Symbol.dispose](): void {
+    for (const host of this.#agents.keys()) this.kill(host);
   }
 
   pidOn(host: Host): number {
