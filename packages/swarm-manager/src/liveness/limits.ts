@@ -58,10 +58,10 @@ export const SILENCE_MS = 2_000;
 /** A timer that is later than this shows that the leader was stalled. */
 export const TIMER_LATE_MS = 1_000;
 
-/** A stall up to this length is short. A busy leader has one after the other, so they postpone nothing for ever. */
+/** A stall or a silence of gossip up to this length is short. A busy leader has one after the other, so they postpone nothing for ever. */
 export const SHORT_STALL_MS_MAX = 10_000;
 
-/** Short stalls postpone the verdict on a node by at most this time. */
+/** Short stalls and silences postpone the verdict on a node by at most this time. */
 export const SHORT_STALLS_DELAY_MS_MAX = 60_000;
 
 /** Nodes that fail within this time count as failed at once. */

@@ -36,12 +36,14 @@ export class OwnTrouble {
     });
   }
 
-  /** Until when nodes may still be returning after the last trouble. Short stalls count only until `deadlineMs`. */
+  /** Until when nodes may still be returning after the last trouble. Short stalls and silences count only until `deadlineMs`. */
   recoveredAtMs(deadlineMs: number): number {
     const { sessionAbsenceMs } = this.#options;
+    const endedAtMs = Math.max(this.#stallEndedAtMs, this.#silenceEndedAtMs());
+    const longEndedAtMs = Math.max(this.#longStallEndedAtMs, this.#longSilenceEndedAtMs());
     return Math.max(
-      Math.min(this.#stallEndedAtMs + sessionAbsenceMs, deadlineMs),
-      Math.max(this.#longStallEndedAtMs, this.#silenceEndedAtMs()) + sessionAbsenceMs,
+      Math.min(endedAtMs + sessionAbsenceMs, deadlineMs),
+      longEndedAtMs + sessionAbsenceMs,
     );
   }
 
@@ -54,7 +56,9 @@ export class OwnTrouble {
     const heardAtMs = nowMs - (this.#gossip.silence?.().currentMs ?? 0);
     // A node that crashes closes its session before the silence. So the crash of the only other node is no doubt.
     const missedAtMs = sessionLostAtMs ?? nowMs;
-    if (missedAtMs - Math.max(heardAtMs, sessionOpenedAtMs) >= SILENCE_MS) {
+    const deadlineMs = overdueSinceMs + SHORT_STALLS_DELAY_MS_MAX;
+    const doubtfulMs = nowMs < deadlineMs ? SILENCE_MS : SHORT_STALL_MS_MAX;
+    if (missedAtMs - Math.max(heardAtMs, sessionOpenedAtMs) >= doubtfulMs) {
       if (this.#silenceNoticedAtMs < heardAtMs) this.#silenceNoticedAtMs = nowMs;
       // The silence may also mean that all other nodes have failed.
       const givenUpAtMs = this.#silenceNoticedAtMs + this.#options.adoptionGraceMs;
@@ -64,10 +68,15 @@ export class OwnTrouble {
     const hasReturned = sessionOpenedAtMs > this.#silenceEndedAtMs() - SILENCE_MS;
     return hasReturned && sessionOpenedAtMs >= this.#stallEndedAtMs
       ? nowMs
-      : this.recoveredAtMs(overdueSinceMs + SHORT_STALLS_DELAY_MS_MAX);
+      : this.recoveredAtMs(deadlineMs);
   }
 
   #silenceEndedAtMs(): number {
     return this.#clock.now() - (this.#gossip.silence?.().endedAgoMs ?? Infinity);
+  }
+
+  #longSilenceEndedAtMs(): number {
+    const silence = this.#gossip.silence?.();
+    return this.#clock.now() - (silence?.longEndedAgoMs ?? silence?.endedAgoMs ?? Infinity);
   }
 }

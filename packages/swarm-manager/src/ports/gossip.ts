@@ -27,6 +27,8 @@ export interface Silence {
   readonly currentMs: number;
   /** Time since a packet last ended a silence of 2 s or more. `Infinity` if there was none. */
   readonly endedAgoMs: number;
+  /** The same for a silence of 10 s or more. Shorter ones recur among slow nodes. Default: `endedAgoMs`. */
+  readonly longEndedAgoMs?: number;
 }
 
 /** The gossip network as the node monitor needs it. */

@@ -19,8 +19,9 @@ import { firstAddress, followName } from "./advertised-address.ts";
 import { LoadExchange } from "./load-exchange.ts";
 import { recordSuspicions } from "./suspicion-log.ts";
 
-/** As `Silence.endedAgoMs` defines it. */
+/** As `Silence` defines them. */
 const SILENCE_MS = 2_000;
+const LONG_SILENCE_MS = 10_000;
 
 function slowdownOf(driver: SwimDriver, nodeId: string): number {
   const isSlow = nodeId !== driver.name && driver.member(nodeId)?.isSlow === true;
@@ -39,16 +40,21 @@ function receivePackets(network: NodeNetwork, driver: SwimDriver): () => Silence
   const now = network.clock.monotonic;
   let heardAtMs = now();
   let endedAtMs = -Infinity;
+  let longEndedAtMs = -Infinity;
   network.onDatagram((from, data) => {
     const nowMs = now();
     const silentMs = nowMs - heardAtMs;
-    if (silentMs >= SILENCE_MS && silentMs >= SILENCE_MS * rarityOf(driver)) endedAtMs = nowMs;
+    if (silentMs >= SILENCE_MS && silentMs >= SILENCE_MS * rarityOf(driver)) {
+      endedAtMs = nowMs;
+      if (silentMs >= LONG_SILENCE_MS) longEndedAtMs = nowMs;
+    }
     heardAtMs = nowMs;
     driver.handleDatagram(from, data);
   });
   return () => ({
     currentMs: (now() - heardAtMs) / rarityOf(driver),
     endedAgoMs: now() - endedAtMs,
+    longEndedAgoMs: now() - longEndedAtMs,
   });
 }
 
