@@ -5,11 +5,11 @@ import type { RaftTracer } from "./trace.ts";
 export interface Callbacks {
   readonly random: () => number;
   readonly trace: RaftTracer | undefined;
-  /** Throws if one of them has failed. That step is half done, so its effects must never leave the core. */
+  /** Throws if a callback has failed. The interrupted step is incomplete, so its effects must never leave the core. */
   readonly checkIntact: () => void;
 }
 
-/** Makes the functions throw a {@link RaftOptionsError} that names them, and remembers the first one. */
+/** Wraps the callbacks so that a failure throws a {@link RaftOptionsError} naming the callback, and records the first failure. */
 export function guardCallbacks(random: () => number, trace: RaftTracer | undefined): Callbacks {
   let failure: RaftOptionsError | undefined;
   const fail = (option: string, what: string, details?: ErrorOptions): never => {

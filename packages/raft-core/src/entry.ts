@@ -1,6 +1,6 @@
 import type { LogIndex, NodeId, Term } from "./ids.ts";
 
-/** What the data of an entry are: application bytes, or a membership change (V1 or V2 encoding). */
+/** The type of an entry's data: application bytes, or a membership change (V1 or V2 encoding). */
 export type EntryKind = "normal" | "conf-change" | "conf-change-v2";
 
 /** One entry of the replicated log. Neither the core nor the caller may change it once it was passed on. */

@@ -78,7 +78,7 @@ export type RaftErrorCode = RaftErrorDetails["code"];
  * Whether and when to repeat the same call.
  *
  * - `later`: on this node, after a while.
- * - `at-leader`: at once, on the leader.
+ * - `at-leader`: immediately, on the leader.
  * - `after-apply`: on this node, once the committed entries are applied.
  * - `never`: not on this node.
  */
@@ -132,10 +132,7 @@ export function isRaftError(value: unknown): value is RaftError {
  */
 export type RaftOptionsErrorCode = "invalid-option" | "invalid-initial-state";
 
-/**
- * The core was not created, or its `random` or `trace` failed later; then it gives no more effects. Retrying with the
- * same options does not help.
- */
+/** Invalid options. Either the core was not created, or its `random` or `trace` callback failed later and it produces no further effects. Retrying with the same options does not help. */
 export class RaftOptionsError extends Error {
   override readonly name = "RaftOptionsError";
   readonly code: RaftOptionsErrorCode;

@@ -49,7 +49,7 @@ export interface VoteResponse extends Envelope {
   readonly reject: boolean;
 }
 
-/** Leader → peer. `context` identifies the read round that the answer confirms; empty when there is none. */
+/** Leader → peer. `context` identifies the read round that the response confirms; empty when there is none. */
 export interface HeartbeatMessage extends Envelope {
   readonly type: "heartbeat";
   readonly commit: LogIndex;
@@ -74,7 +74,7 @@ export interface ProposeMessage extends Envelope {
   readonly entries: readonly EntryDraft[];
 }
 
-/** Leader → peer: start an election at once (thesis, 3.10). */
+/** Leader → peer: start an election immediately (thesis, 3.10). */
 export interface TimeoutNowMessage extends Envelope {
   readonly type: "timeout-now";
 }

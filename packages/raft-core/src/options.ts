@@ -16,15 +16,15 @@ const MIB = 1024 * 1024;
 export const ELECTION_TICKS_DEFAULT = 10;
 /** Ticks between two heartbeats. */
 export const HEARTBEAT_TICKS_DEFAULT = 1;
-/** Large enough to fill a link, small enough not to delay heartbeats. */
+/** Default size limit of an append: large enough to saturate a link, small enough not to delay heartbeats. */
 export const BYTES_PER_APPEND_MAX_DEFAULT: number = MIB;
-/** Enough for a thousand appends per second at a latency of 250 ms. */
+/** Default in-flight window: enough for a thousand appends per second at a latency of 250 ms. */
 export const INFLIGHT_APPENDS_MAX_DEFAULT = 256;
 /** Bounds the send buffers that a slow peer can fill. */
 export const INFLIGHT_BYTES_MAX_DEFAULT: number = 32 * MIB;
 /** Bounds the uncommitted entries while no quorum answers. */
 export const UNCOMMITTED_BYTES_MAX_DEFAULT: number = 64 * MIB;
-/** Keeps each batch of entries to apply short. */
+/** Default size limit of a batch of committed entries, which keeps each apply short. */
 export const COMMITTED_BYTES_PER_READY_MAX_DEFAULT: number = 4 * MIB;
 
 /** Options of one member. All members should use the same ticks, `preVote` and `checkQuorum`. */
@@ -34,21 +34,15 @@ export interface RaftOptions {
   /** The state from the store; use `bootstrapState` for the first members of a new group. */
   readonly initial: InitialState;
   /**
-   * Ticks; default 10; must be greater than `heartbeatTicks`. Ten times the heartbeat interval tolerates a few lost
+   * Election timeout in ticks; default 10; must be greater than `heartbeatTicks`. Ten times the heartbeat interval tolerates a few lost
    * messages.
    */
   readonly electionTicks?: number;
-  /** Ticks; default 1. For more frequent heartbeats, tick more often. */
+  /** Heartbeat interval in ticks; default 1. For more frequent heartbeats, tick more often. */
   readonly heartbeatTicks?: number;
-  /**
-   * Default true: ask for pre-votes before raising the term, so that a member that was cut off does not disturb the
-   * group.
-   */
+  /** Whether to request pre-votes before incrementing the term, so that a partitioned member does not disrupt the group. Default true. */
   readonly preVote?: boolean;
-  /**
-   * Default true: a leader without answers from a quorum steps down, and members that recently heard from a leader
-   * ignore vote requests.
-   */
+  /** Whether a leader that loses contact with a quorum steps down, and members that recently heard from a leader ignore vote requests. Default true. */
   readonly checkQuorum?: boolean;
   /**
    * Bytes of entries in one append; default 1 MiB. An append with a single entry may be larger. For how sizes are
@@ -62,11 +56,7 @@ export interface RaftOptions {
    * exceed it. `RaftCore.setInflightLimits` changes both limits of a peer at run time.
    */
   readonly maxInflightBytes?: number;
-  /**
-   * Default false. True: new entries for a peer join the append to it that waits for the next Ready, up to
-   * `maxBytesPerAppend`, so that many small proposals between two Readys are sent as one message. Like `batch_append`
-   * of raft-rs. A tracer sees the append when it is queued; the same message object grows later.
-   */
+  /** Whether to merge new entries into the append already queued for a peer, up to `maxBytesPerAppend`, so that many small proposals between two Readys are sent as one message. Like `batch_append` in raft-rs. A tracer sees the append when it is queued; the same message object grows later. Default false. */
   readonly batchAppends?: boolean;
   /**
    * Bytes of proposals that are not applied yet; default 64 MiB. Beyond: `uncommitted-limit`, unless nothing else
@@ -90,31 +80,22 @@ export interface RaftOptions {
    * returned for applying again.
    */
   readonly applied?: LogIndex;
-  /**
-   * Default false. True: a Ready contains requests to two threads, one that writes and one that applies, and the next
-   * Ready does not wait for them (see `Ready.storage`).
-   */
+  /** Whether storage writes are asynchronous: a Ready contains requests for an append thread and an apply thread, and the next Ready does not wait for them (see `Ready.storage`). Default false. */
   readonly asyncStorageWrites?: boolean;
-  /**
-   * Default true: a leader that is no longer a voter steps down. False: it keeps leading, but does not count itself in
-   * the quorum.
-   */
+  /** Whether a leader that is no longer a voter steps down. If false, it keeps leading but does not count itself in the quorum. Default true. */
   readonly stepDownOnRemoval?: boolean;
-  /** Default true: a follower forwards proposals to its leader. False: it refuses them with `not-leader`. */
+  /** Whether a follower forwards proposals to the leader. If false, it rejects them with `not-leader`. Default true. */
   readonly forwardProposals?: boolean;
   /**
-   * Default `quorum`: a round of heartbeats confirms each read.
+   * How linearizable reads are confirmed. Default `quorum`: a heartbeat round confirms each read.
    *
-   * `lease`: a read needs no round if a quorum answered since the last quorum check and no transfer of leadership is
+   * `lease`: a read needs no round if a quorum answered since the last quorum check and no leadership transfer is
    * running. It can return old state unless all of this holds: clocks run at the same speed, no message is delayed by
    * as long as an election takes, and no member restarts within an election timeout after it stopped. Needs
    * `checkQuorum`.
    */
   readonly readMode?: "quorum" | "lease";
-  /**
-   * Default true: a membership change that is not possible now is refused when it is proposed. False: it is appended to
-   * the log unchecked, and `applyConfChange` may refuse it.
-   */
+  /** Whether to reject a currently invalid membership change when it is proposed. If false, it is appended unchecked, and `applyConfChange` may reject it. Default true. */
   readonly validateChanges?: boolean;
   /**
    * Election priority: a whole number from 0 to 2^31 − 1; default 0 (neutral). A member refuses to vote for a candidate
@@ -122,11 +103,7 @@ export interface RaftOptions {
    * affect safety, and a member that is down or behind does not delay an election. `setPriority` changes it.
    */
   readonly priority?: number;
-  /**
-   * Default none. Maps node ids to the 64-bit ids in membership changes, which are stored as data of entries, for
-   * groups with such ids (etcd's, for example). Pass the same object to the codec. `proposeConfChange` throws whatever
-   * `toWire` throws.
-   */
+  /** Maps node IDs to the 64-bit IDs stored in membership change entries, for groups that use such IDs (etcd's, for example). Pass the same object to the codec. `proposeConfChange` throws whatever `toWire` throws. Default none. */
   readonly wideIds?: WideIds;
   /** Called for each event inside the core, while it happens; default none. Must not throw or call the core. */
   readonly trace?: RaftTracer;

@@ -5,7 +5,7 @@ import type { Message } from "./messages.ts";
 import type { Ready, Role } from "./ready.ts";
 import type { LocalMessage } from "./storage-messages.ts";
 
-/** What a member reads from its store at start. All empty for a node that joins an existing group. */
+/** The persisted state that a member loads at startup. All empty for a node that joins an existing group. */
 export interface InitialState {
   readonly hardState: HardState | undefined;
   /** The newest snapshot, which also contains the members. */
@@ -29,7 +29,7 @@ export interface PeerStatus {
   /** The peer answered since the last quorum check. */
   readonly recentlyActive: boolean;
   readonly learner: boolean;
-  /** True while only heartbeats are sent: the leader waits for an answer. */
+  /** True while only heartbeats are sent: the leader waits for a response. */
   readonly paused: boolean;
   /** Index of the snapshot that is being sent; 0 when there is none. */
   readonly pendingSnapshot: LogIndex;
@@ -87,13 +87,13 @@ export interface RaftCore {
    * @throws RaftError `invalid-message` for what no correct peer sends; state unchanged.
    */
   step(message: Message): void;
-  /** Starts an election at once. No effect on a leader or a node that is not a voter. */
+  /** Starts an election immediately. No effect on a leader or a node that is not a voter. */
   campaign(): void;
   /**
    * Appends entries on the leader; elsewhere forwards them to it in one message. A proposal can be lost with its leader
    * or on the way, and the caller is not told: wait with a timeout.
    * @throws RaftError `no-leader`, `not-leader`, `transfer-in-progress`, `uncommitted-limit`, `not-a-member`, and
-   * `invalid-argument` for no data, or data that is no `Uint8Array`; state unchanged.
+   * `invalid-argument` for no data, or data that is not a `Uint8Array`; state unchanged.
    */
   propose(data: readonly Uint8Array[]): void;
   /**
@@ -116,7 +116,7 @@ export interface RaftCore {
    */
   applyConfChange(change: ConfChange): ConfState;
   /**
-   * Requests a linearizable read. The answer is a `ReadState` with the same context in a Ready of this node. The
+   * Requests a linearizable read. The response is a `ReadState` with the same context in a Ready of this node. The
    * request can be lost with its leader or on the way: repeat it after a while.
    * @throws RaftError `no-leader`, `read-limit`; state unchanged.
    */
@@ -142,24 +142,24 @@ export interface RaftCore {
    */
   forgetLeader(): void;
   /**
-   * Another member knows that this entry is committed. If the log has it, the commit index moves
+   * Reports that another member knows that this entry is committed. If the log has it, the commit index moves
    * there, and a candidate becomes a follower. Without this call, a member that has missed the commit
    * of a membership change needs the votes of the old members. No effect on a leader.
    */
   learnCommit(index: LogIndex, term: Term): void;
   /**
-   * A message to `id` was not delivered. The leader probes the end of that peer's log again. No effect on other roles.
+   * Reports that a message to `id` was not delivered. The leader probes the end of that peer's log again. No effect on other roles.
    */
   reportUnreachable(id: NodeId): void;
   /**
-   * A snapshot for `id` was delivered, or was not. Call this exactly once per snapshot, even if late: until then the
+   * Reports whether a snapshot was delivered to `id`. Call this exactly once per snapshot, even if late: until then the
    * leader sends the peer nothing else, unless the peer answers by itself. No effect on other roles.
    */
   reportSnapshot(id: NodeId, outcome: "finished" | "failed"): void;
   /**
    * Changes the in-flight limits of one peer, in place of `maxInflightAppends` and `maxInflightBytes`. Omitted limits
    * stay as they are. If more is in flight than a smaller window allows, nothing new is sent until enough of it is
-   * acknowledged; a larger window is used at once. The limits apply on the node where this is called, across elections
+   * acknowledged; a larger window is used immediately. The limits apply on the node where this is called, across elections
    * and snapshots, until `id` leaves the group or the node restarts. No effect when `id` is not a member. Like
    * `adjust_max_inflight_msgs` of raft-rs.
    * @throws RaftError `invalid-argument` unless both are whole numbers, `appends` at least 1 and `bytes` at least
@@ -172,7 +172,7 @@ export interface RaftCore {
    */
   termAt(index: LogIndex): Term | undefined;
   /**
-   * Call this when a snapshot of the application at `metadata` is durable. Drops the entries up to and including
+   * Compacts the log. Call this when a snapshot of the application at `metadata` is durable. Drops the entries up to and including
    * `through` from memory. Keep some thousand entries before the snapshot, so that peers that are a little behind do
    * not need a snapshot.
    * @throws RaftError `invalid-argument` unless `through` ≤ `metadata.index` ≤ applied, the term is that of the entry

@@ -17,7 +17,7 @@ import type { Message } from "./messages.ts";
 import type { Ready, SoftState } from "./ready.ts";
 import type { LocalMessage, StorageAppendResponse, StorageRequest } from "./storage-messages.ts";
 
-/** What the last Ready contained and `advance()` has not yet reported as done. */
+/** The work from the last Ready that `advance()` has not yet acknowledged. */
 interface InFlight {
   readonly toSelf: readonly Message[];
   /** The last entry to write. */
@@ -167,7 +167,7 @@ export class ReadyGate {
     const { log, options, term } = this.#state;
     if (index !== 0) {
       // A write requested since then may replace these entries. Even the same entries may have been replaced and
-      // written again, so an answer to an earlier term's request proves nothing.
+      // written again, so a response to an earlier term's request proves nothing.
       if (messageTerm < term) options.trace?.({ type: "earlier-write", term, messageTerm });
       else log.durableTo(index, logTerm);
     }

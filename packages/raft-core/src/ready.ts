@@ -37,21 +37,21 @@ export interface ReadState {
 export interface Ready {
   /** Undefined when neither leader nor role changed. May be handled at any time. */
   readonly softState: SoftState | undefined;
-  /** Make it durable; undefined when unchanged. Never before `entries`, because its commit index may refer to them. */
+  /** The hard state to persist; undefined when unchanged. Never persist it before `entries`, because its commit index may refer to them. */
   readonly hardState: HardState | undefined;
-  /** Make them durable. They replace all stored entries from the first of their indexes on. */
+  /** Entries to persist. They replace all stored entries from their first index on. */
   readonly entries: readonly Entry[];
   /** A received snapshot. Make it durable, and discard the old log in the same write; then apply it. */
   readonly snapshot: Snapshot | undefined;
-  /** Apply them in order, after `snapshot` and after the write: an entry may be in `entries` too. */
+  /** Committed entries to apply in order, after `snapshot` and after the write: an entry may be in `entries` too. */
   readonly committedEntries: readonly Entry[];
-  /** Send them at any time. They do not depend on the disk write. */
+  /** Messages that may be sent at any time, because they do not depend on the disk write. */
   readonly messages: readonly Message[];
-  /** Send them only after this batch is durable, because they promise that. */
+  /** Messages to send only after this batch is durable, because they promise that it is. */
   readonly messagesAfterPersist: readonly Message[];
   /** Confirmed reads. Serve each once its `index` is applied. */
   readonly readStates: readonly ReadState[];
-  /** True: sync before continuing. False: a crash may lose this write, because only the commit index changed. */
+  /** Whether to fsync before continuing. If false, only the commit index changed, and a crash may safely lose the write. */
   readonly mustSync: boolean;
   /** Requests to the threads that write and apply; empty without `asyncStorageWrites`. */
   readonly storage: readonly StorageRequest[];

@@ -14,9 +14,9 @@ export interface StorageAppend {
   /** Undefined when unchanged. */
   readonly hardState: HardState | undefined;
   readonly entries: readonly Entry[];
-  /** Write it, and apply it after everything that was requested to be applied before. Respond only after both. */
+  /** A snapshot to write, and to apply after all earlier apply requests. Respond only after both. */
   readonly snapshot: Snapshot | undefined;
-  /** Send those to peers over the network; pass those to this node to `stepLocal`. */
+  /** Responses to deliver after the write: over the network if addressed to a peer, through `stepLocal` if addressed to this node. */
   readonly responses: readonly (Message | StorageAppendResponse)[];
 }
 

@@ -95,7 +95,7 @@ export type ElectionTrace =
       readonly rejected: number;
     }
   /**
-   * `vote` is the one before the answer. `lastIndex` and `lastTerm` are this node's; `index` and `logTerm` are the
+   * `vote` is the one before the response. `lastIndex` and `lastTerm` are this node's; `index` and `logTerm` are the
    * candidate's.
    */
   | ({

@@ -8,7 +8,7 @@ export const ENTRIES_PER_MESSAGE_MAX = 262_144;
 export const LIST_ELEMENTS_MAX = 4_096;
 
 /**
- * Bytes of a block that a message encoder fills: room for many small messages or one large append. A message larger
+ * Bytes of a block that a message encoder fills: enough for many small messages or one large append. A message larger
  * than half a block gets its own buffer.
  */
 export const ENCODER_BLOCK_BYTES = 65_536;

@@ -17,7 +17,7 @@ const FIELD_NUMBER_MAX = 2 ** 29 - 1;
 
 /**
  * Reads protobuf from start to end. To read a nested message, read up to its end and then call `close`, which throws
- * when a field crossed that end. A field that crosses the end of `bytes` throws at once.
+ * when a field crossed that end. A field that crosses the end of `bytes` throws immediately.
  */
 export class WireReader {
   readonly bytes: Uint8Array;
@@ -165,7 +165,10 @@ export class WireReader {
   }
 }
 
-/** Call before adding an element to a list. @throws CodecError `limit` when the list is full. */
+/**
+ * Checks that a list can take one more element.
+ * @throws CodecError `limit` when the list is full.
+ */
 export function checkRoom(list: readonly unknown[], countMax: number): void {
   if (list.length >= countMax) throw new CodecError("limit", `more than ${countMax} elements`);
 }

@@ -35,7 +35,7 @@ export function obstacleToCampaign(state: CoreState): Obstacle | undefined {
   return undefined;
 }
 
-/** Asks all voters. This node's own vote counts like any other: once it is durable. */
+/** Requests votes from all voters. This node's own vote counts like any other: once it is durable. */
 export function campaign(state: CoreState, kind: CampaignKind): void {
   if (kind === "pre") becomePreCandidate(state);
   else becomeCandidate(state);

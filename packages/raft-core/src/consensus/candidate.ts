@@ -39,13 +39,13 @@ export function stepCandidate(state: CoreState, message: Message): void {
   }
 }
 
-/** A granted pre-vote names the requested term. A grant from an earlier round does not count in this one. */
+/** Whether a response belongs to the current election round. A granted pre-vote carries the requested term, so a grant from an earlier round does not count. */
 function answersThisRound(state: CoreState, { reject, term }: VoteResponse): boolean {
   return reject || term === state.term + 1;
 }
 
 function countVote(state: CoreState, { from, reject }: VoteResponse): void {
-  // Only the first answer of each voter counts.
+  // Only the first response of each voter counts.
   if (!state.votes.has(from)) state.votes.set(from, !reject);
   traceCount(state, from, !reject);
   switch (jointVote(state.configuration, state.votes)) {

@@ -2,7 +2,7 @@ import type { NodeId } from "../ids.ts";
 import type { CoreState } from "./state.ts";
 import { peerStatus } from "./status.ts";
 
-/** The driver could not deliver a message to a peer. */
+/** Handles the driver's report that a message could not be delivered to a peer. */
 export function reportUnreachable(state: CoreState, id: NodeId): void {
   const peer = state.progress.get(id);
   if (state.role !== "leader" || id === state.id) return;
@@ -15,7 +15,7 @@ export function reportUnreachable(state: CoreState, id: NodeId): void {
   state.options.trace?.({ type: "peer-unreachable", peer: peerStatus(state, id, peer) });
 }
 
-/** The driver delivered a snapshot, or failed to. */
+/** Handles the driver's report that a snapshot transfer finished or failed. */
 export function reportSnapshot(state: CoreState, id: NodeId, outcome: "finished" | "failed"): void {
   const peer = state.progress.get(id);
   if (state.role !== "leader") return;

@@ -1,7 +1,7 @@
 import type { LogIndex, NodeId } from "../ids.ts";
 import { READS_WAITING_MAX } from "../limits.ts";
 
-/** A read: the node that asked, and the bytes by which it recognises the answer. */
+/** A read request: the requesting node, and the context that identifies the response. */
 export interface ReadRequest {
   readonly from: NodeId;
   readonly context: Uint8Array;
@@ -14,7 +14,7 @@ export interface ConfirmedRead extends ReadRequest {
 
 /**
  * Reads that wait until a quorum has answered a later heartbeat. The leader numbers them. The callers' own bytes cannot
- * identify a read: they may repeat, and an old answer must not confirm a new read.
+ * identify a read: they may repeat, and an old response must not confirm a new read.
  */
 export class ReadQueue {
   #postponed: ReadRequest[] = [];

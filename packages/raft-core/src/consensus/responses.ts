@@ -8,7 +8,7 @@ import type { CoreState } from "./state.ts";
 import { peerStatus } from "./status.ts";
 import { continueTransfer } from "./transfer.ts";
 
-/** Updates the progress of a peer from its answer to an append. */
+/** Updates the progress of a peer from its response to an append. */
 export function handleAppendResponse(
   state: CoreState,
   peer: Progress,
@@ -65,7 +65,7 @@ function leaveWaitingState(
   }
 }
 
-/** Handles the answer to a heartbeat: resumes a paused peer and confirms a read round. */
+/** Handles the response to a heartbeat: resumes a paused peer and confirms a read round. */
 export function handleHeartbeatResponse(
   state: CoreState,
   peer: Progress,

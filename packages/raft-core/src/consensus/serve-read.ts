@@ -19,12 +19,12 @@ export function releasePostponedReads(state: CoreState): void {
   if (waits) broadcastHeartbeat(state);
 }
 
-/** Before its first commit in the term, the leader may not know every committed entry (thesis, 6.4). */
+/** Whether the leader has committed an entry in its term. Until then, it may not know every committed entry (thesis, 6.4). */
 function hasCommittedInTerm({ log, term }: CoreState): boolean {
   return log.termAt(log.committed) === term;
 }
 
-/** Accepts a read. True when it must wait for answers of peers. */
+/** Accepts a read. True when it must wait for responses of peers. */
 function admit(state: CoreState, request: ReadRequest): boolean {
   const { log, reads, options } = state;
   if (!hasCommittedInTerm(state)) {
@@ -37,7 +37,7 @@ function admit(state: CoreState, request: ReadRequest): boolean {
   }
   reads.wait({ ...request, index: log.committed });
   reads.acknowledge(state.id, reads.newest);
-  // If this node alone is a quorum, no answer will come: confirm the read now.
+  // If this node alone is a quorum, no response will come: confirm the read now.
   answerConfirmedReads(state);
   return reads.round > 0;
 }

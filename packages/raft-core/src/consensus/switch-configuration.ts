@@ -17,7 +17,7 @@ export function switchConfiguration(state: CoreState, configuration: Configurati
     if (state.options.stepDownOnRemoval) becomeFollower(state, state.term, NO_NODE);
     return;
   }
-  // A smaller quorum may already have stored more than is committed. New peers are sent an append at once.
+  // A smaller quorum may already have stored more than is committed. New peers are sent an append immediately.
   if (!advanceCommit(state))
     for (const id of state.progress.keys()) maybeSendAppend(state, id, false);
   answerConfirmedReads(state);
@@ -31,7 +31,7 @@ export function installConfiguration(state: CoreState, configuration: Configurat
   const progress: CoreState["progress"] = new Map();
   for (const id of membersOf(configuration)) {
     const known = state.progress.get(id);
-    // A new peer counts as active until the next quorum check; otherwise that check could depose the leader at once. No
+    // A new peer counts as active until the next quorum check; otherwise that check could depose the leader immediately. No
     // entry counts as matching, not even for a leader that was removed and added again: the end of its own log may not
     // be durable yet.
     const fresh = {

@@ -19,7 +19,7 @@ export function forwardTransfer(state: CoreState, to: NodeId): boolean {
 }
 
 /**
- * Starts a transfer of leadership to `to` (thesis, 3.10). It ends after one election timeout at the latest. A repeated
+ * Starts a leadership transfer to `to` (thesis, 3.10). It ends after one election timeout at the latest. A repeated
  * call for the same node changes nothing. Returns why the transfer is refused; undefined when it runs.
  */
 export function startTransfer(state: CoreState, to: NodeId): UnsupportedTransfer | undefined {

@@ -163,10 +163,7 @@ function snapshotFault({ snapshot, term }: SnapshotMessage): string | undefined 
   return confStateFault(metadata.confState);
 }
 
-/**
- * Finds what contradicts the state of this node. Messages of earlier terms are not checked: they are not trusted
- * anyway.
- */
+/** Returns how a message contradicts this node's state, if it does. Messages from earlier terms are not checked, since they are not trusted anyway. */
 function stateFault(state: CoreState, message: Message): string | undefined {
   if (message.term < state.term) return undefined;
   const leads = state.role === "leader" && message.term === state.term;

@@ -51,7 +51,7 @@ function isOutranked(state: CoreState, message: VoteMessage): boolean {
   return obstacleToCampaign(state) === undefined;
 }
 
-/** Refuses a pre-vote for an earlier term; the candidate learns the current one from the answer. */
+/** Refuses a pre-vote for an earlier term; the candidate learns the current one from the response. */
 export function refuseEarlierPreVote(state: CoreState, message: VoteMessage): void {
   traceAnswer(state, message, "earlier-term");
   send(state, { ...envelope(state, message.from), type: "pre-vote-response", reject: true });

@@ -19,7 +19,10 @@ export function isInvariantError(value: unknown): value is InvariantError {
   return typeof value === "object" && value !== null && Reflect.get(value, BRAND) === true;
 }
 
-/** Also active in production. @throws InvariantError when `condition` is false. */
+/**
+ * Asserts an invariant, in production too.
+ * @throws InvariantError when `condition` is false.
+ */
 export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) throw new InvariantError(message);
 }

@@ -168,7 +168,7 @@ export class RaftLog {
     return index(Math.min(this.#committed, this.unstable.from - 1));
   }
 
-  /** Entries up to and including `to` were returned for applying. */
+  /** Records that entries up to and including `to` were returned for applying. */
   applyingTo(to: LogIndex, bytes: number): void {
     assert(to >= this.#applying && to <= this.#committed, "applying beyond the commit");
     this.#applying = to;
@@ -255,7 +255,7 @@ export class RaftLog {
     this.#committed = to;
   }
 
-  /** Entries up to and including `to` are applied. `bytes` is their size when they were returned for applying. */
+  /** Records that entries up to and including `to` are applied. `bytes` is their size when they were returned for applying. */
   appliedTo(to: LogIndex, bytes = 0): void {
     this.#applyingBytes = Math.max(0, this.#applyingBytes - bytes);
     this.#applyingPaused = this.#applyingBytes >= this.#applyingBytesMax;
@@ -265,7 +265,7 @@ export class RaftLog {
     this.#applying = index(Math.max(this.#applying, to));
   }
 
-  /** The write that ended at (`at`, `term`) is durable. Ignored when other entries have replaced those since. */
+  /** Records that the write that ended at (`at`, `term`) is durable. Ignored when other entries have replaced those since. */
   durableTo(at: LogIndex, term: Term): void {
     const ignored = this.#whyNotDurable(at, term);
     if (ignored === undefined) this.unstable.durable(at);
@@ -316,7 +316,7 @@ export class RaftLog {
     this.unstable.restore(snapshot);
   }
 
-  /** A restored snapshot is durable and applied. */
+  /** Records that a restored snapshot is durable and applied. */
   snapshotInstalled(metadata: SnapshotMetadata): void {
     this.unstable.snapshotDurable(metadata.index);
     this.#snapshot = metadata;

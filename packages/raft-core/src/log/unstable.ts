@@ -32,25 +32,25 @@ export class Unstable {
     return this.#snapshotWriting ? undefined : this.#snapshot;
   }
 
-  /** Entries from `first` on were replaced: what the disk holds there is outdated. */
+  /** Records that entries from `first` on were replaced, so the stored ones are outdated. */
   overwritten(first: LogIndex): void {
     this.#from = index(Math.min(this.#from, first));
     this.#unwrittenFrom = index(Math.min(this.#unwrittenFrom, first));
   }
 
-  /** The snapshot and all entries up to and including `last` were returned for writing. */
+  /** Records that the snapshot and all entries up to and including `last` were returned for writing. */
   writing(last: LogIndex): void {
     this.#unwrittenFrom = index(Math.max(this.#unwrittenFrom, last + 1));
     this.#snapshotWriting = this.#snapshot !== undefined;
   }
 
-  /** All entries up to and including `last` are durable. */
+  /** Records that all entries up to and including `last` are durable. */
   durable(last: LogIndex): void {
     this.#from = index(Math.max(this.#from, last + 1));
     this.#unwrittenFrom = index(Math.max(this.#unwrittenFrom, this.#from));
   }
 
-  /** The snapshot at `at` is durable and applied. A newer one is kept. */
+  /** Records that the snapshot at `at` is durable and applied. A newer one is kept. */
   snapshotDurable(at: LogIndex): void {
     if (this.#snapshot?.metadata.index !== at) return;
     this.#snapshot = undefined;

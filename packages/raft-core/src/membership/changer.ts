@@ -26,7 +26,7 @@ interface Draft {
   readonly learnersNext: Set<NodeId>;
 }
 
-/** Several changes need a joint configuration; an empty list leaves it. */
+/** Classifies a membership change. Several changes enter a joint configuration; an empty list leaves it. */
 export function changeKind(change: ConfChange): ChangeKind {
   if (change.transition !== "auto") return "enter-joint";
   if (change.changes.length === 0) return "leave-joint";

@@ -29,7 +29,7 @@ export class Inflights {
     return this.#bytes;
   }
 
-  /** An append may exceed the byte limit; the next one then has to wait. */
+  /** Whether the window is full. One append may exceed the byte limit; the next one then has to wait. */
   get full(): boolean {
     return this.#count >= this.#limits.appends || this.#bytes >= this.#limits.bytes;
   }
@@ -40,7 +40,7 @@ export class Inflights {
   }
 
   /**
-   * Appends in flight stay in the window. If they exceed the new limits, it is full until enough of them are
+   * Changes the limits. Appends in flight stay in the window. If they exceed the new limits, it is full until enough of them are
    * acknowledged.
    */
   setLimits(limits: InflightLimits): void {
@@ -58,7 +58,7 @@ export class Inflights {
     this.#bytes += bytes;
   }
 
-  /** More entries joined the newest append before it was sent. */
+  /** Records entries that were merged into the newest append before it was sent. */
   extend(last: LogIndex, bytes: number): void {
     assert(this.#count > 0 && this.last <= last, "no append to extend");
     const slot = this.#slot(this.#count - 1);

@@ -12,7 +12,7 @@ export type ProgressState = "probe" | "replicate" | "snapshot";
 
 const index = (value: number): LogIndex => value as LogIndex;
 
-/** What the leader knows about one peer. Always: match < next. */
+/** A peer's replication progress, as seen by the leader. Invariant: match < next. */
 export class Progress {
   #match: LogIndex = index(0);
   #next: LogIndex;
@@ -85,7 +85,7 @@ export class Progress {
     this.#pendingSnapshot = index(0);
   }
 
-  /** An append was sent. `next` moves in state `replicate`, but not in `probe`. */
+  /** Records a sent append. `next` moves in state `replicate`, but not in `probe`. */
   sent(entryCount: number, bytes: number): void {
     assert(this.#state !== "snapshot", "append sent to a peer that waits for a snapshot");
     if (this.#state === "probe") {
@@ -100,7 +100,7 @@ export class Progress {
     this.#flowPaused = this.inflights.full;
   }
 
-  /** More entries joined the newest append before it was sent. */
+  /** Records entries that were merged into the newest append before it was sent. */
   sentMore(entryCount: number, bytes: number): void {
     assert(this.#state === "replicate", "an append got longer that was not sent ahead");
     this.#next = index(this.#next + entryCount);
@@ -108,7 +108,7 @@ export class Progress {
     this.#flowPaused = this.inflights.full;
   }
 
-  /** If more is in flight than a smaller window allows, no new entries are sent. A larger window is used at once. */
+  /** Resizes the in-flight window. No new entries are sent while a smaller window is exceeded; a larger one takes effect immediately. */
   setInflightLimits(limits: InflightLimits): void {
     this.inflights.setLimits(limits);
     if (this.#state === "replicate") this.#flowPaused = this.inflights.full;
