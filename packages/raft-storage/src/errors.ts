@@ -19,7 +19,7 @@ import type { LogIndex } from "@waggle/raft-core";
  * | `not-staged` | the snapshot to install was not received completely | unchanged | when it was |
  * | `superseded` | another staged snapshot was started | unchanged | with the newer stage |
  * | `checksum` | the received snapshot differs from the one that was sent | the staged snapshot is deleted | from the beginning |
- * | `snapshot-source` | the source of the snapshot's chunks threw an error (see `cause`), or gave a chunk that is no `Uint8Array` or changed while it was written | the incomplete file is deleted | with a new source |
+ * | `snapshot-source` | the source of the snapshot's chunks threw an error (see `cause`), or gave a chunk that is not a `Uint8Array` or changed while it was written | the incomplete file is deleted | with a new source |
  * | `invalid-argument` | the caller | unchanged | no |
  */
 export type RaftStoreErrorCode =

@@ -67,18 +67,16 @@ export const SNAPSHOT_AGE_MS_MAX_DEFAULT = 604_800_000;
  */
 export const BLOCKING_SAMPLES = 16;
 
-/** A disk that responds within 1 ms is called synchronously: this is less than one turn of a busy event loop. */
+/** Maximum disk latency for synchronous I/O, 1 ms: less than one iteration of a busy event loop. */
 export const BLOCKING_MS_MAX = 1;
 
 /** A synchronous call that takes 8 ms switches this kind of call to the thread pool for some time. */
 export const BLOCKING_STALL_MS = 8;
 
-/** Initial duration of that time, 1 s. Doubles each time it happens again. */
+/** Initial time that I/O stays on the thread pool after a stall, 1 s. Doubles with each further stall. */
 export const BLOCKING_PAUSE_MS = 1_000;
 
-/**
- * Maximum duration of that time, 60 s. So a disk that stalls sometimes blocks the event loop at most once per minute.
- */
+/** Maximum time that I/O stays on the thread pool after a stall, 60 s. A disk with occasional stalls thus blocks the event loop at most once per minute. */
 export const BLOCKING_PAUSE_MS_MAX = 60_000;
 
 /**
@@ -110,10 +108,10 @@ export const KEYS_MAX = 1_024;
 /** Maximum length of a key's id in bytes, 256. */
 export const KEY_ID_BYTES_MAX = 256;
 
-/** Maximum size of a wrapped data key, 4 096 bytes: room for the data that a key service adds. */
+/** Maximum size of a wrapped data key, 4 096 bytes: enough for the data that a key service adds. */
 export const WRAPPED_KEY_BYTES_MAX = 4_096;
 
-/** Time until a call of the key provider is reported, 10 s. It is not cancelled, because it may wait for a person. */
+/** Time after which a key provider call is reported as slow, 10 s. It is not cancelled, because it may be waiting for a person. */
 export const KEY_PROVIDER_SLOW_MS = 10_000;
 
 /** Size of an encrypted piece of a snapshot, 64 KiB: the maximum that is read before it is authenticated. */

@@ -17,7 +17,7 @@ export interface AppendBatch {
   /** An entry with an existing index replaces that one and all after it. */
   readonly entries: readonly Entry[];
   /**
-   * If false, the call may resolve before the data is on disk, or even written. The data can be lost in a crash unless
+   * Whether to fsync. If false, the call may resolve before the data is on disk, or even written. The data can be lost in a crash unless
    * a later synced write succeeds. For changes of the commit index.
    */
   readonly sync: boolean;
@@ -73,7 +73,7 @@ export interface RaftStore {
    */
   readMetadata?(): Promise<Uint8Array | undefined>;
   /**
-   * Atomically replaces up to 1 MiB of data that lives and dies with the log; durable when it
+   * Atomically replaces up to 1 MiB of metadata that is stored and deleted with the log; durable when it
    * resolves. Appends need not wait for it. `@waggle/raft` keeps the identities of the group and its
    * members here. A store without both methods cannot be told from that of another group.
    * @throws RaftStoreError `disk-full`, `too-large`, `invalid-argument`, `failed`, `closed`.
@@ -104,7 +104,7 @@ export interface SnapshotStage {
   /**
    * Appends data. Await it before the next call.
    * @throws RaftStoreError `disk-full`, `superseded` (another stage was started, including one with the same identity),
-   * `invalid-argument` (the chunk is no `Uint8Array`), `closed`.
+   * `invalid-argument` (the chunk is not a `Uint8Array`), `closed`.
    */
   write(chunk: Uint8Array): Promise<void>;
   /**

@@ -20,7 +20,7 @@ export interface RaftLogArguments {
   readonly yes: boolean;
 }
 
-/** Wrong arguments. The message is for the user. */
+/** Invalid command-line arguments. The message is shown to the user. */
 export class UsageError extends Error {
   override readonly name = "UsageError";
 }

@@ -121,7 +121,7 @@ function isBefore({ segment, offset }: WalkedRecord, cut: Place): boolean {
   return segment.name < cut.name || (segment.name === cut.name && offset < cut.offset);
 }
 
-// The cut must be at the boundary of an intact record, and must leave at least one record.
+// Checks that the truncation point is at the boundary of an intact record and leaves at least one record.
 function checkCut(records: readonly WalkedRecord[], cut: Place): void {
   const inFile = records.filter(({ segment }) => segment.name === cut.name);
   const places = [

@@ -3,7 +3,7 @@ import type { RaftLogArguments, RaftLogPorts } from "./command.ts";
 import { openPlace } from "./key-file.ts";
 import { openSnapshotFile } from "../file/snapshot/read.ts";
 
-/** Reads and checks everything. @throws RaftStoreError `corrupt`. */
+/** Reads the whole store and verifies its integrity. @throws RaftStoreError `corrupt`. */
 export async function verify(given: RaftLogArguments, ports: RaftLogPorts): Promise<number> {
   const { directory, json } = given;
   const { out } = ports;

@@ -17,7 +17,7 @@ type Job =
       readonly reject: (error: unknown) => void;
     };
 
-/** Runs calls in order. Appends that wait together are committed together; every other call runs alone. */
+/** Serializes store operations. Queued appends are committed together (group commit); every other operation runs on its own. */
 export class CommitQueue {
   readonly #commit: (group: readonly QueuedBatch[]) => Promise<void> | undefined;
   readonly #turn: Vfs["turn"];
@@ -60,7 +60,7 @@ export class CommitQueue {
     for (const job of this.#jobs.splice(0)) rejectJob(job, this.#failure);
   }
 
-  /** Runs the operation after all waiting calls, also after a failure. */
+  /** Runs the operation after all waiting calls, even after a failure. */
   async finish(operation: () => Promise<void>): Promise<void> {
     while (this.#running !== undefined) await this.#running;
     await operation();

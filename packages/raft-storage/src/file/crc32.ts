@@ -6,11 +6,7 @@ import { crc32 as crc32InScript } from "../internal/crc32.ts";
 /** Computes a CRC-32. `value` is the CRC-32 of the preceding bytes. */
 export type Crc32 = (bytes: Uint8Array, value?: number) => number;
 
-/**
- * Uses the optional package `@node-rs/crc32`, which has CPU instructions for CRC-32 and is three times as fast as
- * Node's zlib. Some machines have no build of it. Falls back to zlib, and before Node 20.15, which lacks it, to our own
- * code.
- */
+/** Selects the fastest CRC-32 implementation. Prefers the optional package `@node-rs/crc32`, which uses CPU instructions and is three times as fast as Node's zlib, but has no build for some platforms. Falls back to zlib, or to JavaScript before Node 20.15, whose zlib has no CRC-32. */
 export function findCrc32(
   load: (name: string) => unknown,
   platform: { readonly crc32?: Crc32 } = zlib,

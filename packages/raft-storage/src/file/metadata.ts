@@ -7,7 +7,7 @@ import { METADATA_NAME } from "./names.ts";
 import { replaceFile } from "./replace-file.ts";
 import { listNames, readFully, type Vfs, withFile } from "./vfs/vfs.ts";
 
-/** The file has the data, and then its CRC-32, little-endian. */
+/** Size of the little-endian CRC-32 that follows the data in the file. */
 const CRC_BYTES = 4;
 
 interface Place {
@@ -15,7 +15,7 @@ interface Place {
   readonly directory: string;
 }
 
-/** Returns undefined if there is no file. @throws RaftStoreError `corrupt`; errors of the disk. */
+/** Reads the metadata file. Returns undefined if there is no file. @throws RaftStoreError `corrupt`; disk errors. */
 export async function readMetadataFile({ vfs, directory }: Place): Promise<Uint8Array | undefined> {
   if (!(await listNames(vfs, directory)).includes(METADATA_NAME)) return undefined;
   const path = join(directory, METADATA_NAME);
@@ -27,7 +27,7 @@ export async function readMetadataFile({ vfs, directory }: Place): Promise<Uint8
   throw corrupt(path, 0, "the checksum does not match");
 }
 
-/** Replaces the file atomically and durably. @throws errors of the disk. */
+/** Replaces the file atomically and durably. @throws disk errors. */
 export function writeMetadataFile(place: Place, data: Uint8Array): Promise<void> {
   const bytes = new Uint8Array(data.byteLength + CRC_BYTES);
   bytes.set(data);

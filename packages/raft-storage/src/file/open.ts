@@ -50,7 +50,7 @@ export async function openFileStore(options: FileStoreOptions): Promise<FileRaft
   }
 }
 
-// Runs before the directory is created, so that the missing one can still be moved into its place.
+// Checks that the log directory exists. Runs before it would be created, so that the missing directory can still be moved into place.
 async function checkExists({ vfs, directory }: ResolvedOptions): Promise<void> {
   const names = await vfs.list(directory).catch((error: unknown) => {
     if (systemCode(error) !== "ENOENT") throw error;
@@ -96,7 +96,7 @@ async function openLocked(
   return new FileStore({ options, unlock, keys, log, witness, shelf, initial: recovered.state });
 }
 
-// Without a provider, the first encrypted file causes an error that names it.
+// Loads the data keys. Without a provider, the first encrypted file causes an error that names it.
 async function loadKeys({ keyProvider, ...place }: ResolvedOptions): Promise<KeyRing | undefined> {
   return keyProvider && KeyRing.load({ ...place, provider: keyProvider });
 }
@@ -175,7 +175,7 @@ async function makeFirst(
   }
 }
 
-// Other errors will occur again when the segment is needed, and are thrown then.
+// Reports a full disk during preallocation. Other errors recur when the segment is needed, and are thrown then.
 function reportDiskFull({ onDiskFull, directory }: ResolvedOptions, cause: unknown): void {
   if (!isNoRoom(cause)) return;
   const message =

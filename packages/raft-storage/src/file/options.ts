@@ -13,11 +13,11 @@ import {
 } from "../limits.ts";
 import { createNodeVfs } from "./vfs/node-vfs.ts";
 
-/** What the open found and repaired. */
+/** The repairs made while opening a store. */
 export interface RecoveryReport {
   readonly segments: number;
   readonly entries: number;
-  /** The incomplete write at the end of the log that was removed. Undefined after a clean close. */
+  /** The torn write at the end of the log that was removed. Undefined after a clean close. */
   readonly torn: { readonly file: string; readonly offset: number } | undefined;
   /** Names of deleted files: incomplete or replaced. */
   readonly removed: readonly string[];
@@ -28,7 +28,7 @@ export interface FileStoreOptions {
   /** Created if missing. Only this store may use it. */
   readonly directory: string;
   /**
-   * A file outside of `directory`, in which the store records how far its log goes. If the log is later missing,
+   * A file outside of `directory`, in which the store records the end position of its log. If the log is later missing,
    * truncated or an older copy, the open rejects with `log-lost`. Created if missing. Default: none.
    */
   readonly witnessFile?: string;
@@ -47,7 +47,7 @@ export interface FileStoreOptions {
   readonly nowMs?: () => number;
   /** Called once, before the open resolves. If it throws, the open rejects. Default: ignored. */
   readonly onRecovery?: (report: RecoveryReport) => void;
-  /** How appends call the disk. Default `auto`, a compromise between speed and a responsive event loop. */
+  /** Whether appends use synchronous or thread-pool I/O. Default `auto`, which balances speed against a responsive event loop. */
   readonly diskCalls?: DiskCalls;
   /**
    * Milliseconds without an append until the end of the log is marked as synced. 0 disables it, for tests that must not
@@ -113,7 +113,7 @@ export function resolveOptions(options: FileStoreOptions): ResolvedOptions {
   };
 }
 
-// The time is part of a snapshot's head, and a head with an invalid one cannot be read.
+// Wraps the clock to validate its results. The time goes into snapshot headers, and an invalid one makes the header unreadable.
 function checkedTime(nowMs: () => number): () => number {
   return () => {
     const time = nowMs();
@@ -122,7 +122,7 @@ function checkedTime(nowMs: () => number): () => number {
   };
 }
 
-// Runs in the background, where no caller could get the error.
+// Invokes an application callback from background work, where no caller could receive its error.
 async function notify(
   onDiskFull: ((error: RaftStoreError) => unknown) | undefined,
   error: RaftStoreError,

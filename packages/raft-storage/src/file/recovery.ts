@@ -21,7 +21,7 @@ export interface SegmentSummary {
   readonly keyId?: number | undefined;
 }
 
-/** The content of a directory. Nothing has been changed yet. */
+/** The result of a read-only scan of the store's directory. */
 export interface Recovered {
   readonly state: StoredState;
   readonly segments: readonly SegmentSummary[];
@@ -152,7 +152,7 @@ function inWords({ segments, records, entries }: IntactPart): string {
   return `${segments} whole segments, ${records} records, ${range}`;
 }
 
-// Snapshots that are newer than the current one were never installed.
+// Lists the snapshot files. Those newer than the current snapshot were never installed.
 async function readSnapshots(
   { vfs, directory }: LogPlace,
   found: { readonly files: readonly NamedFile[]; readonly state: StoredState },

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { temporaryName } from "./names.ts";
 import { type Vfs, withFile, writeFully } from "./vfs/vfs.ts";
 
-/** Creates or replaces a small file, atomically and durably. @throws errors of the disk. */
+/** Creates or replaces a small file, atomically and durably. @throws disk errors. */
 export async function replaceFile(
   { vfs, directory }: { readonly vfs: Vfs; readonly directory: string },
   name: string,

@@ -35,7 +35,7 @@ import { snapshotName } from "./names.ts";
 import { type SnapshotPlace, SnapshotWriter } from "./snapshot/writer.ts";
 import { isNoRoom, reasonOf } from "./vfs/vfs.ts";
 
-/** The parts of an open store. */
+/** The components of an open store. */
 export interface FileStoreParts {
   readonly options: ResolvedOptions;
   readonly unlock: () => Promise<void>;
@@ -258,7 +258,7 @@ export class FileStore implements FileRaftStore {
     }
   }
 
-  // A new term or vote waits until the witness is durable. They are rare, and no leader can detect their loss.
+  // Completes the batches of a group commit. A new term or vote first waits until the witness file is durable: these are rare, and no leader can detect their loss.
   #committed(accepted: readonly QueuedBatch[]): Promise<void> | undefined {
     const witness = this.#witness;
     if (witness !== undefined && accepted.some(({ batch }) => this.#changesVote(batch))) {
@@ -284,8 +284,7 @@ export class FileStore implements FileRaftStore {
     this.#markWhenIdle();
   }
 
-  // Reuses one timer while there are appends, because setting one per append would cost more than the append's other
-  // work.
+  // Schedules a sync mark for when the log is idle. One timer is reused, because a timer per append would cost more than the append's other work.
   #markWhenIdle(): void {
     const { idleMarkMs } = this.#options;
     this.#commits += 1;
@@ -333,7 +332,7 @@ export class FileStore implements FileRaftStore {
     }
   }
 
-  // The record that refers to the snapshot is written last; before that, the file has no effect. If there is no space
+  // Makes a written snapshot the current one. The record that refers to the snapshot is written last; before that, the file has no effect. If there is no space
   // for the record, the writer keeps the file and can publish it later.
   async #publishSnapshot(
     written: SnapshotWriter,
@@ -382,7 +381,7 @@ export class FileStore implements FileRaftStore {
     });
   }
 
-  // Converts errors of the disk to RaftStoreError. Any error except a full disk stops the store.
+  // Converts disk errors to RaftStoreError. Any error except a full disk stops the store.
   async #guard<T>(operation: () => Promise<T>): Promise<T> {
     try {
       return await operation();

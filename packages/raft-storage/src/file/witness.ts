@@ -15,7 +15,7 @@ export interface LogPoint {
   readonly offset: number;
 }
 
-/** Returns undefined if the file is missing or invalid: its first write may have been interrupted. */
+/** Reads the witness file. Returns undefined if it is missing or invalid: its first write may have been interrupted. */
 export async function readWitness(vfs: Vfs, path: string): Promise<LogPoint | undefined> {
   const file = await openExisting(vfs, path, "read");
   if (file === undefined) return undefined;
@@ -37,10 +37,7 @@ export function checkReached(directory: string, end: LogPoint, reached: LogPoint
   );
 }
 
-/**
- * Records the durable end of the log in a file outside of its directory. The file is written after the log, so it is
- * never ahead of an intact log. A failed write is ignored: it only leaves the file behind.
- */
+/** Maintains the witness file, which records the durable end of the log outside the log directory, so that a lost log can be detected. It is written after the log, so it is never ahead of an intact log. A failed write is ignored, since it only makes the file lag. */
 export class Witness {
   readonly #file: VfsFile;
   #latest: LogPoint;
@@ -55,7 +52,7 @@ export class Witness {
     this.#synced = end;
   }
 
-  /** Creates or overwrites the file durably. Throws errors of the file system. */
+  /** Creates or overwrites the file durably. Throws file system errors. */
   static async open(vfs: Vfs, path: string, end: LogPoint): Promise<Witness> {
     const file = (await openExisting(vfs, path, "update")) ?? (await vfs.open(path, "create"));
     try {
@@ -69,7 +66,7 @@ export class Witness {
     return new Witness(file, end);
   }
 
-  /** Writes in the background, without a sync. That survives the end of the process, but not a power loss. */
+  /** Records the end position in the background, without a sync. This survives a process crash, but not a power loss. */
   note(end: LogPoint): void {
     if (!isBefore(this.#latest, end)) return;
     this.#latest = end;
@@ -85,7 +82,7 @@ export class Witness {
     await this.#file.sync().catch(() => undefined);
   }
 
-  /** Never rejects. */
+  /** Records the final end position and closes the file. Never rejects. */
   async close(end: LogPoint): Promise<void> {
     await this.save(end);
     await this.#file.close().catch(() => undefined);

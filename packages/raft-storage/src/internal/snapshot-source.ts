@@ -36,7 +36,7 @@ function iteratorOf(chunks: AsyncIterable<Uint8Array>): AsyncIterator<Uint8Array
   }
 }
 
-// The types cannot prevent such a chunk, because a Node stream yields `any`.
+// Creates the error for a chunk that is not a Uint8Array. The types cannot prevent this, because a Node stream yields `any`.
 function notBytes(chunk: unknown): RaftStoreError {
   const message = `the snapshot's source gave a chunk of the type ${typeNameOf(chunk)}. The snapshot was not stored. Yield only Uint8Arrays`;
   return new RaftStoreError("snapshot-source", message);

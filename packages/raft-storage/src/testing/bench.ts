@@ -1,7 +1,7 @@
 import { type Entry, logIndex, nodeId, term } from "@waggle/raft-core";
 import type { RaftStore } from "../store.ts";
 
-/** What to measure. */
+/** Options of the append benchmark. */
 export interface AppendBenchOptions {
   /** Entries per append. Each append is awaited before the next. */
   readonly entriesPerAppend: number;
@@ -12,7 +12,7 @@ export interface AppendBenchOptions {
   readonly nowMs: () => number;
 }
 
-/** The result. @sealed */
+/** The result of the append benchmark. @sealed */
 export interface AppendBenchResult {
   /** Counts only the time of the appends, not of creating the entries. */
   readonly appendsPerSecond: number;

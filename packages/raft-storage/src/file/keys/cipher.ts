@@ -11,9 +11,9 @@ export const SEAL_BYTES = 16;
 /** Bytes of the random salt for deriving a file's key. */
 export const KEY_SALT_BYTES = 16;
 
-/** Identifies a piece within a file. Each piece of a file must have a different one. */
+/** Identifies a piece (a separately encrypted chunk) of a file. It must be unique within the file. */
 export interface PieceNumber {
-  /** 1 for the last piece of a file that has a last one, else 0. */
+  /** 1 for the final piece of a file whose end is marked, otherwise 0. */
   readonly kind: 0 | 1;
   readonly counter: number;
 }

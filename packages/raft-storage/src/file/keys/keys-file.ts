@@ -50,7 +50,7 @@ export function encodeKeys(keys: readonly StoredKey[]): Uint8Array {
   return new Uint8Array(Buffer.concat([body, crc]));
 }
 
-/** Returns the keys, or a text that describes the error. */
+/** Decodes the keys file. Returns an error message if it is invalid. */
 export function decodeKeys(bytes: Uint8Array): readonly StoredKey[] | string {
   const end = bytes.byteLength - CRC_BYTES;
   if (end < HEAD_BYTES) return "the file is shorter than its header";

@@ -7,8 +7,8 @@ import { KEY_ID_BYTES_MAX, KEY_PROVIDER_SLOW_MS, WRAPPED_KEY_BYTES_MAX } from ".
 export const DATA_KEY_BYTES = 32;
 
 /**
- * Wraps a data key, and proves that the provider can unwrap it. Otherwise the loss of all data would show only at the
- * next open. @throws RaftStoreError `wrong-key`, `too-large`.
+ * Wraps a data key and verifies that the provider can unwrap it. Otherwise total data loss would go unnoticed until the store is next opened.
+ * @throws RaftStoreError `wrong-key`, `too-large`.
  */
 export async function wrapKey(
   provider: KeyProvider,
@@ -38,7 +38,7 @@ export async function unwrapKey(
   throw wrongKey(file, "the key provider's unwrap gave a data key of the wrong length");
 }
 
-// A provider may wipe or reuse every buffer that it has seen.
+// Copies key bytes, because a provider may wipe or reuse any buffer that it has seen.
 function copyOf(bytes: unknown): Uint8Array {
   if (isBytes(bytes)) return new Uint8Array(bytes);
   throw new TypeError(`the key has the type ${typeNameOf(bytes)}, not Uint8Array`);

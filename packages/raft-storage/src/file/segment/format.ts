@@ -80,7 +80,7 @@ export function encodeSegmentHeader(header: SegmentHeader): Uint8Array {
   return bytes;
 }
 
-/** Returns the header, or a text that describes the error. */
+/** Decodes a segment header. Returns an error message if it is invalid. */
 export function decodeSegmentHeader(bytes: Uint8Array): SegmentHeader | string {
   if (bytes.byteLength < SEGMENT_HEADER_BYTES) return "the file is shorter than its header";
   if (MAGIC.some((byte, at) => bytes[at] !== byte))
@@ -180,7 +180,7 @@ export function padded(bytes: number): number {
   return Math.ceil(bytes / 8) * 8;
 }
 
-// `checked` is the record without its length, checksum and padding.
+// Computes a record's checksum. `checked` is the record without its length, checksum and padding.
 function checksum(
   checked: Uint8Array,
   { salt, offset }: Pick<RecordPlace, "salt" | "offset">,

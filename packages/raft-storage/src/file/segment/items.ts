@@ -249,7 +249,7 @@ function voteOf(value: number): NodeId {
   return value === 0 ? NO_NODE : nodeId(value);
 }
 
-// Reads beyond the end return 0 and are recorded as an error.
+// A sequential decoder. Reads beyond the end return 0 and are recorded as an error.
 class Cursor {
   readonly #bytes: Uint8Array;
   readonly #buffer: ArrayBufferLike;

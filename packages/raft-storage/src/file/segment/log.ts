@@ -10,7 +10,7 @@ import { RaftStoreError } from "../../errors.ts";
 import { makeSegment, publishSegment } from "./roll.ts";
 import type { SegmentWriter } from "./writer.ts";
 
-/** What a {@link SegmentLog} needs. */
+/** Dependencies of a {@link SegmentLog}. */
 export interface SegmentLogParts {
   readonly vfs: Vfs;
   readonly directory: string;
@@ -55,7 +55,7 @@ export class SegmentLog {
 
   /**
    * Appends one record, and makes everything durable if requested. Returns undefined if it completed synchronously.
-   * Errors of the file system are thrown unchanged.
+   * File system errors are thrown unchanged.
    */
   commit(commit: Commit): Promise<void> | undefined {
     const { body, indexMax, sync } = commit;
@@ -106,7 +106,7 @@ export class SegmentLog {
     this.#parts.supply.prepare(this.#writer.end);
   }
 
-  // If the disk is full, nothing changes. Any later error is final.
+  // Rolls over to a new segment. If the disk is full, nothing changes. Any later error is fatal.
   async #roll(plan: {
     readonly start: Body;
     readonly reset: boolean;

@@ -8,7 +8,7 @@ export class LogReplay {
   #snapshot: SnapshotMetadata | undefined;
   #entries: Entry[] = [];
 
-  /** Applies an item. Returns a text if it cannot follow the earlier ones. */
+  /** Applies an item. Returns an error message if it cannot follow the earlier ones. */
   apply(item: Item): string | undefined {
     switch (item.kind) {
       case "mark":
@@ -35,7 +35,7 @@ export class LogReplay {
     this.#snapshot = snapshot;
   }
 
-  /** Returns a text if the log is incomplete. */
+  /** Returns an error message if the log is incomplete. */
   check(): string | undefined {
     const floor = this.#snapshot?.index ?? 0;
     const first = this.#entries[0];

@@ -9,7 +9,7 @@ import { segmentName } from "../names.ts";
 import { segmentCipher } from "../keys/segment-cipher.ts";
 import { FIRST_PIECE, storedBytes, type WriterEnd, writeRecord } from "./writer.ts";
 
-/** What to write at the start of a new segment. */
+/** The initial contents of a new segment. */
 export interface SegmentPlan {
   readonly sequence: number;
   readonly previousEnd: number;

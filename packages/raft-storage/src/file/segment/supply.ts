@@ -10,7 +10,7 @@ export interface SpareFile {
   readonly fileBytes: number;
 }
 
-/** What the supply needs. */
+/** Options of the segment preallocator. */
 export interface SupplyOptions {
   readonly vfs: Vfs;
   readonly directory: string;
@@ -19,10 +19,7 @@ export interface SupplyOptions {
   readonly onShort: (cause: unknown) => void;
 }
 
-/**
- * Prepares the file of the next segment in advance. So appends do not wait for it, and a full disk is detected while
- * the current segment still has space.
- */
+/** Preallocates the next segment file, so that appends do not wait for it and a full disk is detected while the current segment still has space. */
 export class SegmentSupply {
   readonly #options: SupplyOptions;
   #ahead: Promise<SpareFile | undefined> | undefined;
@@ -48,7 +45,7 @@ export class SegmentSupply {
     });
   }
 
-  /** Returns a file of at least this size: the prepared one, or a new one. Throws errors of the file system. */
+  /** Returns a file of at least this size: the prepared one, or a new one. Throws file system errors. */
   async take(bytes: number): Promise<SpareFile> {
     const spare = await this.#ahead;
     this.#ahead = undefined;

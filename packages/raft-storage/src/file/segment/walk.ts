@@ -53,11 +53,11 @@ async function* readAhead(
   }
 }
 
-/** Reads a file into `room`. Returns a shorter view if the file is shorter. */
+/** Reads a file into the given buffer. Returns a shorter view if the file is shorter. */
 async function readWhole(vfs: Vfs, path: string, room: Uint8Array): Promise<Uint8Array> {
   return withFile(vfs.open(path, "read"), async (file) => {
     const bytes = await readInto(file, 0, room);
-    // A read that ends early would pass for the end of the log.
+    // A read that ends early would be mistaken for the end of the log.
     if (bytes.length === room.length || bytes.length >= (await file.size())) return bytes;
     throw new RangeError(`read of the vfs returned 0 before the end of ${path}`);
   });
@@ -166,7 +166,7 @@ export async function walkLog(
   return end;
 }
 
-// A segment gets a successor only when all its records are durable. So it must end where the successor says.
+// Checks that a segment ends where its successor says. A successor is created only once all of the segment's records are durable.
 function checkSuccession(path: string, end: LogEnd, next: SegmentHeader): void {
   if (next.sequence !== end.header.sequence + 1) {
     throw corrupt(path, 0, `segment ${end.header.sequence + 1} is missing`);

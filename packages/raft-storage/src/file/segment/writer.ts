@@ -81,7 +81,7 @@ export class SegmentWriter {
     return this.#durable;
   }
 
-  /** Whether a record and a mark after it fit. */
+  /** Whether the segment has space for a record and the sync mark after it. */
   hasRoom(bodyBytes: number): boolean {
     return this.#end + this.#bytesOf(bodyBytes) + this.#markBytes <= this.#fileBytes;
   }
@@ -131,7 +131,7 @@ export class SegmentWriter {
     return this.#writeInBackground(data, position, before);
   }
 
-  // If the synchronous write fails, the data is written again in the background. If the disk is full, that fails too.
+  // Attempts a synchronous write. If it fails, the write is retried in the background, which also fails if the disk is full.
   #writeNow(data: Uint8Array, position: number): boolean {
     if (this.#file.writeDurablyNow === undefined) return false;
     const startedAt = performance.now();
@@ -249,7 +249,7 @@ class LogTail {
     return { data, position };
   }
 
-  // Large records usually come in series. Only a much smaller one reduces the buffer.
+  // Chooses the buffer size. Large records usually come in runs, so only a much smaller record shrinks the buffer.
   #sizeFor(bytes: number): number {
     let size = TAIL_BYTES;
     while (size < bytes) size *= 2;

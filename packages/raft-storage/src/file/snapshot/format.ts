@@ -35,7 +35,7 @@ export const SNAPSHOT_METADATA_BYTES_MAX = 262_144;
 const MAGIC = new TextEncoder().encode("WAGGSNAP");
 const VERSION = 2;
 
-/** Everything before the data. */
+/** The header of a snapshot file: everything before the data. */
 export interface SnapshotHead {
   readonly metadata: SnapshotMetadata;
   readonly dataBytes: number;
@@ -102,7 +102,7 @@ export function encodeSnapshotHead(
   return bytes;
 }
 
-/** Decodes the head. Returns a text that describes the error if it is invalid. */
+/** Decodes the header. Returns an error message if it is invalid. */
 export function decodeSnapshotHead(front: Uint8Array): SnapshotHead | string {
   if (front.byteLength < SNAPSHOT_HEAD_BYTES) return "the file is shorter than its header";
   if (MAGIC.some((byte, at) => front[at] !== byte))

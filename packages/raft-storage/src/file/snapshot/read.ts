@@ -18,7 +18,7 @@ import {
   storedDataBytes,
 } from "./format.ts";
 
-/** Reads the head of a snapshot file. Returns undefined if it is invalid. */
+/** Reads the header of a snapshot file. Returns undefined if it is invalid. */
 export async function readSnapshotHead(vfs: Vfs, path: string): Promise<SnapshotHead | undefined> {
   return withFile(vfs.open(path, "read"), async (file) => {
     const front = await readFully(file, 0, SNAPSHOT_HEAD_BYTES + SNAPSHOT_METADATA_BYTES_MAX);
@@ -81,7 +81,7 @@ function readerOf(
   };
 }
 
-// Returns the last chunk only after verifying the checksum of all chunks.
+// Streams an unencrypted snapshot. The last chunk is yielded only after the overall checksum is verified.
 async function* readChunks(file: VfsFile, head: SnapshotHead): AsyncGenerator<Uint8Array> {
   let crc = 0;
   for (let done = 0; done < head.dataBytes;) {
@@ -97,7 +97,7 @@ async function* readChunks(file: VfsFile, head: SnapshotHead): AsyncGenerator<Ui
   }
 }
 
-// Returns each piece only after it is authenticated, and the last one only if it is marked as last.
+// Streams an encrypted snapshot. Each piece is authenticated before it is yielded, and the final one must be marked as final.
 async function* readPieces(
   file: VfsFile,
   head: SnapshotHead,

@@ -65,7 +65,7 @@ export interface SnapshotPlace {
   readonly keys: KeyRing | undefined;
 }
 
-/** Writes a snapshot file under a temporary name. Errors of the file system are thrown unchanged. */
+/** Writes a snapshot file under a temporary name. File system errors are thrown unchanged. */
 export class SnapshotWriter implements StageSink {
   readonly name: string;
   readonly metadata: SnapshotMetadata;

@@ -87,7 +87,7 @@ function write(descriptor: number, data: Uint8Array, position: number): Promise<
   return settle((done) => fs.write(descriptor, data, 0, data.byteLength, position, done));
 }
 
-// Uses callbacks on the descriptor, which is a third faster per commit than file handles with promises.
+// Wraps a file descriptor. It uses the callback API, which is a third faster per commit than promise-based file handles.
 function fileOf(path: string, descriptor: number): VfsFile {
   const sync = (): Promise<void> => settle((done) => fs.fdatasync(descriptor, done));
   return {

@@ -7,7 +7,7 @@ import {
 } from "../../limits.ts";
 
 /**
- * How to call the disk. `blocking`: synchronously, which is fastest for a fast disk but blocks the process.
+ * The disk I/O mode. `blocking`: synchronously, which is fastest for a fast disk but blocks the process.
  * `background`: in the thread pool, which adds about 0.1 ms and never blocks the event loop. `auto`: chooses by
  * measured latency.
  */

@@ -63,7 +63,7 @@ export interface Vfs {
   lock(directory: string): Promise<() => Promise<void>>;
 }
 
-/** Lists a directory. With anything but names, a log would seem to be missing, and a new one would replace it. */
+/** Lists a directory and validates the result. If it held anything but file names, the log would appear to be missing and be replaced by a new one. */
 export async function listNames(vfs: Vfs, directory: string): Promise<readonly string[]> {
   const names = await vfs.list(directory);
   if (names.every((name) => typeof name === "string" && name === basename(name))) return names;
@@ -83,7 +83,7 @@ export async function withFile<T>(
   }
 }
 
-/** Returns a count of transferred bytes. A wrong one would pass for a complete write, or for the end of the file. */
+/** Validates the byte count of a read or write. A wrong count would be mistaken for a complete write or for the end of the file. */
 export function checkCount(method: keyof VfsFile, count: number, bytes: Uint8Array): number {
   if (Number.isInteger(count) && count >= 1 && count <= bytes.byteLength) return count;
   throw new RangeError(
@@ -150,7 +150,7 @@ export async function readInto(
   return target.subarray(0, filled);
 }
 
-/** Throws the error without its code. A failed sync is final, even if the disk was full. */
+/** Rethrows a sync error without its code, because a failed sync is fatal even if the cause was a full disk. */
 export function failedSync(cause: unknown): never {
   throw new Error("a sync failed", { cause });
 }
