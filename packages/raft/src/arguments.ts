@@ -1,9 +1,9 @@
 import { invalidArgument, type RaftNodeError } from "./errors.ts";
 import { isBytes, typeNameOf } from "./internal/is-bytes.ts";
 
-// Types do not bind callers in JavaScript. Each check throws RaftNodeError `invalid-argument`.
+// Runtime argument checks for JavaScript callers. Each throws RaftNodeError `invalid-argument`.
 
-/** Checks a value with `typeof`. Null and bytes are no objects here. */
+/** Checks a value with `typeof`. Null and byte arrays do not count as objects. */
 export function checkType(
   name: string,
   value: unknown,
@@ -51,7 +51,7 @@ export function checkCallOptions(options: unknown): void {
   }
 }
 
-/** Returns a copy, because the log keeps the bytes, and the caller may use its buffer again. */
+/** Validates and copies bytes, because the log retains them and the caller may reuse its buffer. */
 export function copyBytes(name: string, bytes: unknown, least: number, most: number): Uint8Array {
   if (!isBytes(bytes)) throw wrongType(name, "a Uint8Array, such as Buffer.from(text)", bytes);
   const { byteLength } = bytes;

@@ -10,7 +10,7 @@ export interface Clock {
   setTimer(delayMs: number, run: () => void): () => void;
   /**
    * Runs `run` once, after the process has handled all input that has already arrived. This allows larger batches.
-   * Default: at the end of the current turn of the event loop.
+   * Default: at the end of the current event-loop iteration.
    */
   soon?(run: () => void): void;
 }
@@ -46,7 +46,7 @@ export const systemClock: Clock = {
   },
 };
 
-/** Tries the clock once. @throws RaftNodeError `invalid-argument`. */
+/** Validates a clock by calling it once. @throws RaftNodeError `invalid-argument`. */
 export function checkClock(clock: Clock): void {
   checkMethods("clock", clock, ["now", "setTimer"]);
   if (!Number.isFinite(clock.now()))

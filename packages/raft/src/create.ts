@@ -20,7 +20,7 @@ import { registerGauges } from "./telemetry/gauges.ts";
 /**
  * Starts a member: restores the state machine from the snapshot, replays committed entries, and joins the group.
  * @throws RaftNodeError `invalid-argument`, `log-lost`, `wrong-store`, `state-machine`, `storage`; RaftOptionsError if
- * the stored data is inconsistent; errors of the store and of the transport's `listen`. In each case, the store is closed.
+ * the stored data is inconsistent; store errors and of the transport's `listen`. In each case, the store is closed.
  */
 export function createRaftNode<R>(options: RaftNodeOptions<R>): Promise<RaftNode<R>>;
 export function createRaftNode(options: RaftNodeOptions): Promise<RaftNode>;
@@ -44,7 +44,7 @@ export async function createRaftNode(options: RaftNodeOptions): Promise<RaftNode
     const core = createRaftCore({
       id: resolved.id,
       initial,
-      // The core checks it: a constant in its place could make all elections a draw.
+      // The core validates the results. Substituting a constant could make every election a split vote.
       random: options.core?.random ?? Math.random,
       electionTicks: resolved.electionTicks,
       heartbeatTicks: resolved.heartbeatTicks,
@@ -99,7 +99,7 @@ async function prepare(
   return { initial: completed, identity };
 }
 
-// A crash may have happened after a snapshot was saved and before its hard state was.
+// Fills in the hard state if a crash happened after a snapshot was saved but before its hard state was.
 function completeHardState(state: InitialState): InitialState {
   const { snapshot, hardState } = state;
   if (snapshot === undefined) return state;

@@ -14,7 +14,7 @@ import type { NodeId } from "@waggle/raft-core";
  * | `leadership-lost` | leadership changed before the entry was applied | unknown; refused if another entry was committed at its index | always after refused; otherwise only if the change may be applied twice |
  * | `stopped-in-flight` | the node stopped during the call | unknown | only if the change may be applied twice |
  * | `aborted` | the caller's signal | refused before Raft accepted the entry, unknown afterwards | any time |
- * | `timeout` | no quorum, or no answer in time | refused, but unknown for a `submit` that is with a leader; unknown for a membership change that is committed but not yet confirmed; a leadership transfer may still happen | later |
+ * | `timeout` | no quorum, or no response in time | refused, but unknown for a `submit` that is with a leader; unknown for a membership change that is committed but not yet confirmed; a leadership transfer may still happen | later |
  * | `quorum-at-risk` | too few voters are alive, before or after the change | refused | when more voters are alive |
  * | `not-caught-up` | the new member receives entries too slowly or not at all; see `progress` | refused: it stays a learner | when it runs well; the call continues where it stopped |
  * | `unsupported-change` | the change is not possible with the current members, or names the id of a removed one | refused | no |
@@ -48,7 +48,7 @@ export type RaftNodeErrorCode =
   | "state-machine"
   | "storage";
 
-/** What happened to a rejected call. */
+/** Whether a rejected call may still have taken effect. */
 export type RaftNodeOutcome = "refused" | "unknown";
 
 /** The position of a proposal in the log. `outcomeOf` needs it to find out what happened to the proposal. */

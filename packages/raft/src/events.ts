@@ -45,7 +45,7 @@ export type RaftNodeEvent =
   | { readonly type: "disk-recovered"; readonly stalledMs: number }
   /** The state hashes of members differ. Every member reports it, and again if the names change. */
   | ({ readonly type: "state-differs" } & StateDifference)
-  /** The difference has ended: its members agree again, or were removed. */
+  /** The state divergence is resolved: the affected members agree again, or were removed. */
   | { readonly type: "state-agrees" }
   /**
    * This node was removed from the group, at `index` or before: it found this in its own log, or other members reported

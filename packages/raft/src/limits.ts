@@ -16,7 +16,7 @@ export const PENDING_PROPOSALS_MAX_LIMIT = 32_768;
 export const PENDING_BYTES_MAX_DEFAULT = 33_554_432;
 
 /**
- * Maximum value of `pendingBytesMax` and `inboundBytesMax`, 32 MiB: data that arrives in one turn is written as one
+ * Maximum value of `pendingBytesMax` and `inboundBytesMax`, 32 MiB: data that arrives in one event-loop iteration is written as one
  * batch, and a batch that is too large for the store stops the node.
  */
 export const TURN_BYTES_MAX_LIMIT = 33_554_432;
@@ -139,10 +139,7 @@ export const CATCH_UP_ROUNDS_MAX = 10;
  */
 export const FAREWELL_ELECTIONS = 4;
 
-/**
- * Removed members that the others remember, the latest 1 024, to refuse their ids, and to inform those that do not even
- * know that they had been added.
- */
+/** Removed members that the others remember: the latest 1 024. Their IDs are rejected, and they are notified of their removal even if they never learned that they had been added. */
 export const FORMER_MEMBERS_MAX = 1_024;
 
 /** How long `stop` waits for another member to take over leadership, in milliseconds. */
@@ -160,10 +157,10 @@ export const STOP_STORE_MS = 5_000;
 /** Maximum size of the context of a new member, 64 KiB. A larger one is refused with `invalid-argument`. */
 export const MEMBER_CONTEXT_BYTES_MAX = 65_536;
 
-/** Default for the bytes of entries after which a snapshot is taken, 64 MiB. A larger state waits for its own size. */
+/** Default for the bytes of entries after which a snapshot is taken, 64 MiB. If the last snapshot is larger, its size is the threshold. */
 export const SNAPSHOT_INTERVAL_BYTES_DEFAULT = 67_108_864;
 
-/** Default for the maximum size of the entries that are kept before a snapshot, 16 MiB. */
+/** Default size limit of the trailing entries that stay in the log after compaction, 16 MiB. */
 export const TRAILING_BYTES_DEFAULT = 16_777_216;
 
 /**
@@ -172,7 +169,7 @@ export const TRAILING_BYTES_DEFAULT = 16_777_216;
  */
 export const RECOVERY_GAP_DEFAULT = 1_000_000_000;
 
-/** Milliseconds for which a recovery applies entries before the event loop gets a turn. */
+/** Milliseconds for which a recovery applies entries before yielding to the event loop. */
 export const RECOVERY_TURN_MS = 10;
 
 /** Default timeout of `waitForLeader` and `submit`, in milliseconds: enough for ten elections. */
@@ -202,10 +199,10 @@ export const SNAPSHOT_TIMEOUT_MS_DEFAULT = 600_000;
 /** Bytes of a backup that share a checksum. Part of the format: a longer block counts as damage. */
 export const BACKUP_BLOCK_BYTES_MAX = 1_048_576;
 
-/** Changes of members that a follower passes to the leader at a time, each on its own connection. Further ones wait. */
+/** Membership changes that a follower passes to the leader at a time, each on its own connection. Further ones wait. */
 export const FORWARDED_CHANGES_MAX = 3;
 
-/** Milliseconds for which a follower waits for the leader's answer to a change of members, which includes a catch-up. */
+/** Milliseconds for which a follower waits for the leader's response to a membership change, which includes a catch-up. */
 export const FORWARDED_CHANGE_TIMEOUT_MS = 600_000;
 
 /** Entries in one call of `apply`. A restart or a member that catches up has far more, which would block the event loop. */
@@ -214,22 +211,22 @@ export const APPLY_BATCH_ENTRIES_MAX = 512;
 /** Bytes after which no further entry joins a call of `apply`, 256 KiB. */
 export const APPLY_BATCH_BYTES = 262_144;
 
-/** Milliseconds for which a node applies entries before the event loop gets a turn. */
+/** Milliseconds for which a node applies entries before yielding to the event loop. */
 export const APPLY_TURN_MS = 10;
 
-/** Milliseconds after which a member renews its report, which has the high-water marks of all logs. */
+/** Milliseconds between refreshes of the status report that a member sends to its peers. It carries each member's high-water mark: the highest position that the member is known to have persisted. */
 export const REPORT_INTERVAL_MS = 200;
 
-/** Milliseconds between two writes of the high-water marks, 5 s. A member's first mark is written at once. */
+/** Milliseconds between two writes of the members' log high-water marks, 5 s. A member's first mark is written immediately. */
 export const MARKS_SAVE_MS = 5_000;
 
-/** Election timeouts without a leader until a member among those of another group stops with `wrong-store`. */
+/** Election timeouts without a leader after which a member whose peers belong to another group stops with `wrong-store`. */
 export const FOREIGN_ELECTIONS = 4;
 
 /** Milliseconds until a peer is dialled again, after a node with the wrong store has answered in its place. */
 export const REFUSED_REDIAL_MS = 500;
 
-/** A member keeps one hash of its state for each such interval with entries, and the leader compares them. */
+/** Interval between state checks. A member records one state hash per interval in which it applied entries, and the leader compares them. */
 export const STATE_CHECK_MS = 500;
 
 /** Recent hashes that a member keeps and reports. A member that lags by more is compared when it has caught up. */

@@ -40,7 +40,7 @@ export interface StorageStatus {
 /** A copy of a node's state, for users and metrics. @sealed */
 export interface RaftNodeStatus {
   readonly id: NodeId;
-  /** Random, and the same on all members. Undefined until a quorum has agreed on it. */
+  /** The group's random ID, the same on all members. Undefined until a quorum has agreed on it. */
   readonly groupId: string | undefined;
   /** `removed`: the node stopped because it is no longer a member. `failed`: its store or state machine failed. */
   readonly state: "running" | "removed" | "stopped" | "failed";
@@ -69,7 +69,7 @@ export interface RaftNodeStatus {
 }
 
 /**
- * What happened to a proposal. `applied`: it took effect exactly once. `lost`: it did not and never will; a retry is
+ * The outcome of a proposal. `applied`: it took effect exactly once. `lost`: it did not and never will; a retry is
  * safe. `forgotten`: its part of the log was deleted, so the outcome cannot be determined. If you need it for longer,
  * use client sessions.
  */
@@ -87,7 +87,7 @@ export interface StaleRead {
   readonly leaderHeardMs: number | undefined;
 }
 
-/** The time in which a node is the leader. @sealed */
+/** One period during which this node is the leader. @sealed */
 export interface Tenure {
   /**
    * Aborts when the node learns that it is no longer the leader, or begins to stop. A node that is frozen or cut off
@@ -108,8 +108,7 @@ export type LeaderWork = (tenure: Tenure) => unknown;
 export interface RaftNode<R = unknown> extends AsyncDisposable {
   readonly id: NodeId;
   /**
-   * Replicates a copy of data (at least one byte). Resolves after it was applied on this node. Only on the leader. Proposals of
-   * the same turn share one append.
+   * Replicates a copy of data (at least one byte). Resolves after it was applied on this node. Only on the leader. Proposals made in the same event-loop iteration share one append.
    * @throws RaftNodeError `not-leader`, `overloaded`, `stopped`, `transfer-in-progress`, `leadership-lost`,
    * `stopped-in-flight`, `aborted`, `not-a-member`, `invalid-argument`; `outcome` tells whether the entry may still
    * take effect.
@@ -121,11 +120,11 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
    * at most once. Concurrent calls may be applied in any order.
    * @throws RaftNodeError. `outcome` is `unknown` for `leadership-lost` and `stopped-in-flight`, and for `timeout` and
    * `aborted` while the data is with a leader. It is `refused` otherwise, and for `overloaded`, `stopped`, `not-a-member`
-   * and `invalid-argument`. `place` is set only if the leader's answer arrived.
+   * and `invalid-argument`. `place` is set only if the leader's response arrived.
    */
   submit(data: Uint8Array, options?: ReadOptions): Promise<Applied<R>>;
   /**
-   * Resolves to the leader as soon as one is known; at once if one is. If it is this node, it has applied all entries of
+   * Resolves to the leader as soon as one is known; immediately if one is. If it is this node, it has applied all entries of
    * earlier terms. The leader can change at any time afterwards.
    * @throws RaftNodeError `timeout`, `aborted`, `stopped`, `not-a-member`.
    */
@@ -161,7 +160,7 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
    * Takes over an inbound connection with protocol `raft/1`, `raft-snapshot/1`, `raft-forward/1` or `raft-members/1`.
    * Closes others.
    * @param onSender - Gets the id that the other side names, before its first message is handled. Answers need a `dial` to
-   * that id, also if this member has missed its addition.
+   * that id, even if this member has missed its addition.
    */
   accept(connection: PeerConnection, onSender?: (id: NodeId) => void): void;
   /**
@@ -169,10 +168,10 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
    * which does not affect the quorum, and then a voter, once a round of replication to it takes less than an election
    * timeout. `context` is part of both changes and of the `members` events on every member; default: empty.
    *
-   * Like all changes of members, it works on any member (see `forwardMemberChanges`): a follower passes it to the leader,
+   * Like all membership changes, it works on any member (see `forwardMemberChanges`): a follower passes it to the leader,
    * and rejects with `not-leader` if none takes it within 10 s. A call on the leader is never passed to the next one.
    *
-   * After a failure or a change of leader, repeat the same call: it continues where it stopped, and resolves at once if
+   * After a failure or a leader change, repeat the same call: it continues where it stopped, and resolves immediately if
    * the node is a voter. After any rejection, the node may be a learner, which is harmless.
    * @throws RaftNodeError `not-caught-up`, `not-leader`, `timeout`, `unsupported-change` (the id of a
    * removed member, or a node of another group), `leadership-lost`, …
@@ -180,25 +179,25 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
   addMember(id: NodeId, context?: Uint8Array, options?: CallOptions): Promise<ConfState>;
   /**
    * Adds a learner, which receives the log and has no vote. Resolves to the members after the change was applied here;
-   * at once if the node is a learner or voter. The first half of `addMember`.
+   * immediately if the node is a learner or voter. The first half of `addMember`.
    * @throws RaftNodeError `not-leader`, `timeout`, `unsupported-change`, `leadership-lost`, …
    */
   addLearner(id: NodeId, context?: Uint8Array, options?: CallOptions): Promise<ConfState>;
   /**
-   * Makes a learner a voter once it has caught up; resolves at once if it is a voter. The second
+   * Makes a learner a voter once it has caught up; resolves immediately if it is a voter. The second
    * half of `addMember`, for learners of an earlier leader.
    * @throws RaftNodeError `not-caught-up`, `unsupported-change` (not a member), `not-leader`, `leadership-lost`, …
    */
   promoteMember(id: NodeId, options?: CallOptions): Promise<ConfState>;
   /**
-   * Makes a voter a learner; resolves at once if it is one. A leader that is demoted steps down, and the others elect one
+   * Makes a voter a learner; resolves immediately if it is one. A leader that is demoted steps down, and the others elect one
    * after an election timeout. To avoid this pause, transfer leadership first.
    * @throws RaftNodeError `quorum-at-risk` as for a removal, `unsupported-change` (not a member, or the leader of two
    * voters), `not-leader`, …
    */
   demoteMember(id: NodeId, options?: CallOptions): Promise<ConfState>;
   /**
-   * Removes a member. Resolves to the members after the change was applied here; at once if it is not a member.
+   * Removes a member. Resolves to the members after the change was applied here; immediately if it is not a member.
    * The removed member stops by itself. Keep it running until then, or until this call has resolved.
    * With `forwardMemberChanges`, the leader of two voters first transfers leadership, and passes its
    * own removal on.
@@ -210,7 +209,7 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
    * becomes a learner, as in `addMember`. Then a single change makes it a voter and removes `old`. So the number of
    * voters never changes, and after a failure the group has either the old voters or the new ones.
    *
-   * After a failure or a change of leader, repeat the same call: it continues where it stopped, and resolves at once if
+   * After a failure or a leader change, repeat the same call: it continues where it stopped, and resolves immediately if
    * everything is done. A leader can replace itself: it steps down at the end, and the others elect a leader after an
    * election timeout. To avoid this pause, transfer leadership first.
    * @throws RaftNodeError `not-caught-up`, `quorum-at-risk` if too few voters are alive, `unsupported-change` if `old`
@@ -231,7 +230,7 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
   /**
    * Stores a snapshot of all that this member has applied, unless it has one, and shortens the log. Resolves to its
    * position. Needs no leader.
-   * @throws RaftNodeError `overloaded` (the disk is full), `timeout`, `aborted`, `stopped`, `not-a-member`; errors of the store.
+   * @throws RaftNodeError `overloaded` (the disk is full), `timeout`, `aborted`, `stopped`, `not-a-member`; store errors.
    */
   snapshot(options?: ReadOptions): Promise<LogPosition>;
   /**

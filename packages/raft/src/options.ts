@@ -68,13 +68,13 @@ export interface RaftCoreSettings {
    */
   readonly checkQuorum?: boolean | undefined;
   /**
-   * Default `quorum`: a round of heartbeats confirms each batch of reads. `lease`: one round confirms the reads of almost
+   * How linearizable reads are confirmed. Default `quorum`: a heartbeat round confirms each batch of reads. `lease`: one round confirms the reads of almost
    * half an election timeout. That is linearizable only if all members have this mode and the same times, and no clock
    * stands still or runs twice as fast as another. Needs `checkQuorum`.
    */
   readonly readMode?: "quorum" | "lease" | undefined;
   /**
-   * This member does not vote for one with a lower priority and an equal log, except in a transfer. It does not depose a
+   * Election priority. This member does not vote for one with a lower priority and an equal log, except in a transfer. It does not depose a
    * leader. 0 to 2^31 − 1; default 0.
    */
   readonly priority?: number | undefined;
@@ -102,7 +102,7 @@ export interface SnapshotSettings {
   /** Maximum size of the trailing entries in bytes, at least 0. Default 16 MiB. */
   readonly trailingBytes?: number | undefined;
   /**
-   * Creates a state machine that shares no state with any other. Each snapshot is first restored into one, and replaces
+   * Enables snapshot verification. Creates a state machine that shares no state with any other. Each snapshot is first restored into one, and replaces
    * the log only if that works and gives the same `fingerprint`. Needs memory for the snapshot and a second state.
    * Default: none, so a snapshot that omits a part of the state is not noticed.
    */
@@ -118,9 +118,9 @@ export interface RaftNodeOptions<R = unknown> {
    * group that connect are told that they were removed from it, so that they stop. Default: none.
    */
   readonly formerIds?: readonly NodeId[] | undefined;
-  /** Default: join an existing group, with default times. */
+  /** Consensus settings. Default: join an existing group, with default timeouts. */
   readonly core?: RaftCoreSettings | undefined;
-  /** The node owns the store and closes it when it stops. */
+  /** The log store. The node owns it and closes it when it stops. */
   readonly storage: RaftStore;
   readonly transport: RaftTransport;
   /** The application's state machine, in its initial state. The node restores it from the snapshot and the log. */
@@ -139,7 +139,7 @@ export interface RaftNodeOptions<R = unknown> {
    */
   readonly applyTimeoutMs?: number | undefined;
   /**
-   * Whether a follower passes changes of members to the leader. If false, it refuses them with `not-leader`. Default: true
+   * Whether a follower passes membership changes to the leader. If false, it refuses them with `not-leader`. Default: true
    * if the transport has `listen`. Otherwise, route `MEMBERS_PROTOCOL` to `accept` before you turn it on.
    */
   readonly forwardMemberChanges?: boolean | undefined;

@@ -307,7 +307,7 @@ export class RaftNodeImpl implements RaftNode {
     await this.#close("removed");
   }
 
-  /** Resolves when the condition holds or the replica has stopped. Checks at the end of each turn. */
+  /** Resolves when the condition holds or the replica has stopped. Checks at the end of each main-loop iteration. */
   async #until(condition: () => boolean): Promise<void> {
     do await this.#replica.turn();
     while (this.#replica.state === "running" && !condition());

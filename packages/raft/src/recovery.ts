@@ -59,15 +59,15 @@ export interface NewGroupOptions<R = unknown> {
 export interface RecoverGroupOptions<R = unknown> extends NewGroupOptions<R> {
   /** The store of a surviving member that is stopped. Nothing is appended to it. It is closed at the end. */
   readonly from: RaftStore;
-  /** In its initial state. Afterwards it has the recovered state, also in a dry run. */
+  /** The state machine, in its initial state. Afterwards it has the recovered state, also in a dry run. */
   readonly stateMachine: StateMachine<R>;
-  /** Gives the event loop a turn every 10 ms. Default: the system clock. */
+  /** Used to yield to the event loop every 10 ms. Default: the system clock. */
   readonly clock?: Clock | undefined;
 }
 
 /** Options of {@link restoreGroup} for a backup that `node.backup()` made. */
 export interface RestoreBackupOptions<R = unknown> extends NewGroupOptions<R> {
-  /** In its initial state. Afterwards it has the restored state, also in a dry run. Discard it after an error. */
+  /** The state machine, in its initial state. Afterwards it has the restored state, also in a dry run. Discard it after an error. */
   readonly stateMachine: StateMachine<R>;
   /** The bytes, or a stream of them such as `createReadStream(path)`. */
   readonly backup: AsyncIterable<Uint8Array> | Uint8Array;
@@ -75,7 +75,7 @@ export interface RestoreBackupOptions<R = unknown> extends NewGroupOptions<R> {
 
 /** Options of {@link restoreGroup} for a backup in your own format. */
 export interface RestoreGroupOptions<R = unknown> extends NewGroupOptions<R> {
-  /** Already has the state of the backup. */
+  /** A state machine that already holds the backup's state. */
   readonly stateMachine: StateMachine<R>;
   /** The applied index and the term of the member that made the backup. */
   readonly last: LogPosition;
@@ -96,7 +96,7 @@ export interface RecoveryReport {
 }
 
 /**
- * Makes the store of a new group with one member from the log of a group that has lost its majority. Applies all entries,
+ * Creates the store of a new group with one member from the log of a group that has lost its majority. Applies all entries,
  * also those that are not known to be committed: the lost members may have committed them. Commands that only the lost
  * members had are gone. Start the new member with the survivor's old id in `formerIds`.
  * @throws RaftNodeError `invalid-argument`, `state-machine`; errors of the stores and of `amend`. The old log is unchanged;
@@ -119,7 +119,7 @@ export async function recoverGroup<R>(options: RecoverGroupOptions<R>): Promise<
 }
 
 /**
- * Makes the store of a new group with one member from a backup. Resolves to the position of the group's first snapshot.
+ * Creates the store of a new group with one member from a backup. Resolves to the position of the group's first snapshot.
  * @throws like {@link recoverGroup}. A backup that is incomplete or damaged gives `invalid-argument`, before `to` is called.
  */
 export async function restoreGroup<R>(
@@ -131,7 +131,7 @@ export async function restoreGroup<R>(
   const last = "last" in options ? checkLast(options) : await loadBackup(options);
   // A snapshot at the index of the empty state would never be restored.
   let index = logIndex(skipAhead(Math.max(last.index, EMPTY_STATE_INDEX), options));
-  // A chain, so that the snapshot has the commands that `amend` did not await, and never follows a failed one.
+  // Commands are chained, so the snapshot includes those that `amend` did not await, and is never taken after a failed one.
   let amended: Promise<unknown> = Promise.resolve();
   await options.amend?.(async (data) => {
     const entry = {

@@ -3,7 +3,7 @@ import type { NodeId } from "@waggle/raft-core";
 /** A committed proposal. */
 export interface AppliedEntry {
   readonly index: number;
-  /** Yours to keep or change. It may be a part of a larger buffer, so mind `byteOffset`. */
+  /** The proposed bytes, which you may keep or modify. They may be a view of a larger buffer, so respect `byteOffset`. */
   readonly data: Uint8Array;
 }
 
@@ -17,7 +17,7 @@ export interface StateMachine<R = unknown> {
   /**
    * Returns the current state as bytes. Called between two `apply` calls, but read while later entries are being
    * applied, which it must not include. So capture the state in the call itself. If this method is a generator
-   * function, which cannot do that, later entries wait until it has ended. A chunk that is no `Uint8Array`, such as a
+   * function, which cannot do that, later entries wait until it has ended. A chunk that is not a `Uint8Array`, such as a
    * string, stops the node with `state-machine`; the log stays. No chunk means an empty state.
    */
   snapshot(): AsyncIterable<Uint8Array>;
@@ -53,7 +53,7 @@ export interface StateHash {
   readonly hash: string;
 }
 
-/** Members have different states after the same entries. @sealed */
+/** A state divergence: members have different states after applying the same entries. @sealed */
 export interface StateDifference {
   /** The index at which it was found. It may have begun earlier. */
   readonly index: number;

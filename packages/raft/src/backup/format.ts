@@ -46,7 +46,7 @@ export class BackupDecoder {
     this.#source = source;
   }
 
-  /** Call it first. */
+  /** Reads the header. Call it before `next`. */
   async header(): Promise<BackupHeader> {
     if (new TextDecoder().decode(await this.#take(MAGIC.length)) !== MAGIC) {
       throw refused("was not made by node.backup(), or by a later release");

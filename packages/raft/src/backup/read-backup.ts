@@ -12,7 +12,7 @@ export async function readBackup(
 ): Promise<SnapshotMetadata> {
   const source = isStream(backup) ? backup[Symbol.asyncIterator]() : [backup].values();
   const decoder = new BackupDecoder(source);
-  // A chain, so that each read after a failed one fails alike.
+  // Reads are chained, so every read after a failed one fails with the same error.
   let last: Promise<Uint8Array | undefined> = Promise.resolve(undefined);
   const next = (): typeof last => (last = last.then(() => decoder.next()));
   async function* chunks(): AsyncGenerator<Uint8Array> {

@@ -5,7 +5,7 @@ import { isCode } from "../internal/is-code.ts";
 import { logOnce } from "./observers.ts";
 import { checkMethods } from "../arguments.ts";
 
-/** Tells a mistake in a transport from a peer that is down, which is normal, and only logged for debugging. */
+/** Wraps `dial` to distinguish a faulty transport from a peer that is down, which is normal and logged only at debug level. */
 export function guardDial(transport: RaftTransport, logger: RaftLogger): Dial {
   const report = logOnce(
     logger,

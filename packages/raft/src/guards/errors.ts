@@ -1,6 +1,6 @@
 import { isRaftNodeError, RaftNodeError } from "../errors.ts";
 
-/** The error for a mistake of the state machine. `what` begins with the method. */
+/** Creates the error for a state machine that violates its contract. `what` begins with the method name. */
 export function machineMistake(what: string, cause?: unknown): RaftNodeError {
   return new RaftNodeError("state-machine", `the state machine's ${what}`, {
     outcome: "unknown",
@@ -8,7 +8,7 @@ export function machineMistake(what: string, cause?: unknown): RaftNodeError {
   });
 }
 
-/** The error for a method of the state machine that threw. Keeps one that names the mistake already. */
+/** Wraps an error thrown by a state machine method, unless it already describes a contract violation. */
 export function machineFailure(method: string, cause: unknown): RaftNodeError {
   if (isRaftNodeError(cause) && cause.code === "state-machine") return cause;
   return machineMistake(`${method} failed: ${String(cause)}`, cause);
@@ -20,7 +20,7 @@ export function storeMistake(what: string): RaftNodeError {
   return new RaftNodeError("storage", message, { outcome: "unknown" });
 }
 
-/** Ends a snapshot that must not be stored. The node keeps its log, and continues. */
+/** Aborts a snapshot that must not be stored. The node keeps its log, and continues. */
 export class DoubtfulSnapshot extends RaftNodeError {
   constructor(what: string) {
     super("state-machine", `the state machine's snapshot ${what}`);

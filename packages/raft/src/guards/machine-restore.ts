@@ -3,7 +3,7 @@ import { machineMistake } from "./errors.ts";
 
 const END = { done: true, value: undefined } as const;
 
-/** The chunks for one `restore`. Records how they are read. */
+/** The snapshot stream passed to one `restore` call. Tracks how the state machine consumes it. */
 export class Reading implements AsyncIterableIterator<Uint8Array> {
   /** Bytes that came from the source. */
   bytes = 0;
@@ -34,8 +34,7 @@ export class Reading implements AsyncIterableIterator<Uint8Array> {
     const chunk = this.#drained === undefined ? await this.#pull() : undefined;
     if (this.#drained !== undefined) {
       await this.#drained;
-      // A late reader gets no answer. After an end it would install a part of the state, and
-      // nobody would handle an error.
+      // A late read never settles. Ending the stream would make the reader install partial state, and nobody would handle an error.
       if (this.isPartial || this.#failure !== undefined) return new Promise(() => undefined);
     }
     this.#pendingReads -= 1;
@@ -56,7 +55,7 @@ export class Reading implements AsyncIterableIterator<Uint8Array> {
     this.#drained = this.#drain();
     await this.#drained;
     if (this.#failure !== undefined) throw this.#failure.error;
-    // A stream needs a turn of the event loop to begin reading, or to close.
+    // A stream needs an event-loop iteration to begin reading, or to close.
     if (this.isPartial) await setImmediate();
     this.assertIdle();
   }

@@ -10,7 +10,7 @@ interface SnapshotContext {
 }
 
 /**
- * Calls `snapshot` and asks for the first chunk at once, so that a generator begins before the next entry. Yields copies
+ * Calls `snapshot` and asks for the first chunk immediately, so that a generator begins before the next entry. Yields copies
  * of the chunks. @throws RaftNodeError `state-machine` while it is read.
  */
 export function startSnapshot(

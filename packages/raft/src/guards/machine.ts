@@ -11,13 +11,13 @@ interface GuardOptions {
   readonly name?: string;
   /** Whether the machine has a state before its first command or restore. */
   readonly mayHaveState?: boolean;
-  /** Default: warnings of the process. */
+  /** Default: process warnings. */
   readonly logger?: Pick<RaftLogger, "warn">;
 }
 
-/** A state machine whose mistakes are errors with the code `state-machine`. */
+/** Wraps a state machine, turning its contract violations into errors with the code `state-machine`. */
 export class GuardedMachine<R = unknown> implements StateMachine<R> {
-  /** Undefined if the inner machine has none. The caller handles its mistakes. */
+  /** Undefined if the wrapped machine has none. The caller handles its errors and invalid results. */
   readonly stateHash: StateMachine["stateHash"];
   readonly #inner: StateMachine<R>;
   readonly #logger: GuardOptions["logger"];
@@ -58,11 +58,11 @@ export class GuardedMachine<R = unknown> implements StateMachine<R> {
     }
   }
 
-  /** Read the result to its end, or call its `return`. */
+  /** Starts a snapshot. Read the result to its end, or call its `return`. */
   snapshot(): AsyncIterableIterator<Uint8Array> {
     this.#lastRestore?.assertIdle();
     const { promise, resolve } = withResolvers<undefined>();
-    // A generator function cannot capture anything in its call, so the state must stand still for it.
+    // A generator function captures no state when it is called, so the state must not change while it runs.
     if (typeNameOf(Reflect.get(this.#inner, "snapshot")).endsWith("GeneratorFunction"))
       this.#frozen = promise;
     const mayHaveState = this.#mayHaveState;
@@ -106,7 +106,7 @@ export class GuardedMachine<R = unknown> implements StateMachine<R> {
     return this.#inner.fingerprint?.();
   }
 
-  /** Reports, once, what a correct program may do too. */
+  /** Warns once about behaviour that is suspicious but may be correct. */
   #warn(what: string, advice: string): void {
     if (this.#warned.has(what)) return;
     this.#warned.add(what);

@@ -1,7 +1,7 @@
 import type { RaftTracer } from "@waggle/raft-core";
 import type { RaftLogger } from "../logger.ts";
 
-/** Calls a function whose result nobody needs. Its error goes to `onError`, also if the function is `async`. */
+/** Calls a function whose result nobody needs. Its error goes to `onError`, even if the function is `async`. */
 export function notify<T>(
   observer: (value: T) => unknown,
   value: T,
@@ -15,7 +15,7 @@ export function notify<T>(
   }
 }
 
-/** Returns a function that logs its first error, for a mistake that would repeat at each call. */
+/** Returns a function that logs only its first error, for failures that would repeat on every call. */
 export function logOnce(logger: RaftLogger, message: string): (error: unknown) => void {
   let isLogged = false;
   return (error) => {
@@ -24,7 +24,7 @@ export function logOnce(logger: RaftLogger, message: string): (error: unknown) =
   };
 }
 
-/** Makes a logger that never throws. Without a working one, each kind of error becomes one warning of the process. */
+/** Wraps a logger so that it never throws. Without a working logger, each kind of error is emitted once as a process warning. */
 export function guardLogger(logger: RaftLogger | undefined, id: number): RaftLogger {
   const seen = new Set<string>();
   const warn = (message: string, error: unknown): void => {
@@ -39,7 +39,7 @@ export function guardLogger(logger: RaftLogger | undefined, id: number): RaftLog
       const fallBack = (): void => {
         const [message, fields] = call;
         const error = fields?.["error"];
-        // The faults of disks and networks, which the node expects, have a code. `protocol` is that of a wrong peer.
+        // Expected disk and network errors have a code. `protocol` indicates a misbehaving peer.
         const isBug =
           level === "warn" &&
           error instanceof Error &&
@@ -61,20 +61,20 @@ export function guardLogger(logger: RaftLogger | undefined, id: number): RaftLog
   };
 }
 
-/** Makes a tracer that never throws, which would end the core. */
+/** Wraps a tracer so that it never throws, which would be fatal to the core. */
 export function guardTrace(trace: RaftTracer, logger: RaftLogger): RaftTracer {
   const report = logOnce(logger, "core.trace threw an error");
   return (event) => notify(trace, event, report);
 }
 
-/** The name of a function, and the number that replaces its wrong results. */
+/** The name of a callback that returns a tuning value, and the fallback for invalid results. */
 export interface Tuning {
   readonly name: string;
   readonly fallback: number;
   readonly logger: RaftLogger;
 }
 
-/** Guards a function whose number only tunes the node. Its mistake is no reason for all members to stop. */
+/** Wraps a callback that returns a tuning value. Failures yield the fallback, since they are no reason to stop every member. */
 export function guardNumber(ask: () => unknown, { name, fallback, logger }: Tuning): () => number {
   const report = logOnce(logger, `${name} gave no number; the node uses ${fallback}`);
   return () => {

@@ -5,7 +5,7 @@ import { isBytes, typeNameOf } from "../internal/is-bytes.ts";
 import { storeMistake } from "./errors.ts";
 import { checkMethods } from "../arguments.ts";
 
-/** Returns the content of a store. Also finds missing methods whose first use may be weeks away.
+/** Returns the store's initial state. Also checks for missing methods, which might otherwise go unnoticed for weeks.
  * @throws RaftNodeError `invalid-argument`, `storage`. */
 export function initialOf(store: RaftStore, name: string): StoredState {
   checkMethods(name, store, [
@@ -55,7 +55,7 @@ async function* wholeChunks(reader: SnapshotReader): AsyncGenerator<Uint8Array> 
 
 /**
  * Saves a snapshot and reads it back. Resolves to its size; only then may the log be deleted.
- * @throws RaftNodeError `storage`; errors of the store and of `chunks`.
+ * @throws RaftNodeError `storage`; store errors and of `chunks`.
  */
 export async function saveWhole(
   store: Pick<RaftStore, "saveSnapshot" | "openSnapshot">,

@@ -8,7 +8,7 @@ import { DoubtfulSnapshot, machineFailure, machineMistake } from "./errors.ts";
 import { SNAPSHOT_CHUNKS_PER_TURN } from "./limits.ts";
 import { saveWhole } from "./store.ts";
 
-/** What a snapshot needs from the node. */
+/** Dependencies of a snapshot. */
 export type TakeOptions = Pick<
   ResolvedOptions,
   "clock" | "limits" | "stateMachine" | "trialMachine"
@@ -17,7 +17,7 @@ export type TakeOptions = Pick<
 /**
  * Stores the state that the machine has during this call, and resolves to its size. A store starts from its newest
  * snapshot, even if it still has the log. So all checks of the machine come before the store sees the end of the chunks.
- * @throws RaftNodeError `state-machine`, `storage`; errors of the store.
+ * @throws RaftNodeError `state-machine`, `storage`; store errors.
  */
 export async function storeSnapshot(
   store: Pick<RaftStore, "saveSnapshot" | "openSnapshot">,
@@ -94,7 +94,7 @@ async function* tried(
   }
 }
 
-// A copy, because the value may be a part of the state, which changes.
+// Returns a copy of the state machine's fingerprint, because the value may be part of its mutable state.
 function fingerprintOf(machine: StateMachine): unknown {
   try {
     return structuredClone(machine.fingerprint?.());

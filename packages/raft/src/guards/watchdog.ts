@@ -2,22 +2,19 @@ import type { Clock } from "../clock.ts";
 import type { RaftLogger } from "../logger.ts";
 import { CALL_OVERDUE_MS, WATCHDOG_PERIOD_MS } from "./limits.ts";
 
-/** What a watchdog needs from the node. */
+/** Dependencies of a watchdog. */
 export interface WatchdogPorts {
   readonly clock: Clock;
   readonly logger: RaftLogger;
 }
 
-/** An end to the wait for a call. */
+/** A timeout for a watched call. */
 export interface Deadline {
   readonly timeoutMs: number;
   readonly onTimeout: (message: string) => void;
 }
 
-/**
- * Names a call of the application that does not end. Watches one call at a time. Calls share a timer, so that they cost
- * nearly nothing. It counts periods, so that a pause of the process is not blamed on a call.
- */
+/** Reports a call into the application that hangs. It watches one call at a time, and calls share a timer to keep the overhead low. It counts timer periods, so that a process pause is not blamed on a call. */
 export class Watchdog {
   readonly #ports: WatchdogPorts;
   readonly #deadline: Deadline | undefined;

@@ -5,14 +5,14 @@ import type { PeerReport } from "../network/report.ts";
 import type { ResolvedOptions } from "../options.ts";
 import { hasQuorum } from "../replica/members.ts";
 
-/** What {@link ForeignPeers} needs from the node. */
+/** Dependencies of {@link ForeignPeers}. */
 export interface ForeignPeersPorts {
   readonly options: ResolvedOptions;
   readonly confState: ConfState;
   readonly leadership: { readonly leader: NodeId | undefined };
 }
 
-/** Tracks the peers of other groups, and decides whether this member is the one in the wrong place. */
+/** Tracks peers that belong to other Raft groups, and decides whether this member is the one with the wrong store. */
 export class ForeignPeers {
   readonly #ports: ForeignPeersPorts;
   readonly #heardMs = new Map<NodeId, number>();
@@ -51,10 +51,7 @@ export class ForeignPeers {
     this.#leaderlessTicks = hasLeader ? 0 : this.#leaderlessTicks + 1;
   }
 
-  /**
-   * Whether this member stands in the place of a member of the other group. A stale directory should
-   * not stop a working group, so that takes the word of a leader, or of a quorum.
-   */
+  /** Whether this member is running in place of a member of the other group. Only a report from a leader or a quorum counts, so that a stale data directory cannot stop a working group. */
   isMisplaced({ isLeader, record }: PeerReport): boolean {
     const { confState, options } = this.#ports;
     const { id, electionTicks } = options;

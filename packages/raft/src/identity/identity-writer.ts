@@ -5,7 +5,7 @@ import { DISK_FULL_RETRY_MS, MARKS_SAVE_MS } from "../limits.ts";
 import type { ResolvedOptions } from "../options.ts";
 import { type StoredIdentity, writeIdentity } from "./stored-identity.ts";
 
-/** What an {@link IdentityWriter} needs from the node. */
+/** Dependencies of an {@link IdentityWriter}. */
 export interface IdentityWriterPorts {
   readonly options: Pick<ResolvedOptions, "clock" | "logger">;
   readonly store: RaftStore;
@@ -13,7 +13,7 @@ export interface IdentityWriterPorts {
   readonly onFailed: (error: unknown) => void;
 }
 
-/** Saves the identity in the background: marks that merely rise every few seconds, all else at once. */
+/** Saves the identity in the background: advancing high-water marks every few seconds, all other changes immediately. */
 export class IdentityWriter {
   readonly #ports: IdentityWriterPorts;
   #saved: StoredIdentity;
@@ -25,7 +25,7 @@ export class IdentityWriter {
     this.#saved = saved;
   }
 
-  /** What survives a power cut. */
+  /** The identity as last made durable. */
   get saved(): StoredIdentity {
     return this.#saved;
   }
@@ -61,7 +61,7 @@ export class IdentityWriter {
   }
 }
 
-/** Whether more has changed than the positions of marks. */
+/** Whether anything other than the positions of high-water marks has changed. */
 export function isUrgentChange(before: StoredIdentity, after: StoredIdentity): boolean {
   return !isDeepStrictEqual(withoutPositions(before), withoutPositions(after));
 }

@@ -14,7 +14,7 @@ import { IdentityWriter, isUrgentChange } from "./identity-writer.ts";
 import { describeMismatch, type GroupRecord, type HighWaterMark, mergeMembers } from "./record.ts";
 import { hasMetadata, type StoredIdentity } from "./stored-identity.ts";
 
-/** What {@link Identity} needs from the node. */
+/** Dependencies of {@link Identity}. */
 export interface IdentityPorts extends ForeignPeersPorts {
   readonly core: Pick<RaftCore, "id" | "status">;
   readonly commits: { readonly queuedIndex: number; readonly durableTerm: number };
@@ -25,7 +25,7 @@ export interface IdentityPorts extends ForeignPeersPorts {
 }
 
 /**
- * Keeps other groups out, and stops this member if it has lost a part of its log.
+ * Rejects peers from other Raft groups, and stops this member if it has lost a part of its log.
  *
  * Each connection begins with the sender's report, which has the high-water marks of all members.
  * So a member that is below its own mark learns it before it can answer a request for its vote.
@@ -109,7 +109,7 @@ export class Identity {
   }
 
   /**
-   * Whether a report is about this group. Without ids to prove it, a learner is not believed: it may
+   * Whether a report is about this group. Without ids to prove it, a learner is not trusted: it may
    * have been added by mistake, with the log of another group.
    */
   trusts(peer: NodeId, { record }: PeerReport): boolean {
@@ -165,7 +165,7 @@ export class Identity {
     }
   }
 
-  // The next start might meet only peers that know nothing of the loss.
+  // Stops this member and persists the reason, because after a restart it might reach only peers that are unaware of the loss.
   #stopForGood(loss: string): void {
     const { id } = this.#ports.core;
     this.#current = { ...this.#current, owner: id, loss };

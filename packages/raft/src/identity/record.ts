@@ -1,7 +1,7 @@
 import type { NodeId } from "@waggle/raft-core";
 import { FORMER_MEMBERS_MAX } from "../limits.ts";
 
-/** What a member has made durable. An intact store never falls below its high-water mark. */
+/** The highest position that a member has made durable. An intact store never falls below it. */
 export interface HighWaterMark {
   readonly term: number;
   /** A committed entry. Later ones may still be overwritten. */
@@ -15,17 +15,17 @@ export interface GroupIdProposal {
   readonly term: number;
 }
 
-/** What a member knows about its group, apart from the log. Members store it and pass it on. */
+/** Group metadata kept outside the log. Members persist it and exchange it in reports. */
 export interface GroupRecord {
-  /** Never changes once it is set. */
+  /** The group ID. Never changes once set. */
   readonly groupId?: string | undefined;
   /** The latest proposal, while there is no id. */
   readonly proposal?: GroupIdProposal | undefined;
   /** `core.bootstrap.voters`, in ascending order. */
   readonly founders?: readonly NodeId[] | undefined;
-  /** By member id. */
+  /** High-water marks by member ID. */
   readonly marks: Readonly<Record<string, HighWaterMark>>;
-  /** By member id: an entry at which it had been removed. */
+  /** Removed members by ID, each with a log index at which it had been removed. */
   readonly removed: Readonly<Record<string, number>>;
 }
 
@@ -51,7 +51,7 @@ export function mergeMembers(
   return { ...record, marks: Object.fromEntries(marks), removed: Object.fromEntries(removed) };
 }
 
-/** Says how two records prove that they are of different groups; undefined if they do not. */
+/** Describes the evidence that two records belong to different groups, or returns undefined if there is none. */
 export function describeMismatch(own: GroupRecord, other: GroupRecord): string | undefined {
   if (own.groupId !== undefined && own.groupId === other.groupId) return undefined;
   const [ours, theirs] = [own.founders?.join(", "), other.founders?.join(", ")];

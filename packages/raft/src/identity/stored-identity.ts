@@ -41,7 +41,7 @@ export async function createIdentity(
 
 /**
  * Reads the identity of a store, and checks that this member may use the store.
- * @throws RaftNodeError `log-lost`, `wrong-store`, `storage`; errors of the store.
+ * @throws RaftNodeError `log-lost`, `wrong-store`, `storage`; store errors.
  */
 export async function loadIdentity(
   store: RaftStore,
@@ -55,7 +55,7 @@ export async function loadIdentity(
     if (owner === id) throw logLost(id, "its store has metadata, but no log");
     return { record: EMPTY_RECORD };
   }
-  // The own mark follows from the log, which `raft-log truncate` may have shortened on purpose.
+  // This member's own mark is derived from the log, which `raft-log truncate` may have shortened on purpose.
   const { [id]: mark, ...marks } = record.marks;
   // A new member may start from a copy of another member's store: it has nothing to forget.
   const isNew =

@@ -10,14 +10,14 @@ const TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {
   return value;
 });
 
-/** For Node before 20.15, whose zlib has none. */
+/** A JavaScript CRC-32 for Node before 20.15, whose zlib has none. */
 export const crc32InScript: Crc32 = (bytes, value = 0) => {
   let crc = ~value;
   for (const byte of bytes) crc = (crc >>> 8) ^ (TABLE[(crc ^ byte) & 0xff] ?? 0);
   return ~crc >>> 0;
 };
 
-// Not in all releases that we support, other than its type says.
+// `zlib.crc32` is missing in some supported Node versions, despite its type declaration.
 const platform: { readonly crc32?: Crc32 } = zlib;
 
 // eslint-disable-next-line n/no-unsupported-features/node-builtins -- where it is missing, ours is used

@@ -8,7 +8,7 @@ export interface AddressBook {
   /** The member that owns the book. */
   readonly id: NodeId;
   readonly get: (id: number) => Address | undefined;
-  /** Takes effect at the next dial. A full book forgets the address that was set longest ago. */
+  /** Sets a member's address, effective from the next dial. A full book evicts the least recently set address. */
   readonly set: (id: number, address: Address) => void;
   readonly delete: (id: number) => void;
   readonly entries: () => readonly (readonly [NodeId, Address])[];

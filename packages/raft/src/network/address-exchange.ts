@@ -16,7 +16,7 @@ interface Page {
   readonly addresses: readonly (readonly [id: number, address: Address])[];
 }
 
-/** What an {@link AddressExchange} needs from its transport. */
+/** Dependencies of an {@link AddressExchange}. */
 export interface ExchangePorts {
   readonly dial: (peer: NodeId, address: Address, options: DialOptions) => Promise<PeerConnection>;
   readonly clock: Clock;
@@ -24,16 +24,13 @@ export interface ExchangePorts {
   readonly onReceived: () => void;
 }
 
-/**
- * Exchanges address books with other members. What a member says about itself replaces its entry. What it says about others
- * may be old, so it only fills gaps, and is tried when an entry fails.
- */
+/** Exchanges address books with other members. A member's own address replaces its entry. Addresses that it reports for others may be stale, so they only fill gaps and serve as fallbacks. */
 export class AddressExchange {
   readonly #book: AddressBook;
   /** Reported addresses that differ from those in the book. */
   readonly #hearsay: AddressBook;
   readonly #ports: ExchangePorts;
-  /** To end each running exchange. */
+  /** Abort controllers of the running exchanges. */
   readonly #running = new Set<AbortController>();
   readonly #dialled = new Set<string>();
   #isClosed = false;
@@ -51,7 +48,7 @@ export class AddressExchange {
     }
   }
 
-  /** Takes an address that may be old. */
+  /** Records a second-hand address, which may be stale. */
   suggest(id: number, address: Address): void {
     if (id === this.#book.id) return;
     const known = this.#book.get(id);
@@ -60,7 +57,7 @@ export class AddressExchange {
       this.#hearsay.set(id, address);
   }
 
-  /** Looks for a member at the other address that was reported, if any. If it is there, its answer corrects the book. */
+  /** Tries a member's fallback address, if one was reported. If the member is there, its response corrects the book. */
   search(peer: NodeId): void {
     const address = this.#hearsay.get(peer);
     if (address !== undefined) this.#dial(peer, address);
@@ -117,7 +114,7 @@ export class AddressExchange {
     return connection.send(new TextEncoder().encode(JSON.stringify(page)));
   }
 
-  /** Resolves to the sender. */
+  /** Receives a peer's address book, and resolves to the sender's ID. */
   async #receive(connection: PeerConnection): Promise<number> {
     const book = this.#book;
     for await (const frame of connection.frames) {

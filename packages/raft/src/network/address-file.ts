@@ -31,7 +31,7 @@ export class AddressFile {
     this.#saved = "";
   }
 
-  /** Replaces the file if the book has changed. @throws errors of the file system. */
+  /** Replaces the file if the book has changed. @throws file system errors. */
   save(): Promise<void> {
     const saved = this.#saving.then(() => this.#write());
     this.#saving = saved.catch(() => undefined);

@@ -4,7 +4,7 @@ import type { TlsConnection } from "@waggle/transport/tls";
 import type { PeerConnection } from "./connection.ts";
 import { protocolError } from "./frames.ts";
 
-/** Lets a connection speak only for the member whose name is in its certificate. Without TLS, that is nobody. */
+/** Restricts a connection to the member named in its certificate. Without TLS, no member is accepted. */
 export function certified(
   connection: Connection & Partial<Pick<TlsConnection, "peer">>,
   nameOf: (id: NodeId) => string,

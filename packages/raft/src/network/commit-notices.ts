@@ -2,12 +2,7 @@ import type { Message, NodeId } from "@waggle/raft-core";
 import type { Clock } from "../clock.ts";
 import { COMMIT_NOTICE_DELAY_MS } from "../limits.ts";
 
-/**
- * Delays appends without entries. A leader sends one to each peer after each commit, and each is answered. The next
- * append has the commit index too, so it replaces a delayed one. That halves the messages for consecutive writes.
- * After a pause no next append is likely, so the peers learn of a single write at once.
- * Raft is safe with messages that are late or lost.
- */
+/** Delays the empty appends that announce a new commit index. A leader sends one to each peer after each commit, and each gets a response. The next append also carries the commit index and replaces a delayed one, which halves the messages for consecutive writes. After an idle period another append is unlikely, so a single write is announced immediately. Raft tolerates late or lost messages. */
 export class CommitNotices {
   readonly #clock: Clock;
   readonly #send: (message: Message) => void;
@@ -43,7 +38,7 @@ export class CommitNotices {
     this.#send(message);
   }
 
-  /** A peer waits for this entry, so commits up to it are not delayed. */
+  /** Records that a peer waits for this entry, so commits up to it are not delayed. */
   awaited(index: number): void {
     this.#awaitedIndex = index;
   }

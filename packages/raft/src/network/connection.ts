@@ -15,7 +15,7 @@ export interface PeerConnection {
   readonly closed: Promise<unknown>;
   /**
    * Throws unless the other side has proved to be this member. Called for an inbound connection, with the id that it
-   * names. Must not be async. Default: it is believed.
+   * names. Must not be async. Default: the claimed ID is trusted.
    */
   checkMember?(id: NodeId): undefined;
 }
@@ -29,5 +29,5 @@ export const SNAPSHOT_PROTOCOL = "raft-snapshot/1";
 /** The protocol that carries proposals of `submit` to the leader. */
 export const FORWARD_PROTOCOL = "raft-forward/1";
 
-/** The protocol that carries a change of members to the leader. */
+/** The protocol that carries a membership change to the leader. */
 export const MEMBERS_PROTOCOL = "raft-members/1";

@@ -39,7 +39,7 @@ const APPENDED = 1;
 const NOT_LEADER = 2;
 const OVERLOADED = 3;
 
-/** The leader's side of a connection. @throws RaftNodeError `protocol`; errors of the connection. */
+/** Serves a proposal-forwarding connection on the leader. @throws RaftNodeError `protocol`; errors of the connection. */
 export async function serveForwarding(
   connection: PeerConnection,
   frames: AsyncIterator<Uint8Array>,
@@ -56,13 +56,13 @@ export async function serveForwarding(
   }
 }
 
-/** What a {@link ForwardLink} needs from its node. */
+/** Dependencies of a {@link ForwardLink}. */
 export interface ForwardLinkPorts extends Pick<LinkPorts, "options" | "reports"> {
   readonly onReady: () => void;
   readonly onAnswer: (id: number, answer: ForwardAnswer) => void;
 }
 
-/** One connection to a leader. It is not dialled again, and repeats nothing. */
+/** A connection for forwarding proposals to a leader. It never reconnects or retries. */
 export class ForwardLink {
   readonly #ports: ForwardLinkPorts;
   readonly #stop = new AbortController();

@@ -31,9 +31,9 @@ export interface InboundPorts {
     ResolvedOptions,
     "id" | "formerIds" | "clock" | "logger" | "limits" | "recorder"
   >;
-  /** Handles a frame of messages. Resolves when there is room for more. @throws if the messages are invalid. */
+  /** Handles a frame of messages. Resolves when the node can accept more. @throws if the messages are invalid. */
   readonly onMessages: (frame: InboundFrame) => Promise<void>;
-  /** Returns the verdict for a peer that is not a member; undefined for a member. */
+  /** Returns the non-member notice for a peer that is not a member; undefined for a member. */
   readonly verdictOn: (peer: NodeId) => Verdict | undefined;
   readonly reports: ReportExchange;
   readonly offer: Offer;
@@ -48,7 +48,7 @@ interface MessagePeer {
   report?: PeerReport | undefined;
   /** Whether its last frame was handled. */
   isAdmitted: boolean;
-  /** Index of the last verdict that was sent to it. */
+  /** Index of the last non-member notice that was sent to it. */
   verdictIndex: number;
   isSendingVerdict: boolean;
 }
@@ -70,7 +70,7 @@ export class Inbound {
     this.#receiver = new SnapshotReceiver(ports);
   }
 
-  /** Whether a peer waits for the answer to a change of members. */
+  /** Whether a peer waits for the response to a membership change. */
   get hasMemberRequest(): boolean {
     return [...this.#connections.keys()].some(({ protocol }) => protocol === MEMBERS_PROTOCOL);
   }
@@ -85,12 +85,12 @@ export class Inbound {
     void this.#serve(connection, onSender).finally(() => this.#connections.delete(connection));
   }
 
-  /** From now on, changes of members that peers pass on go to this service. */
+  /** Registers the handler for membership changes that peers forward. */
   serveMembers(service: MemberService): void {
     this.#memberService = service;
   }
 
-  /** Sends verdicts to peers that are no longer members. Called after a membership change. */
+  /** Notifies peers that are no longer members. Called after a membership change. */
   refreshVerdicts(): void {
     for (const caller of this.#messagePeers) this.#updateVerdict(caller);
   }
@@ -134,7 +134,7 @@ export class Inbound {
     }
   }
 
-  // A member that dials again has lost its earlier connections, so the oldest is closed.
+  // Enforces the per-peer connection limit by closing the oldest: a member that dials again has lost its earlier connections.
   #makeRoom(connection: PeerConnection, from: NodeId): void {
     this.#connections.set(connection, from);
     const own = [...this.#connections].filter(([, peer]) => peer === from);
@@ -152,7 +152,7 @@ export class Inbound {
       );
   }
 
-  // The peer is a member of a group that this node has left behind. None of its messages may reach the present group.
+  // Turns away a peer from a group that this node formerly belonged to. None of its messages may reach the current group.
   async #dismiss(connection: PeerConnection, from: NodeId): Promise<void> {
     const verdict = this.#ports.verdictOn(from);
     if (verdict === undefined || connection.protocol !== RAFT_PROTOCOL) return;
@@ -179,7 +179,7 @@ export class Inbound {
         });
         return;
       case MEMBERS_PROTOCOL: {
-        // A removed member has no say.
+        // A removed member may not change the membership.
         if (this.#memberService === undefined || this.#ports.verdictOn(from) !== undefined) return;
         const { clock } = this.#ports.options;
         await serveMemberRequest(
@@ -228,7 +228,7 @@ export class Inbound {
     }
   }
 
-  // A refused peer keeps its connection, so that it gets the answer. It then hangs up.
+  // Decides whether to accept a peer's messages. A rejected peer stays connected until it has received the response, and then disconnects.
   #admit(caller: MessagePeer, report: PeerReport | undefined): void {
     const { reports } = this.#ports;
     caller.report = report ?? caller.report;
@@ -239,8 +239,7 @@ export class Inbound {
     }
   }
 
-  // Messages of a non-member are still handled: it may be the new leader, whose addition is not known here yet. A peer
-  // that closes the connection because of the verdict therefore still delivers one frame per connection.
+  // Notifies a peer if it is not a member. Its messages are still handled, because it may be a new leader whose addition is not yet known here. A peer that disconnects on this notice thus still delivers one frame per connection.
   #updateVerdict(caller: MessagePeer): void {
     if (!caller.isAdmitted) return;
     const verdict = this.#ports.verdictOn(caller.from);
@@ -261,7 +260,7 @@ export class Inbound {
   }
 }
 
-// A transfer request names the future leader as sender; a read request may be forwarded.
+// Checks a message's sender against its connection. A transfer request names the future leader as sender; a read request may be forwarded.
 function checkSender({ type, from: name }: Message, from: NodeId): void {
   const mayForward = type === "transfer-leader" || type === "read-index";
   if ((name === from || mayForward) && type !== "snapshot") return;

@@ -7,7 +7,7 @@ import type { Message } from "@waggle/raft-core";
  */
 export type Lane = "bulk" | "prompt";
 
-// Appends without entries use the same lane as those with entries. If they overtook them, the peer would reject them.
+// Chooses the lane for a message. Appends without entries use the same lane as those with entries. If they overtook them, the peer would reject them.
 export function laneOf({ type }: Message): Lane {
   return type === "append" ? "bulk" : "prompt";
 }

@@ -5,7 +5,7 @@ import { type Lane, laneOf } from "./lanes.ts";
 
 type PeerLanes = Readonly<Record<Lane, PeerLink>>;
 
-/** Outgoing connections: one link per peer and lane. A link connects when it has a message to send. */
+/** Outgoing connections: one link per peer and lane (`bulk` for entries, `prompt` for latency-sensitive messages). A link connects when it has a message to send. */
 export class PeerLinks {
   readonly notices: CommitNotices;
   readonly #ports: LinkPorts;
@@ -33,7 +33,7 @@ export class PeerLinks {
     this.notices.send(message);
   }
 
-  /** Asks a peer whether this node is a member. The peer answers only if it is not. */
+  /** Asks a peer whether this node is a member. The peer responds only if this node is not a member. */
   probeMembership(peer: NodeId): void {
     this.#linksTo(peer).prompt.probeMembership();
   }
@@ -48,7 +48,7 @@ export class PeerLinks {
     for (const link of Object.values(links)) link.wake();
   }
 
-  /** Closes the links to all other nodes. */
+  /** Closes the links to nodes that are not in `members`. */
   retainMembers(members: ReadonlySet<NodeId>): void {
     this.notices.flush();
     for (const [peer, links] of this.#links) {

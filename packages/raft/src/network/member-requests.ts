@@ -6,7 +6,7 @@ import { MEMBER_CONTEXT_BYTES_MAX } from "../limits.ts";
 import type { PeerConnection } from "./connection.ts";
 import { encodeMessages, malformed, splitFrame } from "./frames.ts";
 
-/** A call that changes the members. */
+/** A membership change call. */
 export type MemberCall = { readonly id: NodeId; readonly context: Uint8Array } & (
   | { readonly type: "add" | "add-learner" | "promote" | "demote" | "remove" }
   | { readonly type: "replace"; readonly old: NodeId }
@@ -51,7 +51,7 @@ export function checkedCall<C extends MemberCall>(call: C): C {
   return { ...call, context: copyBytes("the context", call.context, 0, MEMBER_CONTEXT_BYTES_MAX) };
 }
 
-/** The leader's side. Throws if the request is invalid or the connection breaks. */
+/** Serves a forwarded membership change on the leader. Throws if the request is invalid or the connection breaks. */
 export async function serveMemberRequest(
   connection: PeerConnection,
   nextFrame: () => Promise<IteratorResult<Uint8Array>>,
@@ -72,7 +72,7 @@ export async function serveMemberRequest(
   await connection.send(encodeJson(answer));
 }
 
-/** The dialer's side, after the ready frame. Returns the leader's error, and throws if no answer came. */
+/** Forwards a membership change, after the ready frame. Returns the leader's error if it sent one, and throws if there was no response. */
 export async function sendMemberRequest(
   connection: PeerConnection,
   frames: AsyncIterator<Uint8Array>,

@@ -18,7 +18,7 @@ import {
 import { decodeVerdict, encodeHello, encodeMessages, type Verdict } from "./frames.ts";
 import { decodeReport, type ReportExchange, wrapReport } from "./report.ts";
 
-/** What a link needs from its node. */
+/** Dependencies of a link. */
 export interface LinkPorts {
   readonly options: Pick<ResolvedOptions, "id" | "dial" | "clock" | "random" | "logger">;
   readonly reports?: ReportExchange | undefined;
@@ -177,7 +177,7 @@ export class PeerLink {
     return connection;
   }
 
-  // The peer rarely sends anything here, but the end of a connection is only detected while reading.
+  // Reads the peer's responses. They are rare, but a closed connection is only detected while reading.
   async #readAnswers(connection: PeerConnection): Promise<void> {
     const { reports, onVerdict } = this.#ports;
     try {
@@ -241,7 +241,7 @@ export class PeerLink {
   }
 }
 
-/** Reads the peer's first frame. Closes a connection that sends none in time, because it uses up a limit. */
+/** Reads the peer's first frame. Closes a connection that sends none in time, because it counts against the connection limit. */
 export async function firstFrame(
   connection: PeerConnection,
   frames: AsyncIterator<Uint8Array>,

@@ -125,7 +125,7 @@ function createBookTransport(options: BookTransportOptions): PeerTransport {
     },
   });
   const inner = createPeerTransport({ ...options, resolve: book.get });
-  /** The owner's entry, if it came from the listener. It ends with that. */
+  /** This member's own entry, if it came from the listener. It is valid only while the listener is open. */
   let listened: Address | undefined;
   return {
     get address() {

@@ -5,7 +5,7 @@ import type { LogPosition } from "../recovery.ts";
 import { type Hello, malformed } from "./frames.ts";
 
 /**
- * What a member tells its peers beside Raft's messages, as JSON. Later releases may add fields.
+ * The status report that a member sends to its peers alongside Raft messages, as JSON. Later releases may add fields.
  *
  * The dialer of `raft/1` puts it before its first message, and before the next one after each
  * change. It travels as the context of a `read-index-response` of term 1. That term has no leader,
@@ -44,13 +44,13 @@ export function wrapReport({ from, to }: Hello, context: Uint8Array): Message {
   return { type: "read-index-response", from, to, term: REPORT_TERM, index: logIndex(0), context };
 }
 
-/** Returns undefined for any other message. @throws RaftNodeError `protocol`. */
+/** Extracts the report from its carrier message. Returns undefined for any other message. @throws RaftNodeError `protocol`. */
 export function unwrapReport(message: Message | undefined): PeerReport | undefined {
   const isReport = message?.type === "read-index-response" && message.term === REPORT_TERM;
   return isReport ? decodeReport(message.context) : undefined;
 }
 
-/** Returns undefined for a frame of another kind. @throws RaftNodeError `protocol`. */
+/** Decodes a report frame. Returns undefined for a frame of another kind. @throws RaftNodeError `protocol`. */
 export function decodeReport(bytes: Uint8Array): PeerReport | undefined {
   if (bytes[0] !== OPENING_BRACE) return undefined;
   const report = decodeJson(bytes);

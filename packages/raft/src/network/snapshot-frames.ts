@@ -26,7 +26,7 @@ export interface SnapshotOffer {
  */
 export type SnapshotRefusal = (typeof REFUSALS)[number];
 
-/** The receiver's answer. */
+/** The receiver's response. */
 export type SnapshotAnswer =
   | { readonly type: "go-on"; readonly offset: number }
   | { readonly type: "taken" }

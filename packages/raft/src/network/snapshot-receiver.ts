@@ -15,7 +15,7 @@ import {
 } from "./snapshot-frames.ts";
 import { StallTimer } from "./stall-timer.ts";
 
-/** What receiving snapshots needs from the node. */
+/** Dependencies for receiving snapshots. */
 export interface SnapshotReceiverPorts {
   readonly options: Pick<ResolvedOptions, "clock" | "logger" | "limits" | "recorder">;
   readonly snapshots: {
@@ -85,7 +85,7 @@ export class SnapshotReceiver {
       }
       logger.warn("refused a snapshot", { from, reason });
       await connection.send(encodeSnapshotAnswer({ type: "refused", reason }));
-      // Closing with unread data could make the sender lose the answer.
+      // Closing with unread data could make the sender lose the response.
       stall.restart();
       while ((await frames.next()).done !== true);
     } finally {
@@ -118,7 +118,7 @@ export class SnapshotReceiver {
     }
   }
 
-  // A sender that reconnects has lost its earlier connection. A sender with a later term is the new leader.
+  // Decides whether an offer may replace the running transfer. A sender that reconnects has lost its earlier connection. A sender with a later term is the new leader.
   async #admit(
     { from, term }: SnapshotMessage,
     connection: PeerConnection,

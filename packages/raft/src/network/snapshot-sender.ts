@@ -17,7 +17,7 @@ import {
 } from "./snapshot-frames.ts";
 import { StallTimer } from "./stall-timer.ts";
 
-/** What sending snapshots needs from the node. */
+/** Dependencies for sending snapshots. */
 export interface SnapshotSenderPorts extends Pick<LinkPorts, "reports"> {
   readonly options: LinkPorts["options"] & Pick<ResolvedOptions, "recorder">;
   readonly store: Pick<RaftStore, "openSnapshot">;
@@ -33,7 +33,7 @@ interface Supervision {
 /**
  * Sends the newest snapshot to peers that are too far behind, each over its own connection. Every transfer ends with
  * `onDone`, because Raft waits for it. After a failure, Raft tries again, and the peer continues where it stopped. A
- * refusal is reported with a delay, because Raft would retry at once.
+ * refusal is reported with a delay, because Raft would retry immediately.
  */
 export class SnapshotSender {
   readonly #ports: SnapshotSenderPorts;
@@ -93,7 +93,7 @@ export class SnapshotSender {
     this.#delayedReports.set(peer, cancel);
   }
 
-  // Ends with a timeout, so that a hanging disk or peer cannot prevent the report.
+  // Sends one snapshot, with a timeout so that a hung disk or peer cannot prevent the report to Raft.
   async #transfer(message: SnapshotMessage): Promise<"finished"> {
     const over = new AbortController();
     const stall = new StallTimer(this.#ports.options.clock, () => {
@@ -160,7 +160,7 @@ export class SnapshotSender {
       if (again !== undefined) throw protocolError("the peer requested the data twice");
     });
     const send = async (frame: Uint8Array): Promise<void> => {
-      // If the peer refused and closed the connection, its answer arrives before the close.
+      // If the peer refused and closed the connection, its response arrives before the close.
       await connection.send(frame).catch((error: unknown) =>
         verdict.then(() => {
           throw error;
@@ -199,7 +199,7 @@ async function nextAnswer(answers: AsyncIterator<Uint8Array>): Promise<number | 
   }
 }
 
-// Reads data that the peer already has, too, because the returned digest covers everything.
+// Sends the snapshot from an offset. Earlier data is read too, because the returned digest covers the whole snapshot.
 async function sendFrom(
   offset: number,
   reader: SnapshotReader,

@@ -27,7 +27,7 @@ export interface AppliedBatch {
   readonly dataBytes: number;
 }
 
-/** What the applier needs from the node. */
+/** Dependencies of the applier. */
 export interface ApplierPorts {
   readonly options: Pick<
     ResolvedOptions,
@@ -221,7 +221,7 @@ function* batchesOf(entries: readonly Entry[]): Generator<readonly Entry[]> {
   if (batch.length > 0) yield batch;
 }
 
-/** The proposer's own data keeps its form, on which a program may rely: a Buffer, or the whole of an ArrayBuffer. */
+/** Copies entry data. The proposer's own data keeps its representation (a Buffer, or a whole ArrayBuffer), because applications may rely on it. */
 function copyOf(data: Uint8Array): Uint8Array {
   if (data instanceof Buffer) return Buffer.from(data);
   if (data.byteLength === data.buffer.byteLength) return data.slice();

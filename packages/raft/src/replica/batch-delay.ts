@@ -1,7 +1,7 @@
 import type { ResolvedOptions } from "../options.ts";
 import { BATCH_DELAY_MS } from "../limits.ts";
 
-/** What {@link BatchDelay} needs from the node. */
+/** Dependencies of {@link BatchDelay}. */
 export interface BatchDelayPorts {
   readonly options: Pick<ResolvedOptions, "clock">;
   /** Called when the calls have waited long enough. */
@@ -21,7 +21,7 @@ export class BatchDelay {
     this.#ports = ports;
   }
 
-  /** Call it when calls wait. If it returns true, send them. */
+  /** Whether the queued calls may be sent now. Call it only while calls are queued. */
   maySend(isBatchInFlight: boolean): boolean {
     if (isBatchInFlight && !this.#isDue) {
       this.#cancelTimer ??= this.#ports.options.clock.setTimer(BATCH_DELAY_MS, () => {

@@ -92,7 +92,7 @@ export async function untilCaughtUp(
   }
 }
 
-/** The error of a learner that cannot become a voter now. */
+/** Creates the error for a learner that cannot become a voter now. */
 export function notCaughtUp(
   replica: Replica,
   id: NodeId,

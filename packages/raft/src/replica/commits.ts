@@ -24,7 +24,7 @@ import { wasRemoved } from "./refusals.ts";
 import { RemovalDetector } from "./removal-detector.ts";
 import type { StorageWriter } from "./storage-writer.ts";
 
-/** What {@link Commits} needs from the node. */
+/** Dependencies of {@link Commits}. */
 export interface CommitsPorts extends ProposePorts {
   readonly events: EventHub;
   readonly identity: Identity;
@@ -35,7 +35,7 @@ export interface CommitsPorts extends ProposePorts {
   readonly writer: StorageWriter;
 }
 
-/** Passes committed entries and installed snapshots to the applier. Their membership changes take effect at once. */
+/** Passes committed entries and installed snapshots to the applier. Their membership changes take effect immediately. */
 export class Commits {
   readonly removalDetector: RemovalDetector;
   readonly #replica: CommitsPorts;
@@ -79,7 +79,7 @@ export class Commits {
     return this.#queuedIndex;
   }
 
-  /** The entry or snapshot from which the members are. */
+  /** The position of the entry or snapshot that defined the current membership. */
   get membersAt(): LogPosition {
     return this.#membersAt;
   }
@@ -88,7 +88,7 @@ export class Commits {
     return this.#durableTerm;
   }
 
-  /** Whether a member that stays has the current members on its disk. Then the others may go. */
+  /** Whether a remaining member has persisted the current membership, so that removed members may shut down. */
   get areMembersSettled(): boolean {
     const { isRemoved, isStillNeeded } = this.removalDetector;
     return isRemoved ? !isStillNeeded : this.#durableMembers.areDurable;
@@ -129,7 +129,7 @@ export class Commits {
     if (request.snapshot !== undefined) this.#restore(request.snapshot.metadata);
   }
 
-  /** The answer to a peer that is not a member. There is none until the present members are durable. */
+  /** Returns the notice for a peer that is not a member. There is none until the current membership is durable. */
   verdictOn(peer: NodeId): Verdict | undefined {
     return this.#durableMembers.areDurable
       ? this.removalDetector.verdictOn(peer, this.#queuedIndex)

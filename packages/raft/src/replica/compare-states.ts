@@ -10,7 +10,7 @@ interface Round {
 }
 
 /**
- * Updates the last result with the members' recent hashes. A member stays in a difference until a
+ * Updates the last result with the members' recent hashes. A member counts as diverged until a
  * hash clears it or it leaves the group, so an outage or an election does not end the alarm.
  */
 export function compareStates(

@@ -3,7 +3,7 @@ import { isRaftError, NO_NODE, type RaftCore } from "@waggle/raft-core";
 import type { ResolvedOptions } from "../options.ts";
 import type { StorageWriter } from "./storage-writer.ts";
 
-/** What the disk watch needs from the node. */
+/** Dependencies of the disk watch. */
 export interface DiskWatchPorts {
   readonly options: Pick<ResolvedOptions, "clock" | "diskStallMs" | "logger">;
   readonly core: Pick<RaftCore, "status" | "transferLeadership">;

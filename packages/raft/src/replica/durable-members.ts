@@ -1,7 +1,7 @@
 import type { RaftCore, StorageAppend } from "@waggle/raft-core";
 import { hardStateWrite, type StorageWriter } from "./storage-writer.ts";
 
-/** What {@link DurableMembers} needs from the node. */
+/** Dependencies of {@link DurableMembers}. */
 export interface DurableMembersPorts {
   readonly core: Pick<RaftCore, "id" | "status">;
   readonly writer: Pick<StorageWriter, "write">;

@@ -11,7 +11,7 @@ import type { RemovalDetector } from "./removal-detector.ts";
 import type { ReplicaState } from "./state.ts";
 import type { StorageWriter } from "./storage-writer.ts";
 
-/** What {@link Inbox} needs from the node. */
+/** Dependencies of {@link Inbox}. */
 export interface InboxPorts {
   readonly options: ResolvedOptions;
   readonly state: ReplicaState;
@@ -26,11 +26,11 @@ export interface InboxPorts {
   fail(error: unknown): void;
 }
 
-/** Passes messages of peers to the core, no faster than disk and state machine take them. */
+/** Passes peer messages to the core, with back-pressure from the disk and the state machine. */
 export class Inbox {
   readonly #replica: InboxPorts;
   readonly #heardMs = new Map<NodeId, number>();
-  /** Received since the last Ready. */
+  /** Bytes received since the last Ready. */
   #bytes = 0;
 
   constructor(replica: InboxPorts) {
@@ -54,7 +54,7 @@ export class Inbox {
     this.#bytes = 0;
   }
 
-  /** Resolves when there is room for more. @throws RaftError if a message is invalid. */
+  /** Handles a frame of messages, and resolves when the node can accept more. @throws RaftError if a message is invalid. */
   async receive({ from, messages, byteLength }: InboundFrame): Promise<void> {
     const replica = this.#replica;
     const { limits, clock } = replica.options;
@@ -64,16 +64,16 @@ export class Inbox {
     replica.links.wake(from);
     this.#bytes += byteLength;
     replica.schedule();
-    // Entries must leave room for more urgent messages.
+    // Entries must leave buffer capacity for more urgent messages.
     const isBulk = messages.some((message) => laneOf(message) === "bulk");
     const bytesMax = isBulk ? limits.inboundBytesMax : 2 * limits.inboundBytesMax;
-    // Each completed write starts a turn.
+    // Each completed write triggers an iteration of the main loop.
     while (replica.state === "running" && this.#bytes + replica.writer.pendingBytes > bytesMax) {
       await replica.turn();
     }
   }
 
-  /** An invalid message is the peer's fault. Other errors are bugs or failures of this node. */
+  /** Passes a message to the core. An invalid message is the peer's fault. Other errors are bugs or failures of this node. */
   step(message: Message): void {
     const replica = this.#replica;
     try {
@@ -91,7 +91,7 @@ export class Inbox {
 
   #admit(message: Message): void {
     if (this.#replica.state !== "running" || this.#isTooMuch(message)) return;
-    // A member becomes a voter only with a log. So one that is asked without a log has lost it.
+    // Only a member with a log becomes a voter, so one that receives a vote request without a log has lost it.
     const asksForVote = message.type === "vote" || message.type === "pre-vote";
     if (asksForVote && this.#replica.core.status().lastIndex === 0) return;
     if (this.#replica.lease?.intercept(message) === true) return;
@@ -100,7 +100,7 @@ export class Inbox {
     if (message.type === "append") this.#replica.commits.removalDetector.joinedBy(message.commit);
   }
 
-  // Heartbeat responses and answers to empty appends wait for the disk, too.
+  // Whether to drop a message because of the backlog. Responses to heartbeats and empty appends wait for the disk too.
   #isTooMuch(message: Message): boolean {
     if (message.type !== "append") return false;
     const { writer, applier, options } = this.#replica;

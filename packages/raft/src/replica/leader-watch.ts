@@ -6,7 +6,7 @@ import { isCode } from "../internal/is-code.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import { LEADER_TIMEOUT_MS_DEFAULT } from "../limits.ts";
 
-/** A longer timer of Node fires at once. */
+/** The maximum timer delay. Node fires longer timers immediately. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
 type Ports = Pick<Replica, "core" | "events" | "leadership" | "options">;

@@ -3,7 +3,7 @@ import type { EventHub } from "../events.ts";
 import { NO_NODE } from "@waggle/raft-core";
 import { RaftNodeError } from "../errors.ts";
 
-/** What {@link Leadership} needs from the node. */
+/** Dependencies of {@link Leadership}. */
 export interface LeadershipPorts {
   readonly core: Pick<RaftCore, "id" | "status" | "campaign">;
   readonly events: Pick<EventHub, "emit">;
@@ -60,7 +60,7 @@ export class Leadership {
     this.#ports.events.emit({ type: "leading", term });
   }
 
-  /** A single voter need not wait for an election timeout, because it cannot disturb others. */
+  /** Campaigns immediately if this node is the only voter, since it cannot disrupt anyone. */
   campaignAlone({ voters, votersOutgoing }: ConfState): void {
     const { core } = this.#ports;
     const isAlone = voters.length === 1 && voters[0] === core.id && votersOutgoing.length === 0;

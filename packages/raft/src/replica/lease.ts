@@ -10,14 +10,14 @@ import type { PeerLinks } from "../network/links.ts";
 import type { ResolvedOptions } from "../options.ts";
 import { membersOf } from "./members.ts";
 
-/** What {@link Lease} needs from the node. */
+/** Dependencies of {@link Lease}. */
 export interface LeasePorts {
   readonly options: Pick<ResolvedOptions, "clock" | "electionTicks" | "tickMs">;
   readonly core: Pick<RaftCore, "status" | "readIndex">;
   readonly links: Pick<PeerLinks, "send">;
 }
 
-/** A round of heartbeats. It says nothing about another term, or about the quorum of other members. */
+/** A heartbeat round. It is valid only for its term and membership. */
 interface Round {
   readonly startedMs: number;
   readonly term: number;
@@ -26,7 +26,7 @@ interface Round {
 }
 
 /**
- * Reads without a round of heartbeats (thesis, 6.4.1). A member that gets a heartbeat promises not to vote for some time.
+ * The leader lease, which allows reads without a heartbeat round (thesis, 6.4.1). A member that gets a heartbeat promises not to vote for some time.
  * A leader whose round a quorum has answered relies on that for half as long, counted from the start of the round.
  *
  * The core's own lease is not used: it counts ticks, which stand still while a process is frozen.
@@ -44,7 +44,7 @@ export class Lease {
   constructor(ports: LeasePorts) {
     const { clock, electionTicks, tickMs } = ports.options;
     this.#ports = ports;
-    // A member does not campaign for as long. Its first tick may follow the heartbeat at once.
+    // A member also refrains from campaigning for this long. Its first tick may come immediately after the heartbeat.
     this.#promiseMs = (electionTicks - 1) * tickMs;
     // The previous process may have promised just before it ended.
     this.#promisedAtMs = clock.now();

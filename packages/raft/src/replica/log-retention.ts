@@ -52,7 +52,7 @@ export class LogRetention {
     return through;
   }
 
-  // Overestimates slightly: counts from the last mark at or before the index.
+  // Estimates the log size after an index. It counts from the last mark at or before the index, so it overestimates slightly.
   #bytesAfter(index: number): number {
     const mark = this.#marks.findLast((other) => other.index <= index);
     return this.#bytes - (mark?.bytes ?? 0);

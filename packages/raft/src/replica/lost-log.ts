@@ -3,7 +3,7 @@ import type { StoredState } from "@waggle/raft-storage";
 import { RaftNodeError } from "../errors.ts";
 import { hardStateWrite } from "./storage-writer.ts";
 
-/** A loss that a message of the leader has shown. */
+/** A log loss revealed by a message from the leader. */
 interface LostLog {
   readonly error: RaftNodeError;
   /** Stores the leader's commit index, so that {@link checkLogComplete} finds the loss before the next start can vote. */
@@ -11,7 +11,7 @@ interface LostLog {
 }
 
 /**
- * A leader sends no commit index above the entries that a member has acknowledged. So if a heartbeat has one that is
+ * Detects log loss from a heartbeat. A leader sends no commit index above the entries that a member has acknowledged. So if a heartbeat has one that is
  * beyond the log, the member has lost entries, and perhaps a vote.
  */
 export function findLostLog(status: RaftStatus, message: Message): LostLog | undefined {
@@ -31,12 +31,12 @@ export function checkLogComplete({ hardState, snapshot, entries }: StoredState, 
   }
 }
 
-/** The end of each message about a member that cannot continue. */
+/** Recovery advice appended to each error message about a member that cannot continue. */
 export const HOW_TO_REPLACE: string =
   "replace it: start a member with a new id, an empty store and no bootstrap, and call" +
   " replaceMember on a running member";
 
-/** The error of a member that must never vote again. */
+/** Creates the error for a member that must never vote again. */
 export function logLost(id: NodeId, evidence: string): RaftNodeError {
   return new RaftNodeError(
     "log-lost",

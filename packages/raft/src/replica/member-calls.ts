@@ -42,7 +42,7 @@ export function needsHandover(replica: Replica, { type, id }: MemberCall): boole
   return isOwnRemoval && replica.confState.voters.length === 2 && hasSuccessor(replica);
 }
 
-/** Takes the calls that other members pass on. */
+/** Creates the handler for membership changes that other members forward. */
 export function createMemberService(replica: Replica): MemberService {
   const notLeader = (): RaftNodeError => new RaftNodeError("not-leader", "the leader has changed");
   return async (request, signal) => {
@@ -55,7 +55,7 @@ export function createMemberService(replica: Replica): MemberService {
       const confState = await runMemberCall(replica, request, { signal });
       return { confState, index: replica.commits.queuedIndex };
     } catch (error) {
-      // The caller would take these for news about its own node.
+      // The caller would mistake these errors for the state of its own node.
       throw isCode(error, "stopped", "not-a-member") ? notLeader() : error;
     }
   };

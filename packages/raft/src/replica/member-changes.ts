@@ -20,7 +20,7 @@ export async function addLearner(
   );
 }
 
-/** The change that adds a new member. One with a removed id would find that removal, and stop. */
+/** Plans the addition of a learner. The ID of a removed member is rejected, because the new node would find that removal and stop. */
 export function planLearner(replica: Replica, { id, context }: NewMember): Plan {
   if (id in replica.identity.record.removed) {
     const message = `member ${id} was removed, and an id cannot be used again. Nothing has changed. Start the member with a new id and an empty store`;
@@ -79,7 +79,7 @@ export async function demoteMember(
       throw new RaftNodeError("unsupported-change", `node ${id} is not a member`);
     }
     checkQuorumWithout(replica, id, "demoted");
-    // If the other voter missed the commit, it would need this node's vote, which a longer log refuses for ever.
+    // If the other voter missed the commit, it would need this node's vote, which a longer log refuses forever.
     if (id === replica.core.id && voters.length === 2) {
       const message = "the leader of two voters cannot be demoted; transfer leadership first";
       throw new RaftNodeError("unsupported-change", message);
@@ -163,7 +163,7 @@ function tryPropose(replica: Replica, plan: Plan): Promise<unknown> | undefined 
   }
 }
 
-/** The leader leaves a joint configuration automatically. Once it is entered, the change is certain. */
+/** Waits until the joint configuration is left, which the leader does automatically. Once it is entered, the change is certain. */
 async function untilLeft(replica: Replica): Promise<void> {
   while (isJoint(replica.confState)) {
     if (replica.state !== "running" || replica.core.status().role !== "leader") {
@@ -174,7 +174,7 @@ async function untilLeft(replica: Replica): Promise<void> {
   }
 }
 
-/** The caller may switch a removed member off as soon as the call resolves. */
+/** Waits until a remaining member has persisted the change, because the caller may shut down a removed member as soon as the call resolves. */
 async function untilSettled(replica: Replica): Promise<void> {
   const { clock } = replica.options;
   const deadlineMs = clock.now() + CHANGE_TIMEOUT_MS;
@@ -194,7 +194,7 @@ function isJoint({ votersOutgoing }: ConfState): boolean {
   return votersOutgoing.length > 0;
 }
 
-/** The error of a change that the caller aborted after it was handed on. */
+/** Creates the error for a change that the caller aborted after it was handed on. */
 export function abortedInFlight(cause: unknown): RaftNodeError {
   const message = "the caller aborted the change; it may still take effect";
   return new RaftNodeError("aborted", message, { outcome: "unknown", cause });

@@ -30,7 +30,7 @@ interface Attempt {
   outcome: MemberResult | RaftNodeError | undefined;
 }
 
-/** Passes changes of members to the leader. A call is sent again only after a refusal, so it cannot undo a later one. */
+/** Forwards membership changes to the leader. A call is sent again only after a refusal, so it cannot undo a later one. */
 export class MemberForwarder {
   readonly #replica: Replica;
   #attempts = 0;
@@ -52,7 +52,7 @@ export class MemberForwarder {
         await transferLeadership(replica);
         continue;
       }
-      // What a leader has decided ends with its leadership: such a call never reaches the next one.
+      // A call made on the leader is valid only during its leadership, and is never forwarded to the next leader.
       if (leader === id || !forwardMemberChanges) return runMemberCall(replica, call, options);
       if (leader !== NO_NODE && clock.now() >= dialAtMs && this.#attempts < FORWARDED_CHANGES_MAX) {
         const outcome = await this.#attempt(leader, { ...call, term }, options);
@@ -91,7 +91,7 @@ export class MemberForwarder {
       while (this.#isPending(attempt) && isFollowing() && clock.now() < deadlineMs) {
         await orAborted(replica.turn(), signal, abortedInFlight);
       }
-      // The change itself may have ended this node or the leadership, just before the answer arrives.
+      // The change itself may have ended this node or the leadership, just before the response arrives.
       if (attempt.isSent) await atMost(clock, electionTicks * tickMs, talk);
       return attempt.outcome ?? failure();
     } finally {

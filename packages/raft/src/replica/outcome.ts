@@ -3,7 +3,7 @@ import type { ProposalPlace } from "../errors.ts";
 import type { Replica } from "./replica.ts";
 import { logIndex } from "@waggle/raft-core";
 
-/** What {@link outcomeOf} needs from the node. */
+/** Dependencies of {@link outcomeOf}. */
 type OutcomePorts = Pick<Replica, "applier" | "core" | "turn">;
 
 /**

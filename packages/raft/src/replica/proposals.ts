@@ -155,13 +155,13 @@ export class Proposals {
     }
   }
 
-  /** Proposals that are not known to be committed may or may not be committed by another leader. */
+  /** Settles the proposals not known to be committed. Their outcome is unknown, since another leader may still commit them. */
   onLeadershipLost(after: number): void {
     this.#uncommitted = [];
     this.#rejectWhere((index) => index > after);
   }
 
-  /** A snapshot replaced the state beyond these proposals. Whether it includes them is unknown. */
+  /** Settles the proposals that a snapshot skipped over. Whether it includes them is unknown. */
   onStateReplaced(through: number): void {
     this.#rejectWhere((index) => index <= through);
   }

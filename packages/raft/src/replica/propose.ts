@@ -10,7 +10,7 @@ import { isCode } from "../internal/is-code.ts";
 import { refusalOf } from "./refusals.ts";
 import type { ReplicaState } from "./state.ts";
 
-/** What proposing needs from the node. */
+/** Dependencies for proposing. */
 export interface ProposePorts {
   readonly options: ResolvedOptions;
   readonly state: ReplicaState;
@@ -41,9 +41,7 @@ export function propose(
   return applied;
 }
 
-/**
- * Takes the proposals of `submit`. Each gets its place in the given term, or is refused.
- */
+/** Creates the handler for proposals from `submit`. Each gets a log position in the given term, or is rejected. */
 export function createOffer(replica: ProposePorts, origin: "self" | "peer"): Offer {
   return (data, term, onAnswer) => {
     let isPlaced = false;

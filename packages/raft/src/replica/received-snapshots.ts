@@ -7,7 +7,7 @@ import { type PromiseWithResolvers, withResolvers } from "../internal/with-resol
 import { DISK_FULL_RETRY_MS } from "../limits.ts";
 import type { RaftLogger } from "../logger.ts";
 
-/** What {@link ReceivedSnapshots} needs from the node. */
+/** Dependencies of {@link ReceivedSnapshots}. */
 export interface ReceivedSnapshotsPorts {
   readonly options: { readonly clock: Clock; readonly logger: RaftLogger };
   readonly store: Pick<RaftStore, "stageSnapshot" | "installSnapshot">;
@@ -41,7 +41,7 @@ export class ReceivedSnapshots {
     const { core, step, isRunning } = this.#ports;
     if (!isRunning() || message.term < core.status().term) return "stale";
     if (!this.#isIncluded(message.snapshot.metadata)) return "wanted";
-    // Raft's answer informs the sender of this member's position.
+    // Raft's response informs the sender of this member's position.
     step(message);
     return "held";
   }
@@ -128,7 +128,7 @@ export class ReceivedSnapshots {
     return index <= this.#ports.core.status().commit;
   }
 
-  // Stops the node if the store fails, because it can no longer keep promises.
+  // Stops the node if the store fails, because it can no longer guarantee durability.
   async #failOnError<T>(call: Promise<T>): Promise<T> {
     try {
       return await call;

@@ -1,12 +1,12 @@
 import { isRaftError } from "@waggle/raft-core";
 import { RaftNodeError } from "../errors.ts";
 
-/** The error of every call on a node that was removed from its group. */
+/** Creates the error for every call on a node that was removed from its group. */
 export function wasRemoved(): RaftNodeError {
   return new RaftNodeError("not-a-member", "this node was removed from the group");
 }
 
-/** The error of every call on a node that has stopped. */
+/** Creates the error for every call on a node that has stopped. */
 export function wasStopped(failure?: unknown): RaftNodeError {
   return new RaftNodeError("stopped", whyStopped(failure), { cause: failure });
 }

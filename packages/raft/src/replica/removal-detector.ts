@@ -3,13 +3,13 @@ import type { Verdict } from "../network/frames.ts";
 import { FORMER_MEMBERS_MAX } from "../limits.ts";
 import { hasQuorum, membersOf } from "./members.ts";
 
-/** What a {@link RemovalDetector} needs from its node. */
+/** Dependencies of a {@link RemovalDetector}. */
 export interface RemovalDetectorPorts {
   readonly id: NodeId;
   readonly electionTicks: number;
   /** Whether the node knows a leader and heard from it recently. */
   readonly hearsLeader: () => boolean;
-  /** Asks a peer whether this node is a member. The peer answers only if it is not. */
+  /** Asks a peer whether this node is a member. The peer responds only if this node is not a member. */
   readonly probeMembership: (peer: NodeId) => void;
   /** Called once, when the node was removed by this entry or an earlier one, and may stop. */
   readonly onRemoved: (index: LogIndex) => void;
@@ -18,7 +18,7 @@ export interface RemovalDetectorPorts {
 /**
  * Detects that this node was removed from its group. Normally the node finds the removal in its own log. A node that was
  * partitioned at that time receives no more entries, so it probes the other members. A peer that does not count it as a member
- * answers with a verdict: the index of the last entry that the peer has applied.
+ * responds with a non-member notice (a verdict), which carries the index of the last entry that the peer has applied.
  *
  * The peer may not have applied the addition of this node yet. A verdict therefore counts only if its index is not below that
  * of an entry at which this node was a member. Then the node was removed in between. That is final, because ids are never
@@ -80,7 +80,7 @@ export class RemovalDetector {
   }
 
   /**
-   * The answer to a peer's probe; undefined if the peer is a member. `index` is the last entry that is applied here. Also
+   * The response to a peer's probe; undefined if the peer is a member. `index` is the last entry that is applied here. Also
    * undefined while this node does not know of its own addition.
    */
   verdictOn(peer: NodeId, index: LogIndex): Verdict | undefined {

@@ -48,7 +48,7 @@ export interface ReplicaParts {
 }
 
 /**
- * The core and its surroundings. One loop takes the core's effects in batches and passes them on without waiting: to
+ * Connects the Raft core to the network, the store and the state machine. One loop takes the core's effects in batches and passes them on without waiting: to
  * the network, to the storage writer, which reports when data is durable, and to the applier. Everything else only
  * passes input to the core and schedules this loop.
  */
@@ -189,7 +189,7 @@ export class Replica {
     return this.#turnEnd.promise;
   }
 
-  /** Schedules the main loop for the end of this turn, so that further input of the turn is included. */
+  /** Schedules the main loop for the end of this event-loop iteration, so that input arriving until then is batched. */
   schedule(): void {
     if (this.#scheduled || this.#state !== "running") return;
     this.#scheduled = true;
@@ -212,7 +212,7 @@ export class Replica {
     this.#turnEnd.resolve(undefined);
   }
 
-  /** Stops the node after an error of the store or the state machine, because it can no longer keep promises. */
+  /** Stops the node after an error of the store or the state machine, because it can no longer uphold Raft's guarantees. */
   fail(error: unknown): void {
     if (this.#state !== "running") return;
     this.#failure = error;
@@ -247,11 +247,11 @@ export class Replica {
     ended.resolve(undefined);
   }
 
-  // Called just before each Ready, so that all proposals of this turn share one append.
+  // Passes queued calls to the core just before each Ready, so that all proposals of this iteration share one append.
   #flush(): void {
     if (this.#state !== "running") return;
     this.submissions.flush();
-    // After a loss of leadership, proposals are refused at once. So none waits into a later term.
+    // After a loss of leadership, proposals are refused immediately. So none waits into a later term.
     const isProposing = this.proposals.hasInFlight && this.leadership.term !== undefined;
     if (this.proposals.hasWaiting && this.#proposalDelay.maySend(isProposing)) {
       this.proposals.flush((data) => placeOf(this.core, () => this.core.propose(data)));
@@ -301,7 +301,7 @@ export class Replica {
     this.writer.write(request, mustSync);
   }
 
-  /** This write and all earlier ones are durable, so messages that depend on it can be sent. */
+  /** Called when this write and all earlier ones are durable, so messages that depend on it can be sent. */
   #onWritten(request: StorageAppend): void {
     this.#feed(() => {
       // First, so that a restore is queued before Raft continues with later entries.

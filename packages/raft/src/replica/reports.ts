@@ -12,7 +12,7 @@ import type { Leadership } from "./leadership.ts";
 import type { ReplicaState } from "./state.ts";
 import type { StateCheck } from "./state-check.ts";
 
-/** What {@link Reports} needs from the node. */
+/** Dependencies of {@link Reports}. */
 export interface ReportsPorts {
   readonly options: ResolvedOptions;
   readonly state: ReplicaState;
@@ -34,7 +34,7 @@ export class Reports implements ReportExchange {
   #builtAtMs = -Infinity;
   #isPushDue = false;
   #hasGreeted = false;
-  /** The latest change of members that a peer knows to be committed. */
+  /** The latest membership change that a peer knows to be committed. */
   #membersAt: LogPosition = { index: 0, term: 0 };
 
   constructor(replica: ReportsPorts) {
@@ -83,7 +83,7 @@ export class Reports implements ReportExchange {
     return true;
   }
 
-  /** Renews the report before the next message, and sends it in this turn even if there is none. */
+  /** Refreshes the report and sends it in this iteration of the main loop, even if there is no other message. */
   push(): void {
     this.#builtAtMs = -Infinity;
     if (this.#isPushDue) return;
@@ -99,7 +99,7 @@ export class Reports implements ReportExchange {
     identity.foreignPeers.tick();
     if (options.clock.now() - this.#builtAtMs >= REPORT_INTERVAL_MS) this.#build();
     if (leadership.leader !== undefined) return;
-    // A member that has missed the commit of a change would ask the old voters for ever.
+    // A member that has missed the commit of a change would ask the old voters forever.
     core.learnCommit(logIndex(this.#membersAt.index), term(this.#membersAt.term));
     // A wiped founder must hear from those that know it, before it elects a leader with others.
     const { lastIndex, confState } = core.status();

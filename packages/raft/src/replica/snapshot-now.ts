@@ -6,7 +6,7 @@ import { SNAPSHOT_TIMEOUT_MS_DEFAULT } from "../limits.ts";
 import { checkCall } from "./call.ts";
 import { membersOf } from "./members.ts";
 
-/** Opens a stored snapshot with all entries that are applied now. Has one taken if there is none. */
+/** Opens a stored snapshot that covers all applied entries, taking one first if necessary. */
 export async function openFreshSnapshot(
   replica: Replica,
   store: Pick<RaftStore, "openSnapshot">,

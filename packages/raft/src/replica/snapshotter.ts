@@ -11,7 +11,7 @@ import { DISK_FULL_RETRY_MS } from "../limits.ts";
 import { LogRetention } from "./log-retention.ts";
 import { membersOf } from "./members.ts";
 
-/** What taking snapshots needs from the node. */
+/** Dependencies for taking snapshots. */
 export interface SnapshotterPorts {
   readonly options: Pick<
     ResolvedOptions,
@@ -40,7 +40,7 @@ export class Snapshotter {
   readonly #logRetention = new LogRetention();
   readonly #watchdog: Watchdog;
   #newestIndex: number;
-  /** The last snapshot that was not believed. The next one is due an interval later. */
+  /** The last snapshot that failed verification. The next one is due an interval later. */
   #doubted: { readonly index: number; readonly error: Error } | undefined;
   /** Size of the last snapshot that this node took. */
   #newestBytes = 0;
@@ -93,7 +93,7 @@ export class Snapshotter {
     await this.#running;
   }
 
-  // A snapshot is due when log and snapshot together are about twice the state. So released bytes count twice.
+  // Estimates the bytes that count towards the next snapshot. One is due when log and snapshot together are about twice the state, so released bytes count twice.
   #staleBytes(): number {
     return this.#dataBytes + 2 * this.#ports.options.releasedBytes();
   }
@@ -117,7 +117,7 @@ export class Snapshotter {
     });
   }
 
-  // Large entries may have been applied during the snapshot, and no further entry may follow.
+  // Checks whether another snapshot is already due. Large entries may have been applied during the last one, and no further entry may follow.
   #catchUp(taken: SnapshotMetadata): void {
     const position = this.#position;
     if (this.#isStopped || position === undefined || position === taken) return;

@@ -8,7 +8,7 @@ import { compareStates, isSameDifference } from "./compare-states.ts";
 import { membersOf } from "./members.ts";
 import { readStateReport, type StateReport } from "./state-report.ts";
 
-/** What the check needs from the node. */
+/** Dependencies of the check. */
 export interface StateCheckPorts {
   readonly options: Pick<ResolvedOptions, "logger">;
   readonly core: { readonly id: NodeId };

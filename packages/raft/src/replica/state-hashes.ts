@@ -19,7 +19,7 @@ export class StateHashes {
   readonly #stateHash: (() => unknown) | undefined;
   readonly #onError: (error: unknown) => void;
   #recent: readonly IndexedHash[] = [];
-  /** The last hash of the present interval. */
+  /** The last hash of the current interval. */
   #candidate: IndexedHash | undefined;
   /** A power of two. The next checkpoint is a multiple of it. */
   #stride = 1;

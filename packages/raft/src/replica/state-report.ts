@@ -3,7 +3,7 @@ import { STATE_HASHES_MAX } from "../limits.ts";
 import type { StateCheckStatus } from "../state-machine.ts";
 import { type IndexedHash, isStateHash } from "./state-hashes.ts";
 
-/** What members tell each other about their states, as JSON. */
+/** The state hashes and comparison results that members exchange, as JSON. */
 export interface StateReport {
   /** From a follower to the leader. */
   readonly hashes?: readonly IndexedHash[] | undefined;

@@ -7,7 +7,7 @@ import { Watchdog } from "../guards/watchdog.ts";
 import { isCode } from "../internal/is-code.ts";
 import { DISK_FULL_RETRY_MS } from "../limits.ts";
 
-/** What writing needs from the node. */
+/** Dependencies for writing. */
 export interface StorageWriterPorts {
   readonly options: Pick<ResolvedOptions, "clock" | "logger" | "recorder">;
   readonly store: Pick<RaftStore, "append">;

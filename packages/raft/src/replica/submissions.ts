@@ -12,13 +12,13 @@ import { withResolvers } from "../internal/with-resolvers.ts";
 import { FORWARD_REDIAL_MS, FRAME_BYTES_TARGET } from "../limits.ts";
 import { FORWARD_PROTOCOL } from "../network/connection.ts";
 
-/** What {@link Submissions} needs from the node. */
+/** Dependencies of {@link Submissions}. */
 export interface SubmissionsPorts {
   readonly options: ResolvedOptions;
   readonly reports: ReportExchange;
   readonly core: Pick<RaftCore, "id" | "status">;
   readonly applier: Pick<Applier, "applied">;
-  /** For when this node is the leader. */
+  /** Handles proposals locally when this node is the leader. */
   readonly offer: Offer;
   readonly schedule: () => void;
 }
@@ -35,9 +35,9 @@ export class Submissions {
   readonly #ports: SubmissionsPorts;
   readonly #attempts = new Attempts();
   readonly #all = new Set<Submission>();
-  /** Those without an attempt. */
+  /** Submissions with no attempt in flight. */
   readonly #waiting = new Set<Submission>();
-  /** By term. The link to an earlier leader stays open for its answers. */
+  /** Forwarding links by term. The link to an earlier leader stays open for its responses. */
   readonly #links = new Map<number, ForwardLink>();
   #bytes = 0;
   #nextId = 1;
@@ -197,7 +197,7 @@ export class Submissions {
   }
 }
 
-/** The outcome is unknown exactly if an attempt is open. */
+/** Rejects a submission. Its outcome is unknown if and only if an attempt is in flight. */
 function fail(
   { attempt, settle }: Submission,
   code: RaftNodeErrorCode,

@@ -18,7 +18,7 @@ export interface SessionCommand {
   propose(node: Proposer, options?: CallOptions): Promise<unknown>;
   /**
    * Reports that the client has the result, so that the group can forget it. Returns the result. Pass undefined to give
-   * up the command, applied or not: a command without an answer prevents the group from forgetting all later results.
+   * up the command, applied or not: a command without a response prevents the group from forgetting all later results.
    * @throws RaftSessionError.
    */
   answered(result: unknown): unknown;
@@ -27,7 +27,7 @@ export interface SessionCommand {
 /** Numbers the commands of one client. Use it in one process only. It has no data that must survive a restart. @sealed */
 export interface Session {
   readonly id: number;
-  /** Number of commands since the first one without an answer. The group keeps their results, up to its limit. */
+  /** Number of commands since the first one without a response. The group keeps their results, up to its limit. */
   readonly open: number;
   command(data: Uint8Array): SessionCommand;
   /** Ends the session, once no command is in flight. */
@@ -52,7 +52,7 @@ export function plainEntry(data: Uint8Array): Uint8Array {
 class NumberedSession implements Session {
   readonly id: number;
   #last = 0;
-  /** All commands up to this sequence number have an answer. */
+  /** All commands up to this sequence number have a response. */
   #answered = 0;
   readonly #answeredBeyond = new Set<number>();
 

@@ -5,7 +5,7 @@
  * |---|---|---|
  * | `session-expired` | more recently used sessions replaced it, or it was ended | no: it is unknown whether earlier attempts were applied |
  * | `result-discarded` | the client reported that it has the result of this or a later command | no: it was decided before |
- * | `session-full` | too many commands of the client have no answer | when some have one |
+ * | `session-full` | too many commands of the client have no response | when some have one |
  * | `malformed` | the bytes are not a command of this version | no |
  */
 export type RaftSessionErrorCode =

@@ -17,7 +17,7 @@ export type Judgement =
 interface Session {
   /** All commands up to this sequence are forgotten. */
   answered: number;
-  /** Results of applied commands without an answer, by sequence. Stored as JSON, so that callers cannot modify them. */
+  /** Results of applied commands without a response, by sequence. Stored as JSON, so that callers cannot modify them. */
   readonly results: Map<number, string>;
 }
 

@@ -20,7 +20,7 @@ type StoredRecord =
   | { readonly session: number; readonly answered: number }
   | { readonly sequence: number; readonly result: unknown };
 
-/** The caller captured `rest` already, and the table does not change meanwhile. */
+/** Yields the session table, followed by `rest`. The caller has already captured `rest`, and the table does not change meanwhile. */
 export async function* joinTable(
   saved: readonly SavedSession[],
   rest: AsyncIterableIterator<Uint8Array>,

@@ -124,7 +124,7 @@ function nameOf({ session, sequence }: Envelope & { readonly type: "command" }):
   return `${session}.${sequence}`;
 }
 
-// A result that JSON cannot represent must not throw: it would stop every member, also after a restart.
+// Serializes a result. It must not throw for a value that JSON cannot represent, which would stop every member, even after a restart.
 function jsonOf(result: unknown): string {
   try {
     // Inside an array, undefined becomes null.

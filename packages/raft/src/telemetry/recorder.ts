@@ -7,7 +7,7 @@ import { channels } from "../diagnostics.ts";
 import { createInstruments, type Instruments } from "./instruments.ts";
 import { SnapshotTransfers } from "./snapshot-transfers.ts";
 
-/** What the recorder needs from the node. */
+/** Dependencies of the recorder. */
 export interface RecorderPorts {
   readonly id: NodeId;
   readonly clock: Pick<Clock, "now">;

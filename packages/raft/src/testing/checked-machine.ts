@@ -64,7 +64,7 @@ export class AppliedChecker {
   }
 }
 
-// A state machine may keep an entry. The copy reveals a driver that reuses its bytes.
+// Copies an entry, which a state machine may retain. The copy reveals a driver that reuses its bytes.
 function copied({ index, data }: AppliedEntry): AppliedEntry {
   return { index, data: new Uint8Array(data) };
 }

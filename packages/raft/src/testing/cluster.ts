@@ -99,13 +99,13 @@ export class TestCluster<S extends StateMachine = StateMachine> implements Async
 
   /**
    * Starts a member's process on its existing disk, and advances time until it runs. A new id gets an empty disk, and
-   * becomes a member only after `addMember` on the leader. Rejects with errors of the store.
+   * becomes a member only after `addMember` on the leader. Rejects with store errors.
    */
   async start(id: number): Promise<TestMember<S>> {
     return this.settle(this.launch(id));
   }
 
-  /** The same without advancing time: for code that runs concurrently with a test. */
+  /** Like `start`, but does not advance time. For code that runs concurrently with a test. */
   async launch(id: number): Promise<TestMember<S>> {
     return this.#launch(nodeId(id), undefined);
   }

@@ -34,7 +34,7 @@ export interface DiskTrouble {
     | undefined;
 }
 
-/** What all members of a cluster share. */
+/** The dependencies that all members of a simulated cluster share. */
 export interface MemberParts<S extends StateMachine> {
   readonly scheduler: Scheduler;
   readonly clock: Clock;
@@ -222,7 +222,7 @@ export class TestMember<S extends StateMachine = StateMachine> {
     };
   }
 
-  /** A simulated crash fails the disk of a node, which is no mistake to report. */
+  /** Creates the default logger. It does not report the disk errors that a simulated crash causes. */
   #defaultLogger(life: number): RaftLogger {
     const logger = guardLogger(undefined, this.id);
     return {
