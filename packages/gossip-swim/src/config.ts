@@ -13,45 +13,30 @@ export interface SwimConfig {
    * in each interval; with random probes, a member can go unprobed for several.
    */
   readonly neighbourProbe: boolean;
-  /**
-   * While no member is suspect, only one in this many intervals probes a member in turn. The others probe only the
-   * successor, so it needs `neighbourProbe`. Default 1.
-   */
+  /** While no member is suspect, the round-robin probe runs only once in this many intervals. The other intervals probe only the ring successor, so this requires `neighbourProbe`. Default 1. */
   readonly restingProbeRounds?: number;
-  /**
-   * From this number of members, probes, state exchanges and attempts to reach the dead take two intervals, and one more each time
-   * that the number doubles. Deadlines stay as they are. Default: never.
-   */
+  /** Cluster size from which probes, state exchanges and reconnection attempts run only every second interval. Each doubling of the size adds one more interval. Timeouts are unchanged. Default: never. */
   readonly rareProbesFrom?: number;
-  /**
-   * From this number of members, a member that is not suspect has twice the time for its ack, and once more each time that the
-   * number doubles. A false suspicion ends with news for all, so its cost grows with the cluster. Not for `probeNow`. Default: never.
-   */
+  /** Cluster size from which the ack timeout doubles for members that are not suspect. Each doubling of the size adds the base timeout again. A false suspicion ends in a broadcast, so its cost grows with the cluster. Does not apply to `probeNow`. Default: never. */
   readonly patientProbesFrom?: number;
   /** Whether to start a probe while others are in flight. memberlist skips the interval instead. */
   readonly parallelProbes: boolean;
-  /** A relay sends a nack after this time without an ack. It must arrive before the requester gives its verdict. */
+  /** How long the relay of an indirect probe waits for an ack before it sends a nack. The nack must arrive before the requester's probe times out. */
   readonly nackAfterMs: number;
-  /** How long after its verdict a node still accepts nacks, before it counts missing nacks against its own health. */
+  /** How long a node still accepts nacks after a probe fails, before missing nacks count against its local health. */
   readonly lateNacksMs: number;
-  /**
-   * An unhealthy node waits up to this many times longer for acks (Lifeguard's local health). Also the largest slowdown
-   * when the CPU is short. 1 disables both.
-   */
+  /** Maximum multiplier of an unhealthy node's ack timeout (Lifeguard's local health multiplier). Also the maximum slowdown under CPU starvation. 1 disables both. */
   readonly healthFactorMax: number;
   /** Minimum time for a suspect to refute: `multiplier × max(scaleMin, log10 n) × probeIntervalMs`. */
   readonly suspicionMultiplier: number;
   readonly suspicionScaleMin: number;
-  /** Without confirmations by other members, a suspect has this many times longer to refute. */
+  /** Multiplier of the suspicion timeout while no other member has confirmed the suspicion. */
   readonly suspicionFactorMax: number;
   /** Number of independent confirmations that reduce the time to its minimum. */
   readonly suspicionConfirmations: number;
   /** Whether a node that hears of a suspicion probes the suspect itself, so that confirmations arrive sooner. */
   readonly confirmAtOnce: boolean;
-  /**
-   * Among more than 32 members, a suspicion goes only to the suspect and to a few members that check it, and a slow member
-   * reports that in its acks. The others get no event `suspect`, only the verdict. Default false.
-   */
+  /** Whether clusters of more than 32 members avoid broadcasting suspicions. A suspicion then goes only to the suspect and to a few members that verify it, and a slow member reports its slowdown in its acks. Other members see only the outcome, with no `suspect` event. Default false. */
   readonly localSuspicions?: boolean;
   /** Whether to gossip confirmations to all members, as memberlist does. Otherwise they go directly to the accuser. */
   readonly gossipConfirmations: boolean;
@@ -60,14 +45,11 @@ export interface SwimConfig {
   /** Whether a suspect in a state exchange counts as a confirmation by this node, as in memberlist. */
   readonly confirmBySync: boolean;
   readonly gossipIntervalMs: number;
-  /**
-   * Among more than 32 members, only one in this many intervals has a round of gossip while all news are joins, or members that
-   * became slow or fast again. Many of them then share a packet. Default 1.
-   */
+  /** Number of intervals per gossip round while the only queued updates are joins, or members becoming slow or fast again, so that many share a packet. Applies to clusters of more than 32 members. Default 1. */
   readonly joinGossipRounds?: number;
   /** Number of members per gossip round. */
   readonly gossipFanout: number;
-  /** Whether gossip rounds visit all members in turn instead of choosing them at random. */
+  /** Whether gossip rounds visit all members round-robin instead of choosing them at random. */
   readonly gossipInTurn: boolean;
   /** How long dead members still receive gossip, so that they can refute. */
   readonly gossipToTheDeadMs: number;
@@ -104,16 +86,13 @@ export interface SwimConfig {
    * member is forgotten.
    */
   readonly nameReclaimMs: number;
-  /** Timeout after which the driver cuts a stream. */
+  /** Timeout after which the driver aborts a stream. */
   readonly streamTimeoutMs: number;
   /** Maximum time that the driver's `leave` waits. */
   readonly leaveTimeoutMs: number;
-  /**
-   * A timer that fires this late shows that this process was stalled, and a quarter of it that the CPU is short.
-   * `Infinity` disables the detection, and the slowdown.
-   */
+  /** Timer delay that indicates a stall of this process. A quarter of this delay indicates CPU starvation. `Infinity` disables both the detection and the slowdown. */
   readonly stallMs: number;
-  /** Bytes of an outgoing packet, without checksum (5 bytes) and encryption. */
+  /** Maximum size of an outgoing packet in bytes, excluding the checksum (5 bytes) and encryption. */
   readonly packetBytesMax: number;
   /** Whether gossip packets carry a checksum. UDP has its own; memberlist adds one. */
   readonly crc: boolean;
@@ -124,7 +103,7 @@ export interface SwimConfig {
    * than it saves.
    */
   readonly compressStreams: boolean;
-  /** Bytes of a state exchange in one direction. */
+  /** Maximum size of a state exchange in bytes, per direction. */
   readonly streamBytesMax: number;
   /** Maximum number of members in any state, including the local one. */
   readonly membersMax: number;

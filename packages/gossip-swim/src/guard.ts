@@ -1,6 +1,6 @@
 import { isThenable, mistake, ownBytes } from "./mistakes.ts";
 
-/** Calls functions of the application, and reports their errors and wrong results. `what` names the function. */
+/** Invokes application callbacks and reports their errors and invalid results. `what` names the callback. */
 export class Guard {
   readonly report: (error: unknown, what: string) => void;
 
@@ -8,7 +8,7 @@ export class Guard {
     this.report = report;
   }
 
-  /** Returns undefined if the function throws. Does not wait for a promise, but reports its rejection. */
+  /** Invokes a callback, and returns undefined if it throws. A returned promise is not awaited, but its rejection is reported. */
   call<T>(what: string, call: () => T): T | undefined {
     try {
       return this.#watch(what, call());
@@ -18,7 +18,7 @@ export class Guard {
     }
   }
 
-  /** A function that throws, or returns a promise or an error, has refused. */
+  /** Invokes a callback that allows or denies something. Throwing, or returning a promise or an error, counts as a denial. */
   verdict(what: string, call: () => unknown): boolean {
     const [result] = this.call(what, () => [this.#watch(what, call())]) ?? [false];
     if (typeof result === "boolean") return result;
@@ -26,14 +26,14 @@ export class Guard {
     return Boolean(result) && !isThenable(result) && !(result instanceof Error);
   }
 
-  /** Returns a copy of the result, or undefined if there is none or it is wrong. */
+  /** Invokes a callback that returns bytes. Returns a copy, or undefined if the result is missing or invalid. */
   bytes(what: string, bytesMax: number, call: () => unknown): Uint8Array | undefined {
     const result = this.call(what, call);
     if (result === undefined || result === null) return undefined;
     return this.call(what, () => ownBytes(result, `the result of ${what}`, bytesMax));
   }
 
-  /** Returns no names if the result is wrong. */
+  /** Invokes a callback that returns member names. Returns an empty list if the result is invalid. */
   names(what: string, call: () => unknown): readonly string[] {
     const result = this.call(what, call) ?? [];
     if (Array.isArray(result) && result.every((name) => typeof name === "string")) return result;

@@ -16,10 +16,7 @@ export interface SwimHooks {
   readonly userState?: (isJoin: boolean) => Uint8Array;
   /** Receives the application bytes of a peer's state exchange. */
   readonly mergeUserState?: (state: Uint8Array, isJoin: boolean) => void;
-  /**
-   * Returns the names of a few reliable members, in the same order on all. Among more than 32 members, the first that is alive sends
-   * joins, verdicts and refutations in batches, once to each member. Gossip takes over when it fails. Default: none.
-   */
+  /** Returns the candidates for distributor: a few reliable members, listed in the same order on every node. In clusters of more than 32 members, the first live candidate sends joins, failures and refutations in batches, once to each member. Gossip takes over if it fails. Default: none. */
   readonly distributors?: () => readonly string[];
   /** Returns bytes to add to each ack. They share its packet, so keep them short. Default: none. */
   readonly ackPayload?: () => Uint8Array;

@@ -76,10 +76,10 @@ export const streamBytesRange: readonly [number, number] = [4096, 64 * 1024 * 10
  */
 export const membersMaxDefault = 100_000;
 
-/** Up to this number of members, each interval exchanges the whole state, and no news waits for a shared packet. */
+/** Maximum size of a small cluster, which exchanges the full state every interval and never delays an update to share a packet. */
 export const smallClusterMembersMax = 32;
 
-/** Packets that each member gets in one batch of a distributor. Failure mode: further news wait for the next batch. */
+/** Packets that each member gets in one batch of a distributor. Failure mode: further updates wait for the next batch. */
 export const batchPacketsMax = 8;
 
 /** Packets of a batch that a distributor sends without a pause: a few milliseconds of work. */
@@ -101,14 +101,14 @@ export const seedsMax = 64;
 
 /**
  * Streams that this node has opened. Failure mode: no further stream is opened; `sendTo` returns false; exchanges,
- * pings and fetches wait for their next turn.
+ * pings and fetches wait for their next round.
  */
 export const streamsMax = 64;
 
 /** Members whose large meta is fetched concurrently. Failure mode: the others wait. */
 export const metaFetchesMax = 8;
 
-/** State exchanges that a driver serves concurrently. Failure mode: a further connection is cut. */
+/** State exchanges that a driver serves concurrently. Failure mode: a further connection is dropped. */
 export const acceptedStreamsMax = 128;
 
 /** Bytes of a topic, key or owner in a table. Failure mode: `put` throws `invalid-argument`. */
@@ -141,10 +141,10 @@ export const stateEntriesMax = 1_048_576;
  */
 export const userBytesMax: number = 20 * 1024 * 1024;
 
-/** Bytes of the error text in a peer's answer. Failure mode: the answer is refused with `too-large`. */
+/** Bytes of the error text in a peer's response. Failure mode: the response is refused with `too-large`. */
 export const errorTextBytesMax = 4096;
 
-/** Number of different errors of the application that become warnings of the process, if it has no handler. Later ones are dropped. */
+/** Distinct application errors that are emitted as process warnings when there is no error handler. Further ones are dropped. */
 export const warningsMax = 100;
 
 /** Bytes from the hook `ackPayload`. More are reported and left out, because an ack that UDP cannot carry makes this node look dead. */

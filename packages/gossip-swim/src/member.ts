@@ -1,7 +1,7 @@
 import type { Address } from "./address.ts";
 
 /**
- * State of a member in this node's view. `dead`: it did not answer and did not refute. `left`: it left gracefully. Both
+ * State of a member in this node's view. `dead`: it did not respond and did not refute. `left`: it left gracefully. Both
  * are forgotten after `deadRetentionMs`, and end when the member announces itself again.
  */
 export type MemberState = "alive" | "suspect" | "dead" | "left";
@@ -25,9 +25,6 @@ export interface Member {
    * Six numbers: minimum, maximum and current version of the memberlist protocol, then of the application's protocol.
    */
   readonly versions: Uint8Array;
-  /**
-   * Present while the member announces that it is short of CPU. It then gets fewer packets, and more time to answer. A dead
-   * member keeps it.
-   */
+  /** Set while the member announces that it is CPU-starved. It then receives fewer packets and longer timeouts. Remains set if the member dies. */
   readonly isSlow?: true;
 }

@@ -1,6 +1,6 @@
 import { SwimError } from "./errors.ts";
 
-/** The error for a wrong value from the application. `rule` says what is right, such as "meta must be a Uint8Array". */
+/** Creates the error for an invalid value from the application. `rule` states the requirement, such as "meta must be a Uint8Array". */
 export function mistake(rule: string, value: unknown): SwimError {
   return new SwimError("invalid-argument", `${rule}, not ${describe(value)}`);
 }
@@ -19,7 +19,10 @@ export function requireMethods<T>(
   for (const name of names) requireType(port?.[name], `${what}.${name}`, "function");
 }
 
-/** Also accepts the arrays of another realm, as under Jest. @throws SwimError `invalid-argument` */
+/**
+ * Asserts that a value is a Uint8Array, including one from another realm (as under Jest).
+ * @throws SwimError `invalid-argument`
+ */
 export function requireBytes(value: unknown, what: string): asserts value is Uint8Array {
   if (ArrayBuffer.isView(value) && Reflect.get(value, Symbol.toStringTag) === "Uint8Array") return;
   throw mistake(`${what} must be a Uint8Array`, value);
@@ -43,7 +46,7 @@ export function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then === "function";
 }
 
-/** Shows no text and no content of objects, because they may be secret. */
+/** Describes a value for an error message. Omits the contents of strings and objects, which may be secret. */
 function describe(value: unknown): string {
   if (isThenable(value)) return "a promise";
   if (Array.isArray(value)) return "an array";

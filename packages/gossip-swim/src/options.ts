@@ -40,10 +40,7 @@ export interface SwimOptions {
    * larger ones.
    */
   readonly meta?: Uint8Array | undefined;
-  /**
-   * The first incarnation. If it is higher after each restart, late news that the node has left or failed is ignored.
-   * Otherwise the node must refute that news first. Default 1.
-   */
+  /** The initial incarnation number. If it increases with each restart, delayed messages saying that the node left or failed are ignored. Otherwise the node must refute them first. Default 1. */
   readonly incarnation?: number | undefined;
   readonly random: RandomSource;
   /** Default `lan`. */

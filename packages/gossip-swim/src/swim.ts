@@ -17,9 +17,9 @@ export interface SwimCounts {
   readonly suspects: number;
   /** Local health: 0 is healthy. The higher, the longer this node waits before it suspects others. */
   readonly health: number;
-  /** Intervals and deadlines are this many times longer, because the CPU is short. 1 is normal. */
+  /** Multiplier applied to intervals and timeouts because of CPU starvation. 1 is normal. */
   readonly slowdown?: number;
-  /** Probes are this many times rarer, because the cluster is large. See `rareProbesFrom`. */
+  /** Multiplier applied to the probe interval because of the cluster size. See `rareProbesFrom`. */
   readonly stretch: number;
   /** The number of members in each state, including this node. */
   readonly members: Readonly<Record<MemberState, number>>;
@@ -47,9 +47,9 @@ export interface SwimCore {
   /** Starts probing and gossip. Call it once. */
   start(nowMs: number): void;
   handlePacket(from: Address, bytes: Uint8Array, nowMs: number): void;
-  /** Handles a message on a stream that a peer opened. Returns the answer, or undefined to cut the stream. */
+  /** Handles a message on a stream that a peer opened. Returns the response, or undefined to drop the stream. */
   handleStream(request: StreamMessage, nowMs: number): StreamMessage | undefined;
-  /** Handles the answer on a stream that the core requested. Returns whether the answer was useful. */
+  /** Handles the response on a stream that the core requested. Returns whether the response was useful. */
   handleStreamAnswer(streamId: StreamId, answer: StreamMessage, nowMs: number): boolean;
   /** Reports that a stream that the core requested failed. */
   handleStreamFailure(streamId: StreamId, nowMs: number): void;
@@ -101,7 +101,7 @@ export interface SwimCore {
     options: { readonly reliable: boolean; readonly nowMs: number },
   ): boolean;
   /**
-   * Sends a request to another node of this package, whose `onExtension` answers it. Returns the stream for the answer,
+   * Sends a request to another node of this package, whose `onExtension` answers it. Returns the stream for the response,
    * or undefined if the member is unknown, does not run this package, or too many streams are open.
    */
   requestExtension(

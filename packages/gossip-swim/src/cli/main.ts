@@ -3,13 +3,13 @@ import { runAgent } from "./run.ts";
 
 const stop = new AbortController();
 const signals = ["SIGINT", "SIGTERM"] as const;
-/** Only the first signal: the next one has its default effect. */
+/** Handles only the first signal, so a second one terminates the process. */
 const leave = (): void => {
   for (const signal of signals) process.off(signal, leave);
   stop.abort();
 };
 for (const signal of signals) process.on(signal, leave);
-// The reader of the output is gone.
+// Leave the cluster when the reader closes standard output.
 process.stdout.on("error", leave);
 
 // Reading from a terminal would stop a background process.

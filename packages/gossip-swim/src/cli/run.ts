@@ -18,11 +18,11 @@ export interface AgentPorts {
   readonly err: (line: string) => void;
   /** Lines of standard input, if it is not a terminal. */
   readonly commands: AsyncIterable<string> | undefined;
-  /** Makes the member leave. */
+  /** Aborting this signal makes the member leave the cluster. */
   readonly stop: AbortSignal;
 }
 
-/** Advice for errors at the start. */
+/** Hints to print for startup errors. */
 const hints: Partial<Record<SocketErrorCode, string>> = {
   "address-in-use": "Another process uses this port. Choose another one with --bind.",
   "address-unavailable":
@@ -67,7 +67,7 @@ async function runMember(
   await member.leave();
 }
 
-/** Continues if no member answers: the addresses are retried, and others may join this member. */
+/** Joins the cluster. Continues if no member responds, because the addresses are retried and others may join this member. */
 async function join(
   member: AgentMember,
   seeds: readonly Address[],

@@ -7,7 +7,7 @@ import { startSwimMember } from "../node/member.ts";
 import { createKeyRing } from "../security/key-ring.ts";
 import { encodeTags } from "../serf/core/tags.ts";
 
-/** A member of either kind of cluster. */
+/** A member of a memberlist or Serf cluster. */
 export interface AgentMember extends Pick<
   SerfMember,
   "driver" | "join" | "setTags" | "leave" | "close"

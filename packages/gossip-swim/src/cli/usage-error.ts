@@ -1,4 +1,4 @@
-/** Wrong arguments. Nothing was started. */
+/** Invalid command-line arguments. Nothing was started. */
 export class UsageError extends Error {
   override readonly name = "UsageError";
 }

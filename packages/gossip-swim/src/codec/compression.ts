@@ -7,7 +7,7 @@ import { shapeOf } from "./msgpack/shape.ts";
 import { StructReader } from "./msgpack/struct-reader.ts";
 
 const envelope = shapeOf("Algo", "Buf");
-/** The only algorithm. */
+/** The ID of LZW, the only compression algorithm. */
 const lzw = 0;
 
 /**

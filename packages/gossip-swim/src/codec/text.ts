@@ -24,7 +24,7 @@ export function decodeText(bytes: Uint8Array, start: number, end: number): strin
   return bits < 0x80 ? decodeAscii(bytes, start, end) : decodeAnyText(bytes, start, end);
 }
 
-/** Several characters per call, which is faster than one by one. */
+/** Decodes ASCII several characters at a time, which is faster than one by one. */
 function decodeAscii(bytes: Uint8Array, start: number, end: number): string {
   let text = "";
   let at = start;

@@ -18,20 +18,20 @@ export interface Announcement {
   /** Protocol versions, six bytes: minimum, maximum and current version of memberlist, then of the application. */
   readonly versions: Uint8Array;
   /**
-   * Extensions beyond memberlist: 1 or more for nodes of this package, 0 for others. 2 is a node that is short of CPU. Sent as an additional key, which
+   * Extensions beyond memberlist: 1 or more for nodes of this package, 0 for others. 2 means that the node is CPU-starved. Sent as an additional key, which
    * other implementations ignore, and drop when they forward the announcement.
    */
   readonly extensions: number;
 }
 
-/** Address for the answer to a ping. Without it, the answer goes to the packet's source. */
+/** The reply address of a ping. Without it, the response goes to the packet's source. */
 export interface PingSource {
   readonly name: string;
   readonly ip: Uint8Array;
   readonly port: number;
 }
 
-/** Asks whether `target` is alive. Nodes with other names do not answer. Any node answers an empty name. */
+/** Asks whether `target` is alive. Nodes with other names do not respond. Any node answers an empty name. */
 export interface PingMessage {
   readonly type: "ping";
   /** 32-bit. Repeated in the ack. */
@@ -110,10 +110,10 @@ export interface StateEntry {
   readonly state: "alive" | "suspect" | "dead" | "left";
 }
 
-/** The whole state of a node. The answer has the same form. */
+/** The whole state of a node. The response has the same form. */
 export interface PushPullMessage {
   readonly type: "push-pull";
-  /** Whether this is the first exchange of a joining node. The answer repeats it. */
+  /** Whether this is the first exchange of a joining node. The response repeats it. */
   readonly isJoin: boolean;
   readonly entries: readonly StateEntry[];
   /** Application bytes; may be empty. */

@@ -39,7 +39,7 @@ export class Context {
   nowMs = 0;
   /** Packets, parts of packets, and parts of states that could not be decoded. */
   malformed = 0;
-  /** Whether the member that was last probed in turn has the same view. Each state exchange resets it. */
+  /** Whether the last round-robin probe target has the same membership view. Each state exchange resets it. */
   isViewShared = false;
   #effects: Effect[] = [];
 
@@ -68,7 +68,7 @@ export class Context {
     return this.roster.size > smallClusterMembersMax;
   }
 
-  /** The first of the application's distributors that is alive. A small cluster has none. */
+  /** The member that broadcasts updates in batches: the first live one among the application's distributors. Small clusters use none. */
   get distributor(): Slot | undefined {
     if (!this.isLarge) return undefined;
     for (const name of this.hooks.distributors?.() ?? []) {
@@ -78,17 +78,17 @@ export class Context {
     return undefined;
   }
 
-  /** Whether suspicions and slowness are no news for all; see `localSuspicions`. */
+  /** Whether suspicions and slowdowns are sent only to the members involved instead of being broadcast; see `localSuspicions`. */
   get keepsDoubtsLocal(): boolean {
     return this.config.localSuspicions === true && this.isLarge;
   }
 
-  /** How many times rarer periodic work is, because of the size of the cluster; see `rareProbesFrom`. */
+  /** Multiplier of the intervals of periodic work, based on the cluster size; see `rareProbesFrom`. */
   get stretch(): number {
     return this.#factorFrom(this.config.rareProbesFrom);
   }
 
-  /** How many times longer a member that is not suspect has for its ack; see `patientProbesFrom`. */
+  /** Multiplier of the ack timeout for members that are not suspect; see `patientProbesFrom`. */
   get patience(): number {
     return this.#factorFrom(this.config.patientProbesFrom);
   }
@@ -103,14 +103,14 @@ export class Context {
     return this.pace.slowdown(this.nowMs);
   }
 
-  /** The slowdown for all that concerns one member. It is the largest if the member announces that it is slow. */
+  /** Returns the slowdown factor for interactions with one member: the maximum if that member announces that it is slow. */
   slowdownWith(slot: Slot): number {
     const isSlow = this.roster.announcementOf(slot).extensions === SLOW;
     if (isSlow) return this.config.healthFactorMax;
     return Math.max(this.slowdown, this.pace.slowdownOf(slot, this.nowMs));
   }
 
-  /** Draws whether a member gets a packet or a stream. A slow one gets them as often as if all members were as slow. */
+  /** Randomly decides whether to send a packet or open a stream to a member. A slow member is contacted as often as it would be if all members were equally slow. */
   mayBother(slot: Slot): boolean {
     const { slowdown } = this;
     const theirs = this.slowdownWith(slot);

@@ -28,7 +28,7 @@ export type Timer = Purpose & { readonly dueMs: number; readonly isRepeated?: bo
  */
 export type Effect =
   | { readonly type: "send-packet"; readonly to: Address; readonly bytes: Uint8Array }
-  /** Dial, send the message, wait for the answer. Then call `handleStreamAnswer` or `handleStreamFailure`. */
+  /** Dial, send the message, wait for the response. Then call `handleStreamAnswer` or `handleStreamFailure`. */
   | {
       readonly type: "open-stream";
       readonly streamId: StreamId;

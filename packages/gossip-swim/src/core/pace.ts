@@ -2,22 +2,19 @@ import type { SwimConfig } from "../config.ts";
 import type { Timer } from "./effects.ts";
 import type { Slot } from "./members/directory.ts";
 
-/** The pressure falls by half in this many probe intervals. */
+/** Half-life of the CPU pressure, in probe intervals. */
 const HALF_LIFE_INTERVALS = 10;
-/** The most that one late timer adds. So a single stall slows nothing down. */
+/** Maximum pressure that one late timer adds, so that a single stall causes no slowdown. */
 const LATE_TIMER_MAX = 1.5;
-/** What refutations add, at most once in a probe interval. */
+/** Pressure added by refutations, at most once per probe interval. */
 const REFUTATION = 1 / 3;
 
 /** The `extensions` of a member that was stalled or suspected while it was slowed down. */
 export const SLOW = 2;
 
-/**
- * Notices that the CPU is short: here, from late timers, and elsewhere, from suspicions that turn out false. Both raise
- * a pressure that falls with time.
- */
+/** Detects CPU starvation: on this node from late timers, and on other nodes from refuted suspicions. Both raise a pressure score that decays over time. */
 export class Pace {
-  /** How often this process was stalled. */
+  /** Number of stalls of this process. */
   stalls = 0;
   readonly #config: SwimConfig;
   #pressure = 0;
@@ -25,19 +22,19 @@ export class Pace {
   /** Timers that were due before this time are late for a reason that is counted already. */
   #noticedMs = -Infinity;
   #refutedMs = -Infinity;
-  /** The members whose last ack had a slowdown. */
+  /** The members whose last ack reported a slowdown. */
   readonly #acked = new Map<Slot, { readonly slowdown: number; readonly atMs: number }>();
 
   constructor(config: SwimConfig) {
     this.#config = config;
   }
 
-  /** The whole number by which intervals and deadlines are multiplied. It is 1 while the CPU suffices. */
+  /** Returns the integer multiplier for intervals and timeouts. It is 1 unless the CPU is overloaded. */
   slowdown(nowMs: number): number {
     return this.#pressure < 2 ? 1 : Math.max(1, Math.floor(this.#add(0, nowMs)));
   }
 
-  /** The slowdown in a member's last ack. It fades as the own one does. */
+  /** Returns the slowdown reported in a member's last ack. It decays like the local slowdown. */
   slowdownOf(slot: Slot, nowMs: number): number {
     const acked = this.#acked.get(slot);
     return acked === undefined ? 1 : Math.ceil(this.#faded(acked.slowdown, nowMs - acked.atMs));
@@ -49,7 +46,7 @@ export class Pace {
       this.#acked.set(slot, { slowdown: Math.min(slowdown, this.#config.healthFactorMax), atMs });
   }
 
-  /** Whether the last shortage is long over: about 40 probe intervals after a severe one. */
+  /** Whether the pressure has decayed, which takes about 40 probe intervals after severe CPU starvation. */
   isCalm(nowMs: number): boolean {
     return this.#add(0, nowMs) < 0.5;
   }

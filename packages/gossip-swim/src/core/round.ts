@@ -1,7 +1,7 @@
 import type { Context } from "./context.ts";
 import type { RoundKind } from "./effects.ts";
 
-/** A repeated timer. Scheduling it again makes the earlier one outdated. */
+/** A recurring timer. Rescheduling it invalidates the previous timer. */
 export class Round {
   readonly #ctx: Context;
   readonly #kind: RoundKind;

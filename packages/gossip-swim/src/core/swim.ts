@@ -32,7 +32,7 @@ import { Suspicions } from "./suspicion/suspicions.ts";
 import { Streams } from "./sync/streams.ts";
 import { Sync } from "./sync/sync.ts";
 
-/** All other timers decide that an answer is missing. */
+/** The periodic timers. All others are response timeouts. */
 const ROUNDS = new Set<Timer["kind"]>(["gossip", "batch", "probe-round", "sync", "reconnect"]);
 
 /**
@@ -173,7 +173,7 @@ class Swim implements SwimCore {
       const lateMs = nowMs - timer.dueMs;
       // Packets that were queued during a stall may be handled before the timer. Then `silentMs` is too short.
       if (pace.noticeLate(timer, nowMs)) this.#onStall(Math.max(silentMs, lateMs));
-      // An event loop runs timers before it reads packets, so the answer may wait in the socket.
+      // An event loop runs timers before it reads packets, so the response may wait in the socket.
       if (!ROUNDS.has(timer.kind) && timer.isRepeated !== true) {
         this.#ctx.schedule({ ...timer, isRepeated: true }, Math.min(lateMs, config.stallMs));
         return;

@@ -33,7 +33,7 @@ export function checkStream(stream: StreamConnection): StreamConnection {
   throw mistake("stream.frames must be an async iterable", stream.frames);
 }
 
-/** Tells a mistake in a port from a failure of the network, which the protocol expects. */
+/** Distinguishes a faulty port implementation from a network failure, which the protocol expects. */
 export function isMistake(error: unknown): boolean {
   if (error instanceof SwimError) return error.code === "invalid-argument";
   return [TypeError, RangeError, ReferenceError].some((type) => error instanceof type);

@@ -44,7 +44,7 @@ class Driver implements SwimDriver {
   readonly #streams: Streams;
   readonly #served = new Map<number, (body: Uint8Array) => Uint8Array | undefined>();
   readonly #timers = new Set<() => void>();
-  /** Those of `#timers` that an ack makes needless. */
+  /** The subset of `#timers` that can be cancelled when an ack arrives. */
   readonly #probeTimeouts = new Map<Timer, () => void>();
   readonly #stopped = new AbortController();
   /** Resolves when the leave message was broadcast often enough, or the wait for it ends. */
@@ -304,9 +304,7 @@ class Driver implements SwimDriver {
     return { seed, outcomes: await Promise.all(outcomes) };
   }
 
-  /**
-   * One at a time: the resolver may take longer than the interval between attempts, and the whole process shares it.
-   */
+  /** Resolves a seed again and joins through it. Only one lookup runs at a time, because the resolver is shared by the whole process and may be slower than the retry interval. */
   async #rejoin(seed: Address): Promise<void> {
     if (this.#isRejoining) return;
     this.#isRejoining = true;
@@ -325,7 +323,7 @@ class Driver implements SwimDriver {
     }
   }
 
-  /** Counts as packet loss, which the protocol tolerates. */
+  /** Counts a failed send. It is treated as packet loss, which the protocol tolerates. */
   #sendFailed(error: unknown): void {
     this.#sendErrors += 1;
     if (isMistake(error)) this.#guard.report(error, "datagrams.send");
@@ -385,7 +383,7 @@ class Driver implements SwimDriver {
   }
 }
 
-/** Requests of lower kinds belong to the core; a kind is one byte. */
+/** Validates a request kind. It must fit in one byte, and the lowest values are reserved for the core. */
 function checkKind(kind: number): void {
   if (Number.isInteger(kind) && kind >= 16 && kind <= 255) return;
   throw new SwimError("invalid-argument", `kind must be 16 to 255, not ${kind}`);

@@ -2,7 +2,7 @@ import { inspect } from "node:util";
 import { Guard } from "../guard.ts";
 import { warningsMax } from "../limits.ts";
 
-/** Creates a guard that never throws. Without a handler, or if that fails too, each different error is a warning of the process. */
+/** Creates a wrapper that catches errors from application callbacks. If there is no error handler, or it fails too, each distinct error is emitted as a process warning. */
 export function createGuard(onError: ((error: unknown) => unknown) | undefined): Guard {
   const warned = new Set<string>();
   const warning = new Guard((error, what) => {

@@ -28,13 +28,13 @@ export interface CallOptions {
  */
 export interface SwimDriver extends Disposable {
   readonly name: string;
-  /** Maximum bytes of a `request` and of its answer. */
+  /** Maximum bytes of a `request` and of its response. */
   readonly requestBytesMax: number;
-  /** Starts the member. It is alone until it joins others or others join it. Call it once. */
+  /** Starts the member. It is a cluster of one until it joins others or others join it. Call it once. */
   start(): void;
   /**
    * Exchanges states with each address and returns how many answered. A host name stands for all its IP addresses; the
-   * local address is skipped. Addresses that did not answer, and names that could not be resolved, are retried in the
+   * local address is skipped. Addresses that did not respond, and names that could not be resolved, are retried in the
    * background. A text is `"host:port"`, `"[ipv6]:port"`, or a host alone, which gets this member's port.
    * @throws SwimError `no-peers` if none answered (the message has the reasons), `invalid-argument`, `aborted`,
    * `not-running`
@@ -80,7 +80,7 @@ export interface SwimDriver extends Disposable {
   sendTo(name: string, payload: Uint8Array, options?: { readonly reliable?: boolean }): boolean;
   /**
    * Sends a request to another node of this package, which answers it with `serve`. `kind` is 16 to 255; tables use 16
-   * and 17. Resolves to undefined if no answer came or the member does not run this package.
+   * and 17. Resolves to undefined if no response came or the member does not run this package.
    * @throws SwimError `invalid-argument`, `not-running`
    */
   request(name: string, kind: number, body: Uint8Array): Promise<Uint8Array | undefined>;
@@ -100,7 +100,7 @@ export interface SwimDriver extends Disposable {
   stop(): void;
   /** Handles a received packet. Ignored before `start` and after `stop`. */
   handleDatagram(from: Address, data: Uint8Array): void;
-  /** Handles a stream that a peer opened. Cuts it if the driver is not running or serves too many streams. */
+  /** Handles a stream that a peer opened. Drops it if the driver is not running or serves too many streams. */
   acceptStream(connection: StreamConnection): void;
   counts(): SwimDriverCounts;
 }

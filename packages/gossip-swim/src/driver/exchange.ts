@@ -7,7 +7,7 @@ import { type CodecError, isCodecError, SwimError } from "../errors.ts";
 import { requireBytes } from "../mistakes.ts";
 import { isMistake } from "./check-ports.ts";
 
-/** No answer came. `reason` is a text for users. */
+/** A request that received no response. `reason` is a user-facing message. */
 export interface NoAnswer {
   readonly type: "no-answer";
   readonly reason: string;
@@ -37,7 +37,7 @@ interface ExchangeOptions {
   readonly bytesMax: number;
   /** Called with the number of invalid members in a message. */
   readonly onDropped: (entries: number) => void;
-  /** Called if the exchange fails by a mistake in the port. */
+  /** Called if the exchange fails because of a faulty port implementation. */
   readonly onMistake: (error: unknown) => void;
   readonly compress: boolean;
   readonly timeoutMs: number;
@@ -46,7 +46,7 @@ interface ExchangeOptions {
 }
 
 /**
- * Opens a stream, sends a message and returns the answer, or the reason why none came. The stream is closed in any
+ * Opens a stream, sends a message and returns the response, or the reason why none came. The stream is closed in any
  * case.
  */
 export async function requestOnce(
@@ -60,7 +60,7 @@ export async function requestOnce(
     cutOnAbort(connection, signal);
     try {
       await connection.send(encodeStream(request, options));
-      // Application messages have no answer.
+      // Application messages have no response.
       if (request.type !== "user") answer = await readMessage(connection, options);
       await connection.close();
     } catch (error) {

@@ -28,7 +28,7 @@ const EVENTS: Readonly<Record<MemberEvent["type"] | "accused", string>> = {
   accused: "How often other members suspected this node or declared it dead",
 };
 
-/** From pauses that other members notice to those after which they declare this node dead. */
+/** Histogram buckets for stalls, from pauses that other members notice to those that get this node declared dead. */
 const STALL_SECONDS = [0.5, 1, 2, 5, 10, 30];
 
 /** Counters of the driver. */

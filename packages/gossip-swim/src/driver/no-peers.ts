@@ -6,7 +6,7 @@ import { SwimError } from "../errors.ts";
 const QUOTED_MAX = 200;
 const REASONS_MAX = 3;
 
-/** Describes why an answer was not useful. A peer's text is quoted and shortened. */
+/** Describes why a response was not useful. A peer's text is quoted and shortened. */
 export function reasonOf(answer: StreamMessage | NoAnswer): string {
   if (answer.type === "no-answer") return answer.reason;
   if (answer.type === "error") {
@@ -15,7 +15,7 @@ export function reasonOf(answer: StreamMessage | NoAnswer): string {
   return "the peer has the same name as this node, or the application refuses it";
 }
 
-/** The error of a `join` that reached no member. */
+/** Creates the error for a `join` that reached no member. */
 export function noPeers(seeds: readonly Seed[], reasons: readonly string[]): SwimError {
   const names = seeds.map(addressText).join(", ");
   const unknown = seeds.filter(({ ips }) => ips?.length === 0);

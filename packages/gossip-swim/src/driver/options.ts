@@ -23,7 +23,7 @@ export interface SwimDriverOptions extends Omit<
   readonly onCoreEvent?: ((event: CoreEvent) => void) | undefined;
   /**
    * Called when a listener, a hook, `onCoreEvent`, `metrics` or a `serve` handler throws, rejects or returns something
-   * wrong, and for mistakes in the ports. The driver continues. Default: a warning of the process.
+   * wrong, and for faulty port implementations. The driver continues. Default: a process warning.
    */
   readonly onListenerError?: ((error: unknown) => void) | undefined;
 }

@@ -6,7 +6,7 @@ export interface DatagramPort {
   send(to: Address, data: Uint8Array): void;
 }
 
-/** An ordered stream of frames to one peer. A `Connection` of `@waggle/transport` fits. */
+/** An ordered stream of frames to one peer. A `Connection` of `@waggle/transport` implements it. */
 export interface StreamConnection {
   send(frame: Uint8Array): Promise<void>;
   readonly frames: AsyncIterable<Uint8Array>;

@@ -81,7 +81,7 @@ export class Streams {
     this.#waiting.delete(streamId);
   }
 
-  /** Returns the result of a stream. Call it in the same turn in which the core named the stream. */
+  /** Returns the result of a stream. Call it synchronously after the core returns the stream ID. */
   async outcome(streamId: StreamId): Promise<Outcome> {
     if (this.#options.stopped.aborted) return STOPPED;
     return await new Promise((resolve) => this.#waiting.set(streamId, resolve));

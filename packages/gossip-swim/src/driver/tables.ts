@@ -20,10 +20,10 @@ import { checkRandom, requireBytes, requireMethods, requireType } from "../mista
 import { checkedClock } from "./check-ports.ts";
 import { createSystemClock } from "./system-clock.ts";
 
-/** The parts of a member that tables use. A `SwimDriver` fits. */
+/** The member API that replicated tables need. `SwimDriver` implements it. */
 export interface TablesPort {
   readonly name: string;
-  /** Maximum bytes of a request and of its answer. */
+  /** Maximum bytes of a request and of its response. */
   readonly requestBytesMax: number;
   status(): SwimDriverStatus;
   member(name: string): Pick<Member, "state"> | undefined;
@@ -42,7 +42,7 @@ export interface TablesPort {
 
 /** Options of `createTables`. */
 export interface TablesOptions {
-  /** Mean time between comparisons with another member, in milliseconds. Default 5 000. */
+  /** Mean time between anti-entropy syncs with another member, in milliseconds. Default 5 000. */
   readonly syncIntervalMs?: number | undefined;
   /** How long to remember deletions, and the entries of a failed member, in milliseconds. Default 30 minutes. */
   readonly retentionMs?: number | undefined;
@@ -60,7 +60,7 @@ export interface TablesOptions {
 export interface Tables extends Disposable {
   /**
    * Writes a value, owned by this member. Up to about 900 bytes spread by gossip in a fraction of a second; larger
-   * values spread by comparisons, within a few intervals.
+   * values spread by anti-entropy sync, within a few intervals.
    * @throws SwimError `invalid-argument`, `not-running`; nothing changes then
    */
   put(topic: string, key: string, value: Uint8Array): void;
@@ -107,7 +107,7 @@ class MemberTables implements Tables {
   readonly #watchers = new Set<TableWatcher>();
   readonly #missingSinceMs = new Map<string, number>();
   /**
-   * Keys that were corrected since the last comparison, with the latest entry that arrived afterwards. Limits the rate
+   * Keys that were corrected since the last anti-entropy sync, with the latest entry that arrived afterwards. Limits the rate
    * of corrections: two nodes with the same name would otherwise overwrite each other at gossip speed.
    */
   readonly #corrected = new Map<string, TableEntry | undefined>();
@@ -226,7 +226,7 @@ class MemberTables implements Tables {
   }
 
   /**
-   * Broadcasts an entry; it replaces a queued older entry of the key. Entries that are too large spread by comparison.
+   * Broadcasts an entry; it replaces a queued older entry of the key. Entries that are too large spread by anti-entropy sync.
    */
   #broadcast(entry: TableEntry): void {
     const payload = encodeEntries([entry], this.#clock.now(), 1);
@@ -255,7 +255,7 @@ class MemberTables implements Tables {
     }
   }
 
-  /** Peers hold entries from our previous run; correct them. */
+  /** Overwrites a stale entry that peers still hold from this member's previous run. */
   #correct(entry: TableEntry): void {
     const { topic, key, value } = entry;
     const place = placeOf(entry);
@@ -365,7 +365,7 @@ class MemberTables implements Tables {
     }
   }
 
-  /** Answer format: `one bit per differing part | the entries of those parts` */
+  /** Responds to a digest with `one bit per differing bucket | the entries of those buckets`. */
   #answerDigest(body: Uint8Array): Uint8Array | undefined {
     const parts = this.#store.digest.compare(body);
     if (parts === undefined) return undefined;

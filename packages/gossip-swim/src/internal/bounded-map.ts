@@ -7,7 +7,7 @@ export class BoundedMap<Key, Value> extends Map<Key, Value> {
     this.#sizeMax = sizeMax;
   }
 
-  /** The key becomes the newest, also if the map already has it. */
+  /** Stores an entry and marks it as the newest, even if the key already exists. */
   override set(key: Key, value: Value): this {
     this.delete(key);
     if (this.size >= this.#sizeMax) {

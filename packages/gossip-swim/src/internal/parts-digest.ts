@@ -1,9 +1,6 @@
 import { assert } from "./assert.ts";
 
-/**
- * A small digest that shows which parts of two nodes' data differ. Items are grouped by the hash of their name. Each
- * group has a number, which is equal on all nodes with equal items in it.
- */
+/** A small digest that shows where two nodes' data differs. Items are assigned to buckets by the hash of their name. Each bucket has a checksum, which is equal on all nodes that hold the same items in it. */
 export class PartsDigest {
   readonly #marks: Uint32Array;
   #total = 0;
@@ -20,12 +17,12 @@ export class PartsDigest {
     this.#total ^= mark;
   }
 
-  /** One number for all groups. */
+  /** The combined checksum of all buckets. */
   get total(): number {
     return this.#total >>> 0;
   }
 
-  /** Encodes the digest for another node: a u32 per group. */
+  /** Encodes the digest for another node: a u32 per bucket. */
   encode(): Uint8Array {
     const bytes = new Uint8Array(4 * this.#marks.length);
     const view = new DataView(bytes.buffer);
@@ -34,7 +31,7 @@ export class PartsDigest {
   }
 
   /**
-   * Compares with another node's digest. Returns one bit per group, set where they differ; undefined if the digest is
+   * Compares with another node's digest. Returns one bit per bucket, set where they differ; undefined if the digest is
    * invalid.
    */
   compare(encoded: Uint8Array): Uint8Array | undefined {
@@ -49,7 +46,7 @@ export class PartsDigest {
   }
 }
 
-/** Whether an item belongs to one of the groups that {@link PartsDigest.compare} found. */
+/** Whether an item belongs to one of the buckets that {@link PartsDigest.compare} found. */
 export function isInParts(parts: Uint8Array, hash: number): boolean {
   const part = hash % (8 * parts.length);
   return ((parts[part >> 3] ?? 0) & (1 << (part & 7))) !== 0;

@@ -112,7 +112,7 @@ export class SocketConnection implements SwimConnection {
     this.#changed = withResolvers();
   }
 
-  /** Replaces the earlier deadline. */
+  /** Destroys the connection after a timeout, replacing any earlier deadline. */
   #cutAfter(timeoutMs: number): void {
     clearTimeout(this.#deadline);
     this.#deadline = setTimeout(

@@ -8,9 +8,9 @@ export interface SwimSocketsCounts {
   readonly receiveErrors: number;
   /** Streams that peers opened. */
   readonly connectionsAccepted: number;
-  /** Streams that were cut at once because too many were open. */
+  /** Streams that were dropped immediately because too many were open. */
   readonly connectionsRefused: number;
-  /** Streams that were cut because peers sent too much at once. */
+  /** Streams that were dropped because the inbound buffer limit was exceeded. */
   readonly connectionsTooBusy: number;
   /** How often listening failed and was restarted. */
   readonly listenErrors: number;

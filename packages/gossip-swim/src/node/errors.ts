@@ -10,7 +10,7 @@
  * | `refused` | no process listens there | later |
  * | `timeout` | the peer or the network was too slow | later |
  * | `aborted` | the caller's signal | any time |
- * | `broken` | the peer cut the stream | on a new stream |
+ * | `broken` | the peer reset the stream | on a new stream |
  * | `closed` | the stream or the sockets were closed locally | no |
  * | `too-busy` | peers sent more than `inboundBytesMax` at once | later, by the peer |
  */

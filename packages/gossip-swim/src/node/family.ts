@@ -10,7 +10,7 @@ export function unmapHost(host: string): string {
 type Found = (error: Error | null, address: string, family: number) => void;
 
 /**
- * Replaces the DNS lookup, which takes a turn of the event loop even for IP addresses. Packets go to IP addresses only.
+ * Replaces the DNS lookup, which takes an event-loop iteration even for IP addresses. Packets go to IP addresses only.
  * The system rejects anything else, such as an IPv6 address on an IPv4 socket.
  */
 export function lookupV4(host: string, _options: unknown, found: Found): void {

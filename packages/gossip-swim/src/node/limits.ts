@@ -1,6 +1,6 @@
 /**
  * Streams that peers may have open at once: memberlist's limit, and more than periodic state exchanges need. Failure
- * mode: a further one is cut at once and counted.
+ * mode: a further one is dropped immediately and counted.
  */
 export const inboundConnectionsMaxDefault = 128;
 
@@ -12,7 +12,7 @@ export const inboundConnectionsMaxDefault = 128;
 export const inboundBytesMaxDefault: number = 128 * 1024 * 1024;
 
 /**
- * Milliseconds from the opening of a stream to the request, and again to the end of the answer. Failure mode: it is
+ * Milliseconds from the opening of a stream to the request, and again to the end of the response. Failure mode: it is
  * cut.
  */
 export const streamTimeoutMsDefault = 10_000;

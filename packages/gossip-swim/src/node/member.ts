@@ -33,16 +33,15 @@ export interface SwimMember {
     readonly streamsRefused: number;
   };
   /**
-   * Stops the driver and frees the port. Idempotent. Call `driver.leave()` first, so that the others learn it at once.
+   * Stops the driver and frees the port. Idempotent. Call `driver.leave()` first, so that the others learn it immediately.
    */
   close(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }
 
 /**
- * Opens sockets and starts a member, which is alone until it joins. It is compatible with HashiCorp memberlist.
- * @throws SocketError `address-in-use`, `address-unavailable`; SwimError and SecurityError `invalid-argument`. Nothing
- * stays open.
+ * Opens sockets and starts a member that is compatible with HashiCorp memberlist. It is a cluster of one until it joins others.
+ * @throws SocketError `address-in-use`, `address-unavailable`; SwimError and SecurityError `invalid-argument`. Nothing stays open.
  */
 export async function startSwimMember(options: SwimMemberOptions): Promise<SwimMember> {
   requireHost(options.listen, "'listen'");

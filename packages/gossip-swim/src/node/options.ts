@@ -20,9 +20,9 @@ export interface SwimSocketsOptions {
   readonly onPacket: (from: Address, bytes: Uint8Array) => void;
   /** Called for each stream that a peer opened. The handler must close or destroy it. */
   readonly onConnection: (connection: SwimConnection) => void;
-  /** Called with errors that the handlers throw. The sockets continue. Default: a warning of the process. */
+  /** Called with errors that the handlers throw. The sockets continue. Default: a process warning. */
   readonly onHandlerError?: ((error: unknown) => void) | undefined;
-  /** Timeout in milliseconds for opening a stream, for the answer, and for sending the answer. Default 10 000. */
+  /** Timeout in milliseconds for opening a stream, for the response, and for sending the response. Default 10 000. */
   readonly streamTimeoutMs?: number | undefined;
   /** Maximum number of open streams from peers. Default 128. */
   readonly inboundConnectionsMax?: number | undefined;

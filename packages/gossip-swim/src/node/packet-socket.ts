@@ -85,7 +85,7 @@ export class PacketSocket {
   }
 }
 
-/** Deno's sockets do not have this method. */
+/** Returns the size of the send queue. Deno's sockets do not report it. */
 function queuedBytes(socket: Partial<Socket>): number {
   return socket.getSendQueueSize?.() ?? 0;
 }

@@ -30,7 +30,7 @@ export interface SwimSockets {
    */
   dial(to: Address, options?: { readonly signal?: AbortSignal }): Promise<SwimConnection>;
   counts(): SwimSocketsCounts;
-  /** Cuts all streams and frees the port. Idempotent. */
+  /** Destroys all streams and frees the port. Idempotent. */
   close(): Promise<void>;
 }
 
@@ -112,7 +112,7 @@ class Sockets implements SwimSockets {
       timeoutMs,
       mayBuffer: () => true,
     });
-    // `close` must also cut a connection that is not established yet.
+    // `close` must also destroy a connection that is not established yet.
     this.#keep(connection);
     const release = onAbort(signal, () => connection.destroy(signal && aborted(signal)));
     await new Promise((resolve, reject) => {

@@ -35,7 +35,7 @@ export class StreamListener {
     this.#server.on("error", () => this.#pauseListening(again));
   }
 
-  /** Resolves when all connections are closed, too. The caller must cut them. */
+  /** Resolves when all connections are closed, too. The caller must destroy them. */
   close(): Promise<void> {
     clearTimeout(this.#timer);
     this.#closing ??= new Promise((resolve) => this.#server.close(() => resolve()));

@@ -39,9 +39,7 @@ export function writeBox(
   target.set(cipher.getAuthTag(), target.length - TAG_BYTES);
 }
 
-/**
- * Decrypts with the first key that fits. Returns undefined if none fits, or if the content is empty or has bad padding.
- */
+/** Decrypts a payload by trying each key. Returns undefined if none works, or if the content is empty or has bad padding. */
 export function openBox(
   box: Uint8Array,
   keys: readonly RingKey[],
@@ -75,7 +73,7 @@ function decrypt(
   }
 }
 
-/** The tag does not authenticate the version byte. A changed version must fail here. */
+/** Validates and strips the padding. The tag does not authenticate the version byte, so a tampered version must fail here. */
 function withoutPadding(plain: Uint8Array): Uint8Array | undefined {
   const padding = plain.at(-1) ?? 0;
   const end = plain.length - padding;

@@ -4,7 +4,7 @@
  */
 export const ringKeysMax = 16;
 
-/** Bytes of a label in UTF-8; its length is one byte on the wire. Failure mode: refused at construction. */
+/** Bytes of the cluster label (the prefix of packets and streams that separates clusters) in UTF-8; its length is one byte on the wire. Failure mode: refused at construction. */
 export const labelBytesMax = 255;
 
 /**

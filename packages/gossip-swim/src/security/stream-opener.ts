@@ -26,7 +26,7 @@ export class StreamOpener {
   /** The first bytes, until the header is complete: a few bytes and at most one chunk. */
   #held: Uint8Array = new Uint8Array(0);
   #additionalData: Uint8Array = new Uint8Array(0);
-  /** Grows with the bytes received. A peer that only announces a length cannot make this node allocate it. */
+  /** Buffers the encrypted message. It grows only as bytes arrive, so a peer cannot force an allocation by announcing a length. */
   #box = new ByteQueue();
   #boxBytes = 0;
 

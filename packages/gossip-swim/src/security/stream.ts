@@ -10,7 +10,7 @@ export const ENCRYPTED_MARK = 10;
 /** Mark and length. */
 export const ENCRYPTED_HEADER_BYTES = 5;
 
-/** The writer. Only the dialer sends a label. */
+/** The side of a stream that writes a message. Only the dialer sends a label. */
 export type StreamSide = "dialer" | "acceptor";
 
 /**

@@ -66,7 +66,7 @@ export interface SerfMember {
   leave(options?: CallOptions): Promise<void>;
   /** Number of messages that were dropped because they were damaged or not Serf's. */
   malformed(): number;
-  /** Stops at once and frees the port. Idempotent. */
+  /** Stops immediately and frees the port. Idempotent. */
   close(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }
@@ -77,7 +77,7 @@ const SERF_VERSIONS = [2, 5, 5] as const;
 const LEAVE_KEY = "leave";
 
 /**
- * Opens sockets and starts a member, which is alone until it joins. It is compatible with HashiCorp Serf.
+ * Opens sockets and starts a member, which is a cluster of one until it joins others. It is compatible with HashiCorp Serf.
  * @throws like `startSwimMember`, and SwimError `invalid-argument` if the tags are too large
  */
 export async function startSerfMember(options: SerfMemberOptions): Promise<SerfMember> {
@@ -288,7 +288,7 @@ class SerfNode implements SerfMember {
     for (const end of this.#openQueries) end();
   }
 
-  /** Serf's default. Gossip reaches all members in a fraction of it. */
+  /** The default query timeout, as in Serf. Gossip reaches all members in a fraction of it. */
   get #queryTimeoutMs(): number {
     const { gossipIntervalMs } = resolveConfig(this.#options);
     return gossipIntervalMs * 16 * Math.ceil(Math.log10(this.members().length + 1));
@@ -312,7 +312,7 @@ function ownMessage(name: string, payload: Uint8Array): { name: string; payload:
   return { name, payload: ownBytes(textAsBytes(payload), "a payload", Infinity) };
 }
 
-/** Serf's format has one type for both, so plain JavaScript may pass a text. */
+/** Converts a string payload to bytes. Serf's format has one type for both, so plain JavaScript may pass a string. */
 function textAsBytes(payload: unknown): unknown {
   return typeof payload === "string" ? encodeText(payload) : payload;
 }

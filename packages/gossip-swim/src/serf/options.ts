@@ -11,7 +11,7 @@ export interface SerfQueryOptions {
   readonly names?: readonly string[] | undefined;
   /** Only members whose tags match answer: tag names with regular expressions. Default: all. */
   readonly tags?: Tags | undefined;
-  /** Whether each queried member also sends an ack at once. Default true. */
+  /** Whether each queried member also sends an ack immediately. Default true. */
   readonly acks?: boolean | undefined;
   /** Number of other members that also relay each answer, for networks with high packet loss; up to 255. Default 0. */
   readonly relays?: number | undefined;

@@ -1,4 +1,4 @@
-/** An immutable table entry, or the marker of a deleted one. */
+/** An immutable table entry, or the tombstone of a deleted one. */
 export interface TableEntry {
   readonly topic: string;
   readonly key: string;
@@ -22,7 +22,7 @@ export function isNewer(entry: TableEntry, than: TableEntry): boolean {
   return compareValues(entry.value, than.value) > 0;
 }
 
-// A deletion is greater than any value.
+// Orders two values. A deletion is greater than any value.
 function compareValues(a: Uint8Array | undefined, b: Uint8Array | undefined): number {
   if (a === undefined || b === undefined) return Number(a === undefined) - Number(b === undefined);
   const shared = Math.min(a.length, b.length);

@@ -3,7 +3,7 @@ import { hashOfBytes, hashOfText, mix32 } from "../internal/hash.ts";
 import { PartsDigest } from "../internal/parts-digest.ts";
 import { tableEntriesMax, tableTimeLeadMax } from "../limits.ts";
 
-/** Number of groups into which keys fall by their hash. Digests compare groups. */
+/** Number of digest buckets. Keys are assigned to them by their hash. */
 export const TABLE_PARTS = 256;
 
 /** Called for each entry that replaces another one. */
@@ -73,7 +73,7 @@ export class TableStore {
     this.#onStored(entry);
   }
 
-  // Without deletions, because nodes forget them at different times.
+  // Adds an entry to the digest or removes it. Tombstones are excluded, because nodes expire them at different times.
   #toggleDigest(place: string, { time, owner, value }: TableEntry): void {
     if (value === undefined) return;
     // Includes the value, because an owner that lost its memory may write another value at the same time.
@@ -82,7 +82,7 @@ export class TableStore {
   }
 }
 
-/** The hash that assigns entries to the groups of {@link TableStore.digest}. */
+/** The hash that assigns entries to the buckets of {@link TableStore.digest}. */
 export function hashOfPlace(entry: TableEntry): number {
   return hashOfText(placeOf(entry));
 }

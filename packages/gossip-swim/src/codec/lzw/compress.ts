@@ -46,7 +46,7 @@ class CodeWriter {
   codeLast = endCode;
 
   constructor(bytesMax: number) {
-    // With room for the bytes that are written between two size checks.
+    // Includes spare capacity for the bytes written between two size checks.
     this.#bytes = new Uint8Array(bytesMax + 8);
     this.#bytesMax = bytesMax;
   }
@@ -65,7 +65,7 @@ class CodeWriter {
     }
   }
 
-  /** Call it after each code: assigns the next code. Returns false after the last one; then the table is cleared. */
+  /** Assigns the next code; call it after writing each code. Returns false when the codes are exhausted, and the table is then cleared. */
   count(): boolean {
     this.codeLast += 1;
     if (this.codeLast === 1 << this.#width) this.#width += 1;

@@ -152,7 +152,7 @@ export function readIndirectPing(
   return { type: "indirect-ping", sequence, target, ip, port, wantsNack, source };
 }
 
-/** An address without a port, or a port without an address, is ignored. Then the answer goes to the packet's source. */
+/** Builds the reply address of a ping. If the IP or the port is missing, the response goes to the packet's source instead. */
 function sourceOf(name: string, ip: Uint8Array, port: number): PingSource | undefined {
   return ip.length > 0 && port > 0 ? { name, ip, port } : undefined;
 }

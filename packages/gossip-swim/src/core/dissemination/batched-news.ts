@@ -5,15 +5,15 @@ interface HandedOver {
   readonly untilMs: number;
 }
 
-/** The messages that spread in batches instead of by gossip, by member name. */
+/** Membership updates that the distributor delivers in batches instead of by gossip, keyed by member name. */
 export class BatchedNews {
-  /** On the distributor: those for the next batch. */
+  /** On the distributor: updates queued for the next batch. */
   readonly collected: BroadcastQueue = new BroadcastQueue();
-  /** On other members: those that the distributor should send. */
+  /** On other members: updates sent to the distributor for delivery. */
   readonly handedOver: Map<string, HandedOver> = new Map<string, HandedOver>();
-  /** Those that came in batches, until the next member on the ring is known to have them. */
+  /** Updates received in batches, retained until the ring successor is known to have them. */
   received: BroadcastQueue = new BroadcastQueue();
-  /** Whether the packet that is being handled is a batch. Its news of other members then enter `received` directly. */
+  /** Whether the current packet is a batch. If so, its updates about other members go directly into `received`. */
   isArriving = false;
 
   /** Returns the removed message, unless a batch has spread it already. */

@@ -1,17 +1,16 @@
-// How a member of a large cluster uses the distributor. News that do not arrive in a batch spread by gossip, so a failed
-// distributor only delays them.
+// Sends membership updates through the distributor, the member of a large cluster that delivers them to all others in batches. Updates that do not come back in a batch fall back to gossip, so a failed distributor only delays them.
 import type { AliveMessage, DeadMessage } from "../../codec/wire-messages.ts";
 import type { Context } from "../context.ts";
 import type { Slot } from "../members/directory.ts";
 import { batchPacketsMax } from "../../limits.ts";
 import { sendParts, sendQueued } from "./packets.ts";
 
-/** Rounds of probes for which a member waits for its news in a batch. */
+/** Number of probe rounds that a member waits for its update to appear in a batch. */
 const WAIT_ROUNDS = 2;
-/** How often a member repeats news of a batch for members that may have missed it. */
+/** Number of times a member retransmits a batched update to members that may have missed it. */
 const REPEATS = 3;
 
-/** Sends the queued news about a member to the distributor, instead of gossiping it. For news that begin at this node. */
+/** Sends the queued update about a member to the distributor instead of gossiping it. Used for updates that originate on this node. */
 export function handOver(ctx: Context, name: string): void {
   const { batched, distributor, rumours, roster, config, nowMs } = ctx;
   if (distributor === undefined || distributor === roster.self) return;
@@ -23,7 +22,7 @@ export function handOver(ctx: Context, name: string): void {
   sendParts(ctx, roster.addressOf(distributor), [part]);
 }
 
-/** Gossips the news that the distributor has not sent in time. */
+/** Gossips the updates that the distributor has not delivered in time. */
 export function takeBack({ batched, rumours }: Context, dueMs: number): void {
   for (const [name, { part, untilMs }] of batched.handedOver) {
     if (untilMs > dueMs) continue;
@@ -32,7 +31,7 @@ export function takeBack({ batched, rumours }: Context, dueMs: number): void {
   }
 }
 
-/** Call it when a message of a batch was handled. All members get it, so this node stops its own gossip of it, unless it knows better. */
+/** Stops gossiping a message that arrived in a batch, since all members receive it, unless this node has newer information. Call it after handling the message. */
 export function noteBatched(ctx: Context, message: AliveMessage | DeadMessage): void {
   const { batched, roster, hasLeft } = ctx;
   const { name, incarnation } = message.type === "alive" ? message.announcement : message;
@@ -44,7 +43,7 @@ export function noteBatched(ctx: Context, message: AliveMessage | DeadMessage): 
   if (part !== undefined) batched.received.put(name, part);
 }
 
-/** Repeats the last batches for a member whose view differs. What is news to it spreads from there by gossip. */
+/** Resends recent batches to a member whose view differs. That member gossips any updates that are new to it. */
 export function repeatBatches(ctx: Context, slot: Slot): void {
   const { received } = ctx.batched;
   let left = received.size;

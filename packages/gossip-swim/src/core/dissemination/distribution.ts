@@ -12,7 +12,7 @@ interface Delivery {
   readonly receivers: Slot[];
 }
 
-/** The work of a distributor: it sends the news that it has collected in batches, once to each member. */
+/** The distributor role: collects membership updates and sends them in batches, once to each member. */
 export class Distribution {
   readonly #ctx: Context;
   readonly #round: Round;
@@ -25,7 +25,7 @@ export class Distribution {
     this.#round = new Round(ctx, "batch");
   }
 
-  /** Called after every input. After a quiet time, a batch leaves at once. */
+  /** Schedules the next batch; called after every input. After an idle period, the batch is sent immediately. */
   wake(): void {
     const { size, patientSize } = this.#ctx.batched.collected;
     if (size === 0 || this.#delivery !== undefined) return;

@@ -21,7 +21,7 @@ export class Gossip {
     this.#phaseMs = ctx.jitter(ctx.config.gossipIntervalMs);
   }
 
-  /** Called after every input. */
+  /** Schedules a gossip round if one is needed. Called after every input. */
   wake(): void {
     const { config, rumours, userMessages, roster } = this.#ctx;
     const queued = rumours.size + userMessages.size;

@@ -10,10 +10,7 @@ import {
 } from "../../codec/packet/pack-parts.ts";
 import { type BroadcastQueue, retransmitLimit } from "./queue.ts";
 
-/**
- * The first message of a packet whose news need no gossip, because the sender informs all that it concerns. No probe has this
- * number, so memberlist and earlier releases ignore the message, and gossip the news as usual.
- */
+/** Marker at the start of a packet whose updates need no gossip, because the sender notifies every affected member. No probe uses this sequence number, so memberlist and earlier releases ignore the marker and gossip the updates as usual. */
 export const NO_GOSSIP = { type: "nack", sequence: 0 } as const;
 
 /** Sends messages in one packet and fills it with queued gossip. */
@@ -23,7 +20,7 @@ export function sendPacket(ctx: Context, to: Address, messages: readonly PacketM
   sendParts(ctx, to, parts);
 }
 
-/** Sends news that concern only the receiver. */
+/** Sends updates that the receiver should not gossip. */
 export function sendWithoutGossip(ctx: Context, to: Address, message: PacketMessage): void {
   sendParts(ctx, to, [NO_GOSSIP, message].map(encodeMessage));
 }
@@ -35,7 +32,7 @@ export function packBatch(ctx: Context, queue: BroadcastQueue): Uint8Array {
   return pack(ctx, parts, ctx.config.crc);
 }
 
-/** Sends one packet with messages of this queue, and returns their number. Each leaves it when it was sent `limit` times. */
+/** Sends one packet of messages from this queue and returns their count. A message leaves the queue after `limit` transmissions. */
 export function sendQueued(
   ctx: Context,
   to: Address,
@@ -77,10 +74,7 @@ function roomBeside({ config }: Context, parts: readonly Uint8Array[]): number {
   return leftBytes;
 }
 
-/**
- * Messages about members come first, except when it is the application's turn. Otherwise its larger messages would
- * never fit.
- */
+/** Fills a packet with queued gossip. Membership updates go first, except that application messages periodically take priority; being larger, they would otherwise never fit. */
 function fill(
   ctx: Context,
   parts: Uint8Array[],

@@ -8,7 +8,7 @@ interface Broadcast {
   sent: number;
 }
 
-/** How often each node sends one message. */
+/** Returns how many times each node transmits a message. */
 export function retransmitLimit(
   members: number,
   config: Pick<SwimConfig, "retransmitMultiplier" | "retransmitMargin">,
@@ -20,7 +20,7 @@ export function retransmitLimit(
 /** Maximum number of messages to skip because they do not fit. Keeps filling a packet cheap. */
 const MISFITS_MAX = 16;
 
-/** Minimum size of a message. With less room left, the search ends. */
+/** Minimum message size. Filling a packet stops when fewer bytes are free. */
 const PART_BYTES_MIN = 8;
 
 /**
@@ -51,7 +51,7 @@ export class BroadcastQueue {
     return this.#byKey.size;
   }
 
-  /** The number of messages that need not spread fast. */
+  /** Number of low-priority messages, which need not spread quickly. */
   get patientSize(): number {
     return this.#patient.size;
   }
@@ -89,7 +89,7 @@ export class BroadcastQueue {
   }
 
   /**
-   * Adds messages to a packet with `roomBytes` free, and returns the remaining room. Each counts as sent once; at
+   * Adds messages to a packet with `roomBytes` free, and returns the remaining free bytes. Each counts as sent once; at
    * `limit` it leaves the queue. Without a limit, nothing is counted.
    */
   take(parts: Uint8Array[], roomBytes: number, limit: number | undefined): number {

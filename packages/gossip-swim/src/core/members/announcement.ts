@@ -29,7 +29,7 @@ export function isSameMeta(a: Announcement, b: Announcement): boolean {
 }
 
 /**
- * Meta that is too large for a packet is announced by a marker and fetched from the member:
+ * Meta that is too large for a packet is announced by its digest and fetched from the member:
  *
  *     c1 57 | length u32 BE | two hashes, u32 BE each
  *
@@ -37,12 +37,12 @@ export function isSameMeta(a: Announcement, b: Announcement): boolean {
  */
 const MARKER_BYTES = 14;
 
-/** Returns the meta for the announcement: a marker if the meta is too large. */
+/** Returns the meta for the announcement: its digest if the meta is too large. */
 export function announcedMeta(meta: Uint8Array): Uint8Array {
   return meta.length > metaAnnouncedBytesMax ? markerOf(meta) : meta;
 }
 
-/** Whether meta is a marker for larger meta that must be fetched. */
+/** Whether meta is the digest of larger meta that must be fetched. */
 export function isMarker(meta: Uint8Array): boolean {
   if (meta.length !== MARKER_BYTES || meta[0] !== 0xc1 || meta[1] !== 0x57) return false;
   const length = new DataView(meta.buffer, meta.byteOffset, MARKER_BYTES).getUint32(2);

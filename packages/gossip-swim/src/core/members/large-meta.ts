@@ -4,7 +4,7 @@ import type { Slot } from "./directory.ts";
 import { noBytes } from "../../codec/bytes.ts";
 import { isSameBytes } from "../../internal/bytes.ts";
 
-/** The content of large meta by member: this node's own, and what was fetched. */
+/** Stores member metadata that is too large for a packet: this node's own, and that fetched from other members. Announcements carry only its digest. */
 export class LargeMeta {
   readonly #bodies = new Map<Slot, { readonly marker: Uint8Array; readonly meta: Uint8Array }>();
 

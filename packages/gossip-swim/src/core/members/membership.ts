@@ -28,7 +28,7 @@ export interface MembershipHooks {
 
 /** Applies messages about other members. Member state changes only here. */
 export class Membership {
-  /** The last suspicion of each member, by name. */
+  /** The history of each member's most recent suspicion, by name. */
   readonly #stories = new BoundedMap<string, SuspicionStory>(storiesMax);
   readonly #ctx: Context;
   readonly #suspicions: Suspicions;
@@ -69,7 +69,7 @@ export class Membership {
     else if (received.incarnation === roster.incarnationOf(slot)) this.#compare(slot, received);
   }
 
-  /** A suspicion that `isLocal` is not passed on to all members. */
+  /** Applies a `suspect` message. With `isLocal`, it is not rebroadcast. */
   handleSuspect(rumour: SuspectMessage, reason: SuspicionReason, isLocal: boolean): void {
     const { roster, nowMs } = this.#ctx;
     const { name, incarnation, from } = rumour;
@@ -104,7 +104,7 @@ export class Membership {
     this.handleSuspect(rumour, reason, this.#ctx.keepsDoubtsLocal);
   }
 
-  /** Gossip does not repeat a local suspicion. If nobody has confirmed it, it may have been lost, so the suspect gets it again. */
+  /** Resends unconfirmed local suspicions to their suspects. They may have been lost, and gossip does not retransmit them. */
   remindSuspects(): void {
     if (!this.#ctx.keepsDoubtsLocal || this.#suspicions.size === 0) return;
     for (const slot of this.#suspicions.unconfirmed()) this.#requestRefutation(slot);
@@ -124,7 +124,7 @@ export class Membership {
     roster.setIncarnation(slot, incarnation);
     const outcome = hasLeft ? ({ type: "left" } as const) : ({ type: "failed", by: from } as const);
     const suspectedMs = this.#endSuspicion(slot, outcome);
-    // The member died without a suspicion on this node, so an older story must not explain its death.
+    // The member died without a suspicion on this node, so the history of an older suspicion must not explain its death.
     if (suspectedMs === undefined && !hasLeft)
       this.#stories.set(name, { accusers: [from], startedMs: nowMs, endedMs: nowMs, outcome });
     roster.setState(slot, hasLeft ? "left" : "dead", nowMs);
@@ -148,7 +148,7 @@ export class Membership {
     }
   }
 
-  /** Called when a suspect's time to refute is over. */
+  /** Declares a suspect dead when its suspicion timeout expires. */
   declareDead(slot: Slot): void {
     const { roster, localName: from } = this.#ctx;
     if (!roster.has(slot) || roster.stateOf(slot) !== "suspect") return;
@@ -289,7 +289,7 @@ export class Membership {
     else if (this.isMetaMissing(slot)) this.#hooks.onMetaMissing(announcement.name);
   }
 
-  /** How long it was suspected; undefined when it was not. */
+  /** Ends a suspicion and returns its duration, or undefined if the member was not suspected. */
   #endSuspicion(slot: Slot, outcome: SuspicionStory["outcome"]): number | undefined {
     const suspicion = this.#suspicions.stop(slot);
     const { roster, nowMs } = this.#ctx;

@@ -3,16 +3,13 @@ import type { Slot } from "./directory.ts";
 
 const CAPACITY_MIN = 16;
 
-/**
- * All other members in random order, reshuffled after each lap. Each member has its turn once per lap, so the time
- * until its next turn is bounded, unlike with independent random choices.
- */
+/** Round-robin order of all other members, reshuffled after each pass (lap). Each member is selected once per pass, so the time between selections is bounded, unlike with independent random choices. */
 export class MemberOrder {
   readonly #random: RandomSource;
   #slots = new Uint32Array(CAPACITY_MIN);
   #length = 0;
   #next = 0;
-  /** Position for callers that take members in turn without laps. */
+  /** Position for callers that take members round-robin, without laps. */
   #cursor = 0;
 
   constructor(random: RandomSource) {
@@ -57,7 +54,7 @@ export class MemberOrder {
     return undefined;
   }
 
-  /** Returns up to `count` different matching members, in turn. */
+  /** Returns up to `count` different matching members, round-robin. */
   take(count: number, isWanted: (slot: Slot) => boolean): Slot[] {
     const taken: Slot[] = [];
     for (let seen = 0; seen < this.#length && taken.length < count; seen += 1) {

@@ -12,7 +12,7 @@ const STATES = ["none", "alive", "suspect", "dead", "left"] as const;
 const NUMBERS = { alive: 1, suspect: 2, dead: 3, left: 4 } as const;
 const CAPACITY_MIN = 16;
 
-/** Number of groups into which members fall by the hash of their name. Digests compare groups. */
+/** Number of digest buckets. Members are assigned to them by the hash of their name. */
 export const DIGEST_PARTS = 64;
 
 /** `added`: a new member · `forgotten`: removed from memory · `revived`: alive again. */
@@ -32,7 +32,7 @@ export class Roster {
   #states = new Uint8Array(CAPACITY_MIN);
   #incarnations = new Uint32Array(CAPACITY_MIN);
   #announcementIds = new Uint32Array(CAPACITY_MIN);
-  /** Time of the last state change of members that are not alive. */
+  /** Time of the last state membership change that are not alive. */
   readonly #changedMs = new Map<Slot, number>();
   readonly #counts = [0, 0, 0, 0, 0];
 
@@ -178,7 +178,7 @@ export class Roster {
     const announcement = this.announcementOf(slot);
     return Object.freeze({
       name: announcement.name,
-      // `addressOf` would keep it, which takes a fifth more memory for each member.
+      // `addressOf` would cache the address, which costs a fifth more memory per member.
       address: toAddress(announcement),
       meta,
       state: this.stateOf(slot),

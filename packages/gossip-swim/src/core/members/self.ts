@@ -58,7 +58,7 @@ export class Self {
     this.#ctx.notify({ type: "accused", by: from, incarnation: this.announcement.incarnation });
   }
 
-  /** Announces whether this node is slow, if that is news. */
+  /** Announces whether this node is slow, if that has changed. */
   setSlow(isSlow: boolean): void {
     const extensions = isSlow ? SLOW : 1;
     if (extensions !== this.announcement.extensions && !this.#ctx.hasLeft)
@@ -84,7 +84,7 @@ export class Self {
     this.#ctx.broadcast(name, { type: "dead", name, incarnation, from: name });
   }
 
-  /** A refutation that waits for a batch does not ride on acks, so each accuser gets it in a packet of its own. */
+  /** Sends the refutation directly to an accuser. A refutation that is waiting for a batch is not piggybacked on acks, so it needs its own packet. */
   #answerDirectly(accuser: Slot | undefined): boolean {
     const { roster, distributor } = this.#ctx;
     if (accuser === undefined || accuser === roster.self || distributor === undefined) return false;

@@ -8,7 +8,7 @@ import { Extension } from "../sync/digest.ts";
 
 const DIGEST_BYTES = 5;
 
-/** Empty if the application uses the payload, or has a state of its own. */
+/** Builds the ack payload. It is empty if the application supplies its own payload or user state. */
 export function ackPayload(ctx: Context): Uint8Array {
   const { roster, config, hooks, slowdown } = ctx;
   if (!config.syncDigests || (hooks.ackPayload ?? hooks.onRoundTrip ?? hooks.userState))

@@ -13,7 +13,7 @@ export class Neighbour {
     this.#roster = roster;
   }
 
-  /** Undefined if this node is alone. */
+  /** Returns the successor, or undefined if there is no other member. */
   get(): Slot | undefined {
     if (this.#slot === undefined || !this.#roster.isActive(this.#slot))
       this.#slot = this.#find((slot) => this.#roster.isActive(slot));

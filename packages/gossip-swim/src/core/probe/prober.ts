@@ -53,7 +53,7 @@ interface ProberParts {
   readonly streams: Streams;
 }
 
-/** Probes members: one per interval in turn, the ring neighbour, and any member on request. */
+/** The failure detector. Probes one member per interval in round-robin order, the ring successor, and any member on request. */
 export class Prober {
   readonly #ctx: Context;
   readonly #parts: ProberParts;
@@ -64,7 +64,7 @@ export class Prober {
   readonly #probed = new Set<Slot>();
   readonly neighbour: Neighbour;
   #sequence: number;
-  /** The member that was last probed in turn. */
+  /** The last round-robin probe target. */
   #inTurn: Slot | undefined;
 
   constructor(ctx: Context, parts: ProberParts) {
@@ -111,7 +111,7 @@ export class Prober {
     this.#probeBeyondSuspects();
   }
 
-  /** A local suspicion does not make all members probe more. So this node takes over the watch of a suspect successor. */
+  /** Probes the member that a suspect successor would normally monitor. This is needed because a local suspicion does not make other members probe more. */
   #probeBeyondSuspects(): void {
     if (!this.#ctx.keepsDoubtsLocal || !this.#ctx.config.neighbourProbe) return;
     const next = this.neighbour.firstAlive();
@@ -318,7 +318,7 @@ export class Prober {
     sendPacket(this.#ctx, relay.requester, [{ type: "nack", sequence: relay.requesterSequence }]);
   }
 
-  /** A suspect gets the accusation with the ping, so that it can refute in the answer. */
+  /** A suspect gets the accusation with the ping, so that it can refute in the response. */
   #ping(slot: Slot, sequence: number): void {
     const { roster } = this.#ctx;
     const target = roster.nameOf(slot);
@@ -342,7 +342,7 @@ export class Prober {
     return { name, ip, port };
   }
 
-  /** Never 0, which is that of `NO_GOSSIP`. */
+  /** Returns the next sequence number, skipping 0, which is reserved for `NO_GOSSIP`. */
   #nextSequence(): number {
     this.#sequence = (this.#sequence % (2 ** 32 - 1)) + 1;
     return this.#sequence;
@@ -353,7 +353,7 @@ function understands(versions: Uint8Array, version: number): boolean {
   return (versions[NEWEST_UNDERSTOOD] ?? 0) >= version;
 }
 
-/** The address for the answer: the one in the ping, or else the packet's source. */
+/** The address for the response: the one in the ping, or else the packet's source. */
 function sourceAddress(source: PingSource | undefined, from: Address): Address {
   return source === undefined ? from : toAddress(source);
 }

@@ -9,10 +9,10 @@ interface Suspicion {
   readonly startedMs: number;
   /** Extra time because this node was stalled. */
   graceMs: number;
-  /** Multiplies all times of this suspicion. It only rises. */
+  /** Multiplier of all timeouts of this suspicion. It never decreases. */
   slowdown: number;
   confirmations: number;
-  /** The suspect answered a ping, or this node was stalled. It is not declared dead before this time. */
+  /** Earliest time to declare the suspect dead. Set when it acks a ping or this node stalls. */
   notBeforeMs: number;
   /** Time of the last ping before the verdict. */
   pingedMs: number | undefined;
@@ -69,7 +69,7 @@ export class Suspicions {
     return counts;
   }
 
-  /** The suspect acknowledged a ping. Its refutation must be on the way. */
+  /** Records that the suspect acknowledged a ping, so its refutation must be on the way. */
   answered(slot: Slot): void {
     const suspicion = this.#bySlot.get(slot);
     if (suspicion === undefined || !this.#ctx.config.lastPing) return;

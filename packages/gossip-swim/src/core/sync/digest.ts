@@ -13,15 +13,12 @@ import { mergeState, stateMessage } from "./push-pull.ts";
 /** Types of this package's own messages on streams. Types from 16 belong to the application. */
 export const Extension = { digest: 1, difference: 2, push: 3, meta: 4 } as const;
 
-/** Creates a digest of this node's view: one number per group of members. */
+/** Creates a digest of this node's view: one checksum per bucket of members. */
 export function digestMessage({ roster }: Context): ExtensionMessage {
   return { type: "extension", kind: Extension.digest, body: roster.digest.encode() };
 }
 
-/**
- * Answers a digest with the members of the groups that differ; empty if none does. Returns undefined if the digest is
- * invalid.
- */
+/** Responds to a digest with the members of the buckets that differ, if any. Returns undefined if the digest is invalid. */
 export function answerDigest(ctx: Context, digest: Uint8Array): ExtensionMessage | undefined {
   const parts = ctx.roster.digest.compare(digest);
   if (parts === undefined) return undefined;
@@ -30,7 +27,7 @@ export function answerDigest(ctx: Context, digest: Uint8Array): ExtensionMessage
   return { type: "extension", kind: Extension.difference, body };
 }
 
-/** `one bit per group (8 bytes) | the members of those groups, as a push/pull` */
+/** Encodes `one bit per bucket (8 bytes) | the members of those buckets, as a push/pull`. */
 function encodeParts(ctx: Context, parts: Uint8Array): Uint8Array {
   const isWanted = (slot: Slot): boolean => isInParts(parts, ctx.roster.directory.hashOf(slot));
   const state = encodeStream(stateMessage(ctx, { isJoin: false, isWanted }), { compress: false });

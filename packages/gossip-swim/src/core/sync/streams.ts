@@ -4,7 +4,7 @@ import type { Context } from "../context.ts";
 import type { StreamId } from "../effects.ts";
 import { streamsMax } from "../../limits.ts";
 
-/** Called once with the answer, or with undefined if there is none. Returns whether it was useful. */
+/** Called once with the response, or with undefined if there is none. Returns whether it was useful. */
 export type OnAnswer = (answer: StreamMessage | undefined) => boolean;
 
 /** Streams that the core requested and that are not answered yet. */
@@ -17,7 +17,7 @@ export class Streams {
     this.#ctx = ctx;
   }
 
-  /** Returns undefined if too many are open. Then `onAnswer` is not called. */
+  /** Opens a stream. If too many are open, returns undefined and never calls `onAnswer`. */
   open(
     to: Address,
     request: StreamMessage,
@@ -32,7 +32,7 @@ export class Streams {
     return streamId;
   }
 
-  /** Ends a stream. Returns false if it was not open or the answer was not useful. */
+  /** Ends a stream. Returns false if it was not open or the response was not useful. */
   answer(streamId: StreamId, answer: StreamMessage | undefined): boolean {
     const onAnswer = this.#open.get(streamId);
     this.#open.delete(streamId);

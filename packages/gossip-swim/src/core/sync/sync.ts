@@ -19,7 +19,7 @@ import { MetaFetches } from "./meta-fetches.ts";
 import { mergeState, stateMessage } from "./push-pull.ts";
 import { addressesOf, Reconnection } from "./reconnection.ts";
 
-/** The share of state exchanges that take place while news of joins or slow members is spreading. Views then differ, but gossip mends that. */
+/** Fraction of state exchanges that still run while updates about joins or slow members are spreading. Views differ during that time, but gossip reconciles them. */
 const SHARE_DURING_NEWS = 1 / 4;
 
 /** State exchanges: when joining, periodically with a random member, and with unreachable ones. */
@@ -134,9 +134,7 @@ export class Sync {
     return this.#streams.open(to, request, { onAnswer });
   }
 
-  /**
-   * The members of a large cluster are news only to a newcomer. To pass them on would take minutes, and delay real news.
-   */
+  /** Cancels the broadcasts queued by joining a large cluster. Only the joining node lacked these members; gossiping them would take minutes and delay real updates. */
   #dropRumours({ entries }: PushPullMessage): void {
     const { localName } = this.#ctx;
     for (const { announcement, state } of entries)

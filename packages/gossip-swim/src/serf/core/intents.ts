@@ -8,10 +8,7 @@ import { intentRetentionMs, intentsMax } from "./limits.ts";
 export class Intents {
   readonly #byName = new Map<string, { readonly intent: Intent; readonly heardMs: number }>();
 
-  /**
-   * Returns false if the intent is outdated or there is no room. Intents that are not stored must not be forwarded, or
-   * they would circulate forever.
-   */
+  /** Stores an intent. Returns false if it is outdated or the buffer is full. Intents that are not stored must not be forwarded, or they would circulate forever. */
   put(intent: Intent, nowMs: number): boolean {
     this.#forget(nowMs);
     const known = this.#byName.get(intent.name);
@@ -30,7 +27,7 @@ export class Intents {
     return known?.intent;
   }
 
-  /** Maps keep the insertion order, so the oldest come first. */
+  /** Drops expired intents. Maps preserve insertion order, so the oldest come first. */
   #forget(nowMs: number): void {
     for (const [name, { heardMs }] of this.#byName) {
       if (nowMs - heardMs < intentRetentionMs) return;

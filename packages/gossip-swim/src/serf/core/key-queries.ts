@@ -2,7 +2,7 @@ import { readValue } from "../../codec/msgpack/read-value.ts";
 import { Body } from "./body.ts";
 import { encodeSerf, serfTypes } from "./messages.ts";
 
-/** The encryption keys of this node. Methods throw errors with a reason. A `KeyRing` fits. */
+/** The encryption keys of this node. Methods throw errors with a reason. A `KeyRing` implements it. */
 export interface KeyPort {
   /** In base64, the primary key first. */
   list(): string[];
@@ -20,7 +20,7 @@ const changes = {
   "_serf_remove-key": "remove",
 } as const;
 
-/** Executes a query of `serf keys` and returns the answer. Returns undefined for other queries. */
+/** Executes a query of `serf keys` and returns the response. Returns undefined for other queries. */
 export function answerKeyQuery(
   { name, payload }: { readonly name: string; readonly payload: Uint8Array },
   { keys, onKeysChange }: { readonly keys: KeyPort | undefined; readonly onKeysChange: () => void },
@@ -43,7 +43,7 @@ function isChange(name: string): name is keyof typeof changes {
   return Object.hasOwn(changes, name);
 }
 
-/** Encodes all keys, or as many as fit into an answer. */
+/** Encodes all keys, or as many as fit into a response. */
 function encodeList(keys: readonly string[], bytesMax: number): Uint8Array {
   const PrimaryKey = keys[0] ?? "";
   for (let count = keys.length; ; count -= 1) {

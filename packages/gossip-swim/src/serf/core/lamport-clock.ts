@@ -1,4 +1,4 @@
-/** Serf's logical clock: an answer has a later time than the message that it answers. */
+/** Serf's logical clock: a response has a later time than the message that it answers. */
 export class LamportClock {
   #time = 1;
 

@@ -18,7 +18,7 @@ export interface SerfUserEvent {
   readonly type: "user";
   readonly name: string;
   readonly payload: Uint8Array;
-  /** Whether the last one is enough if several events with the same name arrive at about the same time. */
+  /** Whether events with the same name that arrive close together may be coalesced into the last one. */
   readonly coalesce: boolean;
 }
 

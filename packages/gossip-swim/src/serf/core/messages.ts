@@ -29,7 +29,7 @@ export interface Intent {
   /** Lamport time, as in all messages here. */
   readonly time: number;
   readonly name: string;
-  /** Whether to forget the member at once. */
+  /** Whether to forget the member immediately. */
   readonly prune: boolean;
 }
 
@@ -39,11 +39,11 @@ export interface UserEvent {
   readonly time: number;
   readonly name: string;
   readonly payload: Uint8Array;
-  /** Whether the last one is enough if several events with the same name arrive at about the same time. */
+  /** Whether events with the same name that arrive close together may be coalesced into the last one. */
   readonly coalesce: boolean;
 }
 
-/** The address for answers. */
+/** The address for responses. */
 export interface Destination {
   /** Empty if an old version of Serf does not send it. */
   readonly name: string;
@@ -60,7 +60,7 @@ export interface Query {
   readonly payload: Uint8Array;
   readonly filters: readonly Uint8Array[];
   readonly wantsAck: boolean;
-  /** Whether not to forward it. */
+  /** If true, receivers do not rebroadcast the query. */
   readonly isDirect: boolean;
   /** Number of other members that also relay each answer. */
   readonly relays: number;
@@ -81,7 +81,7 @@ export interface Answer {
   readonly payload: Uint8Array;
 }
 
-/** The same, as sent to the member that made the query. */
+/** A query response or ack as sent to the query's originator. */
 export interface Response extends Answer {
   readonly type: "response";
   /** Id and time of the query. */

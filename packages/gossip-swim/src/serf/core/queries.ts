@@ -18,11 +18,11 @@ export interface SerfQuery {
   readonly from: string;
 }
 
-/** What is needed to answer queries. */
+/** Dependencies of the query responder. */
 export interface QueryPorts {
   /** Name of this node. */
   readonly name: string;
-  /** The local member first. */
+  /** Returns all members, the local one first. */
   readonly members: () => readonly TaggedMember[];
   readonly member: (name: string) => TaggedMember | undefined;
   /** Sends a message to another member. */
@@ -40,10 +40,10 @@ export interface QueryPorts {
 /** Overhead of a response, with a name of maximum length. */
 const RESPONSE_HEADER_BYTES = 192;
 
-/** Serf's numbers. */
+/** Serf's wire codes for member statuses. */
 const statuses = { alive: 1, leaving: 2, left: 3, failed: 4 } as const;
 
-/** Answers queries, and relays answers of other members, in case the direct answer is lost. */
+/** Answers queries, and relays answers of other members, in case the direct response is lost. */
 export class Queries {
   readonly #ports: QueryPorts;
 
@@ -75,7 +75,7 @@ export class Queries {
     return answerKeyQuery(query, this.#ports, responseBytesMax - RESPONSE_HEADER_BYTES);
   }
 
-  /** Two nodes have the same name, and one of them asks which address the others know. */
+  /** Responds to a name-conflict query, in which one of two nodes with the same name asks which address the others know. */
   #answerConflict(payload: Uint8Array): Uint8Array | undefined {
     const name = decodeText(payload, 0, payload.length);
     const member = name === this.#ports.name ? undefined : this.#ports.member(name);

@@ -4,7 +4,7 @@ import { INTERNAL, type Query, type Response } from "./messages.ts";
 import { SwimError } from "../../errors.ts";
 import { questionsMax, queryTimeoutMsMax } from "./limits.ts";
 
-/** An answer to a query: an ack, or a response of the application. @sealed */
+/** A response to a query: an ack, or a response of the application. @sealed */
 export type SerfAnswer =
   | { readonly type: "ack"; readonly from: string }
   | { readonly type: "response"; readonly from: string; readonly payload: Uint8Array };
@@ -41,11 +41,11 @@ interface OpenQuery {
   readonly answered: Set<string>;
 }
 
-/** The queries of this node that wait for answers. */
+/** The queries of this node that wait for responses. */
 export class OpenQueries {
   readonly #byId = new BoundedMap<number, OpenQuery>(questionsMax);
 
-  /** Starts to report the answers to a query. */
+  /** Starts to report the responses to a query. */
   open({ id, time }: Query, onAnswer: (answer: SerfAnswer) => void): void {
     this.#byId.set(id, { time, onAnswer, acked: new Set(), answered: new Set() });
   }

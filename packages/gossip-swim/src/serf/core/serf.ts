@@ -20,7 +20,7 @@ import { decodeTags } from "./tags.ts";
 import { decodeUserState, encodeUserState } from "./user-state.ts";
 import { Vivaldi } from "./vivaldi.ts";
 
-/** What Serf needs from the underlying SWIM member. */
+/** The interface that Serf needs from the underlying SWIM member. */
 export interface SerfPorts extends Omit<
   QueryPorts,
   "members" | "member" | "onKeysChange" | "onOwnAnswer"
@@ -110,7 +110,7 @@ export class Serf {
         this.#answers.answer(message);
         return;
       case "response":
-        // Only from members, which limits the number of answers.
+        // Only from members, which limits the number of responses.
         if (this.member(message.from) !== undefined) this.#questions.handleResponse(message);
         return;
       case "relay":
@@ -185,7 +185,7 @@ export class Serf {
   }
 
   /**
-   * Sends a query to all matching members, and reports their answers until `stopAsking`. Pass the result to `answer`,
+   * Sends a query to all matching members, and reports their responses until `stopAsking`. Pass the result to `answer`,
    * so that this node answers too.
    * @throws SwimError `invalid-argument` if it is too large for gossip
    */
@@ -260,7 +260,7 @@ export class Serf {
     return true;
   }
 
-  /** Serf can be configured for larger messages than this package supports. */
+  /** Rebroadcasts a message unless it is too large: Serf can be configured for larger messages than this package supports. */
   #forward(message: Uint8Array): void {
     if (message.length <= userMessageBytesMax) {
       this.#ports.broadcast(message, { isPassedOn: true });
