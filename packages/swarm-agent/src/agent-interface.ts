@@ -18,11 +18,11 @@ import type { LogLine, LogOptions, StepOptions } from "./executor.ts";
 export interface AgentStopOptions {
   /**
    * - `leave-running`: the tasks continue, and the next agent with the same directory takes them over.
-   * - `stop`: the agent reports its shutdown, so that the managers replace the tasks at once, and then stops them.
+   * - `stop`: the agent reports its shutdown, so that the managers replace the tasks immediately, and then stops them.
    */
   readonly tasks: "leave-running" | "stop";
   /**
-   * With `leave-running`: first tells the managers that the node restarts, so that they wait for it. Takes up to 3 s. The
+   * With `leave-running`: first notifies the managers that the node restarts, so that they wait for it. Takes up to 3 s. The
    * event `restart:recorded` shows that it succeeded. Default: they are not notified.
    */
   readonly announcesRestart?: boolean | undefined;
@@ -79,7 +79,7 @@ export interface Agent {
   /** Sends the node's description now if it changed. The agent also does this every 20 seconds. */
   refreshDescription(): void;
   /**
-   * Closes a session with this manager at once and connects to another one. Use it if the manager is known to be dead
+   * Closes a session with this manager immediately and connects to another one. Use it if the manager is known to be dead
    * although its connection has not failed yet.
    */
   leaveManager(nodeId: string): void;

@@ -73,7 +73,7 @@ class NodeAgent implements Agent {
   #worker: Worker | undefined;
   #disk: DiskWatch | undefined;
   #meter: UsageMeter | undefined;
-  /** Those of the last description. */
+  /** The conditions in the last node description. */
   #conditions: readonly NodeCondition[] = [];
   /** Whether the managers no longer know this node. */
   #isRemoved = false;
@@ -257,7 +257,7 @@ class NodeAgent implements Agent {
     await this.#forExecutors((executor) => executor.close?.());
   }
 
-  /** The announcement is a field of the description, which managers of earlier releases accept. They do not confirm it. */
+  /** Notifies the managers that the node is restarting. The announcement is a field of the description, which managers of earlier releases accept. They do not confirm it. */
   async #announceRestart(): Promise<void> {
     const recorded = new AbortController();
     const unsubscribe = this.subscribe(({ type }) => {

@@ -39,17 +39,17 @@ export interface ManagersChangedEvent {
   readonly managers: readonly ManagerPeer[];
 }
 
-/** The agent is alone: it has not heard from a manager with a quorum for ten seconds. @sealed */
+/** The agent is isolated: it has not heard from a manager with a quorum for ten seconds. @sealed */
 export interface ManagersLostEvent {
   readonly type: "managers:lost";
   /** The time of the last contact, in Unix milliseconds. */
   readonly sinceMs: number;
 }
 
-/** The agent is no longer alone. @sealed */
+/** The agent is no longer isolated. @sealed */
 export interface ManagersReturnedEvent {
   readonly type: "managers:returned";
-  /** That of `managers:lost`. */
+  /** The `sinceMs` of the preceding `managers:lost` event. */
   readonly sinceMs: number;
 }
 

@@ -48,16 +48,16 @@ export interface StepOptions {
   /**
    * Shows the progress of the step in the task's status, e.g. `pulling nginx:1.27: 12 of 57 MB`. Each call is
    * replicated to all managers, so leave a few seconds between two calls. A step that makes no call for 6 minutes, besides
-   * the waits of its spec, is given up. To prevent that, repeat the last message, which is not replicated again.
+   * the waits of its spec, is abandoned. To prevent that, repeat the last message, which is not replicated again.
    * `reason` becomes that of the status.
    */
   readonly onProgress?: ((message: string, reason?: TaskReason) => void) | undefined;
   /**
-   * Only `wait` gets it. Call it with `false` as soon as the task must get no more traffic, if the step takes longer than that:
+   * Reports whether the task can serve traffic; passed only to `wait`. Call it with `false` as soon as the task must get no more traffic, if the step takes longer than that:
    * its program has ended, or is unhealthy. `true` takes that back.
    */
   readonly onServing?: ((isServing: boolean) => void) | undefined;
-  /** Only `wait` gets it. Call it when the task was paused from outside, as by `docker pause`, and when it continues. */
+  /** Reports pauses; passed only to `wait`. Call it when the task was paused from outside, as by `docker pause`, and when it continues. */
   readonly onPaused?: ((isPaused: boolean) => void) | undefined;
   /** Call it with the volumes of the task that its spec does not name, as soon as they are known. */
   readonly onVolumes?: ((volumes: readonly KeptVolume[]) => void) | undefined;
@@ -70,7 +70,7 @@ export interface TaskExit {
   readonly reason?: string | undefined;
 }
 
-/** What a task uses. */
+/** A task's resource usage. */
 export interface UsageReading {
   /** CPU time since its start. */
   readonly cpuMs: number;
@@ -80,7 +80,7 @@ export interface UsageReading {
 /** The contents of secrets and configs. */
 export interface FileContents {
   /**
-   * Waits a few seconds if the content has not arrived yet: after a restart, tasks are available before their secrets.
+   * Returns a secret or config. Waits a few seconds if the content has not arrived yet: after a restart, tasks are available before their secrets.
    * @throws ExecutorError `temporary` if it does not arrive.
    */
   get(kind: "secret" | "config", id: string, options: StepOptions): Promise<FileContent>;
@@ -107,7 +107,7 @@ export interface Controller {
    * it is cancelled, the task may continue to run.
    */
   shutdown(options: StepOptions & Pick<Task, "stopCause">): Promise<void>;
-  /** Sends SIGKILL at once. */
+  /** Sends SIGKILL immediately. */
   terminate(): Promise<void>;
   /** Kills the task if it still runs, and deletes all of its data on the node, including its logs. Anonymous volumes stay with `keepsVolumes`. */
   remove(options?: { readonly keepsVolumes?: boolean | undefined }): Promise<void>;
@@ -162,7 +162,7 @@ export interface RunningContainer {
 export interface AttachOptions {
   /** Read only if the spec has `openStdin`. */
   readonly input: AsyncIterable<Uint8Array>;
-  /** Resolves when the task has a final state. The output must then end, also if the task has never started. */
+  /** Resolves when the task has a final state. The output must then end, even if the task has never started. */
   readonly ended: Promise<unknown>;
   /** Closes the streams. */
   readonly signal: AbortSignal;
@@ -182,7 +182,7 @@ export interface Executor {
    */
   heldTaskIds?(): Promise<readonly string[]>;
   /**
-   * Asked before a task with data starts, to find an earlier writer. Optional. Without it, such a task waits until all
+   * Lists the running containers. Called before a task with data starts, to find an earlier writer. Optional. Without it, such a task waits until all
    * `heldTaskIds` that the agent does not know are discarded.
    */
   runningContainers?(options: StepOptions): Promise<readonly RunningContainer[]>;
@@ -193,7 +193,7 @@ export interface Executor {
   missingDiskOf?(task: Task, options: StepOptions): Promise<string | undefined>;
   /**
    * Makes a task that has ended startable again: the next controller finds it as if it had never run, except for its output.
-   * Idempotent. Optional. Without it, the agent restarts no task of this executor while it is alone.
+   * Idempotent. Optional. Without it, the agent restarts no task of this executor while it is isolated.
    */
   reset?(task: Task): Promise<void>;
   /**
@@ -216,7 +216,7 @@ export interface Executor {
     readonly onChange: () => void;
     /** Whether the task has reached a final state, so that nothing of it may run. */
     readonly hasEnded?: ((taskId: string) => boolean) | undefined;
-    /** Call it before the output of an ended task is deleted outside of `remove`. It never rejects, and has a deadline. */
+    /** Retains a task's log. Call it before the output of an ended task is deleted outside of `remove`. It never rejects, and has a deadline. */
     readonly keepLog?: ((taskId: string) => Promise<void>) | undefined;
   }): Promise<void>;
   /**

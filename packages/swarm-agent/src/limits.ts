@@ -18,7 +18,7 @@ export const ASSIGNED_DEPENDENCIES_MAX = 200_000;
 
 /**
  * How long a step waits for a secret or config before it fails and is retried. After a restart of the agent, tasks are
- * available at once, but their secrets arrive only with the first session.
+ * available immediately, but their secrets arrive only with the first session.
  */
 export const FILE_CONTENT_WAIT_MS = 5_000;
 
@@ -32,7 +32,7 @@ export const STATUSES_PER_REPORT_MAX = 500;
 export const REPORTS_IN_FLIGHT_MAX = 4;
 
 /**
- * Time for which statuses are collected into one report. The end of a task is reported at once, because other nodes
+ * Time for which statuses are collected into one report. The end of a task is reported immediately, because other nodes
  * still send connections to it.
  */
 export const STATUS_BATCH_DELAY_MS = 50;
@@ -49,7 +49,7 @@ export const SESSION_BACKOFF_MS_MIN = 100;
 /** Longest delay between attempts, except in a swarm of hundreds: see `OUTAGE_SPREAD_MS_PER_NODE`. */
 export const SESSION_BACKOFF_MS_MAX = 8_000;
 
-/** Longest delay before an attempt with a manager that has not failed in this round. So lost managers do not hide the last one. */
+/** Maximum delay before trying a manager that has not failed in this round, so that dead managers do not delay reaching the last live one. */
 export const SESSION_NEXT_MANAGER_MS_MAX = 1_000;
 
 /**
@@ -64,40 +64,40 @@ export const SESSION_STABLE_MS = 1_000;
  */
 export const MANAGER_SILENCE_MS = 15_000;
 
-/** The same for a manager that seems dead in gossip: one heartbeat is missing. */
+/** The heartbeat timeout for a manager that gossip considers dead: one missed heartbeat. */
 export const DEAD_MANAGER_SILENCE_MS = 6_000;
 
 /** How often an agent checks whether its silent manager seems dead by now. */
 export const SILENCE_CHECK_MS = 1_000;
 
-/** Longest time between two heartbeats of an agent. It answers those of its manager, so at rest this timer wakes no node. */
+/** Maximum interval between an agent's heartbeats. The agent replies to its manager's heartbeats, so this timer does not fire on an idle node. */
 export const HEARTBEAT_GAP_MS = 6_000;
 
-/** The same in a small swarm, which can afford more heartbeats. Its nodes may then freeze for longer before they count as silent. */
+/** The maximum heartbeat interval in a small swarm, which can afford more heartbeats. Its nodes may then freeze for longer before they count as silent. */
 export const SMALL_SWARM_HEARTBEAT_GAP_MS = 2_600;
 
-/** Nodes of such a swarm. */
+/** The largest number of nodes that counts as a small swarm. */
 export const SMALL_SWARM_NODES_MAX = 32;
 
-/** Time without a manager that has a quorum after which the agent is alone, and restarts its tasks itself. */
+/** Time without a manager that has a quorum after which the agent is isolated, and restarts its tasks itself. */
 export const ALONE_AFTER_MS = 10_000;
 
-/** Shortest delay before an agent that is alone restarts a task, whatever its policy says. */
+/** Shortest delay before an agent that is isolated restarts a task, whatever its policy says. */
 export const RESTART_DELAY_MS_MIN = 1_000;
 
-/** Longest such delay: that of a timer. */
+/** Maximum restart delay: the largest value that a timer accepts. */
 export const RESTART_DELAY_MS_MAX = 2_147_483_647;
 
 /** Time until the next try, if a task could not be prepared for its restart. */
 export const RESTART_RETRY_MS = 5_000;
 
-/** Time from a contact until the agent first checks whether it is alone. Usually the next heartbeat comes earlier. */
+/** Time from a contact until the agent first checks whether it is isolated. Usually the next heartbeat comes earlier. */
 export const FIRST_CONTACT_CHECK_MS = 7_000;
 
-/** Time between the further checks. */
+/** Interval between subsequent isolation checks. */
 export const CONTACT_CHECK_MS = 2_000;
 
-/** Additional time of silence per node of the swarm, in milliseconds. Without a quorum, all agents ask other managers. */
+/** Extra heartbeat timeout per swarm node, in milliseconds. Without a quorum, all agents try other managers. */
 export const MANAGER_SILENCE_MS_PER_NODE = 10;
 
 /** How often the node's description is checked for changes. */
@@ -122,32 +122,32 @@ export const STEP_SILENCE_MS_MAX = 360_000;
 /** Time after its start and its first passed health check in which a task must become ready. Otherwise it fails. */
 export const READY_WAIT_MS_MAX = 300_000;
 
-/** That time for a task of a Compose service, and the time for which it may be unhealthy before its first passed check. */
+/** The readiness timeout for a task of a Compose service. Also how long it may be unhealthy before its first successful check. */
 export const SLOW_START_MS_MAX = 1_800_000;
 
 /** Interval at which a task reports that it still waits for its health check. */
 export const HEALTH_PROGRESS_INTERVAL_MS = 8_000;
 
-/** Interval at which `whyNotReady` is asked in that time. */
+/** Interval at which `whyNotReady` is polled while a task starts. */
 export const READY_CHECK_MS = 100;
 
-/** That interval after a `failure`, which has cost the task a request. */
+/** The readiness poll interval after a `failure`. It is longer because each such probe sends the task a request. */
 export const FAILED_READY_CHECK_MS = 1_000;
 
-/** The different failures of one start that become the message of the task. */
+/** How many distinct failures of one start are shown as the task's message. */
 export const SHOWN_FAILURES_MAX = 3;
 
 /** A task fails this long after its first `failure` that counts, unless it belongs to a Compose service. */
 export const FAILING_START_MS_MAX = 60_000;
 
-/** Replaces both of these times while the node has a condition that concerns the task. */
+/** Replaces `STEP_FAILING_MS_MAX` and `STEP_SILENCE_MS_MAX` while a node condition affects the task. */
 export const STEP_WITH_CONDITION_MS_MAX = 15_000;
 
 /** Shortest and longest pause between the additional health checks of a starting task of a Compose service. It is a tenth of the time since the start. */
 export const EARLY_CHECK_PAUSE_MS_MIN = 250;
 export const EARLY_CHECK_PAUSE_MS_MAX = 30_000;
 
-/** Interval at which a task that waits for an earlier writer of its data looks again. It notices the end of a known task at once. */
+/** Poll interval of a task that waits for an earlier writer of its data to stop. The exit of a known task is noticed immediately. */
 export const WRITERS_CHECK_MS = 1_000;
 
 /** Interval at which a step is checked for progress. */
@@ -162,13 +162,13 @@ export const LEFTOVERS_INTERVAL_MS = 30_000;
 /** Interval at which the disks of the agent and of a local Docker Engine are checked. */
 export const DISK_CHECK_INTERVAL_MS = 5_000;
 
-/** While all is well, only one in this many checks writes a file. That would be much of the work of an idle node. */
+/** While the disk is healthy, only one in this many checks writes a file. Writing every time would dominate an idle node's load. */
 export const DISK_CHECKS_PER_WRITE = 6;
 
 /** A disk with less free space is full. It counts as full until it has twice as much. */
 export const DISK_FREE_BYTES_MIN: number = 1024 * 1024;
 
-/** Time for a small write. After it a status is reported without its record, and a check finds that the disk hangs. */
+/** Timeout of a small write. After it, a status is reported without being persisted, and a disk check reports a hung disk. */
 export const DISK_TIMEOUT_MS = 15_000;
 
 /** Characters of an error in a status. More are cut off, since statuses are replicated to all managers. */
@@ -180,19 +180,19 @@ export const HEALTH_OUTPUT_CHARS_MAX = 200;
 /** Size of a task's record on disk. Larger files count as damaged. */
 export const TASK_RECORD_BYTES_MAX: number = 4 * 1024 * 1024;
 
-/** After a restart, how long the managers have before the stored networks are used. The kernel and the relay go on meanwhile. */
+/** How long a restarted agent waits for the managers before it uses the stored networks. The kernel and the relay keep forwarding meanwhile. */
 export const RESTORE_AFTER_MS = 2_000;
 
 /** Changes of networks and secrets during this time are written to memory together. `kill -9` loses them. */
 export const STORE_IN_MEMORY_DELAY_MS = 20;
 
-/** The same for the disk, and for a power loss. */
+/** Changes of networks and secrets during this time are written to disk together. A power loss loses them. */
 export const STORE_ON_DISK_DELAY_MS = 1_000;
 
 /** Pause after networks and secrets could not be stored. Each attempt may fill a nearly full disk for a moment. */
 export const STORE_RETRY_MS = 30_000;
 
-/** Networks and secrets of a complete set that are indexed in one turn of the event loop. */
+/** Networks and secrets of a complete set that are indexed in one event-loop iteration. */
 export const STORE_ITEMS_PER_TURN = 5_000;
 
 /** How long a stop waits until networks and secrets are on the disk. */
@@ -216,7 +216,7 @@ export const RECORDS_AT_ONCE_MAX = 32;
 /** Bytes of one line of output. Longer lines are split, so that readers need no more memory than this per line. */
 export const LOG_LINE_BYTES_MAX: number = 1024 * 1024;
 
-/** Time for which logs are read without a turn for other work of the event loop. */
+/** Time for which logs are read before yielding to the event loop. */
 export const TURN_MS = 5;
 
 /** Longest grace period: one day. JavaScript timers end at 24 days. */
@@ -228,13 +228,13 @@ export const GRACE_PERIOD_MS_MAX: number = 24 * 60 * 60 * 1000;
  */
 export const RECONNECT_SPREAD_MS_PER_NODE = 1;
 
-/** Time without a session after which the managers are probably away or overloaded. Otherwise the node is down by now. */
+/** Time without a session after which the managers are probably down or overloaded. If they are not, they have marked this node as down by now. */
 export const OUTAGE_AFTER_MS = 15_000;
 
 /** Time per node of the swarm over which agents spread their attempts from then on. The leader waits longer than that for them. */
 export const OUTAGE_SPREAD_MS_PER_NODE = 20;
 
-/** The most in total. A new leader waits 60 s for a single node. */
+/** Upper bound of the reconnect spread during an outage. A new leader waits 60 s for a single node. */
 export const OUTAGE_SPREAD_MS_MAX = 48_000;
 
 /** Additional time to connect per node of the swarm, in milliseconds: all others may wait for a handshake too. */
@@ -249,7 +249,7 @@ export const BUNDLE_SWEEP_INTERVAL_MS: number = 60 * 60 * 1000;
 /** Time between two reports of the progress of a bundle. */
 export const BUNDLE_PROGRESS_INTERVAL_MS = 3_000;
 
-/** Time after which a new bundle is written to the disk for certain. Until then, a power failure means fetching it again. */
+/** Delay before a new bundle is synced to disk. A power failure before that means fetching it again. */
 export const BUNDLE_SYNC_DELAY_MS = 30_000;
 
 /** Bytes of the manifest of a bundle. */
@@ -267,11 +267,11 @@ export const USAGE_READ_MS_MAX = 2_000;
 /** How long a stop waits until the leader has stored the restart. */
 export const RESTART_ANNOUNCEMENT_MS_MAX = 3_000;
 
-/** Time for a program that normally ends at once, such as `ps`, `ip` or `getent`. It is killed then, and its step fails. */
+/** Time for a program that normally exits quickly, such as `ps`, `ip` or `getent`. It is killed then, and its step fails. */
 export const PROGRAM_TIMEOUT_MS = 120_000;
 
 /**
- * The same for `sync`, `cp` and `rm`, whose time depends on the amount of data. It is long enough for a very large volume on a
+ * Timeout for `sync`, `cp` and `rm`, whose time depends on the amount of data. It is long enough for a very large volume on a
  * slow disk, and only ends the wait for a disk that hangs.
  */
 export const DISK_PROGRAM_TIMEOUT_MS: number = 6 * 60 * 60 * 1000;
@@ -285,19 +285,19 @@ export const DISCARD_MS_MAX = 10_000;
 /** How much of the latest output of a one-off command is kept, for a client that has lost its connection. */
 export const ONE_OFF_KEPT_BYTES: number = 8 * 1024 * 1024;
 
-/** The same, in pieces of output. */
+/** The limit of that replay buffer in chunks. */
 export const ONE_OFF_KEPT_PARTS = 10_000;
 
-/** Bytes of a stream after which its used buffers are freed. Each byte is in several, and a tight heap has room for 8 MB. */
+/** Bytes streamed between forced garbage collections. Each byte passes through several buffers, and a small heap has only 8 MB to spare. */
 export const COLLECT_BYTES: number = 1024 * 1024;
 
-/** The same in a thread that copies a volume. The size of its heap is added, because a full collection takes longer in a large one. */
+/** Bytes between forced garbage collections in a thread that copies a volume. The size of its heap is added, because a full collection takes longer in a large one. */
 export const THREAD_COLLECT_BYTES: number = 4 * 1024 * 1024;
 
-/** How often a task that waits for its disk looks for it. */
+/** Poll interval of a task that waits for a missing disk. */
 export const MISSING_DISK_CHECK_MS = 2_000;
 
-/** How often the node looks whether an empty folder on a data disk has got files. */
+/** Interval between checks whether an empty folder on a data disk now contains files. */
 export const EMPTY_FOLDERS_CHECK_MS = 10_000;
 
 /** Paths and volumes that the node remembers of one disk. It forgets the oldest. */
@@ -306,17 +306,17 @@ export const PLACES_PER_DISK_MAX = 2_000;
 /** Symbolic links that the node follows in one path, as Linux does. */
 export const LINKS_IN_PATH_MAX = 40;
 
-/** Time for a disk to report its free room, and for the search for the disks. */
+/** Timeout for reading a disk's free space, and for discovering the disks. */
 export const ROOM_ANSWER_MS = 3_000;
 
 /** After this time, the node asks its Docker Engine again where it keeps its data. */
 export const ENGINE_FOLDERS_AGE_MS = 300_000;
 
-/** How long a report waits for the sizes of folders. The count goes on, and the next report has its result. */
+/** How long a report waits for folder sizes. The scan continues, and the next report includes its result. */
 export const COUNT_WAIT_MS = 10_000;
 
 /** Folders whose sizes are counted at the same time. */
 export const COUNTS_AT_ONCE_MAX = 4;
 
-/** Volumes, paths and logs in one report. It has the largest. */
+/** Volumes, paths and logs listed in one report. The largest are chosen. */
 export const DISK_USES_MAX = 200;

@@ -44,9 +44,9 @@ export interface AgentOptions {
    * once, and wait longer for a connection. Default: 0.
    */
   readonly swarmSize?: () => number;
-  /** How many times longer than usual a manager may need to answer, because the CPU is short. Default: 1. */
+  /** Returns the timeout multiplier for a manager under CPU pressure. Default: 1. */
   readonly slowdown?: (managerId: string) => number;
-  /** Whether another source, such as gossip, takes a manager for dead. The agent then leaves it at its first missing heartbeat. Default: no. */
+  /** Whether another source, such as gossip, considers a manager dead. The agent then leaves it at its first missing heartbeat. Default: no. */
   readonly seemsDead?: (managerId: string) => boolean;
   /** Which tasks start again after a reboot, while no manager can be reached. Default: `none`. */
   readonly resumeTasks?: ResumeTasks | undefined;
@@ -57,7 +57,7 @@ export interface AgentOptions {
   /** Where the records are stored. Default: the file system of this machine. */
   readonly recordFiles?: RecordFiles;
   /**
-   * A file system of this agent alone that outlives its process, but not a reboot. It has the last networks and secrets.
+   * A file system private to this agent that survives a restart, but not a reboot. It stores the latest networks and secrets.
    * Default: on Linux and without `recordFiles`, a folder in `/run` or `/dev/shm`.
    */
   readonly memoryFiles?: RecordFiles;
@@ -71,10 +71,7 @@ export interface AgentOptions {
   readonly logger?: AgentLogger;
   /** Maximum number of tasks on the node. More are rejected. Default and upper limit: 10 000. */
   readonly tasksMax?: number;
-  /**
-   * Asked after the start of a task. The task stays `starting` while this gives a reason, which becomes its message. A
-   * `failure` means that the task has given a wrong answer. After the start period of its health check, it is then unhealthy.
-   */
+  /** A readiness probe, polled after a task starts. The task stays `starting` while this returns a reason, which becomes its message. A `failure` means that the task responded incorrectly; after its health check's start period, that makes it unhealthy. */
   readonly whyNotReady?:
     | ((task: Task) => Promise<string | { readonly failure: string } | undefined>)
     | undefined;

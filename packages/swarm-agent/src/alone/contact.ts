@@ -10,10 +10,10 @@ import type { RecordFiles } from "../system/record-files.ts";
 
 const FORMAT = { format: "waggle-contact", version: 1 };
 
-/** What the next agent must know of the last contact. */
+/** The persisted record of the last contact with a manager. */
 interface LastContact {
   readonly bootId: string;
-  /** Only while the agent is alone. */
+  /** Only while the agent is isolated. */
   readonly aloneSinceMs?: number | undefined;
 }
 
@@ -27,14 +27,14 @@ export interface ContactOptions {
   readonly files: RecordFiles;
   /** Empty if the system has none. */
   readonly bootId: () => Promise<string>;
-  /** Whether silence is normal: the manager is of an earlier release, or has refused this node for good. */
+  /** Whether silence is normal: the manager is of an earlier release, or has refused this node permanently. */
   readonly expectsNothing: () => boolean;
   readonly clock: AgentClock;
   readonly logger: AgentLogger;
   readonly emit: (event: AgentEvent) => void;
 }
 
-/** Decides whether the agent is alone: whether it has not heard from a manager with a quorum for a while. */
+/** Decides whether the agent is isolated: whether it has not heard from a manager with a quorum for a while. */
 export class Contact {
   readonly #options: ContactOptions;
   readonly #path: string;
@@ -74,7 +74,7 @@ export class Contact {
     this.#checkAfter(FIRST_CONTACT_CHECK_MS, 0);
   }
 
-  /** Call it with each message that only a manager with a quorum sends. */
+  /** Records contact with a manager. Call it with each message that only a manager with a quorum sends. */
   heard(): void {
     const sinceMs = this.#aloneSinceMs;
     this.#heardAtMs = this.#options.clock.now();
@@ -86,7 +86,7 @@ export class Contact {
     this.#options.emit({ type: "managers:returned", sinceMs });
   }
 
-  /** The silence is counted in checks, so that a long freeze of this process does not make it alone. */
+  /** Schedules the next check. Silence is counted in checks, so that a long stall of this process is not mistaken for isolation. */
   #checkAfter(delayMs: number, silentMs: number): void {
     this.#timer?.cancel();
     if (this.#stopped?.aborted !== false) return;

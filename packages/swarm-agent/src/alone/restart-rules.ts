@@ -12,7 +12,7 @@ export type ResumeTasks = "none" | "safe" | "all";
 
 export const RESUME_TASKS: readonly ResumeTasks[] = ["none", "safe", "all"];
 
-/** What a node knows of the time in which the managers may have replaced a task. */
+/** What happened to the node during an outage in which the managers may have replaced its tasks. */
 export interface Circumstances {
   readonly resumeTasks: ResumeTasks;
   /** Whether the machine was rebooted since the last contact with a manager. */

@@ -37,7 +37,7 @@ export async function withScope<T>(
   }
 }
 
-/** Returns a function that runs at most `count` works at the same time, in the order of the calls. */
+/** Returns a function that runs at most `count` operations concurrently, in call order. */
 export function atMost(count: number): <T>(work: () => Promise<T>) => Promise<T> {
   const waiting: (() => void)[] = [];
   let free = count;

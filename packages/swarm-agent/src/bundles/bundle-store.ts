@@ -20,7 +20,7 @@ import { Tree } from "./tree.ts";
 export interface BundleStoreOptions {
   /** An absolute path. Created when it is needed. */
   readonly directory: string;
-  /** Asked before a task gets its bundles. Its answer replaces `directory`. */
+  /** Called before a task gets its bundles. The result overrides `directory`. */
   readonly chooseDirectory?: (signal: AbortSignal) => Promise<string>;
   /** `undefined`: refuse tasks with bundles. */
   readonly artifacts: ArtifactSource | undefined;
@@ -127,7 +127,7 @@ export class BundleStore {
       this.#cache = new FolderCache(directory, clock);
   }
 
-  /** Reports only while bytes arrive, so that the deadline of the step ends a transfer that stands still. */
+  /** Reports progress only while bytes arrive, so that the step's deadline cancels a stalled transfer. */
   #report(signal: AbortSignal, report: () => void): void {
     let seen = this.#receivedBytes;
     const { clock } = this.#options;

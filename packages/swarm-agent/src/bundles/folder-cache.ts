@@ -27,12 +27,12 @@ export class FolderCache {
     this.#clock = clock;
   }
 
-  /** Has the content in `files`. The caller may keep further files in it. */
+  /** The folder for a digest. Its content is in `files`; the caller may store other files beside that. */
   folderOf(digest: string): string {
     return join(this.directory, digest.slice("sha256:".length));
   }
 
-  /** Unless the folder exists, `fill` must create `files` in the folder that it gets. */
+  /** Ensures that the folder exists. If it does not, `fill` must create `files` in the folder passed to it. */
   provide(
     digest: string,
     signal: AbortSignal,
@@ -56,13 +56,13 @@ export class FolderCache {
     });
   }
 
-  /** Never rejects: a disk that has become read-only must not keep a task from starting. */
+  /** Updates the time of last use. Never rejects: a disk that has become read-only must not keep a task from starting. */
   async touch(digest: string): Promise<void> {
     const now = new Date(this.#clock.now());
     await utimes(this.folderOf(digest), now, now).catch(() => undefined);
   }
 
-  /** Deletes the folders that have not been used for a day, and drafts of earlier agents. One that resists stays. */
+  /** Deletes the folders that have not been used for a day, and drafts of earlier agents. Skips those that cannot be deleted. */
   async sweep(signal: AbortSignal): Promise<void> {
     for (const name of (await readdir(this.directory).catch(ignoreMissing)) ?? []) {
       const folder = join(this.directory, name.replace(/\.draft$/, ""));
@@ -73,7 +73,7 @@ export class FolderCache {
     }
   }
 
-  /** One call for the whole file system is far cheaper than one for each file, and no task waits for it. */
+  /** Schedules a background sync. One call for the whole file system is far cheaper than one for each file, and no task waits for it. */
   #syncSoon(folder: string): void {
     if (this.#unsynced.push(folder) > 1) return;
     const sync = async (folders: readonly string[]): Promise<void> => {
@@ -104,7 +104,7 @@ export class FolderCache {
   }
 }
 
-/** Files that were not synced before the machine stopped may be empty. */
+/** Whether a folder can be trusted. Files that were not synced before the machine stopped may be empty. */
 async function isIntact(folder: string): Promise<boolean> {
   if (!(await isAccessible(join(folder, "files")))) return false;
   if (await isAccessible(join(folder, "synced"))) return true;
@@ -112,7 +112,7 @@ async function isIntact(folder: string): Promise<boolean> {
   return made !== undefined && made.mtimeMs > Date.now() - uptime() * 1000;
 }
 
-/** It loses its name first, so that a crash leaves no part of it under that name. */
+/** Deletes a folder. It is renamed first, so that a crash leaves no partial folder under its name. */
 async function remove(folder: string, draft: string): Promise<void> {
   await rm(draft, { recursive: true, force: true });
   await rename(folder, draft).catch(ignoreMissing);

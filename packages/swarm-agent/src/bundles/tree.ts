@@ -25,7 +25,7 @@ import { isRoot } from "../system/processes.ts";
  */
 export class Tree {
   readonly #root: string;
-  /** Those that this tree has made, which therefore are no links. */
+  /** The folders created by this writer, which are therefore not symlinks. */
   readonly #folders = new Set<string>(["."]);
   #entries = 0;
 
@@ -59,7 +59,7 @@ export class Tree {
   }
 
   async addLink(name: string, target: string): Promise<void> {
-    // Only at its start may a target go up: after a part that is itself a link, `..` could lead anywhere.
+    // Allow `..` only at the start of a link target: after a component that is itself a symlink, it could lead anywhere.
     const steps = /^(?:\.\.(?:\/|$))*/.exec(target)?.[0] ?? "";
     const rest = target.slice(steps.length).split("/");
     const top = posix.join(posix.dirname(name), steps);
@@ -107,7 +107,7 @@ async function share(from: string, to: string): Promise<void> {
   });
 }
 
-/** Gives an entry that others may not read its mode, without the right to write. Only root can also give it its owner. */
+/** Applies the mode of an entry that is not world-readable, without write permission. When running as root, also applies its owner. */
 async function keepPrivate(path: string, access: Owner | undefined, added = 0): Promise<void> {
   if (access === undefined || (access.mode & 0o004) !== 0) return;
   if (isRoot()) await chown(path, access.uid, access.gid);

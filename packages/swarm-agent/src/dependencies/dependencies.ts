@@ -28,7 +28,7 @@ export class Dependencies {
     return this.#files;
   }
 
-  /** Call it before the tasks of the same message are started. */
+  /** Applies the dependencies in an assignment message. Call it before the tasks of the same message are started. */
   apply(assignments: Assignments): void {
     if (assignments.mode === "complete") this.#settled.abort();
     this.#store.apply(assignments, "managers");
@@ -36,8 +36,8 @@ export class Dependencies {
   }
 
   /**
-   * Continues with what the last process stored, unless managers are faster. Call it with `memory` at the start, and with
-   * `disk` when the node is alone: that copy may be old, and lacks secrets. Never rejects.
+   * Restores the dependencies that the last process stored, unless a manager sends them first. Call it with `memory` at the start, and with
+   * `disk` when the node is isolated: that copy may be old, and lacks secrets. Never rejects.
    */
   restore(place: "memory" | "disk"): Promise<void> {
     this.#restored = this.#restored.then(async () => {
@@ -54,13 +54,13 @@ export class Dependencies {
     return this.#restored;
   }
 
-  /** Deletes what is stored. What is in effect stays. */
+  /** Deletes the stored copies. The active dependencies are unaffected. */
   deleteStored(): void {
     this.#settled.abort();
     this.#store.apply(NOTHING, "managers");
   }
 
-  /** Call it from time to time. */
+  /** Applies any change of the `secretsOnDisk` policy. Call it periodically. */
   checkSecretsOnDisk(): void {
     this.#store.checkSecretsOnDisk();
   }

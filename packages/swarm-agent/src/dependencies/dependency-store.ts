@@ -70,7 +70,7 @@ export class DependencyStore {
     const copy = place === "memory" ? this.#memory : this.#disk;
     const networks = await copy?.load("networks");
     const secrets = networks && (await copy?.load("secrets"));
-    // Without the sites, ports and names still work. But the disk may have them.
+    // Ports and DNS would work without the sites, but the copy on disk may still have them.
     if (secrets === undefined && place === "memory") return undefined;
     return networks?.concat(secrets ?? []);
   }
@@ -86,7 +86,7 @@ export class DependencyStore {
     });
   }
 
-  /** Call it from time to time. */
+  /** Applies any change of the `secretsOnDisk` policy. Call it periodically. */
   checkSecretsOnDisk(): void {
     const allowed = this.#options.secretsOnDisk?.() ?? "issued-keys";
     if (!this.#hasItems || allowed === this.#allowed) return;
@@ -94,7 +94,7 @@ export class DependencyStore {
     this.#disk.note("secrets");
   }
 
-  /** Writes what is left, but waits only shortly for the disk. */
+  /** Flushes pending writes, with a short timeout. */
   async close({ keepsMemory }: { readonly keepsMemory: boolean }): Promise<void> {
     await this.#applied;
     const disk = orTimeout(this.#options.clock, STORE_CLOSE_MS_MAX, this.#disk.close());

@@ -30,12 +30,12 @@ export class Journal {
     this.#folder = folder;
   }
 
-  /** If not, only `replace` may be called. */
+  /** Whether changes can be appended. If not, only `replace` may be called. */
   get canAppend(): boolean {
     return this.#room > 0;
   }
 
-  /** Call it when the folder is removed. */
+  /** Resets the journal's state. Call it when the folder is removed. */
   forget(): void {
     this.#room = 0;
   }
@@ -124,7 +124,7 @@ export class Journal {
   }
 }
 
-/** The error has no part of the text, which may be a secret. */
+/** Parses a journal file. Errors never quote its text, which may contain secrets. */
 function parseFile(text: string, path: string): { more: boolean; entries: JournalEntry[] } {
   try {
     const { format, version, more, entries } = JSON.parse(text) as Record<string, unknown>;

@@ -3,7 +3,7 @@ import { join, resolve } from "node:path";
 import { createMemoryFolder, isOwnFolder, memoryFolders } from "../files/memory-folder.ts";
 import { nodeRecordFiles, type RecordFiles } from "../system/record-files.ts";
 
-/** The agent whose files are meant. A copy of a directory has the same id. */
+/** Identifies the agent that owns the files. The node id is not enough, since a copied directory has the same one. */
 interface Owner {
   readonly nodeId: string;
   readonly directory: string;

@@ -19,7 +19,7 @@ export interface StoredCopyOptions {
   readonly folder: string;
   /** Changes during this time are written together. */
   readonly delayMs: number;
-  /** The present items, by `dependencyKey`. */
+  /** The current items, by `dependencyKey`. */
   readonly items: Readonly<Record<Group, ReadonlyMap<string, Dependency>>>;
   /** What may be stored of an item. */
   readonly storable: (item: Dependency) => Dependency | undefined;
@@ -54,7 +54,7 @@ export class StoredCopy {
     });
   }
 
-  /** Call it when an item has changed. Without a key, writes the whole group. */
+  /** Marks an item as changed. Without a key, the whole group is rewritten. */
   note(group: Group, key?: string): void {
     if (this.#closed.signal.aborted) return;
     const keys = this.#unwritten.get(group) ?? new Set();
@@ -120,7 +120,7 @@ export class StoredCopy {
     });
   }
 
-  /** An outdated copy is removed, because the next process would put it in place of the newer state of the kernel. */
+  /** Handles a failed write by deleting the stale copy. The next process would otherwise apply it over the kernel's newer state. */
   async #failed(error: unknown): Promise<void> {
     const { place, logger, hasChanged } = this.#options;
     const message = "could not store the node's networks and secrets; it is retried";

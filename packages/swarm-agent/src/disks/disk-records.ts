@@ -1,4 +1,4 @@
-// The node has one file for each mount point. So a user can delete that file to say that the disk will not return.
+// Records of data disks, one file per mount point. A user can delete that file to declare that the disk is gone for good.
 import { createHash } from "node:crypto";
 import { mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -9,12 +9,12 @@ import type { Location } from "./locate.ts";
 
 const SLUG_LENGTH_MAX = 24;
 
-/** What the node saw when the disk of a path or a volume was last there. */
+/** The state of a path or volume when its disk was last mounted. */
 export interface DiskRecord extends Location {
   readonly hadFiles: boolean;
 }
 
-/** The records by their place, which is a path or the name of a volume. */
+/** The records by host path or volume name. */
 export type DiskRecords = ReadonlyMap<string, DiskRecord>;
 
 /** The file with the records of one disk, such as `mnt-data-5f2c9a.json`. */
@@ -33,7 +33,7 @@ export async function readRecords(folder: string): Promise<DiskRecords> {
   return records;
 }
 
-/** Sets or deletes the record of a place in the file of one disk. Calls must not overlap. */
+/** Sets or deletes the record of a location in the file of one disk. Calls must not overlap. */
 export async function writeRecord(
   file: string,
   place: string,

@@ -1,4 +1,4 @@
-// The mount point of a missing disk is an ordinary folder, and a database would start empty in it. Nothing in that folder
+// Detects missing data disks. The mount point of a missing disk is an ordinary folder, and a database would start empty in it. Nothing in that folder
 // shows the loss, since it may have stray files or an old copy. So the node remembers which mount had the data.
 import { resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
@@ -12,10 +12,10 @@ import { type DiskRecord, readRecords, recordFileOf, writeRecord } from "./disk-
 import { locate, type Machine, type Sight, thisMachine } from "./locate.ts";
 import { lossAbove, lossOf } from "./losses.ts";
 
-/** The folders of tasks may be beside it, and no task id has a dot. */
+/** The folder of the disk records. The dot avoids a clash with the task folders beside it. */
 export const RECORDS_FOLDER = "disks.d";
 
-/** Nobody expects these mounts to return with their files. */
+/** Ephemeral mount points, whose files are not expected to persist. */
 const PASSING_MOUNT_POINT = /^\/(?:|tmp|var\/tmp|dev\/shm|run|run\/user\/\d+)$/;
 
 export interface KnownDisksOptions {
@@ -26,7 +26,7 @@ export interface KnownDisksOptions {
   readonly machine?: Machine | undefined;
 }
 
-/** Data that outlive a task. */
+/** A volume or host path whose data outlives a task. */
 export interface Place {
   /** A path of the host, or the name of a volume. */
   readonly name: string;
@@ -40,7 +40,7 @@ export class KnownDisks {
   readonly #options: KnownDisksOptions;
   readonly #folder: string | undefined;
   readonly #inTurn = atMost(1);
-  /** The places on data disks that had no files at the last look. */
+  /** The locations on data disks that were empty at the last check. */
   readonly #empty = new Map<string, Place>();
   #opened: AbortController | undefined;
 
@@ -53,7 +53,7 @@ export class KnownDisks {
     return this.#folder !== undefined;
   }
 
-  /** Says which disk of these places is missing, and how to go on without it. Records the disks that are there. */
+  /** Describes a missing disk of these locations, and how to proceed without it. Records the disks that are mounted. */
   async findMissing(places: readonly Place[]): Promise<string | undefined> {
     for (const place of places) {
       const missing = await this.#check(place);
@@ -62,18 +62,18 @@ export class KnownDisks {
     return undefined;
   }
 
-  /** Where the disk of a place was mounted. `undefined` for the root disk, and for a place that is not known. */
+  /** Where the disk of a location was mounted. `undefined` for the root disk, and for a location that is not known. */
   async mountPointOf(name: string): Promise<string | undefined> {
     return this.#folder && (await readRecords(this.#folder)).get(name)?.mountPoint;
   }
 
-  /** Call it when the data of the place were deleted on purpose. */
+  /** Deletes a location's record. Call it when its data was deleted deliberately. */
   async forget(name: string): Promise<void> {
     this.#empty.delete(name);
     await this.#store(name, undefined);
   }
 
-  /** Records when empty places get their first files, until `close`. */
+  /** Records when empty locations get their first files, until `close`. */
   open(): void {
     this.close();
     this.#opened = new AbortController();
@@ -108,7 +108,7 @@ export class KnownDisks {
     return undefined;
   }
 
-  /** A full disk of the node must not keep tasks from starting, so this only logs an error. The next look tries again. */
+  /** Saves a record. Errors are only logged, because a full disk must not block tasks; the next check retries. */
   async #store(name: string, record: DiskRecord | undefined): Promise<void> {
     const folder = this.#folder;
     if (folder === undefined) return;

@@ -4,9 +4,9 @@ import { LINKS_IN_PATH_MAX } from "../limits.ts";
 import { isEmptyFolder } from "../system/files.ts";
 import { type Mount, mountAt, readMounts } from "../system/mount-table.ts";
 
-/** A call to such a file system hangs while its server is away, and blocks one of the few threads of this process. */
+/** Network file systems. A call to one hangs while its server is unreachable, and blocks one of the few threads of this process. */
 const REMOTE_TYPE = /^(?:nfs\d?|cifs|smb3|ceph|9p|afs|lustre|fuse(?:\..*)?)$/;
-/** These are empty after each reboot. */
+/** In-memory file systems, which are empty after a reboot. */
 const MEMORY_TYPE = /^(?:tmpfs|ramfs)$/;
 
 /** Where the files of a path are. */
@@ -17,11 +17,11 @@ export interface Location {
   readonly mountPoint: string;
   /** Whether that file system is also mounted at `/`. */
   readonly isOnRootDisk: boolean;
-  /** Differs for a new file system, and stays the same after a reboot. Absent if this process cannot tell. */
+  /** Identifies the file system: stable across reboots, but different after reformatting. Absent if it cannot be determined. */
   readonly identity?: string | undefined;
 }
 
-/** The disks of a machine. Tests have their own. */
+/** Inspects a machine's disks. Tests substitute their own. */
 export interface Machine {
   /** Empty on a system without `/proc`. */
   mounts(): Promise<readonly Mount[]>;
@@ -38,20 +38,20 @@ export const thisMachine: Machine = {
   },
 };
 
-/** What a look at a path shows. */
+/** The mount of a path, and whether the path contains files. */
 export interface Sight extends Location {
-  /** `unknown` if this process may not look, or the file system is remote. */
+  /** `unknown` if this process lacks permission, or the file system is remote. */
   readonly content: "files" | "empty" | "missing" | "unknown";
   /** All mount points of the machine. */
   readonly mountPoints: readonly string[];
 }
 
-/** Finds the disk of a path, which need not exist. It needs no root, because every user may read the table of mounts. */
+/** Finds the disk of a path, which need not exist. It needs no root, because every user may read the mount table. */
 export async function locate(machine: Machine, path: string): Promise<Sight> {
   let mounts = await machine.mounts();
   const realPath = await followLinks(path, mounts);
   const content = isRemote(mounts, realPath) ? "unknown" : await contentOf(realPath);
-  // The look at the content has made the system mount a disk that it mounts on demand.
+  // Reading the content has triggered the automounter.
   if (mountAt(mounts, realPath)?.type === "autofs") mounts = await machine.mounts();
   const top = mountAt(mounts, realPath);
   // If the automounter's own entry is still on top, the system could not mount the disk.
@@ -79,7 +79,7 @@ export function isRemote(mounts: readonly Mount[], path: string): boolean {
   return REMOTE_TYPE.test(mountAt(mounts, path)?.type ?? "");
 }
 
-/** Unlike `realpath`, this also follows a link that leads nowhere, as a link to a missing disk does. */
+/** Resolves symlinks. Unlike `realpath`, also follows a dangling one, such as a link to a missing disk. */
 export async function followLinks(path: string, mounts: readonly Mount[]): Promise<string> {
   // One call is much cheaper than one for each name, but a link could lead it to a disk that hangs.
   const mayHang = mounts.some(({ type }) => REMOTE_TYPE.test(type));

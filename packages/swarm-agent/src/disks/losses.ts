@@ -2,13 +2,13 @@ import { isWithin } from "../system/mount-table.ts";
 import type { DiskRecord, DiskRecords } from "./disk-records.ts";
 import type { Sight } from "./locate.ts";
 
-/** What has happened to a disk that the node has used. */
+/** Describes how a previously used disk was lost. */
 export interface Loss {
   readonly mountPoint: string;
   readonly state: "is not mounted" | "was replaced by an empty one";
 }
 
-/** Compares a place with its record. A folder that somebody has emptied is no loss, and neither is a copy of the disk. */
+/** Detects a lost disk by comparing a location with its record. An emptied folder is not a loss, and neither is a copy of the disk. */
 export function lossOf(
   before: DiskRecord,
   now: Sight,
@@ -28,7 +28,7 @@ export function lossOf(
   return { mountPoint, state: "was replaced by an empty one" };
 }
 
-/** A new place may lie below the mount point of a missing disk. That disk would hide its files when it returns. */
+/** Detects a new location below the mount point of a missing disk, which would hide its files when remounted. */
 export function lossAbove(now: Sight, records: DiskRecords): Loss | undefined {
   const missing = [...records.values()].find(
     (record) =>

@@ -10,10 +10,7 @@ import { LIST_INTERVAL_MS } from "./limits.ts";
 import { findClosedNetworks } from "./networks/engine-networks.ts";
 import type { ExecutorParts } from "./parts.ts";
 
-/**
- * Says what is wrong with the disk of the Engine's root folder. It writes nothing there. `undefined` also if this process
- * cannot see the folder.
- */
+/** Checks the disk of the Engine's root folder without writing to it, and describes any problem. Also returns `undefined` if this process cannot see the folder. */
 async function rootProblemOf(root: string, hadProblem: boolean): Promise<string | undefined> {
   const tryWrite = async (): Promise<void> => {
     // Only root may write there, but others may ask for the free space.
@@ -25,7 +22,7 @@ async function rootProblemOf(root: string, hadProblem: boolean): Promise<string 
   return problem && `the disk of the Docker Engine (${root}) ${problem}`;
 }
 
-/** `access` succeeds on an ext4 that has stopped writing after an error. Only the table of mounts shows that. */
+/** Whether the path is on an ext4 file system that has stopped writing after an error. `access` still succeeds there; only the mount table shows it. */
 async function hasFailedExt4(path: string): Promise<boolean> {
   const mounts = readMounts();
   const hasAny = mounts.some(({ options }) => options.some((each) => EXT4_STOPPED.includes(each)));
@@ -37,7 +34,7 @@ type Parts = Pick<
   "engine" | "watch" | "images" | "pruneImages" | "clock" | "logger"
 >;
 
-/** The problems of the Engine: it does not answer, its disk is full or read-only, or its firewall drops traffic. */
+/** The problems of the Engine: it does not respond, its disk is full or read-only, or its firewall drops traffic. */
 export class EngineConditions {
   readonly #parts: Parts;
   #diskProblem: string | undefined;

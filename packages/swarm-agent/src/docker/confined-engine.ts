@@ -1,4 +1,4 @@
-// An Engine that does not see all files of its machine, such as Ubuntu's snap.
+// Support for a confined Engine, such as Ubuntu's snap, which cannot see all files of its host.
 import { mkdir, rm } from "node:fs/promises";
 import { isAbsolute, join } from "node:path";
 import { ExecutorError } from "../errors.ts";

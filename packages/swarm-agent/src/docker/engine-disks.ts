@@ -55,7 +55,7 @@ export class EngineDisks {
     return (await this.#findMissing(mountOf(place))) !== undefined;
   }
 
-  /** No copy may read the bare mount point, or write to it. @throws TaskAccessError `failed` if the volume's disk is missing. */
+  /** Checks that the volume's disk is mounted, so that no copy uses the bare mount point. @throws TaskAccessError `failed` if the volume's disk is missing. */
   async requireDiskOf(volumeName: string): Promise<void> {
     const missing = await this.#findMissing(mountOf(volumeName)).catch((cause: unknown) => {
       throw new TaskAccessError(isEngineAway(cause) ? "unavailable" : "failed", textOf(cause), {

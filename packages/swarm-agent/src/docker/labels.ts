@@ -9,10 +9,10 @@ export const SOCKET_LABEL = "waggle.docker-socket";
 /** The servers of `docker run --dns`, separated by commas. */
 export const DNS_LABEL = "waggle.dns";
 
-/** Marks the volume of a store. Its value is `temporary` or `standby`. */
+/** Marks the volume of a copy store. Its value is `temporary` or `standby`. */
 export const STORE_LABEL = "waggle.volume-store";
 
-/** On the volume of a standby's store: the names of the copied volumes, with commas between them. */
+/** Label of a standby copy's volume: the comma-separated names of the copied volumes. */
 export const STORED_VOLUMES_LABEL = "waggle.volume-store.of";
 
 /** On a container, followed by the target of a bind mount. Its value is Docker's option `z` or `Z` for that mount. */

@@ -29,13 +29,13 @@ export const JSON_LINE_BYTES_MAX: number = 4 * 1024 * 1024;
 export const RECONNECT_MS_MIN = 100;
 export const RECONNECT_MS_MAX = 5_000;
 
-/** How long the start of an agent waits for the Engine. If the Engine answers later, the agent reports that then. */
+/** How long the start of an agent waits for the Engine. If the Engine responds later, the agent reports that then. */
 export const FIRST_CONTACT_MS = 3_000;
 
 /** Interval at which the Engine gets a ping. */
 export const PING_INTERVAL_MS = 2_000;
 
-/** An Engine that answers no call for this long is frozen. Its calls fail until it answers a ping. */
+/** An Engine that responds to no call for this long is frozen. Its calls fail until it responds to a ping. */
 export const ENGINE_SILENCE_MS = 10_000;
 
 /** Interval at which all containers are listed and compared with their tasks, in case an event was lost. */
@@ -47,11 +47,11 @@ export const INFO_INTERVAL_MS = 15_000;
 /** Longest attributes of a log line, as the Engine writes them. A line is shown without longer ones. */
 export const LOG_ATTRIBUTES_BYTES_MAX: number = 64 * 1024;
 
-/** Delay after a failed inspection of a container. While the Engine is away, its process is checked at this interval. */
+/** Delay after a failed inspection of a container. While the Engine is unreachable, its process is checked at this interval. */
 export const LOOK_AGAIN_MS = 1_000;
 
 /**
- * How long a task of a job, whose container has ended while the Engine is away, waits to learn its exit code. Other tasks
+ * How long a task of a job, whose container has ended while the Engine is unreachable, waits to learn its exit code. Other tasks
  * fail at the next check, so that they get no more traffic.
  */
 export const JOB_EXIT_WAIT_MS = 60_000;
@@ -59,7 +59,7 @@ export const JOB_EXIT_WAIT_MS = 60_000;
 /** Interval at which a container's process is checked after the agent itself has sent it a signal. */
 export const STOPPED_POLL_MS = 100;
 
-/** Time after the start of a container at which its task must not have ended. The end of `docker restart` is known by then. */
+/** Delay after a container starts before checking that its task has not finished. The outcome of `docker restart` is known by then. */
 export const STARTED_CHECK_MS = 1_000;
 
 /** Grace period of a container that runs although its task has ended. */
@@ -74,14 +74,14 @@ export const PULL_SILENCE_MS = 300_000;
 /** Minimum age of unused images that are removed when the disk is full: one day. Only with the option `pruneImages`. */
 export const PRUNE_AGE_HOURS = 24;
 
-/** Bytes of a log's last lines that are kept to send them after their number. More are read twice. */
+/** Bytes of existing log lines that are buffered while they are counted. A larger backlog is read twice. */
 export const BACKLOG_BYTES_MAX: number = 1024 * 1024;
 
 /** Approximate memory of a line besides its text. */
 export const LINE_OVERHEAD_BYTES = 200;
 
 /**
- * Lines that a container can write between the request for its existing lines and the one for new lines, which follows at once. Of
+ * Lines that a container can write between the request for its existing lines and the one for new lines, which follows immediately. Of
  * more, the oldest are missing.
  */
 export const RESUMED_LINES_MAX = 10_000;
@@ -105,7 +105,7 @@ export const LOG_FRAME_BYTES_MAX: number = 4 * 1024 * 1024;
 /** Time between the stop signal and SIGKILL for the containers of a node whose records are gone. */
 export const ABANDONED_GRACE_SECONDS = 5;
 
-/** Time for the start of the process behind the Docker socket of containers. */
+/** Startup timeout of the proxy process that serves the Docker socket in containers. */
 export const STEADY_SOCKET_START_MS = 60_000;
 
 /** Interval at which a task checks that process, and the process checks whether a task still needs it. */
@@ -114,7 +114,7 @@ export const STEADY_SOCKET_CHECK_MS = 2_000;
 /** Size of one log file of a Compose service's container, unless the service or the Engine has chosen one. */
 export const LOG_FILE_MEGABYTES_MAX = 10;
 
-/** Such files of one container. The Engine deletes the oldest. */
+/** Log files per container. The Engine deletes the oldest. */
 export const LOG_FILES_MAX = 3;
 
 /** Log files of one container that a search opens. It reads a log with more through the Engine. */
@@ -123,13 +123,13 @@ export const OPEN_LOG_FILES_MAX = 100;
 /** Time for which a node keeps an unused image of a deployment: one of the managers' store, of a registry, or a build. */
 export const STORED_IMAGE_KEEP_MS: number = 24 * 3_600_000;
 
-/** Interval in which it looks for such images. */
+/** Interval between scans for unused images. */
 export const STORED_IMAGE_CHECK_MS = 3_600_000;
 
 /** The start of an archive for a volume that must contain the header of its first entry. */
 export const VOLUME_HEAD_BYTES: number = 16 * 1024;
 
-/** While a volume is verified, a checksum is reported after each such part, as a sign of progress. */
+/** While a volume is verified, a checksum is reported after each such part, as a progress message. */
 export const VOLUME_CHECKSUM_STEP_BYTES: number = 512 * 1024;
 
 /** Characters that are kept of the errors of tar. */
@@ -138,7 +138,7 @@ export const VOLUME_TAR_OUTPUT_MAX = 500;
 /** A complete copy that no move has taken or discarded is deleted after this time, with the next use of volumes. */
 export const VOLUME_STAGE_KEPT_MS: number = 24 * 60 * 60 * 1000;
 
-/** Interval at which the first processes of containers with traffic are checked. */
+/** Interval at which the main processes of containers with traffic are checked. */
 export const EXIT_POLL_MS = 25;
 
 /** The interval is that much longer for each such number of them. */
@@ -147,25 +147,25 @@ export const EXIT_POLL_PROCESSES = 100;
 /** How often the volumes are listed without an event. */
 export const INVENTORY_INTERVAL_MS = 60_000;
 
-/** Least time between two lists of the volumes. Each change of the list is a write of the managers. */
+/** Minimum interval between volume listings. Each change causes a write on the managers. */
 export const INVENTORY_PAUSE_MS = 250;
 
-/** How long a manager's question waits for the size of a volume. Then the last known size is the answer. */
+/** How long a manager's request waits for a volume's size before it gets the last known size. */
 export const MEASURE_WAIT_MS = 2_000;
 
-/** The count of a size is given up after this time. */
+/** Timeout for measuring a volume or path. */
 export const MEASURE_MS_MAX = 300_000;
 
-/** If a count takes long, the time of the last change in a volume comes from a count that ended at most this long ago. */
+/** Maximum age of the cached scan that supplies a volume's modification time when a new scan is slow. */
 export const CHANGE_TIME_AGE_MS_MAX = 120_000;
 
-/** Places whose last size is kept. */
+/** Volumes and paths whose last size is cached. */
 export const MEASURED_PLACES_MAX = 1_000;
 
 /** Containers are thawed this long before the limit of their pause, so that a busy machine keeps the limit too. */
 export const THAW_MARGIN_MS = 200;
 
-/** Interval at which a pause looks whether its containers are frozen. */
+/** Interval at which a pause checks whether its containers are frozen. */
 export const FREEZE_POLL_MS = 2;
 
 /** How long a pause waits for a command that is starting in one of its containers. */

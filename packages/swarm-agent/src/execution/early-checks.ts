@@ -4,7 +4,7 @@ import { EARLY_CHECK_PAUSE_MS_MAX, EARLY_CHECK_PAUSE_MS_MIN } from "../limits.ts
 
 /**
  * Runs a health check often, beside its regular runs, so that a starting task does not wait a whole interval. Failures
- * and errors count for nothing. Resolves with true when `passes` has, and with false when `signal` is aborted.
+ * and errors are ignored. Resolves with true when `passes` succeeds, and with false when `signal` is aborted.
  */
 export async function checkEarly(
   passes: () => Promise<boolean>,

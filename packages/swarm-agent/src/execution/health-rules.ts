@@ -19,7 +19,7 @@ const NO_CHECK: HealthCheck = {
   retries: 0,
 };
 
-/** A job of a Compose project has no check: it often shares the image of a server, whose check it could never pass. */
+/** The task's effective health check. A job of a Compose project has no check: it often shares the image of a server, whose check it could never pass. */
 export function checkOf({ service, spec, jobIteration }: Task): HealthCheck | undefined {
   const isComposeJob = jobIteration !== undefined && followsCompose(service);
   return isComposeJob ? NO_CHECK : spec.container.healthCheck;
@@ -29,7 +29,7 @@ export function checkOf({ service, spec, jobIteration }: Task): HealthCheck | un
 interface UnhealthyStart<T> {
   readonly task: Task;
   readonly clock: AgentClock;
-  /** Of its last check. */
+  /** The output of its last health check. */
   readonly output: string;
   /** Resolves when it is healthy, or has ended. */
   readonly untilChanged: (signal: AbortSignal) => Promise<T>;
@@ -37,7 +37,7 @@ interface UnhealthyStart<T> {
 
 /**
  * Lets a task of a Compose service continue its start, which may be a long migration. Resolves to `undefined` if the task
- * is to be stopped: at the deadline, and at once for other services.
+ * is to be stopped: at the deadline, and immediately for other services.
  */
 export function outlastUnhealthyStart<T>(
   { task, clock, output, untilChanged }: UnhealthyStart<T>,
@@ -61,7 +61,7 @@ export function outlastUnhealthyStart<T>(
   return withDeadline(clock, SLOW_START_MS_MAX, wait, step);
 }
 
-/** Calls `report` again and again until `wait` has settled, so that the step does not count as hanging. */
+/** Calls `report` repeatedly until `wait` has settled, so that the step does not count as hanging. */
 export function whileReporting<T>(
   clock: AgentClock,
   report: () => void,

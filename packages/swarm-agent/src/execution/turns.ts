@@ -9,8 +9,8 @@ const eventLoop: TurnClock = {
   },
 };
 
-/** The turns of all logs that this process reads, and of its reads in `/proc`. */
+/** The time slicer shared by all log reads and `/proc` reads of this process. */
 export const logTurns: Turns = new Turns(eventLoop, TURN_MS);
 
-/** The start of a program blocks the event loop while the kernel copies this process. So tasks start one in each turn. */
+/** Limits tasks to one spawn per event-loop iteration, because forking blocks the event loop. */
 export const launchTurns: Turns = new Turns(eventLoop, TURN_MS, 1);

@@ -4,7 +4,7 @@ import type { FileTemplateOptions } from "@waggle/swarm-state";
 const CALL = /\{\{\s*(env|secret|config)\s+(?:"([^"]*)"|`([^`]*)`)\s*\}\}/g;
 
 /**
- * Earlier releases stored any template, and replaced only placeholders and single calls of `env`, `secret` and `config`.
+ * Expands a template by the legacy rules. Earlier releases stored any template, and replaced only placeholders and single calls of `env`, `secret` and `config`.
  * So some files worked that Go refuses, such as `{{{.Task.Slot}}}`. Returns their result, and `undefined` for all others.
  */
 export function expandEarlierTemplate(

@@ -93,7 +93,7 @@ export async function specOf(
   }
 }
 
-/** A template may compute the name of the file that it reads, so it needs all files of the task. */
+/** Reads all secrets and configs of the task, because a template may compute the name of the one that it reads. */
 async function readAll(
   task: Task,
   contents: FileContents,

@@ -19,14 +19,14 @@ import {
 import type { KeptLogStore } from "./store.ts";
 
 export interface AgentLogsOptions {
-  /** Without it, a log ends with its task. */
+  /** The store of retained logs. Without it, a log is deleted with its task. */
   readonly store: KeptLogStore | undefined;
   /** Includes the tasks that are being removed. */
   readonly held: () => readonly HeldTask[];
   readonly clock: AgentClock;
 }
 
-/** The logs of a node: those of its tasks, and those that it has kept of removed ones. */
+/** A node's logs: those of its current tasks, and the retained logs of removed ones. */
 export class AgentLogs implements NodeLogs {
   readonly #options: AgentLogsOptions;
 
@@ -42,7 +42,7 @@ export class AgentLogs implements NodeLogs {
     const { clock } = this.#options;
     const problems = new Set<string>();
     const sources = await this.#select(search, signal, problems);
-    // New lines must not come between the count of the last lines and their reading.
+    // Fix the end time, so that no lines are added between counting the tail and reading it.
     const untilMs = search.untilMs ?? (search.tail === undefined ? undefined : clock.now() + 1);
     const readable = sources.map((source) => guarded(source, { clock, signal, problems }));
     yield* searchSources(readable, { ...search, untilMs });
@@ -78,7 +78,7 @@ export class AgentLogs implements NodeLogs {
     for await (const line of log.logs(later)) if (matches(line)) yield line;
   }
 
-  /** A task that is being removed may be kept already. It counts once. */
+  /** Selects the logs to search. A task that is being removed may already have a retained log, and is included only once. */
   async #select(
     search: LogSearch,
     signal: AbortSignal,

@@ -1,4 +1,4 @@
-// How much room kept logs get, and which of them go first.
+// The disk budget and eviction order of retained logs.
 import type { LogOrigin } from "@waggle/swarm-state";
 import type { KeptLog } from "./kept-log.ts";
 import {
@@ -17,7 +17,7 @@ const BLOCK_BYTES = 4_096;
 
 export interface DiskSpace {
   readonly totalBytes: number;
-  /** What programs without root may still use. */
+  /** Bytes available to unprivileged users. */
   readonly freeBytes: number;
 }
 
@@ -25,13 +25,13 @@ export function bytesOf(logs: readonly KeptLog[]): number {
   return logs.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
-/** Bytes of all kept logs. They give room back while others fill the disk. */
+/** The byte budget for all retained logs. It shrinks as other data fills the disk. */
 export function budgetOf({ totalBytes, freeBytes }: DiskSpace, logs: readonly KeptLog[]): number {
   const ofFree = Math.max(KEPT_BYTES_MIN, (freeBytes + bytesOf(logs)) * KEPT_FREE_SHARE);
   return Math.min(KEPT_BYTES_MAX, totalBytes * KEPT_DISK_SHARE, ofFree);
 }
 
-/** Bytes of one new log. 0 if the disk is full. */
+/** The maximum size of a new retained log. 0 if the disk is full. */
 export function roomForOne(space: DiskSpace, logs: readonly KeptLog[]): number {
   const room = Math.min(budgetOf(space, logs), space.freeBytes - KEPT_RESERVE_BYTES);
   return Math.max(0, Math.floor(room / KEPT_COPIES_MAX));
@@ -47,7 +47,7 @@ export function continuesLoop(logs: readonly KeptLog[], task: LogOrigin, atMs: n
   );
 }
 
-/** Yields the logs to delete: those that are too old, and then always one of the service that takes the most room. */
+/** Yields the logs to evict: the expired ones, and then repeatedly one from the service that uses the most disk space. */
 export function* surplusOf(
   logs: readonly KeptLog[],
   budget: number,
@@ -81,7 +81,7 @@ export function* surplusOf(
   }
 }
 
-/** The latest first failure, the latest other log, the earlier first failures, and then the rest from new to old. */
+/** Sorts logs by retention priority: the latest first failure, the latest other log, earlier first failures, and then the rest from newest to oldest. */
 function byWorth(logs: readonly KeptLog[]): KeptLog[] {
   const sorted = logs.toSorted((a, b) => b.keptAtMs - a.keptAtMs);
   const causes = sorted.filter((log) => log.isFirstFailure);

@@ -1,4 +1,4 @@
-// Reads the log of an ended task for the store. If room or time is short, its start and its end are kept.
+// Copies a finished task's log for retention. If disk space or time is short, only its head and tail are kept.
 import type { FileHandle } from "node:fs/promises";
 import type { Controller, LogOptions } from "../executor.ts";
 import { KEPT_LAST_LINES, SCAN_BYTES, SCAN_DECODED_BYTES } from "./limits.ts";
@@ -27,7 +27,7 @@ export async function* copyLog(
   }
 }
 
-/** A cut may tear two records, which readers skip. Each part is valid until the next one is read. */
+/** Yields the log files in chunks, each valid until the next is read. Omitting the middle may truncate two records, which readers skip. */
 async function* copyFiles(files: readonly FileHandle[], { bytesMax, isLate }: CopyOptions) {
   const parts = await Promise.all(
     files.map(async (file) => ({ file, size: (await file.stat()).size })),
@@ -90,7 +90,7 @@ async function* copyLines(log: ReadableLog, { bytesMax, isLate, signal }: CopyOp
     let records = "";
     let isComplete = true;
     for await (const line of log.logs({ ...WHOLE_LOG, ...part, signal })) {
-      // The next part begins at a time, so a part ends between two times if it can.
+      // The next part is selected by timestamp, so avoid splitting lines that share one.
       isComplete = bytes < bytesMax && (bytes === 0 || line.timestampMs === lastMs || !mustStop());
       if (!isComplete) break;
       const record = encodeRecord(line);

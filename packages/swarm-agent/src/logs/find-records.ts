@@ -14,7 +14,7 @@ const ANCHOR_BYTES = { min: 4, max: 7 };
 /** A byte is rare if it occurs at most `rareCount` times in this many bytes. */
 const SAMPLE = { bytes: 4_096, rareCount: 100 };
 
-/** Bytes that each record with this text has, unless it is split or in base64. */
+/** The byte sequence that every record containing this text includes, unless the record is split or base64-encoded. */
 export function needleOf(text: string): Buffer {
   const [longest = ""] = text.split(AMBIGUOUS).sort((a, b) => b.length - a.length);
   return Buffer.from(JSON.stringify(longest).slice(1, -1)).subarray(0, LOG_SEARCH_TEXT_BYTES_MAX);
@@ -52,7 +52,7 @@ function findPiece(data: Buffer, from: number): number {
   return -1;
 }
 
-/** Returns a place before which the needle does not occur. Looking for its rarest byte is several times faster. */
+/** Returns an offset before which the needle does not occur. Looking for its rarest byte is several times faster. */
 function skipByRareByte(data: Buffer, needle: Buffer): number {
   const counts = new Uint16Array(256);
   for (const byte of data.subarray(0, SAMPLE.bytes)) counts[byte] = (counts[byte] ?? 0) + 1;

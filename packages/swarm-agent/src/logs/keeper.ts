@@ -14,7 +14,7 @@ import {
 import { type HeldTask, meansNoLog } from "./sources.ts";
 import type { KeptLogStore } from "./store.ts";
 
-/** The output of a one-off command, such as the dump of a database, belongs only to its client. */
+/** Whether the task has a log. The output of a one-off command, such as the dump of a database, belongs only to its client. */
 export function hasLog({ service, spec }: Task): boolean {
   return !isOneOff(service) && spec.logDriver?.name !== "none";
 }
@@ -42,7 +42,7 @@ export class LogKeeper {
     return this.#keep(held, KEEP_MS_MAX);
   }
 
-  /** For `keepLog` of `Executor.open`. */
+  /** Retains a task's log before the task is removed. Implements `keepLog` of `Executor.open`. */
   async early(held: HeldTask | undefined): Promise<void> {
     if (held !== undefined && hasEnded({ status: held.status() }))
       await this.#keep(held, KEEP_EARLY_MS_MAX);

@@ -1,4 +1,4 @@
-// A kept log is one file. Its first line is a header in JSON, and the others are the records of `records.ts`.
+// A retained log is one file. Its first line is a header in JSON, and the others are the records of `records.ts`.
 import { open } from "node:fs/promises";
 import { join } from "node:path";
 import type { LogOrigin } from "@waggle/swarm-state";
@@ -8,7 +8,7 @@ import { NEWLINE } from "./records.ts";
 
 export interface KeptHeader {
   readonly origin: LogOrigin;
-  /** Of the task, by the leader's clock. */
+  /** The task's creation time, by the leader's clock. */
   readonly createdAtMs: number;
   readonly keptAtMs: number;
   readonly failedAtMs?: number | undefined;

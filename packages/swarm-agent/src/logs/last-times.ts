@@ -1,7 +1,7 @@
 import type { LogLine } from "../executor.ts";
 import { SEARCH_TAIL_MAX } from "./limits.ts";
 
-/** Counts the last lines. It includes all lines with the time of the first of them. */
+/** Counts the lines of a log tail, including all lines that share the timestamp of its first line. */
 export class LastTimes {
   sinceMs: number;
   count = 0;

@@ -58,7 +58,7 @@ export class LineJoiner {
     return undefined;
   }
 
-  /** The last lines of a log may have no line break. */
+  /** Returns the remaining lines, which had no final line break. */
   rest(): LogLine[] {
     return [...this.#open.values()].map(lineOf);
   }

@@ -44,7 +44,7 @@ async function* scanFile(file: FileHandle, scanner: Scanner, start: number) {
     const wanted = Math.min(length, size - position);
     const { lines, bytes } = await withBytes(file, position, wanted, (data) => scanner.scan(data));
     position += bytes;
-    // A log with many matches would read much that it cannot decode in one turn.
+    // Adapt the read size: with many matches, a large read could not be decoded in one time slice.
     if (bytes > 0) length = Math.min(SCAN_BYTES, Math.max(SCAN_DECODED_BYTES, 4 * bytes));
     else if (wanted === length && length < SCAN_RECORD_BYTES_MAX) length *= 2;
     else position += wanted;
@@ -55,7 +55,7 @@ async function* scanFile(file: FileHandle, scanner: Scanner, start: number) {
 const inTurn = atMost(SCAN_READS_MAX);
 const spareBuffers: WeakRef<Buffer>[] = [];
 
-/** All logs share a few buffers, so a log that waits for its reader holds none. */
+/** Reads into a pooled buffer. All logs share a few buffers, so a log that waits for its reader holds none. */
 function withBytes<T>(
   file: FileHandle,
   position: number,
@@ -109,7 +109,7 @@ class Scanner {
     return this.#joiner.rest().filter(this.#matches);
   }
 
-  /** The pieces of a split line have the time of its start, so they do not tell. */
+  /** Whether all records in the data precede the searched period. Pieces of a split line are inconclusive, because they carry the time of its start. */
   #isTooOld(data: Buffer): boolean {
     if (this.#sinceMs === 0 || this.#joiner.isInLine) return false;
     const last = decodeRecord(data.toString("utf8", data.lastIndexOf(NEWLINE, -2) + 1));

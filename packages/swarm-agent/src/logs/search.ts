@@ -17,7 +17,7 @@ export interface LogSource {
   read(filter: LineFilter, start?: number): AsyncGenerator<readonly LogLine[]>;
 }
 
-/** With `tail`, the logs are read twice, so that no lines wait in memory. */
+/** Searches the logs and merges the matches. With `tail`, the logs are read twice, so that no lines wait in memory. */
 export async function* searchSources(
   all: readonly LogSource[],
   search: LineFilter & Pick<LogSearch, "tail">,
@@ -37,7 +37,7 @@ interface Cursor {
 
 const timeOf = (cursor?: Cursor): number => cursor?.lines[0]?.timestampMs ?? Infinity;
 
-/** A log is opened only when its time has come: a crash loop leaves thousands, but few of them overlap. */
+/** Merges logs by timestamp. Each is opened only when the merge reaches its start: a crash loop leaves thousands, but few overlap. */
 async function* merge(sources: readonly LogSource[], filter: LineFilter) {
   const waiting = sources.toSorted((a, b) => b.fromMs - a.fromMs);
   let open: Cursor[] = [];
@@ -66,7 +66,7 @@ async function* merge(sources: readonly LogSource[], filter: LineFilter) {
   }
 }
 
-/** Afterwards, a cursor without lines has ended. */
+/** Refills a cursor. If it is still empty afterwards, its log is exhausted. */
 async function fill(cursor: Cursor): Promise<void> {
   while (cursor.lines.length === 0) {
     const next = await cursor.batches.next();

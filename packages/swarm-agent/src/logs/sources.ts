@@ -60,7 +60,7 @@ export function heldSource(
   };
 }
 
-/** A task can be removed just before its log is opened. The log is then empty or fails, and the kept one counts. */
+/** Reads a task's log, and falls back to the retained log if the task was removed just before, which makes the read empty or fail. */
 export async function* orKept<T>(
   held: AsyncIterable<T>,
   findKept: () => Promise<AsyncIterable<T> | undefined>,
@@ -105,7 +105,7 @@ interface Guard {
   readonly problems: Set<string>;
 }
 
-/** A log that fails or hangs ends with an entry in `problems`, so that the others are still read. */
+/** Wraps a source so that a failure or hang is recorded in `problems`, and the other logs are still read. */
 export function guarded(source: LogSource, { clock, signal, problems }: Guard): LogSource {
   async function* read(filter: LineFilter, start?: number) {
     const batches = source.read(filter, start);
@@ -126,7 +126,7 @@ export function guarded(source: LogSource, { clock, signal, problems }: Guard): 
   return { ...source, read };
 }
 
-/** A user who gets the name of a removed stack does not get its logs. */
+/** Applies a user's log permissions. Reusing the name of a removed stack gives no access to its logs. */
 export function permitted(
   logs: readonly KeptLog[],
   rights: LogRights | undefined,

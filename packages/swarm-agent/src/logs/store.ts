@@ -25,7 +25,7 @@ const OWN_FILE = /^[\da-z]{25}(?:\.\d+)?(?:\.new)?$/;
 /** Yields the records of a log, in about this many bytes. */
 type Content = (bytesMax: number) => AsyncIterable<Uint8Array | string>;
 
-/** The folder with the kept logs of a node. The files are its only state, so a user may delete them. */
+/** The folder with the retained logs of a node. The files are its only state, so a user may delete them. */
 export class KeptLogStore {
   readonly #folder: string;
   readonly #clock: AgentClock;

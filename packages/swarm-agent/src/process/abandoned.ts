@@ -46,7 +46,7 @@ export async function findAbandonedNodes(directory: string): Promise<readonly st
 }
 
 /**
- * Ends all processes of the node's tasks, and removes their control groups, network namespaces and secrets. It uses no stored
+ * Stops all processes of the node's tasks, and removes their control groups, network namespaces and secrets. It uses no stored
  * pid: a process gets a signal right after its environment was read. Finds processes only on Linux. Idempotent.
  * @throws ExecutorError `temporary` if something is left. Everything else was removed.
  */

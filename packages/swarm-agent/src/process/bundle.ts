@@ -23,16 +23,13 @@ export interface ProcessBundles {
   readonly task: Task;
   /** Where the task sees the bundle that is its working directory, if it has one. */
   readonly folder: string | undefined;
-  /** Idempotent. @throws ExecutorError `temporary`, `spec-unsupported`. */
+  /** Fetches and prepares the bundles. Idempotent. @throws ExecutorError `temporary`, `spec-unsupported`. */
   provide(options: StepOptions): Promise<void>;
-  /** Call it when the task has ended. Idempotent. */
+  /** Releases the bundles. Call it when the task has ended. Idempotent. */
   release(): Promise<void>;
 }
 
-/**
- * On a node that runs as root, a process with a bundle is by default another user, to whom the data directory is closed. It gets
- * the bundle as a mount, or as a copy if the node may not mount. Other nodes cannot change the user.
- */
+/** Reserves the bundles of a process task. On a node running as root, such a task defaults to an unprivileged user, who cannot read the data directory. It therefore gets the bundle as a mount, or as a copy if the node cannot mount. Other nodes cannot switch users. */
 export function holdBundles(
   store: BundleStore,
   task: Task,
@@ -66,7 +63,7 @@ export function holdBundles(
   };
 }
 
-/** Idempotent. */
+/** Deletes the task's copy of its bundle. Idempotent. */
 export async function removeBundleCopy(files: TaskFiles): Promise<void> {
   if (await isOwnFolder(copyOf(files))) await rm(copyOf(files), { recursive: true, force: true });
 }
@@ -81,7 +78,7 @@ async function copy(stored: string, files: TaskFiles): Promise<void> {
   await parent.addFolder("complete");
 }
 
-/** The name follows from the task's folder, so that a later agent finds it without a record. */
+/** The path of the bundle copy. It is derived from the task's folder, so that a later agent finds it without a record. */
 function copyOf({ directory }: TaskFiles): string {
   return `/var/tmp/waggle-bundle-${createHash("sha256").update(directory).digest("hex").slice(0, 24)}`;
 }

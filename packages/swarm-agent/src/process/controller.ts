@@ -90,7 +90,7 @@ class ProcessController implements Controller {
     this.#collector = new LogCollector({ directory, stdout, stderr, clock: options.clock, limits });
   }
 
-  /** Continues a process that an earlier agent started, if any. */
+  /** Adopts a process that an earlier agent started, if any. */
   async adopt(): Promise<void> {
     const state = await this.#observe();
     if (state.kind === "never-started") return;
@@ -231,7 +231,7 @@ class ProcessController implements Controller {
     });
   }
 
-  /** The task's shell leads its session. */
+  /** Measures the processes in the session that the task's shell leads. */
   async usage(): Promise<UsageReading | undefined> {
     const shell = await this.#files.shim();
     return shell && usageOfSession(shell.pid);
@@ -321,7 +321,7 @@ class ProcessController implements Controller {
     return state;
   }
 
-  /** For stopping a task. If its shell has not started yet, prevents that it starts later unnoticed. */
+  /** Returns the state of a task that is to be stopped. If its shell has not started yet, prevents it from starting later unnoticed. */
   async #launchedOrNever(signal: AbortSignal): Promise<ProcessState> {
     let state = await this.#observe();
     if (!isLaunched(state)) state = await this.#untilLaunched(signal);
@@ -388,7 +388,7 @@ class ProcessController implements Controller {
     this.#output = new OutputWatch({ directory: files.output, clock, collect });
   }
 
-  /** Call it after the task has ended, and before its end is reported: managers may then assign its addresses again. */
+  /** Releases the task's resources. Call it after the task has ended, and before its end is reported: managers may then assign its addresses again. */
   async #cleanUp(): Promise<void> {
     if (this.#outputEnded) return;
     this.#health?.close();

@@ -63,7 +63,7 @@ async function findFeatures(path: string): Promise<readonly ProcessFeature[]> {
   return features;
 }
 
-/** Root in a container usually may not. */
+/** Whether this process may mount file systems. Root in a container usually may not. */
 async function mayMount(): Promise<boolean> {
   const status = await readKernelFile("/proc/self/status");
   const capabilities = /^CapEff:\s*([\da-f]+)$/m.exec(status)?.[1] ?? "0";

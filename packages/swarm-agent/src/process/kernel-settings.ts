@@ -5,7 +5,7 @@ import { resolveCommand } from "./command.ts";
 
 /** Arguments: the adjustment, the command. */
 const OOM_SCORE_SCRIPT = 'echo "$1" >/proc/self/oom_score_adj || exit 125; shift; exec "$@"';
-/** A task that asks for no score also runs where `/proc` is read-only. */
+/** Best-effort variant for tasks that request no score, so that they also run where `/proc` is read-only. */
 const USUAL_OOM_SCORE_SCRIPT = 'echo "$1" 2>/dev/null >/proc/self/oom_score_adj; shift; exec "$@"';
 
 export const HOSTNAME_FILE = "/proc/sys/kernel/hostname";

@@ -83,7 +83,7 @@ export const NAMESPACE_FD = 4;
  *     pid    pid and start time of the command
  *     exit   the exit code
  *
- * Each file is written at once and ends with a line feed; without it the file is incomplete. Only the
+ * Each file is written in a single write and ends with a line feed; without it the file is incomplete. Only the
  * command gets the stop signal. Others may send signals to the process group, which also reach the shell, so it traps them;
  * the command does not inherit these traps. The command runs in the foreground, since shells make background commands
  * ignore SIGINT. The shell would report a command that was ended by a signal in the task's output, so it has no output of

@@ -45,13 +45,13 @@ export const LOG_RECORD_BYTES_MAX: number = 2 * LOG_LINE_BYTES_MAX;
 /** Interval at which the process is checked, unless its shell is a child of this process. */
 export const LIVENESS_POLL_MS = 2_000;
 
-/** The same for its output, while file system events are available. */
+/** Poll interval for a task's output while file system events are available. */
 export const OUTPUT_POLL_MS = 60_000;
 
 /** After this time without a measurement of tasks, any pid may belong to a new process, so all are read again. */
 export const SESSION_INDEX_FRESH_MS = 60_000;
 
-/** The same, while a killed process is about to end. */
+/** Poll interval while waiting for a killed process to exit. */
 export const KILLED_POLL_MS = 10;
 
 /** Time for the task's shell to start, which normally takes milliseconds. */
@@ -63,7 +63,7 @@ export const SMALL_FILE_BYTES_MAX: number = 64 * 1024;
 /** Characters that are kept of the output of a helper program, such as `mount` or `tar`. */
 export const COMMAND_OUTPUT_CHARS_MAX = 8_192;
 
-/** Entries of a folder of the node in which a task needs a mount point that does not exist. Each entry takes a mount. */
+/** Maximum entries of a host folder that is mirrored to add a missing mount point. Each entry needs its own mount. */
 export const MIRRORED_ENTRIES_MAX = 2_000;
 
 /** Symbolic links that are followed in the target of a mount, as in Linux. */
@@ -72,10 +72,10 @@ export const SYMBOLIC_LINKS_MAX = 40;
 /** Commands of `docker exec` that run in one process task at the same time. More are refused. */
 export const EXECS_PER_TASK_MAX = 128;
 
-/** After such a command has exited: the time without output after which its streams are closed. */
+/** How long the streams of an exited `docker exec` command stay open without output. */
 export const EXEC_OUTPUT_WAIT_MS = 1_000;
 
-/** Searches for the processes of such commands when their task has ended. */
+/** Maximum scans for leftover `docker exec` processes after their task has ended. */
 export const EXEC_SWEEPS_MAX = 10;
 
 /** Characters of a name in an archive for `docker cp`. */
@@ -87,7 +87,7 @@ export const ARCHIVE_PATHS_CHARS_MAX: number = 8 * 1024 * 1024;
 /** Time between SIGTERM and SIGKILL for the processes of a node whose records are gone, with their grace periods. */
 export const ABANDONED_GRACE_MS = 5_000;
 
-/** How often all processes of the machine are read, while those of such a node end. */
+/** Interval between process scans while an abandoned node's processes are being stopped. */
 export const ABANDONED_POLL_MS = 200;
 
 /** Processes whose environments are read at the same time, to find those of such a node. */

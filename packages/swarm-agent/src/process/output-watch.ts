@@ -52,7 +52,7 @@ export class OutputWatch {
     if ((await this.#attempt()) && this.#listening()) this.#look();
   }
 
-  // A full disk must not end the task. Its output stays in the file until there is space again.
+  // Tries to copy the output. A full disk must not fail the task: the output stays in its file until space is available.
   #attempt(): Promise<boolean> {
     return this.#options.collect().catch(() => false);
   }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { systemCodeOf } from "../errors.ts";
 import { SYMBOLIC_LINKS_MAX } from "./limits.ts";
 
-/** A path without symbolic links, split where it stops to exist. */
+/** A resolved path, split into its existing prefix and the missing remainder. */
 export interface ResolvedPath {
   readonly existing: string;
   readonly stats: Stats;

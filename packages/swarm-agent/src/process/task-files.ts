@@ -35,21 +35,21 @@ export interface TaskFiles {
   readonly hosts: string;
   readonly variables: string;
   readonly execs: string;
-  /** Tells whether the processes that the folder names are alive. */
+  /** Indicates whether the processes that the folder names are alive. */
   readonly table: ProcessTable;
   create(): Promise<void>;
   /** The boot id at the task's start. `undefined` if it was never started. */
   launchedInBoot(): Promise<string | undefined>;
   putLaunch(bootId: string): Promise<void>;
   /**
-   * Makes a shell that has not started yet exit at once, and marks the task as ended. Returns false if the shell was
+   * Makes a shell that has not started yet exit immediately, and marks the task as ended. Returns false if the shell was
    * faster.
    */
   forbidLaunch(): Promise<boolean>;
   shim(): Promise<ProcessIdentity | undefined>;
   main(): Promise<ProcessIdentity | undefined>;
   exitCode(): Promise<number | undefined>;
-  /** Never rejects, like `putExitReason`: a task must end on a full disk too. Only this agent knows the value then. */
+  /** Records that the task is being killed. Never rejects, like `putExitReason`: a task must end on a full disk too. Only this agent knows the value then. */
   putKilled(): Promise<void>;
   wasKilled(): Promise<boolean>;
   /** Empty if the task has no resource limits. */

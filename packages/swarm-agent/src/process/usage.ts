@@ -10,7 +10,7 @@ import { SESSION_INDEX_FRESH_MS } from "./limits.ts";
 interface ProcessSource {
   /** May return the same array while `lastPid` is the same. */
   list(lastPid: number): Promise<readonly number[]>;
-  /** The pid that the kernel has assigned last. Pids rise, and begin again at a limit. */
+  /** The pid that the kernel has assigned last. Pids increase, and wrap around at a limit. */
   lastPid(): Promise<number>;
   /** `NaN` if the process has ended or is hidden. */
   sessionOf(pid: number): Promise<number>;
@@ -73,7 +73,7 @@ function readLastPid(): number {
 
 let listed = { lastPid: 0, pids: [] as readonly number[] };
 
-/** Reads the list again only if the machine has a new process. So it may name some that have ended. */
+/** Lists the pids. The list is cached until a new process is created, so it may include exited ones. */
 async function listPids(lastPid: number): Promise<readonly number[]> {
   // Some sandboxes always report 0.
   if (lastPid === 0 || lastPid !== listed.lastPid)
@@ -108,7 +108,7 @@ export async function usageOfSession(sessionId: number): Promise<UsageReading | 
   return total;
 }
 
-/** The processes of other users may be hidden. */
+/** Reads a process's file in `/proc`. Processes of other users may be hidden. */
 async function read(pid: number, name: "stat" | "status"): Promise<string> {
   await logTurns.pause();
   try {

@@ -14,7 +14,7 @@ export interface ProcessUser {
   readonly environment: Readonly<Record<string, string>>;
 }
 
-/** The part of a spec that says with which rights a task runs. */
+/** The fields of a spec that determine a task's user and privileges. */
 export type Rights = Pick<
   ContainerSpec,
   "user" | "groups" | "capabilityAdd" | "capabilityDrop" | "privileges"
@@ -96,7 +96,7 @@ async function usualGroups(other: OtherUser | undefined): Promise<readonly strin
   return gids.trim().split(" ");
 }
 
-/** A process begins with the capabilities of its node. So adding one only excepts it from those that are dropped. */
+/** The options that drop capabilities. A process inherits the node's, so adding one only exempts it from being dropped. */
 function capabilityOptions({ capabilityAdd = [], capabilityDrop = [] }: Rights): readonly string[] {
   const nameOf = (capability: string): string => {
     if (!/^\w+$/.test(capability)) throw unsupported(`invalid capability: "${capability}"`);
@@ -138,7 +138,7 @@ async function lookUp(database: "passwd" | "group", key: string): Promise<readon
     const entry = await runProgram("getent", [database, key], { timeoutMs: PROGRAM_TIMEOUT_MS });
     return entry.trim().split(":");
   } catch (error) {
-    // A directory service that does not answer may still have the entry.
+    // A directory service that does not respond may still have the entry.
     if (error instanceof ProgramTimeoutError)
       throw new ExecutorError("temporary", error.message, { cause: error });
     return [];

@@ -117,7 +117,7 @@ export class SessionLoop {
     if (this.#current?.manager.nodeId === nodeId) this.#current.abandon.abort();
   }
 
-  /** Managers of earlier releases send no heartbeats. They only acknowledge reports. */
+  /** Whether silence from the manager is currently normal. Managers of earlier releases send no heartbeats, and only acknowledge reports. */
   expectsNothing(): boolean {
     return this.#complete && !this.#hasHeartbeats && this.#options.reporter.pending() === 0;
   }
@@ -158,7 +158,7 @@ export class SessionLoop {
       if (stopped()) return;
       const startedAtMs = monotonicMs(clock);
       const outcome = await this.#attempt();
-      // When a stable session is lost, there is no backoff.
+      // Losing a stable session resets the exponential backoff. Only the random reconnect spread applies.
       const wasOpen = outcome?.kind === "lost" && outcome.opened;
       const stable = wasOpen && monotonicMs(clock) - startedAtMs >= SESSION_STABLE_MS;
       if (stable) absentSinceMs = monotonicMs(clock);
@@ -259,7 +259,7 @@ export class SessionLoop {
     }
     this.#session = session;
     this.#describedAs = attempt.describedAs;
-    // Both came with the same release.
+    // Managers that send an index also send heartbeats.
     this.#hasHeartbeats = accepted.index !== undefined;
     managers.succeeded();
     emit({ type: "session:opened", manager, sessionId: accepted.sessionId });

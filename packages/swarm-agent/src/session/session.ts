@@ -30,7 +30,7 @@ export interface SessionOptions {
   readonly clock: AgentClock;
   readonly onOpened: (session: Session, accepted: SessionAccepted) => void;
   readonly onMessage: (session: Session, message: SessionMessage) => void;
-  /** Ends the session at once. */
+  /** Ends the session immediately. */
   readonly signal: AbortSignal;
 }
 
@@ -104,7 +104,7 @@ export class Session {
       .catch((error: unknown) => this.abandon(textOf(error)));
   }
 
-  /** Ends the session at once. `reason` is reported. */
+  /** Ends the session immediately. `reason` is reported. */
   abandon(reason: string): void {
     this.#outcome ??= this.#lost(reason);
     this.#connection.destroy();
@@ -167,7 +167,7 @@ export interface SessionConnection {
   readonly frames: AsyncIterable<Uint8Array>;
   /** Sends queued frames, then closes. */
   close(): Promise<void>;
-  /** Closes the connection at once. */
+  /** Closes the connection immediately. */
   destroy(): void;
 }
 

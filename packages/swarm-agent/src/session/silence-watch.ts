@@ -34,7 +34,7 @@ export class SilenceWatch {
     this.#options = options;
   }
 
-  /** Call it at the start of a session, and with each heartbeat. */
+  /** Resets the heartbeat timeout. Call it at the start of a session, and with each heartbeat. */
   heard(managerId: string): void {
     const { random, swarmSize, seemsDead } = this.#options;
     this.stop();

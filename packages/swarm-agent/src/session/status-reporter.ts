@@ -85,14 +85,11 @@ export class StatusReporter {
       }
     }
     this.#watchDeadline();
-    // Statuses that waited for an acknowledgement are sent at once.
+    // Statuses that waited for an acknowledgement are sent immediately.
     if (this.#timer === undefined) this.flush();
   }
 
-  /**
-   * Sends nothing until `resume`. A manager without a quorum would store a task's end later, although the task then runs
-   * again. It forgets the reports of a lost session, so one with an unacknowledged end is given up.
-   */
+  /** Suspends reports until `resume`. A manager without a quorum would commit a task's exit later, when the task is already running again. Managers discard the reports of a lost session, so a session with an unacknowledged exit is abandoned. */
   pause(): void {
     this.#isPaused = true;
     const statuses = this.#inFlight.flatMap(({ sent }) => [...sent.values()]);
@@ -104,7 +101,7 @@ export class StatusReporter {
     this.flush();
   }
 
-  /** Sends waiting statuses at once. */
+  /** Sends waiting statuses immediately. */
   flush(): void {
     this.#timer?.cancel();
     this.#timer = undefined;

@@ -21,17 +21,17 @@ import {
 import { listEngineUses, listTaskUses, type UseToCount } from "./list-uses.ts";
 import { UseCounter } from "./use-counter.ts";
 
-/** Measures the disks of a node. Both calls end in time, also if a disk or the Docker Engine hangs. */
+/** Measures the disks of a node. Both calls have a timeout, in case a disk or the Docker Engine hangs. */
 export interface DiskMeter {
-  /** Reads no folder, so it can be called often. */
+  /** Returns the size and free space of each disk. Scans no folders, so it is cheap. */
   disks(): Promise<readonly NodeDisk[]>;
-  /** Visits all files. */
+  /** Reports what uses the disk space. Scans all files. */
   report(): Promise<DiskReport>;
 }
 
 /** Options of {@link createDiskMeter}. */
 export interface DiskMeterOptions {
-  /** Those of the two executors. */
+  /** The data directories of the two executors. */
   readonly directories: { readonly docker: string; readonly process: string };
   /** The further folders of the node. */
   readonly ownUses: () => Promise<readonly UseToCount[]>;
@@ -58,7 +58,7 @@ class Meter implements DiskMeter {
   readonly #options: Required<DiskMeterOptions>;
   readonly #engineFolders: EngineFolders;
   readonly #counter: UseCounter;
-  /** By mount point. A disk that hangs gets no second question. */
+  /** Pending reads by mount point, so that a hung disk is not queried twice. */
   readonly #reading = new Map<string, Promise<Reading>>();
   #engine: EngineClient | undefined;
   #searching: Promise<void> | undefined;
@@ -109,7 +109,7 @@ class Meter implements DiskMeter {
     this.#found = await findDisks(paths, mounts, this.#found);
   }
 
-  /** Empty if this process cannot see the disk, as that of an Engine in a virtual machine. */
+  /** Measures a disk. Empty if this process cannot see it, as with an Engine in a virtual machine. */
   async #measure(disk: FoundDisk): Promise<NodeDisk[]> {
     const { mountPoint, isReadOnly } = disk;
     const reading =
@@ -137,7 +137,7 @@ class Meter implements DiskMeter {
   }
 }
 
-/** JSON has no `Infinity`. */
+/** Converts disk space to the reported form, since JSON cannot represent `Infinity`. */
 function toReported({ totalBytes, freeBytes, totalInodes, freeInodes }: DiskSpace): DiskRoom {
   return {
     totalBytes,

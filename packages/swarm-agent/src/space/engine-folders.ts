@@ -10,7 +10,7 @@ import type { WatchedPath } from "./find-disks.ts";
 const SYSTEM_CONTAINERD = /^(?:\/var)?\/run\/containerd\/containerd\.sock$/;
 const UPPER_LAYER = /^upperdir=(\/.*)\/io\.containerd\.snapshotter\./;
 
-/** Where a Docker Engine keeps its data. It remembers that while the Engine is away, as with a full disk. */
+/** Where a Docker Engine keeps its data. It remembers that while the Engine is unreachable, as with a full disk. */
 export class EngineFolders {
   root: string | undefined;
   /** With the image store of containerd, this is usually outside of `root`. */
@@ -64,7 +64,7 @@ export class EngineFolders {
   }
 }
 
-/** The Engine does not report the folder of containerd, but the mount of each running container has it. */
+/** Finds containerd's image store from the mounts of running containers. The Engine does not report it. */
 function storeOfContainers(root: string, mounts: readonly Mount[]): string | undefined {
   return mounts
     .filter(({ directory }) => isWithin(directory, root))

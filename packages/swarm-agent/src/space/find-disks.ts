@@ -4,13 +4,13 @@ import { followLinks } from "../disks/locate.ts";
 import { dataMountsOf } from "../disks/task-places.ts";
 import { isWithin, type Mount, mountAt, readOnlyCause } from "../system/mount-table.ts";
 
-/** Such mounts lie in folders with data, but have none. */
+/** File system types that are mounted inside data folders but store no data of their own. */
 const WITHOUT_DATA = /^(?:overlay|autofs|nsfs|proc|sysfs|devtmpfs|cgroup2?)$/;
 
 /** These file systems can never be written. */
 const IMAGE_TYPE = /^(?:squashfs|erofs|iso9660|cramfs)$/;
 
-/** A file system, with the paths without links that lead to it. */
+/** A file system, with the resolved paths that are on it. */
 export interface FoundDisk {
   readonly mountPoint: string;
   readonly type: string | undefined;

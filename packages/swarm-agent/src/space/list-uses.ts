@@ -11,15 +11,15 @@ import { writablePathsOf } from "./find-disks.ts";
 
 const SERVICE_LABEL = "com.docker.swarm.service.name";
 
-/** Without `bytes`, the files at its path are counted. Those of the same kind and name are added up. */
+/** A consumer of disk space. Without `bytes`, its path is scanned. Items of the same kind and name are summed. */
 export interface UseToCount extends Omit<DiskUse, "mountPoint"> {
   readonly path: string;
 }
 
-/** Lists some of the things that take room. It may take minutes, or fail. */
+/** Lists one category of disk space consumers. May take minutes, or fail. */
 export type ListUses = () => Promise<readonly UseToCount[]>;
 
-/** What tasks have outside of the Docker Engine. */
+/** The disk usage of tasks outside the Docker Engine. */
 export function listTaskUses(
   tasks: readonly Task[],
   node: TemplateNode,
@@ -38,7 +38,7 @@ export function listTaskUses(
   ];
 }
 
-/** What the Docker Engine has, also for containers that are no tasks. */
+/** The disk usage of the Docker Engine, including containers that are not tasks. */
 export function listEngineUses(
   engine: EngineClient,
   { root, images }: Pick<EngineFolders, "root" | "images">,
@@ -78,7 +78,7 @@ export function listEngineUses(
   return isRoot ? [listLogs, listVolumeUses, askEngine] : [listLogs, askEngine];
 }
 
-/** A volume that is only another name for a folder of the host counts as a path. */
+/** Converts volumes to usage items. A volume that merely binds a host folder counts as a path. */
 function toUses(volumes: readonly EngineVolume[]): UseToCount[] {
   return volumes.flatMap(({ name, mountpoint: path, options, bytes }) => {
     if (!path.startsWith("/") || /\br?bind\b/.test(options.get("o") ?? "")) return [];

@@ -18,12 +18,12 @@ const STILL_COUNTING =
 /** The uses of one list, by their kind and name. */
 type Uses = Map<string, DiskUse>;
 
-/** Counts what takes room. A count that takes long goes on, and the next call has its result. */
+/** Measures disk usage. A slow scan continues in the background, and the next call gets its result. */
 export class UseCounter {
   readonly #clock: AgentClock;
   readonly #machine: Pick<Machine, "mounts">;
   readonly #inTurn = atMost(COUNTS_AT_ONCE_MAX);
-  /** Both are by the position of the list. */
+  /** Both maps are keyed by the source's index. */
   readonly #counting = new Map<number, Promise<void>>();
   readonly #results = new Map<number, Uses>();
 
@@ -32,7 +32,7 @@ export class UseCounter {
     this.#machine = machine;
   }
 
-  /** A list that hangs or fails does not hold up the others. The largest uses come first, after those without a size. */
+  /** Scans all sources; one that hangs or fails does not block the others. Items without a size come first, then the largest. */
   async count(lists: readonly ListUses[]): Promise<Omit<DiskReport, "disks">> {
     const warnings = new Set<string>();
     const waits = lists.map(async (list, at) => {
@@ -77,7 +77,7 @@ export class UseCounter {
     await Promise.all(counts);
   }
 
-  /** `undefined` if this process may not read a part, or if that has a remote disk, which could hang. */
+  /** Measures a size. `undefined` if a part is unreadable, or on a remote file system, which could hang. */
   async #sizeOf(
     parts: readonly UseToCount[],
     mounts: readonly Mount[],

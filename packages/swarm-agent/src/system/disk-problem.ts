@@ -5,9 +5,9 @@ import { readDiskSpace } from "./disk-space.ts";
 const FULL = "is full: free some space";
 
 /**
- * Says what is wrong with the disk of a folder, and what to do. `undefined` if nothing is, or if the folder does not exist.
+ * Checks a folder's disk, and describes any problem and its fix. `undefined` if there is none, or if the folder does not exist.
  * @param tryWrite Rejects with the system's error if the folder cannot be written.
- * @param hadProblem The last result. More space is needed to end a problem, so that it does not come and go.
+ * @param hadProblem The last result. Clearing a problem needs more free space, to avoid flapping.
  */
 export async function diskProblemOf(
   folder: string,

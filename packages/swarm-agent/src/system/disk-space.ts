@@ -11,7 +11,7 @@ const PROMPT_TYPE = /^(?:ext[234]|xfs|btrfs|tmpfs|overlay)$/;
 const FUSE = 0x65735546;
 const BTRFS = 0x9123683e;
 
-/** Larger figures are placeholders, such as the 16 EiB of s3fs, or negative numbers without their sign. */
+/** Larger values are placeholders, such as the 16 EiB of s3fs, or negative numbers without their sign. */
 const FIGURE_MAX = 2 ** 62;
 
 /** What `stat` prints if the disk works, but this process cannot reach the path. */
@@ -31,12 +31,12 @@ export interface DiskSpace {
   readonly freeInodes: number;
 }
 
-/** By path. A disk that hangs gets no second call, because each takes a thread that the Raft log needs. */
+/** Pending calls by path. A hung disk gets no second call, because each blocks a thread that the Raft log needs. */
 const pending = new Map<string, Promise<DiskSpace>>();
 
 /**
  * Measures the disk of a path. Rejects if the path cannot be reached, and may never settle.
- * @param type Of the file system, from the table of mounts. A child process asks one that may hang.
+ * @param type The file system type from the mount table. Types that may hang are queried in a child process.
  */
 export function readDiskSpace(path: string, type?: string): Promise<DiskSpace> {
   const reading =
@@ -48,7 +48,7 @@ export function readDiskSpace(path: string, type?: string): Promise<DiskSpace> {
   return reading;
 }
 
-/** Tells real limits from the placeholders that network file systems report. */
+/** Converts a `statfs` result, ignoring the placeholder limits that network file systems report. */
 export function toDiskSpace(figures: DiskFigures): DiskSpace {
   const { type, bsize, frsize = bsize, files, ffree } = figures;
   const toBytes = (blocks: number): number =>
@@ -78,7 +78,7 @@ async function readFigures(path: string, type: string | undefined): Promise<Disk
   return figures.type === FUSE && figures.frsize === undefined ? statfsInChild(path) : figures;
 }
 
-/** Unlike `runProgram`, this waits for a child that no signal ends, so that the caller starts no second one. */
+/** Runs `statfs` in a child process. Unlike `runProgram`, it keeps waiting for an unkillable child, so that the caller starts no second one. */
 async function statfsInChild(path: string, { mayHang = false } = {}): Promise<DiskFigures> {
   const child = spawn("stat", ["-f", "-c", "0x%t %S %b %f %a %c %d", path], {
     env: { PATH: process.env["PATH"], LC_ALL: "C" },

@@ -16,7 +16,7 @@ export function ignoreCodes(...codes: readonly string[]): (error: unknown) => un
   };
 }
 
-/** Follows no link at the end of the path. Rejects if the disk cannot tell. */
+/** Whether the path exists, without following a final symlink. Rejects on I/O errors. */
 export async function pathExists(path: string): Promise<boolean> {
   return (await lstat(path).catch(ignoreMissing)) !== undefined;
 }
@@ -26,7 +26,7 @@ export function pathExistsSync(path: string | URL): boolean {
   return lstatSync(path, { throwIfNoEntry: false }) !== undefined;
 }
 
-/** False after any error. Use {@link pathExists} for a decision about data. */
+/** Whether the path is accessible. False after any error. Use {@link pathExists} for a decision about data. */
 export function isAccessible(path: string, mode?: number): Promise<boolean> {
   return access(path, mode).then(
     () => true,
@@ -51,7 +51,7 @@ export async function writeFileAtomically(path: string, content: string): Promis
   await syncEntries(dirname(path));
 }
 
-/** Makes the names in a folder durable. */
+/** Syncs a folder, making its entries durable. */
 export async function syncEntries(folder: string): Promise<void> {
   const handle = await open(folder, "r");
   await handle.sync().finally(() => handle.close());
@@ -68,7 +68,7 @@ export async function readKernelFile(path: string): Promise<string> {
   return (await readText(path).catch(ignoreCodes("EACCES", "EPERM", "ENODEV", "ENOTSUP"))) ?? "";
 }
 
-/** A file is never empty in this sense. `undefined` if this process may not look. */
+/** Whether the path is an empty folder. False for a file, and `undefined` without permission to read it. */
 export async function isEmptyFolder(path: string): Promise<boolean | "missing" | undefined> {
   try {
     // A new file system has this folder.

@@ -14,13 +14,13 @@ export interface Mount {
   readonly root: string;
   readonly directory: string;
   readonly type: string;
-  /** Those of the file system, which all of its mounts share. */
+  /** The superblock options, shared by all mounts of the file system. */
   readonly options: readonly string[];
   /** Whether this mount has the option `ro`, whatever its file system has. */
   readonly isReadOnly?: boolean;
 }
 
-/** In a container, only a part of the tree may be mounted. */
+/** Maps a path in a file system to its location under a mount. In a container, only a subtree may be mounted. */
 export function directoryOf(
   { root, directory }: Pick<Mount, "root" | "directory">,
   path: string,
@@ -62,7 +62,7 @@ export function parseMounts(text: string): readonly Mount[] {
 }
 
 /**
- * The mount that has the files at a path without links. A folder that is mounted on itself does not count: Docker and systemd
+ * The mount that contains a resolved path. A folder that is mounted on itself does not count: Docker and systemd
  * make such mounts, and they show the same files.
  */
 export function mountAt(mounts: readonly Mount[], path: string): Mount | undefined {
@@ -73,7 +73,7 @@ export function mountAt(mounts: readonly Mount[], path: string): Mount | undefin
 }
 
 /**
- * Why a path without links cannot be written. `undefined` if it can.
+ * Why a resolved path cannot be written. `undefined` if it can.
  *
  * - `mounted`: its mount is read-only, which may be intended.
  * - `failed`: it was mounted for writing, but its file system has turned read-only, as after an error.
@@ -88,7 +88,7 @@ export function readOnlyCause(
   return hasFailed ? "failed" : undefined;
 }
 
-/** The mounts that a path without links crosses, from the root. */
+/** The mounts that a resolved path crosses, from the root. */
 function mountsTo(mounts: readonly Mount[], path: string): Mount[] {
   const above = mounts
     .filter(({ directory }) => isWithin(path, directory))

@@ -59,14 +59,14 @@ export function runProgram(
     let isLate = false;
     let timer = setTimeout(kill, timeoutMs);
 
-    /** The option `timeout` of `execFile` is no deadline: it waits for ever for a program that does not end. */
+    /** The option `timeout` of `execFile` is no deadline: it waits forever for a program that does not end. */
     function kill(): void {
       isLate = true;
       child.kill("SIGKILL");
       timer = setTimeout(giveUp, KILL_TIMEOUT_MS);
     }
 
-    /** No signal ends a program that waits for a broken disk, and its children may keep the pipes open. */
+    /** Stops waiting. A process blocked on a broken disk cannot be killed, and its children may keep the pipes open. */
     function giveUp(): void {
       child.stdout?.destroy();
       child.stderr?.destroy();

@@ -17,7 +17,7 @@ export interface DiskWatchOptions {
   readonly onWritable: () => void;
 }
 
-/** Checks again and again that the agent's directory can be written. */
+/** Checks repeatedly that the agent's directory can be written. */
 export class DiskWatch {
   readonly #options: DiskWatchOptions;
   #pause: AbortController | undefined;
@@ -40,7 +40,7 @@ export class DiskWatch {
     }
   }
 
-  /** Call it when a write has failed, so that the managers send no more tasks. */
+  /** Checks the disk immediately. Call it when a write has failed, so that the managers send no more tasks. */
   checkNow(): void {
     this.#checks = 0;
     if (this.#problem === undefined) this.#pause?.abort();
@@ -51,7 +51,7 @@ export class DiskWatch {
     return [{ kind: "disk", message: `the disk of ${this.#options.directory} ${this.#problem}` }];
   }
 
-  /** Waits for a disk that hangs, because each further check would block another thread. */
+  /** Runs one check. Keeps waiting for a hung disk, because each further check would block another thread. */
   async #check(signal: AbortSignal): Promise<void> {
     const { directory, files, onWritable } = this.#options;
     const hadProblem = this.#problem !== undefined;
@@ -66,7 +66,7 @@ export class DiskWatch {
     if (problem === undefined) onWritable();
   }
 
-  /** The time is counted in steps, so that a node that waits for the CPU does not blame its disk. */
+  /** Whether the check times out. Counts timer ticks, so that CPU starvation is not mistaken for a hung disk. */
   async #hangs(check: Promise<unknown>): Promise<boolean> {
     for (let waitedMs = 0; waitedMs < DISK_TIMEOUT_MS; waitedMs += TIMEOUT_STEP_MS)
       if ((await orTimeout(this.#options.clock, TIMEOUT_STEP_MS, check)) !== "timeout")

@@ -102,7 +102,7 @@ function findStopping(
   return undefined;
 }
 
-/** The executor also knows tasks whose record was lost, those that could not be stopped, and containers of others. */
+/** Queries the executor for earlier writers. It also knows tasks whose record was lost, tasks that could not be stopped, and foreign containers. */
 async function askExecutor(
   { executors, runners }: NodeTasks,
   task: Task,

@@ -21,7 +21,7 @@ export class KeptOutput {
     return position >= (this.#parts[0]?.start ?? 0) && position <= this.#bytes;
   }
 
-  /** Only one reader at a time: abort the `signal` of the earlier one. */
+  /** Reads the output from a position. Only one reader at a time: abort the `signal` of the earlier one. */
   async *from(first: number, signal: AbortSignal): AsyncGenerator<ExecOutput> {
     let position = first;
     while (position < this.#bytes || !this.#isOver) {

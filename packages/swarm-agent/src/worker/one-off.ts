@@ -67,7 +67,7 @@ export class OneOffSession {
   attach({ position, input, signal }: AttachedClient): CommandStreams {
     if (this.#isAbandoned) throw removed();
     const { inputBytes = 0, outputBytes = 0 } = position ?? {};
-    // A user at a terminal sees which keys are missing.
+    // Lost input is tolerable on a terminal, where the user sees which keystrokes are missing.
     const hasInput = inputBytes === this.#inputBytes || this.#task.spec.container.tty;
     if (position !== undefined && this.#client === undefined) throw streamsLost();
     if (!hasInput) throw new TaskAccessError("invalid-argument", "a part of the input was lost");
@@ -76,7 +76,7 @@ export class OneOffSession {
     this.#client?.abort(new TaskAccessError("failed", "another client has attached"));
     const client = (this.#client = new AbortController());
     forwardAbort(signal, client);
-    // After an error the input stays open. Otherwise the command would take a part for the whole.
+    // After an error, stdin stays open. Otherwise the command would mistake truncated input for complete.
     this.#copyInput(input, client.signal).catch(() => undefined);
     this.#attached.resolve(undefined);
     return {
@@ -85,7 +85,7 @@ export class OneOffSession {
     };
   }
 
-  /** Call it when the task is to be removed. The Docker Engine cannot stop a container whose output is not read. */
+  /** Discards the remaining output. Call it when the task is to be removed. The Docker Engine cannot stop a container whose output is not read. */
   abandon(): void {
     this.#client?.abort(removed());
     this.#isAbandoned = true;

@@ -32,7 +32,7 @@ export class Restarter {
   readonly #options: RestarterOptions;
   readonly #foundStopped = new Set<string>();
   readonly #endsMs = new Map<string, readonly number[]>();
-  /** Has the runners that were dealt with, too. Each restart makes a new runner. */
+  /** Restart attempts by task id, including finished ones. Each restart creates a new runner. */
   readonly #attempts = new Map<string, { runner: TaskRunner; over: AbortController }>();
 
   constructor(options: RestarterOptions, runners: Iterable<TaskRunner>) {
@@ -45,7 +45,7 @@ export class Restarter {
     }
   }
 
-  /** Call it when the status of a task has changed. */
+  /** Schedules a restart if the task needs one. Call it when the task's status changes. */
   consider(runner: TaskRunner): void {
     const task = runner.task();
     const isEnded = hasEnded({ status: runner.status() });
@@ -58,7 +58,7 @@ export class Restarter {
     void this.#startWhenPossible(runner, over.signal);
   }
 
-  /** Gives up the restarts that wait. */
+  /** Cancels pending restarts. */
   close(): void {
     for (const { over } of this.#attempts.values()) over.abort();
   }
@@ -136,7 +136,7 @@ export class Restarter {
       if (!runner.isWanted()) throw new Error("the task was stopped");
       logger.info("restarting a task without managers", { taskId: task.id, count, error });
       const endsMs = [...(this.#endsMs.get(task.id) ?? []), endedAtMs];
-      // The policy looks back no further.
+      // The restart policy considers only this many exits.
       if (endsMs.length > task.spec.restart.maxAttempts) endsMs.shift();
       this.#endsMs.set(task.id, endsMs);
       runAgain(runner, status);

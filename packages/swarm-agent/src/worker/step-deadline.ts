@@ -15,12 +15,12 @@ export interface StepDeadlineOptions {
   readonly step: Step;
   readonly task: Task;
   readonly clock: AgentClock;
-  /** The present conditions of the node. */
+  /** The current conditions of the node. */
   readonly conditions: () => readonly NodeCondition[];
 }
 
 /**
- * Decides when one step of a task, with all its attempts, is given up: when it fails for too long, or shows no progress
+ * Decides when one step of a task, with all its attempts, is abandoned: when it fails for too long, or shows no progress
  * for too long. Both times are short while the node has a condition that concerns the task.
  */
 export class StepDeadline {

@@ -36,7 +36,7 @@ export interface TaskRunnerOptions {
   readonly persist: (status: TaskStatus) => Promise<void>;
   readonly onStatus: (status: TaskStatus) => void;
   readonly onServing?: StepOptions["onServing"];
-  /** The present conditions of the node. They shorten the deadlines of steps. */
+  /** The current conditions of the node. They shorten the deadlines of steps. */
   readonly conditions: () => readonly NodeCondition[];
   readonly whyNotReady?: ((task: Task) => Promise<NotReady | undefined>) | undefined;
   /** As `Executor.missingDiskOf`. */
@@ -55,7 +55,7 @@ const messages: Partial<Record<TaskState, string>> = {
   shutdown: "shutdown",
 };
 
-/** Brings one task to its desired state, step by step. Starts at once. */
+/** Brings one task to its desired state, step by step. Starts immediately. */
 export class TaskRunner {
   readonly #options: TaskRunnerOptions;
   #task: Task;
@@ -275,7 +275,7 @@ export class TaskRunner {
       await untilDisksAreMounted({ task, clock, missingDiskOf }, options);
   }
 
-  /** An earlier release may have started the task, and has not recorded its disks. */
+  /** Lets the executor record the task's disks, which an earlier release that started the task did not do. */
   #letExecutorSeeDisks(signal: AbortSignal): void {
     const task = { ...this.#task, status: this.#status };
     this.#options.missingDiskOf?.(task, { signal }).catch(() => undefined);
@@ -338,7 +338,7 @@ export class TaskRunner {
     else this.#note({ message: messages.running ?? "", reason: undefined });
   };
 
-  /** Reports news within the present state. */
+  /** Reports a status update without changing the state. */
   #note(news: Partial<Pick<TaskStatus, "message" | "error" | "reason" | "volumes">>): void {
     this.#status = { ...this.#status, ...news, timestampMs: this.#options.clock.now() };
     if (!this.#silent) this.#options.onStatus(this.#status);
@@ -360,7 +360,7 @@ export class TaskRunner {
   }
 
   async #fail(step: Step, error: unknown): Promise<void> {
-    // Ends a step that was given up.
+    // Ends a step that was abandoned.
     this.#abort.abort();
     let controller: Controller | undefined;
     const terminate = async (): Promise<void> => {

@@ -20,7 +20,7 @@ interface Series {
   /** The last two samples. */
   latest?: Sample | undefined;
   previous?: Sample | undefined;
-  /** The sample with which the present step of the history began. */
+  /** The sample with which the current step of the history began. */
   stepStart?: Sample | undefined;
   /** The measurement in progress. */
   pending?: Promise<void> | undefined;
@@ -94,7 +94,7 @@ export class UsageMeter {
 
 function between(from: Sample | undefined, to: Sample | undefined): UsagePoint | null {
   if (from === undefined || to === undefined || to.atMs <= from.atMs) return null;
-  // The counter falls when a container is restarted by hand, or when a process leaves its task.
+  // The counter falls when a container is restarted manually, or when a process leaves its task.
   const cpu = Math.max(0, to.cpuMs - from.cpuMs) / (to.atMs - from.atMs);
   return { cpu: Math.round(cpu * 1e4) / 1e4, memoryBytes: to.memoryBytes };
 }

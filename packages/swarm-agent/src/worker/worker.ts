@@ -24,7 +24,7 @@ export interface WorkerOptions extends Pick<TaskRunnerOptions, "whyNotReady"> {
   readonly files: FileContents;
   readonly records: RecordWriter;
   readonly logKeeper?: LogKeeper | undefined;
-  /** The present conditions of the node. */
+  /** The current conditions of the node. */
   readonly conditions: () => readonly NodeCondition[];
   /** For the templates in the mounts of tasks. */
   readonly node: () => TemplateNode;
@@ -45,7 +45,7 @@ export class Worker {
   readonly #removing = new Map<string, { runner: TaskRunner; next: Task | undefined }>();
   readonly #discarding = new Set<string>();
   readonly #oneOffs = new Map<TaskRunner, OneOffSession>();
-  /** Only while the agent is alone. */
+  /** Only while the agent is isolated. */
   #restarter: Restarter | undefined;
   #closed = false;
   #isComplete = false;
@@ -54,7 +54,7 @@ export class Worker {
     this.#options = options;
   }
 
-  /** Continues the tasks that an earlier agent recorded. Those that have not started wait: they may have been replaced. */
+  /** Resumes the tasks that an earlier agent recorded. Those that have not started wait: they may have been replaced. */
   restore(
     stored: readonly StoredTask[],
     { isRebooted = false }: { readonly isRebooted?: boolean } = {},
@@ -93,7 +93,7 @@ export class Worker {
     this.expectNoOthers();
   }
 
-  /** Declares that no task is assigned besides the present ones. So whatever else an executor has is a leftover. */
+  /** Declares that no task is assigned besides the current ones. So whatever else an executor has is a leftover. */
   expectNoOthers(): void {
     this.#isComplete = true;
     this.clearLeftovers();
@@ -101,7 +101,7 @@ export class Worker {
 
   /**
    * Removes what executors still have of unassigned tasks, and their unused networks. Does nothing before
-   * `expectNoOthers`. Call it again and again, and when a Docker Engine is back.
+   * `expectNoOthers`. Call it repeatedly, and when a Docker Engine is back.
    */
   clearLeftovers(): void {
     if (this.#isComplete) void this.discardUnknown();
@@ -176,7 +176,7 @@ export class Worker {
     await Promise.all(this.#allRunners().map((runner) => runner.stop()));
   }
 
-  /** Records that no task is wanted. Otherwise a later agent without managers would restart those that had failed. */
+  /** Records that no task should run any more. Otherwise a later agent without managers would restart those that had failed. */
   giveUpAll(): void {
     for (const runner of this.#runners.values())
       if (runner.isWanted())
@@ -320,7 +320,7 @@ export class Worker {
     if (next !== undefined) this.#assign(next);
   }
 
-  // An executor has unknown tasks if the agent's record of them was damaged, or could not be written.
+  // Removes an executor's unassigned tasks. It has unknown tasks if the agent's record of them was damaged, or could not be written.
   async #clearLeftoversOf(executor: Executor): Promise<void> {
     if (executor.describe !== undefined && executor.describe() === undefined) return;
     try {
@@ -337,7 +337,7 @@ export class Worker {
     }
   }
 
-  // Errors do not affect other tasks. The next call tries again.
+  // Discards one task. Errors do not affect other tasks. The next call tries again.
   async #discard(executor: Executor, taskId: string): Promise<void> {
     this.#discarding.add(taskId);
     try {
@@ -354,7 +354,7 @@ export class Worker {
   }
 }
 
-/** A task with a health check is `starting` until it is healthy. */
+/** Whether the task's program runs. This includes `starting`, where a task stays until it is healthy. */
 function isRunning(runner: TaskRunner): boolean {
   const { state } = runner.status();
   return state === "starting" || state === "running";

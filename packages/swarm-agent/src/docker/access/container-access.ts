@@ -25,7 +25,7 @@ export function createContainerAccess(context: ContainerContext): TaskAccess {
       try {
         return statOf(await engine.stream("HEAD", archivePath, { query: { path }, signal }));
       } catch (error) {
-        // The answer to HEAD has no message.
+        // The response to HEAD has no message.
         if (!(error instanceof EngineError) || error.status !== 404) return rethrow(error);
         throw new TaskAccessError("not-found", `Could not find the file ${path} in the task`);
       }

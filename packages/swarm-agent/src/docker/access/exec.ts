@@ -52,7 +52,7 @@ export async function execInContainer(
   return { output: outputOf(socket, tty), resize, exitCode };
 }
 
-/** The runtime refuses a command while the container is frozen for a copy of its volumes. */
+/** Starts a command while the container is not paused. The runtime refuses a command while the container is frozen for a copy of its volumes. */
 async function betweenPauses<T>(
   context: ContainerContext,
   path: string,
@@ -67,7 +67,7 @@ async function betweenPauses<T>(
   return answer;
 }
 
-/** `path` is that of a container or of a command in one. */
+/** Resizes a terminal. `path` is the API path of a container or an exec instance. */
 export async function resizeAt(
   { engine, signal }: Pick<ContainerContext, "engine" | "signal">,
   path: string,
@@ -112,7 +112,7 @@ function hasExited(exec: unknown): boolean {
   return at(exec, "Running") !== true && typeof at(exec, "ExitCode") === "number";
 }
 
-/** Resolves to the Engine's description of a command, once that meets the condition. The Engine has no call that waits. */
+/** Polls an exec instance until it meets the condition. The Engine has no blocking call for that. */
 async function until(
   { engine, clock, signal }: ContainerContext,
   path: string,

@@ -31,16 +31,13 @@ const EVENTS = {
   event: ["start", "die", "destroy", "rename", "connect", "disconnect"],
 };
 
-/**
- * The Engine's containers are the truth, and the store follows them. A container is found by its address. So nothing has to
- * be recorded on this node, and the same comparison handles requests, events and restarts.
- */
+/** Reconciles the attachment store with the Engine's containers, which are the source of truth. Containers are matched by address, so this node records nothing, and one reconciliation handles requests, events and restarts. */
 export class Attachments implements ContainerAttachments {
   readonly #parts: Parts;
   readonly #options: AttachmentOptions;
   readonly #setup: ContainerSetup;
   readonly #closed = new AbortController();
-  /** Attachments that may not have their container yet, and whether the Engine has answered by now. */
+  /** Attachments that may not have their container yet, and whether the Engine has responded by now. */
   readonly #preparing = new Map<string, boolean>();
   /** Ids of the attached containers at the last comparison. `undefined` while they are listed. */
   #attached: ReadonlySet<string> | undefined;
@@ -207,7 +204,7 @@ export class Attachments implements ContainerAttachments {
         void this.synchronise();
         for await (const event of jsonLines(events)) void this.#follow(event);
       } catch {
-        // The executor logs that the Engine is away.
+        // The executor logs that the Engine is unreachable.
       }
       await sleep(clock, RECONNECT_MS_MAX, signal);
     }
@@ -236,7 +233,7 @@ function throwIfAny(failures: readonly string[]): void {
   if (failures.length > 0) throw new Error([...new Set(failures)].join("; "));
 }
 
-/** If several containers were given the same address, a running one counts. */
+/** Indexes containers by address. If several share one, a running container wins. */
 function usersByAddress(containers: readonly PlainContainer[]): Map<string, AttachedContainer> {
   const users = new Map<string, AttachedContainer>();
   for (const { endpoints, id, name, isStopped } of containers)

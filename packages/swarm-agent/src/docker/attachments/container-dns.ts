@@ -6,7 +6,7 @@ import { DNS_LABEL } from "../labels.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
 import type { AttachmentOptions, PreparedEndpoint, WantedEndpoint } from "./types.ts";
 
-/** Tells the node's DNS server about a new container, and returns what the container needs besides that server. */
+/** Notifies the node's DNS server about a new container, and returns what the container needs besides that server. */
 export async function prepareDns(
   network: TaskNetwork,
   { dns }: WantedEndpoint,

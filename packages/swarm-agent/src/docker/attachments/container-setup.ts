@@ -120,7 +120,7 @@ async function setResolverSource(pid: number, address: string | undefined): Prom
   await runInside(pid, `ip route ${change} table local`.split(" "));
 }
 
-/** Other nodes derive the MAC address from the IP address. */
+/** Sets the container's MAC address to the one that other nodes derive from its IP address. */
 async function setMac(pid: number, address: string): Promise<void> {
   const device = await deviceOf(pid, address);
   await runInside(pid, ["ip", "link", "set", "dev", device, "address", macOf(address)]);

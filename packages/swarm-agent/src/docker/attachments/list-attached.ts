@@ -45,7 +45,7 @@ export async function listPlainContainers(
     }));
 }
 
-/** Links add further names, such as `/other/link`. */
+/** The container's own name, without link aliases such as `/other/link`. */
 function nameOf(item: unknown): string {
   const names = listAt(item, "Names").map((name) => String(name).slice(1));
   return names.find((name) => !name.includes("/")) ?? "";

@@ -1,7 +1,7 @@
 import type { AttachedContainer, Attachment, NetworkAddress } from "@waggle/swarm-state";
 import type { TaskNetwork } from "../../task-networks.ts";
 
-/** What a user wants for a container in one network. */
+/** The requested settings of a container in one network. */
 export interface WantedEndpoint {
   /** Id or name of the network. */
   readonly network: string;
@@ -54,7 +54,7 @@ export interface PreparedEndpoint {
   readonly dnsSearch?: readonly string[] | undefined;
   /** Further labels for a new container. */
   readonly labels?: Readonly<Record<string, string>> | undefined;
-  /** Call it when the Engine has answered. Frees the address if no container has it. Never rejects. */
+  /** Call it when the Engine has responded. Frees the address if no container has it. Never rejects. */
   finish(): Promise<void>;
 }
 

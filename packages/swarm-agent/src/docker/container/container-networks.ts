@@ -5,7 +5,7 @@ import type { Container } from "../engine/container.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
 import { hasNetworks, type Preparation } from "./prepare.ts";
 
-/** Tells the host that the container has new ports in its bridges. A failure is only logged. */
+/** Notifies the host that the container has new ports in its bridges. A failure is only logged. */
 export function announceStart(preparation: Preparation, signal: AbortSignal): Promise<void> {
   const problem = "could not announce a started task; it may not reach its own service";
   return notify(preparation, problem, signal, (networks) => networks.started(preparation.task));

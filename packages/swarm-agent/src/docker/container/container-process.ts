@@ -13,7 +13,7 @@ import { endedUnseen } from "./exit.ts";
 
 type Parts = Pick<ExecutorParts, "processes" | "exits" | "clock">;
 
-/** The first process of one container. While the Engine does not answer, it is observed and stopped directly. */
+/** The main process of a container. While the Engine is unreachable, the agent monitors and stops it directly. */
 export class ContainerProcess {
   readonly #parts: Parts;
   #known: ContainerPid | undefined;
@@ -31,7 +31,7 @@ export class ContainerProcess {
     return this.#known?.pid ?? 0;
   }
 
-  /** Call it with each answer of the Engine. */
+  /** Records the container's pid. Call it with each inspection result. */
   async note({ id: containerId, pid }: Container): Promise<void> {
     if (pid <= 0 || (pid === this.pid && this.#wasFound !== undefined)) return;
     this.#known = { containerId, pid };
@@ -79,7 +79,7 @@ export class ContainerProcess {
     return (await this.#end(signalNumber(stopSignal), graceMs, signal)) || this.kill(signal);
   }
 
-  /** The kernel then kills the container's other processes. With `hostPid`, the shim of containerd does. */
+  /** Kills the main process. The kernel then kills the container's other processes; with `hostPid`, the containerd shim does. */
   kill(signal: AbortSignal): Promise<boolean> {
     return this.#end(constants.signals.SIGKILL, KILL_TIMEOUT_MS, signal);
   }

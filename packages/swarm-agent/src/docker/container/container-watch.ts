@@ -34,7 +34,7 @@ export class ContainerWatch {
   #lastRunning: Container | undefined;
   /** Value of `watch.interruptions()` when the container was first seen running. */
   #interruptions = 0;
-  /** When the checks began that have failed in a row outside of pauses. */
+  /** Start times of the consecutive failed health checks, excluding those that overlapped a pause. */
   readonly #failures = new Set<number>();
   /** Whether the Engine calls the container unhealthy only because of pauses. It sends no event for further failures. */
   #isExcused = false;
@@ -46,8 +46,8 @@ export class ContainerWatch {
 
   /**
    * Resolves with the container when `isWanted` returns true for it; `undefined` means that it does not exist or the
-   * watch was closed. While the Engine does not answer, keeps waiting: the container may still run. It then calls
-   * `whileAway` again and again, which may end the wait with an error.
+   * watch was closed. While the Engine does not respond, keeps waiting: the container may still run. It then calls
+   * `whileAway` repeatedly, which may end the wait with an error.
    */
   async until(
     isWanted: (container: Container | undefined) => boolean,
@@ -88,16 +88,22 @@ export class ContainerWatch {
     return wasInterrupted ? "the Docker Engine" : undefined;
   }
 
-  /** After a power cut, the Engine dates the end to its own start, and has no event for it. @throws ExecutorError `temporary`. */
+  /**
+   * Whether the Engine found the container dead at startup, as after a power failure. It then reports its own start time as the exit time, and emits no event.
+   * @throws ExecutorError `temporary`.
+   */
   async wasFoundDead(container: Container, signal: AbortSignal): Promise<boolean> {
     const wasSeen = this.#lastRunning !== undefined || this.#exitCode !== undefined;
     if (wasSeen || container.isRunning || container.exitCode !== FOUND_DEAD_EXIT_CODE) return false;
-    // Until the answer, the task counts as running. Only a container that this agent started may have ended just now.
+    // Until the response, the task counts as running. Only a container that this agent started may have ended just now.
     const isNew = container.startedAtMs >= performance.timeOrigin;
     return !(await hasEndedByItself(this.#options, container, signal, isNew));
   }
 
-  /** A server exits with 0 after `docker stop`. @throws ExecutorError `interrupted` for such an end, or `temporary`. */
+  /**
+   * Checks that the container was not stopped externally. The exit code cannot show that: a server exits with 0 after `docker stop`.
+   * @throws ExecutorError `interrupted` if it was, or `temporary`.
+   */
   async requireOwnEnd(container: Container, { signal }: StepOptions): Promise<void> {
     if (container.exitCode !== 0) return;
     if (this.#wasSignalled || !(await hasEndedByItself(this.#options, container, signal)))
@@ -134,7 +140,7 @@ export class ContainerWatch {
         return this.#isExcused ? { ...container, health: "starting" } : container;
       }
       if (container === undefined || container.status === "created") return container;
-      // An Engine that shuts down may still have answered. It does not answer a second request.
+      // An Engine that shuts down may still have responded. It does not respond to a second request.
       return await inspectContainer(engine, name, { signal });
     } catch (error) {
       if (!(error instanceof EngineError)) throw error;
@@ -142,7 +148,7 @@ export class ContainerWatch {
     }
   }
 
-  /** A check that overlaps a pause fails, and the Engine counts it. Its log is short, so the other failures are collected here. */
+  /** Whether the container is unhealthy only because of pauses. A health check that overlaps a pause fails, and the Engine counts it. The Engine's health log is short, so the real failures are collected here. */
   #failsByPauses({ id, health, failedChecks }: Container): boolean {
     const { count, latest, retries } = failedChecks;
     const pauses = this.#options.pauses.periodsOf(id);
@@ -155,7 +161,7 @@ export class ContainerWatch {
     return this.#failures.size < retries;
   }
 
-  /** While an Engine shuts down, it refuses requests but still sends events. These show how the container ended. */
+  /** Derives the container's state from events. An Engine that is shutting down refuses requests but still sends events. */
   #stateFromEvents(): Container | "away" {
     if (this.#lastRunning === undefined || this.#exitCode === undefined) return "away";
     this.#endedWithEngine = this.#wasSignalled;

@@ -247,7 +247,10 @@ export class ContainerController implements Controller {
     });
   }
 
-  /** A task may have waited for long, in which `docker system prune` removes its container. @throws EngineError, ExecutorError. */
+  /**
+   * Starts the container. `docker system prune` may have removed it while the task was waiting.
+   * @throws EngineError, ExecutorError.
+   */
   async #start(options: StepOptions): Promise<void> {
     const { task, parts } = this.#preparation;
     const container = await this.#look(options.signal);
@@ -316,7 +319,7 @@ export class ContainerController implements Controller {
     return this.#process.stop(stopSignal, graceSeconds * 1000, signal);
   }
 
-  /** A restarted container has new network devices and a new network namespace. */
+  /** Sets up the networks again after a container restart, which creates new devices and a new network namespace. */
   async #reconnect(container: Container, signal: AbortSignal): Promise<void> {
     await announceStart(this.#preparation, signal);
     await orAborted(configureNetworks(this.#preparation, container), signal).catch(
@@ -325,7 +328,7 @@ export class ContainerController implements Controller {
     this.#connectedPid = container.pid;
   }
 
-  /** If the step is cancelled, the request continues, because the Engine would complete it anyway. */
+  /** Runs a request that changes the container. Cancelling the step does not cancel the request, because the Engine would complete it anyway. */
   async #alter(signal: AbortSignal, change: () => Promise<void>): Promise<void> {
     const done = change();
     this.#change = done.catch(() => undefined);

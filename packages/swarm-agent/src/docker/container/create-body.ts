@@ -77,7 +77,7 @@ function labelsOf(task: Task): Labels {
   };
 }
 
-/** The default of specs must not replace the stop signal of an image such as nginx. */
+/** The container's stop signal setting. The spec's default must not override the stop signal of an image such as nginx. */
 function stopSignalOf(signal: string): object {
   if (signal === "" || signal === DEFAULT_STOP_SIGNAL) return {};
   return { StopSignal: signal === CHOSEN_SIGTERM ? "SIGTERM" : signal };

@@ -15,10 +15,7 @@ import { STRAY_GRACE_SECONDS } from "../limits.ts";
 import type { ExecutorParts } from "../parts.ts";
 import { assertOwn } from "./create-container.ts";
 
-/**
- * Returns a function that stops the container of an ended task, if it runs. A user may have started it, or a frozen Engine
- * has carried out a start that was given up. It would run beside its replacement, with an address that is free again.
- */
+/** Returns a function that stops a finished task's container if it is running. A user may have started it, or a hung Engine may have executed an abandoned start request. It would otherwise run beside its replacement, with an address that has been released. */
 export function createEndedStopper(
   { engine, logger }: Pick<ExecutorParts, "engine" | "logger">,
   nodeId: string,
@@ -48,7 +45,7 @@ export function previousNameOf(task: Task): string {
   return `${taskNameOf(task)}.previous`;
 }
 
-/** Makes room for a new container, so that a restarted task has fresh files, as a replacement would. */
+/** Frees the container's name for a new container, so that a restarted task gets a fresh file system, as a replacement would. */
 export async function setContainerAside(engine: EngineClient, task: Task): Promise<void> {
   const name = previousNameOf(task);
   try {

@@ -16,7 +16,7 @@ import type { Preparation } from "./prepare.ts";
 interface Watched {
   /** The last known state. */
   readonly latest: () => Container | undefined;
-  /** Resolves when `isWanted` holds. Calls `whileAway` while the Engine does not answer. */
+  /** Resolves when `isWanted` holds. Calls `whileAway` while the Engine does not respond. */
   readonly until: (
     isWanted: (container: Container) => boolean,
     signal: AbortSignal,
@@ -84,7 +84,7 @@ function untilFirstResult(
   });
 }
 
-/** The Engine cannot end a command. So this waits for a check that hangs, and starts no second one. */
+/** Runs the health check once. The Engine cannot kill a command, so this waits for a hanging check rather than starting a second one. */
 async function passes(
   { task, parts: { engine, clock, pauses } }: Preparation,
   container: Container | undefined,

@@ -9,7 +9,7 @@ import { engineNetworkName } from "../networks/engine-networks.ts";
 import { creatingBindOf, mountsOf } from "./mounts.ts";
 import { levelOptionsOf, type Relabels } from "./selinux.ts";
 
-/** The Engine refuses a smaller one. */
+/** The smallest soft memory limit that the Engine accepts. */
 const SOFT_LIMIT_BYTES_MIN = 6 * 1024 * 1024;
 
 /** Everything that is needed to create a container. */
@@ -90,7 +90,7 @@ export function hostConfigOf(plan: ContainerPlan, expand: (text: string) => stri
   };
 }
 
-/** In Docker Swarm only the scheduler uses a reservation. Under Compose the kernel does too. */
+/** The soft memory limit for a reservation. In Docker Swarm only the scheduler uses reservations; under Compose the kernel does too. */
 function softLimitOf({ service, spec: { limits, reservations } }: Task): object {
   const bytes = Math.min(reservations.memoryBytes, limits.memoryBytes || Infinity);
   return followsCompose(service) && bytes >= SOFT_LIMIT_BYTES_MIN

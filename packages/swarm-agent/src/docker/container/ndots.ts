@@ -13,10 +13,7 @@ import { referencedFiles } from "../../files/referenced-files.ts";
 import { writeOwned } from "../../files/write-owned.ts";
 import type { MountedFile, TaskFiles } from "../files/task-files.ts";
 
-/**
- * If the Engine knows of the option `ndots`, it does not pass on names without a dot, such as those of services. So such a
- * container gets its `resolv.conf` from here. Returns no file if the task needs none.
- */
+/** Writes a `resolv.conf` for a task with the option `ndots`. If the Engine saw that option, it would not forward single-label names such as service names. Returns no file if the task needs none. */
 export async function writeResolverFile(
   task: Task,
   files: Pick<TaskFiles, "folder">,

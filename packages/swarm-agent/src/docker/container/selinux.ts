@@ -1,4 +1,4 @@
-// With SELinux, a container may use only files that are labelled for it. The Engine labels volumes unasked, but no paths.
+// SELinux labels for mounts. A container may use only files labelled for it. The Engine labels volumes automatically, but not host paths.
 import { createHash } from "node:crypto";
 import type { Mount, Task } from "@waggle/swarm-state";
 import { isAccessible } from "../../system/files.ts";
@@ -7,7 +7,7 @@ import { RELABEL_LABEL } from "../labels.ts";
 /** By the target of a bind mount: whether the Engine labels its files for all containers (`z`), or for this one (`Z`). */
 export type Relabels = ReadonlyMap<string, "z" | "Z">;
 
-/** Policies have twice as many categories, and a level has two. */
+/** Half of the categories in an SELinux policy. A level consists of two categories. */
 const CATEGORIES = 512;
 
 /** The mounts of a task that need a label, if the Engine uses SELinux. */
@@ -26,10 +26,7 @@ export async function relabelsOf({ spec: { container }, newPaths = [] }: Task): 
   return relabels;
 }
 
-/**
- * The Engine would draw a new level for each container, so a new task would lock the running one out of their private files.
- * Tasks with the same private paths therefore get the same level, unless their spec decides it.
- */
+/** The SELinux level options of a task. Tasks with the same private paths get the same level, unless their spec sets one. The Engine would pick a new level per container, so a new task would lock the running one out of those files. */
 export function levelOptionsOf({ spec: { container } }: Task, relabels?: Relabels): string[] {
   const { disable = false, level = "" } = container.privileges?.seLinux ?? {};
   const isPrivate = ({ target }: Mount): boolean => relabels?.get(target) === "Z";

@@ -6,7 +6,7 @@ import { COPY_BLOCK_BYTES, COPY_STEP_BYTES } from "./limits.ts";
 import type { Blocks, Change } from "./records.ts";
 
 export const HASH_BYTES = 8;
-/** Four times as fast as SHA-256 in hardware, which shortens a pause as much. */
+/** xxHash is four times as fast as hardware SHA-256, which shortens container pauses by the same factor. */
 const hasher = await xxhash();
 const ZEROS = Buffer.alloc(COPY_BLOCK_BYTES);
 const HASH_OF_ZEROS = Buffer.alloc(HASH_BYTES);
@@ -14,12 +14,12 @@ HASH_OF_ZEROS.writeBigUInt64LE(hasher.h64Raw(ZEROS));
 /** A thread reads one file at a time. */
 const buffer = Buffer.allocUnsafe(COPY_STEP_BYTES);
 
-/** What a store has of a file. */
+/** The sender's record of a data file: the content of one file in a copy store. */
 export interface Content {
   readonly file: number;
   /** The last name that it was sent for. */
   path?: string;
-  /** One for each block, with one character per byte. Further blocks count as zeros, so a store gets holes for them. */
+  /** The block hashes, concatenated, with one character per byte. Blocks beyond them count as zeros, and become holes in the store. */
   hashes: string;
 }
 
@@ -53,12 +53,12 @@ export function hashesOf(path: string, progress: Progress): string {
   return content.hashes;
 }
 
-/** The digest of a content, by the hashes of its blocks. */
+/** Computes a file's digest from its block hashes. */
 export function digestOf(hashes: string): string {
   return createHash("sha256").update(hashes, "latin1").digest().toString("base64", 0, 9);
 }
 
-/** Computes the digest of a content from its blocks, in any order. The blocks that it does not get count as zeros. */
+/** Computes a file's digest from its blocks, in any order. Missing blocks count as zeros. */
 export class ContentCheck {
   readonly #hashes: Buffer;
 
@@ -80,7 +80,7 @@ export class ContentCheck {
   }
 }
 
-/** The blocks of a content in a store: all, or those with a 1 in `marks`. Their data are valid until the next record. */
+/** Reads the blocks of a stored data file: all, or those with a 1 in `marks`. Each buffer is valid until the next record. */
 export function* storedBlocks(path: string, file: number, marks?: Uint8Array): Generator<Blocks> {
   const stepBlocks = COPY_STEP_BYTES / COPY_BLOCK_BYTES;
   const fd = openSync(path, "r");
@@ -99,7 +99,7 @@ export function* storedBlocks(path: string, file: number, marks?: Uint8Array): G
   }
 }
 
-/** The parts of a record with the blocks for which `isWanted` holds. It gets the number of each block in the content, once. */
+/** Splits a record into the runs of blocks that satisfy `isWanted`, which is called once with each block's index in the file. */
 export function* runsOf(
   blocks: Blocks,
   isWanted: (block: number, data: Buffer) => boolean,
@@ -122,7 +122,7 @@ export function withoutZeros(blocks: Blocks): Generator<Blocks> {
   );
 }
 
-/** The number of blocks of a content with this size. */
+/** The number of blocks of a data file with this size. */
 export function blocksIn(size: number): number {
   return Math.ceil(size / COPY_BLOCK_BYTES);
 }

@@ -10,7 +10,7 @@ import { isDamage } from "./records.ts";
 import { ignoreDiskFull, roomIn } from "./room.ts";
 import type { Store } from "./store.ts";
 
-/** How far the check of a store is. It is only a hint: without it, the check begins again. */
+/** The progress of a copy store's scrub (integrity check). It is only a hint: if it is lost, the scrub restarts. */
 interface Position {
   /** The number of files that are done. Copies add and remove some meanwhile, so a round can miss one. */
   readonly done: number;
@@ -18,13 +18,13 @@ interface Position {
   readonly restMs: number;
 }
 
-/** A content or a delta. `check` notes any damage in the store. */
+/** A data file or delta to verify. `check` records any corruption in the store. */
 interface Item {
   readonly bytes: number;
   check(): Promise<void>;
 }
 
-/** As `VolumePoints.check`. It reads whole files, and then rests for as long as those would take at a gentle pace. */
+/** Verifies the next part of a copy store; implements `VolumePoints.check`. It reads whole files, and then stays idle long enough to keep the average read rate low. */
 export async function checkStore(store: Store, progress: Progress): Promise<void> {
   const chain = new Chain(store.folder);
   const makeRoom = (bytes: number): Promise<boolean> => chain.makeRoom(bytes);

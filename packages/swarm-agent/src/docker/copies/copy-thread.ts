@@ -1,4 +1,4 @@
-// The entry point of a thread that does one job on the files of volumes or of a store. thread.ts starts it.
+// The entry point of a thread that does one job on the files of volumes or of a copy store. thread.ts starts it.
 import { once } from "node:events";
 import { parentPort, workerData } from "node:worker_threads";
 import { toSentError } from "@waggle/swarm-state/internal";
@@ -50,7 +50,7 @@ const port = parentPort;
 const post = (message: Message): void => port.postMessage(message);
 let postedAtMs = performance.now();
 
-/** Jobs call this often. It sends a sign of life now and then, and throws if the job should end. */
+/** Sends a periodic keepalive, and throws if the job was cancelled. Jobs call this frequently. */
 function progress(): void {
   if (Atomics.load(stop, 0) === 1) throw new Error("interrupted");
   if (performance.now() - postedAtMs < COPY_SIGN_OF_LIFE_MS) return;

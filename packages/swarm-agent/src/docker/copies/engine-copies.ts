@@ -39,7 +39,7 @@ import type { Received } from "./store.ts";
 import { inThread } from "./thread.ts";
 import type { Unpacked } from "./unpack.ts";
 
-/** Copies the volumes of a Docker Engine, and keeps stores as further volumes. */
+/** Copies the volumes of a Docker Engine. Each copy store is itself kept in a volume. */
 export class EngineCopies {
   readonly #parts: ExecutorParts;
   readonly #folders: FolderVolumes;
@@ -54,7 +54,7 @@ export class EngineCopies {
     this.#volumes = new StoreVolumes(parts.engine);
   }
 
-  /** Aborting `signal` ends all calls of the result. */
+  /** Returns the copy operations. Aborting `signal` cancels all of them. */
   access(signal: AbortSignal): VolumeCopies {
     return {
       inspect: (storeId) => this.#inspect(storeId, signal),
@@ -78,7 +78,7 @@ export class EngineCopies {
     };
   }
 
-  /** Aborting `signal` ends all calls of the result. */
+  /** Returns the recovery point operations. Aborting `signal` cancels all of them. */
   points(signal: AbortSignal): VolumePoints {
     return {
       history: (storeId) => this.#history(storeId).catch(rethrow),
@@ -185,7 +185,7 @@ export class EngineCopies {
     });
   }
 
-  /** Moves an unpacked folder into the stage of its move, unless an earlier attempt has begun the swap. */
+  /** Moves an unpacked folder into the staging volume of its move, unless an earlier attempt has begun the swap. */
   async #makeStage(unpacked: Unpacked, signal: AbortSignal): Promise<void> {
     if ((await this.#folders.stateOf(unpacked.moveId)) === "swapping") return;
     await this.#folders.stage(unpacked.name, { ...unpacked, signal }, async (emptyFolder) => {
@@ -239,7 +239,7 @@ export class EngineCopies {
     return openSource(this.#parts, request, (at) => this.#barriers.wait(request, at, signal));
   }
 
-  /** Copies need the programs of GNU. Another cp may empty a file instead of setting its attributes. */
+  /** Checks that this node can copy volumes, which needs the GNU tools. Another cp may truncate a file instead of setting its attributes. */
   async #requireUsable(): Promise<void> {
     if (this.#isUsable) return;
     let obstacle = await this.#folders.obstacle();
@@ -263,7 +263,7 @@ async function isGnuProgram(program: string): Promise<boolean> {
   }
 }
 
-/** What `write` writes, and then its error, if it fails. */
+/** Yields the output of `write`, and then throws its error, if any. */
 async function* outputOf(write: (output: Writable) => Promise<void>): AsyncGenerator<Uint8Array> {
   const output = new PassThrough();
   write(output).then(

@@ -1,10 +1,10 @@
 import { closeSync, constants, ftruncateSync, openSync, writeSync } from "node:fs";
 import type { Change } from "./records.ts";
 
-/** A record that changes a content. */
+/** A record that changes a data file. */
 export type Write = Extract<Change, { type: "blocks" | "file" }>;
 
-/** Writes to a content in a folder, where each has its number as its name. Repeating all writes gives the same result. */
+/** Applies a write to a data file in `folder`, where files are named by number. Replaying all writes is idempotent. */
 export function writeInto(folder: string, change: Write): void {
   // The number comes from another node.
   const fd = openSync(

@@ -15,7 +15,7 @@ import { deltaOfChanges, deltaOfWholeCopy, Overwritten } from "./points/save.ts"
 import { type Change, type Head, writeRecords } from "./records.ts";
 import { isDiskFull, roomIn } from "./room.ts";
 
-/** The room that a file takes apart from its content. */
+/** The disk space that a file uses in addition to its content. */
 const EMPTY_FILE_BYTES = COPY_BLOCK_BYTES / 2;
 
 export type ReceiveOptions = Omit<CopyRequest, "storeId" | "names" | "maxPauseMs">;
@@ -29,17 +29,17 @@ interface Receiver {
   manifest(id: string): Promise<Manifest>;
 }
 
-/** What is known once the head of a copy has arrived. */
+/** The state of an incoming copy after its header has arrived. */
 interface Begun {
   readonly head: Head;
   readonly manifest: Manifest;
-  /** The contents that the store has already. Writes to them go into the journal, so that the last copy stays whole. */
+  /** The data files that already exist in the store. Writes to them are journalled, so that the previous copy stays intact. */
   readonly present: ReadonlySet<number>;
-  /** The last copy, if it becomes a point in time. */
+  /** The previous copy, if it becomes a recovery point. */
   readonly last: { readonly summary: Summary; readonly manifest: Manifest } | undefined;
 }
 
-/** Fills the folder `incoming/` of a store. The store's copy stays as it is, and the disk keeps room to apply the new one. */
+/** Receives a copy into the store's `incoming/` folder. Leaves the current copy unchanged, and reserves the disk space to apply the new one. */
 export class IncomingCopy {
   readonly #store: Receiver;
   readonly #options: ReceiveOptions;
@@ -84,7 +84,7 @@ export class IncomingCopy {
     return { summary, end };
   }
 
-  /** Writes new contents at once, and yields the writes to present ones. */
+  /** Writes new data files directly, and yields the writes to existing ones for the journal. */
   async *#journal(changes: AsyncIterable<Change>): AsyncGenerator<Write> {
     for await (const change of changes) {
       this.#progress();
@@ -120,7 +120,7 @@ export class IncomingCopy {
     return { ...begun, last: lastManifest && { summary, manifest: lastManifest } };
   }
 
-  /** Writes the way back from the new copy. A fresh copy matters more than points, so without room for it all of them go. */
+  /** Writes the reverse delta that rebuilds the previous copy. If disk space is short, all recovery points are dropped, because a fresh copy matters more. */
   async #saveLastCopy({ head, manifest: later, last }: Begun): Promise<void> {
     if (last === undefined) return;
     const { summary, manifest: earlier } = last;
@@ -133,7 +133,7 @@ export class IncomingCopy {
         : deltaOfChanges(replacement, this.#overwritten);
     const path = this.#chain.pathFrom(head);
     mkdirSync(this.#chain.folder, { recursive: true });
-    // A copy that has failed may have left its delta. An unreadable point must not stop copies; thinning reports it.
+    // A copy that has failed may have left its delta. An unreadable point must not stop copies; pruning reports it.
     await this.#chain.removeLoose().catch(ignoreCodes("EIO"));
     try {
       await writeDelta(path, delta, this.#reserveRoom);
@@ -150,7 +150,7 @@ export class IncomingCopy {
   }
 }
 
-/** No point can lead back to a malformed manifest. */
+/** Ignores a malformed manifest, which cannot become a recovery point. */
 function ignoreDamaged(error: unknown): undefined {
   if (!(error instanceof TaskAccessError && error.reason === "damaged")) throw error;
 }
@@ -162,7 +162,7 @@ function addToManifest(manifest: Manifest, change: Change): void {
   if (manifest.entries.size > 2 * COPY_ENTRIES_MAX) throw new Error("the copy has too many files");
 }
 
-/** @throws TaskAccessError `not-found` if a volume has only the name of an earlier one. */
+/** @throws TaskAccessError `not-found` if a volume has the name of a previously copied volume, but is a different one. */
 function requireSameVolumes(head: Head, earlier: readonly CopiedVolume[]): void {
   for (const { name, identity } of earlier) {
     const isReplaced = head.volumes.some(

@@ -2,10 +2,10 @@ import { spawn } from "node:child_process";
 import { VOLUME_TAR_OUTPUT_MAX } from "../limits.ts";
 import type { Entry } from "./records.ts";
 
-/** What `find` prints of an entry. Two equal stamps mean that it has not changed, unless the change was very recent. */
+/** The `find` format of a stamp: an entry's metadata as one string. Equal stamps mean that the entry is unchanged, unless it changed very recently. */
 const STAMP = "%y %m %U %G %T@ %C@ %D:%i %n %s %b %l";
 
-/** The facts in a stamp. */
+/** An entry's metadata, parsed from its stamp. */
 export interface Stamp {
   readonly entry: Entry;
   readonly inode: string;
@@ -41,9 +41,8 @@ export function readStamp(stamp: string): Stamp {
 }
 
 /**
- * Visits the folder, whose path is empty, and all below it but sockets. GNU find does that five times as fast as Node, and
- * follows no link that appears meanwhile. Texts have one character per byte.
- * @returns why the list may be incomplete, as when a folder vanishes meanwhile.
+ * Lists a folder recursively, skipping sockets. The folder itself has the empty path. Uses GNU find, which is five times as fast as Node and does not follow symlinks created during the scan. Strings have one character per byte.
+ * @returns why the list may be incomplete, as when a folder is deleted during the scan.
  */
 export async function listFolder(
   folder: string,

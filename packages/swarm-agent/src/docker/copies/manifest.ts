@@ -8,18 +8,18 @@ export interface Summary extends Head, Pick<VolumePoint, "name" | "origin" | "mo
   readonly isWhole: boolean;
   readonly files: number;
   readonly bytes: number;
-  /** The instant that the copy shows. Earlier releases wrote none. */
+  /** The snapshot time of the copy. Absent in manifests of earlier releases. */
   readonly atMs?: number | undefined;
-  /** That instant by the clock of the store. Present if that keeps points in time; see `nextStoreMs`. */
+  /** The snapshot time on the store's own clock. Set if the store retains recovery points; see `nextStoreMs`. */
   readonly storeMs?: number | undefined;
   /** By volume, the latest modification time of its entries. Earlier releases wrote none. */
   readonly changedAtMs?: Readonly<Record<string, number>> | undefined;
 }
 
-/** The size and the digest of a content. */
+/** The size and the digest of a data file. */
 export type FileRecord = Extract<Change, { type: "file" }>;
 
-/** The names and attributes in a copy, and the sizes and digests of its contents. */
+/** The names and attributes in a copy, and the sizes and digests of its data files. */
 export class Manifest {
   readonly entries: Map<string, Entry> = new Map<string, Entry>();
   readonly files: Map<number, FileRecord> = new Map<number, FileRecord>();
@@ -68,7 +68,7 @@ export class Manifest {
     for (const file of this.files.keys()) if (!used.has(file)) this.files.delete(file);
   }
 
-  /** Forgets the contents that no entry has. */
+  /** Builds the summary, and drops the data files that no entry references. */
   summarize(head: Head, isWhole: boolean): Summary {
     this.forgetUnusedContents();
     let bytes = 0;

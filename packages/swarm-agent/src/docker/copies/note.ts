@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { ignoreMissing, writeFileAtomically } from "../../system/files.ts";
 
-/** Why no changes may build on the copy `id` of a store. */
+/** Marks the copy `id` as damaged or unpacked, so that it is not used as the base of an incremental copy. */
 export interface Note {
   readonly id: string;
   readonly damage?: string | undefined;
@@ -10,7 +10,7 @@ export interface Note {
   readonly moveIds?: readonly string[] | undefined;
 }
 
-/** A note on another copy than `id` does not count. */
+/** Reads the status of the copy `id`. A status written for another copy is ignored. */
 export async function readNote(storeFolder: string, id: string): Promise<Note | undefined> {
   const text = await readFile(join(storeFolder, "note"), "utf8").catch(ignoreMissing);
   if (text === undefined) return undefined;

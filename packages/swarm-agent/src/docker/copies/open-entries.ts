@@ -12,11 +12,11 @@ import { packFolder } from "../volumes/tar.ts";
 import type { Stamp } from "./listing.ts";
 import type { Entry } from "./records.ts";
 
-/** The letters of `find`, at the number of their type in a mode. */
+/** The type letters of `find`, indexed by the file type bits of a mode. */
 const KINDS = " pc d b f l";
 
 /**
- * Opens the name of an entry, unless the path leads to something else now. A running task can replace a folder with a link
+ * Opens a path-only descriptor for an entry, unless the path leads to something else now. A running task can replace a folder with a link
  * to the files of the host.
  * @param path - Without links, and with one character per byte.
  */
@@ -38,7 +38,7 @@ export function openEntry(path: string, { inode, entry }: Stamp): number | undef
 }
 
 /**
- * The extended attributes of open entries but links, by descriptor. Node cannot read them, and tar would read the contents
+ * Reads the extended attributes of open entries other than symlinks, by descriptor. Node cannot read them, and tar would read the contents
  * too. So cp first makes empty files with the same attributes, in the new folder `scratch`.
  */
 export async function attributesOf(

@@ -10,7 +10,7 @@ import { attributesOf, openEntry } from "./open-entries.ts";
 import type { Change, Entry } from "./records.ts";
 import type { Sent, SentIndex } from "./sent-index.ts";
 
-/** An entry that is new, or may have changed. Texts have one character per byte. */
+/** An entry that is new, or may have changed. Strings have one character per byte. */
 interface ChangedEntry {
   /** It begins with the name of the volume. */
   readonly path: string;
@@ -19,17 +19,17 @@ interface ChangedEntry {
   readonly stamp: string;
 }
 
-/** A changed entry that still exists, with the facts of its stamp. */
+/** A changed entry that still exists, with its parsed metadata. */
 interface OpenEntry extends Stamp {
   readonly path: string;
   readonly stamp: string;
   readonly fd: number;
 }
 
-/** Which entries count as changed although their stamp is the same. `unsure` are those whose stamp may hide a change. */
+/** Which entries to read again although their metadata is unchanged. `unsure`: those whose timestamps may hide a change. */
 type Doubts = "none" | "unsure" | "all";
 
-/** How the volumes differ from what the store has. */
+/** The differences between the volumes and the stored copy. */
 export interface Difference {
   readonly changed: readonly ChangedEntry[];
   readonly removed: readonly string[];
@@ -41,7 +41,7 @@ export interface Difference {
   readonly atMs: number;
 }
 
-/** How a pass reads. */
+/** Options of one pass over the changed entries. */
 export interface PassOptions {
   /** Whether a write through `mmap` now changes the times of its file. It does not if the page is dirty already. */
   readonly isSynced: boolean;
@@ -49,7 +49,7 @@ export interface PassOptions {
   readonly clones?: Map<string, Content>;
 }
 
-/** Compares volumes with what a store has, and makes the records that bring the store up to date. */
+/** Compares volumes with the stored copy, and produces the records that update the copy store. */
 export class Passes {
   /** Entries that had vanished when the last pass wanted to read them. */
   missed = 0;
@@ -101,7 +101,7 @@ export class Passes {
   /** Reads the changed entries, and yields their records. It updates the index, as if the store had got them. */
   async *send(difference: Difference, { isSynced, clones }: PassOptions): AsyncGenerator<Change> {
     const { changed, removed, inodes, atMs } = difference;
-    // Hard links share a content, which is read only once.
+    // Hard links share a data file, which is read only once.
     const readContents = new Set<Content>();
     this.missed = 0;
     for (let first = 0; first < changed.length; first += COPY_OPEN_FILES_MAX) {
@@ -179,7 +179,7 @@ function refuseHugeSparseFile(path: string, { size, bytesOnDisk }: Stamp): void 
     );
 }
 
-/** Adds to an entry what its stamp does not have. */
+/** Completes an entry with the fields that its stamp lacks. */
 function wholeEntryOf(
   { entry, fd }: OpenEntry,
   attributes: ReadonlyMap<number, Entry["attributes"]>,

@@ -6,19 +6,19 @@ import { THAW_MARGIN_MS } from "../limits.ts";
 import { freezerState, wordsOf } from "../pauses/freezer.ts";
 import type { Freezer, PauseTurn } from "../pauses/pauses.ts";
 
-/** How a pause went. */
+/** The result of a container pause. */
 export interface PauseResult {
-  /** How long the containers stood still. */
+  /** How long the containers were frozen. */
   readonly pauseMs: number;
   /** Whether all stayed frozen from the start until the caller ended the pause. */
   readonly hasHeld: boolean;
 }
 
-/** Containers that stand still. */
+/** An active pause of some containers. */
 export interface Pause {
   /** Aborted when the containers run again because the time is up. */
   readonly signal: AbortSignal;
-  /** Lets them run. Further calls return the same result. Never rejects. */
+  /** Thaws the containers. Repeated calls return the same result. Never rejects. */
   end(): Promise<PauseResult>;
 }
 
@@ -28,7 +28,7 @@ export interface PauseGuardOptions {
   /** These, and the containers that are frozen already. */
   readonly all: readonly Freezer[];
   readonly maxMs: number;
-  /** The guard releases it when the containers run again. */
+  /** The pause lock, which the guard releases after thawing. */
   readonly turn: PauseTurn;
   readonly clock: AgentClock;
 }

@@ -16,7 +16,7 @@ import { type Pause, PauseGuard } from "./pause-guard.ts";
 type Parts = Pick<ExecutorParts, "engine" | "clock" | "pauses">;
 
 /**
- * Resolves when all containers are frozen. They run again within `maxMs`, also if this process dies, and as soon as one of them
+ * Resolves when all containers are frozen. They run again within `maxMs`, even if this process dies, and as soon as one of them
  * is stopped. Waits for other pauses of these containers. @throws TaskAccessError, `unavailable` if one has just ended.
  */
 export async function pauseContainers(

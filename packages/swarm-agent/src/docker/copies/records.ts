@@ -6,7 +6,7 @@ import { isSystemError, systemCodeOf } from "../../errors.ts";
 import { collected } from "../../system/collect.ts";
 import { COPY_RECORD_BYTES_MAX, COPY_SIGN_OF_LIFE_MS, COPY_STEP_BYTES } from "./limits.ts";
 
-/** A file, folder, link, pipe or device. Texts have one character per byte, because names need not be UTF-8. */
+/** A file, folder, link, pipe or device. Strings have one character per byte, because names need not be UTF-8. */
 export interface Entry {
   /** As `find -type` names it. */
   readonly kind: string;
@@ -19,20 +19,20 @@ export interface Entry {
   readonly device?: number | undefined;
   /** Extended attributes and ACLs, as records of tar. */
   readonly attributes?: readonly (readonly [string, string])[] | undefined;
-  /** The number of a file's content. Hard links share it, and a rename keeps it. */
+  /** The number of the data file that stores the content. Hard links share it, and a rename preserves it. */
   readonly file?: number | undefined;
 }
 
-/** Begins a copy. */
+/** The first record of a copy. */
 export interface Head {
   readonly type: "head";
   readonly id: string;
-  /** The copy that the records change. Empty if they have everything. */
+  /** The base of an incremental copy. Empty for a full copy. */
   readonly base: string;
   readonly volumes: readonly (CopiedVolume & { readonly labels: Labels })[];
 }
 
-/** Blocks of a content that follow each other. `at` is the first byte of a block. */
+/** Consecutive blocks of a data file. `at` is a block-aligned byte offset. */
 export interface Blocks {
   readonly type: "blocks";
   readonly file: number;
@@ -50,7 +50,7 @@ export type Change =
   | {
       readonly type: "end";
       readonly isWhole: boolean;
-      /** From the call of the sender until the instant of the copy. An age would miss the time that this record waits in queues. */
+      /** Time from the request to the snapshot. An age would omit the time that this record spends in queues. */
       readonly afterMs: number;
       readonly pauseMs: number;
     };
@@ -141,7 +141,7 @@ export function decompressed<T>(parts: AsyncIterable<Buffer>): AsyncGenerator<T>
   return decoded(collected(plain()), COPY_RECORD_BYTES_MAX);
 }
 
-/** The form between nodes: records whose data are compressed records. */
+/** Encodes records in the wire format: outer records that contain compressed batches of records. */
 export async function* packed(changes: Many<object>): AsyncGenerator<Uint8Array> {
   for await (const data of compressed(changes, 1)) {
     const start = Buffer.from("\0\0\0\x02\0\0\0\0{}");

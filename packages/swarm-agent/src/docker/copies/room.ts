@@ -6,7 +6,7 @@ import { COPY_RESERVE_BYTES, COPY_SYNC_BYTES } from "./limits.ts";
 /** A free inode counts as one block of a usual file system. */
 const BYTES_PER_INODE = 4_096;
 
-/** How a writer shares its disk. */
+/** Options of {@link roomIn}. */
 export interface RoomOptions {
   readonly isTemporary: boolean;
   /** Runs whenever the free space is checked. */
@@ -15,7 +15,7 @@ export interface RoomOptions {
   readonly makeRoom?: (bytes: number) => Promise<boolean>;
 }
 
-/** Keeps a copy from filling the disk under other volumes and the Raft log. Call the result before each write. */
+/** Creates a guard that stops a copy from filling the disk that it shares with other volumes and the Raft log. Call the guard before each write. */
 export function roomIn(
   folder: string,
   { isTemporary, afterStep, makeRoom }: RoomOptions,
@@ -61,7 +61,7 @@ function usableBytesOf({ freeBytes, totalInodes, freeInodes }: DiskSpace, reserv
   return Math.min(freeBytes - reserve, usableInodes * BYTES_PER_INODE);
 }
 
-/** The error of a sender whose disk is full has a code with which a move goes on through tar, which needs no room there. */
+/** Translates a sender's disk-full error to the code that makes a move fall back to tar, which needs no disk space on the sender. */
 export function withoutRoom(error: unknown): unknown {
   const reason = lacksSpace(error) ? "disk-full" : undefined;
   const isReadOnly = systemCodeOf(error) === "EROFS";

@@ -12,7 +12,7 @@ import { type Change, type Head, readRecords, writeRecords } from "./records.ts"
 import { roomIn, withoutRoom } from "./room.ts";
 import { SentIndex } from "./sent-index.ts";
 
-/** Of Linux. Writes through `mmap` never change the times of its files. */
+/** The Linux file system type of tmpfs, where writes through `mmap` never update timestamps. */
 const TMPFS = 0x01021994;
 
 /** The containers that mount the volumes. */
@@ -22,7 +22,7 @@ export interface Containers {
   pause: (ids: readonly string[]) => Promise<void>;
   /** Ends the pause, if there is one. */
   resume: () => Promise<{ pauseMs: number; hasHeld: boolean; wasLate: boolean } | undefined>;
-  /** Resolves when all copies of the same moment have reached this barrier. */
+  /** Resolves when all copies that share this snapshot time have reached the barrier. */
   waitAt: (barrier: CopyBarrier) => Promise<void>;
 }
 
@@ -32,11 +32,11 @@ export type SourceVolume = Head["volumes"][number] & { readonly folder: string }
 /** The volumes of one copy. */
 export interface Source {
   readonly volumes: readonly SourceVolume[];
-  /** A folder for this store, on the file system of the volumes. It has the index of each copy that the store may have. */
+  /** The sender's working folder for this copy store, on the volumes' file system. It contains an index for each copy that the store may hold. */
   readonly workFolder: string;
 }
 
-/** The time of a copy counts from the moment at which the node was asked for it. */
+/** When the node received the copy request. The snapshot time is reported relative to it. */
 export interface Asked {
   /** By `process.hrtime`, which all threads share. Default: the start of the sender. */
   readonly askedAtNs?: bigint | undefined;
@@ -48,10 +48,7 @@ type Request = Source &
     readonly base: string;
   };
 
-/**
- * The records that change the copy `base` into one of the present. Their data are valid until the next record. It sends what
- * it can while the containers run, and pauses them only if the files have changed meanwhile.
- */
+/** Yields the records that bring the copy `base` up to date. Each buffer is valid until the next record. Sends as much as possible while the containers run, and pauses them only if files changed in the meantime. */
 export async function* changesOf(
   request: Request,
   containers: Containers,
@@ -103,7 +100,7 @@ interface Copy {
   readonly progress: Progress;
 }
 
-/** `atMs` is the instant of the copy. */
+/** The result of sending a copy. `atMs` is its snapshot time. */
 interface Sent {
   readonly isWhole: boolean;
   readonly atMs: number;
@@ -114,7 +111,7 @@ async function* sendAlone(copy: Copy): AsyncGenerator<Change, Sent> {
   return (yield* whileRunning(copy)) ?? (yield* inPause(copy));
 }
 
-/** Sends the files of the instant at which all copies of the moment are at the barrier `paused`. */
+/** Sends a snapshot that is consistent with other copies: it is taken when all have reached the barrier `paused`. */
 async function* sendWithOthers(copy: Copy): AsyncGenerator<Change, Sent> {
   const { request, passes } = copy;
   let idle = yield* whileRunning(copy);
@@ -133,7 +130,7 @@ async function* sendWithOthers(copy: Copy): AsyncGenerator<Change, Sent> {
   throw new TaskAccessError("unavailable", "the files changed during a copy without a pause");
 }
 
-/** Sends signs of life until the other copies of the moment are here too. Returns whether it sent any. */
+/** Yields keepalives until the other copies reach the barrier. Returns whether it yielded any. */
 async function* waitAt(
   { request, containers, progress }: Copy,
   barrier: CopyBarrier,
@@ -149,7 +146,7 @@ async function* waitAt(
   return hasSent;
 }
 
-/** Returns `undefined` if the copy needs a pause. */
+/** Tries to send a consistent copy while the containers run. Returns `undefined` if a pause is needed. */
 async function* whileRunning({
   request,
   containers,
@@ -175,7 +172,7 @@ async function* whileRunning({
   return isWhole || request.maxPauseMs === 0 ? { isWhole, atMs, pauseMs: 0 } : undefined;
 }
 
-/** Nothing is sent in the pause, so a slow network does not prolong it. */
+/** Captures the remaining changes while the containers are paused. They are sent afterwards, so a slow network does not prolong the pause. */
 async function* inPause(copy: Copy): AsyncGenerator<Change, Sent> {
   const { request, containers, passes, scratch, progress } = copy;
   const spool = join(scratch, "spool");
@@ -214,7 +211,7 @@ async function* inPause(copy: Copy): AsyncGenerator<Change, Sent> {
   return { isWhole: true, atMs, pauseMs };
 }
 
-/** Makes the next write through `mmap` change the times of its file. */
+/** Flushes dirty pages, so that the next write through `mmap` updates its file's timestamps. */
 async function sync({ volumes }: Source): Promise<void> {
   for (const { folder } of volumes) await syncFileSystem(folder);
 }

@@ -4,7 +4,7 @@ import type { Content } from "./blocks.ts";
 import { readStamp, type Stamp } from "./listing.ts";
 import { isDamage, readRecords, writeRecords } from "./records.ts";
 
-/** An entry as a store has it. */
+/** An entry as last sent to the copy store. */
 export interface Sent {
   readonly stamp: string;
   /** Whether every later change alters the stamp. If not, the entry is read again. */
@@ -22,7 +22,7 @@ interface Stored extends Omit<Sent, "seen"> {
 /** The last record of the file. Without it, the file is incomplete. */
 const END: Stored = { path: "", stamp: "", isSure: false };
 
-/** What a store has of this node's volumes. It is only a cache: without it, a copy sends everything. */
+/** The sender's index of what a copy store already contains. It is only a cache: without it, a full copy is sent. */
 export class SentIndex {
   readonly entries: Map<string, Sent> = new Map<string, Sent>();
   readonly #byInode = new Map<string, Content>();
@@ -49,7 +49,7 @@ export class SentIndex {
     return undefined;
   }
 
-  /** Syncs the file under the name `partial` first: wrong hashes would hide changes. */
+  /** Writes the index atomically through the temporary file `partial`, because corrupt hashes would hide changes. */
   async write(path: string, partial: string): Promise<void> {
     await writeRecords(partial, this.#records());
     await syncEntries(partial);

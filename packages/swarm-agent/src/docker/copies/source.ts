@@ -14,9 +14,9 @@ import { pauseContainers } from "./pause.ts";
 import { withoutRoom } from "./room.ts";
 import type { Containers, Source, SourceVolume } from "./sender.ts";
 
-/** Begins the name of the sender's folder beside the mountpoint of a copied volume. */
+/** Name prefix of the sender's working folder, next to the mountpoint of a copied volume. */
 const COPY_PREFIX = "waggle-copy-";
-/** A file beside the mountpoint, so it vanishes with the volume. */
+/** The file that stores a volume's identity. It is next to the mountpoint, so it is deleted with the volume. */
 const IDENTITY_FILE = "waggle-identity";
 
 /** Finds the folders and the containers of the volumes to copy. */

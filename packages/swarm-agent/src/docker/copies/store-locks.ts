@@ -3,12 +3,12 @@ import { forwardAbort } from "@waggle/swarm-state/internal";
 import { rethrow } from "../volumes/engine-calls.ts";
 
 /**
- * What a call does with a store. Aborting `signal` aborts the signal that its work gets.
+ * The kind of lock that an operation needs on a copy store. Aborting `signal` cancels the operation.
  *
- * - `change` ends the calls before it, whose manager may be gone. It is refused while a `read` runs or waits.
- * - `read` is for a user. It waits for a `change`, and ends a `check`.
- * - `check` waits, and ends nothing.
- * - `unpack` ends all calls before it, because a service waits for it.
+ * - `change` cancels earlier operations, whose manager may be gone. It is refused while a `read` runs or waits.
+ * - `read` serves a user. It waits for a `change`, and cancels a `check`.
+ * - `check` waits, and cancels nothing.
+ * - `unpack` cancels all earlier operations, because a service is waiting for it.
  */
 export interface StoreUse {
   readonly kind: "change" | "read" | "check" | "unpack";
@@ -22,7 +22,7 @@ const ENDS: Readonly<Record<StoreUse["kind"], readonly StoreUse["kind"][]>> = {
   unpack: ["change", "read", "check", "unpack"],
 };
 
-/** A call that holds the lock of a store, or waits for it. */
+/** A call that holds the lock of a copy store, or waits for it. */
 interface Claim {
   readonly kind: StoreUse["kind"];
   readonly controller: AbortController;
@@ -30,7 +30,7 @@ interface Claim {
   readonly ended: Promise<unknown>;
 }
 
-/** Runs the calls for each store one after the other. */
+/** Serializes the operations on each copy store. */
 export class StoreLocks {
   /** By the id of the store, oldest first. */
   readonly #claims = new Map<string, readonly Claim[]>();

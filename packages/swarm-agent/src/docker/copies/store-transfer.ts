@@ -1,4 +1,4 @@
-// Moves a store to another node. Its files travel as they are, so the points keep their headers, and known damage stays known.
+// Moves a copy store to another node. Its files travel as they are, so the points keep their headers, and known damage stays known.
 import { mkdirSync, renameSync, rmSync, statSync, utimesSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -12,7 +12,7 @@ import { COPY_BLOCK_BYTES } from "./limits.ts";
 import type { Change } from "./records.ts";
 import { roomIn } from "./room.ts";
 
-/** A store is sent as its size, then the content and the name of each file, and then the number of its files. */
+/** A copy store is sent as its size, then the content and the name of each file, and then the number of its files. */
 export type StoreRecord =
   | Change
   | { readonly type: "size"; readonly bytes: number }
@@ -22,10 +22,10 @@ export type StoreRecord =
 const FOLDERS = ["data", "points"];
 /** The files that are sent. The receiver accepts no other path. */
 const STORE_FILE = /^(?:manifest|note|(?:data|points)\/\w[\w.-]*)$/;
-/** Each content is sent under this number, and then gets its name. */
+/** Each data file is sent under this number, and then gets its name. */
 const UNNAMED = 0;
 
-/** Needs no lock, so it delays no restore. It fails instead if the store changes meanwhile. */
+/** Yields a copy store as records. Needs no lock, so it delays no restore. It fails instead if the store changes meanwhile. */
 export async function* recordsOfStore(
   folder: string,
   progress: Progress,
@@ -78,7 +78,7 @@ async function writeFiles(
   let [digest, files] = ["", -1];
   for await (const record of records) {
     progress();
-    // A store that does not fit is refused at once. Filling the disk would make other stores delete their points.
+    // A copy store that does not fit is refused immediately. Filling the disk would make other stores delete their points.
     if (record.type === "size") await reserve(record.bytes);
     else if (record.type === "count") files = record.files;
     else if (record.type === "blocks" || record.type === "file") {
@@ -90,7 +90,7 @@ async function writeFiles(
       if (!STORE_FILE.test(path)) throw new TaskAccessError("failed", `a copy has no file ${path}`);
       if (digestOf(hashesOf(unnamed, progress)) !== digest)
         throw new TaskAccessError("unavailable", `${path} differs from the original`);
-      // The store detects changes by hand from these times.
+      // The store uses these timestamps to detect manual changes.
       utimesSync(unnamed, mtimeMs / 1_000, mtimeMs / 1_000);
       renameSync(unnamed, join(folder, path));
     }
@@ -99,7 +99,7 @@ async function writeFiles(
     throw new TaskAccessError("unavailable", "the copy is incomplete");
 }
 
-/** Changes with each copy into the store. */
+/** A version string that changes with each copy into the store. */
 function versionOf(folder: string): string {
   if (statSync(join(folder, "complete"), { throwIfNoEntry: false }) !== undefined)
     throw new TaskAccessError("unavailable", "its last copy is still being applied");

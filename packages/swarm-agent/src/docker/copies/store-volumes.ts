@@ -11,12 +11,12 @@ import { removeVolume } from "../volumes/engine-calls.ts";
 import { readSummary } from "./manifest.ts";
 
 /**
- * The Engine prunes no volume that has options. These take effect only if a container mounts the volume, which then gets
+ * Driver options that protect a volume, since the Engine never prunes one with options. These take effect only if a container mounts the volume, which then gets
  * an empty folder. The store is in the volume's own folder on the disk, as it would be without them.
  */
 const NOT_PRUNED = { type: "tmpfs", device: "tmpfs" };
 
-/** The volumes in which an Engine has stores. Hold the lock of the store for each call that changes something. */
+/** Manages the Docker volumes that contain copy stores. Hold the store's lock for every modifying call. */
 export class StoreVolumes {
   readonly #engine: EngineClient;
 
@@ -24,7 +24,7 @@ export class StoreVolumes {
     this.#engine = engine;
   }
 
-  /** The folder of a store. `undefined` if its volume does not exist. Changes nothing. */
+  /** The folder of a copy store. `undefined` if its volume does not exist. Changes nothing. */
   async find(storeId: string): Promise<string | undefined> {
     const volume = await inspectVolume(this.#engine, storeVolumeName(storeId));
     return volume === undefined ? undefined : folderOf(volume);
@@ -38,10 +38,7 @@ export class StoreVolumes {
     return (await this.find(storeId)) ?? this.#create(storeVolumeName(storeId), store);
   }
 
-  /**
-   * Gives the standby of an earlier release the options and labels of a new one. The Engine can change neither, so the
-   * store waits in a second volume while the first is created again. A repetition finishes that after a crash.
-   */
+  /** Migrates a standby volume of an earlier release to the current options and labels. The Engine can change neither, so the store is parked in a second volume while the first is recreated. Calling it again completes a migration that a crash interrupted. */
   async protect(storeId: string): Promise<void> {
     const engine = this.#engine;
     const name = storeVolumeName(storeId);
@@ -62,7 +59,7 @@ export class StoreVolumes {
   async remove(storeId: string): Promise<void> {
     const folder = await this.find(storeId);
     if (folder === undefined) return;
-    // The Engine needs room to delete a volume, and would answer late for a large one.
+    // The Engine needs free disk space to delete a volume, and is slow to respond for a large one.
     await runProgram("rm", ["-rf", folder, `${folder}-arriving`], {
       timeoutMs: DISK_PROGRAM_TIMEOUT_MS,
     });
@@ -80,7 +77,7 @@ export class StoreVolumes {
   }
 }
 
-/** The folder of a store. Only root can enter it: the files keep their owners and modes once they are unpacked. */
+/** The folder of a copy store. Only root can enter it: the files keep their owners and modes once they are unpacked. */
 export function folderOf(volume: EngineVolume): string {
   return join(volume.mountpoint, "store-1");
 }

@@ -14,28 +14,28 @@ import { type Note, readNote, writeNote } from "./note.ts";
 import { thinOut } from "./points/thin-out.ts";
 import { type Change, readRecords } from "./records.ts";
 
-/** `afterMs` is the time from the call of the sender until the instant of the copy. */
+/** The result of receiving a copy. `afterMs` is the time from the request to the snapshot. */
 export type Received = Omit<CopyResult, "ageMs"> & {
   readonly afterMs: number;
-  /** Why the store has more points than needed. The copy itself has succeeded. */
+  /** Why pruning the recovery points failed. The copy itself succeeded. */
   readonly thinningError?: string | undefined;
 };
 
-/** The copy in a store, with what only this node needs to know of it. */
+/** The copy in a copy store, with what only this node needs to know of it. */
 export interface InspectedCopy extends StoredCopy {
   readonly summary: Summary;
   readonly note: Note | undefined;
 }
 
 /**
- * A folder with one whole copy of some volumes. It never uses a path that another node has sent.
+ * A copy store: a folder with one complete copy of a set of volumes. It never uses a path sent by another node.
  *
- * - `manifest` has the names and attributes, and `data/` has each content under its number.
- * - `incoming/` gets the next manifest, new contents in `data/`, and a `journal` of the writes to present contents.
- * - Its rename to `complete/` commits the copy. Whatever uses the store first applies that folder, also after a crash.
- * - `points/` has the ways back to earlier copies; see `Chain`.
+ * - `manifest` lists names and attributes. `data/` holds the file contents, as numbered data files.
+ * - `incoming/` receives the next manifest, new data files in `data/`, and a `journal` of writes to existing ones.
+ * - Renaming it to `complete/` commits the copy. Every operation first applies that folder, also after a crash.
+ * - `points/` holds reverse deltas, which rebuild earlier copies; see `Chain`.
  *
- * One call at a time.
+ * Calls must not overlap.
  */
 export class Store {
   readonly folder: string;
@@ -80,13 +80,13 @@ export class Store {
     return { afterMs: end.afterMs, pauseMs: end.pauseMs, bytes, volumes, thinningError };
   }
 
-  /** Reads all contents. @throws TaskAccessError `unavailable` if one differs: the next copy then sends everything. */
+  /** Verifies the digests of all data files. @throws TaskAccessError `unavailable` if one differs: the next copy then sends everything. */
   async verify({ id }: Summary): Promise<void> {
     const manifest = await this.manifest(id);
     for (const content of manifest.files.values()) await this.verifyContent(id, manifest, content);
   }
 
-  /** As {@link verify}, for one content of the copy `id`. */
+  /** As {@link verify}, for one data file of the copy `id`. */
   async verifyContent(id: string, manifest: Manifest, content: FileRecord): Promise<void> {
     if (this.#hasIntact(content)) return;
     await this.#fail(id, `${manifest.nameOf(content.file)} differs from the original`);
@@ -100,7 +100,7 @@ export class Store {
     });
   }
 
-  /** Resolves to the text of an error. That only leaves more points than needed. */
+  /** Prunes recovery points. Resolves to an error message on failure, which only leaves surplus points. */
   async #thinOut(latest: Summary, { keepMs = 0 }: ReceiveOptions): Promise<string | undefined> {
     try {
       await thinOut(this.folder, { latest, keepMs }, this.#progress);
@@ -126,7 +126,7 @@ export class Store {
   /** Applies the committed copy in `complete/`, if there is one. */
   async #apply(): Promise<void> {
     if (!pathExistsSync(this.#path("complete"))) return;
-    // The commit must be durable before a content changes, also if the call that renamed the folder has failed.
+    // The commit must be durable before a data file changes, even if the call that renamed the folder has failed.
     await syncEntries(this.folder);
     if (pathExistsSync(this.#path("complete/manifest"))) {
       await this.#applyContents();
@@ -135,7 +135,7 @@ export class Store {
     this.#remove("complete");
   }
 
-  /** A repetition after a crash gives the same result. */
+  /** Applies the committed data files and journal. Safe to repeat after a crash. */
   async #applyContents(): Promise<void> {
     mkdirSync(this.#path("data"), { recursive: true });
     const { files } = await Manifest.read(this.#path("complete/manifest"));
@@ -143,23 +143,23 @@ export class Store {
       writeInto(this.#path("data"), change);
       this.#progress();
     }
-    // New contents replace present ones by a rename, so the files of an unpacked copy are never written to.
+    // New data files replace existing ones by a rename, so the files of an unpacked copy are never written to.
     for (const name of readdirSync(this.#path("complete/data")))
       renameSync(this.#path(`complete/data/${name}`), this.#path(`data/${name}`));
     for (const name of readdirSync(this.#path("data")))
       if (!files.has(Number(name))) this.#remove(`data/${name}`);
   }
 
-  /** The manifest moves only when all contents are on the disk. */
+  /** Installs the new manifest, once all data files are durable. */
   async #applyManifest(): Promise<void> {
-    // The manifest gets a later time than all contents. So a content with a later time was changed by hand.
+    // The manifest gets a later time than all data files. So a data file with a later time was changed manually.
     utimesSync(this.#path("complete/manifest"), new Date(), new Date(Date.now() + 1));
     await syncFileSystem(this.folder);
     renameSync(this.#path("complete/manifest"), this.#path("manifest"));
     await syncEntries(this.folder);
   }
 
-  /** Reads no content. Unpacking sets the times of contents, so they say nothing after it. */
+  /** Checks for damage using metadata only. Unpacking sets the data files' timestamps, so they are meaningless afterwards. */
   async #findDamage(
     { files, bytes }: Summary,
     note: Note | undefined,

@@ -22,13 +22,13 @@ import type { Asked, Containers, Source } from "./sender.ts";
 import type { Received } from "./store.ts";
 import type { Unpacked } from "./unpack.ts";
 
-/** A bundle must have this entry point too, beside its other files. */
+/** The worker thread's entry point. A bundled build must ship it beside its other files. */
 const FILE = new URL(
   `copy-thread.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`,
   import.meta.url,
 );
 
-/** `folder` is that of a store. */
+/** The jobs that a copy thread can run. `folder` is the path of a copy store. */
 export interface Jobs {
   inspect(request: InStore): Promise<StoredCopy | undefined>;
   send(request: CopyRequest & Source & Asked & { readonly base: string }): Promise<void>;
@@ -46,11 +46,11 @@ export interface Jobs {
 export interface Start {
   readonly name: keyof Jobs;
   readonly request: unknown;
-  /** Becomes 1 if the job should end. A busy thread would not get a message. */
+  /** Shared cancellation flag, set to 1 to stop the job. A busy thread would not receive a message. */
   readonly stop: Int32Array;
 }
 
-/** From the thread. Only a call of `Containers` gets an answer. */
+/** A message from the worker thread. Only calls to `Containers` get a response. */
 export type Message =
   | { readonly type: "progress" }
   | { readonly type: "result"; readonly value: unknown }
@@ -59,13 +59,13 @@ export type Message =
 
 type InStore<T = unknown> = T & { readonly folder: string };
 
-/** What a job is connected to. */
+/** The streams and callbacks of a job. */
 export interface Ends {
   readonly signal?: AbortSignal;
   readonly progress?: Progress;
   readonly containers?: Containers;
   readonly input?: AsyncIterable<Uint8Array>;
-  /** Is not ended. The job stops when it is destroyed. */
+  /** The job's output, which is left open. Destroying it stops the job. */
   readonly output?: Writable;
 }
 
@@ -109,7 +109,7 @@ class JobThread {
     this.#worker.on("message", (message: Message) => this.#handle(message));
   }
 
-  /** Resolves to the result of the job. It ends a pause that the job has left. Call it at once, and only once. */
+  /** Resolves to the result of the job. It ends a pause that the job has left. Call it immediately, and only once. */
   async untilEnded(): Promise<unknown> {
     await new Promise((resolve) => this.#worker.on("exit", resolve));
     await finished(this.#worker.stdout);
@@ -147,7 +147,7 @@ class JobThread {
     else void this.#answer(message.type, message.args);
   }
 
-  /** The thread waits for an answer, so it gets one also after an error. */
+  /** Handles a call from the thread. Always responds, even after an error, because the thread is waiting. */
   async #answer(method: keyof Containers, args: readonly unknown[]): Promise<void> {
     const call = this.#ends.containers?.[method] as (...args: unknown[]) => Promise<unknown>;
     const answer = await call(...args).catch((error: unknown) => this.#interrupt(error as Error));

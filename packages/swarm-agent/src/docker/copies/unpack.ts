@@ -22,23 +22,23 @@ import { isDiskFull, roomIn } from "./room.ts";
 import type { Store } from "./store.ts";
 import { headerOf } from "./tar-headers.ts";
 
-/** Folders inside the store: one has a folder for each volume, and one has an empty file with the attributes of each content. */
+/** Folders inside the store: one has a folder for each volume, and one has an empty file with the attributes of each data file. */
 const VOLUMES_FOLDER = "unpacked/volumes";
 const ATTRIBUTES_FOLDER = "unpacked/files";
-/** Copies of the contents, if the store has earlier points. */
+/** Copies of the data files, if the store has earlier points. */
 const OWN_CONTENTS_FOLDER = "unpacked/data";
 
 /** Headers that go to tar in one write. */
 const HEADERS_AT_ONCE = 64;
 
-/** A folder that is ready to become a stage. */
+/** An unpacked folder, ready to be moved into a staging volume. */
 export interface Unpacked extends CopyStage {
   readonly labels: Labels;
   readonly folder: string;
 }
 
 /**
- * Builds the folders of a store's volumes, inside the store, until its next use. Their files are hard links to the store's.
+ * Builds the folders of a copy store's volumes, inside the store, until its next use. Their files are hard links to the store's.
  * GNU tar and cp do the work, because Node can set no extended attributes or exact times, and can make no pipes or devices.
  */
 export async function unpackStore(
@@ -72,7 +72,7 @@ export async function unpackStore(
   });
 }
 
-/** @throws TaskAccessError unless the store has a copy of one instant, whose files have not changed since. */
+/** @throws TaskAccessError unless the store has a consistent copy, whose files have not changed since. */
 async function requireSoundCopy(
   store: Store,
   stages: readonly CopyStage[],
@@ -94,10 +94,7 @@ async function requireSoundCopy(
   return summary;
 }
 
-/**
- * Earlier points build on the store's contents, so a task must not write to those. This copies them.
- * Without room for that, it gives the points up, because the service must run. Resolves to whether it has copied.
- */
+/** Duplicates the data files, because recovery points depend on them and a task must not modify them. If disk space is short, drops the recovery points instead, because the service must run. Resolves to whether it duplicated them. */
 async function copyContents(
   { folder }: Store,
   { files }: Manifest,
@@ -127,7 +124,7 @@ async function copyContents(
   }
 }
 
-/** A user who accepts damage gets an empty file in place of one that is gone. */
+/** Creates empty files in place of missing ones, for a user who accepts a damaged copy. */
 function createMissing(folder: string, { files }: Manifest): void {
   mkdirSync(folder, { recursive: true });
   for (const { file } of files.values()) appendFileSync(join(folder, String(file)), "");
@@ -140,7 +137,7 @@ async function createEntries(storeFolder: string, headers: Iterable<Buffer>): Pr
     throw new TaskAccessError("failed", `the copy would differ from the original: ${warning}`);
 }
 
-/** Tar sets no attributes for a hard link. So it has set them on empty files, and cp takes them from there. */
+/** Copies attributes to the data files with cp. Tar sets none on hard links, so it has set them on empty placeholder files. */
 async function giveContentsTheirAttributes(storeFolder: string, contents: string): Promise<void> {
   const options = ["-R", "--attributes-only", "--preserve=mode,ownership,timestamps,xattr"];
   const from = `${join(storeFolder, ATTRIBUTES_FOLDER)}/.`;

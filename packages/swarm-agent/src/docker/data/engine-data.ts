@@ -19,7 +19,7 @@ import { keepLogs } from "../volumes/engine-calls.ts";
 
 type Parts = Pick<ExecutorParts, "engine" | "clock" | "disks">;
 
-/** The facts for which all files must be visited. */
+/** The statistics that require a scan of all files. */
 type Count = Pick<DataFacts, "bytes" | "changedAtMs">;
 
 /** Measures the volumes of a Docker Engine and the paths of its machine, and deletes volumes. */
@@ -27,7 +27,7 @@ export class EngineData implements DataAccess {
   readonly #parts: Parts;
   readonly #hasEnded: (taskId: string) => boolean;
   readonly #counting = new Map<string, Promise<Count>>();
-  /** The last count of the places that take too long to count, oldest first. */
+  /** The last results for volumes and paths that are slow to scan, oldest first. */
   readonly #lastCounts = new Map<string, Count & { readonly endedAtMs: number }>();
   #engineUsage: Promise<unknown> | undefined;
 
@@ -57,7 +57,7 @@ export class EngineData implements DataAccess {
     return this.#count(place, async () => ({ bytes: await this.#usageByEngine(place) }));
   }
 
-  /** The ended tasks of the history still mount the volume, and the Engine removes none that is mounted. */
+  /** Removes a volume and the containers of finished tasks that still mount it. The Engine does not remove a mounted volume. */
   async remove(name: string): Promise<void> {
     const { engine } = this.#parts;
     const containers = await listContainers(engine, { volume: [name] }).catch(rethrow);
@@ -79,7 +79,7 @@ export class EngineData implements DataAccess {
     await this.#parts.disks.forgetVolume(name).catch(rethrow);
   }
 
-  /** A count that takes long goes on, and the next call has its result. */
+  /** Scans a volume or path. A slow scan continues in the background, and the next call gets its result. */
   async #count(place: string, count: () => Promise<Count>): Promise<Count> {
     const { clock } = this.#parts;
     const counting =
@@ -113,7 +113,7 @@ export class EngineData implements DataAccess {
     return { bytes, changedAtMs };
   }
 
-  /** For a node that cannot see the Engine's files. The Engine counts all volumes at once. */
+  /** Queries the Engine for a volume's size, on a node that cannot see its files. The Engine measures all volumes for each query. */
   async #usageByEngine(name: string): Promise<number | undefined> {
     const options = { query: { type: "volume" }, timeoutMs: MEASURE_MS_MAX };
     this.#engineUsage ??= this.#parts.engine

@@ -37,7 +37,7 @@ export class VolumeInventory {
     this.#parts = parts;
   }
 
-  /** The last list. `undefined` until the Engine has answered once. */
+  /** The last list. `undefined` until the Engine has responded once. */
   current(): NodeVolumes | undefined {
     return this.#volumes;
   }
@@ -68,7 +68,7 @@ export class VolumeInventory {
         for await (const event of jsonLines(events))
           if (changesReport(textAt(event, "Actor", "ID"))) void this.#list(signal);
       } catch {
-        // The watch of the containers reports an Engine that is away.
+        // The watch of the containers reports an Engine that is unreachable.
       }
       onTried();
       this.#reconnect = new AbortController();
@@ -77,7 +77,7 @@ export class VolumeInventory {
     }
   }
 
-  /** One list runs at a time, and one more waits. Never rejects. */
+  /** Lists the volumes. At most one listing runs, and one more is queued. Never rejects. */
   #list(signal: AbortSignal): Promise<void> {
     if (this.#isQueued) return Promise.resolve();
     this.#isQueued = true;
@@ -113,7 +113,7 @@ function changesReport(name: string): boolean {
   return isReportedVolume(name) || storeIdOf(name) !== undefined;
 }
 
-/** The volumes in the stores of standbys, by the labels of these stores. */
+/** The volumes that have a standby copy here, according to the labels of the copy stores. */
 function storedIn(volumes: readonly EngineVolume[]): NonNullable<NodeVolumes["stored"]> {
   const stored = volumes.flatMap((volume) => {
     const storeId = storeIdOf(volume.name);

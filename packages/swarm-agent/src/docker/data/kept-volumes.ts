@@ -1,4 +1,4 @@
-// An anonymous volume ends with its container. A replica of a stack keeps it, as Compose does, because it gets a name.
+// Names the anonymous volumes of a stack's replicas, so that they outlive their containers, as in Compose.
 import { createHash } from "node:crypto";
 import { posix } from "node:path";
 import { type KeptVolume, type Mount, STACK_LABEL, type Task } from "@waggle/swarm-state";
@@ -84,7 +84,7 @@ export function withVolumeOwner(task: Task): Task {
   return { ...task, spec: { ...task.spec, container: { ...container, mounts } } };
 }
 
-/** Such as `shop_db.1.var-lib-redis-5f2c9a`. A volume that an earlier release created keeps its name. */
+/** The name for an anonymous volume, such as `shop_db.1.var-lib-redis-5f2c9a`. A volume that an earlier release created keeps its name. */
 function nameOf({ keptVolumes = [], status, service, slot }: Task, target: string): string {
   const known = [...keptVolumes, ...(status.volumes ?? [])].find((each) => each.target === target);
   const slug = (target.match(/\w+/g) ?? []).join("-").slice(-SLUG_LENGTH_MAX);

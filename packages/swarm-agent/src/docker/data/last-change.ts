@@ -15,7 +15,7 @@ export async function lastChangeOf(
   const unread = [folder];
   const note = async (path: string): Promise<void> => {
     const { mtimeMs, ctimeMs } = await lstat(path);
-    // A program can set the first time into the future, where it would hide all later writes.
+    // A program can set mtime into the future, where it would hide all later writes.
     latestMs = Math.max(latestMs, Math.min(mtimeMs, ctimeMs));
   };
   const read = async (path: string): Promise<void> => {

@@ -18,8 +18,7 @@ import type { Method, SendOptions } from "./connection.ts";
 import { EngineError } from "./errors.ts";
 
 /**
- * Limits how many containers start at the same time. Their network setup spins on one lock of the kernel, so more starts
- * at once take longer in total. A slow start, such as one that waits for a volume, no longer counts.
+ * Limits how many containers start at the same time. Their network setup spins on one lock of the kernel, so more concurrent starts take longer in total. A slow start, such as one that waits for a volume, no longer counts.
  */
 export class StartQueue {
   readonly #clock: AgentClock;
@@ -58,11 +57,11 @@ export interface EngineContext {
 /** Calls the API of a Docker Engine, in the newest version that both sides support. */
 export class EngineClient {
   readonly starts: StartQueue;
-  /** That of `Executor.open`, for all parts that remove containers of this Engine. */
+  /** The `keepLog` callback of `Executor.open`, shared by all code that removes containers. */
   keepLog: ((taskId: string) => Promise<void>) | undefined;
   readonly #request: Send;
   readonly #clock: AgentClock;
-  /** Ends each running call. */
+  /** The abort controllers of in-flight calls. */
   readonly #calls = new Set<AbortController>();
   #apiMinor: Promise<number> | undefined;
   #answers = 0;
@@ -144,7 +143,7 @@ export class EngineClient {
     return response;
   }
 
-  /** Needed because no single version works with all Engines. */
+  /** Negotiates the API version. No single version works with all Engines. */
   async #negotiate(): Promise<number> {
     const response = await this.#withTimeout(ENGINE_SILENCE_MS, undefined, (signal) =>
       this.#askPing(signal),

@@ -5,7 +5,7 @@ import { EngineError } from "./errors.ts";
 /** The Engine's default. */
 const ENGINE_HEALTH_TIMEOUT_MS = 30_000;
 
-/** In Unix milliseconds. */
+/** A time interval in Unix milliseconds. */
 export interface Period {
   readonly startMs: number;
   readonly endMs: number;
@@ -45,7 +45,7 @@ export interface Container {
   readonly hasTerminal: boolean;
   /** Whether its log options, or the Engine's defaults for them, add attributes to each line. */
   readonly hasLogAttributes: boolean;
-  /** The present file of its log, if the driver names one, and how many files it may have. */
+  /** The current file of its log, if the driver names one, and how many files it may have. */
   readonly logFiles: {
     readonly path: string;
     readonly count: number;
@@ -115,7 +115,7 @@ function logFilesOf(answer: unknown): Container["logFiles"] {
 /** Docker's default for the failed checks in a row that make a container unhealthy. */
 const DEFAULT_RETRIES = 3;
 
-/** The Engine calls a paused container unhealthy, until a check passes after the pause. Here only failed checks count. */
+/** The container's health, counting only failed checks. The Engine also reports a paused container as unhealthy until a check passes after the pause. */
 function healthOf(answer: unknown): Container["health"] {
   const health = at(answer, "State", "Health");
   const status = textAt(health, "Status");

@@ -86,7 +86,7 @@ export async function removeContainer(
     .catch(ignoring(isGone));
 }
 
-/** What the Engine says about a container of this image. The container is never started, and is removed at once. */
+/** Creates a temporary container from an image, inspects it and removes it. It is never started. */
 export async function probeContainer(
   engine: EngineClient,
   name: string,
@@ -114,7 +114,7 @@ export function ignoring(isExpected: (error: unknown) => boolean): (error: unkno
   };
 }
 
-/** Includes paused and restarting containers. @throws ExecutorError. */
+/** Lists the running containers. Includes paused and restarting containers. @throws ExecutorError. */
 export async function listRunningContainers(
   engine: EngineClient,
   nodeId: string,
@@ -156,7 +156,7 @@ export async function readContainerUsage(
   const cpuNanos = numberAt(stats, "cpu_stats", "cpu_usage", "total_usage");
   if (cpuNanos === 0) return undefined;
   const memory = (...path: readonly string[]): number => numberAt(stats, "memory_stats", ...path);
-  // The kernel can take back the cache of files. Control groups 1 and 2 have different names for it.
+  // The page cache is reclaimable. cgroup v1 and v2 name it differently.
   const cache = memory("stats", "total_inactive_file") || memory("stats", "inactive_file");
   return { cpuMs: cpuNanos / 1e6, memoryBytes: Math.max(0, memory("usage") - cache) };
 }

@@ -22,8 +22,8 @@ import { isEngineAway } from "./errors.ts";
 const TYPES = ["Volume", "Network", "Log"] as const;
 
 /**
- * The drivers of an Engine, in a fixed order. Its answer to `/info` lacks volume and log plugins of `docker plugin install`.
- * @throws EngineError if the Engine is away.
+ * The drivers of an Engine, in a fixed order. Its response to `/info` lacks volume and log plugins of `docker plugin install`.
+ * @throws EngineError if the Engine is unreachable.
  */
 async function readPlugins(
   engine: EngineClient,
@@ -75,7 +75,7 @@ export function readGenericResources(info: unknown): readonly GenericResource[] 
 /** Properties of the Engine. */
 export interface EngineInfo {
   readonly description: ExecutorDescription;
-  /** Of its machine, which may be a virtual one. Empty if the Engine does not say. */
+  /** The platform of the Engine's host, which may be a virtual machine. Empty if not reported. */
   readonly platform: { readonly os: string; readonly architecture: string };
   /** Whether its firewall is nftables, not iptables. */
   readonly usesNftables: boolean;

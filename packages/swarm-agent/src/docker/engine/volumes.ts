@@ -20,7 +20,7 @@ export interface EngineVolume {
   readonly bytes: number | undefined;
 }
 
-/** A volume that exists stays as it is. */
+/** Creates a volume. An existing one is left unchanged. */
 export async function createVolume(
   engine: EngineClient,
   name: string,

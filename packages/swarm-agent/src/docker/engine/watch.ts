@@ -28,10 +28,7 @@ interface PulseOptions extends EngineContext {
   readonly onChange: (isSilent: boolean) => void;
 }
 
-/**
- * Finds a frozen Engine, whose connections stay open. Its calls then fail at once, like those of an Engine that is down.
- * A busy Engine is not silent: an answer to any call counts.
- */
+/** Detects a hung Engine, whose connections stay open, and makes calls fail immediately, as if it were down. A response to any call counts as liveness, so a busy Engine is not affected. */
 async function watchPulse({ engine, clock, signal, onChange }: PulseOptions): Promise<void> {
   let answers = engine.answers();
   // Counted in intervals, so that time in which this process was frozen does not count.
@@ -43,7 +40,7 @@ async function watchPulse({ engine, clock, signal, onChange }: PulseOptions): Pr
     answers = engine.answers();
     const wasSilent = isSilent;
     isSilent = silentMs >= ENGINE_SILENCE_MS;
-    // An Engine that refuses connections needs no help to fail, and may be back at any moment.
+    // Calls to an Engine that refuses connections fail anyway, and it may be back at any moment.
     engine.failCalls(isSilent && ping !== undefined ? new EngineError(0, SILENT) : undefined);
     if (isSilent !== wasSilent && !signal.aborted) onChange(isSilent);
   };
@@ -73,7 +70,7 @@ export interface EngineWatchOptions extends EngineContext {
 interface EngineListeners {
   /** Called when `info` or `problem` changes. */
   readonly onChange: () => void;
-  /** Called soon after a task's container was started, and again and again while it runs. */
+  /** Called soon after a task's container was started, and repeatedly while it runs. */
   readonly onRunning: (taskId: string) => void;
 }
 
@@ -109,12 +106,12 @@ export class EngineWatch {
     this.#options = options;
   }
 
-  /** `undefined` while the Engine does not answer. */
+  /** `undefined` while the Engine does not respond. */
   info(): EngineInfo | undefined {
     return this.#isSilent ? undefined : this.#info;
   }
 
-  /** Why the Engine does not answer, and what to do. `undefined` while it does, or was not asked yet. */
+  /** Why the Engine does not respond, and what to do. `undefined` while it does, or was not asked yet. */
   problem(): string | undefined {
     return this.#failure ?? (this.#isSilent ? SILENT : undefined);
   }
@@ -195,7 +192,7 @@ export class EngineWatch {
     }
   }
 
-  /** Tells all listeners what `change` has changed. */
+  /** Runs `change`, and notifies the listeners of its effects. */
   #learn(change: () => unknown): void {
     const known = (): string => JSON.stringify([this.info(), this.problem()]);
     const before = known();
@@ -252,7 +249,7 @@ export class EngineWatch {
     } finally {
       release();
       ended.abort();
-      // The stream ends only when the Engine stops. Requests need not have failed: a restarted Engine may answer
+      // The stream ends only when the Engine stops. Requests need not have failed: a restarted Engine may respond
       // already.
       if (isOpen) this.#disconnects += 1;
       if (isOpen && this.#info?.hasLiveRestore === false) this.#interruptions += 1;

@@ -111,7 +111,7 @@ export class ImageStore {
     return undefined;
   }
 
-  /** The classic store keeps the digest of an image when a user builds another one under its tag. */
+  /** Whether the image `tag` was built locally after `other`. The classic image store keeps the digest of an image when a user builds another one under its tag. */
   async #isBuiltAfter(tag: string, other: string, signal: AbortSignal): Promise<boolean> {
     const [own, earlier] = [await this.#inspect(tag, signal), await this.#inspect(other, signal)];
     const createdAtMs = (image: unknown): number => Date.parse(textAt(image, "Created"));
@@ -203,7 +203,7 @@ function notHere({ image, givenImage = image }: ImageRequest): ExecutorError {
   );
 }
 
-/** The pull of a Compose service. An image with a digest gets the mark, so that it is removed when it is old. */
+/** Pulls the image of a Compose service. An image with a digest is tagged with `mark`, so that it is garbage-collected later. */
 async function pullAndMark(options: PullOptions, mark: string): Promise<void> {
   const { engine, name, registryAuth } = options;
   await pullImage(options).catch(async (error: unknown) => {
@@ -214,6 +214,6 @@ async function pullAndMark(options: PullOptions, mark: string): Promise<void> {
   if (!name.isPinned) return;
   const query = { repo: mark, tag: name.tag.replace("sha256:", "") };
   const path = `${imagePath(`${name.repository}@${name.tag}`)}/tag`;
-  // Without the mark, the image only stays.
+  // If tagging fails, the image is merely never garbage-collected.
   await engine.call("POST", path, { query }).catch(() => undefined);
 }

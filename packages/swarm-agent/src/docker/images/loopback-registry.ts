@@ -76,7 +76,7 @@ export async function openLoopbackRegistry(
   const auth = btoa(JSON.stringify({ ...login, serveraddress: host }));
   return {
     host,
-    // Engines read the alphabet for URLs, with padding.
+    // Engines expect URL-safe base64 with padding.
     registryAuth: auth.replaceAll("+", "-").replaceAll("/", "_"),
     failure: () => failure,
     checkSent: async () => {

@@ -27,7 +27,7 @@ export function engineImageName(image: string): string {
 /** The images that the node may remove from the Engine: those of the managers' store, builds, and marked ones of registries. */
 export class StoredImages {
   readonly #options: StoredImagesOptions;
-  /** By name in the Engine. A restart begins these times anew. */
+  /** When each image became unused, by its name in the Engine. Reset by a restart. */
   #unusedSinceMs = new Map<string, number>();
 
   constructor(options: StoredImagesOptions) {

@@ -37,7 +37,7 @@ export class LogLimits {
     return { ...task, spec: { ...task.spec, logDriver: { name: UNLIMITED_DRIVER, options: all } } };
   }
 
-  /** The Engine reads its log options only at its start. */
+  /** The Engine's default log options. They are cached, since it reads them only at startup. */
   #defaults(image: string): Promise<LogDriver> {
     const disconnects = this.#watch.disconnects();
     if (this.#known?.disconnects === disconnects) return this.#known.defaults;
@@ -49,7 +49,7 @@ export class LogLimits {
     return known.defaults;
   }
 
-  /** The Engine's API shows these options only in a container. */
+  /** Reads the default log options from a temporary container, the only place where the API shows them. */
   async #probe(image: string): Promise<LogDriver> {
     const answer = await probeContainer(this.#engine, this.#probeName, engineImageName(image));
     return {

@@ -76,7 +76,7 @@ export async function* readContainerLog(read: ReadLogOptions): AsyncGenerator<Lo
       } catch (error) {
         if (signal.aborted || !follow || !isEngineAway(error)) throw error;
       }
-      // Resolves when the Engine answers again.
+      // Resolves when the Engine responds again.
       await read.watch.until(() => true, signal);
     }
   } catch (error) {
@@ -91,7 +91,7 @@ export async function* readPrevious(
   read: Omit<ReadLogOptions, "name" | "watch">,
 ): AsyncGenerator<LogLine> {
   const { engine, previousName: name, options } = read;
-  // An Engine that does not answer is dealt with for the present container.
+  // An Engine that does not respond is dealt with for the current container.
   const container = await inspectContainer(engine, name, options).catch(() => undefined);
   if (container === undefined) return;
   const previous = { ...read, name, options: { ...options, follow: false } };
@@ -106,7 +106,7 @@ interface Backlog {
   readonly isComplete: boolean;
 }
 
-/** The Engine does not say how many lines it has, so read them all. */
+/** Reads all existing lines to count them, since the Engine does not report their number. */
 async function readBacklog(read: ReadLogOptions, container: Container): Promise<Backlog> {
   const existing = { ...read, options: { ...read.options, follow: false } };
   let lines: StampedLine[] = [];

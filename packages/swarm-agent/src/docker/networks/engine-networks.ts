@@ -153,7 +153,7 @@ export function isClosed(network: unknown): boolean {
   return at(network, "Internal") !== true && textAt(network, "Options", IPV4_MODE) !== MODE;
 }
 
-/** The problem of networks from before the Engine changed its firewall. They are replaced when no container runs in them. */
+/** Reports networks that drop traffic because they predate the Engine's switch to nftables. They are recreated once no container runs in them. */
 export async function findClosedNetworks(
   engine: EngineClient,
   nodeId: string,

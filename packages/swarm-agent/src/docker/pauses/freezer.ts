@@ -24,7 +24,7 @@ export async function findFreezer(
   return file.includes(containerId) ? file : undefined;
 }
 
-/** What to write into such a file. */
+/** The values that freeze and thaw a cgroup through this file. */
 export function wordsOf(file: string): { readonly FROZEN: string; readonly THAWED: string } {
   return file.endsWith(V1_FILE)
     ? { FROZEN: "FROZEN", THAWED: "THAWED" }

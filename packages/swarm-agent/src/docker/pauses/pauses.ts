@@ -15,7 +15,7 @@ export interface Freezer {
   readonly file: string;
 }
 
-/** The sole right to pause some containers. */
+/** An exclusive lock for pausing a set of containers. */
 export interface PauseTurn {
   /** Aborted when one of them is to be stopped. */
   readonly signal: AbortSignal;
@@ -23,13 +23,13 @@ export interface PauseTurn {
   release(): Promise<boolean>;
 }
 
-/** The latest pause comes first. `file` is set until that is known to be over. */
+/** A container's pauses, newest first. `file` is set until the newest is known to be over. */
 interface History {
   readonly periods: readonly Period[];
   readonly file?: string;
 }
 
-/** When containers were paused for copies of their volumes. A file keeps that for the next agent. */
+/** Tracks when containers were paused for volume copies, and persists that for the next agent. */
 export class Pauses {
   readonly #parts: { readonly engine: EngineClient; readonly clock: AgentClock };
   readonly #path: string | undefined;
@@ -60,7 +60,7 @@ export class Pauses {
     return this.#histories.get(id)?.periods ?? [];
   }
 
-  /** Waits until no other pause has one of the containers. Then waits, with a deadline, for commands that are starting in them. */
+  /** Acquires the pause lock for the containers. Then waits, with a deadline, for commands that are starting in them. */
   async take(ids: readonly string[]): Promise<PauseTurn> {
     const other = ids.map((id) => this.#turns.get(id)).find((turn) => turn !== undefined);
     if (other !== undefined) return other.over.then(() => this.take(ids));
@@ -91,7 +91,7 @@ export class Pauses {
     };
   }
 
-  /** Call it before the containers are frozen. @throws the system's error */
+  /** Records the start of a pause. Call it before the containers are frozen. @throws the system's error */
   begin(freezers: readonly Freezer[]): Promise<void> {
     const startMs = this.#parts.clock.now();
     for (const { id, file } of freezers) {
@@ -136,7 +136,7 @@ export class Pauses {
     return true;
   }
 
-  /** Needs no sync: after a crash of the machine, nothing is frozen. */
+  /** Saves the pause history. No sync is needed: nothing is frozen after a machine crash. */
   #save(): Promise<void> {
     return this.#inOrder(async () => {
       const oldMs = this.#parts.clock.now() - PAUSES_KEPT_MS;

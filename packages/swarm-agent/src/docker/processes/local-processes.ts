@@ -2,7 +2,7 @@ import { readFile, readlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { readProc } from "../../system/processes.ts";
 
-/** The first process of a container, by the Engine's pid. */
+/** The main process of a container, by the Engine's pid. */
 export interface ContainerPid {
   readonly containerId: string;
   readonly pid: number;

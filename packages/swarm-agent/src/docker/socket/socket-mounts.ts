@@ -4,7 +4,7 @@ import type { Mount, Task } from "@waggle/swarm-state";
 import { unsupported } from "../../errors.ts";
 import { SOCKET_LABEL } from "../labels.ts";
 
-/** Stack files name these, wherever the Engine of a node really listens. */
+/** The socket folders that stack files use, regardless of where a node's Engine listens. */
 const USUAL_FOLDERS = ["/var/run", "/run"];
 const USUAL_NAME = "docker.sock";
 

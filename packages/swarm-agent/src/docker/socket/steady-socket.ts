@@ -8,7 +8,7 @@ import { STEADY_SOCKET_CHECK_MS, STEADY_SOCKET_START_MS } from "../limits.ts";
 /** Linux opens a socket's file only with this flag. Node has no constant for it. */
 const O_PATH = 0o10000000;
 
-/** As text, so that the process needs no file that an update replaces. */
+/** The proxy's source code, inlined so that the process depends on no file that an upgrade replaces. */
 const PROGRAM = `
 const [path, target] = process.argv.slice(1);
 process.title = "waggle-socket " + target;

@@ -30,12 +30,12 @@ export interface WatchedTask {
 }
 
 /**
- * Gives the node's API to containers that mount the Engine's socket. Each task has a hard link to a steady socket among its
+ * Gives the node's API to containers that mount the Engine's socket. Each task has a hard link to the proxy socket among its
  * files. So the socket's process ends with the last of these tasks.
  */
 export class TaskSockets {
   readonly #options: TaskSocketsOptions;
-  /** It depends on the API's path, so that a socket which leads to a former path is recognised. */
+  /** The socket's file name. It is derived from the API's path, so that a proxy to an outdated path is detected. */
   readonly #name: string;
   readonly #inTurn = oneAtATime();
 
@@ -62,7 +62,7 @@ export class TaskSockets {
     return { ...task, spec: { ...task.spec, container: { ...container, mounts } } };
   }
 
-  /** Runs `wait`. If the socket of the task's container stops working for good, aborts it and resolves with `undefined`. */
+  /** Runs `wait`. If the socket of the task's container stops working permanently, aborts it and resolves with `undefined`. */
   async whileWorking<T>(
     { task, container, signal }: WatchedTask,
     wait: (signal: AbortSignal) => Promise<T>,

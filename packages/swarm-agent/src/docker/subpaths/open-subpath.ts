@@ -2,7 +2,7 @@ import { chmod, constants, type FileHandle, mkdir, open, realpath } from "node:f
 import { join, relative } from "node:path";
 import { systemCodeOf } from "../../errors.ts";
 
-/** Of Linux. Opens only the name, so that a device or pipe is not touched. */
+/** Linux flag that opens only the path, without touching a device or pipe. */
 export const O_PATH = 0o10000000;
 
 /** A path that leads to the open file, also after its name was changed. */
@@ -14,7 +14,7 @@ export function pathOfHandle({ fd }: Pick<FileHandle, "fd">): string {
  * Opens a file or folder of a volume. A running container may replace any part of the path by a link, so each part is opened
  * through the one before it, and no link is followed then.
  * @param creates - Whether to create missing folders.
- * @throws Error with a sentence that completes the name of the subpath.
+ * @throws Error with a message to append to the subpath's name.
  */
 export async function openSubpath(
   volume: string,

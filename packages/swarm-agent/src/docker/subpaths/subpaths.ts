@@ -16,10 +16,10 @@ import { openSubpath, pathOfHandle } from "./open-subpath.ts";
 
 const SUBPATHS_SINCE = 45;
 
-/** Apart from all folders that are deleted with their contents: that would delete the data of the volumes. */
+/** The parent folder of subpath mounts. It is outside every folder that is deleted recursively, which would delete volume data. */
 const MOUNTS_FOLDER = "/run/waggle-subpaths";
 
-/** Where a container has the whole volumes. The Engine prunes a volume that no container mounts, and a move would miss its user. */
+/** Where a container also mounts the entire volumes. Otherwise the Engine could prune them, and a move would not see that they are in use. */
 const HOLDING_FOLDER = "/.waggle-volumes";
 
 /**
@@ -100,7 +100,7 @@ async function open(
   });
 }
 
-/** The sources are on a tmpfs of their own. An Engine that does not see these mounts then refuses them, instead of binding empty folders. */
+/** Creates the folder for a task's mount sources. They are on a tmpfs of their own. An Engine that does not see these mounts then refuses them, instead of binding empty folders. */
 async function createFolder(taskId: string): Promise<string> {
   const folder = join(MOUNTS_FOLDER, taskId);
   await releaseSubpaths(taskId);
@@ -109,7 +109,7 @@ async function createFolder(taskId: string): Promise<string> {
   return folder;
 }
 
-/** The Engine gets a mount of the open file, not its path in the volume, which a container could turn into a link. */
+/** Bind-mounts the open file for the Engine. Its path in the volume is unsafe, because a container could replace it with a symlink. */
 async function bind(
   mount: Mount,
   handle: FileHandle,

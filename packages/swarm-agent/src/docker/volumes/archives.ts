@@ -64,7 +64,7 @@ function ownerOf({ uid, gid, pax }: Header): { readonly uid: string; readonly gi
   return { uid: textAt(pax, "uid") || String(uid), gid: textAt(pax, "gid") || String(gid) };
 }
 
-/** Checksums of a growing part of the archive. They leave out times and formats, which differ between Engines. */
+/** Yields running checksums of the archive. They leave out times and formats, which differ between Engines. */
 export async function* checksumsOf(archive: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   const hash = createHash("sha256");
   const parser = extract();

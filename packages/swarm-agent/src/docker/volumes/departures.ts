@@ -5,12 +5,12 @@ import { ExecutorError, textOf } from "../../errors.ts";
 import { ignoreCodes, readText, syncEntries } from "../../system/files.ts";
 import type { EngineVolume } from "../engine/volumes.ts";
 
-/** A file beside the mountpoint, so it vanishes with the volume. Each line is `SINCE NODE`. */
+/** The file that lists a volume's released pins, one `SINCE NODE` per line. It is next to the mountpoint, so it is deleted with the volume. */
 function fileOf(volume: EngineVolume): string {
   return join(dirname(volume.mountpoint), "waggle-left");
 }
 
-/** Records that a pin of the volume has ended. */
+/** Records that a pin of the volume to this node was released. */
 export async function noteDeparture(
   volume: EngineVolume,
   { sinceMs, to }: VolumeDeparture,
@@ -20,7 +20,7 @@ export async function noteDeparture(
   await syncEntries(dirname(volume.mountpoint));
 }
 
-/** Managers with an outdated state may use a pin that has ended. @throws ExecutorError */
+/** Rejects a released pin, which managers with stale state may still use. @throws ExecutorError */
 export async function requireCurrentPin(volume: EngineVolume, { pins = [] }: Task): Promise<void> {
   const { name } = volume;
   const pin = pins.find((each) => each.name === name);

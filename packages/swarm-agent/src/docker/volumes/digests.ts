@@ -11,7 +11,7 @@ const SECONDS_MAX = 2 ** 31 - 1;
 const BATCH = 64;
 
 /**
- * Empty texts as signs of progress, and then a digest of the files. Names and metadata are read without tar, so a file
+ * Yields empty strings as keepalives, and then a digest of the files. Names and metadata are read without tar, so a file
  * that tar leaves out is noticed. Contents and extended attributes are read through tar: Node cannot find holes or read attributes.
  */
 export async function* digestsOf(folder: string, signal: AbortSignal): AsyncGenerator<string> {

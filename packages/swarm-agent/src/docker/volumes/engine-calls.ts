@@ -11,7 +11,7 @@ import { COPY_LABEL } from "./required.ts";
 /** The states of a container that has a process. */
 export const RUNNING: readonly string[] = ["running", "paused", "restarting"];
 
-/** The ids of the containers that have mounted the volume, after their logs are kept. @throws TaskAccessError if one runs, or is not the swarm's. */
+/** Retains the logs of the containers that mount the volume, and returns their ids. @throws TaskAccessError if one runs, or is not the swarm's. */
 export async function removableUsers(engine: EngineClient, name: string): Promise<string[]> {
   const containers = await listContainers(engine, { volume: [name] });
   for (const { id, status, labels } of containers) {
@@ -28,7 +28,7 @@ export async function removableUsers(engine: EngineClient, name: string): Promis
   return containers.map(({ id }) => id);
 }
 
-/** Call it before containers are removed for the sake of a volume. Their logs may say why the volume is replaced. */
+/** Retains the logs of containers that are about to be removed to free a volume. They may explain why it is being replaced. */
 export async function keepLogs(
   engine: EngineClient,
   containers: readonly { readonly labels: ReadonlyMap<string, string> }[],
@@ -37,13 +37,13 @@ export async function keepLogs(
   await Promise.all(taskIds.map(async (taskId) => engine.keepLog?.(taskId)));
 }
 
-/** The ended tasks of the history still mount it, and the Engine removes no volume that is mounted. */
+/** Removes a volume and the containers of finished tasks that still mount it. The Engine does not remove a mounted volume. */
 export async function removeVolume(engine: EngineClient, name: string): Promise<void> {
   for (const id of await removableUsers(engine, name)) await removeContainer(engine, id);
   await deleteVolume(engine, name);
 }
 
-/** The write that created the volume. */
+/** The move attempt that created the volume. */
 export function copyOf(volume: EngineVolume): MoveAttempt | undefined {
   const [moveId = "", attempt] = (volume.labels.get(COPY_LABEL) ?? "").split(".");
   return moveId === "" ? undefined : { moveId, attempt: Number(attempt) };

@@ -96,7 +96,7 @@ export class EngineVolumes {
   ): Promise<void> {
     const peeked = await orAborted(peek(wholeArchive(archive)), signal);
     await this.#removeReplacedVolume(name, options, signal);
-    // No task mounts a stage, so a stage needs no mark.
+    // No task mounts a staging volume, so a staging volume needs no mark.
     const isStage = name === stageName(options.moveId);
     if (!isStage) await createVolume(this.#engine, unusedMarkOf(options.moveId), {});
     const created = await createVolume(this.#engine, name, withCopyLabel(options.labels, options));
@@ -154,7 +154,7 @@ export class EngineVolumes {
     if (name !== stageName(moveId)) await deleteVolume(this.#engine, unusedMarkOf(moveId));
   }
 
-  /** A manager may repeat a move that has ended, if it has lost a part of its state. */
+  /** Checks that no task has used the moved volume. A manager that lost part of its state may repeat a completed move. */
   async #requireUnused(name: string, moveId: string): Promise<void> {
     if (name === stageName(moveId)) return;
     const mark = await inspectVolume(this.#engine, unusedMarkOf(moveId));

@@ -40,7 +40,7 @@ export class FolderVolumes {
   readonly #logger: AgentLogger;
   readonly #locks: VolumeLocks;
   readonly #nodeId: string;
-  /** The search for an obstacle that runs, or that has found none. */
+  /** The direct access check, cached while it runs and after it succeeds. */
   #search: Promise<string | undefined> | undefined;
 
   constructor(
@@ -69,7 +69,7 @@ export class FolderVolumes {
     };
   }
 
-  /** As `VolumeFiles.obstacle`. An obstacle is not remembered, because the user may remove it. */
+  /** Implements `VolumeFiles.obstacle`. A failure is not cached, because the user may fix its cause. */
   async obstacle(): Promise<string | undefined> {
     this.#search ??= findObstacle(this.#engine, this.#nodeId);
     try {
@@ -88,7 +88,7 @@ export class FolderVolumes {
     return stage?.state === "incoming" ? undefined : stage?.state;
   }
 
-  /** Makes the stage of a move for the volume `name`. Resolves to the warnings of `fill`. */
+  /** Creates the staging volume of a move for the volume `name`. Resolves to the warnings of `fill`. */
   stage(
     name: string,
     options: VolumeStageOptions & { readonly signal: AbortSignal },
@@ -109,15 +109,15 @@ export class FolderVolumes {
     });
   }
 
-  /** Deletes a stage, but first finishes a swap that has begun. The caller must hold the stage's lock. */
+  /** Deletes a staging volume, but first finishes a swap that has begun. The caller must hold the staging volume's lock. */
   async remove(stage: Stage): Promise<void> {
     if (isHalfSwapped(stage)) await finishSwap(this.#engine, stage);
-    // The Engine needs room to delete a volume.
+    // The Engine needs free disk space to delete a volume.
     await rm(join(stage.mountpoint, stage.state), { recursive: true, force: true });
     await removeVolume(this.#engine, stage.name);
   }
 
-  /** Finishes the swaps that a crash has interrupted, and deletes the stages that no move needs. Never rejects. */
+  /** Finishes the swaps that a crash has interrupted, and deletes the staging volumes that no move needs. Never rejects. */
   async settle(): Promise<void> {
     const volumes = await listVolumes(this.#engine, { label: STAGE_LABEL }).catch(
       logFailure(this.#logger, "list the volumes of interrupted moves"),
@@ -131,7 +131,7 @@ export class FolderVolumes {
   async #settleStage(volume: EngineVolume): Promise<void> {
     const listed = await readStage(volume);
     if (listed === undefined || this.#locks.isLocked(listed.name)) return;
-    // The stage may have changed since the list was made, so it is read again under its lock.
+    // The staging volume may have changed since the list was made, so it is read again under its lock.
     await this.#withStage(listed.copy.moveId, async (stage) => {
       if (stage === undefined) return;
       const ageMs = Date.now() - (await stat(stage.mountpoint)).mtimeMs;
@@ -167,7 +167,7 @@ export class FolderVolumes {
     }
   }
 
-  /** Runs `work` under the lock of the move's stage. This ends an upload that an attempt of the move still runs. */
+  /** Runs `work` under the lock of the move's staging volume. This ends an upload that an attempt of the move still runs. */
   #withStage<T>(moveId: string, work: (stage: Stage | undefined) => Promise<T>): Promise<T> {
     return this.#locks.withLock(stageName(moveId), afterAllAttempts(moveId), async () =>
       work(await this.#stageOf(moveId)),
@@ -179,7 +179,7 @@ export class FolderVolumes {
     return volume && readStage(volume);
   }
 
-  /** @throws TaskAccessError `unavailable` if the present stage is not of an earlier attempt, or its swap has begun. */
+  /** @throws TaskAccessError `unavailable` if the current staging volume is not of an earlier attempt, or its swap has begun. */
   async #removeEarlierStage(options: VolumeStageOptions): Promise<void> {
     const stage = await this.#stageOf(options.moveId);
     if (stage === undefined) return;
@@ -194,7 +194,7 @@ export class FolderVolumes {
   }
 }
 
-/** Fills a new stage. It becomes `complete` only when its data are on the disk. */
+/** Fills a new staging volume. It becomes `complete` only when its data are on the disk. */
 async function fillStage(mountpoint: string, fill: Fill, signal: AbortSignal): Promise<string[]> {
   const folder = join(mountpoint, "incoming/new");
   await mkdir(join(mountpoint, "incoming"), { mode: 0o700 });

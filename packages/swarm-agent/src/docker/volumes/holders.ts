@@ -7,15 +7,15 @@ import { listContainers, removeContainer } from "../engine/containers.ts";
 import { isRefusal } from "../engine/errors.ts";
 import { logFailure } from "./log-failure.ts";
 
-/** Where a holder has its volume. */
+/** Where a helper container mounts its volume. */
 export const HOLDER_FOLDER = "volume";
-/** Its value is the id of the node. */
+/** Marks a helper container. Its value is the node id. */
 export const HOLDER_LABEL = "waggle.volume-holder";
 
 const EMPTY_IMAGE = "waggle-empty";
 const EMPTY_ARCHIVE = new Uint8Array(1024);
 
-/** Containers that only mount a volume, for the Engine's archive routes. They are never started. */
+/** Helper containers that only mount a volume, for the Engine's archive routes. They are never started. */
 export class Holders {
   readonly #engine: EngineClient;
   readonly #logger: AgentLogger;
@@ -79,7 +79,7 @@ export class Holders {
     await readBody(await this.#engine.stream("POST", "/images/create", { query, archive }));
   }
 
-  /** Removes the holders that a crash has left. Call it only while none is open. */
+  /** Removes the helper containers that a crash has left. Call it only while none is open. */
   async #sweep(): Promise<void> {
     const label = [`${HOLDER_LABEL}=${this.#nodeId}`];
     for (const { id } of await listContainers(this.#engine, { label }))

@@ -2,7 +2,7 @@ import type { MoveAttempt } from "@waggle/swarm-state";
 import { forwardAbort } from "@waggle/swarm-state/internal";
 import { isLater, rethrow } from "./engine-calls.ts";
 
-/** Who wants a lock. Aborting `signal` aborts the signal that the work gets. */
+/** A request for a volume lock. Aborting `signal` cancels the work done under it. */
 export interface LockRequest extends MoveAttempt {
   readonly signal?: AbortSignal | undefined;
 }

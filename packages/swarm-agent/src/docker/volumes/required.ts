@@ -8,12 +8,12 @@ import { requireCurrentPin } from "./departures.ts";
 /** `MOVE.ATTEMPT` of the write that created the volume. */
 export const COPY_LABEL = "waggle.volume-copy";
 
-/** An empty volume of this name exists until a task gets the copy that the move wrote through the Engine. */
+/** The name of an empty marker volume. It exists until a task uses the copy that the move wrote through the Engine. */
 export function unusedMarkOf(moveId: string): string {
   return `waggle-unused-${moveId}`;
 }
 
-/** The Engine would create a missing volume without a word. @throws ExecutorError `start-failed`; EngineError. */
+/** Checks that the task's required volumes exist. The Engine would silently create a missing one. @throws ExecutorError `start-failed`; EngineError. */
 export async function checkRequiredVolumes(
   engine: EngineClient,
   task: Task,

@@ -6,13 +6,13 @@ import type { EngineVolume } from "../engine/volumes.ts";
 import { copyOf } from "./engine-calls.ts";
 import { COPY_LABEL } from "./required.ts";
 
-/** Marks a stage. Its value is the name of the volume that the data are for. */
+/** Marks a staging volume. Its value is the name of the volume that the data are for. */
 export const STAGE_LABEL = "waggle.volume-stage";
 
 const STATES = ["incoming", "complete", "swapping"] as const;
 
 /**
- * A volume that holds the new data of another one. It has one folder, whose name is its state, so a rename changes the
+ * A staging volume, which holds the new data of another one. It has one folder, whose name is its state, so a rename changes the
  * state. That folder has the new data in `new`. A swap moves them out, and the old data into `old`.
  */
 export interface Stage {
@@ -25,7 +25,7 @@ export interface Stage {
   readonly target: { readonly name: string; readonly labels: Labels };
 }
 
-/** `undefined` if the volume is no stage. */
+/** Reads the state of a staging volume. `undefined` for any other volume. */
 export async function readStage(volume: EngineVolume): Promise<Stage | undefined> {
   const targetName = volume.labels.get(STAGE_LABEL) ?? "";
   const copy = copyOf(volume);
@@ -38,7 +38,7 @@ export async function readStage(volume: EngineVolume): Promise<Stage | undefined
   return { name, copy, mountpoint, state, hasNew, target };
 }
 
-/** Changes the state of a stage. When this resolves, the change survives a crash. */
+/** Changes the state of a staging volume. When this resolves, the change survives a crash. */
 export async function setState(
   { mountpoint }: Pick<Stage, "mountpoint">,
   from: Stage["state"],

@@ -17,7 +17,7 @@ import { createVolume, type EngineVolume, inspectVolume } from "../engine/volume
 import { removableUsers, removeVolume } from "./engine-calls.ts";
 import { ownLabelsOf, setState, type Stage } from "./stage.ts";
 
-/** Replaces the folder of a volume with that of a complete stage. It deletes no file. @throws TaskAccessError, EngineError */
+/** Replaces the folder of a volume with that of a complete staging volume. It deletes no file. @throws TaskAccessError, EngineError */
 export async function swap(engine: EngineClient, stage: Stage, replaces: boolean): Promise<void> {
   const { name } = stage.target;
   const existing = await inspectVolume(engine, name);
@@ -38,7 +38,7 @@ export async function swap(engine: EngineClient, stage: Stage, replaces: boolean
 
 /**
  * Finishes a swap, also after a crash. It fills only a volume that is missing or empty. If the swap had not moved the old
- * data yet, the stage is `complete` again, and the error is `unavailable`.
+ * data yet, the staging volume is `complete` again, and the error is `unavailable`.
  */
 export async function finishSwap(engine: EngineClient, stage: Stage): Promise<void> {
   const { swapping, newData, oldData } = foldersOf(stage);
@@ -80,13 +80,13 @@ export async function setAside(
   if (!keepsVolume) await removeVolume(engine, name);
 }
 
-/** The folders of a stage in the state `swapping`. */
+/** The folders of a staging volume in the state `swapping`. */
 function foldersOf({ mountpoint }: Stage) {
   const swapping = join(mountpoint, "swapping");
   return { swapping, newData: join(swapping, "new"), oldData: join(swapping, "old") };
 }
 
-/** If this fails, nothing has changed, and the stage is `complete` again. */
+/** Moves the volume's old data into the staging volume. On failure nothing has changed, and the state is `complete` again. */
 async function moveOldDataOut(volume: EngineVolume, stage: Stage): Promise<void> {
   try {
     await rename(volume.mountpoint, foldersOf(stage).oldData).catch(ignoreMissing);
@@ -116,7 +116,7 @@ async function moveNewDataIn(engine: EngineClient, stage: Stage): Promise<void> 
   await syncEntries(swapping);
 }
 
-/** Makes a stage `complete` again, after a swap that has moved no data. The Engine may be away. */
+/** Makes a staging volume `complete` again, after a swap that has moved no data. The Engine may be unreachable. */
 async function cancelSwap(stage: Stage): Promise<void> {
   const target = { mountpoint: join(stage.mountpoint, "../..", stage.target.name, "_data") };
   if (await wasBroughtBy(stage.copy.moveId, target)) await unlink(arrivalFileOf(target));

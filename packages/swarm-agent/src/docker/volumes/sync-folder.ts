@@ -5,7 +5,7 @@ import { ProgramError } from "../../system/run-program.ts";
 import { syncAllFileSystems, syncFileSystem } from "../../system/sync.ts";
 
 /**
- * The Engine does not sync after a copy. If this process cannot see the folder, this writes all file systems. That does not
+ * Flushes a folder to disk, which the Engine does not do after a copy. If this process cannot see the folder, it syncs all file systems. That does not
  * reach an Engine in a virtual machine.
  * @throws if the disk hangs or reports an error, because the data may then not be on it.
  */

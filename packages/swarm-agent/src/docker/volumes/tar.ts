@@ -5,7 +5,7 @@ import { wholeArchive } from "@waggle/swarm-state/internal";
 import { VOLUME_TAR_OUTPUT_MAX } from "../limits.ts";
 
 /**
- * ACLs travel as the extended attributes that they are, because `--acls` writes users by name. The excluded attributes
+ * The tar options that preserve metadata. ACLs are stored as extended attributes, because `--acls` writes users by name. The excluded attributes
  * belong to one machine.
  */
 const KEEP = [
@@ -50,7 +50,7 @@ export async function* packFolder(
   try {
     yield* child.stdout as AsyncIterable<Buffer>;
     const { code, output } = await ended;
-    // With 1, a file has changed meanwhile. Tasks may run during an export, and a move compares the files.
+    // Exit code 1 means that a file changed while it was read. Tasks may run during an export, and a move compares the files.
     if (code !== 0 && code !== 1) throw failure(output, signal);
   } finally {
     child.kill("SIGKILL");
@@ -94,7 +94,7 @@ function startTar(options: readonly string[], signal?: AbortSignal) {
   let output = "";
   child.on("error", (error) => (output ||= error.message));
   child.stderr.on("data", (data: Buffer) => {
-    // Otherwise tar would go on to the end of the archive.
+    // Otherwise tar would continue to the end of the archive.
     if (data.includes("No space left")) child.kill("SIGKILL");
     output = (output + data.toString()).slice(-VOLUME_TAR_OUTPUT_MAX);
   });

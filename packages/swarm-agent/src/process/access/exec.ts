@@ -65,7 +65,7 @@ interface Connecting extends Pick<ExecContext, "clock" | "signal"> {
   readonly hangsUp: boolean;
 }
 
-/** Call it before the command can exit. */
+/** Connects a command's standard streams. Call it before the command can exit. */
 export function connectStreams(
   started: StartedCommand,
   wanted: WantedStreams,
@@ -130,7 +130,7 @@ async function reserveRecord(files: TaskFiles): Promise<void> {
   throw new TaskAccessError("unavailable", message);
 }
 
-/** Never rejects. As in a shell, a signal gives 128 and its number. */
+/** Resolves to the exit code, or to 128 plus the signal number, as in a shell. Never rejects. */
 function exitCodeOf(child: ChildProcess): Promise<number> {
   return new Promise((resolve) => {
     child.once("exit", (code, signal) =>

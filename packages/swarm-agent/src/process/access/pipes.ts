@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { closeSync, constants, fchownSync, openSync } from "node:fs";
 import { Socket } from "node:net";
 
-/** Makes three pipes, prints the pid of a process that has them as its files 4, 5 and 6, and waits for its input to end. */
+/** Creates three pipes, prints the pid of a process that holds them as descriptors 4, 5 and 6, and waits for its input to end. */
 const HOLDER_SCRIPT = `exec 3<&0
 : | (exec 4<&0; : | (exec 5<&0; : | exec /bin/sh -c 'echo $$; read -r line <&3' 6<&0))`;
 

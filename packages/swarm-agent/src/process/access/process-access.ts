@@ -32,7 +32,7 @@ export function createProcessAccess(options: ProcessAccessOptions): TaskAccess {
   const view = async (): Promise<TaskView> => {
     const { enter } = await plan({ command: ["/bin/sh"], dir: "/" });
     await provideRecords(files);
-    // With the mark, a copy ends with the task, and does not keep its secrets and namespaces alive.
+    // The marker variable gets the copy killed with the task, so that it cannot keep secrets and namespaces alive.
     return { enter: ["/usr/bin/env", `${EXEC_VARIABLE}=${files.directory}`, ...enter], signal };
   };
   const copyFailed = async (cause: unknown): Promise<never> => {

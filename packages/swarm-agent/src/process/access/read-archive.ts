@@ -14,7 +14,7 @@ const TYPE_BITS: Partial<Record<Header["type"], number>> = {
   "character-device": 2 ** 26 + 2 ** 21,
 };
 
-/** What to give to `tar`, and how to call it in the result. */
+/** The path to pass to `tar`, and its name in the resulting archive. */
 interface Source {
   readonly folder: string;
   /** `.` or `./NAME`. */
@@ -38,7 +38,7 @@ export async function statPath(view: TaskView, path: string): Promise<PathStat> 
   throw new TaskAccessError("invalid-argument", `${path} is a socket, which cannot be copied`);
 }
 
-/** As in Docker, the names in the archive begin with the last part of the path. @throws TaskAccessError */
+/** Streams a path as a tar archive. As in Docker, the names in the archive begin with the last part of the path. @throws TaskAccessError */
 export async function* readArchive(view: TaskView, path: string): AsyncGenerator<Uint8Array> {
   const source = await findSource(view, path);
   const rename = (name: string): string => source.name + name.slice(source.member.length);
@@ -83,7 +83,7 @@ async function* entriesOf(
   }
 }
 
-/** If the link leads through a missing folder, returns its text. */
+/** Resolves a symlink. If it passes through a missing folder, returns its literal target. */
 function followLink(view: TaskView, path: string, text: string): Promise<string> {
   return withShell(view, (shell) =>
     shell.run(quote("readlink", "-n", "-f", absolutePath(path))).catch(() => text),

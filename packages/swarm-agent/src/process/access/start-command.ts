@@ -36,7 +36,7 @@ export async function startCommand(
     await once(child, "spawn");
     return child;
   };
-  // `script` always gets an input, because it types Ctrl-D at its end. The fourth stream is for the terminal's name.
+  // `script` always gets an open stdin, because it sends Ctrl-D at EOF. The fourth stream carries the terminal's name.
   const wanted = tty ? [true, stdout || stderr, false, true] : [stdin, stdout, stderr];
   if (tty || process.platform !== "linux" || !wanted.includes(true)) {
     const child = await start(wanted.map((isWanted) => (isWanted ? "pipe" : "ignore")));

@@ -46,7 +46,7 @@ export async function* tarEntries(archive: AsyncIterable<Uint8Array>): AsyncGene
   }
 }
 
-/** The parser replaces each invalid byte with the same character. Files with such names would overwrite each other. */
+/** Rejects names that are not UTF-8. The parser replaces each invalid byte with the same character. Files with such names would overwrite each other. */
 function assertUtf8({ name, linkname }: Header): void {
   if (!`${name}${linkname}`.includes("\ufffd")) return;
   throw new Error(

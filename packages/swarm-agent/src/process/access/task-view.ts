@@ -20,7 +20,7 @@ export interface RunningTar {
   kill(): void;
 }
 
-/** Notes of GNU tar about a live file system. The archive is complete all the same. */
+/** Warnings of GNU tar about files that change while being read. The archive is still complete. */
 const HARMLESS =
   /^(?:.*: (?:file changed as we read it|File removed before we read it|socket ignored)\n)+$/;
 

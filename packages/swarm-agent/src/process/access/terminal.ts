@@ -45,7 +45,7 @@ export function readTerminalName(stream: Readable): Promise<string> {
   });
 }
 
-/** The kernel then sends SIGWINCH to the command. */
+/** Resizes a terminal. The kernel then sends SIGWINCH to the command. */
 export async function resizeTerminal(name: string, size: TerminalSize): Promise<void> {
   const args = ["-F", name, ...sizeArguments(size)];
   // It fails if the command has just ended.
@@ -61,7 +61,7 @@ async function findPrograms(): Promise<Record<"script" | "stty" | "tty" | "chown
     resolveCommand(program, "/", process.env["PATH"] ?? PATH_DEFAULT);
   try {
     const script = await find("script");
-    // Those of BusyBox and macOS have other options. They fail here.
+    // The `script` of BusyBox and macOS takes different options, and fails this check.
     await runProgram(script, ["--version"], { timeoutMs: PROGRAM_TIMEOUT_MS });
     return { script, stty: await find("stty"), tty: await find("tty"), chown: await find("chown") };
   } catch (cause) {

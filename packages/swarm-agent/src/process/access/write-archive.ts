@@ -109,7 +109,7 @@ class Destination {
     return { path, kind };
   }
 
-  /** Uses `path` as a folder. */
+  /** Checks that `path` can be traversed as a folder. */
   #enter(name: string, path: string, kind: Kind): Kind {
     if (kind === "link") throw refused(name, `would be written through the link "${path}"`);
     if (kind === "file") throw refused(name, `needs a folder, but "${path}" is a file`);

@@ -84,7 +84,7 @@ async function createGroup(
   }
 }
 
-/** Only a group without processes can limit others. */
+/** Moves a cgroup's processes into a leaf, because only a cgroup without processes can enable controllers for its children. */
 async function moveToLeaf(group: string): Promise<void> {
   const leaf = join(group, "init");
   await mkdir(leaf, { recursive: true });

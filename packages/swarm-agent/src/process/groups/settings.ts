@@ -10,7 +10,7 @@ export interface Setting {
 }
 
 const CPU_PERIOD_US = 100_000;
-/** The kernel refuses less. */
+/** The smallest CPU quota that the kernel accepts. */
 const CPU_QUOTA_US_MIN = 1_000;
 
 /** The resources that have a limit. */

@@ -69,7 +69,7 @@ export class HealthMonitor {
     });
     const isInStartPeriod = (): boolean => this.status === "starting" && !hasStartEnded;
     const isClosed = (): boolean => signal.aborted;
-    // A task that has never been healthy may still get there.
+    // A task that has never been healthy may still become healthy.
     while (!isClosed() && !(this.status === "unhealthy" && this.#wasHealthy)) {
       const intervalMs = isInStartPeriod()
         ? check.startIntervalMs || DEFAULTS.startIntervalMs

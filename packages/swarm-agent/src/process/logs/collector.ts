@@ -82,7 +82,7 @@ const streams = ["stdout", "stderr"] as const;
  * Copies a task's raw output into its log. Each line gets the time at which it was read. The position in the raw output
  * is saved with the size of the log, so that a restart neither loses nor duplicates lines.
  *
- * Raw output that was copied is truncated from time to time. Output that the task writes between two consecutive system
+ * Raw output that was copied is truncated periodically. Output that the task writes between two consecutive system
  * calls, the size check and the truncation, is lost. This is the cost of output that works without the agent.
  */
 export class LogCollector {
@@ -145,7 +145,7 @@ export class LogCollector {
     return this.#generation;
   }
 
-  /** Saves followers from reading the file. Only available while there are listeners. */
+  /** The most recently written lines, so that followers need not read the file. Only available while there are listeners. */
   lastLines(): LastLines | undefined {
     return this.#lastLines;
   }

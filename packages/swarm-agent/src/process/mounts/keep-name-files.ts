@@ -5,10 +5,7 @@ import { NAME_FILES_POLL_MS, NAME_FILE_MOUNT_MS } from "../limits.ts";
 import { livingMain } from "../process-state.ts";
 import type { TaskFiles } from "../task-files.ts";
 
-/**
- * When the node replaces a file, the kernel removes the mounts on it in all namespaces. This mounts the task's own
- * `resolv.conf` and `hosts` again: now, and after each change. Returns a function that ends that.
- */
+/** Remounts the task's own `resolv.conf` and `hosts`, now and whenever the host replaces its files, which makes the kernel drop the mounts on them in all namespaces. Returns a function that stops watching. */
 export function keepNameFiles(files: TaskFiles, etc = "/etc"): () => void {
   const pairs = [
     [files.resolver, `${etc}/resolv.conf`],
@@ -43,7 +40,7 @@ async function restore(files: TaskFiles, source: string, target: string): Promis
   });
 }
 
-/** A task that has just started may still be in the node's namespace, or pass its mounts on to it. */
+/** Whether the process has a private mount namespace yet. A new task may still be in the node's, or propagate mounts to it. */
 async function hasOwnMounts(pid: number): Promise<boolean> {
   if ((await stat(`/proc/${pid}/ns/mnt`)).ino === (await stat("/proc/self/ns/mnt")).ino)
     return false;

@@ -70,7 +70,7 @@ export class MountTree {
     return path;
   }
 
-  /** Call it for parents before their children. @throws ExecutorError `start-failed`. */
+  /** Adds a bind mount. Call it for parents before their children. @throws ExecutorError `start-failed`. */
   async bind({ source, target, isFolder, options, isOwn = false }: BindMount): Promise<void> {
     try {
       const point = await this.#provideMountPoint(target, isFolder);

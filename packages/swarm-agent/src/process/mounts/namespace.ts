@@ -103,7 +103,7 @@ async function folderMounts(
   return result;
 }
 
-/** With Docker's defaults. */
+/** Creates a tmpfs mount with Docker's defaults. */
 async function tmpfsMount(tree: MountTree, { target, readOnly, tmpfs }: Mount): Promise<BindMount> {
   const { sizeBytes, mode = 0o1777 } = tmpfs ?? {};
   const size = sizeBytes === undefined ? [] : [`size=${sizeBytes}`];

@@ -66,7 +66,7 @@ export async function removePrivateFolder(files: TaskFiles): Promise<void> {
   }
 }
 
-/** The name follows from the task's folder, so that a later agent finds it without a record. */
+/** The candidate folders in memory. Their name is derived from the task's folder, so that a later agent finds it without a record. */
 function inMemory({ directory }: TaskFiles): readonly string[] {
   const hash = createHash("sha256").update(directory).digest("hex");
   return memoryFolders(`waggle-task-${hash.slice(0, 24)}`);

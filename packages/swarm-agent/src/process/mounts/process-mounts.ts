@@ -50,7 +50,7 @@ export interface ProcessMountsOptions extends PrivateFolderOptions {
   readonly path: string;
 }
 
-/** Those of a task that sees the node's files and no others. */
+/** The mounts of a task that sees only the node's own files. */
 export const NO_MOUNTS: ProcessMounts = {
   targets: [],
   environment: () => Promise.resolve({}),

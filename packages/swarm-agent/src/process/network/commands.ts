@@ -42,7 +42,7 @@ export function addressCommands(networks: readonly TaskNetwork[]): string {
   ]);
 }
 
-/** The addresses are unique, so the task need not wait for the kernel's search for duplicates. */
+/** Commands that configure IPv6. The addresses are unique, so duplicate address detection is skipped. */
 function ipv6Commands(networks: readonly TaskNetwork[]): string[] {
   const wayOut = networks.find(({ ipv6, internal }) => ipv6 !== undefined && !internal);
   return networks.flatMap((network, index) => {
@@ -55,10 +55,7 @@ function ipv6Commands(networks: readonly TaskNetwork[]): string[] {
   });
 }
 
-/**
- * The task's `resolv.conf`. The node asks the servers of the spec: musl would ask them at the same time as the node, and take
- * the first answer. Only those in the task's own namespace are listed.
- */
+/** Builds the task's `resolv.conf`. Of the spec's DNS servers it lists only those inside the task's own namespace; the node forwards to the others. musl would query them in parallel with the node, and use the first response. */
 export function resolverFile(
   networks: readonly TaskNetwork[],
   ofNode: string,
@@ -69,7 +66,7 @@ export function resolverFile(
   return resolverText(servers, resolverSettingsOf(dns ?? {}, ofNode));
 }
 
-/** The kernel allows 15 characters. */
+/** The name of the host end of a veth pair. The kernel allows 15 characters. */
 function hostDevice(taskId: string, index: number): string {
   return `wp${taskId.slice(-11)}${index.toString(36)}`;
 }

@@ -57,7 +57,7 @@ const ofNode: ProcessNetwork = {
   remove: () => Promise.resolve(),
 };
 
-/** The process runs in the node's own network, and listens on the ports in its variables. */
+/** The network of a task behind the relay. The process runs in the node's own network, and listens on the ports in its variables. */
 function behindRelay({ task, relay }: ProcessNetworkOptions): ProcessNetwork {
   return {
     ...ofNode,

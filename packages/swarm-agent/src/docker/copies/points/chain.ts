@@ -7,23 +7,19 @@ import { readSummary, type Summary } from "../manifest.ts";
 import { readNote } from "../note.ts";
 
 const POINTS_FOLDER = "points";
-/** An empty file. Its time says when points were last given up. */
+/** An empty marker file. Its modification time records when recovery points were last evicted. */
 const GAVE_UP_FILE = "gave-up";
-/** Ends the name of an empty file beside a delta. */
+/** Suffix of the empty file that marks a delta as damaged. */
 const DAMAGED = ".damaged";
 
-/** An earlier point of a store, with the file that leads to it from the next later one. */
+/** A recovery point, with the reverse delta that rebuilds it from the next newer one. */
 export interface Link {
   readonly summary: Summary;
   readonly path: string;
   readonly bytes: number;
 }
 
-/**
- * The earlier points of a store. The delta that leads back from a copy is named after that copy, and begins with the summary
- * of the earlier one. So there is no list to keep right: a delta counts once its copy is committed, and the oldest is given up
- * by deleting it. Whatever does not hang on the store's present copy is unusable.
- */
+/** The recovery points of a copy store, as a chain of reverse deltas. Each delta is named after the copy that it applies to, and begins with the summary of the older copy that it rebuilds. No index is needed: a delta takes effect when its copy is committed, and deleting the oldest delta drops the oldest point. Deltas that are unreachable from the current copy are orphans. */
 export class Chain {
   readonly folder: string;
   readonly #storeFolder: string;
@@ -33,13 +29,13 @@ export class Chain {
     this.folder = join(storeFolder, POINTS_FOLDER);
   }
 
-  /** The file that leads back from this copy. */
+  /** The path of the reverse delta that applies to this copy. */
   pathFrom({ id }: Pick<Summary, "id">): string {
     // The id comes from another node.
     return join(this.folder, hashOf(id).slice(0, 32));
   }
 
-  /** Latest first. */
+  /** Reads the chain, newest first. */
   async links(): Promise<Link[]> {
     const links = new Map<string, Link>();
     let later = await readSummary(join(this.#storeFolder, "manifest"));
@@ -52,7 +48,7 @@ export class Chain {
     return [...links.values()];
   }
 
-  /** Reads only the start of each file, and changes nothing. So it needs neither the store's lock nor a thread. */
+  /** Lists the recovery points. Reads only the start of each file, and changes nothing. So it needs neither the store's lock nor a thread. */
   async history(): Promise<StoreHistory | undefined> {
     const manifest = join(this.#storeFolder, "manifest");
     const latest = await readSummary(manifest);
@@ -80,7 +76,7 @@ export class Chain {
     await writeFile(path + DAMAGED, "");
   }
 
-  /** Deletes the oldest points, until that has freed `bytes`. Deletes nothing and resolves to false if all of them are too few. */
+  /** Deletes the oldest points, until that has freed `bytes`. Deletes nothing and resolves to false if deleting all would not free enough. */
   async makeRoom(bytes: number): Promise<boolean> {
     const oldestFirst = (await this.links()).reverse();
     if (oldestFirst.reduce((sum, link) => sum + link.bytes, 0) < bytes) return false;
@@ -94,17 +90,17 @@ export class Chain {
     return true;
   }
 
-  /** The disk may still be full, and a store without points lacks the folder. */
+  /** Records that recovery points were evicted. Best effort: the disk may still be full, and a copy store without points lacks the folder. */
   async noteGivingUp(): Promise<void> {
     await writeFile(join(this.folder, GAVE_UP_FILE), "").catch(
       ignoreCodes("ENOSPC", "EDQUOT", "ENOENT"),
     );
   }
 
-  /** Deletes the deltas that lead back from no point. Call it only while no copy is arriving. */
+  /** Deletes orphaned deltas. Call it only while no copy is being received. */
   async removeLoose(): Promise<void> {
     const names = (await readdir(this.folder).catch(ignoreMissing)) ?? [];
-    // Without its manifest, the store cannot tell which files are loose.
+    // Without its manifest, the store cannot tell which files are orphans.
     if ((await readSummary(join(this.#storeFolder, "manifest"))) === undefined) return;
     const used = new Set((await this.links()).map(({ path }) => basename(path)));
     for (const name of names)

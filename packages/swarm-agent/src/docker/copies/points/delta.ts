@@ -1,4 +1,4 @@
-// The file of one point in time. It has what turns the next later copy of a store into this one.
+// The file format of a reverse delta, which rebuilds a recovery point from the next newer copy.
 import { createHash } from "node:crypto";
 import { COPY_POINT_QUALITY } from "../limits.ts";
 import type { FileRecord, Manifest, Summary } from "../manifest.ts";
@@ -11,10 +11,7 @@ import {
   writeRecords,
 } from "../records.ts";
 
-/**
- * A content that differs from the later copy. A content counts as followed by zeros. Each of its blocks is, in this order:
- * the one in the delta; that of the later content `from`, for the first `sharedBlocks`; or zeros.
- */
+/** A data file that differs from the newer copy. Files are treated as padded with zeros. Each block comes from the first source that provides it: the delta; the newer data file `from`, for the first `sharedBlocks` blocks; or zeros. */
 export interface EarlierFile extends FileRecord {
   readonly from?: number | undefined;
   readonly sharedBlocks: number;
@@ -30,7 +27,7 @@ export interface Outline {
 }
 
 export interface Delta extends Outline {
-  /** Of the earlier copy. */
+  /** The summary of the older copy. */
   readonly summary: Summary;
   readonly blocks: Iterable<Blocks> | AsyncIterable<Blocks>;
 }
@@ -41,7 +38,7 @@ interface Frame {
   readonly sum?: string | undefined;
 }
 
-/** The file has the summary, then frames with the outline and the blocks, and then a record without data. Does not sync it. */
+/** Writes a delta file: the summary, frames with the metadata and blocks, and an empty final record. Does not sync it. */
 export async function writeDelta(
   path: string,
   { summary, files, entries, blocks }: Delta,

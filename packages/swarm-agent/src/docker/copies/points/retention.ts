@@ -1,4 +1,4 @@
-// Which points a store keeps.
+// The retention policy for recovery points.
 import { POINT_NAMES_MAX, POINT_STEP_MS_MIN } from "../limits.ts";
 import type { Summary } from "../manifest.ts";
 
@@ -6,7 +6,7 @@ const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
 
-/** Of the points that are older than `afterMs`, a store keeps one for each `everyMs`. */
+/** Of the points that are older than `afterMs`, a copy store keeps one for each `everyMs`. */
 const SPACINGS = [
   { afterMs: 10 * MINUTE_MS, everyMs: MINUTE_MS },
   { afterMs: 2 * HOUR_MS, everyMs: HOUR_MS },
@@ -18,7 +18,7 @@ type Point = Pick<Summary, "atMs" | "storeMs" | "name">;
 
 /**
  * The time of the next copy by the store's own clock, by which points age. That clock never goes back, and takes no large
- * step. So neither a wrong clock nor a long outage ends all points at once.
+ * step. So neither a wrong clock nor a long outage ends all points simultaneously.
  */
 export function nextStoreMs(last: Point | undefined, atMs: number, keepMs: number): number {
   if (last?.atMs === undefined) return atMs;
@@ -26,10 +26,7 @@ export function nextStoreMs(last: Point | undefined, atMs: number, keepMs: numbe
   return (last.storeMs ?? last.atMs) + Math.max(stepMs, 0);
 }
 
-/**
- * The points to keep, of those before `latest`. All lists are latest first. They reach back at least `keepMs`. A period is
- * thinned out only when all of it is old enough, so that its deltas are merged once, and not again after each copy.
- */
+/** Selects the recovery points before `latest` to retain, covering at least `keepMs`. All lists are newest first. A period is pruned only when all of it is old enough, so that its deltas are merged once rather than after every copy. */
 export function keptPoints<T extends Point>(
   latest: Point,
   points: readonly T[],

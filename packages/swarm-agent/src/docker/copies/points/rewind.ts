@@ -1,4 +1,4 @@
-// Goes back along the deltas of a store: to read one point, or to merge several deltas into one.
+// Applies a copy store's reverse deltas, to read a recovery point or to merge several deltas into one.
 import { join } from "node:path";
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { PointRequest } from "@waggle/swarm-state";
@@ -11,7 +11,7 @@ import { Chain, type Link, pointIdOf } from "./chain.ts";
 import { type Delta, entriesBack, readBlocks, readOutline } from "./delta.ts";
 import { Traces } from "./traces.ts";
 
-/** One volume of a point, as the records of a whole copy. @throws TaskAccessError */
+/** Yields one volume of a recovery point as the records of a full copy. @throws TaskAccessError */
 export async function* changesOfPoint(
   storeFolder: string,
   { pointId, name }: Omit<PointRequest, "storeId">,
@@ -37,7 +37,7 @@ export async function* changesOfPoint(
   yield { type: "end", isWhole: summary.isWhole, afterMs: 0, pauseMs: 0 };
 }
 
-/** One delta that leads back as far as all of `links` do. `later` is the manifest at their start, and is changed to that at their end. */
+/** Merges `links` into one reverse delta. `later` is the manifest at their newer end, and is rewound in place. */
 export async function mergeLinks(
   later: Manifest,
   links: readonly Link[],
@@ -92,7 +92,7 @@ async function* savedBlocks(traces: Traces, links: readonly Link[]): AsyncGenera
   }
 }
 
-/** Each block of the manifest's contents, at most once. */
+/** Each block of the manifest's data files, at most once. */
 async function* blocksOf(
   { files }: Manifest,
   links: readonly Link[],
@@ -105,7 +105,7 @@ async function* blocksOf(
       yield* traces.take(run);
 }
 
-/** Passes the blocks on, but no zeros, so that they stay holes. @throws Error if a content does not have its digest. */
+/** Passes the blocks on, but no zeros, so that they stay holes. @throws Error if a data file does not have its digest. */
 async function* checkedContents(
   manifest: Manifest,
   blocks: AsyncIterable<Blocks>,

@@ -15,21 +15,21 @@ import type { FileRecord, Manifest, Summary } from "../manifest.ts";
 import type { Blocks } from "../records.ts";
 import { type Delta, type EarlierFile, entriesBack } from "./delta.ts";
 
-/** The copy that a store has, and the one that is about to replace it. */
+/** A copy store's current copy, and the one that is about to replace it. */
 export interface Replacement {
   readonly summary: Summary;
   readonly earlier: Manifest;
   readonly later: Manifest;
-  /** The folder with the contents of `earlier`. */
+  /** The folder with the data files of `earlier`. */
   readonly folder: string;
   readonly progress: Progress;
 }
 
 /** The blocks that the journal of a copy will overwrite or cut off. */
 export class Overwritten {
-  /** By content, the start and the end of each range of blocks. */
+  /** By data file, the start and the end of each range of blocks. */
   readonly #ranges = new Map<number, [number, number][]>();
-  /** By content, the smallest size that it gets. */
+  /** By data file, the smallest size that it gets. */
   readonly #leastSizes = new Map<number, number>();
 
   add(write: Write): void {
@@ -43,7 +43,7 @@ export class Overwritten {
     this.#ranges.set(write.file, ranges);
   }
 
-  /** The number of a content's blocks that are not cut off, not even in part. */
+  /** The number of a data file's blocks that are not cut off, not even in part. */
   uncutBlocksOf({ file, size }: FileRecord): number {
     const leastSize = this.#leastSizes.get(file) ?? size;
     return leastSize >= size ? blocksIn(size) : Math.floor(leastSize / COPY_BLOCK_BYTES);
@@ -57,7 +57,7 @@ export class Overwritten {
   }
 }
 
-/** The way back from a copy of changes. It reads only the blocks that the copy replaces. */
+/** Builds the reverse delta for an incremental copy. Reads only the blocks that the copy overwrites. */
 export function deltaOfChanges(replacement: Replacement, overwritten: Overwritten): Delta {
   const { summary, earlier, later, folder, progress } = replacement;
   const files: EarlierFile[] = [];
@@ -83,10 +83,7 @@ export function deltaOfChanges(replacement: Replacement, overwritten: Overwritte
   return { summary, files, entries: entriesBack(earlier, later), blocks: blocks() };
 }
 
-/**
- * The way back from a copy that has sent everything again, into `newFolder`. Its contents have other numbers, so they are
- * matched by their paths, and compared. This is also how a damaged store is mended: `onDamage` is called if damage remains.
- */
+/** Builds the reverse delta for a full copy, received into `newFolder`. Its data files are numbered differently, so they are matched by path and compared. This also repairs a damaged store: `onDamage` is called if damage remains. */
 export function deltaOfWholeCopy(
   replacement: Replacement,
   newFolder: string,
@@ -125,11 +122,7 @@ export function deltaOfWholeCopy(
   return { summary, files, entries: entriesBack(earlier, later), blocks: blocks() };
 }
 
-/**
- * The hashes to compare a stored content with, so that the blocks that differ are those that have really changed. A single
- * damaged block counts as unchanged if the new content has the block that gives the original digest. Then all earlier points
- * are whole again. `undefined` if the content is damaged in another way.
- */
+/** Returns hashes to compare a stored data file with, such that only real changes differ. A single corrupt block counts as unchanged if the new file contains the block that restores the original digest, which repairs all earlier recovery points. `undefined` for any other corruption. */
 function hidingDamage(
   { digest }: FileRecord,
   stored: string,

@@ -9,10 +9,10 @@ import { writeDelta } from "./delta.ts";
 import { keptPoints } from "./retention.ts";
 import { mergeLinks, rewind } from "./rewind.ts";
 
-/** A merged delta, until it is on the disk. */
+/** Temporary name of a merged delta until it is synced. */
 const MERGED_FILE = "merged";
 
-/** Removes the points of a store that are too old, or too close to another one. It can be interrupted at any step. */
+/** Removes the points of a copy store that are too old, or too close to another one. It can be interrupted at any step. */
 export async function thinOut(
   storeFolder: string,
   { latest, keepMs }: { readonly latest: Summary; readonly keepMs: number },
@@ -64,7 +64,7 @@ async function mergeSpans(
     await rm(merged, { force: true });
     await writeDelta(merged, delta, roomIn(chain.folder, { isTemporary: true }));
     await syncEntries(merged);
-    // This makes the other deltas of the span loose.
+    // This orphans the other deltas of the span.
     await rename(merged, first.path);
     await syncEntries(chain.folder);
   }

@@ -3,7 +3,7 @@ import type { FileRecord } from "../manifest.ts";
 import type { Blocks } from "../records.ts";
 import type { EarlierFile } from "./delta.ts";
 
-/** Where the blocks of one content of an earlier point are. */
+/** Tracks the blocks of one data file of a recovery point. */
 interface Trace {
   readonly content: FileRecord;
   /** Only this many of its first blocks can still come from a later copy. The others are found already, or are zeros. */
@@ -12,14 +12,11 @@ interface Trace {
   found?: Uint8Array;
 }
 
-/**
- * Follows the contents of one point through the later ones, one delta after the other. Each block is taken from the first
- * delta that has it, or else from the copy at the end. Reading a point and merging deltas both work in this way.
- */
+/** Locates the blocks of a recovery point by walking the deltas from older to newer. Each block comes from the first delta that contains it, or else from the final copy. Used both to read a point and to merge deltas. */
 export class Traces {
-  /** By the number that their content has in the copy that they have reached. */
+  /** Keyed by data file number in the copy reached so far. */
   readonly #traces = new Map<number, Trace[]>();
-  /** The contents that a delta has named, with the number that they have now. */
+  /** The data files that a delta has named, with the number that they have now. */
   readonly #changed = new Map<Trace, number | undefined>();
 
   constructor(contents: Iterable<FileRecord>) {
@@ -27,12 +24,12 @@ export class Traces {
       this.#traces.set(content.file, [{ content, sharedBlocks: blocksIn(content.size) }]);
   }
 
-  /** The contents of the copy that they have reached in which blocks are still to find. */
+  /** The data files of the copy reached so far that still contain needed blocks. */
   openContents(): number[] {
     return [...this.#traces.keys()];
   }
 
-  /** Those of the blocks that the point needs, for its own contents. */
+  /** Yields the blocks that the recovery point needs, mapped to its own data files. */
   *take({ file, at, data }: Blocks): Generator<Blocks> {
     for (const trace of this.#traces.get(file) ?? []) {
       const found = (trace.found ??= new Uint8Array(trace.sharedBlocks));
@@ -45,9 +42,9 @@ export class Traces {
     }
   }
 
-  /** Goes on to the next later copy. Call it after the blocks of the delta were taken. */
+  /** Advances to the next newer copy. Call it after the blocks of the delta were taken. */
   advance(files: readonly EarlierFile[]): void {
-    // Contents may exchange their numbers, so all leave before any arrives.
+    // Data files may exchange their numbers, so all leave before any arrives.
     const leaving = files.map((file) => ({ ...file, traces: this.#traces.get(file.file) ?? [] }));
     for (const { file } of files) this.#traces.delete(file);
     for (const { from, sharedBlocks, traces } of leaving)
@@ -58,7 +55,7 @@ export class Traces {
       }
   }
 
-  /** How the contents of the point differ from those of the copy that they have reached. */
+  /** How the recovery point's data files differ from those of the copy reached so far. */
   differences(): EarlierFile[] {
     return Array.from(this.#changed, ([{ content, sharedBlocks }, from]) => ({
       ...content,
