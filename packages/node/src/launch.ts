@@ -19,7 +19,7 @@ import {
 import { stopLockedTasks } from "./worker/worker.ts";
 import { standInOf } from "./task-networks/overlay/stand-in.ts";
 
-/** Addresses are as a user types them. */
+/** Options of {@link launchNode}. Addresses are unparsed user input. */
 export interface LaunchOptions extends Omit<
   NodeContext,
   "conditions" | "ticks" | "inTurn" | "tenancy" | "onCopyRefused" | "onNewAddress" | "enginePorts"
@@ -81,7 +81,7 @@ export async function launchNode<Api extends { close(): Promise<void> }>(
     } else {
       await state.inTurn(() => resumeUnlessCopy(context, state, identity));
     }
-    // A join waits for it, the API does not.
+    // A join waits for this clean-up, but the API does not.
     if (state.member === undefined && state.locked === undefined)
       void state.inTurn(async () => context.tenancy?.endPredecessors());
     const api = await serve(context.enginePorts());
@@ -91,7 +91,7 @@ export async function launchNode<Api extends { close(): Promise<void> }>(
       stop: async ({ stopTasks }) => {
         logger.info("stopping the node", { stopTasks });
         const tasksSurvive = !stopTasks && !(await platform.machine.isStopping());
-        // First, because the rest takes time: meanwhile, the swarm has a leader.
+        // Transfer leadership first, so that the swarm has a leader during the slow remainder of the shutdown.
         await state.member?.manager?.transferLeadership();
         if (!tasksSurvive) await state.member?.withdraw();
         await api.close();

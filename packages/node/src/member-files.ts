@@ -14,7 +14,7 @@ import { endRelay } from "./task-networks/relay/start-node-relay.ts";
 const FIRST_LOG_FOLDER = "raft";
 const LOG_FOLDER = /^raft(?:-[0-9]{1,16})?$/;
 
-/** The file that records how far a log goes. Its name has the folder of the log, and the Raft id. */
+/** Matches witness files, which record how far a Raft log has advanced, so that a lost log is detected. The name contains the log's folder and the Raft id. */
 const WITNESS = /^witness-(raft(?:-[0-9]+)?)\.[0-9]+$/;
 
 /** The folder of a manager's images and bundles. */

@@ -7,7 +7,7 @@ import { systemPlatform } from "./system/platform.ts";
 import { installedProgram } from "./system/program.ts";
 import { type ApiSockets, serveApi } from "./system/serve-api.ts";
 
-/** The README has the defaults. */
+/** Options of {@link startNode}. The README lists the defaults. */
 export interface NodeOptions
   extends Partial<Omit<LaunchOptions, "apiSockets" | "onStore">>, Partial<ApiSockets> {
   /** Created if it does not exist. A node that finds a membership there resumes it. */
@@ -60,7 +60,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   }
 }
 
-/** On other systems the Engine runs in a virtual machine, which a socket of the node does not reach. */
+/** The API sockets that containers may mount. Only on Linux: elsewhere the Engine runs in a virtual machine, which cannot reach them. */
 function socketsForTasks({ socketPath, sharedSocketPath }: ApiSockets): readonly string[] {
   if (process.platform !== "linux") return [];
   return [resolve(socketPath), ...(sharedSocketPath === undefined ? [] : [sharedSocketPath])];

@@ -4,12 +4,12 @@ import { nameOf } from "./choices.ts";
 import type { RestoreSwarmOptions } from "./options.ts";
 
 const POLL_MS = 500;
-/** The managers count a worker as down if it has not connected after 30 seconds. */
+/** How long to wait for the nodes' reports. The managers mark a worker as down if it has not connected after 30 seconds. */
 const ANSWERS_MS_MAX = 35_000;
 
 /**
  * Lists the volumes with the copies that the nodes have now. After a restore, workers need some seconds to connect. So this
- * waits until all nodes have answered, or until the time is over.
+ * waits until all nodes have responded, or until the time is over.
  */
 export async function askNodes(
   client: Client,
@@ -23,7 +23,7 @@ export async function askNodes(
   let hasSaid = false;
   for (let pausedMs = 0; ; pausedMs += POLL_MS) {
     const volumes = await client.volumes.list({ all: true, size: true, signal });
-    // A list takes seconds while a node does not answer, so the pauses alone are no deadline.
+    // Listing takes seconds while a node is unresponsive, so the sum of the pauses alone is not a reliable deadline.
     const isLate = Math.max(pausedMs, performance.now() - startMs) >= ANSWERS_MS_MAX;
     if (dryRun || isLate || !volumes.some(isOpen)) return volumes;
     const workers = volumes

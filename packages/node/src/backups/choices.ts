@@ -5,7 +5,7 @@ import type {
   VolumeNodeJson,
 } from "@waggle/client";
 
-/** Data with which a waiting volume can go on. */
+/** A source of data with which a waiting volume can resume. */
 export interface Choice {
   /** Where the data are, and how new. */
   readonly Data: string;
@@ -16,7 +16,7 @@ export function nameOf({ ID, Hostname }: VolumeNodeJson): string {
   return Hostname || ID;
 }
 
-/** `the copy on node b, last changed 2027-01-15T08:01:30Z` */
+/** Describes a copy, such as `the copy on node b, last changed 2027-01-15T08:01:30Z` */
 export function copyText(copy: VolumeCopyJson): string {
   return `the copy on node ${nameOf(copy.Node)}, ${changeText(copy)}`;
 }
@@ -78,7 +78,7 @@ function isOldCopy(
   return !hasChanged && FormerNodes.some(({ ID }) => ID === Node.ID);
 }
 
-/** Why the answers of the nodes do not allow a start. `undefined` if they do. */
+/** Why the nodes' reports do not allow the volume to be used yet. `undefined` if they do. */
 export function doubtAboutNodes(
   newer: readonly VolumeCopyJson[],
   silent: readonly VolumeNodeJson[] = [],
@@ -89,7 +89,7 @@ export function doubtAboutNodes(
   return `node ${silent.map(nameOf).join(", ")} does not answer, and may have newer data. Start it, or remove it with \`swarm-node node rm --force NODE\``;
 }
 
-/** The id, if the host name is ambiguous, or means something to a shell. */
+/** The command-line argument that names a node: its id if the host name is ambiguous or not shell-safe. */
 function argumentOf({ ID, Hostname }: VolumeNodeJson, copies: readonly VolumeCopyJson[]): string {
   const isUnique = copies.filter(({ Node }) => Node.Hostname === Hostname).length === 1;
   return isUnique && /^\w[\w.-]*$/.test(Hostname) ? Hostname : ID;

@@ -3,7 +3,7 @@ import type { RestoreSwarmOptions } from "./options.ts";
 import type { VolumeOutcome } from "./outcomes.ts";
 import type { Restored } from "./restore.ts";
 
-/** `ago` says how old a time is. */
+/** Formatting options. `ago` formats a timestamp as an age. */
 type Options = Pick<RestoreSwarmOptions, "dryRun" | "withoutNodes"> & {
   readonly ago: (time: string) => string;
 };

@@ -4,7 +4,7 @@ import { hasReason } from "@waggle/client/internal";
 const CHANGING =
   "Warning: tasks may write during this export. A copy of a running database is no backup: stop it, or use its dump command.";
 
-/** Whether this is the answer of a manager of an earlier release to a new request. */
+/** Whether the error means that a manager of an earlier release does not know the endpoint. */
 export function isUnknownRoute(error: unknown): boolean {
   return hasReason(error, "unknown-route");
 }

@@ -7,7 +7,7 @@ import { type BackupHeader, checkBackup } from "../membership/backup/backup-file
 
 const KEY_BYTES = 32;
 
-/** A new key, as users see it. */
+/** Generates a backup key, formatted for users. */
 export function createKey(): string {
   return formatUnlockKey(randomBytes(KEY_BYTES).toString("base64"));
 }

@@ -1,9 +1,6 @@
 import type { PinnedVolumeJson } from "@waggle/client";
 
-/**
- * The names of the volumes that a backup reads at one instant: those of one group on one node. Each volume of `alone` is
- * read by itself.
- */
+/** Groups the volumes that a backup snapshots together: those of one volume group on one node. Each volume in `alone` is read separately. */
 export function groupsOf(
   volumes: readonly PinnedVolumeJson[],
   alone: readonly string[],
@@ -18,7 +15,7 @@ export function groupsOf(
   return [...groups.values(), ...singles];
 }
 
-/** A manager of an earlier release reports no groups. A group is then all volumes of a node that shared services connect. */
+/** Computes a group for managers of earlier releases, which report none: all volumes of a node that are connected by shared services. */
 function groupOfEarlierRelease(
   volume: PinnedVolumeJson,
   volumes: readonly PinnedVolumeJson[],

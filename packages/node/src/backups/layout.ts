@@ -11,10 +11,7 @@ const TAR_MAGIC = "ustar";
 const TAR_MAGIC_AT = 257;
 const PLAIN_PART_BLOCKS = 2_048;
 
-/**
- * Cuts data that are not encrypted: before each file of a tar archive, and after each MiB of a file. So an unchanged file
- * has the same frames in each backup, wherever it stands, and a program such as restic stores it once.
- */
+/** Splits unencrypted data into frames: before each file of a tar archive, and after each MiB of a file. An unchanged file then has the same frames in every backup, at any offset, so tools such as restic can deduplicate it. */
 export async function* plainParts(
   chunks: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<{ plain: Buffer }> {

@@ -2,12 +2,12 @@ import type { RestoreOptions } from "@waggle/client";
 
 /** Options of `restoreSwarm`. The deadline is that of the state and the images. */
 export interface RestoreSwarmOptions extends RestoreOptions {
-  /** The node that gets the volumes. Default: the one that answers. */
+  /** The node that gets the volumes. Default: the one that responds. */
   readonly node?: string | undefined;
-  /** Restores a volume of a lost node also if newer data may exist. */
+  /** Restores a volume of a lost node even if newer data may exist. */
   readonly force?: boolean | undefined;
-  /** Waits between two questions to the manager. Default: in real time. */
+  /** Sleeps between polls of the manager. Default: a real timer. */
   readonly pause?: ((ms: number) => Promise<void>) | undefined;
-  /** Gets one line about the progress. */
+  /** Receives each line of progress output. */
   readonly say: (line: string) => void;
 }

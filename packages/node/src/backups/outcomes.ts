@@ -12,7 +12,7 @@ export interface VolumeOutcome {
    */
   readonly State: "restored" | "intact" | "kept" | "waiting" | "missing" | "unused";
   readonly Detail: string;
-  /** Only of a volume that waits. */
+  /** The user's options. Only set for a waiting volume. */
   readonly Choices?: readonly Choice[] | undefined;
 }
 

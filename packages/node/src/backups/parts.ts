@@ -1,7 +1,7 @@
 import { Sections } from "../membership/backup/backup-blobs.ts";
 import { damaged } from "../membership/backup/frames.ts";
 
-/** The decrypted parts of a backup, in the order of the file. Several readers take turns, so none may close it. */
+/** The decrypted parts of a backup, in the order of the file. Several readers consume it in sequence, so none may close it. */
 export type Parts = AsyncGenerator<Buffer, void>;
 
 /** Lets `use` read `source` without closing it. An error of the source says more than the broken upload that it causes. */

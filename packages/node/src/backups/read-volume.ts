@@ -20,7 +20,7 @@ export interface VolumeOfBackup {
 
 /**
  * Reads a backup file up to the volume of this name. A caller that does not read the archive closes the file itself.
- * @param key - As users see it.
+ * @param key - The key in its user-facing format.
  * @throws NodeError `wrong-key`; `invalid-argument` if the file is damaged, or lacks the volume.
  */
 export async function readVolumeOfBackup(

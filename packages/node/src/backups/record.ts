@@ -2,7 +2,7 @@ import type { Client } from "@waggle/client";
 import { messageOf } from "../base/errors.ts";
 import { isUnknownRoute } from "./export.ts";
 
-/** Tells the swarm of a backup that is written whole. Never rejects, because that backup is good in any case. */
+/** Records a completed backup in the swarm. Never rejects, because the backup is valid either way. */
 export async function recordBackup(
   { swarm }: { readonly swarm: Pick<Client["swarm"], "recordBackup"> },
   options: { readonly withVolumes: boolean; readonly signal?: AbortSignal | undefined },

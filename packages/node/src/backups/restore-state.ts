@@ -59,7 +59,7 @@ interface FormerNode {
   readonly labels: NodeSpecJson["Labels"];
 }
 
-/** Resolves to `undefined`, and changes nothing, unless the node is alone in a swarm that has nothing. */
+/** Leaves the swarm if it is empty and this is its only node. Otherwise changes nothing, and resolves to `undefined`. */
 async function leaveEmptySwarm(
   client: Client,
   { dryRun, say }: RestoreSwarmOptions,

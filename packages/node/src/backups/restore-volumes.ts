@@ -78,7 +78,7 @@ async function restoreVolume(
   return importVolume(restore, volume, archive);
 }
 
-/** The managers go on with the import of an interrupted command. Only its end shows whether the volume has data. */
+/** Inspects a volume once any running import has finished. The managers continue the import of an interrupted command, and only its result shows whether the volume has data. */
 async function inspectAfterImport(
   { client: { volumes }, signal }: VolumeRestore,
   name: string,
@@ -103,7 +103,7 @@ async function importVolume(
   const { volumes } = client;
   say(`${name}: restoring`);
   const node = restore.node ?? (await client.info()).Swarm.NodeID;
-  /** An upload can take hours, so it gets its end only if the volume still lacks its data. */
+  /** An upload can take hours, so complete it only if the volume still lacks its data. */
   async function* upload(): Parts {
     yield* archive;
     if (!lacksData(await volumes.inspect(name))) throw new Error("it has got other data meanwhile");

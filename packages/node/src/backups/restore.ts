@@ -9,7 +9,7 @@ import { skip } from "./parts.ts";
 import { restoreState, stateParts } from "./restore-state.ts";
 import { restoreVolumes } from "./restore-volumes.ts";
 
-/** The fields of the state are absent if the swarm ran already. `Volumes` is absent if neither the backup nor the swarm has volumes. */
+/** The result of a restore. The fields of the state are absent if the swarm ran already. `Volumes` is absent if neither the backup nor the swarm has volumes. */
 export type Restored = (RestoreJson | { readonly NodeID?: undefined }) & {
   readonly Volumes?: readonly VolumeOutcome[];
 };
@@ -26,7 +26,7 @@ export async function restoreSwarm(
   const { dryRun = false } = options;
   const { header, parts } = await openBackup(file, parseUnlockKey(options.key));
   try {
-    // Reading the first part proves the key, before anything is changed.
+    // Reading the first part verifies the key, before anything is changed.
     const { value: firstPart } = await parts.next();
     if (firstPart === undefined) throw damaged("it is empty");
     const state = stateParts(firstPart, parts);

@@ -10,7 +10,7 @@ import { EMPTY, plainParts, VOLUMES } from "./layout.ts";
 
 /** Options of {@link backUpAll}. */
 export interface BackUpAllOptions {
-  /** As users see it. Empty: the swarm's unlock key. */
+  /** The encryption key in its user-facing format. Empty: the swarm's unlock key. */
   readonly key: string;
   /** Whether to encrypt images and volumes. The state is always encrypted. Default: yes. */
   readonly encryptData?: boolean | undefined;
@@ -24,7 +24,7 @@ export interface BackUpAllOptions {
   readonly say: (line: string) => void;
 }
 
-/** The bytes of a backup with the state, the stored images and the pinned volumes. After an error, they lack their end. */
+/** The bytes of a backup with the state, the stored images and the pinned volumes. After an error, the output is truncated. */
 export async function* backUpAll(
   client: Client,
   options: BackUpAllOptions,
@@ -82,7 +82,7 @@ function requireReadable({ Name: name, Node: node, Blocked: isBlocked }: PinnedV
     throw missing([name], `its node ${node.Hostname || node.ID} is ${node.State}`);
 }
 
-/** Each archive must be read before the next one. */
+/** Yields the volumes' archives. Each must be consumed before the next. */
 async function* archivesOf(
   { volumes }: Client,
   names: readonly string[],

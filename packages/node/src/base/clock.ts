@@ -2,13 +2,13 @@
 export interface Clock {
   /** Unix time, for times that are stored or shown. It jumps when somebody sets the clock. */
   readonly now: () => number;
-  /** Only grows, also while the machine is suspended. */
+  /** Monotonic time, which also advances while the machine is suspended. */
   readonly monotonic: () => number;
-  /** The same without suspensions. Timers count this time. */
+  /** Monotonic time excluding suspension. Timers use this clock. */
   readonly awake: () => number;
   /** Calls `call` once after the delay. The returned function cancels it. */
   readonly setTimer: (delayMs: number, call: () => void, options?: TimerOptions) => () => void;
-  /** Calls `call` once, after the input that has arrived. */
+  /** Calls `call` once, after pending I/O has been handled. */
   readonly soon: (call: () => void) => void;
 }
 
@@ -27,7 +27,7 @@ export function queueClock(clock: Clock): Pick<Clock, "now" | "setTimer"> {
   return { ...inBackground(clock), now: clock.awake };
 }
 
-/** Resolves when the event loop has had a turn for other work. */
+/** Yields to the event loop. */
 export function nextTurn(clock: Clock): Promise<void> {
   return new Promise((resolve) => clock.soon(resolve));
 }

@@ -1,4 +1,4 @@
-/** Sets of values by key. Has no empty sets. */
+/** A map from keys to sets of values. Empty sets are removed. */
 export class Groups<T> {
   readonly #groups = new Map<string, Set<T>>();
 

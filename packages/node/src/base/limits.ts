@@ -7,7 +7,7 @@ export const FORMER_RAFT_IDS_MAX = 100;
 /** Delay before a failed write of the identity file is tried again. */
 export const IDENTITY_RETRY_MS = 5_000;
 
-/** Time for which a node answers with the same measurement of its load. */
+/** How long a node caches its load measurement. */
 export const LOAD_SAMPLE_MS = 1_000;
 
 /** Longest path of a Unix socket on Linux. With a longer one, the node does not start. */
@@ -19,13 +19,13 @@ export const DOCKER_SOCKET_CHECK_MS = 1_000;
 /** How often a node without a Docker Engine looks for one. */
 export const ENGINE_SEARCH_INTERVAL_MS = 2_000;
 
-/** Time for a socket to answer whether it belongs to a Docker Engine. */
+/** Time for a socket to report whether it belongs to a Docker Engine. */
 export const ENGINE_PROBE_MS = 2_000;
 
 /** Interval of the timer that the periodic checks of a node share. */
 export const TICK_MS = 5_000;
 
-/** The same in a swarm of more than so many nodes, where more machines pay for it, and less depends on each. */
+/** The tick interval of a large swarm, and the node count above which it applies. There, wake-ups cost more in total, and each node matters less. */
 export const LARGE_SWARM_TICK_MS = 10_000;
 export const LARGE_SWARM_NODES = 32;
 
@@ -35,14 +35,14 @@ export const LOAD_DISK_WAIT_MS = 200;
 /** Memory of a machine or control group up to which the node always keeps its heap tight, and compiles less code. */
 export const SMALL_MACHINE_BYTES = 1_610_612_736;
 
-/** Interval at which a busy node on a larger machine decides whether its heap is tight or roomy. */
+/** Interval at which a busy node on a larger machine chooses between a compact and a relaxed heap. */
 export const HEAP_CHECK_MS = 2_000;
 
-/** The heap is roomy when the node has used this much CPU time above this share of a core. */
+/** The heap is relaxed once the node has used this much CPU time above this share of a core. */
 export const HEAP_BUSY_MS = 1_000;
 export const HEAP_BUSY_CPU_SHARE = 0.1;
 
-/** Size from which the heap is always roomy on a larger machine, because its full collections take long. */
+/** Size from which the heap is always relaxed on a larger machine, because its full collections take long. */
 export const HEAP_LARGE_BYTES = 100_000_000;
 
 /** Size from which the young generation grows no further. At the 128 MiB of Node 24, its collection takes over 50 ms. */

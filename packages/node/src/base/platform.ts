@@ -23,19 +23,19 @@ export interface Platform {
   readonly executors: ExecutorPort;
   readonly hostNetwork: HostNetworkPort;
   readonly machine: Machine;
-  /** Default: the leader reaches no ACME authority, and sends no alerts. */
+  /** Default: the leader reaches no ACME CA, and sends no alerts. */
   readonly web?: WebPort;
   /** Waits for an `import()`, or for work in another thread. A simulation stops its clock meanwhile. */
   readonly load: <T>(code: Promise<T>) => Promise<T>;
 }
 
-/** Nonces and salts do not come from here: they change nothing that a node does. */
+/** The node's source of randomness. Nonces and salts do not use it, since they do not affect behaviour. */
 export interface Random extends Entropy {
   /** A number from 0 to less than 1. Not for secrets. */
   readonly next: () => number;
 }
 
-/** Errors have the `code` of the system. */
+/** The node's file system operations. Errors carry the system's `code`. */
 export interface Disk {
   /** Rejects with `EFBIG` if the file is larger than `bytesMax`. */
   read(path: string, bytesMax?: number): Promise<string>;
@@ -51,11 +51,11 @@ export interface Disk {
   readonly meter?: DiskMeter;
   /** How Raft logs use the disk. Default: as on a real one. */
   readonly log?: Pick<FileStoreOptions, "vfs" | "segmentBytes" | "idleMarkMs" | "nowMs">;
-  /** The same for the agent's records. */
+  /** The file system for the agent's records. Default: the real one. */
   readonly records?: RecordFiles;
   /** With `records`: a file system that a reboot empties. Default: none. */
   readonly memory?: RecordFiles;
-  /** The same for a manager's images and bundles. */
+  /** The file system for a manager's images and bundles. Default: the real one. */
   readonly blobs?: Vfs;
 }
 
@@ -75,7 +75,7 @@ export interface NetworkPort extends Host {
 export interface WebPort {
   /** The addresses in the A and AAAA records of a name. */
   resolve(host: string, signal: AbortSignal): Promise<readonly string[]>;
-  /** Follows no redirect, and rejects beyond `bytesMax`; with 0, it reads no body. Without `trustedRoots`, it trusts the public ones. */
+  /** Sends an HTTP request. Follows no redirect, and rejects beyond `bytesMax`; with 0, it reads no body. Without `trustedRoots`, it trusts the public ones. */
   request(
     request: AcmeRequest & {
       readonly trustedRoots?: string | undefined;
@@ -104,16 +104,16 @@ export interface ExecutorOptions extends Pick<
 /** The networks of tasks on the machine. */
 export interface HostNetworkPort {
   open(options: HostNetworkOptions): Promise<HostNetwork>;
-  /** The routes of the kernel, not those of host names. */
+  /** The kernel's IP routes (not HTTP routes). */
   routes(): Pick<NodeDescription, "hostRoutes" | "ipv6HostRoutes">;
   startNameStandIn(options: NameStandInOptions): void;
   openRelay(options: RelayOptions): Promise<Relay>;
-  /** Needs the rights and programs of overlay networks. */
+  /** Delays new connections while a relay is replaced. Needs the same privileges and programs as overlay networks. */
   readonly pauseConnections?: RelayOptions["pauseConnections"];
   claimPorts(): PortClaims;
   /** Opens a TCP connection to a task of this node, and closes it. Default: all tasks listen. */
   readonly probeTask?: NetworkPort["probe"];
-  /** Sends a GET to a task of this node, with the headers that a relay would add for `url`. Default: all tasks answer with 200. */
+  /** Sends a GET to a task of this node, with the headers that a relay would add for `url`. Default: all tasks respond with 200. */
   readonly askTask?: (
     address: Address,
     request: { readonly url: string; readonly isH2c: boolean; readonly signal: AbortSignal },
@@ -140,7 +140,7 @@ export interface PortClaims {
 
 export interface Machine {
   facts(): MachineFacts;
-  /** Of the disks with these folders, it reports the one with the least free space. */
+  /** Measures the machine's load. Of the disks that contain `folders`, reports the one with the least free space. */
   load(folders?: readonly string[]): Promise<MachineLoad>;
   /** Whether the machine shuts down, so that no task will survive. Never rejects. */
   isStopping(): Promise<boolean>;
@@ -148,7 +148,7 @@ export interface Machine {
   readonly usableMemoryBytes?: () => number;
   /** An id that changes with each boot. Default: that of the system. */
   readonly bootId?: () => Promise<string>;
-  /** Absent: nothing of earlier nodes is removed. */
+  /** Opens the record of the nodes that have used this data directory. If absent, their leftovers are not removed. */
   openTenancy?(
     context: Pick<NodeSetup, "dataDirectory" | "engineSocket" | "lateEngine" | "logger">,
   ): Promise<Tenancy>;

@@ -33,12 +33,12 @@ export function byLabel(label: string, values: Iterable<readonly [string, number
   return Array.from(values, ([key, value]) => ({ labels: { [label]: key }, value }));
 }
 
-/** Prometheus counts time in seconds. */
+/** Converts milliseconds to seconds, the unit of Prometheus. */
 export function seconds(timeMs: number | undefined): number | undefined {
   return timeMs === undefined ? undefined : timeMs / 1_000;
 }
 
-/** `counts` has one number for each of the ascending `bounds`, and one for larger values. */
+/** Builds a histogram's samples. `counts` has one number for each of the ascending `bounds`, and one for larger values. */
 export function histogramSamples(
   bounds: readonly number[],
   { counts, sum }: { readonly counts: readonly number[]; readonly sum: number },
@@ -85,7 +85,7 @@ export class Histogram {
   }
 }
 
-/** Takes the metrics of a Raft node or a gossip driver. Each has its own registry, which ends with it. */
+/** Collects the metrics of one Raft node or gossip driver, and shares its lifetime. */
 export class Registry implements Metrics {
   readonly families: Family[] = [];
   readonly #totals = new Map<string, { value: number }>();

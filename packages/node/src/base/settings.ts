@@ -1,4 +1,4 @@
-/** The dashboard has no TLS, and its token controls the swarm. So it listens only here. */
+/** The dashboard's listen address. It is loopback only, because the dashboard has no TLS and its token controls the swarm. */
 export const DASHBOARD_HOST = "127.0.0.1";
 export const DEFAULT_DASHBOARD_PORT = 7377;
 

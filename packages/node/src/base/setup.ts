@@ -16,15 +16,15 @@ export interface NodeSetup {
   readonly advertiseAddress?: string | undefined;
   /** Current addresses of other nodes, as `host:port`, if the known ones may be outdated. */
   readonly peerAddresses?: readonly string[] | undefined;
-  /** For the time in which this node is a manager. Default: no dashboard. */
+  /** Dashboard settings, used while this node is a manager. Default: no dashboard. */
   readonly dashboard?: DashboardSettings | undefined;
-  /** For the time in which this node is a manager. Default: it serves no users. */
+  /** Remote user access settings, used while this node is a manager. Default: no remote access. */
   readonly users?: UserSettings | undefined;
   /** Returns what an Engine API of this node needs. */
   readonly enginePorts: () => EnginePorts;
   /** The Docker Engine's Unix socket. `undefined`: there was none at the start. */
   readonly engineSocket: string | undefined;
-  /** Without `engineSocket`. Default: the node runs no containers. */
+  /** A Docker Engine that may start later; used if there is no `engineSocket`. Default: the node runs no containers. */
   readonly lateEngine?: LateEngine | undefined;
   /** The node's own sockets. Containers that mount one of them, or the Engine's, reach the first. Default: none. */
   readonly apiSockets?: readonly string[] | undefined;
@@ -42,7 +42,7 @@ export interface NodeSetup {
   readonly resumeTasks?: ResumeTasks | undefined;
   /** Whether secrets are kept on the disk, for a reboot without managers. Not on a manager with autolock. Default: no. */
   readonly storesSecrets?: boolean | undefined;
-  /** A disk with less free room than this share of its first terabyte is a condition of the node. Default: 0, which is never. */
+  /** The node reports a condition when a disk's free space falls below this percentage of its size, counting at most one terabyte. Default: 0 (never). */
   readonly diskWarningPercent?: number | undefined;
   /** Whether to postpone all steps after which the earlier release could not run this node again. Default: no. */
   readonly holdsUpgrade?: boolean | undefined;
@@ -68,12 +68,12 @@ export interface NodeSetup {
 }
 
 /**
- * Records which nodes have used the data directory, and ends what earlier ones left on this machine. No method rejects.
+ * Records which nodes have used the data directory, and cleans up what earlier ones left on this machine. No method rejects.
  */
 export interface Tenancy {
-  /** For a node without an identity of its own. */
+  /** Removes the leftovers of earlier nodes. Call it if this node has no identity yet. */
   endPredecessors(): Promise<void>;
-  /** Call it before a member uses the machine. */
+  /** Registers a member. Call it before the member uses the machine. */
   begin(nodeId: string, signal: AbortSignal): Promise<void>;
   /** Resolves when the record has the member's process tasks. */
   recordTasks(nodeId: string): Promise<void>;
@@ -98,7 +98,7 @@ export interface NodeProgram {
 export interface LateEngine {
   /** `undefined` until it was found. */
   readonly socket: () => string | undefined;
-  /** Never rejects. */
+  /** Resolves to the Engine's socket once it is found. Never rejects. */
   readonly found: Promise<string>;
 }
 

@@ -5,10 +5,7 @@ import { LARGE_SWARM_NODES, LARGE_SWARM_TICK_MS, TICK_MS } from "./limits.ts";
 /** Timers for periodic checks. They do not keep the process alive. */
 export type Ticks = Pick<Clock, "setTimer">;
 
-/**
- * An idle node pays for each wake-up, so its checks share one timer. A delay that is a multiple of `TICK_MS` ends with a tick,
- * up to one tick early or late. Any other delay gets a timer of its own.
- */
+/** Creates a timer that periodic checks share, to minimize wake-ups of an idle node. A delay that is a multiple of `TICK_MS` fires on a tick, up to one tick early or late. Any other delay gets its own timer. */
 export function createTicks(clock: Pick<Clock, "setTimer">, swarmSize: () => number): Ticks {
   const waiting = new Set<{ leftMs: number; readonly call: () => void }>();
   let isTicking = false;

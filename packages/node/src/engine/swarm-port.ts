@@ -81,7 +81,7 @@ function dashboardLink({ member }: NodeState): string {
   );
 }
 
-/** Tokens keep their old form while nodes of earlier releases can join. */
+/** Returns the join tokens. They keep their old form while nodes of earlier releases can join. */
 async function joinTokens(state: NodeState): ReturnType<SwarmPort["joinTokens"]> {
   const { joinSecrets, authority } = await requireManager(state).control.getCluster();
   const secret = state.member?.identity.manager?.swarmSecret;
@@ -101,7 +101,7 @@ async function joinTokens(state: NodeState): ReturnType<SwarmPort["joinTokens"]>
 
 async function unlockKey(state: NodeState): Promise<string> {
   await requireManager(state).control.getCluster();
-  // After the turn in which this manager locks its disk with a new key.
+  // Wait for any queued change in which this manager encrypts its identity with a new key.
   const member = await state.inTurn(() => Promise.resolve(state.member));
   const key = member?.identity.trust?.unlockKey;
   const text = key === undefined ? "" : formatUnlockKey(key);
@@ -223,7 +223,7 @@ async function restore(
 async function leave(context: NodeContext, state: NodeState, force: boolean): Promise<void> {
   const { member, locked, copy } = state;
   if (copy !== undefined) {
-    // Only files: the swarm and containers with the node's id may belong to the original.
+    // Delete only local files: the membership and the containers with this node id may belong to the original node.
     await deleteMemberData(context.platform.disk, context.dataDirectory);
     copy.stop();
     state.copy = undefined;

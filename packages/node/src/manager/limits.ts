@@ -1,7 +1,7 @@
 /** Nodes of the state at which a manager looks for the gossip network if it reaches no other manager. */
 export const GOSSIP_SEEDS_MAX = 16;
 
-/** Time for which a running manager applies entries before the event loop gets a turn. */
+/** How long a running manager applies entries before yielding to the event loop. */
 export const APPLY_TURN_MS = 5;
 
 /** Time for the other managers to say how far their logs go, before a recovery from a lost quorum. */
@@ -10,16 +10,16 @@ export const LOG_POSITION_ANSWER_MS = 3_000;
 /** Bytes of a segment of the Raft log. A manager needs this much free space to start. */
 export const LOG_SEGMENT_BYTES = 4 * 1024 * 1024;
 
-/** Bytes of entries after which a manager takes a snapshot. A larger state waits for its own size. */
+/** Bytes of new entries that trigger a snapshot. If the state is larger, the entries must reach the size of the state. */
 export const SNAPSHOT_INTERVAL_BYTES = 8 * 1024 * 1024;
 
-/** Bytes of a task in a snapshot, at least. A state that grows needs its next snapshot later, and one that shrinks earlier. */
+/** Minimum bytes of a task in a snapshot, used to estimate the state's size. A growing state postpones the next snapshot, and a shrinking one advances it. */
 export const TASK_BYTES_MIN = 500;
 
-/** Bytes of entries that a manager keeps before its snapshot, for managers that are slightly behind. */
+/** Bytes of trailing entries that are retained after compaction, for managers that are slightly behind. */
 export const LOG_TRAILING_BYTES = 2 * 1024 * 1024;
 
-/** These entries are also in memory. With less memory than this, the last two limits are lower in proportion. */
+/** On a machine with less memory than this, `SNAPSHOT_INTERVAL_BYTES` and `LOG_TRAILING_BYTES` shrink proportionally, because those entries are also held in memory. */
 export const LOG_MEMORY_BYTES = 4_000_000_000;
 
 /** Bytes of entries that are copied at a time when the log of an earlier release is encrypted. */
@@ -28,7 +28,7 @@ export const LOG_COPY_BYTES = 4 * 1024 * 1024;
 /** Bytes of a segment while the log of an earlier release is copied. Larger ones take longer to prepare. */
 export const LOG_COPY_SEGMENT_BYTES = 1024 * 1024;
 
-/** Suspicions in the answer to `GET /swarm/gossip`. */
+/** Suspicions in the response to `GET /swarm/gossip`. */
 export const SUSPICIONS_SHOWN_MAX = 200;
 
 /** Length of one point in the plots of Raft's latencies. */

@@ -38,7 +38,7 @@ const raftReport: z.ZodType<RaftJson> = z.looseObject({
   }),
 });
 
-/** The calls of `manager/1` that the node answers. `Manager.answer` handles all others. */
+/** The calls of `manager/1` that the node handles. `Manager.answer` handles all others. */
 export const RAFT_CALLS = {
   /** Term and index of the last entry of the manager's log. */
   getLogPosition: { answer: z.object({ term: number, index: number }) },

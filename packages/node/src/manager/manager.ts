@@ -85,9 +85,9 @@ type Context = Pick<
 >;
 
 export interface StartManagerOptions extends Context, NewSwarm {
-  /** As it is at the start. */
+  /** The identity at startup. */
   readonly identity: ManagerIdentity;
-  /** Returns the present keys of the log. */
+  /** Returns the current keys of the log. */
   readonly logKeys: () => LogKeys;
   readonly network: NodeNetwork;
   readonly gossip: GossipPort &
@@ -100,7 +100,7 @@ export interface StartManagerOptions extends Context, NewSwarm {
   readonly onDiskStalled: (isStalled: boolean) => void;
 }
 
-/** Also the interval of heartbeats. */
+/** The Raft tick, which is also the heartbeat interval. */
 const RAFT_TICK_MS = 50;
 
 /** What a manager runs in addition to the agent. */
@@ -108,9 +108,9 @@ export interface RunningManager extends Omit<Manager, "acceptSession" | "answer"
   readonly store: Pick<SwarmStore, "view" | "subscribe" | "snapshot">;
   readonly monitor: ManagerMonitor;
   readonly artifacts: ArtifactStore;
-  /** Answers the calls of this node itself, without the network. */
+  /** Returns an in-process client of this manager's certificate authority. */
   authorityFor(caller: Caller): AuthorityClient;
-  /** Changes the log to the present `logKey`. A copy of the earlier keys does not open later entries. */
+  /** Rotates the log to the current `logKey`. Earlier keys cannot decrypt later entries. */
   rotateLogKey(): Promise<void>;
   /** Uses new connections for later calls to other managers. */
   reconnect(): void;
@@ -120,10 +120,10 @@ export interface RunningManager extends Omit<Manager, "acceptSession" | "answer"
   /** The node id of the leader, if this manager knows one. */
   leaderId(): string | undefined;
   log(): LogPosition;
-  /** Another manager that has a later log than this one, if one answers within 3 s. */
+  /** Another manager that has a later log than this one, if one responds within 3 s. */
   findLaterLog(): Promise<KnownManager | undefined>;
   /**
-   * Whether a leader and a majority of the managers answer within this time.
+   * Whether a leader and a majority of the managers respond within this time.
    * @throws NodeError `unavailable` if this manager's own part in the group has ended.
    */
   hasQuorum(timeoutMs: number): Promise<boolean>;
@@ -242,7 +242,7 @@ async function openStorage(
   const onDiskFull = (): void => {
     room.reportFull();
     logger.warn("the disk has no room for the next part of the Raft log; changes are refused");
-    // Another manager may have room.
+    // Another manager may have free disk space.
     handOver().catch(() => undefined);
   };
   const witnessFile = witnessOf(dataDirectory, identity.manager);
@@ -270,7 +270,7 @@ async function startRaft(
   const id = toRaftNodeId(raftId);
   const memoryBytes = platform.machine.usableMemoryBytes?.() ?? Infinity;
   const logShare = Math.min(1, memoryBytes / LOG_MEMORY_BYTES);
-  // The manager's own log is applied at once, so that nothing reads an older state than before the restart.
+  // The manager's own log is applied immediately, so that nothing reads an older state than before the restart.
   let applyTurnMs = Infinity;
   const raft = await createRaftNode({
     id,

@@ -1,7 +1,7 @@
 import type { NextTime } from "@waggle/swarm-manager";
 import { Cron } from "croner";
 
-/** The times of scheduled jobs. A `Cron` without a function to call sets no timer. */
+/** Computes the next run of a scheduled job. A `Cron` without a callback sets no timer. */
 export const nextTime: NextTime = ({ cron, timeZone }, afterMs) => {
   try {
     const times = new Cron(cron, { timezone: timeZone, mode: "5-part" });

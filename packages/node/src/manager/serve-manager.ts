@@ -32,9 +32,9 @@ export interface ServeManagerOptions {
 
 /** A manager's protocols on the node's port. They stop in two steps. */
 export interface ManagerService {
-  /** Stops those for agents, calls of other managers, and joining nodes. */
+  /** Stops serving agents, other managers' calls, and joining nodes. */
   endCalls(): void;
-  /** Call it after Raft has stopped: a removed member must be reachable until the others know of its removal. */
+  /** Stops serving Raft. Call it after Raft has stopped: a removed member must be reachable until the others know of its removal. */
   endRaft(): void;
 }
 
@@ -99,7 +99,7 @@ function serveAll(
   };
 }
 
-/** Answers `manager/1`. Only `getLogPosition` is open to a manager that the state does not have. */
+/** Handles `manager/1`. Only `getLogPosition` is open to a manager that the state does not have. */
 function managerServer(
   { raft, store, manager, monitor }: ServeManagerOptions,
   peer: Peer | undefined,
@@ -115,7 +115,7 @@ function managerServer(
   };
 }
 
-/** A certificate alone is not enough for a call. The caller tries again, because this manager may be behind. */
+/** Checks that the state lists the peer as a manager; a certificate alone is not enough. The caller retries, because this manager may be behind. */
 function assertManager(view: View, { nodeId }: Peer): void {
   const node = view.get("node", nodeId);
   if (node?.manager !== undefined || node?.spec.role === "manager") return;

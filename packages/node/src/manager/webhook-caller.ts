@@ -1,7 +1,7 @@
 import type { CallWebhook } from "@waggle/swarm-manager";
 import type { WebPort } from "../base/platform.ts";
 
-/** Sends alerts. A sign of life is a GET, because some monitors accept nothing else. */
+/** Sends alerts. A heartbeat is a GET, because some monitors accept nothing else. */
 export function webhookCaller(web: WebPort): CallWebhook {
   return async ({ url, json: body }, signal) => {
     const method = body === undefined ? "GET" : "POST";

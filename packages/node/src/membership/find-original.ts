@@ -11,7 +11,7 @@ import { HOLDER_CALLS, identify } from "../protocols/holder/calls.ts";
 
 /**
  * Returns the address at which another process runs with this identity, if there is one. It asks at the identity's own
- * address, and all managers, of which the first to answer decides. Call it before the node's port is open. Never rejects.
+ * address, and all managers, of which the first to respond decides. Call it before the node's port is open. Never rejects.
  */
 export async function findOriginal(
   context: NodeContext,
@@ -36,7 +36,7 @@ export async function findOriginal(
   }
 }
 
-/** Each answer is an address, or `null` if the identity is free. Rejects without such an answer. */
+/** Queries for another process with this identity. The result is its address, or `null` if there is none. Rejects without a valid response. */
 function ask(
   network: NodeNetwork,
   identity: Identity,

@@ -10,14 +10,14 @@ const LEAVE_TIMEOUT_MS = 3_000;
 export interface Leaving extends AgentStopOptions {
   readonly isRestartRecorded: boolean;
   readonly agent: Pick<Agent, "aloneSinceMs"> | undefined;
-  /** Without this node. */
+  /** The other managers. */
   readonly managers: readonly NodeAddresses[];
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
 /**
- * Tells the other nodes that this one stops, where that helps. Otherwise they find it dead, and send it no more traffic.
+ * Notifies the other nodes that this one stops, where that helps. Otherwise they find it dead, and send it no more traffic.
  * Managers replace the tasks of a node that has left, unless they have recorded its restart. Without managers, the other nodes
  * expect it back.
  */

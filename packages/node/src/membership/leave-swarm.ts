@@ -20,7 +20,7 @@ const NOT_RUNNING =
   " its copy of the swarm's state.";
 
 /**
- * Removes a manager from the Raft group before it leaves the swarm, if the other managers answer in time. Does nothing
+ * Removes a manager from the Raft group before it leaves the swarm, if the other managers respond in time. Does nothing
  * for workers.
  * @throws NodeError `last-manager` for a manager without `force`. Nothing changed then.
  */

@@ -19,7 +19,7 @@ const LOST_LOG_CODES = ["log-lost", "wrong-store", "corrupt", "wrong-key", "inva
 const FOUND_BY_PEERS = "the log lacks data that this manager had acknowledged";
 const DISK_CODES = ["failed", "disk-full", "locked", "ENOSPC", "EDQUOT", "EROFS", "EIO"];
 
-/** For a manager that runs, while its writes wait. */
+/** The message for a running manager whose log writes are stalled. */
 export const LOG_STALLED =
   "The manager on this node cannot write its Raft log: the disk is full or does not respond. Free some space, or repair" +
   " the disk. The manager then continues by itself.";
@@ -64,7 +64,7 @@ export function describeOutage(
   }
 }
 
-/** Never names the command for a recovery: on this node, it would drop confirmed changes. */
+/** The repair advice. It never suggests a quorum recovery, which on this node would drop committed changes. */
 function repairOf(
   { nodeId, manager, managers, credentials }: Identity,
   dataDirectory: string,

@@ -44,7 +44,7 @@ export class ManagerRole {
   #outage: Outage | undefined;
   /** After a lost log: ends the requests to remove this node's member from the Raft group. */
   #retiring: AbortController | undefined;
-  /** The answer to these requests. */
+  /** The response to these requests. */
   #retired: AuthorityAnswer | undefined;
   #isRemoved = false;
   #isQueued = false;
@@ -172,7 +172,7 @@ export class ManagerRole {
 
   /**
    * Asks the other managers to remove this node's member from the Raft group, until they have done it. That needs a quorum
-   * without this node. So it runs outside of the node's turn, where it would delay a stop or a leave.
+   * without this node. So it runs outside the queue of membership changes, where it would delay a stop or a leave.
    */
   async #retire(): Promise<void> {
     if (this.#retiring !== undefined) return;

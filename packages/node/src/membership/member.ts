@@ -36,7 +36,7 @@ import { ManagerRole } from "./manager-role.ts";
 import { PeerAddresses } from "./peer-addresses.ts";
 
 export interface StartMemberOptions extends NewSwarm {
-  /** Open. The member closes it. */
+  /** The node's open network, which the member closes. */
   readonly network: NodeNetwork;
   readonly identity: Identity;
   /** Whether it was a member before this process started. */
@@ -78,7 +78,7 @@ export class Member {
   #knownPeers: KnownPeers | undefined;
   #traffic: TaskTraffic | undefined;
   #agentMetrics: readonly Family[] = [];
-  /** Why the managers refuse this node for good. */
+  /** Why the managers refuse this node permanently. */
   #removal: string | undefined;
   #isRestartRecorded = false;
 
@@ -239,7 +239,7 @@ export class Member {
     return this.#role?.isDemoted() === true;
   }
 
-  /** Call it before a stop that ends the routes of this node. Resolves when load balancers have had time to notice. */
+  /** Withdraws from external load balancers. Call it before a stop that ends the routes of this node. Resolves when load balancers have had time to notice. */
   async withdraw(): Promise<void> {
     await this.#traffic?.withdraw();
   }
@@ -358,7 +358,7 @@ export class Member {
         // The certificate may have changed while the session was opened.
         agent.refreshDescription();
       } else if (event.type === "session:refused" && event.reason.startsWith(IDENTITY_IN_USE)) {
-        // Without a last message: the others would think that the original has left.
+        // Stop without a leave message, or the others would think that the original node has left.
         this.#gossip?.stop();
         this.#context.onCopyRefused?.(event.reason.slice(IDENTITY_IN_USE.length));
       } else if (event.type === "session:refused") {
@@ -378,7 +378,7 @@ export class Member {
     });
   }
 
-  /** The first manager creates the swarm's objects and its authority, and then its own certificate. */
+  /** The first manager creates the swarm's objects and its CA, and then its own certificate. */
   async #untilCertified(): Promise<void> {
     const certified = new Promise<void>((resolve) =>
       this.#identity.subscribe(({ credentials }) => credentials && resolve()),

@@ -5,10 +5,10 @@ import type { Member } from "./member.ts";
 
 /**
  * A node whose identity another process holds. It takes no part in the swarm until it is restarted. It does not take over
- * when the original is away: that may be only a reboot, and the copy of a manager lacks what the original has acknowledged.
+ * when the original is offline: that may be only a reboot, and the copy of a manager lacks what the original has acknowledged.
  */
 export interface RefusedCopy {
-  /** For users. */
+  /** The problem, described for users. */
   readonly problem: string;
   stop(): void;
 }

@@ -5,14 +5,14 @@ import type { NodeAddresses } from "../peer/network/dial.ts";
 
 interface Sources {
   readonly nodeId: string;
-  /** From the user. */
+  /** Peer addresses given by the user. */
   readonly given: readonly string[];
   readonly managers: () => readonly ManagerPeer[];
-  /** Only managers know them. */
+  /** Other nodes from the swarm's state, which only managers have. */
   readonly nodes: () => readonly { readonly id: string; readonly address: string }[];
   /** Whether this node has just joined a large swarm. */
   readonly isNewcomer: boolean;
-  /** By gossip. */
+  /** The address that a node announces in gossip. */
   readonly announcedBy: (nodeId: string) => Address | undefined;
 }
 

@@ -37,7 +37,7 @@ export function requireSurvivor(member: Member | undefined): Survivor {
 
 /**
  * Checks for up to 5 s whether a majority of the managers works, with or without this one. A manager without others may
- * recover all the same, to get a new address. Of several managers that are left, only one with the latest log may recover,
+ * recover anyway, to get a new address. Of several managers that are left, only one with the latest log may recover,
  * since the others then lose theirs.
  * @throws NodeError `already-member`
  */
@@ -71,7 +71,7 @@ export async function assertQuorumLost(
   );
 }
 
-/** The plan by the state that is known to be committed. */
+/** Plans a recovery from the state that is known to be committed. */
 export function planRecovery({ identity, manager }: Survivor): Omit<SwarmRecovery, "backup"> {
   const view = manager.store.view();
   const removed = otherManagers(view, identity.nodeId);

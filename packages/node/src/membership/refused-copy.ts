@@ -41,7 +41,7 @@ function refuse(context: NodeContext, identity: Identity, address: string): Refu
     " To add this machine to the swarm, run `docker swarm leave` here, then join. To move the node here, stop it there," +
     " copy its data directory again, and restart this node.";
   context.logger.error(problem);
-  // The original reports its copy as long as it is asked.
+  // The original node reports this duplicate only while it keeps getting these requests.
   const remindLater = (): (() => void) =>
     context.platform.clock.setTimer(COPY_REMINDER_MS, remind, { ref: false });
   const remind = (): void => {

@@ -46,7 +46,7 @@ async function changeLogKey(
   await identity.update({ manager: { ...manager, formerLogKey: undefined } });
 }
 
-/** A recovery keeps the old log together with its identity. */
+/** Re-encrypts the identity that a recovery saved with the old log. */
 async function relockBackup(
   disk: Disk,
   folder: string,

@@ -5,7 +5,7 @@ import type { Member } from "./member.ts";
 import type { NodeState } from "./node-state.ts";
 import { resumeSwarm } from "./resume-swarm.ts";
 
-/** Stops the member and starts it again, unless it has `stopped` before its turn. Its tasks run on. Never rejects. */
+/** Restarts the member, unless `stopped` is aborted while the restart is queued. Its tasks keep running. Never rejects. */
 export async function restartMember(
   context: NodeContext,
   state: NodeState,

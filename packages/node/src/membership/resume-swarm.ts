@@ -52,7 +52,7 @@ export async function addressesAtStart(
 }
 
 /**
- * Without `--advertise-addr`, a manager may move only if its old address is gone from this machine, as after the restoration of a backup on another one.
+ * Applies a changed listen address. Without `--advertise-addr`, a manager may move only if its old address is gone from this machine, as after the restoration of a backup on another one.
  * @throws NodeError `invalid-argument`
  */
 export function movedTo(

@@ -7,5 +7,5 @@ export const METRICS_REQUEST_TIMEOUT_MS = 5_000;
 /** Time after which a connection to that port is closed if its client reads nothing. */
 export const METRICS_IDLE_TIMEOUT_MS = 30_000;
 
-/** Time for which metrics are written without a turn for other work of the event loop. */
+/** How long metrics are written before yielding to the event loop. */
 export const METRICS_TURN_MS = 5;

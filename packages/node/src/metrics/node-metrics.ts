@@ -61,7 +61,7 @@ function processMetrics(): Family[] {
   ];
 }
 
-/** A disk that hangs has no values. */
+/** Creates a collector of disk metrics. A hung disk yields no values. */
 function diskMetrics(directory: string): () => Promise<Family[]> {
   const measure = createSpaceMeter(METRICS_ANSWER_MS);
   return async () => {

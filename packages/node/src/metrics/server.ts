@@ -18,7 +18,7 @@ import {
 
 const CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-/** Prometheus' text format, in pieces. The event loop gets a turn after each: a swarm can have many thousand services. */
+/** Prometheus' text format, in pieces. Yields to the event loop after each: a swarm can have many thousand services. */
 async function* writeMetrics(families: Iterable<Family>): AsyncGenerator<string> {
   let piece = "";
   let endsAtMs = performance.now() + METRICS_TURN_MS;

@@ -15,13 +15,13 @@ export const RPC_MESSAGE_BYTES_MAX = 4 * 1024 * 1024;
 /** Bytes of data in one frame of a streaming call, such as `exec`, `cp` or the copy of a volume. */
 export const STREAM_FRAME_BYTES = 64 * 1024;
 
-/** Such frames that the receiver has not used yet. After these, the sender waits. */
+/** The flow control window: unacknowledged data frames after which the sender waits. */
 export const STREAM_FRAMES_IN_FLIGHT = 16;
 
 /** Other messages of a streaming call that were not read yet. More close its connection. */
 export const STREAM_MESSAGES_MAX = 256;
 
-/** Time for the caller to send the request of a streaming call, and to close the connection after the answer. */
+/** Time for the caller to send the request of a streaming call, and to close the connection after the response. */
 export const STREAM_TIMEOUT_MS = 30_000;
 
 /** How often a node reports that its work on a streaming call advances. */
@@ -57,7 +57,7 @@ export const LOAD_CACHE_MS_PER_NODE = 4;
 /** Nodes that are asked for their load at the same moment. */
 export const LOAD_QUESTIONS_AT_ONCE = 32;
 
-/** Time for the nodes to answer. Later ones are left out. */
+/** Time for the nodes to respond. Later ones are left out. */
 export const LOAD_ANSWER_MS = 500;
 
 /** Other nodes whose addresses a node stores, to find the gossip again without managers. */

@@ -22,19 +22,19 @@ export const LOG_BATCH_BYTES = 32 * 1024;
 /** Frames of a log stream that the reader has not processed yet. After these, the node with the task waits. */
 export const LOG_FRAMES_IN_FLIGHT_MAX = 128;
 
-/** Time for a connection to a node whose logs are searched. After it, the search names the node and goes on without it. */
+/** Time for a connection to a node whose logs are searched. After it, the search names the node and continues without it. */
 export const LOG_SEARCH_DIAL_MS = 4_000;
 
-/** Time between two such connections. Handshakes with all nodes at once would stall the manager. */
+/** Time between two such connections. Handshakes with all nodes simultaneously would stall the manager. */
 export const LOG_SEARCH_DIAL_GAP_MS = 3;
 
-/** Time after which a node that searches sends what it has found, or a sign of life. */
+/** Time after which a node that searches sends what it has found, or a keepalive. */
 export const LOG_SEARCH_SIGN_MS = 500;
 
-/** The silence after which a search gives up a node. */
+/** Inactivity timeout after which a search skips a node. */
 export const LOG_SEARCH_SILENCE_MS = 10_000;
 
-/** Time for a node to delete its kept logs. */
+/** Time for a node to delete its retained logs. */
 export const LOG_PRUNE_MS_MAX = 20_000;
 
 /** Delay before a log that is followed is opened again, after a restart of its node or a lost connection. */
@@ -43,7 +43,7 @@ export const LOG_RESUME_DELAY_MS = 500;
 /** Bytes of a line for managers that read one line per frame. Longer lines are split for them. */
 export const LOG_SINGLE_LINE_BYTES_MAX = 64 * 1024;
 
-/** Difference between the clocks of a joining node and its manager. Certificates begin one hour in the past. */
+/** Maximum clock skew between a joining node and its manager. Certificates are backdated by one hour. */
 export const CLOCK_DIFFERENCE_MS_MAX = 3_000_000;
 
 /** How often a node compares its certificate with the clock. One long timer would be wrong after the clock was set. */
@@ -61,13 +61,13 @@ export const RENEWAL_RETRY_MS_MIN = 100;
 /** Longest delay after a failed renewal. */
 export const RENEWAL_RETRY_MS_MAX = 8_000;
 
-/** Longest delay between renewals of a node whose clock is so wrong that each new certificate is due at once. */
+/** Longest delay between renewals of a node whose clock is so wrong that each new certificate is due immediately. */
 export const WRONG_CLOCK_RENEWAL_MS_MAX = 1_800_000;
 
-/** Time for one manager to answer a call about an attached container. Then the next manager is asked. */
+/** Time for one manager to respond to a call about an attached container. Then the next manager is asked. */
 export const ATTACH_CALL_TIMEOUT_MS = 10_000;
 
-/** How long `docker run --network` waits until the network is set up on its node, and how often it looks. */
+/** How long `docker run --network` waits until the network is set up on its node, and how often it checks. */
 export const ATTACH_NETWORK_TIMEOUT_MS = 30_000;
 export const ATTACH_NETWORK_POLL_MS = 20;
 
@@ -80,7 +80,7 @@ export const FORMER_NETWORKS_MAX = 1_000;
 /** Commands of `docker exec` and copies of `docker cp` that one node serves at the same time. More are refused. */
 export const ACCESS_REQUESTS_MAX = 256;
 
-/** Time that `doctor` waits for the answer of a node, a manager or a Docker Engine. */
+/** Time that `doctor` waits for the response of a node, a manager or a Docker Engine. */
 export const DOCTOR_ANSWER_MS = 5_000;
 
 /** Time for which `doctor network` waits for a TCP connection or a DNS response. */
@@ -104,11 +104,11 @@ export const JOIN_REDIRECTS_MAX = 5;
 /** Time in which a node must report the CPU and memory of its tasks. It may need two samples. */
 export const USAGE_ANSWER_MS = 5_000;
 
-/** Time between a manager's connections for such reports. Many handshakes at once would hold up its other work. */
+/** Time between a manager's connections for such reports. Many concurrent handshakes would hold up its other work. */
 export const USAGE_DIAL_GAP_MS = 3;
 
 /** Time for a node to measure or delete a volume. The manager may set a shorter deadline. */
 export const DATA_ANSWER_MS = 300_000;
 
-/** Time for a node to report its disks. It answers with what it has counted by then. */
+/** Time for a node to report its disks. It responds with what it has counted by then. */
 export const DISK_REPORT_MS = 25_000;

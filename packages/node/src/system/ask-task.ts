@@ -15,7 +15,7 @@ export const askTask: NonNullable<HostNetworkPort["askTask"]> = async (address, 
     location: head.location,
     excerpt: status >= 500 ? await readExcerpt(addAbortSignal(signal, body), head) : undefined,
   });
-  // Errors of the socket also reach the request, unless it has its answer.
+  // Errors of the socket also reach the request, unless it has its response.
   const socket = connect(address).on("error", ignore);
   try {
     await once(socket, "connect", { signal });
@@ -36,7 +36,7 @@ export const askTask: NonNullable<HostNetworkPort["askTask"]> = async (address, 
     const session = http2.connect(`http://${host}`, { createConnection }).on("error", ignore);
     const stream = session.request({ ":path": path, ":authority": host, ...headers });
     const reset = Object.assign(new Error("the stream was closed"), { code: "ECONNRESET" });
-    // A stream can close without an answer, and without an error.
+    // A stream can close without a response, and without an error.
     stream.on("error", ignore).on("close", () => stream.emit("error", reset));
     const [head] = (await once(stream, "response", { signal })) as [IncomingHttpHeaders];
     return await resultOf(Number(head[":status"]), head, stream);

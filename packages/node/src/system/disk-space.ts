@@ -19,7 +19,7 @@ export function createSpaceMeter(waitMs: number): (folders: readonly string[]) =
 async function leastSpace(folders: readonly string[]): Promise<Space> {
   let least: Space;
   for (const folder of folders) {
-    // These figures are only displayed. The disk meter reports a failing disk as a problem.
+    // These measurements are only displayed. The disk meter reports a failing disk as a problem.
     const disk = await readDiskSpace(folder).catch(() => undefined);
     // A size of 0 means that the file system has no limit.
     if (disk === undefined || disk.totalBytes === 0) continue;

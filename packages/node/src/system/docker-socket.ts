@@ -1,6 +1,6 @@
 // Makes the machine's usual Docker socket lead to the node, without a restart of the Engine:
 //
-//   /run/docker.sock         a symbolic link to a steady socket in /run/waggle, which passes connections on to the node
+//   /run/docker.sock         a symbolic link to a proxy socket in /run/waggle, which passes connections on to the node
 //   /run/docker-engine.sock  the file on which the Engine listens; a Unix socket works under any name
 import { readlinkSync } from "node:fs";
 import { link, lstat, readdir, rename, rm, stat, symlink } from "node:fs/promises";
@@ -15,7 +15,7 @@ import { giveToGroup, provideSharedFolder, SHARED_FOLDER, shortName } from "./sh
 const USUAL = "/run/docker.sock";
 const STEADY_PREFIX = join(SHARED_FOLDER, "steady-");
 
-/** Where the Engine answers while a node has its usual socket. */
+/** Where the Engine listens while a node has its usual socket. */
 export const MOVED_ENGINE_SOCKET = "/run/docker-engine.sock";
 
 export interface DockerSocketOptions {
@@ -25,7 +25,7 @@ export interface DockerSocketOptions {
   readonly logger: Logger;
 }
 
-/** The Engine's socket that a user means by `path`. */
+/** Resolves `path` to the Engine's real socket, in case a node has taken it over. */
 export function behindNode(path: string): string {
   const isUsual = path === USUAL || path === `/var${USUAL}`;
   return isUsual && takenBy() !== undefined ? MOVED_ENGINE_SOCKET : path;
@@ -55,7 +55,7 @@ export async function takeDockerSocket(options: DockerSocketOptions): Promise<()
 }
 
 /**
- * Undoes all that {@link takeDockerSocket} did for the node at `socketPath`, or for any node. It also ends the steady socket,
+ * Undoes all that {@link takeDockerSocket} did for the node at `socketPath`, or for any node. It also ends the proxy socket,
  * which otherwise stays for containers of `docker run` that have mounted it.
  */
 export async function restoreDockerSocket(socketPath?: string): Promise<void> {
@@ -117,7 +117,7 @@ async function giveBack(): Promise<void> {
   await rm(MOVED_ENGINE_SOCKET, { force: true });
 }
 
-/** In one step, so that clients never find the path empty. */
+/** Replaces a path atomically, so that clients never find it missing. */
 async function replace(path: string, create: (path: string) => Promise<void>): Promise<void> {
   const next = `${path}.new`;
   await rm(next, { force: true });
@@ -126,7 +126,7 @@ async function replace(path: string, create: (path: string) => Promise<void>): P
   await rename(next, path).finally(() => rm(next, { force: true }));
 }
 
-/** The steady socket to which the usual one leads, if a node has taken it. */
+/** The proxy socket to which the usual one leads, if a node has taken it. */
 function takenBy(): string | undefined {
   try {
     const target = resolve(dirname(USUAL), readlinkSync(USUAL));

@@ -8,7 +8,7 @@ import { engineSocketOf } from "../base/setup.ts";
 import { oomScoreOfTasks } from "./own-memory.ts";
 
 /**
- * Stands for the executor of containers on a node whose Docker Engine may start later. Until then it supports no task,
+ * A placeholder for the Docker executor on a node whose Docker Engine may start later. Until then it supports no task,
  * and reports no problem.
  * @param create Called at most once, while the agent runs.
  */

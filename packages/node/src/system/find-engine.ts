@@ -18,7 +18,7 @@ type Variables = Readonly<Record<string, string | undefined>>;
 
 export interface EngineSearch {
   readonly env: Variables;
-  /** The socket of this node, which may not answer yet. */
+  /** The socket of this node, which may not respond yet. */
   readonly ownSocket?: string;
   /** Default: `/var/run/docker.sock`, or the Engine behind it. */
   readonly usualSocket?: string | undefined;
@@ -32,9 +32,9 @@ export async function findEngine(search: EngineSearch): Promise<string | undefin
   const { env, ownSocket = "", usualSocket = behindNode(USUAL_ENGINE_SOCKET) } = search;
   const isOwn = (path: string): boolean => resolve(path) === resolve(ownSocket);
   const usual = isOwn(usualSocket) ? "node" : await probe(usualSocket);
-  // A link may lead to a node that does not answer.
+  // A link may lead to a node that does not respond.
   const isFile = (await lstat(usualSocket).catch(() => undefined))?.isSocket() === true;
-  // An Engine that systemd is starting accepts connections, and answers later.
+  // An Engine that systemd is starting accepts connections, and responds later.
   if (usual === "engine" || (usual === "silent" && isFile)) return usualSocket;
   for (const path of await otherSockets(env))
     if (!isOwn(path) && (await probe(path)) === "engine") return path;
@@ -85,7 +85,7 @@ export async function contextHost(env: Variables): Promise<string> {
   return contextSchema.parse(await read("contexts", "meta", id, "meta.json")).Endpoints.docker.Host;
 }
 
-/** Who answers at a socket. */
+/** Detects which kind of server listens on a socket. */
 function probe(socketPath: string): Promise<"engine" | "node" | "silent" | "closed"> {
   // A node without an Engine asks every few seconds, and a request costs a hundred times more.
   if (!existsSync(socketPath)) return Promise.resolve("closed");

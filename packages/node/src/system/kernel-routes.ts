@@ -81,7 +81,7 @@ export function parseIpv6RouteTable(text: string): HostRoute[] {
   });
 }
 
-/** Each subnet once, and direct ones first, because they matter most. */
+/** Deduplicates routes by subnet, and puts direct ones first, because they matter most. */
 export function selectRoutes(routes: readonly HostRoute[]): readonly HostRoute[] {
   const bySubnet = new Map<string, HostRoute>();
   for (const route of routes.toSorted((a, b) => Number(b.isDirect) - Number(a.isDirect))) {
@@ -93,7 +93,7 @@ export function selectRoutes(routes: readonly HostRoute[]): readonly HostRoute[]
   return [...bySubnet.values()].slice(0, HOST_ROUTES_MAX);
 }
 
-/** Only its start, because a router may have a million routes. */
+/** Reads only the start of a routing table, because a router may have a million routes. */
 function readRouteTable(path: string): string {
   const buffer = Buffer.allocUnsafe(ROUTE_TABLE_BYTES_MAX);
   const file = openSync(path, "r");

@@ -17,7 +17,7 @@ const OOM_SCORE_FILE = "/proc/self/oom_score_adj";
 /** The young generation keeps its size, and a full collection comes when the heap has grown by a third. */
 const TIGHT_HEAP = "--semi-space-growth-factor=1 --optimize-for-size";
 const ROOMY_HEAP = "--semi-space-growth-factor=2 --no-optimize-for-size";
-/** A roomy heap whose young generation is large enough. */
+/** A relaxed heap whose young generation is large enough. */
 const GROWN_HEAP = "--semi-space-growth-factor=1 --no-optimize-for-size";
 /** Only code that runs very often is compiled. Node 20 lacks these flags. */
 const LATE_COMPILERS = "--invocation-count-for-maglev=5000 --invocation-count-for-turbofan=20000";
@@ -37,10 +37,7 @@ export async function fitProcessToMemory(memoryBytes?: number): Promise<void> {
   }
 }
 
-/**
- * A tight heap needs more collections. So the heap is roomy while the process is busy, or has a large state. Work causes
- * collections, so they start the checks, and an idle process needs no timer.
- */
+/** Switches between a compact heap, which needs more garbage collections, and a relaxed one while the process is busy or has a large state. Collections trigger the checks, so an idle process needs no timer. */
 export function followWork(
   v8: Pick<typeof V8, "getHeapSpaceStatistics" | "getHeapStatistics" | "setFlagsFromString">,
   onCollection = (call: () => void): void => new PerformanceObserver(call).observe({ type: "gc" }),
@@ -78,7 +75,7 @@ export function followWork(
   });
 }
 
-/** The relay and the other helpers inherit the score. A score that the operator has set stays. */
+/** Lowers this process's OOM score. The relay and the other helpers inherit the score. A score that the operator has set stays. */
 export function lowerOomScore(file: string = OOM_SCORE_FILE): void {
   try {
     if (readOomScore(file) === 0) writeFileSync(file, String(OOM_SCORE_OF_NODE));

@@ -1,4 +1,4 @@
-// Some applications name the cause of an error only on their error page.
+// Extracts text from error pages, where some applications report the only cause of an error.
 import type { IncomingHttpHeaders } from "node:http";
 import { finished, type Readable } from "node:stream";
 import { stripVTControlCharacters } from "node:util";

@@ -26,7 +26,7 @@ export class LockedPorts implements PortClaims {
   }
 
   /**
-   * Claims a port that is free for TCP and UDP. Ports are used in turn, because late packets and closed connections of
+   * Claims a port that is free for TCP and UDP. Ports are allocated round-robin, because late packets and closed connections of
    * the previous task can disturb the next one. @throws if there is none.
    */
   async claimFree(): Promise<number> {

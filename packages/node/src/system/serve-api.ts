@@ -9,7 +9,7 @@ export interface ApiSockets {
   readonly socketPath: string;
   /** A second socket, which other users can reach. Default: none. */
   readonly sharedSocketPath?: string | undefined;
-  /** Its members may use the sockets. Default: `docker` if root runs the node. */
+  /** The group whose members may use the sockets. Default: `docker` if the node runs as root. */
   readonly socketGroup?: string | undefined;
 }
 
@@ -45,7 +45,7 @@ export async function serveApi(
     }
   };
   try {
-    // Clients wait for the other one, so this one is ready before.
+    // Clients wait for the main socket, so open the shared one first.
     const shared =
       sharedSocketPath === undefined ? undefined : await listenShared(sharedSocketPath);
     if (shared !== undefined) await giveToGroup(shared, socketGroup);

@@ -8,7 +8,7 @@ import { messageOf, NodeError } from "../base/errors.ts";
 /** The default data directory of root. */
 export const SYSTEM_DATA_DIRECTORY = "/var/lib/waggle";
 
-/** For the sockets of nodes that root runs. Other users can enter it, unlike a data directory. */
+/** The folder for the sockets of nodes running as root. Unlike a data directory, other users can enter it. */
 export const SHARED_FOLDER = "/run/waggle";
 
 /** Who may use the API of a node that root runs, unless `--socket-group` names another group. */
@@ -24,7 +24,7 @@ export function sharedSocketOf(dataDirectory: string): string {
   return join(SHARED_FOLDER, `${isDefault ? "docker" : shortName(dataDirectory)}.sock`);
 }
 
-/** A name that stands for a path of any length. */
+/** A short, fixed-length name derived from a path. */
 export function shortName(path: string): string {
   return createHash("sha256").update(resolve(path)).digest("hex").slice(0, 8);
 }

@@ -40,7 +40,7 @@ export const RELAY_PORT = 4789;
 /** Longest time for which new connections wait while a relay of another release is replaced. Then they are let through. */
 export const CONNECTIONS_PAUSE_MS_MAX = 5_000;
 
-/** How often a node without an IPv6 address checks whether it has got one. Published ports then answer there too. */
+/** How often a node without an IPv6 address checks whether it has got one. Published ports then listen there too. */
 export const IPV6_ADDRESS_CHECK_MS = 5_000;
 
 /** Time for the disk and for the relay to report their numbers. After it, a scrape has no values for them. */
@@ -55,7 +55,7 @@ export const GOSSIP_JOINED_MS = 2_000;
 /** Time for a restarted agent to find out which of its tasks still run. Until then, its last notice stays valid. */
 export const TASKS_CHECKED_MS = 1_000;
 
-/** Shortest time between two comparisons of a node's tasks with its notice. */
+/** Shortest time between two comparisons of a node's tasks with its readiness notice in gossip. */
 export const NOTICE_CHECK_MS = 50;
 
 /**
@@ -82,7 +82,7 @@ export const NOTICE_PAST_ENTRIES_MS = 600_000;
 /** MTU of networks on a node behind NAT. Clouds give interfaces jumbo frames, but their gateways carry 1,500 bytes. */
 export const NAT_NETWORK_MTU_MAX = 1_450;
 
-/** Time for a task to answer the check of a route, with all redirects. */
+/** Time for a task to respond to the check of a route, with all redirects. */
 export const ROUTE_CHECK_MS = 5_000;
 
 /** The redirects that such a check follows. */

@@ -58,7 +58,7 @@ export class PublishedPorts {
     if (keys.size > 0) void this.#handOver([...keys]);
   }
 
-  /** Each step reads `#wanted` again, because it may have changed meanwhile. */
+  /** Moves ports between the relay and the overlay networks. Each step reads `#wanted` again, because it may have changed meanwhile. */
   async #handOver(keys: readonly string[]): Promise<void> {
     const { overlay, applyToRelay } = this.#options;
     const closed = keys.filter((key) => !this.#wanted.has(key));

@@ -5,7 +5,7 @@ import { METRICS_ANSWER_MS } from "./limits.ts";
 import { counter, type Family, gauge, histogramSamples, type Sample } from "../base/registry.ts";
 import { routeOfId } from "./relay/sites.ts";
 
-/** Asks the relay's processes for their numbers. While there are none, counters have no value: 0 would look like a reset. */
+/** Collects metrics from the relay's processes. While none runs, counters are omitted, since 0 would look like a reset. */
 export async function relayMetrics(
   relay: Pick<Relay, "stats" | "problems">,
   clock: Clock,

@@ -14,7 +14,7 @@ import { Readiness, type ReadinessOptions } from "./readiness/readiness.ts";
 import { type RunningRelay, startNodeRelay } from "./relay/start-node-relay.ts";
 
 /**
- * The way of each network update through a node. First, readiness decides which tasks get traffic. Then each port goes
+ * The pipeline that applies network updates on a node. First, readiness decides which tasks get traffic. Then each port goes
  * to the kernel's overlay networks, or to the relay if the kernel cannot serve it.
  */
 export class TaskTraffic {
@@ -48,7 +48,7 @@ export class TaskTraffic {
     });
   }
 
-  /** Opens the overlay networks and the relay. Call `close` also if it fails. */
+  /** Opens the overlay networks and the relay. Call `close` even if it fails. */
   async open(storesSecrets: boolean): Promise<{ networks: NodeNetworks; relay: RunningRelay }> {
     const context = this.#context;
     const { nodeId, advertiseAddress, trust } = this.#identity.current;
@@ -91,7 +91,7 @@ export class TaskTraffic {
     else if (event.type === "session:opened") this.relay?.routing.setLeaving(this.#isWithdrawn);
   }
 
-  /** Call it before the relay or the machine stops. The health check fails, and a load balancer that uses it gets time to notice. */
+  /** Fails the health check, and gives a load balancer that uses it time to notice. Call it before the relay or the machine stops. */
   async withdraw(): Promise<void> {
     const { clock } = this.#context.platform;
     if (this.relay === undefined) return;
@@ -137,7 +137,7 @@ export class TaskTraffic {
 }
 
 /**
- * Calls `onFound` once, as soon as this host has an IPv6 address that other networks can reach. That may be at once, or
+ * Calls `onFound` once, as soon as this host has an IPv6 address that other networks can reach. That may be immediately, or
  * only after a router has advertised one. Returns a cancel function.
  */
 function whenHostHasIpv6({ platform, ticks }: NodeContext, onFound: () => void): () => void {
@@ -150,7 +150,7 @@ function whenHostHasIpv6({ platform, ticks }: NodeContext, onFound: () => void):
   return () => cancel?.();
 }
 
-/** Link-local addresses do not count. Nor do those on loopback, or in the swarm's own networks. */
+/** Whether other networks can reach this IPv6 address. Excludes link-local, loopback and overlay addresses. */
 function isReachableIpv6({ interfaceName, address }: HostAddress): boolean {
   const isInternal = /^lo\d*$/.test(interfaceName) || isOwnDevice(interfaceName);
   return isIPv6(address) && !/^fe80:/i.test(address) && !isInternal;

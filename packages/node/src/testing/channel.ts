@@ -32,16 +32,16 @@ export interface ChannelOptions {
 /** The listener shows its chain, then the dialer, and then the listener decides. */
 interface Handshake {
   readonly chain?: string;
-  /** Stands for the secret that only the two sides have. */
+  /** Simulates the secret that only the two sides share. */
   readonly binding?: string;
   readonly refusal?: { readonly message: string; readonly reason?: string };
 }
 
-/** Stands for TLS. It carries the certificates and asks `authorize` as TLS does, but encrypts nothing. */
+/** Simulates TLS. It exchanges certificates and calls `authorize`, but encrypts nothing. */
 export class CertificateChannels {
   readonly #transport: Transport;
   readonly #options: ChannelOptions;
-  /** Parsing is the largest part of a handshake. */
+  /** Cache of parsed certificates. Parsing dominates the cost of a handshake. */
   readonly #parsed = new Map<string, X509Certificate>();
   #chain = "";
   #roots: readonly X509Certificate[] = [];

@@ -229,7 +229,7 @@ export class SimulatedHost {
     this.tables.routes.clear();
   }
 
-  /** Gives the machine an unused IP address in place of its own, as DHCP may. Nothing answers at the former one. */
+  /** Gives the machine an unused IP address in place of its own, as DHCP may. Nothing responds at the former one. */
   changeAddress(ip: string): void {
     const { time, network } = this.#parts;
     time.record(this.name, `new address: ${ip}`);

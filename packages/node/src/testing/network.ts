@@ -82,7 +82,7 @@ export class SimulatedNetwork {
     this.#linksChanged();
   }
 
-  /** A host without power, or with a frozen node, neither sends nor answers. */
+  /** A host without power, or with a frozen node, neither sends nor responds. */
   setSilent({ ip }: Endpoint, isSilent: boolean): void {
     if (isSilent) this.#silent.add(ip);
     else this.#silent.delete(ip);

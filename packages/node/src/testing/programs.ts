@@ -2,7 +2,7 @@ import type { Random } from "@waggle/simkit";
 import type { CommandStreams, KeptVolume, Task } from "@waggle/swarm-state";
 import { localVolumesOf } from "@waggle/swarm-state/internal";
 
-/** How a task behaves, decided when it starts. */
+/** A simulated task's behaviour, chosen when it starts. */
 export interface Fate {
   /** When it ends by itself, or never. */
   readonly endsAfterMs: number;
@@ -28,7 +28,7 @@ export interface ProgramEvent {
   readonly volumes: readonly MountedVolume[];
 }
 
-/** Chance decides what the task's variables `SIMULATED_RUN_MS`, `SIMULATED_EXIT_CODE` and `SIMULATED_STOP_MS` do not. `SIMULATED_START_MS` delays its health. */
+/** Chooses a task's behaviour at random, except where `SIMULATED_RUN_MS`, `SIMULATED_EXIT_CODE` and `SIMULATED_STOP_MS` fix it. `SIMULATED_START_MS` delays its becoming healthy. */
 export function drawFate(task: Task, random: Random, isTroubled: boolean): Fate {
   const given = (name: string): number | undefined => {
     const entry = task.spec.container.env.find((each) => each.startsWith(`SIMULATED_${name}=`));

@@ -41,7 +41,7 @@ function secretOf(key: KeyObject): bigint {
   return toNumber(Buffer.from(key.export({ format: "jwk" }).d ?? "", "base64url"));
 }
 
-/** By Fermat's little theorem. */
+/** The modular inverse, by Fermat's little theorem. */
 function invert(value: bigint): bigint {
   let result = 1n;
   for (let exponent = ORDER - 2n, base = value; exponent > 0n; exponent >>= 1n) {
@@ -51,7 +51,7 @@ function invert(value: bigint): bigint {
   return result;
 }
 
-/** In the fewest bytes that leave the sign bit clear. */
+/** Encodes a DER integer in the fewest bytes that leave the sign bit clear. */
 function derInteger(value: bigint): Buffer {
   const length = Math.floor(value.toString(2).length / 8) + 1;
   return Buffer.concat([Buffer.of(0x02, length), toBytes(value, length)]);

@@ -1,4 +1,4 @@
-// What a simulated store holds: its whole copy, and the points in time before it.
+// What a simulated store holds: its whole copy, and the recovery points before it.
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { CopyResult, StoreHistory, VolumePoint } from "@waggle/swarm-state";
 
@@ -31,7 +31,7 @@ export interface StoredFiles extends StoredPoint {
   base: string;
   /** The volumes that share their files with the store. */
   linked: Set<string>;
-  /** Oldest first. Absent if the store keeps no points. They are not thinned out. */
+  /** Oldest first. Absent if the store keeps no points. They are not pruned. */
   earlier?: readonly StoredPoint[] | undefined;
   gaveUpAtMs?: number | undefined;
   /** The volumes of its first copy, which the node reports. A temporary store has none. */
@@ -71,7 +71,7 @@ export function pointsAfter(last: StoredFiles | undefined, keepMs: number): Stor
   return points.slice(Math.max(lastTooOld, 0));
 }
 
-/** Gives up the oldest points, until at most `room` are left. */
+/** Evicts the oldest recovery points until the rest are within the limit. */
 export function makeRoom(copy: StoredFiles, room: number, nowMs: number): void {
   const { earlier = [] } = copy;
   if (earlier.length <= room) return;

@@ -29,7 +29,7 @@ export interface SimulatedSwarmOptions {
   readonly onApplied?: (event: ChangeEvent, view: View) => void;
   /** Called when the program of a task starts or ends. It can then read and write `host.tasks.volumes.contents`. */
   readonly onProgram?: (host: SimulatedHost, event: ProgramEvent) => void;
-  /** Answers the requests of alerts with an HTTP status. Default: the leader sends none. */
+  /** Responds to the requests of alerts with an HTTP status. Default: the leader sends none. */
   readonly onWebhook?: CallWebhook | undefined;
 }
 
@@ -116,7 +116,7 @@ export class SimulatedSwarm extends VirtualTime {
     }
   }
 
-  /** Suspends all hosts for this time, which passes at once. Their clocks advance, and their timers do not. */
+  /** Suspends all hosts for this time, which passes immediately. Their clocks advance, and their timers do not. */
   suspend(ms: number): void {
     this.record("all hosts", `suspended for ${Math.round(ms)} ms`);
     this.#skippedMs += ms;

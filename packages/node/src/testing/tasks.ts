@@ -66,7 +66,7 @@ export interface AgentSide {
 /** The time until an agent hears of a new volume. */
 const EVENT_MS = 20;
 
-/** Runs the tasks of one host. They go on while the agent is restarted, and end with the power. */
+/** Runs the tasks of one host. They continue while the agent is restarted, and end with the power. */
 export class SimulatedTasks {
   readonly volumes: SimulatedVolumes;
   readonly #options: TasksOptions;
@@ -124,7 +124,7 @@ export class SimulatedTasks {
     for (const process of this.#processes.values()) this.#finish(process, "interrupted");
   }
 
-  /** The Docker Engine does not answer for this time. After `kill`, it ends all containers when it starts again. */
+  /** The Docker Engine does not respond for this time. After `kill`, it ends all containers when it starts again. */
   stopEngine(kind: "freeze" | "kill", durationMs: number): void {
     this.#engineOutages += 1;
     this.#options.setTimer(durationMs, () => {

@@ -21,7 +21,7 @@ export class VirtualTime {
     return this.#lines;
   }
 
-  /** Two equal runs have the same digest. */
+  /** A digest of the run. Identical runs have the same one. */
   digest(): string {
     const text = `${this.#scheduler.eventsRun} ${this.#lines.join("\n")}`;
     return createHash("sha256").update(text).digest("hex");

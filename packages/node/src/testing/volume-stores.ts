@@ -50,7 +50,7 @@ export interface StoreHost {
   pause(ms: number): Promise<void>;
   /** Also throws if the disk of one of these volumes is not mounted. */
   requireUsable(names?: readonly string[]): void;
-  /** `onSwap` is called when the stage becomes the volume. */
+  /** `onSwap` is called when the staging volume becomes the volume. */
   stage(stage: CopyStage, content: string, onSwap: () => void): void;
   loadImage: VolumeCopies["loadImage"];
   setAside: (...call: Parameters<VolumeCopies["setAside"]>) => void;
@@ -73,7 +73,7 @@ export class SimulatedStores {
   readonly #sent = new Map<string, { files: Files; base: string }>();
   /** The last call for each store. */
   readonly #turns = new Map<string, number>();
-  /** The reads of points that are under way. */
+  /** The reads of points that are in flight. */
   readonly #reads = new Set<PointRequest>();
   readonly #paused = new Set<readonly string[]>();
   readonly #barriers = new CopyBarriers();
@@ -208,7 +208,7 @@ export class SimulatedStores {
     if (check === "all" || (check === undefined && copy.damage === "noticed")) verify(copy);
     if (copy.linked.has(name) && host.contents.get(name) !== file.content)
       throw new TaskAccessError("failed", "a file of the copy was changed");
-    // Points build on the files of the store, so the stage needs room for its own.
+    // Points build on the files of the store, so the staging volume needs free disk space for its own.
     const hasOwnFiles = copy.earlier !== undefined && !this.isFull;
     if (!hasOwnFiles) {
       makeRoom(copy, 0, this.#now());
@@ -313,7 +313,7 @@ export class SimulatedStores {
     yield Buffer.from(JSON.stringify(end));
   }
 
-  /** Yields signs of life until the copy may pass. */
+  /** Yields keepalives until the copy may pass. */
   async *#wait(host: StoreHost, request: CopyRequest, at: CopyBarrier): AsyncGenerator<Uint8Array> {
     if (request.moment === undefined) return;
     const passed = this.#barriers.wait(request, at, new AbortController().signal).then(() => true);

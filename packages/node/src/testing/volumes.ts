@@ -23,7 +23,7 @@ interface Stage extends MoveAttempt {
   readonly onSwap?: () => void;
 }
 
-/** Tells when a volume is created or removed, also by a test. */
+/** A map of volume contents that reports creations and removals, including those by a test. */
 class Contents extends Map<string, string> {
   onChange: (() => void) | undefined;
   /** How often each volume was created. */
@@ -63,7 +63,7 @@ export class SimulatedVolumes {
   /** The copies that have not replaced their volume yet, by the id of their move. */
   readonly staged: Map<string, string> = new Map<string, string>();
   readonly stores: SimulatedStores;
-  /** Set it to `false`, and restart the node, to simulate a release without points in time. */
+  /** Set it to `false`, and restart the node, to simulate a release without recovery points. */
   knowsPoints = true;
   /** Likewise, for a release whose points cannot move to another node. */
   knowsTransfers = true;
@@ -76,7 +76,7 @@ export class SimulatedVolumes {
   /** The volumes that `write` has created. One counts as used when its content is no longer `written`. */
   readonly #copies = new Map<string, MoveAttempt & { written: string }>();
   readonly #stages = new Map<string, Stage>();
-  /** The move whose stage became the volume. */
+  /** The move whose staging volume became the volume. */
   readonly #arrivals = new Map<string, string>();
   /** `NAME SINCE` of the pins that have ended. */
   readonly #departures = new Set<string>();

@@ -3,7 +3,7 @@ import { orAborted } from "@waggle/swarm-state/internal";
 import type { WebPort } from "../base/platform.ts";
 import type { SimulatedProcess } from "./process.ts";
 
-/** A web without names, in which `answer` gets every request. */
+/** A simulated Internet without DNS, in which `answer` handles every request. */
 export function simulatedWeb(process: SimulatedProcess, answer: CallWebhook): WebPort {
   return {
     resolve: () => Promise.resolve([]),

@@ -33,7 +33,7 @@ export function openDiskMeter(
   });
 }
 
-/** Reports the disks that have little room as conditions, until `signal` is aborted. */
+/** Reports the disks that have little space as conditions, until `signal` is aborted. */
 export async function watchSpace(
   { conditions, diskWarningPercent = 0, logger, ticks }: NodeContext,
   meter: DiskMeter,

@@ -12,7 +12,7 @@ const ADVICE = "`swarm-node df` shows what takes the room, and how to free it";
 
 interface Trouble {
   readonly level: "low" | "full" | "silent" | "read-only";
-  /** It has no measured figure, because each new text is a write to the state. */
+  /** The message. It contains no measurements, because each change of text is a write to the replicated state. */
   readonly text: string;
 }
 
@@ -26,7 +26,7 @@ const READ_ONLY: Trouble = {
   text: "is read-only: look for errors with `dmesg`, repair it, and mount it for writing. If tasks only read it, add `:ro` to their mounts",
 };
 
-/** Turns a series of measurements into conditions that do not come and go. */
+/** Converts disk measurements into conditions, with hysteresis to prevent flapping. */
 export class SpaceConditions {
   readonly #percent: number;
   readonly #disks = new Map<string, { trouble: Trouble | undefined; missed: number }>();

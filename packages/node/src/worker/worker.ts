@@ -76,7 +76,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
       failingRoutes: options.relay.routing.failingRoutes,
     }),
     onTrust: (trust, { isFirst }) => {
-      // Any worker can answer a session with the shared key. A manager has its own state to rely on.
+      // Any worker can respond to a session with the shared key. A manager has its own state to rely on.
       const { manager, nodeKey } = identity.current;
       if (manager === undefined || nodeKey === undefined)
         identity.adoptTrust(trust, { isLatest: isFirst });
@@ -118,13 +118,13 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
   return agent;
 }
 
-/** False if in doubt: the size of the swarm is rounded up to a power of two. */
+/** Whether the swarm certainly has other workers. Its size is known only rounded up to a power of two. */
 function hasOtherWorkers({ trust, managers, manager }: Identity): boolean {
   const nodesAtLeast = Math.floor((trust?.swarmSize ?? 0) / 2) + 1;
   return nodesAtLeast > managers.length + (manager === undefined ? 1 : 0);
 }
 
-/** The disk of a manager with autolock must reveal no secret. */
+/** Which secrets may be stored on disk. A manager with autolock must store none. */
 export function secretsOnDisk(
   { storesSecrets }: NodeContext,
   { manager }: Identity,
@@ -195,7 +195,7 @@ function localOptions(
     clock,
     random: random.next,
     bootId: context.platform.machine.bootId,
-    // Kept logs need the files of a real disk.
+    // Retained logs need the files of a real disk.
     ...(disk.records
       ? { recordFiles: disk.records }
       : { keptLogsDirectory: join(context.dataDirectory, "kept-logs") }),

@@ -96,7 +96,7 @@ function decode(text: string): Identity | LockedIdentity {
   return stored;
 }
 
-/** Writes the file again if an earlier release wrote it. Never rejects: without a checksum, the file still works. */
+/** Adds a checksum to the identity file if an earlier release wrote it. Never rejects: without a checksum, the file still works. */
 export async function addChecksum(
   disk: Disk,
   directory: string,
@@ -146,7 +146,7 @@ export function encodeIdentity(identity: Identity): string {
       logKey: manager.logKey && toBase64(manager.logKey),
       formerLogKey: manager.formerLogKey && toBase64(manager.formerLogKey),
     },
-    // A new unlock key must not be written before it encrypts the file.
+    // Write only the unlock key that encrypts this file. A newer key in the trust must not reach the disk before the file is encrypted with it.
     trust: trust && { ...trust, unlockKey },
   };
   if (unlockKey === undefined) return JSON.stringify(withChecksum(fields), undefined, 2);

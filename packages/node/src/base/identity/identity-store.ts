@@ -8,7 +8,7 @@ import { type Identity, withoutUnusedKeys } from "./identity.ts";
 
 type Listener = (identity: Identity, before: Identity) => void;
 
-/** The identity of a running member. Changes take effect at once, and are written one after the other. */
+/** The identity of a running member. Changes take effect immediately, and are written one after the other. */
 export class IdentityStore {
   readonly #write: (identity: Identity) => Promise<void>;
   readonly #logger: Logger;
@@ -37,7 +37,7 @@ export class IdentityStore {
     return this.#current;
   }
 
-  /** What the node would have after a crash. */
+  /** The identity as last persisted. */
   get stored(): Identity {
     return this.#stored;
   }
@@ -61,7 +61,7 @@ export class IdentityStore {
   }
 
   /**
-   * Takes the trust unless it is older than the present one.
+   * Adopts the trust bundle unless it is older than the current one.
    * @param options - `isLatest`: the leader has confirmed it. A worker then takes it anyway: the swarm may be restored from a
    * backup.
    */

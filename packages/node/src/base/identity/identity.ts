@@ -20,7 +20,7 @@ const certificate = z.object({
 /** Managers with their Raft ids, as other nodes send them. */
 export const knownManagersSchema = z.array(knownManager).max(1_000);
 
-/** A `Grant` of the authority, as a manager sends it. */
+/** A `Grant` of the CA, as a manager sends it. */
 export const grantSchema = z.object({ trust, certificate: certificate.optional() });
 
 export const identitySchema = z.object({

@@ -4,7 +4,7 @@ import { NodeError } from "../errors.ts";
 
 const PREFIX = "SWMKEY-1-";
 
-/** Docker's text, which scripts compare. */
+/** The error message for a locked swarm. It matches Docker's, because scripts compare it. */
 export const LOCKED =
   'Swarm is encrypted and needs to be unlocked before it can be used. Please use "docker swarm unlock" to unlock it.';
 

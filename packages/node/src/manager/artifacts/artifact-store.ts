@@ -74,7 +74,7 @@ export class ArtifactStore implements ArtifactsPort {
     this.own.want(blob.digest);
     if (blob.size < EARLY_COPY_BYTES_MIN) return;
     const delta = bases instanceof Bases ? await this.#storeDelta(blob, bases) : undefined;
-    // They copy it while the client sends the next one. `create` reports failures.
+    // The other managers replicate this blob while the client sends the next. `create` reports failures.
     for (const other of this.#others())
       other.copy([blob], this.own.nodeId, this.#stopped.signal, delta).catch(() => undefined);
   }
@@ -148,7 +148,7 @@ export class ArtifactStore implements ArtifactsPort {
     );
   }
 
-  /** Stores a small packed upload, from which the other managers rebuild its blob. No artifact names it, so it stays for a day. */
+  /** Stores a small packed upload, from which the other managers rebuild its blob. No artifact references it, so it stays for a day. */
   async #storeDelta(
     { size }: BlobReference,
     { artifacts, delta }: Bases,
@@ -173,12 +173,12 @@ export class ArtifactStore implements ArtifactsPort {
     return this.#watchingRoom(this.own.fetch(blobs, holders, rebuild));
   }
 
-  /** A write changes the room, or finds that there is none. */
+  /** Rechecks the disk space after a write, whether or not it succeeded. */
   #watchingRoom(write: Promise<void>): Promise<void> {
     return write.finally(() => this.#keeper.check([]));
   }
 
-  /** Resolves to the managers that have the blobs, as soon as they are a majority. The others go on copying. */
+  /** Resolves to the managers that have the blobs, as soon as they are a majority. The others continue copying. */
   #copyToMajority(blobs: readonly BlobReference[]): Promise<string[]> {
     const { nodeId, store, platform } = this.#options;
     const others = this.#others();

@@ -1,4 +1,4 @@
-// The bases of a packed upload are artifacts. A position counts through their blobs, in the order of the state.
+// The base artifacts of a packed (delta) upload. Offsets refer to the concatenation of their blobs, in the order of the state.
 import {
   applyDelta,
   blocksIn,
@@ -30,7 +30,7 @@ export class Bases {
   delta: Uint8Array | undefined;
   readonly #files: BlobFiles;
   readonly #blobs: PlacedBlob[] = [];
-  /** The latest first. Most pieces follow each other, but a file that exists twice leads elsewhere and back. */
+  /** Cached chunks, most recent first. Reads are mostly sequential, but a duplicated file causes a jump and a return. */
   #chunks: Chunk[] = [];
 
   constructor(files: BlobFiles, view: View, artifacts: readonly string[]) {
@@ -43,7 +43,7 @@ export class Bases {
     }
   }
 
-  /** The pieces as they are on the disk now, so a damaged file only has fewer useful ones. */
+  /** Indexes the pieces as they are on disk now, so a damaged file merely contributes fewer useful ones. */
   index(except: readonly string[]): AsyncIterable<Uint8Array> {
     return writeIndex(this.#open(new Set(except)));
   }
@@ -79,7 +79,7 @@ export class Bases {
     }
   }
 
-  /** It ends early if the file is missing, or cannot be read. */
+  /** Reads a blob, stopping early if its file is missing or unreadable. */
   async *#readable(blob: BlobReference): AsyncGenerator<Uint8Array> {
     for (let at = 0; at < blob.size;) {
       const chunk = await this.#files.readAt(blob, at, Buffer.allocUnsafe(BLOB_CHUNK_BYTES));

@@ -21,7 +21,7 @@ export class BlobFiles {
   /** The names of the files that are being written. */
   readonly #partial = new Set<string>();
   #writes = 0;
-  /** Each sync blocks one of the few threads that the Raft log needs too. */
+  /** Serializes syncs, because each blocks one of the few threads that the Raft log also needs. */
   readonly #inTurn = oneAtATime();
 
   constructor(disk: Disk, dataDirectory: string) {
@@ -86,7 +86,7 @@ export class BlobFiles {
     return isDamaged;
   }
 
-  /** @throws NodeError `invalid-argument` for other content, `unavailable` without room. No file is left then. */
+  /** @throws NodeError `invalid-argument` for other content, `unavailable` if the disk is full. No file is left then. */
   write(blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void> {
     return this.writeChecked(blob, checked(blob, content));
   }

@@ -24,7 +24,7 @@ export interface KeeperOptions {
   readonly signal: AbortSignal;
 }
 
-/** The keys besides the ids of artifacts. They run after those, in this order. Keys that have failed run last. */
+/** Work queue keys other than artifact ids. They run after those, in this order. Keys that have failed run last. */
 const ROOM = "room";
 const TIDY = "tidy";
 
@@ -80,7 +80,7 @@ export class ArtifactKeeper {
     this.#queue.add(ROOM);
   }
 
-  /** Call it after `signal` was aborted. Resolves when no more files are written. */
+  /** Waits until no more files are written. Call it after aborting `signal`. */
   async stop(): Promise<void> {
     await this.#queue.stop();
     this.#options.conditions.set("store", []);

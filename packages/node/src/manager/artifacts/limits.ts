@@ -19,7 +19,7 @@ export const BASE_CHUNKS_MAX = 8;
 /** Bytes of a manifest, as in registries. */
 export const MANIFEST_BYTES_MAX: number = 4 * 1024 * 1024;
 
-/** Time for which a blob without an artifact stays after it was uploaded or asked for. */
+/** How long an unreferenced blob is kept after its last upload or lookup. */
 export const BLOB_KEEP_MS: number = 24 * 3_600_000;
 
 /** Time after which a manager reads a blob again, to find damage while others still have a good copy. */

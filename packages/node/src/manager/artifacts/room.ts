@@ -2,12 +2,12 @@ import { NodeError } from "../../base/errors.ts";
 import type { Disk } from "../../base/platform.ts";
 import { STORE_RESERVE_BYTES } from "./limits.ts";
 
-/** The bytes that a write in progress still needs. */
+/** The disk space that a running write still needs. */
 interface Claim {
   readonly bytes: number;
 }
 
-/** This manager's disk has no room for a blob. */
+/** This manager's disk has no space for a blob. */
 export class NoRoomError extends NodeError {
   constructor(message: string) {
     super("unavailable", message);
@@ -34,7 +34,7 @@ export class StoreRoom {
     return free - STORE_RESERVE_BYTES;
   }
 
-  /** Repeat it during a long write, because other programs use the disk too. @throws NodeError `unavailable` */
+  /** Reserves disk space for a write. Repeat it during a long write, because other programs use the disk too. @throws NodeError `unavailable` */
   async claim(claim: Claim): Promise<void> {
     this.#claims.add(claim);
     const available = await this.available();
@@ -48,7 +48,7 @@ export class StoreRoom {
     this.#claims.delete(claim);
   }
 
-  /** For users, when there is no room. */
+  /** The message that users see when the disk is full. */
   get problem(): string {
     return (
       `The manager's disk has no room for images and bundles: ${STORE_RESERVE_BYTES / 1e9} GB of ${this.#directory} must stay` +

@@ -39,7 +39,7 @@ function lastEnded({ runs }: Schedule): Schedule["runs"][number] | undefined {
   return runs.findLast(({ state }) => state !== "running");
 }
 
-/** A run that succeeds makes up for the times that were skipped while it ran. */
+/** Whether a scheduled job is failing. A successful run excuses the occurrences that were skipped while it ran. */
 function isFailing(schedule: Schedule): boolean {
   const { state = "succeeded", iteration = 0 } = lastEnded(schedule) ?? {};
   const { reason = "paused", afterIteration = 0 } = schedule.skipped.at(-1) ?? {};

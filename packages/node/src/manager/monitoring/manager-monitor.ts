@@ -76,7 +76,7 @@ export interface PreparedMonitor {
   start(raft: RaftNode, manager: Pick<Manager, "sessions" | "failingWork">): ManagerMonitor;
 }
 
-/** Call it before Raft starts: the entries that Raft applies from its log restore the history of events. */
+/** Prepares a manager's monitor. Call it before Raft starts: the entries that Raft applies from its log restore the history of events. */
 export function prepareMonitor(options: ManagerMonitorOptions): PreparedMonitor {
   const { nodeId, store, peers, gossip } = options;
   const { clock, machine } = options.platform;

@@ -72,7 +72,7 @@ export class RaftRecorder {
     });
   }
 
-  /** Returns a function that stops following. */
+  /** Records the events of a Raft node. Returns an unsubscribe function. */
   follow(raft: Pick<RaftNode, "id" | "status" | "subscribe">): () => void {
     const { leader, core } = raft.status();
     this.#sawLeader(core.term, leader);
@@ -82,7 +82,7 @@ export class RaftRecorder {
     return RaftRecorder.#followSnapshots(new WeakRef(this), raft.id);
   }
 
-  /** The channel is global. It must not keep a node in memory that is never stopped, as in a simulation. */
+  /** Records snapshots through a weak reference. The diagnostics channel is global, and must not keep a node in memory that is never stopped, as in a simulation. */
   static #followSnapshots(weak: WeakRef<RaftRecorder>, raftId: number): () => void {
     const stop = (): void => void unsubscribe(SNAPSHOT_CHANNEL, onSnapshot);
     const onSnapshot = (message: unknown): void => {

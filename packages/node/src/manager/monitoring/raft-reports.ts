@@ -44,7 +44,7 @@ export class RaftReports {
     }
   }
 
-  /** Closes the connections to all other managers. */
+  /** Closes the connections to managers that are not in `raftIds`. */
   keepOnly(raftIds: readonly number[]): void {
     for (const [raftId, client] of this.#clients) {
       if (raftIds.includes(raftId)) continue;

@@ -5,7 +5,7 @@ import { clientOf } from "../../peer/rpc/client.ts";
 import { LOG_POSITION_ANSWER_MS } from "../limits.ts";
 import { RAFT_CALLS } from "../manager-calls.ts";
 
-/** How far a manager's Raft log goes. */
+/** The position of the last entry in a manager's Raft log. */
 export interface LogPosition {
   /** Term and index of the last entry. */
   readonly term: number;
@@ -20,7 +20,7 @@ export function logPosition(raft: Pick<RaftNode, "status">): LogPosition {
 }
 
 /**
- * Returns the manager with the latest log of those that answer, if it is later than this one's. As in an election, the last
+ * Returns the manager with the latest log of those that respond, if it is later than this one's. As in an election, the last
  * term counts first.
  */
 export async function findLaterLog(

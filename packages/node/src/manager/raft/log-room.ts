@@ -2,14 +2,13 @@ import { ControlError } from "@waggle/swarm-manager";
 import type { Disk } from "../../base/platform.ts";
 import { LOG_SEGMENT_BYTES } from "../limits.ts";
 
-/** Whether the disk has room for the Raft log. */
+/** Tracks whether the Raft log has enough disk space. */
 export interface LogRoom {
-  /** The log has found no room for its next segment. What it writes now goes into the rest of the current one. */
+  /** Reports that the log could not allocate its next segment. Further writes use the rest of the current one. */
   reportFull(): void;
   /**
-   * Call it before a change that can wait. So a change that is refused does not happen later, and the rest of the log
-   * remains for what the swarm needs to continue.
-   * @throws ControlError `unavailable` while there is no room.
+   * Checks the disk space before a non-essential change. A refused change is thus never applied later, and the rest of the segment is left for essential ones.
+   * @throws ControlError `unavailable` while the disk is full.
    */
   check(): Promise<void>;
 }

@@ -19,8 +19,8 @@ export interface Sender {
 }
 
 /**
- * Connects to managers by their Raft ids. A manager that was away may have missed the addition of the present leader, and gets
- * that entry only if it answers. So it also dials a manager that its directory lacks, while that one has a Raft connection
+ * Connects to managers by their Raft ids. A manager that was offline may have missed the addition of the current leader, and gets
+ * that entry only if it responds. So it also dials a manager that its directory lacks, while that one has a Raft connection
  * to it. Raft limits these connections, and the network cuts them when their certificate is revoked.
  */
 export class ManagerDialer {
@@ -37,7 +37,7 @@ export class ManagerDialer {
     void connection.closed.then(() => this.#senders.delete(connection));
   }
 
-  /** The other side must prove that it is the manager's node. */
+  /** Connects to a manager, which must prove its node id. */
   async dial(raftId: number, protocol: ProtocolName): Promise<Connection> {
     const { network, gossip } = this.#options;
     const { nodeId, stored } = this.#find(raftId);

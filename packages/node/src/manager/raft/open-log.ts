@@ -13,7 +13,7 @@ import { LOG_SEGMENT_BYTES } from "../limits.ts";
 /** Id of the encryption key in the files of the Raft log. */
 const LOG_KEY_ID = "log";
 
-/** While a log changes to a new key, it can have either one. */
+/** The log's encryption keys. During a rotation, it may use either. */
 export type LogKeys = Pick<ManagerKeys, "logKey" | "formerLogKey">;
 
 /**

@@ -5,14 +5,14 @@ import { TASK_BYTES_MIN } from "../limits.ts";
 
 /**
  * Makes the store the state machine of a Raft node.
- * @param turnMs - Returns for how long entries are applied before the event loop gets a turn. Default: without a limit.
+ * @param turnMs - Returns for how long entries are applied before yielding to the event loop. Default: without a limit.
  */
 export function createStoreStateMachine(
   store: SwarmStore,
   clock: Clock,
   turnMs: () => number = () => Infinity,
 ): StateMachine {
-  // Counts across calls, because Raft makes several in one turn.
+  // Counts across calls, because Raft makes several in one event-loop iteration.
   let spentMs = 0;
   let releasedBytes = 0;
   store.subscribe(({ changes }) => {

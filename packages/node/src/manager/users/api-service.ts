@@ -41,14 +41,14 @@ export function hashSecret(secret: string): string {
 
 /**
  * Serves the Engine API to clients with the key of a user. The handshake proves that a client has the key of its certificate;
- * the rest of that certificate means nothing. Other clients get one answer, and may accept an invitation with it.
+ * the rest of that certificate means nothing. Other clients get one response, and may accept an invitation with it.
  */
 export function createApiService(options: ApiServiceOptions): TlsService {
   const refused = new WeakMap<Socket, Refused>();
   const others = createServer({ maxHeaderSize: UNAUTHENTICATED_HEADER_BYTES_MAX });
   others.on("request", (request, response) => {
     const connection = refused.get(request.socket);
-    // A client may send many requests at once.
+    // A client may send many requests simultaneously.
     if (connection === undefined) return void request.socket.destroy();
     refused.delete(request.socket);
     response.setHeader("Connection", "close");

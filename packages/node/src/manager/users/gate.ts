@@ -9,7 +9,7 @@ import {
 
 /** A connection that is not authenticated yet. */
 export interface Admission {
-  /** The limits no longer apply to it, and its handshake does not count. */
+  /** Marks the connection as authenticated, which exempts it and its handshake from the limits. */
   authenticated(): void;
   closed(): void;
 }
@@ -31,7 +31,7 @@ export class Gate {
     this.#clock = clock;
   }
 
-  /** `undefined` if the connection must be refused. Otherwise `close` is called when it is over a limit. */
+  /** Admits a connection, or returns `undefined` if it must be refused. `close` is called if it later exceeds a limit. */
   admit(address: string, close: () => void): Admission | undefined {
     const ofAddress = (all: Set<Waiting>) => [...all].filter((each) => each.address === address);
     if (this.#recent.size >= HANDSHAKES_PER_SECOND_MAX) return undefined;

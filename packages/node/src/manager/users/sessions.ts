@@ -4,7 +4,7 @@ import { sleep } from "@waggle/swarm-state/internal";
 import { type Clock, inBackground } from "../../base/clock.ts";
 import { CONFIRM_INTERVAL_MS, CONFIRM_TIMEOUT_MS, SESSIONS_PER_USER_MAX } from "./limits.ts";
 
-/** What a client has proved. It counts for as long as the user has the key. */
+/** A client's verified credential. It is valid for as long as the user has the key. */
 export interface Credential {
   readonly userId: string;
   readonly keyHash: string;

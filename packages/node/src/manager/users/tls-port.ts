@@ -18,7 +18,7 @@ export interface TlsService {
 /** A port that may face the Internet. */
 export interface TlsPort {
   readonly address: Address;
-  /** Open connections stay. */
+  /** Replaces the TLS key and certificate. Open connections are unaffected. */
   useKey(key: CertifiedKey): void;
   /** Also closes the connections and the service. */
   close(): Promise<void>;
@@ -43,7 +43,7 @@ export async function openTlsPort(
   const { port } = tcp.address() as AddressInfo;
   const service = createService(port);
   const gate = new Gate(clock);
-  /** By {@link endsOf}, because Node does not tell the TCP socket of a TLS socket. */
+  /** By {@link endsOf}, because Node does not expose the TCP socket of a TLS socket. */
   const open = new Map<string, { readonly socket: Socket; readonly admission: Admission }>();
   const tls = createTlsServer(service.tls, (socket) => {
     const admission = open.get(endsOf(socket))?.admission;
@@ -80,7 +80,7 @@ function endsOf({ localAddress, remoteAddress, remotePort }: Socket): string {
   return [localAddress, remoteAddress, remotePort].join();
 }
 
-/** One IPv6 client usually has a whole /64. */
+/** The key by which a client is rate-limited. One IPv6 client usually has a whole /64. */
 function clientOf({ remoteAddress = "" }: Socket): string {
   if (remoteAddress.includes(".")) return remoteAddress;
   return remoteAddress.replace(/::.*/, "").split(":", 4).join(":");

@@ -44,7 +44,7 @@ export class UserPorts {
   readonly #options: UserPortsOptions;
   readonly #open = new Map<keyof Report, TlsPort>();
   readonly #queue: WorkQueue;
-  /** What the present certificate was made from. */
+  /** What the current certificate was made from. */
   #certified = "";
 
   constructor(options: UserPortsOptions) {
@@ -71,7 +71,7 @@ export class UserPorts {
     await this.#adjust(false);
   }
 
-  /** Never rejects. */
+  /** Opens or closes the ports. Never rejects. */
   async #adjust(hasUsers: boolean): Promise<void> {
     const { store, conditions, machine, onChanged } = this.#options;
     const authority = hasUsers ? clusterOf(store.view())?.keys?.userAuthority : undefined;
@@ -126,7 +126,7 @@ export class UserPorts {
     const certified = JSON.stringify([authority.certificate, names, listening, period]);
     if (certified === this.#certified) return;
     const key = issueHostCertificate(authority, names, { nowMs, validityMs: PORT_CERTIFICATE_MS });
-    // An invitation has only the fingerprint of the authority.
+    // An invitation has only the fingerprint of the CA.
     const certificate = key.certificate + authority.certificate;
     for (const port of this.#open.values()) port.useKey({ ...key, certificate });
     this.#certified = certified;

@@ -1,4 +1,4 @@
-// What users read about a node that is no longer at its address.
+// Messages for a node that has lost its address.
 import { formatAddress, parseAddress } from "@waggle/transport";
 import type { Host } from "../../base/addresses.ts";
 import { addressesLike, type AddressRecord } from "../../peer/network/address-record.ts";
@@ -6,7 +6,7 @@ import type { MemberAddresses } from "../../peer/network/member-addresses.ts";
 import { DEFAULT_PORT } from "../../peer/network/typed-address.ts";
 import { NAMED_ADDRESSES_MAX } from "../limits.ts";
 
-/** `undefined` if the machine has no other address either: it is only offline. */
+/** Describes a lost address. `undefined` if the machine has no other address either, and so is merely offline. */
 export function describeLostAddress(
   { address: lost, interfaceName }: AddressRecord,
   { advertiseAddress }: MemberAddresses,
@@ -24,7 +24,7 @@ export function describeLostAddress(
   );
 }
 
-/** For a node behind NAT, whose connections come from the IP address `seen`. */
+/** Describes an unreachable node behind NAT, whose connections come from the IP address `seen`. */
 export function describeUnreached({ advertiseAddress }: MemberAddresses, seen: string): string {
   const { host, port } = parseAddress(advertiseAddress);
   return (

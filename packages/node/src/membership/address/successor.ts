@@ -8,7 +8,7 @@ import {
 } from "../../peer/network/address-record.ts";
 import { readTypedAddress } from "../../peer/network/typed-address.ts";
 
-/** The address that has taken the place of a lost one, if the node may follow it unasked. */
+/** The address that has replaced a lost one, if the node may adopt it automatically. */
 export function successorOf(
   { address: lost, interfaceName, others }: AddressRecord,
   started: Pick<NodeContext, "listenAddress" | "advertiseAddress">,

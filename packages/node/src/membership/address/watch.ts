@@ -32,7 +32,7 @@ export class AddressWatch {
   readonly #context: NodeContext;
   readonly #options: AddressWatchOptions;
   #record: AddressRecord | undefined;
-  /** As the previous check found it. */
+  /** The replacement address that the previous check found. */
   #successor: string | undefined;
   #seen: { readonly host?: string | undefined; readonly dueMs: number };
 
@@ -75,7 +75,7 @@ export class AddressWatch {
     if (record !== undefined && !isDeepStrictEqual(record, this.#record)) await this.#store(record);
   }
 
-  /** Two checks must agree, because an administrator may still be changing the interface. */
+  /** Moves to the replacement address. Two checks must agree, because an administrator may still be changing the interface. */
   async #follow(lost: AddressRecord): Promise<void> {
     const before = this.#successor;
     const host = (this.#successor = await findSuccessor(this.#context, lost));
@@ -88,7 +88,7 @@ export class AddressWatch {
     this.#context.onNewAddress?.(this.#options.signal);
   }
 
-  /** No interface shows that a router has another address. Only other nodes see that. */
+  /** Detects that the NAT router's public address has changed, which only other nodes can observe. */
   async #problemBehindNat(machine: Host): Promise<string | undefined> {
     const { addresses, network, peers, signal } = this.#options;
     const { clock } = this.#context.platform;

@@ -25,7 +25,7 @@ export async function* blobParts(
   }
 }
 
-/** Splits parts at the empty ones. */
+/** Splits a stream of parts into sections, which empty parts delimit. */
 export class Sections {
   /** Whether there is another section, once the one before was read to its end. */
   hasNext = false;

@@ -112,7 +112,7 @@ function headerOf(frame: Buffer | undefined): BackupHeader {
   }
 }
 
-/** Each file has its own key, so nonces can count from 0. A changed header gives another key. */
+/** Derives a file's key. Each file has its own key, so nonces can count from 0. A changed header gives another key. */
 function fileKeyOf(key: string, header: Buffer): Buffer {
   return Buffer.from(
     hkdfSync("sha256", Buffer.from(key, "base64"), header, "waggle backup", KEY_BYTES),

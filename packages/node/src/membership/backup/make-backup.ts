@@ -9,7 +9,7 @@ import { sealBackup } from "./backup-file.ts";
 /**
  * Captures the state with all changes that were acknowledged before the call, and returns the bytes of a backup file. The
  * swarm continues meanwhile. The first part has this manager's identity, the others the snapshot and any blobs.
- * @param givenKey - As users see it. Empty: the swarm's unlock key.
+ * @param givenKey - The key in its user-facing format. Empty: the swarm's unlock key.
  * @throws NodeError `not-manager`, `invalid-argument`; ControlError if there is no leader.
  */
 export async function makeBackup(

@@ -80,7 +80,7 @@ export async function restoreBackup(
   return { member, result: { ...content, address: member.identity.advertiseAddress } };
 }
 
-/** An import needs the description of this machine, in place of the stored one. */
+/** Waits until this node is ready. An import needs this machine's description rather than the restored one. */
 async function untilReady({ manager, identity }: Member, { clock }: Platform): Promise<void> {
   for (let waitedMs = 0; waitedMs < JOIN_TIMEOUT_MS; waitedMs += RESTORED_CHECK_MS) {
     if (manager?.store.view().get("node", identity.nodeId)?.status.state === "ready") return;
@@ -179,7 +179,7 @@ function identityAt(
   };
 }
 
-/** A restored manager contacts the old nodes. If their swarm still works, workers would get two different states. */
+/** Checks that the old managers are gone. A restored manager contacts the old nodes. If their swarm still works, workers would get two different states. */
 async function assertManagersLost(platform: Platform, view: View): Promise<void> {
   const managers = [...view.list("node")].flatMap((node) =>
     node.manager === undefined ? [] : [{ node, address: parseAddress(node.manager.address) }],

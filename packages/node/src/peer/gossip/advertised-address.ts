@@ -16,7 +16,7 @@ export interface AdvertisedAddress {
   readonly listening: Address;
 }
 
-/** Resolves the advertised host name. Returns the listen address if DNS does not answer within a second. */
+/** Resolves the advertised host name. Returns the listen address if DNS does not respond within a second. */
 export async function firstAddress(options: AdvertisedAddress, logger: Logger): Promise<Address> {
   const { advertise, listening } = options;
   const found = await orTimeout(
@@ -56,7 +56,7 @@ export async function followName(
 }
 
 /**
- * Gossip announces a single IP address. If the name has several, this is the one announced already, otherwise one of
+ * Resolves the advertised name to the single IP address that gossip announces. If the name has several, this is the one announced already, otherwise one of
  * the same IP version as the listen address. `undefined` if the name does not resolve.
  */
 async function lookUp(

@@ -91,7 +91,7 @@ async function keepJoined(
 
 /**
  * Settings of the swarm's gossip. It detects failures faster than the default: a verdict only takes traffic away,
- * which can be undone. At rest, a node of a small swarm probes its successor each second, and another member every 5 s.
+ * which can be undone. When idle, a node of a small swarm probes its successor each second, and another member every 5 s.
  * Joins may spread slowly, because the managers learn of them from the nodes themselves. Compression would take a fifth of
  * the CPU time, and save no packet.
  */
@@ -136,7 +136,7 @@ export interface GossipNetwork extends GossipPort {
   readonly metrics: readonly Family[];
   /** This node's health score, and the number of members in each state. */
   summary(): { readonly health: number; readonly members: Readonly<Record<MemberState, number>> };
-  /** The load of this node and of all others that answer. */
+  /** The load of this node and of all others that respond. */
   loads(): Promise<LoadJson["Nodes"]>;
   /** Recent suspicions, newest first. */
   suspicions(max: number): readonly Suspicion[];
@@ -145,7 +145,7 @@ export interface GossipNetwork extends GossipPort {
   stop(): void;
 }
 
-/** Seconds since 2020. So a restarted node outranks the news that it has left, which others may still pass on. */
+/** The initial incarnation number: seconds since 2020. A restarted node thereby overrides its own leave message, which may still be circulating. */
 function incarnationAt(nowMs: number): number {
   const seconds = Math.floor((nowMs - Date.UTC(2020, 0)) / 1_000);
   return Math.min(Math.max(seconds, 1), 2 ** 31);

@@ -20,7 +20,7 @@ const fileSchema = z.object({
     .max(KNOWN_PEERS_MAX),
 });
 
-/** A damaged file counts as empty. */
+/** Loads the stored peer addresses. A damaged file counts as empty. */
 export async function openKnownPeers(context: Context): Promise<KnownPeers> {
   const file = join(context.dataDirectory, KNOWN_PEERS_FILE);
   try {
@@ -63,7 +63,7 @@ export class KnownPeers {
     return this.#writing;
   }
 
-  /** A node is replaced only by a living one, so the list outlasts a partition. */
+  /** Updates the list from a gossip member. Only a live node replaces an entry, so the list survives a partition. */
   #note({ name, state, address }: Member): void {
     const known = this.#peers.get(name);
     if (state === "alive") this.#absent.delete(name);

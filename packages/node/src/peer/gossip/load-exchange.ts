@@ -15,7 +15,7 @@ import {
 type Driver = Pick<SwimDriver, "name" | "members" | "sendTo" | "subscribeMessages" | "status">;
 type Loads = LoadJson["Nodes"];
 
-/** Delay between two groups of questions. */
+/** Delay between two batches of queries. */
 const PAUSE_MS = 10;
 
 const amount = z.number().nonnegative();
@@ -35,7 +35,7 @@ const messageSchema = z.discriminatedUnion("type", [
 ]);
 type Message = z.output<typeof messageSchema>;
 
-/** Asks all nodes for their load, with one datagram each way, and answers such questions. Sends nothing unasked. */
+/** Queries all nodes for their load, with one datagram each way, and responds to such queries. Sends nothing unsolicited. */
 export class LoadExchange {
   readonly #driver: Driver;
   readonly #measure: () => Promise<MachineLoad>;
@@ -52,7 +52,7 @@ export class LoadExchange {
     driver.subscribeMessages((payload) => this.#receive(payload));
   }
 
-  /** The loads of this node and of those that answer in time. All callers share recent answers. */
+  /** The loads of this node and of those that respond in time. All callers share recent responses. */
   loads(): Promise<Loads> {
     if (this.#round === undefined || this.#clock.awake() >= this.#validUntilMs) {
       this.#validUntilMs = Infinity;
@@ -68,7 +68,7 @@ export class LoadExchange {
       .filter(({ name, state }) => name !== from && state === "alive");
     this.#answers = [{ NodeID: from, At: this.#clock.now(), ...(await this.#measure()) }];
     for (const [at, { name }] of others.entries()) {
-      // All answers at once would overflow the socket's buffer, and gossip would lose the answers to its probes.
+      // Simultaneous responses would overflow the socket's buffer, and gossip would lose the responses to its probes.
       if (at > 0 && at % LOAD_QUESTIONS_AT_ONCE === 0) await sleep(this.#clock, PAUSE_MS);
       this.#awaited.add(name);
       this.#send(name, { type: "get-load", from });

@@ -17,7 +17,7 @@ const OUTCOMES: Partial<Record<MemberEvent["type"], Suspicion["outcome"]>> = {
   leave: "left",
 };
 
-/** Call it before others subscribe to the driver, so that they find the suspicion of an event. `now` is Unix time. */
+/** Records the driver's suspicions. Call it before others subscribe to the driver, so that they find the suspicion of an event. `now` is Unix time. */
 export function recordSuspicions(
   driver: Pick<SwimDriver, "subscribe" | "explain">,
   now: () => number,

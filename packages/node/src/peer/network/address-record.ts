@@ -1,4 +1,4 @@
-// An address that the machine has lost is on no interface, and so is one behind NAT. This record tells the two apart.
+// Records the node's last local address, to distinguish a lost address from one behind NAT. Neither is on any interface.
 import { isIP } from "node:net";
 import { join } from "node:path";
 import { parseAddress } from "@waggle/transport";
@@ -20,7 +20,7 @@ const recordSchema = z.object({
 /** Where the machine last had the address that its node advertises or, behind NAT, listens on. */
 export type AddressRecord = z.output<typeof recordSchema>;
 
-/** A damaged file counts as none. */
+/** Reads the record. A damaged file counts as missing. */
 export function readAddressRecord(
   disk: Disk,
   directory: string,

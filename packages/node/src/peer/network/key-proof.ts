@@ -21,7 +21,7 @@ export function proveKey(
 }
 
 /**
- * Both sides prove that they have one of the present gossip keys. A removed node still has a valid certificate, but no such key.
+ * Both sides prove that they have one of the current gossip keys. A removed node still has a valid certificate, but no such key.
  * @throws if the peer does not. The connection is closed then.
  */
 export async function exchangeGossipProofs(

@@ -206,7 +206,7 @@ export function isOwn(address: string, host: Pick<Host, "addresses">): boolean {
   return isLoopback(address) || host.addresses().some((own) => own.address === address);
 }
 
-/** The address of this machine at which packets for the advertised address arrive, and from which answers leave. */
+/** The address of this machine at which packets for the advertised address arrive, and from which replies leave. */
 export async function localAddressOf(addresses: MemberAddresses, host: Host): Promise<string> {
   const advertised = parseAddress(addresses.advertiseAddress).host;
   if (!isBehindNat(advertised, host)) return advertised;

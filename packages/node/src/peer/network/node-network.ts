@@ -35,7 +35,7 @@ type NetworkIdentity = Partial<
 >;
 
 export interface DialNodeOptions {
-  /** The node that must answer. Default: any that may serve the protocol. */
+  /** The node that must respond. Default: any that may serve the protocol. */
   readonly nodeId?: string;
   readonly signal?: AbortSignal;
   /** Whether `signal` has its own timeout, which replaces the usual one. */
@@ -62,7 +62,7 @@ export async function openNodeNetwork(
 export class NodeNetwork {
   /** The address on which it listens, with the actual port. */
   address: Address;
-  /** Those of its platform, for the protocols. */
+  /** The platform's clock, for use by protocols. */
   readonly clock: Clock;
   readonly random: Random;
   readonly #logger: Logger;
@@ -96,13 +96,13 @@ export class NodeNetwork {
     this.address = await this.#port.open(this.address);
   }
 
-  /** Resolves when both sides have accepted each other. */
+  /** Connects to a node. Resolves after mutual authentication. */
   async dial(
     to: Address,
     protocol: ProtocolName,
     options: DialNodeOptions = {},
   ): Promise<Connection> {
-    // The stored state decides, never a failed attempt: an attacker could cause that.
+    // Choose the handshake from stored state, never from a failed attempt, which would allow a downgrade attack.
     const isShared =
       protocol === PROTOCOLS.renew.name
         ? this.#identity.credentials === undefined
@@ -183,7 +183,7 @@ export class NodeNetwork {
     return this.#port.close();
   }
 
-  /** Reopens long-lived connections before they are all cut at once: Raft first, then the workers' sessions, spread out. */
+  /** Reopens long-lived connections before they are all cut simultaneously: Raft first, then the workers' sessions, spread out. */
   #moveToTls({ role, swarmSize }: Trust): void {
     const protocol = role === "manager" ? PROTOCOLS.raft.name : PROTOCOLS.session.name;
     const delayMs =
@@ -191,7 +191,7 @@ export class NodeNetwork {
     this.clock.setTimer(delayMs, () => this.#open.cutShared(protocol), { ref: false });
   }
 
-  /** A node reaches itself directly: a laptop may have lost its advertised address, and NAT may not lead back to it. */
+  /** The address to dial. A node reaches itself directly: a laptop may have lost its advertised address, and NAT may not lead back to it. */
   #reachable(to: Address): Address {
     const { host, port } = this.address;
     const { listenAddress, advertiseAddress } = this.#identity;

@@ -45,7 +45,7 @@ export class NodePort {
     return this.#socket;
   }
 
-  /** A TLS listener needs a certificate. Until there is one, the sealed listener holds the port. */
+  /** Opens the port. A TLS listener needs a certificate. Until there is one, the sealed listener holds the port. */
   async open(address: Address): Promise<Address> {
     const { onSealed: onConnection, onDatagram } = this.#receivers;
     try {

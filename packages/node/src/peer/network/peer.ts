@@ -34,7 +34,7 @@ export interface Peer extends SessionPeer {
   readonly notAfterMs: number;
 }
 
-/** Returns the node that a certificate identifies; `undefined` for a stranger. */
+/** Returns the node that a certificate identifies; `undefined` for an unknown peer. */
 export function identifyPeer(
   { certificate, chain, problem }: Pick<TlsPeer, "certificate" | "chain" | "problem">,
   trust: Trust,

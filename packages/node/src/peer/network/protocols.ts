@@ -34,7 +34,7 @@ const TO_MANAGERS = {
 
 /** The protocols between nodes, and who may use them. */
 export const PROTOCOLS = {
-  /** The state is not asked: a manager that was away may not know the present leader yet. */
+  /** Peers are not checked against the state: a manager that was offline may not know the current leader yet. */
   raft: { name: "raft/1", ...BETWEEN_MANAGERS },
   raftSnapshot: { name: "raft-snapshot/1", ...BETWEEN_MANAGERS },
   /** The dialer must be a manager in the state too. */
@@ -54,7 +54,7 @@ export const PROTOCOLS = {
   logs: { name: "logs/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
   /** Searches in all logs of a node, and the deletion of those that it has kept. */
   logSearch: { name: "log-search/1", ...FROM_MANAGERS },
-  /** Every node has the other shared key. So until a swarm has certificates, only tasks on managers can be reached. */
+  /** Exec and file copies. The other shared key is known to every node, so until a swarm uses certificates, only tasks on managers can be reached. */
   taskAccess: { name: "task-access/1", ...FROM_MANAGERS },
   /** The streams of one-off commands, in the format of `task-access/1`. */
   oneOff: { name: "one-off/1", ...FROM_MANAGERS },
@@ -62,9 +62,9 @@ export const PROTOCOLS = {
   volumes: { name: "volumes/1", ...FROM_MANAGERS },
   /** Copies of the files of volumes, with all their attributes. */
   volumeFiles: { name: "volume-files/1", ...FROM_MANAGERS },
-  /** Copies of the changes of volumes. */
+  /** Incremental copies of volumes. */
   volumeCopies: { name: "volume-copies/1", ...FROM_MANAGERS },
-  /** Points in time of the copies of volumes. */
+  /** Recovery points of volume copies. */
   volumePoints: { name: "volume-points/1", ...FROM_MANAGERS },
   /** Sizes of volumes and paths, and the removal of volumes. */
   data: { name: "data/1", ...FROM_MANAGERS },

@@ -25,8 +25,8 @@ export function reachManagers(
 }
 
 /**
- * Asks one manager after the other, until an answer is useful or an error is final.
- * @throws a final error, else the error of a manager that answered, else that of the last one.
+ * Asks one manager after the other, until a response is useful or an error is final.
+ * @throws a final error, else the error of a manager that responded, else that of the last one.
  */
 export async function askAnyManager<M, A>(
   managers: readonly M[],

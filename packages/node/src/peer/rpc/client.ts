@@ -6,7 +6,7 @@ import { NodeError } from "../../base/errors.ts";
 import { RPC_CALL_TIMEOUT_MS, RPC_CALLS_IN_FLIGHT_MAX } from "../limits.ts";
 import { decodeRpcResponse, encodeRpc, type RpcFailure, type RpcResponse } from "./messages.ts";
 
-/** An error response. The code tells whether the call had an effect. */
+/** An error response. The code indicates whether the call had an effect. */
 export class RemoteError extends Error {
   override readonly name = "RemoteError";
   readonly code: string;
@@ -165,7 +165,7 @@ function isUnsent(error: unknown): boolean {
   return isTransportError(error) && error.code === "queue-full";
 }
 
-/** A typed client for a table of calls. An invalid answer is a NodeError `protocol`. */
+/** A typed client for a table of calls. An invalid response is a NodeError `protocol`. */
 export function clientOf<T extends CallTable<T>>(table: T, send: Server): Client<T> {
   return createClient(table, send, (...details) => new NodeError("protocol", ...details));
 }

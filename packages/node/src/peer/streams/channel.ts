@@ -52,7 +52,7 @@ export class Channel {
     this.#send(KIND.message, Buffer.from(JSON.stringify(message)));
   }
 
-  /** Resolves when there is room for more. One call at a time. @throws TaskAccessError `unavailable` */
+  /** Sends data, and resolves when the flow control window allows more. One call at a time. @throws TaskAccessError `unavailable` */
   async sendData(data: Uint8Array, stream: ExecOutput["stream"] = "stdout"): Promise<void> {
     for (let at = 0; at < data.length; at += STREAM_FRAME_BYTES) {
       this.signal.throwIfAborted();
@@ -99,7 +99,7 @@ export class Channel {
     for await (const { data } of this.output()) yield data;
   }
 
-  /** Idempotent. */
+  /** Closes the channel. Idempotent. */
   close(reason: Error = this.errors.lost()): void {
     this.#closed.abort(reason);
     this.#connection.destroy();

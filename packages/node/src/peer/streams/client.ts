@@ -29,7 +29,7 @@ interface Streams {
 /** The compiler demands the streams of a call that has some, and refuses them otherwise. */
 type StreamsArgument<Call> = unknown extends StreamsOf<Call> ? [] : [streams: StreamsOf<Call>];
 
-/** Makes the calls of a table, and checks their answers. All methods throw `TaskAccessError`. */
+/** Makes the calls of a table, and checks their responses. All methods throw `TaskAccessError`. */
 export class StreamClient<T extends StreamTable> {
   readonly #protocol: StreamProtocol<T>;
   readonly #options: StreamClientOptions<T>;
@@ -39,7 +39,7 @@ export class StreamClient<T extends StreamTable> {
     this.#options = options;
   }
 
-  /** Resolves to the answer. If the upload fails, the call rejects with that error. */
+  /** Resolves to the response. If the upload fails, the call rejects with that error. */
   async ask<Name extends Exclude<keyof T, NamesThatReceive<T, "bytes" | "conversation">>>(
     request: { readonly type: Name } & RequestOf<T, Name>,
     ...streams: StreamsArgument<T[Name]>
@@ -87,7 +87,7 @@ async function completeCall<Answer>(
   try {
     const answer = answerAfterProgress(call, progress);
     if (upload === undefined) return await answer;
-    // The server may answer before it has read the whole upload, for example to refuse it.
+    // The server may respond before it has read the whole upload, for example to refuse it.
     return await Promise.race([answer, call.upload(upload).then(() => answer)]);
   } finally {
     call.channel.close();

@@ -6,7 +6,7 @@ import type { AnswerFormat } from "./table.ts";
 
 export interface OpenCallOptions {
   readonly format: AnswerFormat;
-  /** `undefined` if the answer has no fields. */
+  /** `undefined` if the response has no fields. */
   readonly answerSchema: z.ZodType<object> | undefined;
   /** Converts an error that the server has sent. */
   readonly toError: (sent: SentError) => TaskAccessError;
@@ -24,7 +24,7 @@ export class OpenCall<Answer> {
     this.#options = options;
   }
 
-  /** Reads a message that comes before the answer. If the server sends an error instead, the call ends. */
+  /** Reads a message that comes before the response. If the server sends an error instead, the call ends. */
   async nextMessage<T>(schema: z.ZodType<T>): Promise<T> {
     const { format, toError } = this.#options;
     try {
@@ -38,7 +38,7 @@ export class OpenCall<Answer> {
     }
   }
 
-  /** Reads the answer, and ends the call. */
+  /** Reads the response, and ends the call. */
   async answer(): Promise<Answer> {
     const { answerSchema } = this.#options;
     const answer = await this.nextMessage(answerSchema ?? anyMessage);
@@ -46,10 +46,7 @@ export class OpenCall<Answer> {
     return (answerSchema === undefined ? undefined : answer) as Answer;
   }
 
-  /**
-   * Rejects only with an error of `source`. The end of the data is not sent then, so the server does not take a part for
-   * the whole. If the connection ends, {@link answer} tells why.
-   */
+  /** Uploads data. Rejects only if `source` fails; the end marker is then not sent, so the server cannot mistake a partial upload for a complete one. If the connection closes, {@link answer} reports why. */
   async upload(source: AsyncIterable<Uint8Array>): Promise<void> {
     for await (const data of source) {
       await this.channel.sendData(data).catch(() => undefined);

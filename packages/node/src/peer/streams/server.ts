@@ -44,7 +44,7 @@ export async function serveStream<T extends StreamTable>(
   const finish = (lastMessage: object): void => {
     channel.endData();
     channel.sendMessage(lastMessage);
-    // The caller closes the connection. If this node did so while data still arrive, the answer could be lost.
+    // The caller closes the connection. If this node did so while data still arrive, the response could be lost.
     closeLater(channel, clock);
   };
   try {
@@ -75,7 +75,7 @@ async function readRequest(
   return { call, request: { type: message.type, ...channel.check(message, call.request) } };
 }
 
-/** Waits for the `result` of a handler, and sends it if it is a download. Resolves to the fields of the answer. */
+/** Waits for the `result` of a handler, and sends it if it is a download. Resolves to the fields of the response. */
 async function awaitAnswer(channel: Channel, call: StreamCall, result: unknown): Promise<object> {
   if (call.receives === "bytes") {
     for await (const data of result as AsyncIterable<Uint8Array>) await channel.sendData(data);
@@ -85,7 +85,7 @@ async function awaitAnswer(channel: Channel, call: StreamCall, result: unknown):
   return call.answer === undefined ? {} : answer;
 }
 
-/** The function that it returns may be called often. It sends at most one sign in each `STREAM_PROGRESS_MS`. */
+/** Returns a throttled function that sends at most one progress message per `STREAM_PROGRESS_MS`. */
 function progressSender(channel: Channel, clock: Clock): () => void {
   let sentAtMs = clock.now();
   return () => {

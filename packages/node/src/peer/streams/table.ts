@@ -17,21 +17,21 @@ export interface StreamCall {
   /** Whether the caller uploads data after the request. */
   readonly sends?: "bytes";
   /**
-   * What the caller gets before the answer.
+   * What the caller gets before the response.
    *
    * - `bytes`: a download.
    * - `progress`: signs that the work advances.
    * - `conversation`: messages and data that the call defines itself. Both sides use the channel directly.
    */
   readonly receives?: "bytes" | "progress" | "conversation";
-  /** The fields of the answer. Default: it has none. */
+  /** The fields of the response. Default: it has none. */
   readonly answer?: z.ZodType<object>;
 }
 
 /** The calls of a protocol, by the names that are sent. */
 export type StreamTable = Readonly<Record<string, StreamCall>>;
 
-/** How the last message of a call tells an answer from an error. Each released protocol must keep its format. */
+/** How a call's last message distinguishes a response from an error. Each released protocol must keep its format. */
 export interface AnswerFormat {
   readonly encodeAnswer: (answer: object) => object;
   readonly encodeError: (error: SentError) => object;
@@ -49,7 +49,7 @@ export type RequestOf<T extends StreamTable, Name extends keyof T = keyof T> = {
   [Each in Name]: { readonly type: Each } & z.output<T[Each]["request"]>;
 }[Name];
 
-/** `Otherwise` is for a call whose answer has no fields. */
+/** The response type of a call, or `Otherwise` if the response has no fields. */
 export type AnswerOf<Call, Otherwise = undefined> = Call extends {
   readonly answer: z.ZodType<infer Answer>;
 }

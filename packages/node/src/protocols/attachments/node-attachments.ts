@@ -37,12 +37,12 @@ export class NodeAttachments implements AttachmentsPort {
     this.#options = options;
   }
 
-  /** Call it before the agent starts, if the node has a Docker Engine. */
+  /** Sets the Docker executor. Call it before the agent starts, if the node has a Docker Engine. */
   useExecutor(executor: DockerExecutor): void {
     this.#executor = executor;
   }
 
-  /** Call it with each update from the managers, after the networks got it. */
+  /** Applies an update from the managers. Call it after the networks have received the update. */
   update({ complete, changed, removed }: NetworkUpdate): void {
     for (const known of [this.#networks, this.#own]) {
       if (complete) known.clear();
@@ -54,7 +54,7 @@ export class NodeAttachments implements AttachmentsPort {
       if (item.kind !== "member" || item.containerId === undefined) continue;
       if (item.nodeId === this.#options.nodeId) this.#own.add(dependencyKey(item));
     }
-    // Its container may have gone while the agent was away, or before a slow request was stored.
+    // Its container may have gone while the agent was offline, or before a slow request was stored.
     if (this.#own.size > before) void this.#catchUp();
   }
 
@@ -140,7 +140,7 @@ export class NodeAttachments implements AttachmentsPort {
     });
   }
 
-  /** The answer of a manager can arrive before the session has the network. */
+  /** Waits for an attachment's network. A manager's response can arrive before the session delivers it. */
   async #join(attachment: Attachment): Promise<TaskNetwork> {
     const { networks, signal } = this.#options;
     const { clock } = this.#options.network;

@@ -10,7 +10,7 @@ import { BLOB_ROUND_PAUSE_MS, BLOB_ROUNDS_MAX } from "./limits.ts";
 import type { BlobHolder, WantedBlob } from "./messages.ts";
 
 export interface FetchOptions {
-  /** In the order in which they are asked. */
+  /** The replicas to try, in order. */
   readonly holders: readonly BlobHolder[];
   readonly clock: Clock;
   readonly signal: AbortSignal;

@@ -29,7 +29,7 @@ export const requestSchema = z.discriminatedUnion("type", [
     type: z.literal("copy"),
     from: z.string(),
     blobs: z.array(z.object({ digest, size })).readonly(),
-    /** It gives the only blob. Earlier releases ignore it, and fetch the whole blob. */
+    /** A delta that rebuilds the single requested blob. Earlier releases ignore it, and fetch the whole blob. */
     delta: z.object({ digest, bases: z.array(digest).readonly() }).optional(),
   }),
 ]);

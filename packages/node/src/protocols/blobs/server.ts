@@ -35,7 +35,7 @@ export interface BlobServerOptions {
   readonly platform: Pick<Platform, "clock" | "load">;
 }
 
-/** Brotli's. A fast link gets no compression. */
+/** Brotli quality levels. A fast link gets no compression. */
 const QUALITIES = [undefined, 1, 2];
 
 /** Serves `blobs/1`. Without a peer, the connection has the shared key of managers. */

@@ -28,7 +28,7 @@ export const RENEW_CALLS = {
   "retire-member": { answer },
 };
 
-/** The authority on one manager. */
+/** The CA on one manager. */
 export type AuthorityClient = Client<typeof RENEW_CALLS>;
 
 /** Returns a client for each of these managers, beginning with a random one. */

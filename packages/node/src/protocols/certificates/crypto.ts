@@ -13,7 +13,7 @@ import { toBase64 } from "../../base/identity/identity.ts";
 import type { Platform } from "../../base/platform.ts";
 import { CERTIFICATE_ROLES } from "../../peer/network/peer.ts";
 
-/** The cryptography of a manager's authority. */
+/** The cryptography of a manager's certificate authority (CA). */
 export function authorityCrypto({ clock, random }: Pick<Platform, "clock" | "random">): CryptoPort {
   /** The key of the same object is read only once. */
   let last: Authority | undefined;

@@ -67,7 +67,7 @@ export interface KeeperOptions {
   readonly signal: AbortSignal;
 }
 
-/** Gets the first certificate of this node, and renews it when its time, its role or the root asks for it. */
+/** Obtains the node certificate, and renews it when it nears expiry, or when the node's role or the root CA changes. */
 export class CertificateKeeper {
   /** Why this node gets no certificate, for users. Empty if there is no lasting reason. */
   problem = "";
@@ -95,7 +95,7 @@ export class CertificateKeeper {
     this.#woken.abort();
   }
 
-  /** Call it when the managers have accepted this node. */
+  /** Clears the problem. Call it when the managers have accepted this node. */
   forgetProblem(): void {
     this.problem = "";
     this.wasRemoved = false;
@@ -151,11 +151,11 @@ export class CertificateKeeper {
     const isPaused =
       reason === "time" && this.#canWait() && this.#clock.awake() < this.#pausedUntilMs;
     if (reason !== undefined && !isPaused) await this.#renew(reason);
-    // Each failed connection doubts the trust again.
+    // Each failed connection requests another refresh of the trust bundle, so wait between them.
     else if (isDoubted) await sleep(this.#clock, 10 * RENEWAL_RETRY_MS_MIN, signal);
   }
 
-  /** A renewal needs a leader. An election needs managers with valid certificates. */
+  /** Obtains a provisional certificate, which breaks a deadlock: renewal needs a leader, and an election needs valid certificates. */
   async #getProvisional(): Promise<void> {
     const { identity, local, remote, logger } = this.#options;
     const { credentials, trust, manager } = identity.current;
@@ -221,7 +221,7 @@ export class CertificateKeeper {
       : isAccepted(credentials.chain, trust, this.#clock.now());
   }
 
-  /** If a new certificate is due at once, a clock is wrong. Renewing it again would not help. */
+  /** If a new certificate is due immediately, a clock is wrong. Renewing it again would not help. */
   #checkClock(credentials: Credentials): void {
     if (!isDueByClock(credentials, this.#clock.now())) {
       this.#clockBackoff.reset();

@@ -13,7 +13,7 @@ import { type Peer, peerOf } from "../../peer/network/peer.ts";
 
 const contents = new WeakMap<Credentials, NodeCertificate>();
 
-/** Reads the certificate once. */
+/** Parses the node certificate, and caches the result. */
 export function contentOf(credentials: Credentials): NodeCertificate {
   const content = contents.get(credentials) ?? readCertificate(credentials.chain);
   contents.set(credentials, content);
@@ -37,7 +37,7 @@ export function isAccepted(chain: string, { root }: Trust, nowMs: number): boole
   return !isIdentityError(content) && content.notAfterMs > nowMs + PROVISIONAL_MARGIN_MS;
 }
 
-/** Whether the clock asks for a renewal. The moment follows from the key, so it is random, and the same after a restart. */
+/** Whether the certificate is due for renewal. The renewal time is derived from the key, so it is random but stable across restarts. */
 export function isDueByClock(credentials: Credentials, nowMs: number): boolean {
   const content = contentOf(credentials);
   const random = Number.parseInt(content.keyHash.slice(0, 8), 16) / 2 ** 32;

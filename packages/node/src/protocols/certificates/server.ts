@@ -29,7 +29,7 @@ export function serveRenewal(
   });
 }
 
-/** Answers the calls of one caller. They throw ControlError, as `CertificateService` does. */
+/** Handles the calls of one caller. They throw ControlError, as `CertificateService` does. */
 export function authorityFor(manager: Authority, caller: Caller): AuthorityClient {
   const { certificates } = manager;
   const answer = (grant: Grant): AuthorityAnswer => ({

@@ -14,7 +14,7 @@ import { clientOf, overNewConnection } from "../../peer/rpc/client.ts";
 import { serveRpcFor } from "../../peer/rpc/server.ts";
 import { DATA_ANSWER_MS, DISK_REPORT_MS } from "../limits.ts";
 
-/** A later time is no valid `Date`. */
+/** The largest timestamp that `Date` supports. */
 const DATE_MS_MAX = 8.64e15;
 
 const name = z.string().refine(isVolumeName);
@@ -112,7 +112,7 @@ export function connectData(
   };
 }
 
-/** Asks a node for its disks, and for what takes their room. @throws TaskAccessError */
+/** Fetches a node's disks and their usage. @throws TaskAccessError */
 export function askForDisks(
   network: Pick<NodeNetwork, "dial" | "clock">,
   node: Node,

@@ -1,7 +1,7 @@
 // The texts are those of releases that exist: do not change them when you reword a message of `@waggle/host-network`.
 import type { MissingPart } from "@waggle/host-network";
 
-/** What a node of an earlier release lacks. It tells that only in the sentence for users. */
+/** Infers the missing prerequisite of a node of an earlier release, which reports it only as an error message. */
 export function missingPartOfEarlierNode(sentence: string): MissingPart | undefined {
   const [, debianPackage] = /: install ([a-z\d-]+)\.$/.exec(sentence) ?? [];
   if (debianPackage !== undefined) return { kind: "package", name: debianPackage };

@@ -2,14 +2,14 @@ import { isIP } from "node:net";
 import type { MissingPart } from "@waggle/host-network";
 import type { Firewall } from "./messages.ts";
 
-/** A node, as far as a fix depends on it. */
+/** The properties of a node that a suggested fix depends on. */
 export interface FixedNode {
   readonly name: string;
   /** `undefined` if it is unknown. */
   readonly firewall: Firewall | undefined;
 }
 
-/** Traffic that a firewall must accept, in the words of each program. */
+/** Traffic that a firewall must accept, in the syntax of each program. */
 interface Opening {
   readonly hook: "input" | "forward";
   /** Set if the traffic has only this version of IP. */
@@ -20,7 +20,7 @@ interface Opening {
   readonly nft: readonly string[];
 }
 
-/** The node looks at its host only when it starts. Its tasks continue meanwhile. */
+/** The command that restarts a node, which probes its host only at startup. Its tasks keep running. */
 export const RESTART = "systemctl restart swarm-node";
 
 /** Opens all ports that nodes need in ufw and firewalld, and only for nodes. */
@@ -125,7 +125,7 @@ export function onNode({ name }: FixedNode, command: string): string {
   return `on ${name}: ${command}`;
 }
 
-/** `undefined` if no rules of this node can be the cause. */
+/** The command that opens the firewall. `undefined` if none of this node's rules can be the cause. */
 function open(node: FixedNode, opening: Opening): string | undefined {
   const { manager, chains = [] } = node.firewall ?? {};
   if (manager === "ufw") return onNode(node, opening.ufw);

@@ -4,7 +4,7 @@ import { DOCTOR_CHAINS_MAX, DOCTOR_NETWORKS_MAX, DOCTOR_PROBES_MAX } from "../li
 const text = z.string().max(1_000);
 const port = z.number().int().min(1).max(65_535);
 const address = z.object({ host: text, port });
-/** It becomes part of a printed command. */
+/** A name that is safe to include in a printed command. */
 const name = z.string().regex(/^[\w.-]{1,64}$/);
 
 /** A chain of nftables, or of iptables, that may drop packets. */
@@ -22,7 +22,7 @@ const firewallSchema = z.object({
 });
 export type Firewall = z.output<typeof firewallSchema>;
 
-/** Earlier releases do not tell it, and later ones may know other kinds. */
+/** Earlier releases do not report it, and later ones may know other kinds. */
 const missingPart = z
   .discriminatedUnion("kind", [
     z.object({ kind: z.enum(["package", "kernel-module"]), name }),
@@ -42,7 +42,7 @@ const factsSchema = z.object({
   routes: z.array(z.object({ subnet: z.cidrv4(), device: text, isDirect: z.boolean() })).max(1_000),
   /** The device with the node's address. */
   device: name.optional(),
-  /** The address from which its tunnels send. Earlier releases do not tell it. */
+  /** The address from which its tunnels send. Earlier releases do not report it. */
   localAddress: text.optional(),
   /** The MTU of each requested network that the node has set up. */
   mtus: z.record(z.string(), z.number().int().positive()),
@@ -62,7 +62,7 @@ const datagramSchema = address.extend({
 export type Datagram = z.output<typeof datagramSchema>;
 
 const datagrams = z.object({
-  /** Tells these probes from other traffic. */
+  /** Distinguishes these probes from other traffic. */
   token: z.number().int().min(0).max(0xffff_ffff),
   datagrams: z.array(datagramSchema).max(DOCTOR_PROBES_MAX),
 });
@@ -81,7 +81,7 @@ export const DOCTOR_CALLS = {
     request: z.object({ network: networkAddress, outside: z.ipv4().optional() }),
     answer: z.object({ resolves: z.boolean(), forwards: z.boolean() }),
   },
-  /** Opens a TCP connection. The answer is the error, or empty. */
+  /** Opens a TCP connection. The response is the error, or empty. */
   connect: { request: address, answer: text },
   /** Starts to count these datagrams, until the next such call or the end of the connection. */
   expect: { request: datagrams },

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { runProgram } from "./run-program.ts";
 
-/** Probes that are counted, and where. */
+/** A rule that counts probe packets. */
 export interface Count {
   readonly hook: keyof typeof PRIORITIES;
   /** An nftables expression. */

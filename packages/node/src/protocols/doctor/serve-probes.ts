@@ -59,7 +59,7 @@ export interface ProbedNode {
   readonly containerNetworks: NodeNetworks;
 }
 
-/** Answers the calls of a manager's `doctor network`. Leaves nothing behind when the connection ends. */
+/** Handles the calls of a manager's `doctor network`. Leaves nothing behind when the connection ends. */
 export async function serveProbes(connection: Connection, node: ProbedNode): Promise<void> {
   let expected: Promise<PacketCounters> | undefined;
   const forget = async (): Promise<void> => {

@@ -20,7 +20,7 @@ export type Claim = z.output<typeof claimSchema>;
 
 /** The calls of `holder/1`. */
 export const HOLDER_CALLS = {
-  /** To a node: which process holds its identity? The answer is the id of its run. */
+  /** To a node: which process holds its identity? The response is the id of its run. */
   identify: { request: claimSchema, answer: z.string() },
   /** To a manager: at which address does the caller's node run already? */
   "find-holder": { answer: z.string().nullable() },
@@ -62,7 +62,7 @@ export interface HolderSearch {
 }
 
 /**
- * Returns the id of the run that answers as this node at its stored address, as {@link identify} does. A holder that is
+ * Returns the id of the run that responds as this node at its stored address, as {@link identify} does. A holder that is
  * only slow must not lose its identity, so it gets more time while gossip sees it alive there.
  * @param unwanted - Ends the search.
  */

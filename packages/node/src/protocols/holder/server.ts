@@ -51,7 +51,7 @@ export function serveHolder(options: HolderServerOptions): string {
           : answerWhereSeen(network, { nodeId: peer.nodeId, host }, address),
       identify: (claim) => {
         const isTrusted = peer?.role === "manager" || peer?.nodeId === nodeId;
-        // A manager may pass on this node's own question late. A copy on this machine also asks directly.
+        // A manager may pass on this node's own request late. A copy on this machine also asks directly.
         const mayBeOwn =
           claim.runId === "" &&
           claim.host !== undefined &&

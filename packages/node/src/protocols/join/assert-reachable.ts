@@ -18,7 +18,7 @@ export interface ReachabilityOptions {
 }
 
 /**
- * Without this check, an unreachable member would be listed as ready, but its logs and gossip would not work.
+ * Checks that a joining node is reachable. Otherwise an unreachable member would be listed as ready, but its logs and gossip would not work.
  * @throws NodeError `invalid-argument`
  */
 export async function assertReachable(

@@ -32,7 +32,7 @@ export interface JoinOptions {
 export interface AcceptedJoin {
   readonly answer: JoinMessageOf<"accepted">;
   /**
-   * `complete`: this node is a member. `lost`: there was no answer, so it may be one, and must continue. If the others
+   * `complete`: this node is a member. `lost`: there was no response, so it may be one, and must continue. If the others
    * count it as a voter and it stops, the swarm can lose its quorum permanently.
    * @throws NodeError if the join was refused. The node is then not a member.
    */

@@ -15,14 +15,14 @@ export interface JoinDialer {
 
 const { name: protocol, sharedKeys } = PROTOCOLS.join;
 
-/** The form of the token decides the handshake. */
+/** Creates a dialer whose handshake depends on the token's format. */
 export function createJoinDialer(network: NetworkPort, token: JoinToken): JoinDialer {
   return token.pinsAuthority === true
     ? tlsDialer(network)
     : sealedDialer(network, joinKey(token.secret));
 }
 
-/** The manager is checked when it has sent its root certificate: see `checkManager`. */
+/** Dials over TLS. The manager is checked when it has sent its root certificate: see `checkManager`. */
 export function tlsDialer(network: NetworkPort): JoinDialer {
   const { tls: transport } = network.createTransports({
     authorize: () => "stranger",
@@ -35,7 +35,7 @@ export function tlsDialer(network: NetworkPort): JoinDialer {
   };
 }
 
-/** A token does not contain its role, and a manager accepts it only with the key id of that role. */
+/** Dials with a token of the old format. A token does not contain its role, and a manager accepts it only with the key id of that role. */
 function sealedDialer(network: NetworkPort, secret: Uint8Array): JoinDialer {
   const { plain: tcp } = network.createTransports({ connectTimeoutMs: DIAL_TIMEOUT_MS });
   const transport = createSealedTransport(tcp, { keys: sharedKeys.map((id) => ({ id, secret })) });

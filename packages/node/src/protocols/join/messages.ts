@@ -52,7 +52,7 @@ const schema = z.discriminatedUnion("type", [
 
 /**
  * Messages of the join protocol. `identify` → `identity` comes first.
- * Then a worker needs `join` → `accepted`. A manager also needs `ready` → `complete`, so that it counts in the quorum only when it can answer.
+ * Then a worker needs `join` → `accepted`. A manager also needs `ready` → `complete`, so that it counts in the quorum only when it can respond.
  */
 export type JoinMessage = z.output<typeof schema>;
 export type JoinMessageOf<T extends JoinMessage["type"]> = Extract<JoinMessage, { type: T }>;

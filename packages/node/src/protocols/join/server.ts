@@ -32,7 +32,7 @@ export function createJoinServer(
   options: JoinServerOptions,
 ): (connection: Connection) => Promise<void> {
   const all = new Set<Connection>();
-  /** Those that have not proved a token yet, the oldest first. They must not keep others out. */
+  /** Connections that have not presented a valid token yet, oldest first. They must not starve others. */
   const strangers = new Set<Connection>();
   const forget = (connection: Connection): void => {
     all.delete(connection);
@@ -90,7 +90,7 @@ async function handleJoin(
       expectType(await nextMessage(inbox), "ready");
       const outcome = await joins.activate(joiner);
       isMember = true;
-      // If the joiner gets no answer, it continues as a member.
+      // If the joiner gets no response, it continues as a member.
       if (outcome === "unknown") return;
       await reply({ type: "complete" });
     }
@@ -98,7 +98,7 @@ async function handleJoin(
   } finally {
     if (!isMember) await joins.withdraw(joiner);
   }
-  // The joiner closes the connection after it has read the answer.
+  // The joiner closes the connection after it has read the response.
   await inbox.next();
 }
 
@@ -113,7 +113,7 @@ function identityOf(connection: Connection, options: JoinServerOptions): JoinMes
   return { ...common, fingerprint: secret === undefined ? "" : swarmFingerprint(secret) };
 }
 
-/** The token decides the role. @throws NodeError `bad-token` */
+/** Determines the joiner's role from its token. @throws NodeError `bad-token` */
 function roleOf(
   connection: Connection,
   { proof }: JoinMessageOf<"join">,

@@ -58,7 +58,7 @@ export async function* readTaskLogs(
   }
 }
 
-/** A node refuses a task that it has not got yet, or that it has removed without any output. No line is missing then. */
+/** Ignores a node's refusal of a task that it has not received yet, or has removed without any output. No lines are lost in those cases. */
 export async function* unlessAbsent<T>(
   log: AsyncIterable<T>,
   mayBeAbsent: () => boolean,

@@ -1,4 +1,4 @@
-// The download of a search has one finding in each line, as JSON. An empty line is a sign of life.
+// The download of a search has one finding in each line, as JSON. An empty line is a keepalive.
 import type { LogFinding } from "@waggle/swarm-state";
 import { orTimeout } from "@waggle/swarm-state/internal";
 import * as z from "zod";
@@ -24,7 +24,7 @@ const findingSchema = z.union([
   z.object({ problem: z.string() }),
 ]);
 
-/** Yields at least once in each `LOG_SEARCH_SIGN_MS`. */
+/** Encodes search results, yielding at least once per `LOG_SEARCH_SIGN_MS`. */
 export async function* encodeFindings(
   findings: AsyncIterable<LogFinding>,
   clock: Clock,

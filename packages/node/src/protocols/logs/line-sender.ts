@@ -14,7 +14,7 @@ export interface LineSender {
 }
 
 /**
- * Sends many lines in each frame. Lines that are read in the same turn of the event loop are sent together. At most
+ * Sends many lines in each frame. Lines that are read in the same event-loop iteration are sent together. At most
  * `framesInFlight` frames wait for their acknowledgement, so a slow client needs little memory on both sides.
  */
 export class BatchSender implements LineSender {
@@ -67,7 +67,7 @@ export class BatchSender implements LineSender {
     }
   }
 
-  /** While a frame is in flight, lines are collected for a full one, since many small frames are expensive. */
+  /** The current window size. While a frame is in flight, lines are batched into a full one, since many small frames are expensive. */
   #inFlightMax(): number {
     return this.#bytes < LOG_BATCH_BYTES ? 1 : this.#framesInFlight;
   }

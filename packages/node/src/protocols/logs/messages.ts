@@ -15,7 +15,7 @@ const requestSchema = z.object({
   /** Only lines that contain it. Earlier nodes ignore it. */
   text: z.string().max(LOG_SEARCH_TEXT_BYTES_MAX).optional(),
   /**
-   * The client reads frames with many lines and acknowledges each of them. So many may be unacknowledged. Managers up to version 0.1
+   * How many frames may be unacknowledged. Setting it enables frames with multiple lines. Managers up to version 0.1
    * do not send this; nodes up to that version ignore it and send single lines.
    */
   framesInFlight: z.number().int().min(1).max(LOG_FRAMES_IN_FLIGHT_MAX).optional(),

@@ -49,7 +49,7 @@ export async function serveLogSearch(
   await serveStream(connection, PROTOCOL, { clock, accept });
 }
 
-/** The logs of another node. The calls fail with a TaskAccessError, whose message says why the node gave no answer. */
+/** The logs of another node. The calls fail with a TaskAccessError, whose message says why the node gave no response. */
 export function connectLogs(network: Pick<NodeNetwork, "dial" | "clock">, node: Node): NodeLogs {
   const { clock } = network;
   const dial = () =>

@@ -16,7 +16,7 @@ export interface AccessServerOptions {
   readonly logger: Logger;
 }
 
-/** Never rejects. `managerId` is for the log. */
+/** Serves one connection. Never rejects. `managerId` is for the log. */
 export type AccessServer = (connection: Connection, managerId: string | undefined) => Promise<void>;
 
 /** Serves exec and cp for this node's tasks, up to `ACCESS_REQUESTS_MAX` at the same time. */
@@ -76,7 +76,7 @@ function accessHandlers(
   };
 }
 
-/** Arguments and variables are left out, because they may contain secrets. */
+/** Logs a request. Arguments and variables are left out, because they may contain secrets. */
 function logRequest(logger: Logger, request: AccessRequest, managerId: string | undefined): void {
   const { type, taskId } = request;
   if (type === "exec") {

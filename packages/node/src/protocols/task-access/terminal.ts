@@ -41,7 +41,7 @@ export async function serveTerminal(channel: Channel, streams: CommandStreams): 
   for await (const { stream, data } of streams.output) await channel.sendData(data, stream);
 }
 
-/** Sizes arrive fast while a window is dragged. Those that are outdated when it is their turn are skipped. */
+/** Applies terminal resizes. They arrive quickly while a window is dragged, so superseded ones are skipped. */
 async function followSizes(channel: Channel, streams: CommandStreams): Promise<never> {
   let latest: TerminalSize | undefined;
   let resizing: Promise<void> = Promise.resolve();

@@ -44,7 +44,7 @@ interface UsageRequest {
   readonly withHistory: boolean;
 }
 
-/** Answers managers with the CPU and memory of this node's tasks, and with the requests of its routes. */
+/** Responds to managers with the CPU and memory of this node's tasks, and with the requests of its routes. */
 export function serveUsage(
   network: Pick<NodeNetwork, "serve" | "clock">,
   agent: Pick<Agent, "taskUsage">,

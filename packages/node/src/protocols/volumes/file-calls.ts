@@ -47,7 +47,7 @@ export function fileHandlers(files: VolumeFiles): StreamHandlers<typeof FILE_CAL
     }),
     state: async ({ moveId }) => ({ state: await files.stateOf(moveId) }),
     async *digests({ name }) {
-      // A sign of progress may be empty, but a channel sends no empty frame.
+      // A progress message may be empty, but a channel sends no empty frame.
       for await (const digest of files.digests(name)) yield Buffer.from(digest || "-");
     },
     swap: (request) => files.swap(request.moveId, request),

@@ -10,7 +10,7 @@ export const labels = z.record(z.string(), z.string());
 /** The fields of a `MoveAttempt`. */
 export const moveAttempt = { moveId: objectId, attempt: z.number().int() };
 
-/** What a store records with a point. */
+/** What a copy store records with a point. */
 export const pointRecord = {
   name: z.string().optional(),
   origin: z
@@ -33,7 +33,7 @@ const sentError = z.object({
   reason: z.string().optional(),
 });
 
-/** The last message has the fields of the answer, or else the field `error`. */
+/** The last message has the fields of the response, or else the field `error`. */
 export const VOLUME_ANSWERS: AnswerFormat = {
   encodeAnswer: (answer) => answer,
   encodeError: (error) => ({ error }),

@@ -21,7 +21,7 @@ const history = z.object({
   gaveUpAtMs: z.number().optional(),
 });
 
-/** The calls of `volume-points/1`, for the points in time of stores. */
+/** The calls of `volume-points/1`, for the recovery points of stores. */
 export const POINT_CALLS = {
   history: { request: z.object({ storeId }), answer: z.object({ history: history.optional() }) },
   read: { request: z.object({ storeId, pointId: point.shape.id, name }), receives: "bytes" },

@@ -50,7 +50,7 @@ function acceptFileCall({ open, logger }: VolumeServerOptions): Accept<typeof FI
   };
 }
 
-/** The other calls are not logged, because standby copies make them all the time. */
+/** The copy calls that are logged. Standby copies make the others too frequently. */
 const LOGGED_COPY_CALLS = new Set<keyof typeof COPY_CALLS>([
   "unpack",
   "setAside",

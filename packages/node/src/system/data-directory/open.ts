@@ -64,7 +64,7 @@ async function makeDirectory(path: string, mode = 0o700): Promise<void> {
   }
 }
 
-/** A member of a swarm can continue with a full disk, but a new node would fail at its first step. */
+/** Checks that the directory is writable. A member of a swarm can continue with a full disk, but a new node would fail at its first step. */
 async function assertWritable(directory: string): Promise<void> {
   if (existsSync(join(directory, "identity.json"))) return access(directory, constants.W_OK);
   const probe = join(directory, "write-test");

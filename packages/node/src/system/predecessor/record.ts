@@ -16,13 +16,13 @@ const recordSchema = z.object({ directory: z.string(), tenants: z.array(tenantSc
 /** A node that has used the data directory, and may have left something on this machine. */
 export type Tenant = z.output<typeof tenantSchema>;
 
-/** Beside the directory, so that it survives the directory's removal and a reboot. It contains no secret. */
+/** The record's path. It is beside the data directory, so that it survives the directory's removal and a reboot. It contains no secret. */
 function pathOf(dataDirectory: string): string {
   const directory = resolve(dataDirectory);
   return join(dirname(directory), `.${basename(directory).replace(/^\./, "")}.nodes`);
 }
 
-/** Ignores a record that is damaged, belongs to another user, or was copied from another path. */
+/** Reads the nodes that have used the directory. Ignores a record that is damaged, belongs to another user, or was copied from another path. */
 export async function readTenants(dataDirectory: string): Promise<readonly Tenant[]> {
   try {
     const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK } = constants;
@@ -39,7 +39,7 @@ export async function readTenants(dataDirectory: string): Promise<readonly Tenan
   }
 }
 
-/** Without tenants, removes the record. */
+/** Writes the record, or removes it if there are no tenants. */
 export async function writeTenants(
   dataDirectory: string,
   tenants: readonly Tenant[],

@@ -37,7 +37,7 @@ export async function isRunning(nodeId: string): Promise<boolean> {
   return process.platform === "linux" && isServed(socketOf(nodeId));
 }
 
-/** Overlay networks belong to a network namespace, and end with a reboot, as the files in `/run` do. */
+/** The file that names the owner of the overlay networks. They belong to a network namespace, and end with a reboot, as the files in `/run` do. */
 async function overlayFile(): Promise<string> {
   return `/run/waggle-overlay-${(await stat("/proc/self/ns/net")).ino}`;
 }
@@ -59,7 +59,7 @@ async function releaseOverlay(nodeId: string, remove: () => Promise<boolean>): P
 type TenancyOptions = Pick<NodeContext, "dataDirectory" | "engineSocket" | "lateEngine" | "logger">;
 
 /**
- * A predecessor is a node that had this very path, whose identity is no longer there, and that does not run elsewhere on
+ * Removes the leftovers of a data directory's predecessors. A predecessor is a node that had this very path, whose identity is no longer there, and that does not run elsewhere on
  * the machine.
  */
 export class MachineTenancy implements Tenancy {
@@ -88,10 +88,7 @@ export class MachineTenancy implements Tenancy {
     return tenancy;
   }
 
-  /**
-   * If the directory is now on another file system, the predecessor's disk may
-   * only not be mounted. It is then left alone until this node becomes a member.
-   */
+  /** Cleans up after predecessors. If the directory is now on another file system, a predecessor's disk may merely be unmounted, so the clean-up waits until this node becomes a member. */
   async endPredecessors(): Promise<void> {
     const { dataDirectory } = this.#options;
     // Earlier releases wrote no record.
@@ -145,7 +142,7 @@ export class MachineTenancy implements Tenancy {
     await this.#saved;
   }
 
-  /** Waits for a limited time, because the Engine may be frozen. */
+  /** Cleans up after these nodes. The wait has a timeout, because the Engine may hang. */
   async #endAll(tenants: readonly Tenant[]): Promise<void> {
     const ended = Promise.all(tenants.map((tenant) => this.#end(tenant)));
     await Promise.race([ended, sleep(PREDECESSOR_WAIT_MS, undefined, { ref: false })]);

@@ -35,7 +35,7 @@ function mergeItems<T extends { readonly id: string }>(
 }
 
 /**
- * Applies changes of networks in order, and everything that arrives meanwhile at once. The host network keeps what it cannot
+ * Applies changes of networks in order, and merges those that arrive meanwhile into one. The host network keeps what it cannot
  * apply yet, and tries it again.
  */
 export class ChangeQueue {

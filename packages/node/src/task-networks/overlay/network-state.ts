@@ -81,7 +81,7 @@ export interface NetworkTranslatorOptions {
 }
 
 /**
- * The formats differ in two points: here, this node's own address is part of the network and not a member, and members
+ * Creates the translator. The formats differ in two ways: in `@waggle/host-network`, this node's own address is part of the network and not a member, and members
  * on this node have no host.
  */
 export function createNetworkTranslator({
@@ -180,7 +180,7 @@ function toNetwork(
 }
 
 /**
- * A node that was restarted with a host name as its address may still have tasks and containers. One such member would make
+ * Whether the item is a member whose host has no usable IP address. A node that was restarted with a host name as its address may still have tasks and containers. One such member would make
  * the host refuse all changes.
  */
 function isUnreachable(item: NetworkUpdate["changed"][number]): boolean {

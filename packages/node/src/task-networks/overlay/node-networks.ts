@@ -97,7 +97,7 @@ export interface NodeNetworks extends TaskNetworks {
   update(update: NetworkUpdate): void;
   /** Resolves when all updates so far were applied or refused. */
   applied(): Promise<void>;
-  /** Call it when a host is lost, and when it no longer is. */
+  /** Marks a host as lost or reachable. */
   hostChanged(host: string, isLost: boolean): void;
   /** `keep: true` leaves the networks working for the next process. */
   close(options: { readonly keep: boolean }): Promise<void>;
@@ -105,7 +105,7 @@ export interface NodeNetworks extends TaskNetworks {
 
 const ADVERTISES_NAME = "The node advertises a host name: give --advertise-addr an IP address.";
 
-/** If this host does not support overlay networks, `drivers` is empty and the log contains the reason. */
+/** Opens the node's overlay networks. If this host does not support overlay networks, `drivers` is empty and the log contains the reason. */
 export async function openNodeNetworks(options: NodeNetworksOptions): Promise<NodeNetworks> {
   const standIn = standInOf(options);
   const keys = await storedKeyOptions(options);

@@ -17,7 +17,7 @@ export function hasMarker({ dataDirectory, platform }: Context): Promise<boolean
   );
 }
 
-/** Never rejects: a full disk must not keep the node from starting or stopping. */
+/** Creates or deletes the marker. Never rejects: a full disk must not keep the node from starting or stopping. */
 export async function setMarker(context: Context, exists: boolean): Promise<void> {
   const { disk } = context.platform;
   const file = join(context.dataDirectory, FILE);

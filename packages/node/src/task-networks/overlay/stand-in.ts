@@ -10,7 +10,7 @@ export function standInOf({
   return { file: join(dataDirectory, "names.json"), command: program.nameStandIn };
 }
 
-/** In a container, no process outlives the node. The node's image and Podman set this variable. */
+/** Whether the fallback DNS server can outlive the node. It cannot in a container, which the node's image and Podman indicate with this variable. */
 export function hasLastingStandIn(): boolean {
   return process.env["container"] === undefined;
 }

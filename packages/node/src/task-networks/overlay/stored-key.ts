@@ -6,7 +6,7 @@ import { codeOf, messageOf } from "../../base/errors.ts";
 
 type Context = Pick<NodeContext, "dataDirectory" | "platform" | "logger" | "storesSecrets">;
 
-/** Other nodes learn a new WireGuard key only from the managers. So a reboot without them needs the former one. */
+/** The file that persists the WireGuard key. Other nodes learn a new key only from the managers, so a reboot without managers needs the old one. */
 export const WIREGUARD_KEY_FILE = "wireguard-key.json";
 
 const FORMAT = { format: "waggle-wireguard-key", version: 1 } as const;
@@ -42,7 +42,7 @@ export async function storedKeyOptions(
   };
 }
 
-/** Never rejects. */
+/** Deletes the stored WireGuard key. Never rejects. */
 export function deleteStoredKey(context: Context): Promise<void> {
   const file = join(context.dataDirectory, WIREGUARD_KEY_FILE);
   return context.platform.disk.remove(file).catch(warnIn(context));

@@ -22,8 +22,8 @@ export function toTaskNetwork(
 }
 
 /**
- * Under Compose, a published port reaches a server that listens only on its own name. So connections to the task's ingress address
- * go on to the address of that name: the one in its first network by name, with internal networks last.
+ * The redirect for a task's ingress address, if any. Under Compose, a published port reaches a server that listens only on its own name. So connections to the task's ingress address
+ * continue to the address of that name: the one in its first network by name, with internal networks last.
  */
 export function ingressRedirectOf(
   { addresses = [], service, spec }: Pick<Task, "addresses" | "service" | "spec">,

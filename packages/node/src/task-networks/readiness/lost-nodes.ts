@@ -12,10 +12,7 @@ export interface LostNodesOptions {
   readonly reachability: Pick<Reachability, "nodeChanged" | "allChanged">;
 }
 
-/**
- * Decides which nodes get no traffic at all. These are the dead ones. While there are managers, they judge the nodes that
- * have left, or that gossip does not know. Without them, such nodes are lost too.
- */
+/** Decides which nodes get no traffic: those that gossip declares dead. Nodes that have left, or that gossip does not know, are left to the managers to judge; without managers, they count as lost too. */
 export class LostNodes {
   readonly #options: LostNodesOptions;
   #hasManagers = true;

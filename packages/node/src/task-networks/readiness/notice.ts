@@ -7,7 +7,7 @@
 const Kind = { starting: 0, tasks: 1 } as const;
 const ENTRY_BYTES = 5;
 
-/** Whether tasks of one node run, by `hashOfTask`. It has only those of which the state may say the opposite. */
+/** A readiness notice, which a node publishes through gossip: whether its tasks are running, by `hashOfTask`. It lists only tasks for which the replicated state may be wrong. */
 export type Notice = ReadonlyMap<number, boolean>;
 
 export const STARTING_NOTICE: Uint8Array = Uint8Array.of(Kind.starting);
@@ -25,7 +25,7 @@ export function encodeNotice(runs: ReadonlyMap<string, boolean>): Uint8Array {
   return meta;
 }
 
-/** Empty for other meta, such as that of a later release. */
+/** Decodes a notice from gossip metadata. Empty for an unknown format, such as that of a later release. */
 export function decodeNotice(meta: Uint8Array): Notice {
   const notice = new Map<number, boolean>();
   if (meta[0] !== Kind.tasks) return notice;
@@ -40,7 +40,7 @@ export function decodeNotice(meta: Uint8Array): Notice {
 /** The largest prime below 2^39. */
 const MODULUS = 2 ** 39 - 7;
 
-/** Only the tasks of one node must differ in it. Ids are random, so it need not mix well. */
+/** Hashes a task id. The hash must be unique only among one node's tasks, and ids are random, so it need not mix well. */
 export function hashOfTask(taskId: string): number {
   let hash = 0;
   for (let at = 0; at < taskId.length; at += 1)

@@ -32,11 +32,7 @@ export interface OwnNoticeOptions {
   readonly random: () => number;
 }
 
-/**
- * Decides what this node's notice says, and when it changes. All notices share the bandwidth of gossip with the
- * detection of failed nodes. So, as in RTCP, a node waits the longer between two changes, the more nodes have made one
- * lately. Only the end of a task does not wait, if no manager can report it.
- */
+/** Publishes this node's readiness notice. Notices share gossip bandwidth with failure detection, so, as in RTCP, the interval between changes grows with the number of recent senders. Only a task's exit is published immediately, if no manager can report it. */
 export class OwnNotice {
   readonly #options: OwnNoticeOptions;
   /** Whether each task runs, as last published. The oldest entry is the first. */
@@ -44,7 +40,7 @@ export class OwnNotice {
   #publishedAtMs = -Infinity;
   /** When each node last changed its notice. The earliest is the first. */
   readonly #senders = new Map<string, number>();
-  /** From 0.5 to 1.5, so that nodes that changed together do not do so again. */
+  /** Jitter from 0.5 to 1.5, which desynchronizes nodes that changed together. */
   #gapFactor = 1;
   /** The earliest time of the next check. */
   #checkFromMs = Infinity;
@@ -70,7 +66,7 @@ export class OwnNotice {
     this.#timer?.cancel();
   }
 
-  /** Call it when one of the options may give another result. */
+  /** Schedules a check. Call it when one of the option callbacks may return a different result. */
   changed(): void {
     this.#checkAt(this.#options.clock.awake());
   }
@@ -133,7 +129,7 @@ export class OwnNotice {
     const { ready = false, isStarting = false } = this.#options.memberOf(task.id) ?? {};
     if (task.desiredState !== "running") return false;
     if (this.#options.runs(task.id)) return isStarting && isAlone;
-    // The tasks of a job end all the time, and often on all nodes at once.
+    // The tasks of a job end all the time, and often on all nodes simultaneously.
     if (task.jobIteration !== undefined && !isAlone) return false;
     // Other nodes may have learned already that it ran.
     return ready || (isStarting && taskStateRank(task.status.state) > taskStateRank("starting"));
@@ -167,7 +163,7 @@ export class OwnNotice {
     publish(encodeNotice(entries));
   }
 
-  /** Includes this node. */
+  /** Counts the recent senders, including this node. */
   #countSenders(): number {
     const sinceMs = this.#options.clock.awake() - NOTICE_SENDERS_WINDOW_MS;
     for (const [nodeId, atMs] of this.#senders) {
@@ -178,7 +174,7 @@ export class OwnNotice {
   }
 }
 
-/** Whether the task's last assignment lets it get traffic for good. */
+/** Whether the task's last assignment lets it get traffic permanently. */
 function shouldServe({ desiredState, jobIteration, addresses, relayNetworkIds }: OwnTask): boolean {
   const isInNetwork = (addresses ?? relayNetworkIds) !== undefined;
   return desiredState === "running" && jobIteration === undefined && isInNetwork;

@@ -13,7 +13,7 @@ type Place = Pick<NetworkMember, "nodeId" | "host">;
 
 /**
  * Reports which nodes and hosts get no traffic. A host is lost while all nodes with members on it are. The result depends
- * only on the present members and lost nodes, not on the order of changes.
+ * only on the current members and lost nodes, not on the order of changes.
  */
 export class Reachability {
   readonly #options: ReachabilityOptions;
@@ -21,7 +21,7 @@ export class Reachability {
   readonly #places = new Map<string, Place>();
   readonly #placesOfNode = new Groups<Place>();
   readonly #nodesOfHost = new Groups<string>();
-  /** Two while the members of a node that has moved arrive. */
+  /** The hosts of each node. A node that has moved has two while its updated members arrive. */
   readonly #hostsOfNode = new Groups<string>();
   readonly #lostNodes = new Set<string>();
   readonly #lostHosts = new Set<string>();

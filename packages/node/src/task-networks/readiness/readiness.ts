@@ -16,7 +16,7 @@ export interface ReadinessOptions extends Pick<ReachabilityOptions, "onNode" | "
   readonly nodeId: string;
   /** Whether gossip has started with `STARTING_NOTICE`. */
   readonly isResumed: boolean;
-  /** It must not know other nodes yet. */
+  /** The gossip network, which must not have discovered other nodes yet. */
   readonly gossip: Pick<GossipNetwork, "member" | "subscribeMembers" | "setMeta">;
   readonly onUpdate: (update: NetworkUpdate) => void;
   readonly clock: Pick<Clock, "awake" | "setTimer">;
@@ -33,7 +33,7 @@ export class Readiness {
   readonly #lost: LostNodes;
   readonly #reachability: Reachability;
   readonly #own: OwnNotice;
-  /** The last notice of each node, unless it is empty. It stays while the node is away or starts. */
+  /** The last notice of each node, unless it is empty. It stays while the node is offline or starts. */
   readonly #notices = new Map<string, Notice>();
   /** Whether each task of this node has the state `running`. */
   readonly #ownTasks = new Map<string, boolean>();
@@ -134,7 +134,7 @@ export class Readiness {
   }
 
   #nodeChanged({ type, member: { name: nodeId, meta } }: MemberEvent): void {
-    // The stored networks may list hosts that are dead by now. The agent counts as alone only later.
+    // The stored networks may list hosts that are dead by now. The agent counts as isolated only later.
     if (this.#isSearching) this.#lost.setAlone(true);
     this.#isSearching = false;
     if (type === "leave") this.#lost.left(nodeId);

@@ -109,7 +109,7 @@ export class LocalPorts {
     return chosen;
   }
 
-  /** Returns whether the task had ports. The file keeps them until its next write, which does no harm. */
+  /** Releases a task's ports. Returns whether the task had ports. The file keeps them until its next write, which does no harm. */
   release(taskId: string): boolean {
     const reservation = this.#ofTask.get(taskId);
     if (reservation === undefined) return false;
@@ -177,7 +177,7 @@ export class LocalPorts {
     }
   }
 
-  /** Tasks that reserve ports during one write share the next one. */
+  /** Saves the reservations. Those made during a write are batched into the next one. */
   #write(): Promise<void> {
     this.#nextWrite ??= this.#writeInTurn(() => {
       this.#nextWrite = undefined;

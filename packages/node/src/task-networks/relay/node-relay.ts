@@ -71,7 +71,7 @@ export class NodeRelay implements TaskRelay {
 
   /**
    * Applies an update from the managers. Returns the changes of the published ports that need the relay. The relay gets
-   * those at once only if the update is complete, because the kernel may still serve them.
+   * those immediately only if the update is complete, because the kernel may still serve them.
    */
   update(update: NetworkUpdate): Required<Changes<Listener>> {
     const { ports, relay } = this.#options;
@@ -222,7 +222,7 @@ export class NodeRelay implements TaskRelay {
     ];
   }
 
-  /** Without this, an update would stop the old task before the new one accepts requests. */
+  /** Probes whether a task is ready for its routes. Without this, an update would stop the old task before the new one accepts requests. */
   async whyNotReady({ id, service }: Task): Promise<NotReady | undefined> {
     const routed = this.#state?.routedAddressesOf(id) ?? [];
     for (const { port, address } of routed) {
@@ -280,7 +280,7 @@ export class NodeRelay implements TaskRelay {
     return state;
   }
 
-  /** After a restart, the agent continues its tasks before the managers have sent their networks. */
+  /** Returns the relay state, which must include the task. After a restart, the agent continues its tasks before the managers have sent their networks. */
   #stateWith({ id }: Task): RelayState {
     if (this.#state?.index.members.has(id) === true) return this.#state;
     throw new ExecutorError("temporary", "the task's networks are not available on this node yet");
@@ -324,7 +324,7 @@ export class NodeRelay implements TaskRelay {
     return this.#follow(this.#options.relay.apply(change), change);
   }
 
-  /** Never rejects: it reports a failure. */
+  /** Awaits a change and reports any failure. Never rejects. */
   async #follow(applied: Promise<void>, { listeners }: RelayChange): Promise<void> {
     const error = await applied.then(() => undefined, messageOf);
     if (error !== undefined)

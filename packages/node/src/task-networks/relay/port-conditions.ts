@@ -21,7 +21,7 @@ export class PortConditions {
     this.#sharesPorts = sharesPorts;
   }
 
-  /** Call it with the result of each change. */
+  /** Records the result of a change. */
   note({ put = [], remove = [] }: Changes<Listener>, failure: string | undefined): void {
     for (const id of remove) this.#failures.delete(id);
     for (const { id, port, protocol } of put) {
@@ -30,7 +30,7 @@ export class PortConditions {
     }
   }
 
-  /** Call it before a complete state. */
+  /** Clears the failures. Call it before replacing the whole state. */
   clear(): void {
     this.#failures.clear();
   }

@@ -12,7 +12,7 @@ import { type SiteChanges, Sites } from "./sites.ts";
 
 export interface LocalTask {
   readonly hasEnded: boolean;
-  /** Only of a process. A container's may be that of another machine. */
+  /** The pid of a process task. A container's pid may belong to another machine. */
   readonly pid: number | undefined;
 }
 
@@ -24,7 +24,7 @@ export interface RelayStateOptions {
   readonly routePorts: RoutePorts;
   /** The port that a task on this node uses in place of a target port. */
   readonly localPortOf: (taskId: string, targetPort: number) => number | undefined;
-  /** What the agent knows of a task on this node. The managers learn it later, or not at all while they are away. */
+  /** What the agent knows of a task on this node. The managers learn it later, or not at all while they are unreachable. */
   readonly localTaskOf?: (taskId: string) => LocalTask | undefined;
   /** Ids of the nodes that gossip has declared dead. Call `nodeChanged` after changing it. */
   readonly lost: ReadonlySet<string>;
@@ -184,7 +184,7 @@ export class RelayState {
     for (const { id } of this.index.membersOfService.get(serviceId)) this.#staleMembers.add(id);
   }
 
-  /** A link to a name that no service has yet gets a pool without targets. */
+  /** Resolves each link to its service. A link to a name that no service has yet gets a pool without targets. */
   #resolveLinks(): void {
     const linked = new Set<string>();
     const listeners = this.#links.flatMap(({ networkIds, name, port, localPort }) => {
@@ -255,7 +255,7 @@ export class RelayState {
     });
   }
 
-  /** `undefined` if only the relay of the task's node reaches it. */
+  /** The address at which this relay reaches a task. `undefined` if only the relay on the task's node can. */
   #addressOf(member: NetworkMember, { port }: TargetPort, ingressId = ""): Address | undefined {
     const { nodeId, hasOverlay, localPortOf } = this.#options;
     if (member.relayNetworkIds !== undefined) {
@@ -281,7 +281,7 @@ export class RelayState {
   }
 }
 
-/** A task without addresses has only the ports that its service had when it started. */
+/** Whether a task listens on a port. A task without addresses has only the ports that its service had when it started. */
 function listensOn(
   { relayNetworkIds, targetPorts = [] }: NetworkMember,
   wanted: TargetPort,

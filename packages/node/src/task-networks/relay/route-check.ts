@@ -4,13 +4,13 @@ import type { Clock } from "../../base/clock.ts";
 import type { HostNetworkPort } from "../../base/platform.ts";
 import { ROUTE_CHECK_MS, ROUTE_CHECK_REDIRECTS_MAX } from "../limits.ts";
 
-/** A text while the task does not listen yet. With `failure`, it listens, and has not given the right answer. */
+/** Why a task is not ready: a string while it is not listening, or a `failure` if it responded incorrectly. */
 export type NotReady = string | { readonly failure: string };
 
-/** A Docker Engine accepts connections for a container that does not listen yet, and closes them. */
+/** Error codes that mean "not listening yet". A Docker Engine accepts connections for such a container, and then closes them. */
 const NOT_LISTENING = ["ECONNREFUSED", "ECONNRESET", "EPIPE"];
 
-/** Resolves to `undefined` if the task answers with a status from 200 to 299. It may first redirect within its host name. */
+/** Resolves to `undefined` if the task responds with a status from 200 to 299. It may first redirect within its host name. */
 export function runRouteCheck(
   { askTask, clock }: { readonly askTask?: HostNetworkPort["askTask"]; readonly clock: Clock },
   address: Address,

@@ -31,12 +31,12 @@ export function idOf(ownerId: string, { protocol, port }: TargetPort): string {
   return `${ownerId}/${protocol}/${port}`;
 }
 
-/** The ingress network is the one in which the service has no name. Empty if it is not in it. */
+/** The id of the service's ingress network, which is the one where it has no name. Empty if there is none. */
 export function ingressIdOf({ networks }: NetworkService): string {
   return networks.find(({ names }) => names.length === 0)?.networkId ?? "";
 }
 
-/** With overlay networks, the kernel serves a port unless it cannot reach all tasks, or must send the PROXY protocol. */
+/** Decides which of a service's ports the relay serves. With overlay networks, the kernel serves a port unless it cannot reach all tasks, or must send the PROXY protocol. */
 export function planService(service: NetworkService, options: PlanOptions): ServicePlan {
   const { index, hasOverlay, host, isLinked, servesRoutes, needsIpv6 } = options;
   const { id, networks, targetPorts = [], routedPorts = [] } = service;

@@ -67,7 +67,7 @@ export class Sites {
     this.#proxies = site?.proxies ?? NO_PROXIES;
   }
 
-  /** A port is open only while a route needs it, and no service publishes it. */
+  /** The HTTP listeners. A port is open only while a route needs it, and no service publishes it. */
   listeners(isPublished: (port: number) => boolean): readonly Listener[] {
     const { host, routePorts } = this.#options;
     return (["http", "https"] as const)

@@ -97,7 +97,7 @@ export async function endRelay(disk: Disk, dataDirectory: string): Promise<void>
 }
 
 /**
- * Published ports are open on all addresses, as in Docker. A node that listens on loopback keeps them there: it may
+ * The address that published ports bind to. They are open on all addresses, as in Docker. A node that listens on loopback keeps them there: it may
  * share its machine with other nodes, and is not meant to be reached from outside.
  */
 function publishedHost({ network }: Platform, listenHost: string): string {
