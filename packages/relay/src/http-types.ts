@@ -8,7 +8,7 @@ export interface Route {
   readonly host: string;
   /** A prefix of whole segments: `/api` matches `/api/a`, but not `/apis`. The longest wins. Default: `/`. */
   readonly path?: string | undefined;
-  /** Requests go to the ready TCP targets of this pool in turn, with their whole path. */
+  /** Requests go to the ready TCP targets of this pool round-robin, with their whole path. */
   readonly pool?: string | undefined;
   /** Requests are redirected to this host name, with their path and query. */
   readonly redirect?: string | undefined;
@@ -63,7 +63,7 @@ export interface RouteStats {
   /** Answered requests by class of status: five numbers, for 1xx (WebSockets) to 5xx. */
   readonly statusCounts: readonly number[];
   /**
-   * Answered requests by the time until the head of the answer. One number for each of {@link LATENCY_BOUNDS_MS}, and
+   * Answered requests by the time until the head of the response. One number for each of {@link LATENCY_BOUNDS_MS}, and
    * a last one for slower requests. Each request counts in one of them.
    */
   readonly latencyCounts: readonly number[];
@@ -76,7 +76,7 @@ export interface RouteStats {
   readonly holdCounts?: HoldCounts | undefined;
 }
 
-/** The ends of waits for a target. */
+/** Counts of held requests by outcome. */
 export interface HoldCounts {
   /** A target became ready. */
   readonly released: number;
@@ -84,13 +84,13 @@ export interface HoldCounts {
   readonly expired: number;
   /** The client left. */
   readonly abandoned: number;
-  /** The relay had no room to hold the request. */
+  /** The hold queue was full. */
   readonly refused: number;
 }
 
-/** A route whose requests mostly get a status from 500, for most of its clients. */
+/** A route whose requests mostly get a status of 500 or above, for most of its clients. */
 export interface FailingRoute {
   readonly id: string;
-  /** Of one of these requests. */
+  /** The status of one of the failed requests. */
   readonly status: number;
 }

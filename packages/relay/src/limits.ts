@@ -10,7 +10,7 @@ export const CERTIFICATES_MAX = 10_000;
 /** Characters of an id or a pool's name. Longer ones are refused. */
 export const ID_LENGTH_MAX = 256;
 
-/** Addresses at which a port is opened one by one, if another program has it at some. Further ones are left out. */
+/** Addresses that are bound individually when another program occupies the port on some of them. Further ones are skipped. */
 export const SINGLE_ADDRESSES_MAX = 64;
 
 /** Open TCP connections of one process, from clients and peers. Further ones are reset. */
@@ -23,7 +23,7 @@ export const CONNECTIONS_MAX = 100_000;
 export const OWN_MEMORY_SHARE = 0.4;
 export const CONNECTIONS_MIN = 100;
 
-/** A process that could not return its memory after a flood may use it again, up to this share. Backlogs get less room near it. */
+/** A process that could not return its memory after a flood may use it again, up to this share. The budget for backlogs shrinks near it. */
 export const OWN_MEMORY_SHARE_MAX = 0.7;
 
 /** The limit of V8's heap, as a share of that memory, and its range. The relay reaches its own limit first. */
@@ -31,7 +31,7 @@ export const HEAP_MEMORY_SHARE = 0.75;
 export const HEAP_MIB_MIN = 128;
 export const HEAP_MIB_MAX = 4_096;
 
-/** The same for each half of the young generation. Objects of requests that outlive it need a full collection. */
+/** The same limits for each semi-space of the young generation. Objects of requests that outlive it need a full collection. */
 export const YOUNG_MEMORY_SHARE: number = 1 / 256;
 export const YOUNG_MIB_MIN = 2;
 export const YOUNG_MIB_MAX = 16;
@@ -52,7 +52,7 @@ export const FLOWS_MAX = 10_000;
 /** A UDP flow ends after this time without a datagram. */
 export const FLOW_IDLE_MS = 60_000;
 
-/** After a UDP flow has moved to another target, answers of the former one are forwarded for this time. */
+/** After a UDP flow has moved to another target, replies of the former one are forwarded for this time. */
 export const FLOW_LINGER_MS = 10_000;
 
 /** Targets that are tried for one connection. Then the connection is reset. */
@@ -82,15 +82,15 @@ export const IDLE_TUNNELS_MAX = 512;
 /** An unused TLS connection is closed after this time. */
 export const TUNNEL_IDLE_MS = 30_000;
 
-/** Most processes of a relay by default. Each needs a core, and this much memory: the targets need their part. */
+/** Default maximum number of relay processes. Each needs a core and this much machine memory, which leaves enough for the targets. */
 export const PROCESSES_MAX_DEFAULT = 8;
 export const MEMORY_BYTES_PER_PROCESS: number = 1024 * 1024 * 1024;
 
-/** A relay starts another process when all of its processes were busy for this share of the time, in this many half seconds in a row. */
+/** A relay starts another process when all of its processes were busy for this share of the time, for this many consecutive half-second intervals. */
 export const BUSY_SHARE = 0.7;
 export const BUSY_ROUNDS = 3;
 
-/** Time for a new process of the relay to start, and for a running one to answer. Then the call fails. */
+/** Time for a new process of the relay to start, and for a running one to respond. Then the call fails. */
 export const ANSWER_TIMEOUT_MS = 30_000;
 
 /** Interval at which each process of the relay is checked. One that misses this many checks in a row is killed. */
@@ -123,7 +123,7 @@ export const HTTP_REQUESTS_MAX = 50_000;
 export const MEMORY_BYTES_PER_CONNECTION: number = 128 * 1024;
 export const MEMORY_BYTES_PER_REQUEST: number = 256 * 1024;
 
-/** Share of that memory for backlogs: the full buffers of uploads, answers, WebSockets and TCP connections whose receiver is slow. Beyond it, the longest stalled one is aborted. */
+/** Share of that memory for backlogs: the full buffers of uploads, responses, WebSockets and TCP connections whose receiver is slow. Beyond it, the longest stalled one is aborted. */
 export const BACKLOGS_MEMORY_SHARE = 0.25;
 
 /** A backlog counts as this much, or as three times its body if that is less. An upload over HTTP/2 adds its window of 256 KiB. */
@@ -139,11 +139,11 @@ export const FAILURE_LINES_MS = 60_000;
 /** Characters of a path in such a line. The rest is left out. */
 export const LOGGED_PATH_LENGTH_MAX = 200;
 
-/** Bytes and fields in the head of a request or an answer. The cookies of an HTTP/2 request count only as bytes. A larger request gets status 431, a larger answer becomes 502. */
+/** Bytes and fields in the head of a request or a response. The cookies of an HTTP/2 request count only as bytes. A larger request gets status 431, a larger response becomes 502. */
 export const HEAD_BYTES_MAX: number = 32 * 1024;
 export const HEAD_FIELDS_MAX = 200;
 
-/** Interim answers to one request, such as status 103, that reach the client. Further ones are dropped. */
+/** Interim responses to one request, such as status 103, that reach the client. Further ones are dropped. */
 export const INTERIM_ANSWERS_MAX = 100;
 
 /** Time for the TLS handshake of a client, and then for the head of a request. Then the connection is closed. */
@@ -159,23 +159,23 @@ export const PROXY_HEADER_TIMEOUT_MS = 10_000;
 /** An HTTP connection of a client is closed after this time without a request. */
 export const CLIENT_IDLE_MS = 120_000;
 
-/** Until the answer starts, a client must send this many bytes of its body in this time, or it gets status 408. Not for gRPC. */
+/** Until the response starts, a client must send this many bytes of its body in this time, or it gets status 408. Not for gRPC. */
 export const BODY_BYTES_MIN = 1_024;
 export const BODY_TIMEOUT_MS = 20_000;
 
-/** An answer is aborted if its client takes nothing for this time. */
+/** A response is aborted if its client takes nothing for this time. */
 export const READER_TIMEOUT_MS = 60_000;
 
-/** Answers of one process whose clients have taken nothing for two seconds. One client address gets half of what others leave. Further ones are aborted. */
+/** Responses of one process whose clients have taken nothing for two seconds. One client address gets half of what others leave. Further ones are aborted. */
 export const SLOW_READERS_MAX = 1_000;
 
 /** Time in which a client can finish sending a request that was answered already, or leave a connection that is closing. */
 export const LINGER_MS = 5_000;
 
-/** Time for a target to take more of a body, and then to start its answer. Then the client gets status 504. Not for gRPC. */
+/** Time for a target to take more of a body, and then to start its response. Then the client gets status 504. Not for gRPC. */
 export const TARGET_TIMEOUT_MS = 300_000;
 
-/** After a route has lost its last target, requests wait this long for another, unless it has `holdMs`. Later ones get status 503 at once. */
+/** After a route has lost its last target, requests wait this long for another, unless it has `holdMs`. Later ones get status 503 immediately. */
 export const REPLACEMENT_WAIT_MS = 15_000;
 
 /** Highest `holdMs` of a route. A higher one is refused. */
@@ -191,7 +191,7 @@ export const HELD_MEMORY_SHARE = 0.125;
 /** A held request counts as this much, plus its head and the buffered part of its body. So a process holds at most 8,192. */
 export const HELD_REQUEST_BYTES: number = 16 * 1024;
 
-/** Held requests of a route that one process lets a new target work on at first, and the factor by which that number grows each second. */
+/** Initial number of held requests per route that one process sends to a new target concurrently, and the factor by which it grows each second. */
 export const RELEASED_AT_FIRST = 2;
 export const RELEASED_GROWTH = 1.5;
 
@@ -204,24 +204,24 @@ export const STREAMS_MAX = 100;
 /** Bytes in the heads of the open requests on one HTTP/1.1 connection. A further request closes the connection. */
 export const PIPELINED_BYTES_MAX: number = 64 * 1024;
 
-/** Requests that an HTTP/2 client may cancel at once, and in each further second. More close its connection. */
+/** Requests that an HTTP/2 client may cancel in a burst, and in each further second. More close its connection. */
 export const CANCELS_MAX = 500;
 export const CANCELS_PER_SECOND = 50;
 
-/** Unused HTTP connections that one process keeps with each target, and the time for which it keeps them. */
+/** Idle keep-alive connections per target in one process, and their idle timeout. */
 export const KEPT_CONNECTIONS_MAX = 256;
 export const KEPT_CONNECTION_MS = 30_000;
 
-/** A request that cannot be repeated uses a kept connection only if that was used within this time. Servers close older ones. */
+/** A request that cannot be retried reuses a keep-alive connection only if it was active within this time. Servers close older ones. */
 export const RECENT_CONNECTION_MS = 1_000;
 
-/** Times that an idempotent request without a body is sent again, if its connection closes before any answer. */
+/** Times that an idempotent request without a body is sent again, if its connection closes before any response. */
 export const REPEATS_MAX = 2;
 
-/** Such a request also goes to another target if its own has left the pool, and has not begun to answer this much later. Its host may be dead. */
+/** Such a request also goes to another target if its own has left the pool, and has not begun to respond this much later. Its host may be dead. */
 export const LEFT_TARGET_TIMEOUT_MS = 5_000;
 
-/** Bytes of a path with escapes or parameters, if a prefix of its host name has a password. A longer one gets status 400: it has too many readings. */
+/** Bytes of a path with escapes or parameters, if a prefix of its host name has a password. A longer one gets status 400: it has too many interpretations. */
 export const ENCODED_PATH_BYTES_MAX = 4_096;
 
 /** Passwords that wait for their check in one process. One route gets half, and one client address a fifth. Further ones get status 429. */
@@ -233,29 +233,29 @@ export const WRONG_PASSWORDS_CPU_SHARE = 0.25;
 /** Highest cost of a bcrypt hash. A user with a higher one cannot sign in. */
 export const BCRYPT_COST_MAX = 14;
 
-/** Right passwords that a process remembers for each route. A further one replaces the oldest. */
+/** Correct passwords that a process caches for each route. A further one replaces the oldest. */
 export const KNOWN_PASSWORDS_MAX = 1_000;
 
-/** To find failing routes, a relay counts the answers for this many pairs of a client and a target, per route and second. */
+/** To find failing routes, a relay counts the responses for this many pairs of a client and a target, per route and second. */
 export const TALLIES_PER_ROUTE_MAX = 16;
 
-/** The same for all routes together. */
+/** Client and target pairs that are counted for all routes together. */
 export const TALLIES_MAX = 1_024;
 
 /** A route is failing only after this many server errors. */
 export const FAILING_ERRORS_MIN = 10;
 
-/** If a single client has got them, they must be for the route's own path, or for this many paths. */
+/** If a single client received all those errors, they must be for the route's own path, or for this many paths. */
 export const FAILING_PATHS_MIN = 3;
 
-/** The answers of this time decide whether a route is failing. */
+/** The window of responses that decides whether a route is failing. */
 export const FAILING_WINDOW_MS_MIN = 30_000;
 
-/** That time for a route with few requests. */
+/** The longest such window, for a route with few requests. */
 export const FAILING_WINDOW_MS_MAX = 300_000;
 
 /** A failing route has recovered after this time without a server error. */
 export const RECOVERY_MS = 10_000;
 
-/** It must also have given this many other answers since. */
+/** Responses without a server error that a route also needs in order to recover. */
 export const RECOVERY_ANSWERS = 5;

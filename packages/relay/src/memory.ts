@@ -37,7 +37,7 @@ export function usedBytes(): number {
   return process.platform === "linux" ? 0 : process.memoryUsage.rss();
 }
 
-/** Empty if the file cannot be read. */
+/** Reads a kernel file. Empty if it cannot be read. */
 export function readKernelFile(folder: string, name: string): string {
   try {
     return readFileSync(join(folder, name), "utf8");

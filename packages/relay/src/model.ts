@@ -5,7 +5,7 @@ interface Item {
   readonly id: string;
 }
 
-/** The wanted state. The controller and each process of the relay have a copy. */
+/** The desired state. The controller and each process of the relay have a copy. */
 export class Model {
   readonly listeners: Map<string, Listener> = new Map<string, Listener>();
   readonly targets: Map<string, Target> = new Map<string, Target>();

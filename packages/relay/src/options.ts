@@ -26,7 +26,7 @@ export interface RelayOptions {
   readonly processesMin?: number | undefined;
   /** The relay adds processes when it is busy, up to this number. Default: one for each core and each GiB of memory, at most 8. */
   readonly processesMax?: number | undefined;
-  /** Whether the relay ends with this process, also if that is killed. Default: false. */
+  /** Whether the relay ends with this process, even if that is killed. Default: false. */
   readonly endsWithController?: boolean | undefined;
   /** Any text. A running relay with another version is replaced; its connections continue. Default: empty. */
   readonly version?: string | undefined;

@@ -25,8 +25,7 @@ export interface Relay {
    * Applies changes, in the order of the calls. Resolves when they are in effect. The cost depends on the size of the
    * change, not of the state.
    *
-   * The first call in a process, of this method or of {@link replaceAll}, also removes what an earlier process has
-   * declared. So call `replaceAll` first after a restart.
+   * The first call in a process, of this method or of {@link replaceAll}, also removes what an earlier process declared. So call `replaceAll` first after a restart.
    * @throws RelayError `invalid-argument`, `unavailable`, `closed`.
    */
   apply(change: RelayChange): Promise<void>;
@@ -39,7 +38,7 @@ export interface Relay {
   setCredentials(credentials: RelayCredentials): Promise<void>;
   /** Calls `listener` when `peerPort`, `problems`, `isFull`, `failingRoutes` or a result of `portOf` has changed. Returns an unsubscribe function. */
   subscribe(listener: () => void): () => void;
-  /** All zero while the relay does not run. */
+  /** Returns the relay's counters, all zero while it is not running. */
   stats(): Promise<RelayStats>;
   /**
    * Stops controlling the relay. With `keep`, traffic continues and the next process takes over. Otherwise the relay

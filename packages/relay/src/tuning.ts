@@ -9,12 +9,12 @@ import {
 import { memoryBytes } from "./memory.ts";
 import type { RelaySettings } from "./options.ts";
 
-/** A relay that cannot have a second process is on a small machine. It trades some speed for memory. */
+/** Whether the relay is limited to one process, which implies a small machine. It then trades some speed for memory. */
 function isSmall({ processesMax }: Pick<RelaySettings, "processesMax">): boolean {
   return processesMax === 1;
 }
 
-/** The variables for the relay's processes. They have no flags, because `command` may be any program. Settings of the user win. */
+/** The environment of the relay's processes. Flags cannot be used, because `command` may be any program. The user's settings take precedence. */
 export function environmentOf(
   settings: Pick<RelaySettings, "processesMax">,
   inherited: NodeJS.ProcessEnv = process.env,

@@ -9,7 +9,7 @@ export interface Address {
 /** The transport protocol of a listener or target. */
 export type Protocol = "tcp" | "udp";
 
-/** A port of this host. Its connections, or UDP flows, go to the ready targets of a pool in turn. */
+/** A port of this host. Its connections, or UDP flows, go to the ready targets of a pool round-robin. */
 export interface Listener {
   readonly id: string;
   readonly protocol: Protocol;
@@ -38,7 +38,7 @@ export interface Target {
   readonly pool: string;
   /**
    * Whether the listeners of this relay give it new connections. Existing TCP connections continue when this becomes
-   * false, or when the target is removed. UDP flows move to another target, and still get the answers of this one.
+   * false, or when the target is removed. UDP flows move to another target, and still get the replies of this one.
    */
   readonly ready: boolean;
   /** Where this relay connects to it. Peers can use such a target too, even if it is not ready here. */
@@ -83,7 +83,7 @@ export interface RelayChange {
   readonly isDraining?: boolean | undefined;
 }
 
-/** The complete wanted state. */
+/** The complete desired state. */
 export interface RelayState {
   readonly listeners: readonly Listener[];
   readonly targets: readonly Target[];
@@ -98,12 +98,12 @@ export interface RelayState {
   readonly isDraining?: boolean | undefined;
 }
 
-/** The certificate of a relay, and the authorities that it trusts. All texts are PEM. */
+/** The certificate of a relay, and the CAs that it trusts. All texts are PEM. */
 export interface RelayCredentials {
   /** The own certificate, followed by intermediate ones. */
   readonly certificate: string;
   readonly key: string;
-  /** Certificates of trusted authorities. */
+  /** Certificates of trusted CAs. */
   readonly roots: readonly string[];
 }
 

@@ -2,7 +2,7 @@ import { FROZEN_AFTER_CHECKS, LIVENESS_CHECK_MS } from "./limits.ts";
 
 /** Another process of the relay. */
 export interface Watched {
-  /** Resolves when its event loop has answered. */
+  /** Resolves when its event loop has responded. */
   readonly ping: () => Promise<unknown>;
   /** Called at most once. */
   readonly onFrozen: () => void;

@@ -109,7 +109,7 @@ class Controller implements Relay {
     return this.#ports.subscribe(listener);
   }
 
-  /** A failure is not final: the first change tries again. */
+  /** Connects to a running relay, if any. After a failure, the first change retries. */
   async findRunning(): Promise<void> {
     await this.#connect().catch(() => undefined);
   }
@@ -218,7 +218,7 @@ class Controller implements Relay {
     return link;
   }
 
-  /** An outdated relay keeps its ports until the new one has its state. */
+  /** Replaces an outdated relay, which keeps its ports until the new one has the state. */
   async #replace(outdated: Link): Promise<void> {
     await outdated.request({ type: "resign" });
     const successor = await this.#start();

@@ -27,7 +27,7 @@ export class FailingRoutes {
     return [...this.#failing.values()];
   }
 
-  /** Call it with each report of the relay. Returns whether the list has changed. */
+  /** Processes a report from the relay. Returns whether the list has changed. */
   update(tallies: readonly Tally[], nowMs: number): boolean {
     for (const { route, errors } of tallies)
       if (errors > 0 && !this.#recent.has(route)) this.#recent.set(route, []);
@@ -55,7 +55,7 @@ export class FailingRoutes {
   }
 }
 
-/** A route with few requests gets a longer window. */
+/** The tallies in the evaluation window, which is longer for a route with few requests. */
 function windowOf(tallies: readonly Timed[], nowMs: number): Timed[] {
   let newer = 0;
   const outside = tallies.findLastIndex(({ atMs, answers }) => {
@@ -66,7 +66,7 @@ function windowOf(tallies: readonly Timed[], nowMs: number): Timed[] {
   return tallies.slice(outside + 1);
 }
 
-/** `undefined` also if the route has recovered since. */
+/** The latest tally with an error. `undefined` if there is none, or if the route has recovered since. */
 function lastErrorOf(tallies: readonly Timed[], nowMs: number): Timed | undefined {
   const at = tallies.findLastIndex(({ errors }) => errors > 0);
   const last = tallies[at];
@@ -74,7 +74,7 @@ function lastErrorOf(tallies: readonly Timed[], nowMs: number): Timed | undefine
   return sum(tallies.slice(at + 1), "answers") < RECOVERY_ANSWERS ? last : undefined;
 }
 
-/** The thresholds are halved for a route that fails already, so that the result does not flap. */
+/** Whether most requests fail. The thresholds are halved for a route that fails already, so that the result does not flap. */
 function mostlyFail(tallies: readonly Timed[], ownPath: string, wasFailing: boolean): boolean {
   const factor = wasFailing ? 0.5 : 1;
   const share = factor / 2;

@@ -7,7 +7,7 @@ import type { Link } from "./link.ts";
 import type { PortsReport } from "./messages.ts";
 
 export interface HandOverOptions extends Pick<RelayOptions, "pauseConnections" | "logger"> {
-  /** Has resigned. It may be of any earlier release, so it cannot pass its sockets on. */
+  /** The old relay, which has resigned. It may be of any earlier release, so it cannot pass on its sockets. */
   readonly outdated: Link;
   readonly successor: Link;
   /** The open ports of the outdated relay. */
@@ -34,7 +34,7 @@ export async function handOver(options: HandOverOptions): Promise<void> {
   }
 }
 
-/** A closed port resets the connections that wait to be accepted. So this waits until the outdated relay accepts no more. */
+/** Pauses new connections, and waits until the old relay accepts no more. Closing a port would reset those in its accept queue. */
 async function pause(options: HandOverOptions): Promise<(() => Promise<unknown>) | undefined> {
   const { outdated, ports, pauseConnections, logger } = options;
   const numbers = new Set([...ports.listeners.map(({ port }) => port), ports.peerPort]);

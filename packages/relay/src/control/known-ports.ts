@@ -3,7 +3,7 @@ import type { RelayLogger } from "../options.ts";
 import type { RelayProblem } from "../types.ts";
 import type { ListenerReport, PortsReport } from "./messages.ts";
 
-/** What the relay has reported about its ports, and whether they have room. */
+/** The port state that the relay last reported, and whether it is at capacity. */
 export class KnownPorts {
   peerPort: number | undefined;
   isFull = false;
@@ -42,7 +42,7 @@ export class KnownPorts {
     this.notify();
   }
 
-  /** Call it with each report of the relay. */
+  /** Records whether the relay is at capacity. Call it with each report. */
   noteRoom(isFull: boolean): void {
     if (isFull) this.#fullUntilMs = performance.now() + FULL_MS;
     if (this.isFull === performance.now() < this.#fullUntilMs) return;

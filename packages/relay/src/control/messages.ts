@@ -23,7 +23,7 @@ export function logFileOf(directory: string): string {
   return join(directory, "relay.log");
 }
 
-/** Differs for relays that cannot stand in for each other. */
+/** A fingerprint of the settings. It differs between relays that are not interchangeable. */
 export function fingerprintOf(settings: RelaySettings): string {
   return JSON.stringify([MESSAGES_VERSION, settings]);
 }
@@ -54,7 +54,7 @@ export type Request =
   /** The ports that a former relay had chosen, to be used again. */
   | { readonly type: "prefer"; readonly ports: PortsReport };
 
-/** From the controller to the relay. It gets a `pong` at once, also while a request waits for a frozen worker. */
+/** From the controller to the relay. It gets a `pong` immediately, also while a request waits for a frozen worker. */
 export interface Ping {
   readonly type: "ping";
 }

@@ -20,13 +20,13 @@ export class Backlogs {
     this.#bytesMax = bytesMax;
   }
 
-  /** Drops other flows if the memory is used up. */
+  /** Accounts for a flow's backlog. Drops other flows if the memory budget is exhausted. */
   add(flow: Flow, bytes: number): void {
     if (this.#bytesOf.has(flow)) return;
     this.#bytesOf.set(flow, bytes);
     this.#bytes += bytes;
     while (this.#bytes > this.#bytesMax() && this.#bytesOf.size > 1) {
-      // A client with most of the backlogs loses its own.
+      // If one client has most of the backlogs, its own are dropped.
       const all = [...this.#bytesOf.keys()];
       const own = all.filter(({ client }) => client === flow.client);
       const [oldest = flow] = own.length > all.length / 2 ? own : all;

@@ -4,7 +4,7 @@ import { BUFFER_BYTES_MAX } from "../limits.ts";
 import type { Address } from "../types.ts";
 import { Stream } from "./stream.ts";
 
-/** UDP cannot slow down its sender. So datagrams are dropped while the other side is full. */
+/** Base class of UDP streams. UDP has no backpressure, so datagrams are dropped while the other side is full. */
 export abstract class DatagramStream extends Stream {
   #isPaused = false;
 

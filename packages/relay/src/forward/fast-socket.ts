@@ -8,7 +8,7 @@ import { BUFFER_BYTES_MAX } from "../limits.ts";
 
 type WithHandle = Socket & { _handle?: { readonly fd?: number } | null };
 
-/** All sockets of the process read into it. */
+/** The read buffer shared by all sockets of the process. */
 const readBuffer = Buffer.allocUnsafeSlow(BUFFER_BYTES_MAX);
 
 /** The option `onread` of a socket. The chunk is valid only during the call of `receive`. */
@@ -31,7 +31,7 @@ export function takeAccepted(accepted: WithHandle, receive: (chunk: Buffer) => v
   return new Socket({ handle, onread: readWith(receive) } as SocketConstructorOpts);
 }
 
-/** Writes what the system takes at once, and queues a copy of the rest. Returns false if the buffer is full. */
+/** Writes what the system takes immediately, and queues a copy of the rest. Returns false if the buffer is full. */
 export function writeNow(socket: WithHandle, chunk: Buffer): boolean {
   const fd = socket._handle?.fd ?? -1;
   let written = 0;
@@ -39,7 +39,7 @@ export function writeNow(socket: WithHandle, chunk: Buffer): boolean {
     try {
       written = writeSync(fd, chunk);
     } catch {
-      // The stream waits for room, or reports the error.
+      // The stream waits until the socket is writable, or reports the error.
     }
   }
   if (written === chunk.length) return true;

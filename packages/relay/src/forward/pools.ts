@@ -10,13 +10,13 @@ interface Entry {
 
 interface Pool {
   readonly entries: Entry[];
-  /** Position of the target whose turn it is. */
+  /** The round-robin position of the next target. */
   next: number;
 }
 
 type PoolName = Pick<Listener, "protocol" | "pool">;
 
-/** The ready targets of all pools. Chooses among them in turn. */
+/** The ready targets of all pools. Chooses among them round-robin. */
 export class Pools {
   readonly #peers: ReadonlyMap<string, Peer>;
   readonly #pools = new Map<string, Pool>();
@@ -48,7 +48,7 @@ export class Pools {
     return performance.now() - (this.#emptiedAtMs.get(keyOf(name)) ?? -Infinity);
   }
 
-  /** An empty pool then counts as one that has just lost its last target. */
+  /** Treats an empty pool as if it had just lost its last target. */
   expectTarget(name: PoolName): void {
     if (this.sizeOf(name) === 0) this.#noteEmpty(keyOf(name));
   }

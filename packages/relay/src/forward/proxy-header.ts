@@ -19,7 +19,7 @@ export function proxyHeader(version: 1 | 2, client: Address, server: Address): B
   return Buffer.from([...SIGNATURE, VERSION_AND_COMMAND, family, ...uint16(body.length), ...body]);
 }
 
-/** Without a zone. An IPv4 client of an IPv6 socket gets its IPv4 address. */
+/** Strips the zone from an address, and unwraps an IPv4-mapped one. */
 function plainHost(host: string): string {
   return host.replace(/%.*$/, "").replace(/^::ffff:(?=\d+\.)/, "");
 }

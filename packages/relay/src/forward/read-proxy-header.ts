@@ -55,7 +55,7 @@ function parseText(bytes: Buffer): Parsed {
   return { length: end + 2, source: family === "6" ? shortIpv6(source) : source };
 }
 
-/** Skips the further values (TLVs) after the addresses. */
+/** Parses a version 2 header, skipping the TLVs after the addresses. */
 function parseBinary(bytes: Buffer): Parsed {
   if (bytes.length < BINARY_HEAD_BYTES) return "incomplete";
   const [command, transport] = bytes.subarray(SIGNATURE.length);
@@ -72,7 +72,7 @@ function parseBinary(bytes: Buffer): Parsed {
   return { length, source: shortIpv6(address.toString("hex").match(/.{4}/g)?.join(":")) };
 }
 
-/** In the form that sockets report, so that one client has one name. */
+/** Normalizes an IPv6 address to the form that sockets report, so that each client has one spelling. */
 function shortIpv6(address = "::"): string {
   return new SocketAddress({ address, family: "ipv6" }).address;
 }

@@ -13,7 +13,7 @@ export abstract class Stream {
   #hasEnded = false;
   #isBroken = false;
   #backlogs: Backlogs | undefined;
-  /** Stands for what this side has sent, and the other has not taken. */
+  /** Tracks the data that this side has sent and the other has not yet consumed. */
   #flow: Flow | undefined;
 
   /** Forwards data, the end and resets in both directions. `backlogs` counts the full buffers, and may abort both sides. */

@@ -10,7 +10,7 @@ const MESSAGE_BYTES_MAX = 65_535;
 export interface TunnelOwner {
   /** The tunnel is free for another connection. */
   readonly onIdle: (tunnel: Tunnel) => void;
-  /** The peer asks for a target. Answer with `accept` or `refuse`. */
+  /** The peer asks for a target. Respond with `accept` or `refuse`. */
   readonly onOpen?: (tunnel: Tunnel, targetId: string) => void;
   readonly onClose: (tunnel: Tunnel) => void;
 }
@@ -26,7 +26,7 @@ export class Tunnel {
   #pieces: Buffer[] = [];
   #piecesBytes = 0;
   #stream: TunnelStream | undefined;
-  /** Whether this side has yet to answer an `open`. */
+  /** Whether this side has yet to respond to an `open`. */
   #isAsked = false;
 
   /** The caller passes the socket's bytes to {@link receive}. */

@@ -66,7 +66,7 @@ export class Tunnels {
     return tunnel;
   }
 
-  /** `undefined` without credentials. Frames are sent only after the peer's certificate was checked. */
+  /** Opens a tunnel to a peer. `undefined` without credentials. Frames are sent only after the peer's certificate was checked. */
   dial(peerId: string, { host, port }: Address): Tunnel | undefined {
     if (this.#context === undefined) return undefined;
     const options = {

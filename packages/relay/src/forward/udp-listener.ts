@@ -18,10 +18,7 @@ export class Flows {
     return this.#all.size;
   }
 
-  /**
-   * Ends the first flow if there are too many: clients of DNS, for example, use a new port for each question. Returns
-   * false if that flow still waits for a target, because ending it would not free its sockets.
-   */
+  /** Evicts the least recently used flow if the table is full; DNS clients, for example, use a new port per query. Returns false if that flow is still waiting for a target, because closing it would not free its sockets. */
   makeRoom(): boolean {
     if (this.#all.size < this.#max) return true;
     const [first] = this.#all;
@@ -111,7 +108,7 @@ class ClientFlow extends DatagramStream {
     super.receive(datagram);
   }
 
-  /** Forwards only answers from now on, for a limited time. */
+  /** Forwards only replies from now on, for a limited time. */
   linger(): void {
     this.#isLingering = true;
     clearTimeout(this.#timer);

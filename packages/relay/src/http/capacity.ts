@@ -28,14 +28,14 @@ export class Capacity {
   /** A size above the limit that the process may have, because it could not return that memory. */
   #reachedBytes = 0;
 
-  /** Those of HTTP. */
+  /** The limit on HTTP connections. */
   readonly connections = (): number =>
     Math.min(HTTP_CONNECTIONS_MAX, this.#bytes / MEMORY_BYTES_PER_CONNECTION, this.#files * 0.6);
-  /** A request needs a connection with its target. The rest of the files is left to TCP and UDP. */
+  /** The limit on concurrent requests. Each needs a connection to its target; the remaining file descriptors are left to TCP and UDP. */
   readonly requests = (): number =>
     Math.min(HTTP_REQUESTS_MAX, this.#bytes / MEMORY_BYTES_PER_REQUEST, this.#files / 4);
   readonly heldBytes = (): number => Math.min(HELD_BYTES_MAX, this.#bytes * HELD_MEMORY_SHARE);
-  /** They get what the process leaves of its highest share, but at least a quarter of their own. */
+  /** The memory budget for backlogs: what is left of the process's maximum share, but at least a quarter of their own share. */
   readonly backlogBytes = (): number => {
     const ownBytes = this.#bytes * BACKLOGS_MEMORY_SHARE;
     const leftBytes = this.#bytes * OWN_MEMORY_SHARE_MAX - this.#usedBytes;

@@ -2,7 +2,7 @@ import { FAILURE_LINES_MAX, FAILURE_LINES_MS, LOGGED_PATH_LENGTH_MAX } from "../
 import { Shares } from "./shares.ts";
 import { Tallies, type Tally } from "./tallies.ts";
 
-/** A request that got status 502, 503 or 504 from the relay, or whose answer broke off. */
+/** A request that got status 502, 503 or 504 from the relay, or whose response broke off. */
 export interface Failure {
   /** When it failed, in ISO 8601. The log gets it later. */
   readonly at: string;
@@ -25,7 +25,7 @@ export interface FailureReport {
   readonly tallies?: readonly Tally[];
 }
 
-/** Keeps the failures of one process until they are fetched. A flood with one route and cause leaves room for others. */
+/** Keeps the failures of one process until they are fetched. A flood with one route and cause cannot crowd out the others. */
 export class FailureLog {
   readonly tallies: Tallies = new Tallies();
   isFull = false;
@@ -52,7 +52,7 @@ export class FailureLog {
     for (const [status, count] of Object.entries(leftOut)) this.#leaveOut(status, count);
   }
 
-  /** Returns the failures since the last call. Only this makes room for further ones. */
+  /** Returns and clears the failures. Only this frees capacity for more. */
   take(): FailureReport {
     const { isFull } = this;
     const report = { failures: this.#failures, leftOut: this.#leftOut, ...(isFull && { isFull }) };

@@ -3,7 +3,7 @@ import { STATUS_CODES } from "node:http";
 /** Header or trailer fields, in their order. Each character stands for one byte. */
 export type Fields = [name: string, value: string][];
 
-/** Fields of one connection. Each side writes its own, and its own `content-length`. */
+/** Hop-by-hop headers. Each side writes its own, and its own `content-length`. */
 const NOT_FORWARDED = new Set([
   "connection",
   "content-length",
@@ -55,7 +55,7 @@ export function carriesHttp(protocols: string): boolean {
   return /h2c|\b(?:h2|http|tls)\b/i.test(protocols);
 }
 
-/** The head of an answer in HTTP/1.1. */
+/** The head of a response in HTTP/1.1. */
 export function toHttp1(status: number, fields: Fields): string {
   const lines = fields.map(([name, value]) => `${name}: ${value}\r\n`).join("");
   return `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ""}\r\n${lines}\r\n`;
@@ -75,7 +75,7 @@ export function toHttp2(fields: Fields): Record<string, string | string[]> {
   return headers;
 }
 
-/** The forwarded fields among those that `node:http2` has received, as names and values in turn. */
+/** The forwarded fields among those that `node:http2` has received, as alternating names and values. */
 export function fromHttp2(raw: readonly string[]): Fields {
   const fields: Fields = [];
   for (let at = 0; at < raw.length; at += 2) {

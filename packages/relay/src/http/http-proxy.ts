@@ -30,7 +30,7 @@ export class HttpProxy {
   readonly #router: Router;
   readonly #places: Shares;
   readonly #clients = new Set<Client>();
-  /** What follows each TLS handshake. By the ends of the connection, which a TLS socket has in common with the socket under it. */
+  /** Callbacks for pending TLS handshakes, keyed by the connection's endpoints, which a TLS socket shares with its underlying socket. */
   readonly #handshakes = new Map<string, (secure: TLSSocket) => void>();
   readonly #http1 = createHttp1((exchange, request) => this.#router.handle(exchange, request));
   readonly #http2 = createHttp2((exchange, request) => this.#router.handle(exchange, request));
@@ -68,12 +68,12 @@ export class HttpProxy {
     return { routes: this.#router.stats, healthChecksTotal: this.#router.healthChecksTotal };
   }
 
-  /** The model and the balancer have the change already. */
+  /** Applies a change that the model and the balancer have already applied. */
   apply(change: RelayChange): void {
     this.#router.apply(change);
   }
 
-  /** Returns false if there is no room for the connection. */
+  /** Accepts a connection. Returns false at the connection limit. */
   accept(socket: Socket, scheme: "http" | "https"): boolean {
     const { proxies } = this.#model;
     const address = addressOf(socket);
@@ -120,9 +120,9 @@ export class HttpProxy {
     for (const client of this.#clients) if (!client.isClosing) client.close();
   }
 
-  /** Counts the connection until it closes, or until the returned function is called. `undefined` if there is no room. */
+  /** Counts the connection until it closes, or until the returned function is called. `undefined` at the connection limit. */
   #takePlace(socket: Socket, remote: Remote): (() => void) | undefined {
-    // A proxy carries many clients, so it may use all places.
+    // A proxy carries many clients, so it may use all slots.
     const key = isProxy(remote, this.#model.proxies) ? endsOf(socket) : networkOf(remote.address);
     if (!this.#places.hasRoom(key)) return undefined;
     const release = (): void => {

@@ -1,6 +1,6 @@
 import { type HoldCounts, LATENCY_BOUNDS_MS, type RouteStats } from "../http-types.ts";
 
-/** The numbers of one route in one process. */
+/** The counters of one route in one process. */
 export class RouteCounters implements RouteStats {
   readonly id: string;
   readonly statusCounts: number[] = [0, 0, 0, 0, 0];

@@ -1,14 +1,14 @@
-/** A number of places, which may change. */
+/** A number of slots, fixed or dynamic. */
 type Places = number | (() => number);
 
-/** Divides a number of places among keys, so that no key can take all of them. */
+/** Shares a limited number of slots among keys, so that no key can take all of them. */
 export class Shares {
   readonly #counts = new Map<string, number>();
   readonly #weight: number;
   readonly #places: () => number;
   #taken = 0;
 
-  /** A key gets a place while `weight` times its places are fewer than the free ones. */
+  /** A key gets a slot while `weight` times the slots that it holds is less than the number of free slots. */
   constructor(places: Places, weight = 1) {
     this.#places = typeof places === "number" ? () => places : places;
     this.#weight = weight;
@@ -31,7 +31,7 @@ export class Shares {
   }
 }
 
-/** Places that are divided both among routes and among clients. */
+/** Slots that are shared fairly both among routes and among clients. */
 export class Quota {
   readonly #routes: Shares;
   readonly #clients: Shares;
@@ -41,7 +41,7 @@ export class Quota {
     this.#clients = new Shares(places, clientWeight);
   }
 
-  /** Returns whether there was a place. */
+  /** Acquires slots. Returns false if the quota is exhausted. */
   take(routeId: string, client: string, places = 1): boolean {
     if (!this.#routes.hasRoom(routeId) || !this.#clients.hasRoom(client)) return false;
     this.#routes.take(routeId, places);

@@ -5,15 +5,15 @@ import {
   LOGGED_PATH_LENGTH_MAX,
 } from "../limits.ts";
 
-/** The answers that one client has got from one target of a route. */
+/** Counts the responses that one client received from one target of a route. */
 export interface Tally {
   readonly route: string;
   readonly target: string;
   readonly client: string;
   answers: number;
-  /** The answers with a status from 500. */
+  /** The number of responses with status 500 or above. */
   errors: number;
-  /** Of the last error. */
+  /** The status of the last error. */
   status: number;
   /** The first few paths with an error. A query is cut to its `?`. */
   paths: readonly string[];
@@ -21,7 +21,7 @@ export interface Tally {
 
 type Source = Pick<Tally, "route" | "target" | "client">;
 
-/** A sample of the answers since the last report: those for the first few clients of each route. */
+/** A sample of the responses since the last report: those for the first few clients of each route. */
 export class Tallies {
   readonly #byRoute = new Map<string, Tally[]>();
   #size = 0;

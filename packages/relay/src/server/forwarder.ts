@@ -112,7 +112,7 @@ export class Forwarder {
     });
   }
 
-  /** Afterwards, only open connections keep the process running. */
+  /** Begins a graceful shutdown. Afterwards, only open connections keep the process running. */
   retire(): void {
     this.#balancer.tunnels.retire();
     this.#http?.retire();
@@ -169,7 +169,7 @@ export class Forwarder {
   }
 }
 
-/** `undefined` if the client has reset the connection already. */
+/** Builds the PROXY protocol header. `undefined` if the client has already reset the connection. */
 function headerOf(version: 1 | 2, socket: Socket): Buffer | undefined {
   const { remoteAddress, remotePort = 0, localAddress, localPort = 0 } = socket;
   if (remoteAddress === undefined || localAddress === undefined) return undefined;

@@ -58,7 +58,7 @@ export class Ports {
     for (const { id, port } of listeners) this.#preferred.set(id, port);
   }
 
-  /** Uses a free port if that of the address is taken. */
+  /** Opens the port for peers. Falls back to a free port if the configured one is in use. */
   async openPeerPort(address: Address): Promise<void> {
     if (this.peerPort !== undefined) return;
     const listener = { ...address, id: PEER_PORT_ID, protocol: "tcp", pool: "" } as const;
@@ -127,7 +127,7 @@ export class Ports {
     let problem: RelayProblem | undefined;
     for (const host of hosts) {
       const sockets = this.#open.get(id)?.sockets;
-      // A program with all IPv4 addresses keeps its clients that try IPv6 first.
+      // If another program has the port on all IPv4 addresses, binding IPv6 would steal its clients that try IPv6 first.
       if (sockets?.has(host) === true || (sockets === undefined && isIPv6(host) && !ipv6Only))
         continue;
       await this.#addSocket(listener, { host, port }).catch((error: unknown) => {

@@ -10,12 +10,12 @@ import { createLoadMeter } from "./load-meter.ts";
 export type WorkerRequest =
   | { readonly type: "apply"; readonly change: RelayChange }
   | { readonly type: "credentials"; readonly credentials: RelayCredentials }
-  /** Comes with the server. */
+  /** Sent together with the server handle. */
   | { readonly type: "listen"; readonly id: string; readonly host: string }
   | { readonly type: "close"; readonly id: string; readonly host: string }
   | { readonly type: "ping" }
   | { readonly type: "load" }
-  /** Tells the number of processes, and fetches the failed requests. */
+  /** Reports the number of processes, and fetches the failed requests. */
   | { readonly type: "report"; readonly processes: number }
   | { readonly type: "stats" };
 
@@ -26,7 +26,7 @@ export interface WorkerReply {
   readonly report?: FailureReport;
 }
 
-/** A further process of the relay. It accepts TCP connections on the same sockets as the primary. */
+/** Runs a worker process of the relay. It accepts TCP connections on the same sockets as the primary. */
 export function runWorker(command: readonly [string, ...string[]]): void {
   const forwarder = new Forwarder(command);
   const servers = new Map<string, Server>();

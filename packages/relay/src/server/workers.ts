@@ -6,7 +6,7 @@ import type { RelayStats } from "../types.ts";
 import { watchProcess } from "../watchdog.ts";
 import type { WorkerReply, WorkerRequest } from "./worker.ts";
 
-/** The further processes of a relay, as the primary sees them. */
+/** The primary's handles to the relay's worker processes. */
 export class Workers {
   readonly #command: readonly [string, ...string[]];
   readonly #all = new Set<Worker>();

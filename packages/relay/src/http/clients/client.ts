@@ -44,7 +44,7 @@ export class Client implements Origin, Remote {
   readonly network: string;
   readonly scheme: Origin["scheme"];
   readonly isUnknown: boolean;
-  /** The name in the TLS handshake. `undefined` without TLS. Empty for a resumed session of TLS 1.2, whose name Node does not tell. */
+  /** The name in the TLS handshake. `undefined` without TLS. Empty for a resumed session of TLS 1.2, whose name Node does not report. */
   readonly serverName: string | undefined;
   readonly exchanges: Set<OpenExchange> = new Set<OpenExchange>();
   /** For HTTP/2: tells the client to start no further request. */
@@ -72,7 +72,7 @@ export class Client implements Origin, Remote {
     });
   }
 
-  /** Time since the last request has ended. 0 while one is under way, or if a head has begun. */
+  /** Time since the last request has ended. 0 while one is in flight, or if a head has begun. */
   get idleMs(): number {
     const hasHead = this.#bytesRead === Infinity || this.#hasNewHead;
     return this.exchanges.size > 0 || hasHead ? 0 : this.#quietMs;
@@ -91,12 +91,12 @@ export class Client implements Origin, Remote {
     else if (this.isClosing) this.goAway();
   }
 
-  /** A cancelled request costs the client almost nothing, but it costs a target a connection. */
+  /** Counts a cancellation against the client's limit. A cancelled request costs the client almost nothing, but it costs a target a connection. */
   countCancel(): void {
     if (--this.#cancelsLeft < 0) this.socket.destroy();
   }
 
-  /** Closes the connection after the requests that are under way. */
+  /** Closes the connection after the requests that are in flight. */
   close(): void {
     this.isClosing = true;
     this.#leftMs = LINGER_MS;
@@ -125,17 +125,17 @@ export class Client implements Origin, Remote {
   }
 }
 
-/** A name of a TLS handshake in the form that routes have. */
+/** Normalizes a TLS server name (SNI) to the form that routes use. */
 export function nameOf(serverName: string): string {
   return serverName.toLowerCase().replace(/\.$/, "");
 }
 
-/** Empty if the client has reset the connection already. */
+/** The client's address. Empty if it has already reset the connection. */
 export function addressOf({ remoteAddress = "" }: Socket): string {
   return plainAddress(remoteAddress);
 }
 
-/** An IPv4 client of an IPv6 socket gets its IPv4 address. */
+/** Unwraps an IPv4-mapped IPv6 address. */
 export function plainAddress(address: string): string {
   return address.replace(/^::ffff:(?=\d+\.)/, "");
 }

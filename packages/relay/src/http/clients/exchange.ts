@@ -8,7 +8,7 @@ import { TICK_MS } from "../ticks.ts";
 import type { Client, Origin } from "./client.ts";
 import type { RawRequest } from "./request.ts";
 
-/** The head of an answer. */
+/** The head of a response. */
 export interface Head {
   readonly status: number;
   readonly fields: Fields;
@@ -20,21 +20,21 @@ export interface Head {
 
 /** Gets the events of an exchange. */
 export interface ExchangeObserver {
-  /** The client takes more of the answer. */
+  /** The client is ready for more of the response. */
   onClientDrain(): void;
-  /** The exchange has ended, with or without an answer. */
+  /** The exchange has ended, with or without a response. */
   onClientClose(): void;
   tick(): void;
 }
 
-/** One request of a client and its answer, in either version of HTTP. */
+/** One request of a client and its response, in either version of HTTP. */
 export abstract class Exchange {
   readonly client: Client;
   /** The client, or the one for which a trusted proxy has sent the request. */
   origin: Origin;
   observer: ExchangeObserver | undefined;
   state: "waiting" | "answering" | "answered" | "closed" = "waiting";
-  /** Time for which the client has taken nothing. `undefined` while nothing waits for it. */
+  /** How long the client has not read pending data. `undefined` if none is pending. */
   blockedMs: number | undefined;
   #counters: RouteCounters | undefined;
   #logged: { readonly log: FailureLog; readonly method: string; readonly path: string } | undefined;
@@ -54,7 +54,7 @@ export abstract class Exchange {
   abstract readonly isComplete: boolean;
   /** The protocol to which the client asks to switch, such as `websocket`. */
   readonly upgradeTo: string | undefined;
-  /** Sends an answer with status 1xx, before the final one. */
+  /** Sends a response with status 1xx, before the final one. */
   abstract sendInterim(status: number, fields: Fields): void;
   /** Sends a head that would otherwise wait for the first part of the body. */
   abstract flush(): void;
@@ -63,7 +63,7 @@ export abstract class Exchange {
   protected abstract sendHead(head: Head): void;
   protected abstract sendBody(chunk: Buffer): boolean;
   protected abstract sendEnd(trailers: Fields | undefined): void;
-  /** Whether the whole answer has been handed to the system. */
+  /** Whether the whole response has been handed to the system. */
   protected abstract readonly isSent: boolean;
 
   /** Counts the exchange for its route, and logs its failure. */
@@ -92,11 +92,11 @@ export abstract class Exchange {
     this.state = "answered";
     this.blockedMs ??= 0;
     this.sendEnd(trailers);
-    // A client may read the answer only after it has sent its body.
+    // A client may read the response only after it has sent its body.
     if (!this.isComplete) this.body.removeAllListeners("data").resume();
   }
 
-  /** Sends an answer of the relay itself. Aborts the exchange if another answer has begun. `cause` and `target` are for the log. */
+  /** Sends a response of the relay itself. Aborts the exchange if another response has begun. `cause` and `target` are for the log. */
   answer({ status, text, field }: Answer, cause: string = text.trim(), target?: string): void {
     if (this.state === "closed") return;
     if (status >= 500) this.#log(this.state === "waiting" ? status : "aborted", cause, target);

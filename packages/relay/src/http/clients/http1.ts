@@ -22,7 +22,7 @@ export function createHttp1(
     const exchange = new Http1Exchange(client, response, request.upgradeTo);
     const start = (): void =>
       handle(exchange, { method, target, rawHeaders, version, isOpen: false });
-    // The answer to a pipelined request gets the socket after the one before it.
+    // The response to a pipelined request gets the socket after the one before it.
     if (response.socket === null) response.once("socket", () => process.nextTick(start));
     else start();
   };
@@ -37,7 +37,7 @@ export function createHttp1(
   server.on("request", take).on("checkContinue", take);
   // Node has stopped reading the socket. Its further bytes reach the target only after status 101.
   server.on("upgrade", (request: Incoming, socket: Socket, early: Buffer) => {
-    // The answer to an earlier request still has the socket.
+    // The response to an earlier request still has the socket.
     if ((clients.get(socket)?.exchanges.size ?? 0) > Number(request.hasBody)) {
       socket.destroy();
       return;
@@ -71,7 +71,7 @@ export function createHttp1(
   };
 }
 
-/** A pipelined request takes memory before any other limit counts it. */
+/** Whether the connection has reached its pipelining limit. A pipelined request uses memory before any other limit counts it. */
 function isFull({ exchanges }: Client): boolean {
   let bytes = 0;
   for (const { headBytes = 0 } of exchanges) bytes += headBytes;
@@ -177,12 +177,12 @@ class Http1Exchange extends Exchange {
 
   protected override sendEnd(trailers: Fields | undefined): void {
     if (trailers !== undefined) this.#response.addTrailers(trailers);
-    // Invalid bytes in the same read would close the connection before a refusal or an early answer has left.
+    // Invalid bytes in the same read would close the connection before a refusal or an early response has left.
     if (this.observer === undefined || !this.isComplete) {
       this.#response.end();
       return;
     }
-    // The answers of one turn of the event loop leave in a row, which takes less CPU time.
+    // Batch the responses of one event-loop iteration, which uses less CPU.
     this.client.socket.cork();
     setImmediate(() => {
       this.#response.end();

@@ -33,7 +33,7 @@ export const HTTP2_OPTIONS: {
   },
 };
 
-/** Bytes that can be under way on all streams of a connection together. */
+/** Bytes that can be in flight on all streams of a connection together. */
 export const HTTP2_WINDOW_BYTES: number = 4 * BUFFER_BYTES_MAX;
 
 /** Returns a function that reads HTTP/2 from a client, and passes on its requests. */
@@ -102,7 +102,7 @@ class Http2Exchange extends Exchange {
   }
 
   override flush(): void {
-    // Node sends each head at once.
+    // Node sends each head immediately.
   }
 
   override abort(): void {
@@ -130,7 +130,7 @@ class Http2Exchange extends Exchange {
   }
 
   protected override sendBody(chunk: Buffer): boolean {
-    // Node ends the answer to HEAD, and one with status 205, with its head.
+    // Node ends the response to HEAD, and one with status 205, with its head.
     return !this.body.writable || this.body.write(chunk);
   }
 

@@ -6,7 +6,7 @@ import { type Fields, isForwarded, isToken, withoutNamed } from "../fields.ts";
 export interface RawRequest {
   readonly method: string;
   readonly target: string;
-  /** Names and values in turn. */
+  /** Alternating names and values. */
   readonly rawHeaders: readonly string[];
   readonly version: string;
   /** For HTTP/2: whether the stream continues after the head. */
@@ -35,7 +35,7 @@ const AUTHORITY = /^([\w.-]{1,254}?|\[[\da-f:.]{2,45}\])\.?(?::\d{0,5})?$/;
 const WHOLE_URL = /^https?:\/\/([^/?]*)\/?(.*)$/is;
 const TARGET = /^\/[!"$-~\u0080-\u00FF]*$/;
 
-/** A target would believe these. CGI and its successors read `_` as `-`, and `proxy` as the variable `HTTP_PROXY`. */
+/** Headers that a client could spoof and a target would trust. CGI and its successors read `_` as `-`, and `proxy` as the variable `HTTP_PROXY`. */
 const FORGED = /^(?:x[_-]forwarded[_-]|(?:x[_-]real[_-]ip|forwarded|proxy)$)/;
 
 /** The fields that the relay reads. Repeats are joined, which makes a host or a length invalid. */
@@ -53,7 +53,7 @@ const READ_FIELDS = [
 const READ: ReadonlySet<string> = new Set(READ_FIELDS);
 type Read = Map<(typeof READ_FIELDS)[number], string>;
 
-/** Returns the refusal if the request is invalid or contradictory. */
+/** Validates a request. Returns an error response if it is invalid or contradictory. */
 export function readRequest(raw: RawRequest): Request | Answer {
   const { method, rawHeaders } = raw;
   if (isTooLarge(rawHeaders)) return REFUSALS.largeHead;
@@ -121,7 +121,7 @@ function hostOf(authority: string): string | undefined {
   return AUTHORITY.exec(authority)?.[1];
 }
 
-/** `NaN` if the fields are invalid or contradict each other. */
+/** The body length from the headers. `NaN` if they are invalid or contradictory. */
 function bodyBytesOf({ version, isOpen }: RawRequest, read: Read): number | undefined {
   const length = read.get("content-length");
   const coding = read.get("transfer-encoding")?.toLowerCase();

@@ -14,14 +14,14 @@ interface Users {
   readonly hashes: ReadonlyMap<string, string>;
   readonly right: Set<string>;
   readonly pending: Map<string, Promise<Verdict>>;
-  /** The route's last check. Each route has one at a time in the common queue, so that routes take turns. */
+  /** The route's latest check. Each route has at most one in the shared queue, so routes are served round-robin. */
   last: Promise<unknown>;
 }
 
 const LINE = /^([^#:][^:]*):(\$2[aby]\$(\d\d)\$[\d./A-Za-z]{53})$/;
 const BCRYPT_COST_MIN = 4;
 
-/** Checks basic authentication. A right password is compared with its hash only once. */
+/** Checks basic authentication. A correct password is compared with its hash only once. */
 export class Passwords {
   readonly #process: Pick<PasswordProcess, "compare">;
   readonly #byRoute = new Map<string, Users>();

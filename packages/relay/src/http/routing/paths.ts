@@ -10,7 +10,7 @@ export function strictSegments(path: string): string[] {
   return path.includes("%") ? segments.map(decode) : segments;
 }
 
-/** The segments as the most tolerant servers read them. They drop parameters either before decoding or after it. */
+/** The segments as the most lenient servers parse them, which strip path parameters either before or after decoding. */
 function looseReadings(path: string): string[][] {
   const variants = path.includes(";") ? [path, withoutParameters(path)] : [path];
   return variants.map((variant) =>
@@ -27,10 +27,7 @@ export function plainestReading(path: string): string[] {
   return folded(looseReadings(path)[0] ?? []);
 }
 
-/**
- * The loose readings, and those of a task that parses the path as an address, before or after decoding it. That task takes `x` in
- * `//x/admin` for a host name, and ends the path at `?` or `#`. `undefined` if there is too much to read.
- */
+/** All ways in which a backend might interpret a path: the lenient ones, and those of a backend that parses it as a URL, before or after decoding. Such a backend reads `x` in `//x/admin` as a host name, and ends the path at `?` or `#`. `undefined` if the path is too complex to check. */
 export function possibleReadings(path: string): string[][] | undefined {
   if (path.length > ENCODED_PATH_BYTES_MAX && /[%;\\\u0080-\u00FF]|^\/\//.test(path))
     return undefined;
@@ -43,7 +40,7 @@ export function possibleReadings(path: string): string[][] | undefined {
   return [...new Set([path, ...asAddresses])].flatMap(looseReadings).map(folded);
 }
 
-/** Some servers treat equivalent Unicode letters alike, or drop control characters. Windows drops dots at the end of a name. */
+/** Normalizes segments. Some servers treat equivalent Unicode letters alike, or drop control characters. Windows drops dots at the end of a name. */
 function folded(segments: readonly string[]): string[] {
   return Buffer.from(segments.join("/"), "latin1")
     .toString()

@@ -39,7 +39,7 @@ const CHALLENGE = /^\/\.well-known\/acme-challenge\/([\w-]{1,256})$/;
 const HEALTH_PATH = "/.well-known/waggle/health";
 const NOT_CACHED = ["cache-control", "no-store"] as const;
 
-/** Answers each request, or passes it to a target. */
+/** Responds to each request, or passes it to a target. */
 export class Router {
   readonly connections: Connections;
   readonly certificates: Certificates;
@@ -68,7 +68,7 @@ export class Router {
     return [...this.#counters.values()];
   }
 
-  /** The model and the balancer have the change already. */
+  /** Applies a change that the model and the balancer have already applied. */
   apply(change: RelayChange): void {
     for (const id of changedIds(change.targets)) this.connections.update(id);
     for (const id of changedIds(change.routes)) {
@@ -87,9 +87,9 @@ export class Router {
 
   handle(exchange: Exchange, raw: RawRequest): void {
     if (exchange.state !== "waiting") return;
-    // Load balancers ask without a host name.
+    // Load balancers send health checks without a host name.
     if (pathOf(raw.target) === HEALTH_PATH) {
-      // A node whose check is used delays its stop, which a single look must not cause.
+      // A node delays its shutdown once a load balancer polls its health check. A one-off probe must not trigger that.
       if (raw.target !== `${HEALTH_PATH}?once`) this.healthChecksTotal++;
       exchange.answer(this.#health());
       return;
@@ -115,7 +115,7 @@ export class Router {
     };
   }
 
-  /** A proxy uses its connections for all names. A browser uses one for all names of the certificate. */
+  /** Whether this connection may carry requests for the host. A proxy uses its connections for all names. A browser uses one for all names of the certificate. */
   #mayAskFor({ client, origin }: Exchange, host: string): boolean {
     const { serverName = "" } = client;
     if (serverName === "" || serverName === host || origin.isForwarded === true) return true;

@@ -2,7 +2,7 @@ import { HEAD_BYTES_MAX, HEAD_FIELDS_MAX } from "../../limits.ts";
 import type { Head } from "../clients/exchange.ts";
 import { type Fields, isForwarded, itemsOf, isToken, withoutNamed } from "../fields.ts";
 
-/** Gets the parts of an answer. A chunk is valid only during the call. */
+/** Callbacks for the parts of a response. A chunk is valid only during the call. */
 export interface AnswerParts {
   onInterim(status: number, fields: Fields): void;
   onHead(head: Head): void;
@@ -14,14 +14,11 @@ const CHUNK_LINE = /^0*([\da-f]{1,12})[\t ]*(?:;|$)/i;
 const CONTROL_CHARACTERS = /[^\t -~\u0080-\u00FF]/g;
 const LINE_FEED = 10;
 
-/**
- * Reads one HTTP/1.1 answer of a target, and the interim ones before it. It accepts only answers whose end is certain: bytes of one answer must
- * never reach the client of the next.
- */
+/** Parses one HTTP/1.1 response from a target, and any interim responses before it. Rejects ambiguous framing: bytes of one response must never reach the client of the next. */
 export class AnswerReader {
   state: "status" | "fields" | "body" | "size" | "chunk" | "chunk end" | "trailers" | "done" =
     "status";
-  /** Whether the connection can carry another request after this answer. */
+  /** Whether the connection can carry another request after this response. */
   isReusable = false;
   status = 0;
   /** The fields of the head, and then those of the trailer. */
@@ -43,14 +40,14 @@ export class AnswerReader {
     this.#isHead = method === "HEAD";
   }
 
-  /** Whether the end of the connection is the end of the answer. */
+  /** Whether the end of the connection is the end of the response. */
   get endsWithConnection(): boolean {
     return this.state === "body" && this.#missing === Infinity;
   }
 
   /**
-   * Returns how many of the bytes belong to the answer.
-   * @throws if the answer is invalid.
+   * Returns how many of the bytes belong to the response.
+   * @throws if the response is invalid.
    */
   push(chunk: Buffer): number {
     let at = 0;
@@ -143,7 +140,7 @@ export class AnswerReader {
     const isChunked = this.#coding !== undefined;
     if (isChunked && this.#coding?.toLowerCase() !== "chunked")
       throw new Error("the transfer coding is unknown");
-    // Chunks override a length. The target may have meant the length, so no further answer is read.
+    // Chunked encoding overrides Content-Length. The target may have meant the length, so the connection is not reused.
     if (isChunked && this.#length !== undefined) this.isReusable = false;
     const hasLength = this.#length !== undefined && !isChunked && status !== 204;
     const length = hasLength ? Number(this.#length) : undefined;
@@ -159,7 +156,7 @@ export class AnswerReader {
   }
 }
 
-/** `trim` would also remove the byte 0xA0, with which a character in UTF-8 can end. */
+/** Strips surrounding blanks. `trim` would also remove the byte 0xA0, with which a character in UTF-8 can end. */
 function trimBlanks(text: string): string {
   let [start, end] = [0, text.length];
   while (start < end && " \t".includes(text.charAt(start))) start++;

@@ -42,7 +42,7 @@ export interface CallOptions {
 
 const IDEMPOTENT = new Set(["GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE"]);
 
-/** Carries one request to a target of its route, and the answer back. It keeps no body. */
+/** Proxies one request to a target of its route, and the response back. Bodies are streamed, not buffered. */
 export class Call implements Receiver, ExchangeObserver {
   readonly #options: CallOptions;
   readonly #exchange: Exchange;
@@ -62,7 +62,7 @@ export class Call implements Receiver, ExchangeObserver {
   /** Time since the target left its pool. */
   #leftMs = 0;
   #sender: Sender | undefined;
-  /** Increases when a sender is given up. */
+  /** Incremented when a sender is abandoned. */
   #turn = 0;
   /** Present if the request has had to wait for a target. */
   #waiter: Waiter | undefined;
@@ -93,7 +93,7 @@ export class Call implements Receiver, ExchangeObserver {
     );
   }
 
-  /** Begins when the event loop has read all ready sockets. Writes in a row take less CPU time than writes between reads. */
+  /** Starts the request after the event loop has read all ready sockets. Batched writes use less CPU than writes interleaved with reads. */
   start(): void {
     setImmediate(() => {
       const { held, route } = this.#options;
@@ -242,7 +242,7 @@ export class Call implements Receiver, ExchangeObserver {
     held.add(this.#waiter);
   }
 
-  /** A kept connection with a dead host gives no error for many minutes. */
+  /** Monitors the target, because a keep-alive connection to a dead host reports no error for many minutes. */
   #watchTarget(): void {
     const { pools } = this.#options.connections.balancer;
     this.#leftMs = pools.has(this.#pool, this.#targetId) ? 0 : this.#leftMs + TICK_MS;
@@ -276,7 +276,7 @@ export class Call implements Receiver, ExchangeObserver {
     const { request } = this.#options;
     const turn = this.#turn;
     const sender = connection.send(request, this, this.#exchange.upgradeTo);
-    // A new connection can fail, or answer, during that call.
+    // A new connection can fail, or respond, during that call.
     if (turn !== this.#turn) return;
     this.#sender = sender;
     if (request.bodyBytes !== 0) this.#sendBody();
@@ -303,7 +303,7 @@ export class Call implements Receiver, ExchangeObserver {
     else body.on("end", end);
   }
 
-  /** The connection may serve another request from now on. */
+  /** Releases the connection, which may then serve another request. */
   #release(): Sender | undefined {
     const sender = this.#sender;
     this.#sender = undefined;
@@ -327,7 +327,7 @@ export class Call implements Receiver, ExchangeObserver {
       this.#addBacklog(this.#upload, BACKLOG_BYTES + this.#exchange.windowBytes, bodyBytes);
   }
 
-  /** A short body takes less: it is in memory as read, as copied, and as encrypted. */
+  /** Accounts for a stalled buffer. A short body counts as three times its size: as read, as copied, and as encrypted. */
   #addBacklog(flow: Flow, bytesMax: number, bodyBytes = Infinity): void {
     if (this.#exchange.state !== "closed")
       this.#options.backlogs.add(flow, Math.min(bytesMax, 3 * bodyBytes));

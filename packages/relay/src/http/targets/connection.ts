@@ -3,9 +3,9 @@ import type { Head } from "../clients/exchange.ts";
 import type { Request } from "../clients/request.ts";
 import type { Fields } from "../fields.ts";
 
-/** Gets the answer to a request. Nothing follows `onEnd`, `onUpgrade` or `onFailure`. */
+/** Gets the response to a request. Nothing follows `onEnd`, `onUpgrade` or `onFailure`. */
 export interface Receiver {
-  /** An answer with status 1xx, other than 100 and 101. */
+  /** A response with status 1xx, other than 100 and 101. */
   onInterim(status: number, fields: Fields): void;
   onHead(head: Head): void;
   /** Returns false if the rest should wait for {@link Sender.resume}. */
@@ -14,7 +14,7 @@ export interface Receiver {
   onPause(): void;
   onEnd(trailers?: Fields): void;
   onUpgrade(fields: Fields, connection: Duplex): void;
-  /** `cause` is for the log. `isSilent` tells that the target has sent nothing. */
+  /** `cause` is for the log. `isSilent` indicates that the target has sent nothing. */
   onFailure(cause: string, isSilent: boolean): void;
   /** The target takes more of the request's body. */
   onTargetDrain(): void;
@@ -37,13 +37,13 @@ export interface Connection {
   /** Whether it can take another request now. */
   readonly hasRoom: boolean;
   send(request: Request, receiver: Receiver, upgradeTo: string | undefined): Sender;
-  /** Closes it after the requests that are under way. */
+  /** Closes it after the requests that are in flight. */
   close(): void;
 }
 
-/** Keeps connections for later requests. */
+/** A pool of keep-alive connections. */
 export interface Keeper {
-  /** The connection has room for another request. */
+  /** Offers a connection that can take another request. */
   offer(connection: Connection): void;
   forget(connection: Connection): void;
 }

@@ -6,7 +6,7 @@ import type { Connection, Keeper } from "./connection.ts";
 import { Http1Connection } from "./http1-connection.ts";
 import { Http2Connection } from "./http2-connection.ts";
 
-/** What a target speaks. */
+/** The HTTP protocol of a target. */
 export type Dialect = "http" | "h2c";
 
 /** The HTTP connections of one process with its targets. Keeps them for later requests while the target is in its pool. */
@@ -36,7 +36,7 @@ export class Connections {
     return new (dialect === "http" ? Http1Connection : Http2Connection)(upstream, kept);
   }
 
-  /** Call it after a change of the target. */
+  /** Updates the pooled connections after a target has changed. */
   update(targetId: string): void {
     for (const byTarget of Object.values(this.#kept)) {
       const kept = byTarget.get(targetId);
@@ -52,7 +52,7 @@ export class Connections {
       for (const kept of byTarget.values()) kept.closeIdle(limitMs);
   }
 
-  /** Keeps no connection from now on. */
+  /** Stops keeping connections alive. */
   retire(): void {
     this.#isRetired = true;
     for (const byTarget of Object.values(this.#kept))
@@ -69,7 +69,7 @@ function placeOf({ address, peer, pid }: Target): string {
   return JSON.stringify([address?.host, address?.port, peer, pid]);
 }
 
-/** The connections with one target that have room for a request. */
+/** The connections to one target that can take another request. */
 class Kept implements Keeper {
   readonly target: Target;
   /** The one that was offered last is at the end. */

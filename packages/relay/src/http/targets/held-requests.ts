@@ -15,7 +15,7 @@ import type { Request } from "../clients/request.ts";
 import type { RouteCounters } from "../route-counters.ts";
 import { Quota } from "../shares.ts";
 
-/** A request that has found no target, or others that wait before it. Its body stays unread, so the client cannot send more than a buffer takes. */
+/** A request that is queued because it has no target, or because others are queued ahead of it. Its body stays unread, so the client can send at most one buffer. */
 export interface Waiter {
   /** Its route, as it was when the request arrived. */
   readonly route: Route;
@@ -29,7 +29,7 @@ export interface Waiter {
   readonly sinceMs: number;
   /** The targets that it could not reach. A target that has been changed since then is another object, and is tried again. */
   readonly tried: readonly Target[];
-  /** Its answer if no target comes. */
+  /** The response to send if no target becomes available. */
   readonly failure: Answer;
   /** For how long it has been connecting to a target. 0 if it is not. */
   connectingMs(): number;
@@ -41,9 +41,9 @@ export interface Waiter {
 interface Line {
   /** The oldest first. */
   readonly waiting: Set<Waiter>;
-  /** Those that were sent to a target, and have no answer yet. */
+  /** Those that were sent to a target, and have no response yet. */
   readonly released: Set<Waiter>;
-  /** Grows, so that requests that take long cannot block the others. */
+  /** The limit on released requests. It grows over time, so that slow requests cannot block the rest. */
   releasedMax: number;
 }
 
@@ -63,12 +63,12 @@ export class HeldRequests {
     this.#pools = pools;
   }
 
-  /** Whether new requests of the route must wait for their turn, also if it has a target. */
+  /** Whether new requests for the route must queue, even if it has a target. */
   hasLine(routeId: string): boolean {
     return (this.#lines.get(routeId)?.waiting.size ?? 0) > 0;
   }
 
-  /** Holds the request. Without room for that, sends it on or refuses it at once. */
+  /** Queues the request. If the queue is full, forwards or rejects it immediately. */
   add(waiter: Waiter): void {
     const { counters } = waiter;
     const routeId = waiter.route.id;
@@ -91,7 +91,7 @@ export class HeldRequests {
     }
   }
 
-  /** Call it when the request has an answer, has ended, or is to be held again. */
+  /** Dequeues a request. Call it when the request has a response, has ended, or must be queued again. */
   remove(waiter: Waiter): void {
     const line = this.#lines.get(waiter.route.id);
     if (line === undefined) return;
@@ -99,7 +99,7 @@ export class HeldRequests {
     if (line.released.delete(waiter)) this.#release(waiter.route.id, line);
   }
 
-  /** Call it after a change of targets or routes. */
+  /** Re-evaluates the queues. Call it after targets or routes change. */
   update(): void {
     for (const [routeId, line] of this.#lines) this.#release(routeId, line);
   }
@@ -139,11 +139,11 @@ export class HeldRequests {
   #send(line: Line, waiter: Waiter, pool: string): void {
     this.#end(line, waiter, "released");
     line.released.add(waiter);
-    // A request that fails at once would return to the line during the caller's loop.
+    // A request that fails immediately would return to the queue during the caller's loop.
     queueMicrotask(() => waiter.resume(pool));
   }
 
-  /** The present pool of the route, if it has a target for the request. */
+  /** The current pool of the route, if it has a target for the request. */
   #poolFor(waiter: Waiter): string | undefined {
     const name = poolOf(this.#routeOf(waiter));
     return this.#pools.hasTarget(name, waiter.tried) ? name.pool : undefined;
@@ -161,7 +161,7 @@ export class HeldRequests {
     return route.holdMs !== undefined && waitedMs < UNREACHABLE_WAIT_MS;
   }
 
-  /** The present route. `undefined` if it is gone, or if the request was admitted under another password or protocol. */
+  /** The current route. `undefined` if it is gone, or if the request was admitted under another password or protocol. */
   #routeOf({ route }: Waiter): Route | undefined {
     const now = this.#routes.get(route.id);
     return now?.htpasswd === route.htpasswd && now?.protocol === route.protocol ? now : undefined;

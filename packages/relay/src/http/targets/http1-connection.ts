@@ -7,7 +7,7 @@ import { type AnswerParts, AnswerReader } from "./answer-reader.ts";
 import type { Connection, Keeper, Receiver, Sender } from "./connection.ts";
 import { toDuplex } from "./duplex-stream.ts";
 
-/** Some servers demand a length for these, also without a body. */
+/** Methods for which some servers require Content-Length, even without a body. */
 const METHODS_WITH_BODY = new Set(["POST", "PUT", "PATCH"]);
 const LINE_END = Buffer.from("\r\n");
 const LAST_CHUNK = Buffer.from("0\r\n\r\n");
@@ -65,7 +65,7 @@ export class Http1Connection extends Stream implements Connection, Sender, Answe
     else if (bodyBytes > 0 || METHODS_WITH_BODY.has(method))
       head += `Content-Length: ${bodyBytes}\r\n`;
     this.onData(Buffer.from(`${head}\r\n`, "latin1"));
-    // What the target has sent since it accepted, such as a reset, now has a request to fail.
+    // Start reading only now, so that anything the target sent since accepting, such as a reset, fails this request.
     if (!this.#isJoined) Stream.join(this, this.#upstream);
     this.#isJoined = true;
     return this;

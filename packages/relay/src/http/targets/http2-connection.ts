@@ -95,7 +95,7 @@ function receive(
   let reason = "it ended too early";
   const finish = (isWhole: boolean): void => {
     if (aborter.signal.aborted) return;
-    // Ends a request whose answer came before its whole body.
+    // Ends a request whose response came before its whole body.
     aborter.abort();
     if (isWhole) receiver.onEnd(trailers);
     else receiver.onFailure(`the HTTP/2 stream with the target failed: ${reason}`, isSilent);
