@@ -3,7 +3,7 @@ import { HostNetworkError } from "./errors.ts";
 import type { HostSystem } from "./system.ts";
 import type { OverlayNetwork } from "./types.ts";
 
-/** What a host lacks, for programs that offer a command to provide it. `package`: the name is that of Debian. */
+/** A missing prerequisite, for programs that suggest a command to install it. Package names are Debian's. */
 export type MissingPart =
   | { readonly kind: "package" | "kernel-module"; readonly name: string }
   | { readonly kind: "root" };
@@ -20,9 +20,9 @@ export interface HostCapabilities {
   readonly mtu?: number;
   /** Whether it supports overlay networks. */
   readonly overlay: boolean;
-  /** Why not, and what to do: one sentence for users. */
+  /** Why not, and how to fix it: a message for users. */
   readonly reason?: string;
-  /** What `reason` says, if a package, a kernel module or root would help. */
+  /** The machine-readable form of `reason`, if a package, a kernel module or root would help. */
   readonly missing?: MissingPart;
   /** Whether networks can have IPv6. Absent without `overlay`. */
   readonly ipv6?: boolean;

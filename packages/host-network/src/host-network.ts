@@ -26,10 +26,10 @@ export interface HostNetworkProblem {
   readonly addresses?: readonly string[];
 }
 
-/** The overlay networks of this host. Declare the wanted state; it is applied and maintained. */
+/** The overlay networks of this host. Declare the desired state; it is applied and maintained. */
 export interface HostNetwork {
   readonly capabilities: HostCapabilities;
-  /** Tried again every five seconds. A program that listens only on loopback addresses is no problem. */
+  /** Published ports that other programs occupy. Retried every five seconds. A program that listens only on loopback addresses is no problem. */
   readonly problems: readonly HostNetworkProblem[];
   /** What the kernel has refused, and with the option `partial` the items that wait. */
   readonly obstacles: readonly HostNetworkObstacle[];
@@ -51,7 +51,7 @@ export interface HostNetwork {
   /** `undefined` if this host does not have the network. */
   bridgeOf(networkId: string): NetworkBridge | undefined;
   /**
-   * Call it after connecting a container or process to the bridge of a network. Otherwise a member may not be able to
+   * Configures new bridge ports. Call it after connecting a container or process to the bridge of a network. Otherwise a member may not be able to
    * reach itself through its own service, or may keep another MTU than the network has, until the next regular comparison with the kernel.
    */
   containerStarted(networkId: string): Promise<void>;
@@ -62,7 +62,7 @@ export interface HostNetwork {
    */
   keepClientAddresses(member: MemberNamespace): Promise<void>;
   /**
-   * Leads TCP connections from this address of a member to `target`, another of its IPv4 addresses. Published ports then reach a
+   * Redirects TCP connections from this address of a member to `target`, another of its IPv4 addresses. Published ports then reach a
    * server that listens only there. Adds an nftables rule to the member's namespace. Idempotent.
    * @throws HostNetworkError `unsupported`, `invalid-argument`, `closed`.
    */

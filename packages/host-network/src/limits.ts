@@ -49,7 +49,7 @@ export const DNS_DATAGRAM_BYTES_MAX = 1_232;
 /** UDP responses that the DNS server keeps until the next change. When there are more, it drops all of them. */
 export const DNS_CACHED_MAX = 2_048;
 
-/** Simultaneous TCP connections to the DNS server. More are closed at once. Clients try UDP first. */
+/** Simultaneous TCP connections to the DNS server. More are closed immediately. Clients try UDP first. */
 export const DNS_CONNECTIONS_MAX = 512;
 
 /** Time after which an idle TCP connection to the DNS server is closed. */
@@ -61,19 +61,19 @@ export const DNS_PORT_ATTEMPTS_MAX = 16;
 /** Queries that wait for other DNS servers. More get an error, and clients try again. */
 export const DNS_FORWARDED_MAX = 1_024;
 
-/** Time for another DNS server to answer before the next one is tried. */
+/** Time for another DNS server to respond before the next one is tried. */
 export const DNS_FORWARD_TIMEOUT_MS = 2_000;
 
 /** Time for which the host's own list of DNS servers is used before it is read again. */
 export const DNS_HOST_RESOLVERS_AGE_MS = 1_000;
 
-/** Least time between two saves of the names for the stand-in. After a crash, it lacks the changes of this time. */
+/** Minimum interval between saves of the names for the fallback DNS server. After a crash, it lacks the changes of the last interval. */
 export const NAMES_SAVE_INTERVAL_MS = 1_000;
 
 /** Members and services that are saved per second. With more of them, the time between two saves is longer. */
 export const NAMES_SAVED_PER_SECOND = 2_000;
 
-/** How often the stand-in looks whether the next process has taken over. */
+/** How often the fallback DNS server checks whether the next process has taken over. */
 export const STAND_IN_POLL_MS = 1_000;
 
 /** Default UDP port of the tunnels: the registered port of VXLAN. */
@@ -103,7 +103,7 @@ export const WIREGUARD_PEERS_AT_ONCE_MAX = 500;
 /** Preferred port of the DNS server on 127.0.0.1. With a fixed port, clients also reach the next process. */
 export const DNS_PORT_PREFERRED = 25_353;
 
-/** How often the kernel is compared with the wanted state, to revert changes of other programs. */
+/** How often the kernel is compared with the desired state, to revert changes of other programs. */
 export const COMPARISON_INTERVAL_MS = 60_000;
 
 /** A comparison reads the entries of all members. So with more than 1,000 of them, the interval grows. */
@@ -126,7 +126,7 @@ export const MOVED_FLOWS_MAX = 32_768;
 /** Time without a datagram after which a moved UDP flow is forgotten. The kernel forgets UDP flows after two minutes. */
 export const MOVED_FLOW_IDLE_MS = 180_000;
 
-/** Waiting clients of a lost host whose connections are reset at once. Others get the reset when they send. */
+/** Waiting clients of a lost host whose connections are reset immediately. Others get the reset when they send. */
 export const WOKEN_CLIENTS_MAX = 16_384;
 
 /** Sockets that are open at the same time for that. */

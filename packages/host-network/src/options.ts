@@ -13,7 +13,7 @@ export interface HostNetworkLogger {
 
 /** A program that answers DNS queries with the last names while no process manages the networks. */
 export interface NameStandInOptions {
-  /** Absolute path of the file for the names. The stand-in ends when it is deleted. */
+  /** Absolute path of the file for the names. The fallback DNS server ends when it is deleted. */
   readonly file: string;
   /** A program that calls `runNameStandIn` with its further arguments. */
   readonly command: readonly [string, ...string[]];
@@ -40,7 +40,7 @@ export interface HostNetworkOptions {
   readonly devicePrefix?: string;
   /** DNS servers for external names, as `ADDRESS` or `ADDRESS:PORT`. Default: those of this host. */
   readonly resolvers?: readonly string[];
-  /** Starts when this process is killed, or closes with `keep`. Default: none. */
+  /** A fallback DNS server that starts when this process is killed, or closes with `keep`. Default: none. */
   readonly standIn?: NameStandInOptions;
   /**
    * Whether the rest of a change is applied if an item is invalid, unsupported, or in conflict with another one. That item

@@ -15,7 +15,7 @@ export interface RunningProgram {
   write(text: string): void;
   /** Closes its standard input, which ends the program. */
   close(): void;
-  /** Ends a program that does not answer. Optional. */
+  /** Ends a program that does not respond. Optional. */
   kill?(): void;
 }
 

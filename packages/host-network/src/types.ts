@@ -64,7 +64,7 @@ export interface Member {
   /** Whether it gets new connections of its service. Existing connections continue when this becomes false. */
   readonly ready: boolean;
   /**
-   * Whether it stands in while its service has no ready member: for the service's names and virtual IPs, but never for published
+   * Whether it serves as a fallback while its service has no ready member: for the service's names and virtual IPs, but never for published
    * ports. Default: no.
    */
   readonly standby?: boolean;
@@ -130,14 +130,14 @@ export interface NetworkChange {
   readonly services?: Changes<NetworkService>;
 }
 
-/** The complete wanted state. */
+/** The complete desired state. */
 export interface NetworkState {
   readonly networks: readonly OverlayNetwork[];
   readonly members: readonly Member[];
   readonly services: readonly NetworkService[];
 }
 
-/** Something that is wanted but not in effect. It is tried again by itself. */
+/** A part of the desired state that could not be applied. It is retried automatically. */
 export interface HostNetworkObstacle {
   /**
    * `host`: no change takes effect, e.g. because `nft` fails. `program`: some traffic fails, because the program `id` is

@@ -20,7 +20,7 @@ type Refusal = Pick<HostNetworkObstacle, "message" | "reason">;
 /** Networks come first: the others are checked against them. */
 const KINDS = ["network", "member", "service"] as const;
 
-/** Applies to a model what it accepts of each change. The other items wait, and are tried again with every change. */
+/** Applies the valid items of each change to a model. Rejected items stay pending, and are retried with every change. */
 export class Admission {
   readonly #model: NetworkModel;
   /** By kind and id. An item without a refusal has not been tried yet. */
@@ -37,7 +37,7 @@ export class Admission {
     );
   }
 
-  /** Call it before the change to a complete state. */
+  /** Drops the pending items. Call it before replacing the whole state. */
   forgetWaiting(): void {
     this.#waiting.clear();
   }
@@ -94,7 +94,7 @@ export class Admission {
     return refusal;
   }
 
-  /** If members or services do not fit into the network, they wait instead. */
+  /** Applies a network. Members and services that no longer fit it become pending. */
   *#putBeforeItsUsers(network: OverlayNetwork): Steps<Refusal | undefined> {
     const model = this.#model;
     const memberIds = [...model.membersByNetwork.get(network.id)];
@@ -135,7 +135,7 @@ export class Admission {
     return service({ addresses, ports });
   }
 
-  /** Finds the refused parts by halves, because a service can have thousands of ports. */
+  /** Finds the refused parts by bisection, because a service can have thousands of ports. */
   *#accepted<T>(
     parts: readonly T[],
     itemWith: (parts: readonly T[]) => Item,

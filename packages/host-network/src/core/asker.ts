@@ -4,7 +4,7 @@ import { contains, parseIpv4, parseSubnet } from "./ipv4.ts";
 import { mappingOf, parseIpv6 } from "./ipv6.ts";
 import type { NetworkModel } from "./model.ts";
 
-/** What the sender of a DNS query can see. */
+/** The sender of a DNS query, and the networks that are visible to it. */
 export interface Asker {
   /** Its networks, in the order in which names are looked up. */
   readonly networkIds: readonly string[];
@@ -28,7 +28,7 @@ export function askerOf(model: NetworkModel, address: string): Asker {
   return { networkIds, hasWayOut, member, resolvers: member?.resolvers };
 }
 
-/** Whether this host may ask a server for a member. It reaches more than the member does, such as its own loopback addresses. */
+/** Whether this host may forward a member's query to a server. The host can reach more than the member, such as its own loopback addresses. */
 export function mayAsk(model: NetworkModel, asker: Asker, server: string): boolean {
   const address = toIpv4(model, server);
   if (address === undefined) return asker.hasWayOut && (parseIpv6(server) ?? 0n) >= IPV6_LOCAL_END;
@@ -38,7 +38,7 @@ export function mayAsk(model: NetworkModel, asker: Asker, server: string): boole
   return network.address !== address && asker.networkIds.includes(network.id);
 }
 
-/** Below it are `::`, `::1` and the IPv4 addresses in the form of IPv6. */
+/** The end of the range that contains `::`, `::1` and IPv4-mapped addresses. */
 const IPV6_LOCAL_END = 1n << 48n;
 
 /** An IPv4 address itself, or the one that belongs to an IPv6 address of a network. */

@@ -34,7 +34,7 @@ export interface Owner {
   readonly id: string;
 }
 
-/** The wanted state before a change. */
+/** The desired state before a change. */
 export interface ClaimHolder {
   readonly networks: ReadonlyMap<string, OverlayNetwork>;
   readonly members: ReadonlyMap<string, Member>;

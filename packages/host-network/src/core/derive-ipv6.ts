@@ -27,7 +27,7 @@ export function ipv6NetworkResources(network: OverlayNetwork, config: HostConfig
     setting(`net/ipv6/conf/${bridge}/disable_ipv6`, "0"),
     // Members must not configure this host.
     setting(`net/ipv6/conf/${bridge}/accept_ra`, "0"),
-    // Answer for virtual IPs, and at once.
+    // Answer for virtual IPs, without delay.
     setting(`net/ipv6/conf/${bridge}/forwarding`, "1"),
     setting(`net/ipv6/conf/${bridge}/proxy_ndp`, "1"),
     setting(`net/ipv6/neigh/${bridge}/proxy_delay`, "0"),

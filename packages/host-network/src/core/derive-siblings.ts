@@ -2,7 +2,7 @@ import type { NetworkService } from "../types.ts";
 import { addressesIn, type Directory, membersOf } from "./directory.ts";
 import { element, type Resource } from "./resource.ts";
 
-/** The resources by which siblings see each other's virtual IPs. A member calls others before it is ready, so all count. */
+/** The resources that make sibling services see each other's virtual IPs as source addresses. Includes members that are not ready, since they already open connections. */
 export function siblingResources(service: NetworkService, directory: Directory): Resource[] {
   const { id, addresses, siblingGroup, callsFromVirtualIp = false } = service;
   if (siblingGroup === undefined) return [];

@@ -1,7 +1,7 @@
 import type { Member } from "../types.ts";
 import type { NetworkModel } from "./model.ts";
 
-/** The wanted state, and which of its members get connections. */
+/** The desired state, and which of its members get connections. */
 export interface Directory {
   readonly model: NetworkModel;
   /** Whether the member is ready, and its host is not lost. */

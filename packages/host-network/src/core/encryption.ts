@@ -32,7 +32,7 @@ export function wireGuardPrefix({ devicePrefix }: Pick<HostConfig, "devicePrefix
   return `${devicePrefix}e-`;
 }
 
-/** The name depends on the key, because `wireguard-go` needs different names in all network namespaces of a machine. */
+/** The name of the WireGuard device. It depends on the key, because `wireguard-go` needs different names in all network namespaces of a machine. */
 export function wireGuardName(config: HostConfig, publicKey: string): string {
   return `${wireGuardPrefix(config)}${firstBits(publicKey, 32).toString(16).padStart(8, "0")}`;
 }

@@ -19,7 +19,7 @@ export interface Flow {
   /** Where the packets go after translation. */
   readonly target: string;
   readonly isTranslated: boolean;
-  /** Whether the client has sent again after an answer. */
+  /** Whether the client has sent again after a response. */
   readonly isStream: boolean;
 }
 
@@ -50,7 +50,7 @@ export function* readFlows(listing: string): Steps<Flow[]> {
 
 /** The UDP flows that no longer lead to a ready member. */
 export interface StaleFlows {
-  /** Flows to members that still run and may still answer. Streams come first. */
+  /** Flows to members that still run and may still respond. Streams come first. */
   readonly leaving: readonly Flow[];
   /** Addresses of removed members that still have flows. */
   readonly gone: ReadonlySet<string>;

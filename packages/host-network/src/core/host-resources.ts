@@ -8,7 +8,7 @@ import { ResourceSet } from "./resource-set.ts";
 import type { Resource, ServiceContext } from "./resource.ts";
 import type { Steps } from "./steps.ts";
 
-/** Computes the resources of this host from the wanted state, and updates only what a change affects. */
+/** Computes the resources of this host from the desired state, and updates only what a change affects. */
 export class HostResources {
   readonly resources: ResourceSet = new ResourceSet();
   readonly #config: HostConfig;
@@ -50,7 +50,7 @@ export class HostResources {
     }
   }
 
-  /** Members on a lost host get no new connections, and their existing ones are reset. */
+  /** Marks a host as lost or reachable. Members on a lost host get no new connections, and their existing ones are reset. */
   setLost(host: string, isLost: boolean): Steps<void> {
     this.noteLost(host, isLost);
     return this.update(this.#model.affectedByHost(host));

@@ -26,7 +26,7 @@ export function nothingAffected(): Affected {
   return { networks: new Set(), members: new Set(), services: new Set() };
 }
 
-/** The wanted state with its indexes. Changes are applied completely or not at all. */
+/** The desired state with its indexes. Changes are applied completely or not at all. */
 export class NetworkModel {
   readonly networks: Map<string, OverlayNetwork> = new Map<string, OverlayNetwork>();
   readonly members: Map<string, Member> = new Map<string, Member>();

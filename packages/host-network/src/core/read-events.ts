@@ -7,7 +7,7 @@ export type Damage = (typeof DAMAGES)[number];
 /** Each includes the earlier ones. */
 export const DAMAGES = ["members", "host", "all"] as const;
 
-/** What tells damage from the changes that this package makes itself. */
+/** The context needed to distinguish external changes from this package's own. */
 export interface EventContext {
   readonly table: string;
   /** Chains of the table whose rules do not depend on the state. */
@@ -16,7 +16,7 @@ export interface EventContext {
   readonly isWanted: (identity: string) => boolean;
 }
 
-/** Judges a line of `nft monitor`. It also reports the changes of iptables, unless that is the legacy variant. */
+/** Classifies a line of `nft monitor`. It also reports the changes of iptables, unless that is the legacy variant. */
 export function damageInRules(line: string, context: EventContext): Damage | undefined {
   // The kernel dropped events.
   if (line.startsWith("# ERROR")) return "all";
@@ -31,7 +31,7 @@ export function damageInRules(line: string, context: EventContext): Damage | und
   return isFirewall || isInput ? "host" : undefined;
 }
 
-/** Judges a line of `ip -oneline monitor link address netconf`. */
+/** Classifies a line of `ip -oneline monitor link address netconf`. */
 export function damageInLinks(line: string, { isWanted }: EventContext): Damage | undefined {
   if (/^(inet6?|ipv[46]) all forwarding off/.test(line)) return "host";
   const [, device, address] = /^Deleted \d+: (\S+) +inet (\S+)/.exec(line) ?? [];

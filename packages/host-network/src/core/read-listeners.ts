@@ -3,7 +3,7 @@ import { canonical } from "./ipv6.ts";
 import { Multimap } from "./multimap.ts";
 import type { Steps } from "./steps.ts";
 
-/** Stand for all addresses of a host. */
+/** The wildcard addresses. */
 export const ALL_ADDRESSES: readonly string[] = ["0.0.0.0", "::"];
 
 /** Parses the output of `ss -Hlntu`. Returns the addresses of listening sockets by port, such as `53/udp`. */

@@ -18,7 +18,7 @@ export type Answer =
   | { readonly kind: "nothing" }
   /** The name would belong to these networks but does not exist. */
   | { readonly kind: "no-such-name" }
-  /** Another DNS server must answer. */
+  /** Another DNS server must respond. */
   | { readonly kind: "not-ours" };
 
 /** Resolves a name for the sender of a query. `type` is the DNS record type. */
@@ -127,7 +127,7 @@ function addressesOfService(directory: Directory, networkId: string, id: string)
 }
 
 /**
- * What a name means for a replica that has it. Its own address comes first, so that it can listen on the name, and check its own
+ * Resolves a name for a replica that itself has this name. Its own address comes first, so that it can listen on the name, and check its own
  * health. The others that have the name follow, since clusters find their members so. `undefined` if it does not have the name.
  */
 function addressesForReplica(

@@ -14,7 +14,7 @@ interface Entry {
 }
 
 /**
- * The wanted resources, each needed by one or more subjects (e.g. a network or a service), and their changes since the
+ * The desired resources, each needed by one or more subjects (e.g. a network or a service), and their changes since the
  * last `takeChanges`.
  */
 export class ResourceSet {

@@ -130,7 +130,7 @@ export function isSame(left: Resource | undefined, right: Resource | undefined):
   return left.kind === right.kind && contentOf(left) === contentOf(right);
 }
 
-/** Without targets there is no balancer, and connections are refused. */
+/** The resources of a load balancer. Without targets there are none, and connections are refused. */
 export function balancerResources(
   chain: string,
   targets: readonly string[],

@@ -51,7 +51,7 @@ export const SETS = [
   // VXLAN id → the same number, and the hosts that may send frames for each number.
   "map vxlan_ids { typeof @th,96,24 : meta priority; }",
   "set peers { type ipv4_addr . classid; }",
-  // Members that send their answers back through the host that received the connection.
+  // Members that send their replies back through the host that received the connection.
   "set direct { type ipv4_addr; }",
   // Members that are replicas, as pairs with themselves.
   "set replicas { type ipv4_addr . ipv4_addr; }",
@@ -72,14 +72,14 @@ export type Ipv4Set = (typeof SETS)[number] extends `${string} ${infer Name} {${
 const NOT_TAKEN = "ip daddr . meta l4proto . th dport != @taken";
 
 /**
- * A replica sees another one's own address, also through a virtual IP: clusters such as Redis call that address back. The answers
+ * A replica sees another one's own address, also through a virtual IP: clusters such as Redis call that address back. The replies
  * are then bridged, and only br_netfilter translates them. With that module the first packet is bridged too, so it has no input device.
  */
 const KEEP_SOURCE_OF_REPLICAS =
   "iif 0 ct original ip daddr @vip_addresses ip saddr . ip saddr @replicas ip daddr . ip daddr @replicas ip saddr . ip daddr != @replicas accept";
 
 /**
- * Only the receiving host can give a connection a virtual IP as its source: each host has that address, so the answers would not
+ * Only the receiving host can give a connection a virtual IP as its source: each host has that address, so the replies would not
  * leave this one. The packet goes to a member's interface, where its priority has no effect.
  */
 const SHOW_VIRTUAL_IP_TO_SIBLINGS = `meta l4proto tcp ${NUMBER} set ip daddr map @sibling_groups snat to ip saddr . ${NUMBER} map @sibling_sources`;
@@ -89,7 +89,7 @@ export function resetPriority(): string {
   return `ct mark & ${CONNECTION_MARK} == ${CONNECTION_MARK} ${NUMBER} set none`;
 }
 
-/** Only other hosts send frames. Those of a container would get this host's address, and could enter any of its networks. */
+/** Rules that accept VXLAN frames only from other hosts. A container's frames would get this host's address, and could enter any of its networks. */
 export function frameRules(family: Family, vxlanPort: number): string[] {
   const six = family === "ip6" ? "6" : "";
   const frames = `udp dport ${vxlanPort} ${NUMBER} set @th,96,24 map @vxlan_ids${six}`;
@@ -139,7 +139,7 @@ function translatingChains({ dnsPort }: TableOptions): TableDefinition["chains"]
       `meta l4proto udp ct mark & ${CONNECTION_MARK} == ${CONNECTION_MARK} ct mark set ct mark | ${UDP_FLOW_MARK}`,
       SHOW_VIRTUAL_IP_TO_SIBLINGS,
       KEEP_SOURCE_OF_REPLICAS,
-      // Clients on this host or in its networks need a new source address all the same.
+      // Clients on this host or in its networks need a new source address anyway.
       "ip daddr @direct ip saddr != @outbound fib saddr type != local accept",
       `ct mark & ${CONNECTION_MARK} == ${CONNECTION_MARK} snat to oifname map @gateways`,
       'oifname != "lo" oifname != @overlays ip saddr @outbound masquerade',

@@ -4,7 +4,7 @@ import type { Steps } from "../core/steps.ts";
 import { runInSlices } from "../driver/run-in-slices.ts";
 import type { NetworkState } from "../types.ts";
 
-/** The stand-in may be of a later release than the process that wrote the file. */
+/** The file format version. The fallback DNS server may be newer than the process that wrote the file. */
 const VERSION = 1;
 
 /** How the DNS server was set up. */
@@ -13,7 +13,7 @@ export interface NameSettings {
   readonly resolvers?: readonly string[] | undefined;
 }
 
-/** Replaces the file at once. It is of no use after a power failure, so it is not synced. */
+/** Replaces the file atomically. It is of no use after a power failure, so it is not synced. */
 export async function writeNames(
   file: string,
   directory: Directory,

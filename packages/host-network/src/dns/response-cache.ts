@@ -13,7 +13,7 @@ interface Entry {
   turn: number;
 }
 
-/** Repeats recent responses, without decoding, lookup and encoding. Clients ask for the same few names again and again. */
+/** Caches recent responses to skip decoding, lookup and encoding. Clients query the same few names repeatedly. */
 export class ResponseCache {
   readonly #entries = new Map<string, Entry>();
 

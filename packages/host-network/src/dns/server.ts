@@ -41,7 +41,7 @@ export class NameServer {
     this.#forwarder = forwarder;
   }
 
-  /** Listens on `preferredPort`, or on another port if that is in use. Returns the port, also if it already listens. */
+  /** Listens on `preferredPort`, or on another port if that is in use. Returns the port, even if it already listens. */
   async listen(preferredPort: number): Promise<number> {
     if (this.#sockets !== undefined) return this.#sockets.datagrams.address().port;
     for (let attempt = 1; ; attempt += 1) {
@@ -65,7 +65,7 @@ export class NameServer {
       });
     });
     try {
-      // Without a lookup, `bind` ends at once.
+      // Without a lookup, `bind` completes synchronously.
       const bound = once(datagrams, "listening");
       datagrams.bind({ ...place, address: ADDRESS });
       await bound;
@@ -81,7 +81,7 @@ export class NameServer {
     }
   }
 
-  /** Call it after each change of the directory. */
+  /** Clears the response cache. Call it after each change of the directory. */
   forgetResponses(): void {
     this.#cache.clear();
   }
@@ -109,7 +109,7 @@ export class NameServer {
     });
   }
 
-  /** Uses a callback, so that the usual query needs no promise. */
+  /** Handles a query. Uses a callback, so that the common case allocates no promise. */
   #respond(bytes: Buffer, client: Client, send: (response: Buffer | undefined) => void): void {
     const isDatagram = client.transport === "udp";
     const known = isDatagram ? this.#cache.get(client.address, bytes) : undefined;

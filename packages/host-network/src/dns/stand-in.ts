@@ -7,7 +7,7 @@ import { NAMES_SAVED_PER_SECOND, NAMES_SAVE_INTERVAL_MS } from "../limits.ts";
 import type { HostNetworkLogger, NameStandInOptions } from "../options.ts";
 import { writeNames } from "./names-file.ts";
 
-/** Starts the program when its input closes, so also if this process is killed. A line of input ends it. */
+/** Starts the program when its input closes, which also happens if this process is killed. A line of input ends it. */
 const WHEN_INPUT_ENDS = 'read -r _ || exec "$@"';
 
 const SOCKET_FD = 3;
@@ -18,7 +18,7 @@ export interface StandInParts {
   readonly logger: HostNetworkLogger;
 }
 
-/** Starts a stand-in now, for a process that cannot call `createHostNetwork` yet. It ends at once if there is one. */
+/** Starts the fallback DNS server, for a process that cannot call `createHostNetwork` yet. It exits immediately if one is already running. */
 export function startNameStandIn({ command, file }: NameStandInOptions): void {
   if (!existsSync(file)) return;
   const [program, ...args] = command;
@@ -27,10 +27,7 @@ export function startNameStandIn({ command, file }: NameStandInOptions): void {
     .unref();
 }
 
-/**
- * Prepares the program that answers DNS queries after this process: keeps the names in a file, and a waiting shell that has
- * the server's UDP socket. So queries wait in that socket while the program starts.
- */
+/** Prepares the fallback DNS server, which takes over when this process exits. Saves the names to a file, and keeps a waiting shell that holds the server's UDP socket, so that queries queue there while the fallback starts. */
 export class StandIn {
   readonly #options: NameStandInOptions;
   readonly #directory: Directory;
@@ -48,19 +45,19 @@ export class StandIn {
     this.#parts = parts;
   }
 
-  /** Call it after each change of the directory. */
+  /** Schedules a save of the names. Call it after each change of the directory. */
   noteChange(): void {
     this.#isSaved = false;
   }
 
-  /** Call it when the rules lead to this process's server, because a running stand-in ends then. Never rejects. */
+  /** Prepares the next fallback server, and makes a running one exit. Call it once the rules point to this process's server. Never rejects. */
   async update(port: number): Promise<void> {
     this.#port = port;
     this.#saveSoon();
     this.#shell ??= await this.#startShell().catch((error: unknown) => this.#warn(error));
   }
 
-  /** With `keep`, the stand-in starts. Without, a running one ends too. Never rejects. */
+  /** With `keep`, starts the fallback server. Otherwise stops any running one. Never rejects. */
   async close({ keep }: { readonly keep: boolean }): Promise<void> {
     this.#cancelPause?.();
     this.#cancelPause = undefined;
@@ -121,7 +118,7 @@ export class StandIn {
   }
 }
 
-/** The file descriptor of this process's socket on a port of 127.0.0.1. Node does not tell it. */
+/** The file descriptor of this process's socket on a port of 127.0.0.1. Node does not expose it. */
 async function findUdpSocket(port: number): Promise<number> {
   const local = new RegExp(`^(0100007F|7F000001):${port.toString(16).padStart(4, "0")}$`, "i");
   const lines = (await readFile("/proc/self/net/udp", "latin1")).split("\n");

@@ -16,14 +16,14 @@ const MONITORS = [
 
 type Monitor = (typeof MONITORS)[number];
 
-/** Monitors do not read their input. This script ends one when its input closes, so also if this process is killed. */
+/** Monitors do not read their input. This script ends one when its input closes, which also happens if this process is killed. */
 const UNTIL_INPUT_ENDS = 'exec 3<&0; (read -r _ <&3; kill $$) >/dev/null 2>&1 & exec "$@"';
 
 /** Follows the kernel's events, and starts a repair when another program removes rules or devices. */
 export class DamageWatch {
   readonly #parts: DamageWatchParts;
   readonly #running = new Map<Monitor, RunningProgram>();
-  /** Those of them that have reported much. */
+  /** Monitors whose output has exceeded the limit. */
   readonly #grown = new Set<Monitor>();
   #damage: Damage | undefined;
   /** Set from the first event until the repair has ended. */

@@ -24,7 +24,7 @@ export class DnsFirewall {
     this.#parts = parts;
   }
 
-  /** A firewall that cannot be changed is only logged: it may let the queries pass anyway, and must not stop the networks. */
+  /** Adds the rules. A firewall that cannot be changed is only logged: it may let the queries pass anyway, and must not stop the networks. */
   async ensure(): Promise<void> {
     const failures = [...(await this.#setIptables(true)), ...(await this.#setNftables(true))];
     if (failures.some((failure) => !this.#failures.includes(failure))) {
@@ -73,7 +73,7 @@ export class DnsFirewall {
     return failures;
   }
 
-  /** Without those of iptables, which cannot read all rules of nftables. */
+  /** Lists the input chains, except those of iptables, which cannot parse all nftables rules. */
   async #inputChains(): Promise<readonly Chain[]> {
     const { system, config } = this.#parts;
     const { exitCode, output } = await system.run("nft", ["-j", "list", "chains"]);
@@ -91,7 +91,7 @@ export class DnsFirewall {
   }
 }
 
-/** By its policy, or by a rule without a condition. Not if it accepts translated packets before that, as firewalld does. */
+/** Whether a chain drops packets by policy or by an unconditional rule. False if it first accepts translated packets, as firewalld does. */
 function dropsByDefault(listing: string): boolean {
   const dropsRest = /policy drop;|^\s*((counter|log)\b.*)?\b(drop|reject)\b/m.test(listing);
   return dropsRest && !/^\s*ct status dnat accept/m.test(listing);

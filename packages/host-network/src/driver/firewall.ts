@@ -59,7 +59,7 @@ export class Firewall {
   }
 
   /**
-   * With Docker, `DOCKER-USER` runs before Docker's own rules. Without Docker, or after `iptables -F` has removed Docker's
+   * Finds the chain to hook into. With Docker, `DOCKER-USER` runs before Docker's own rules. Without Docker, or after `iptables -F` has removed Docker's
    * rules, a firewall may drop everything in `FORWARD`.
    */
   async #findAnchor(): Promise<string | undefined> {

@@ -5,16 +5,16 @@ import { MOVED_FLOWS_MAX, MOVED_FLOW_IDLE_MS } from "../limits.ts";
 import type { HostSystem } from "../system.ts";
 import { runInSlices } from "./run-in-slices.ts";
 
-/** The conntrack zones that are used in turn. Open vSwitch and others count theirs from 1. */
+/** The conntrack zones that are used in rotation. Open vSwitch and others count theirs from 1. */
 const FIRST_ZONE = 0xf100;
 const ZONES = 256;
 
 /**
- * Moves UDP flows to other members without losing answers: the first ones, if there is no room for all.
+ * Moves UDP flows to other members without losing replies: flows beyond the limit stay where they are.
  *
- * A flow stays with its member as long as its conntrack entry exists. But without the entry, the member's answers are
+ * A flow stays with its member (the backend) as long as its conntrack entry exists. But without the entry, the member's replies are
  * not translated back. So the entry stays, and the client's next datagrams are put into another conntrack zone. There
- * they start a new flow, which is balanced again. Answers have no zone, so they find the old and the new entry.
+ * they start a new flow, which is balanced again. Replies have no zone, so they find the old and the new entry.
  *
  * The rules have their own table, which exists only after the first move. A kernel may lack zones.
  *
@@ -86,7 +86,7 @@ function* moveCommands(
   let room = MOVED_FLOWS_MAX - inUse.size;
   for (const { key, zone } of flows) {
     yield;
-    // The client has left this entry already.
+    // The client's datagrams already go to another zone, so this entry is obsolete.
     if (zone !== (inUse.has(key) ? zones.get(key) : 0)) continue;
     if (inUse.has(key) || room-- > 0) moved.set(key, FIRST_ZONE + ((zone + 1) % ZONES));
   }

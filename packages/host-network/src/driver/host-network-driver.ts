@@ -43,7 +43,7 @@ import { Rounds } from "./rounds.ts";
 import { runInSlices } from "./run-in-slices.ts";
 import { FlowCleaner } from "./stale-flows.ts";
 
-/** Implements {@link HostNetwork}: keeps the wanted state and applies it to the kernel. */
+/** Implements {@link HostNetwork}: keeps the desired state and applies it to the kernel. */
 export class HostNetworkDriver implements HostNetwork {
   readonly capabilities: HostCapabilities;
   readonly #parts: HostNetworkParts;
@@ -216,7 +216,7 @@ export class HostNetworkDriver implements HostNetwork {
     throw new HostNetworkError("closed", "the host network was closed; nothing was changed");
   }
 
-  /** Applies a change in its turn. Resolves when it is in effect. */
+  /** Queues a change. Resolves when it is in effect. */
   async #request(find: () => Promise<NetworkChange>): Promise<void> {
     this.#hasChange = true;
     let gone: ReadonlySet<string> = new Set();
@@ -263,7 +263,7 @@ export class HostNetworkDriver implements HostNetwork {
     this.#hasState = true;
     this.#names.forgetResponses();
     const hasNetworks = this.#model.networks.size > 0;
-    // Not before there is a state. Until then, the stand-in or another host answers.
+    // Not before there is a state. Until then, the fallback DNS server or another host responds.
     if (hasNetworks) this.#kernel.dnsPort = await this.#names.listen(DNS_PORT_PREFERRED);
     if (hasNetworks) this.#watch.start();
     else this.#watch.stop();

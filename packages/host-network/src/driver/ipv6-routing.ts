@@ -49,7 +49,7 @@ export class Ipv6Routing {
     this.isNeeded = false;
   }
 
-  /** By default, a host that forwards ignores router advertisements, and drops the routes that it got from them. */
+  /** Preserves the uplinks' default routes. By default, a host that forwards ignores router advertisements, and drops the routes that it got from them. */
   async #keepDefaultRoutes(uplinks: readonly string[]): Promise<void> {
     const { system } = this.#parts;
     for (const device of uplinks) {

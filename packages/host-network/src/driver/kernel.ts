@@ -273,7 +273,7 @@ function batchProgram(system: HostSystem, program: string): Conversation {
   });
 }
 
-/** They also succeed if the table does not exist. */
+/** Commands that delete the table. They also succeed if it does not exist. */
 function removalCommands({ family, table }: TableDefinition): string[] {
   return [`add table ${family} ${table}`, `delete table ${family} ${table}`];
 }

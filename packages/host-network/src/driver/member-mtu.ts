@@ -37,7 +37,7 @@ export class MemberMtus {
     this.#networks = networks;
   }
 
-  /** Call it with new and changed networks. A new one may have members of an earlier process. */
+  /** Detects MTU changes in new and changed networks. A new one may have members of an earlier process. */
   note(networks: readonly OverlayNetwork[]): void {
     this.#hasChanged ||= [...this.#mtusOf(networks)].some(
       ([bridge, mtu]) => this.#aligned.get(bridge) !== mtu,
@@ -49,7 +49,7 @@ export class MemberMtus {
     if (this.#hasChanged || links.some((link) => isWrong(link, this.#aligned))) await this.align();
   }
 
-  /** Never rejects: it logs what failed. */
+  /** Sets each member's MTU to that of its network. Logs failures, and never rejects. */
   align(): Promise<void> {
     this.#next ??= this.#last.then(() => this.#run());
     this.#last = this.#next;

@@ -5,7 +5,7 @@ import type { HostNetworkLogger, NameStandInOptions } from "../options.ts";
 import type { HostSystem } from "../system.ts";
 import type { Underlay } from "./underlay.ts";
 
-/** What a {@link HostNetworkDriver} consists of. */
+/** The dependencies of a {@link HostNetworkDriver}. */
 export interface HostNetworkParts {
   readonly config: HostConfig;
   readonly capabilities: HostCapabilities;

@@ -53,7 +53,7 @@ export class PublishedPorts {
     for (const id of serviceIds) this.#unchecked.add(id);
   }
 
-  /** Makes the next call of `reserve` look again at the ports that other programs used. */
+  /** Makes the next call of `reserve` recheck the ports that other programs used. */
   checkShared(): void {
     this.#checksShared = true;
     this.check(Array.from(this.#shared.values(), ({ serviceId }) => serviceId));

@@ -37,7 +37,7 @@ async function findMissingPrograms(system: HostSystem): Promise<HostNetworkObsta
   }));
 }
 
-/** The rules of iptables-legacy cannot be read without it, so its table counts. */
+/** Whether the host has iptables rules. Legacy rules cannot be read without iptables-legacy, so the existence of its table counts. */
 async function hasIptablesRules(system: HostSystem): Promise<boolean> {
   const { output } = await system.run("nft", ["list", "chain", "ip", "filter", "FORWARD"]);
   if (/\b(drop|reject|DOCKER-USER)\b/.test(output)) return true;
@@ -55,7 +55,7 @@ export interface ReconcilerParts extends Pick<
 }
 
 /**
- * Applies wanted resources to the kernel: normally only the changes; after an error, and regularly, all differences.
+ * Applies desired resources to the kernel: normally only the changes; after an error, and regularly, all differences.
  */
 export class Reconciler {
   readonly #parts: ReconcilerParts;
@@ -129,7 +129,7 @@ export class Reconciler {
   }
 
   /**
-   * Applies the wanted resources. Without networks, removes everything that this package has created.
+   * Applies the desired resources. Without networks, removes everything that this package has created.
    * @throws HostNetworkError `incomplete`.
    */
   async reconcile(hasNetworks: boolean): Promise<void> {

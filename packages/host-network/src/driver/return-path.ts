@@ -8,8 +8,8 @@ import { HALF_CLOSED_SETTING } from "./half-closed.ts";
 const TABLE = "waggle_clients";
 
 /**
- * Makes a member answer each client through the host that received the connection, because only this host can translate
- * the answer. The member learns that host from the first frame, so its rules do not change with the hosts.
+ * Makes a member respond to each client through the host that received the connection, because only this host can translate
+ * the response. The member learns that host from the first frame, so its rules do not change with the hosts.
  * @throws HostNetworkError `unsupported`.
  */
 export async function setReturnPath(
@@ -30,7 +30,7 @@ export async function setReturnPath(
   await run(["nft", "-f", "-"], rulesOf(device, subnet));
   // The mark is lost when the member's namespace forgets the connection.
   await run(["sh", "-c", `echo ${HALF_CLOSED_SECONDS} >/proc/sys/${HALF_CLOSED_SETTING}`]);
-  // Answers must leave through this device, and those of UDP must get its address.
+  // Replies must leave through this device, and those of UDP must get its address.
   await run(["ip", "route", "replace", "default", "via", gateway, "dev", device]);
 }
 

@@ -18,7 +18,7 @@ export class Rounds {
   }
 
   /**
-   * Runs `prepare` in its turn, and resolves when its changes are applied. Rejects if `prepare` or `commit` does. An
+   * Queues `prepare`, and resolves when its changes are applied. Rejects if `prepare` or `commit` does. An
    * error of `prepare` does not affect other requests.
    */
   request(prepare: () => Promise<void>): Promise<void> {

@@ -44,7 +44,7 @@ export class FlowCleaner {
   }
 
   /**
-   * Call it when load balancing has changed. Calls that wait for an earlier one share one pass through the flows.
+   * Cleans up stale flows. Call it when load balancing has changed. Calls that wait for an earlier one share one pass through the flows.
    * @param removed IPv4 addresses of members that were removed, or whose host is lost.
    * @param isHostLost Resets their TCP connections too. The rules must refuse their packets already.
    */

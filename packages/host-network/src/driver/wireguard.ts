@@ -18,7 +18,7 @@ const KEY_BYTES = 32;
 /** What precedes the bytes of an X25519 private key in PKCS #8 (RFC 8410). */
 const PKCS8_HEADER = Buffer.from("302e020100300506032b656e04220420", "hex");
 
-/** Completes a private key. Default: a new one. */
+/** Derives the key pair from a private key, by default a new one. */
 function keyPairOf(privateKey: string = randomBytes(KEY_BYTES).toString("base64")): KeyPair {
   const key = Buffer.concat([PKCS8_HEADER, Buffer.from(privateKey, "base64")]);
   const encoded = createPublicKey(createPrivateKey({ key, format: "der", type: "pkcs8" })).export({
