@@ -7,7 +7,7 @@ import type { Random } from "./prng.ts";
  * A simulated disk with named files. Each file has durable bytes (as of its last sync) and live bytes (what readers
  * see). After a crash, the live bytes are the durable ones and, depending on the fault plan, a part of the unsynced
  * data. Synced bytes are never lost, unless they were overwritten or truncated. Creations, deletions and renames are
- * durable at once.
+ * durable immediately.
  * @sealed
  */
 export interface SimulatedDisk {

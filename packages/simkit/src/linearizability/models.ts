@@ -83,7 +83,7 @@ export interface VersionedObject {
 }
 
 /**
- * Model of a store with versioned objects, such as that of the swarm. Versions of an object only increase, also after
+ * Model of a store with versioned objects, such as that of the swarm. Versions of an object only increase, even after
  * its removal.
  */
 export function versionedStoreModel(): SequentialModel<
@@ -123,7 +123,7 @@ function holds({ value, version, exact }: VersionedObject, wanted: number): bool
 }
 
 /**
- * A refusal does not change the state. It is correct if the write did not match; with an inexact version, that is
+ * Checks a rejected write, which does not change the state. It is correct if the write did not match; with an inexact version, that is
  * always possible.
  */
 function refused(state: VersionedObject, input: VersionedInput): VersionedObject | undefined {
