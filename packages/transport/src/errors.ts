@@ -5,16 +5,16 @@ import type { Address } from "./address.ts";
  *
  * | code | cause | state afterwards | retry |
  * |---|---|---|---|
- * | `frame-too-large` | the caller, or a peer with a larger limit | on send: unchanged; on receipt: the connection is cut | no: split the frame |
+ * | `frame-too-large` | the caller, or a peer with a larger limit | on send: unchanged; on receipt: the connection is dropped | no: split the frame |
  * | `datagram-too-large` | the caller | nothing was sent | no: split the data |
  * | `closed` | the connection was closed, here or by the peer | the frame was not sent | on a new connection |
  * | `queue-full` | a caller that does not await `send` | the frame was not sent; the connection stays open | after earlier sends have resolved |
  * | `refused` | no listener, a listener at its limit, or one that does not accept this node: see `reason` | unchanged | later |
  * | `unreachable` | the network, or a name that does not resolve | unchanged | later |
- * | `timeout` | a slow or dead peer | the connection is cut; sent frames may or may not have arrived | on a new connection |
- * | `aborted` | the caller's signal, or `destroy()` without a reason | the connection is cut | any time |
- * | `unauthenticated` | a peer without the right key or certificate, or modified data | the connection is cut | no: check keys or certificates |
- * | `protocol` | the peer uses another protocol | the connection is cut | no |
+ * | `timeout` | a slow or dead peer | the connection is dropped; sent frames may or may not have arrived | on a new connection |
+ * | `aborted` | the caller's signal, or `destroy()` without a reason | the connection is dropped | any time |
+ * | `unauthenticated` | a peer without the right key or certificate, or modified data | the connection is dropped | no: check keys or certificates |
+ * | `protocol` | the peer uses another protocol | the connection is dropped | no |
  * | `address-in-use` | another listener or socket uses the port | unchanged | with another port |
  * | `address-unavailable` | this machine does not have the local address, or may not use it | unchanged | with another address |
  * | `broken` | the network failed, or the peer died | the connection is gone; sent frames may or may not have arrived | on a new connection |
@@ -45,7 +45,7 @@ export interface TransportErrorDetails {
   /** The actual value, in the unit of `limit`. */
   readonly actual?: number;
   /**
-   * A word for programs that says more than the code, without spaces. Over TLS, it is a problem of the certificate, such
+   * A machine-readable detail that refines the code, without spaces. Over TLS, it is a problem of the certificate, such
    * as `expired`, or what the peer's application gave as its reason.
    */
   readonly reason?: string;

@@ -9,11 +9,11 @@ export interface Connection {
   /** The protocol that the dialer requested, such as `raft/1`. */
   readonly protocol: string;
   readonly remote: Address;
-  /** The key that the other side proved; empty if the transport does not authenticate. */
+  /** The ID of the key with which the peer authenticated; empty if the transport does not authenticate. */
   readonly keyId: string;
   /**
    * Queues one frame. Resolves when it was passed to the network, not when it was received. Await it for back-pressure.
-   * The transports of this package copy the bytes, so the buffer can be reused at once.
+   * The transports of this package copy the bytes, so the buffer can be reused immediately.
    * @throws TransportError `frame-too-large`, `closed`, `queue-full`, `invalid-argument`.
    */
   send(frame: Uint8Array): Promise<void>;
@@ -41,7 +41,7 @@ export interface Connection {
 
 export interface DialOptions {
   readonly protocol: string;
-  /** Id of the key to prove. Default: the transport's first. */
+  /** The ID of the key to authenticate with. Default: the transport's first. */
   readonly keyId?: string;
   readonly signal?: AbortSignal;
 }
@@ -56,7 +56,7 @@ export interface ListenOptions {
   readonly address: Address;
   /**
    * Maximum size of frames on a new connection in bytes, until `setFrameBytesMax` increases it. Limits the memory that
-   * a stranger can use. Default: the transport's limit. Ignored by transports without `setFrameBytesMax`.
+   * an unauthenticated peer can use. Default: the transport's limit. Ignored by transports without `setFrameBytesMax`.
    */
   readonly frameBytesMax?: number;
   /** Called for each connection after its handshake. If it throws or rejects, only that connection is closed. */

@@ -49,7 +49,7 @@ class PushDecoder implements FrameDecoder {
   /** Bytes of the incomplete frame, including its header. */
   #partial = new Uint8Array(PARTIAL_BYTES_MIN);
   #partialBytes = 0;
-  /** Large frames come in series. Growing a buffer for each would cost more than encrypting it. */
+  /** Size of the previous frame. Large frames come in runs, and growing a buffer for each would cost more than encrypting it. */
   #previousBytes = 0;
 
   constructor(limits: FrameDecoderLimits) {
@@ -110,7 +110,7 @@ class PushDecoder implements FrameDecoder {
     return at + taken;
   }
 
-  /** A buffer that has grown has the size of its frame, and goes with it. */
+  /** Returns the completed frame. A buffer that has grown is exactly the frame's size, and is handed over with it. */
   #takeFrame(): Frame {
     let bytes = this.#partial;
     if (bytes.length > PARTIAL_BYTES_MIN) this.#partial = new Uint8Array(PARTIAL_BYTES_MIN);

@@ -1,4 +1,4 @@
-/** Waiting connections by the IP address of their peer, so that one machine cannot crowd out the others. */
+/** A fair queue of pending connections, grouped by peer IP address so that one host cannot starve the others. */
 export class BySource<T> {
   readonly #groups = new Map<string, Set<T>>();
   readonly #sources = new Map<T, string>();
@@ -25,7 +25,7 @@ export class BySource<T> {
     if (group?.size === 0) this.#groups.delete(source);
   }
 
-  /** Removes the oldest item of the source whose turn it is. */
+  /** Removes the oldest item of the next source in round-robin order. */
   takeNext(): T | undefined {
     const [first] = this.#groups;
     if (first === undefined) return undefined;
@@ -35,7 +35,7 @@ export class BySource<T> {
     return this.#takeOldest(group);
   }
 
-  /** Makes room for `source`: removes the oldest item of the source with the most, if that has at least two more. */
+  /** Frees capacity for `source` by evicting the oldest item of the largest source, if that one has at least two more items. */
   takeSurplus(source: string): T | undefined {
     let largest = new Set<T>();
     for (const group of this.#groups.values()) if (group.size > largest.size) largest = group;

@@ -2,7 +2,7 @@ import { isTransportError, TransportError, type TransportErrorCode } from "../er
 import type { BindOptions, Connection, Datagram } from "../transport.ts";
 import { isThenable } from "./mistakes.ts";
 
-/** Other codes come from the network or the peer. A callback that lets them pass has made no mistake. */
+/** Error codes that indicate a bug in the caller. Other codes come from the network or the peer, and a callback may let them propagate. */
 const CALLER_CODES: readonly TransportErrorCode[] = [
   "invalid-argument",
   "frame-too-large",
@@ -12,7 +12,7 @@ const CALLER_CODES: readonly TransportErrorCode[] = [
 
 const warned = new WeakSet<object>();
 
-/** Reports a mistake that no call can throw. Once for each `source`, so that peers cannot flood the log. */
+/** Warns about an application error that cannot be thrown to any caller. It warns once per `source`, so that peers cannot flood the log. */
 export function warn(source: object, what: string, error: unknown): void {
   if (warned.has(source) || (isTransportError(error) && !CALLER_CODES.includes(error.code))) return;
   warned.add(source);

@@ -90,11 +90,11 @@ export class FrameQueue implements AsyncIterable<Uint8Array> {
   #shift(): Uint8Array | undefined {
     const frame = this.#frames[this.#head];
     if (frame === undefined) return undefined;
-    // Keeps the slot until the array is cut, see below. The frame now belongs to the consumer.
+    // Keeps the slot until the array is compacted, see below. The frame now belongs to the consumer.
     this.#frames[this.#head] = undefined;
     this.#head += 1;
     this.#bytes -= frame.length;
-    // Cuts the array occasionally. Calling `shift` each time would take quadratic time.
+    // Compacts the array occasionally. Calling `shift` each time would take quadratic time.
     if (this.#head === this.#frames.length || this.#head >= 1024) {
       this.#frames = this.#frames.slice(this.#head);
       this.#head = 0;

@@ -1,7 +1,7 @@
 import type { TransportError } from "../errors.ts";
 import { invalid } from "./failures.ts";
 
-/** The error for a wrong value from the user. `rule` says what is right. */
+/** Creates the error for an invalid value from the application. `rule` states the requirement. */
 export function mistake(rule: string, value: unknown): TransportError {
   return invalid(`${rule}, not ${describe(value)}`);
 }
@@ -25,7 +25,7 @@ export function requireArray(value: unknown, what: string): void {
   if (!Array.isArray(value)) throw mistake(`${what} must be an array`, value);
 }
 
-/** Also true for the arrays of another realm, as under Jest. */
+/** Whether a value is a Uint8Array, including one from another realm (as under Jest). */
 export function isBytes(value: unknown): boolean {
   if (value instanceof Uint8Array) return true;
   return ArrayBuffer.isView(value) && Reflect.get(value, Symbol.toStringTag) === "Uint8Array";
@@ -36,7 +36,7 @@ export function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then === "function";
 }
 
-/** Shows no text and no content of objects, because they may be secret. */
+/** Describes a value for an error message. Omits the contents of strings and objects, which may be secret. */
 function describe(value: unknown): string {
   if (isThenable(value)) return "a promise";
   if (isBytes(value)) return "bytes";

@@ -29,7 +29,7 @@ export interface MemoryNetworkOptions {
 /** Options of `MemoryNetwork.partition`. */
 export interface PartitionOptions {
   /**
-   * What happens to connections between groups. `break` ends them at once, as after a timeout. `stall` holds their
+   * What happens to connections between groups. `break` ends them immediately, as after a timeout. `stall` holds their
    * frames until the network heals, like TCP during a short outage. Default `break`.
    */
   readonly connections?: "break" | "stall";

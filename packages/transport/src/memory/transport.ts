@@ -170,7 +170,7 @@ export class MemoryTransport implements Transport {
   }
 }
 
-/** Runs at once. An error rejects the promise. */
+/** Runs immediately. An error rejects the promise. */
 function attempt<T>(run: () => T): Promise<T> {
   return new Promise((resolve) => resolve(run()));
 }

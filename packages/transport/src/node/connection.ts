@@ -163,8 +163,7 @@ export class NodeConnection implements Connection, FramedSocketHandler {
       // This process may have been suspended: first handle data that has arrived meanwhile.
       setImmediate(() => this.#cutIfSilent());
     } else if (silentMs >= (idleTimeoutMs >= 3 * idlePingMs ? idlePingMs : idlePingMs / 2)) {
-      // After a whole interval, if two more remain for the answer. Then heartbeats at that interval need no pings.
-      // Also behind queued frames: a peer that receives them regularly has no reason to send anything.
+      // Ping after one full interval, if two more remain for the response; heartbeats at that interval then need no pings. Ping even if frames are queued, because a peer that receives them regularly has no reason to send anything.
       this.#socket.write(FrameKind.ping, empty);
     }
   }

@@ -12,7 +12,7 @@ import { mapError } from "./map-error.ts";
 import { lookupMapped, unmapHost } from "./mapped-address.ts";
 import type { NodeSettings } from "./options.ts";
 
-/** What a datagram socket needs from its transport. */
+/** Dependencies of a datagram socket. */
 export interface DatagramHost {
   readonly settings: NodeSettings;
   readonly counters: { datagramsDropped: number };
@@ -94,7 +94,7 @@ class NodeDatagramSocket implements DatagramSocket {
   }
 }
 
-/** Deno's sockets do not have this method. */
+/** Returns the size of the send queue. Deno's sockets do not report it. */
 function queuedBytes(socket: Partial<Socket>): number {
   return socket.getSendQueueSize?.() ?? 0;
 }

@@ -65,7 +65,7 @@ export class FramedSocket {
     this.#decoder.setFrameBytesMax(frameBytesMax);
   }
 
-  /** Writes a copy of a frame. Returns true if the caller may continue at once; otherwise await {@link FramedSocket.drained}. */
+  /** Writes a copy of a frame. Returns true if the caller may continue immediately; otherwise await {@link FramedSocket.drained}. */
   write(kind: FrameKind, payload: Uint8Array): boolean {
     this.#cork();
     const bytes = Buffer.allocUnsafe(FRAME_HEADER_BYTES + payload.length);

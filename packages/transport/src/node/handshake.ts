@@ -13,12 +13,12 @@ import type { CreateConnection } from "./wire.ts";
 
 const unprintable = /[^\x20-\x7e]/g;
 
-/** Word for a refusal without a `reason`. */
+/** Placeholder for a refusal without a `reason`. */
 const noReason = "-";
 
 /**
  * Payload of the goodbye frame with which a listener refuses a handshake: `REASON MESSAGE` in ASCII. Errors other than
- * {@link TransportError} could contain anything, so their message stays here.
+ * {@link TransportError} could contain anything, so their message is not sent.
  */
 function encodeRefusal(error: unknown): Uint8Array {
   const text = isTransportError(error)
@@ -100,7 +100,7 @@ export function receive<C extends NodeConnection>(
 }
 
 /**
- * Passes the peer's first frame to `read`, which creates the connection in the same turn, so that no frame is lost. If
+ * Passes the peer's first frame to `read`, which creates the connection synchronously, so that no frame is lost. If
  * `read` returns undefined, it has ended the socket.
  */
 function awaitFirstFrame<C extends NodeConnection>(

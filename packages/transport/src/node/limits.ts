@@ -5,7 +5,7 @@
 export const CONNECTIONS_MAX_DEFAULT = 4096;
 
 /**
- * Default for the number of connections per listener without a complete handshake: what strangers can use. Further ones
+ * Default for the number of connections per listener without a complete handshake: the most that unauthenticated peers can occupy. Further ones
  * are closed and counted.
  */
 export const PENDING_HANDSHAKES_MAX_DEFAULT = 256;

@@ -114,7 +114,7 @@ class SharedPort implements SocketReceiver {
       const first = await readFirstByte(socket, HANDSHAKE_TIMEOUT_MS_DEFAULT);
       kind = first === TLS_HANDSHAKE_BYTE ? "tls" : "plain";
     } catch {
-      // Nothing came: it is for no listener.
+      // No data arrived, so the socket cannot be routed to a listener.
     }
     this.#silent.delete(socket);
     this.#counters.silent -= 1;

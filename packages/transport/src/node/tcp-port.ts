@@ -15,7 +15,7 @@ export interface SocketReceiver {
 export interface TcpPort {
   /** With the actual port. */
   readonly address: Address;
-  /** Frees the port at once. Accepted sockets stay open. */
+  /** Frees the port immediately. Accepted sockets stay open. */
   close(): void;
 }
 

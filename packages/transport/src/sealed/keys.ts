@@ -35,7 +35,7 @@ export interface KeySet {
   readonly acceptIds: ReadonlySet<string>;
   readonly datagramId: string;
   readonly acceptDatagramIds: ReadonlySet<string>;
-  /** Replaces an unknown key, so that the answer to an unknown id looks like any other. */
+  /** Replaces an unknown key, so that the response to an unknown id looks like any other. */
   readonly decoy: KeyObject;
 }
 

@@ -8,7 +8,7 @@ export const TAG_BYTES = 16;
 
 /**
  * Bytes that encryption adds to a frame of maximum size: record type, frame length, tag. The inner transport's limit
- * must leave room for them.
+ * must allow for them.
  */
 export const RECORD_OVERHEAD_BYTES: number = 1 + 4 + TAG_BYTES;
 
@@ -20,7 +20,7 @@ export const DATAGRAM_COUNTER_BYTES = 8;
 export const DATAGRAM_OVERHEAD_BYTES_MAX: number =
   1 + 1 + KEY_ID_BYTES_MAX + DATAGRAM_SALT_BYTES + DATAGRAM_COUNTER_BYTES + TAG_BYTES;
 
-/** Maximum size of a handshake message in bytes: what a stranger can make this side read. */
+/** Maximum size of a handshake message in bytes: the most that an unauthenticated peer can make this side read. */
 export const HANDSHAKE_BYTES_MAX = 256;
 
 /** Default for how long a handshake may take, in milliseconds. Then the connection is closed. */

@@ -56,7 +56,7 @@ export class Outbox {
   }
 
   async #drain(): Promise<void> {
-    // Waits for further frames of this turn, which then share a record.
+    // Waits for further frames sent in this tick, which then share a record.
     await Promise.resolve();
     for (let batch = this.#batches.shift(); batch !== undefined; batch = this.#batches.shift()) {
       const { parts, frameBytes, outcome } = batch;

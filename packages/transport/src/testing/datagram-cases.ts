@@ -93,7 +93,7 @@ export const datagramCases: readonly ComplianceCase[] = [
     const { sender, receiver } = await bindPair(network, () => {
       calls += 1;
       if (calls === 2) seen.resolve(calls);
-      // With this code, the error causes no warning of the process.
+      // With this code, the error causes no process warning.
       if (calls === 1)
         throw new TransportError("aborted", "the receiver throws at its first datagram");
     });

@@ -14,7 +14,7 @@ export const ALPN_NAME = "waggle/1";
 export class TlsAcceptor {
   readonly #server: Server;
   readonly #turns: HandshakeTurns;
-  /** For reading the certificates. Peers that were slow can complete their handshakes all at once. */
+  /** Limits the final step, reading the certificates, because slow peers can all complete their handshakes at the same time. */
   readonly #lastTurns: HandshakeTurns;
   readonly #timeoutMs: number;
   readonly #pending = new Map<string, (socket: TLSSocket) => void>();
@@ -43,7 +43,7 @@ export class TlsAcceptor {
     this.#server.setSecureContext(credentials.contextOptions);
   }
 
-  /** Waits for a turn, then performs the handshake. If it rejects, the caller destroys the socket. */
+  /** Waits for a handshake slot, then performs the handshake. If it rejects, the caller destroys the socket. */
   async secure(socket: Socket): Promise<TLSSocket> {
     if ((await readFirstByte(socket, this.#timeoutMs)) !== TLS_HANDSHAKE_BYTE) {
       throw new TransportError("protocol", "the peer does not use TLS");
@@ -55,7 +55,7 @@ export class TlsAcceptor {
     if (secured.alpnProtocol !== ALPN_NAME) {
       throw new TransportError("protocol", `the peer did not offer ${ALPN_NAME}`);
     }
-    // The turn passes on only after the caller's work in this turn of the event loop.
+    // The slot is released only after the caller's work in this event-loop iteration.
     const endLastTurn = await this.#lastTurns.next(source);
     endLastTurn();
     if (secured.destroyed) throw new TransportError("broken", "the peer closed the connection");
@@ -90,7 +90,7 @@ function endpointsOf(socket: Socket): string {
   return [localAddress, localPort, remoteAddress, remotePort].join(" ");
 }
 
-/** Limits how many handshakes are computed at the same time. The others wait, and their IP addresses take turns. */
+/** Limits how many handshakes are computed at the same time. The others wait, and are served round-robin by IP address. */
 class HandshakeTurns {
   readonly #waiting = new BySource<() => void>();
   #free: number;
@@ -99,7 +99,7 @@ class HandshakeTurns {
     this.#free = concurrentMax;
   }
 
-  /** Waits for a turn. Resolves to a function that ends it; it ends by itself after {@link HANDSHAKE_TURN_MS_MAX}. */
+  /** Acquires a slot, and resolves to a function that releases it. It is released automatically after {@link HANDSHAKE_TURN_MS_MAX}. */
   async next(source: string): Promise<() => void> {
     if (this.#free > 0) this.#free -= 1;
     else await new Promise<void>((resolve) => this.#waiting.add(source, resolve));

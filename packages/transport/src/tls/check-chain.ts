@@ -12,7 +12,7 @@ export type CertificateProblem = "missing" | "untrusted" | "expired" | "not-yet-
 
 /**
  * Checks signatures first, then dates. OpenSSL reports the last error that it found, which is the date: it says
- * "expired" for an expired certificate of a foreign authority, too.
+ * "expired" for an expired certificate of a foreign CA, too.
  *
  * @param chain The certificate, followed by its issuers.
  */
@@ -33,7 +33,7 @@ export function checkChain(
   return "untrusted";
 }
 
-/** Whether the authority `issuer` has signed the certificate. */
+/** Whether the CA `issuer` has signed the certificate. */
 export function isIssuer(issuer: X509Certificate, certificate: X509Certificate): boolean {
   return issuer.ca && certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
 }

@@ -6,13 +6,13 @@ import { requireArray, requireType } from "../internal/mistakes.ts";
 import { isIssuer } from "./check-chain.ts";
 import { ROOTS_MAX } from "./limits.ts";
 
-/** What a node shows to its peers, and whom it trusts. */
+/** A node's certificate, private key and trusted roots. */
 export interface TlsCredentials {
   /** The own certificate, followed by intermediate ones, as PEM. Without it, the node can dial, but not listen. */
   readonly certificate?: string;
   /** The private key of `certificate`, as PEM. */
   readonly key?: string;
-  /** Certificates of trusted authorities, each as PEM. With an empty array, no peer is trusted. */
+  /** Certificates of trusted CAs, each as PEM. With an empty array, no peer is trusted. */
   readonly roots: readonly string[];
 }
 
@@ -40,7 +40,7 @@ export function resolveCredentials(credentials: TlsCredentials): ResolvedCredent
   const roots = resolveRoots(credentials.roots);
   const contextOptions: SecureContextOptions = {
     ...(certificate === undefined ? {} : { cert: withRoot(certificate, roots), key }),
-    // Without `ca`, Node trusts the public authorities of the web.
+    // Without `ca`, Node trusts the public CAs of the web.
     ca: [...credentials.roots],
     minVersion: "TLSv1.3",
     // A resumed session would skip the check of the certificate.
@@ -54,7 +54,7 @@ export function resolveCredentials(credentials: TlsCredentials): ResolvedCredent
   }
 }
 
-/** For a single certificate, OpenSSL would find and verify its root in each handshake, and then send the same two. */
+/** Appends the root to a single certificate. Otherwise OpenSSL would find and verify its root in each handshake, and then send the same two. */
 function withRoot(pem: string, roots: readonly X509Certificate[]): string {
   if (pem.split("-----BEGIN").length !== 2) return pem;
   try {

@@ -5,7 +5,7 @@
 export const CONNECTIONS_MAX_DEFAULT = 8192;
 
 /**
- * Default for the number of connections per listener without a complete handshake, most of which wait for their turn.
+ * Default for the number of connections per listener without a complete handshake, most of which wait for a handshake slot.
  * Further ones are closed and counted; each of their new attempts costs more than waiting does.
  */
 export const PENDING_HANDSHAKES_MAX_DEFAULT = 5_000;
@@ -18,7 +18,7 @@ export const CONCURRENT_HANDSHAKES_MAX_DEFAULT = 8;
 
 /**
  * Time after which a TLS handshake no longer counts as concurrent, in milliseconds: a peer that falls silent does not
- * hold up the others. The handshake itself goes on. With this value, silent peers delay others no more than real
+ * hold up the others. The handshake itself continues. With this value, silent peers delay others no more than real
  * handshakes do.
  */
 export const HANDSHAKE_TURN_MS_MAX = 20;
@@ -29,8 +29,8 @@ export const HANDSHAKE_TURN_MS_MAX = 20;
  */
 export const ANSWER_TIMEOUT_MS_DEFAULT = 60_000;
 
-/** Maximum number of certificates of a peer's chain that are looked at: its own and four intermediates. */
+/** Maximum number of certificates of a peer's chain that are examined: its own and four intermediates. */
 export const CHAIN_LENGTH_MAX = 5;
 
-/** Maximum number of roots: the present one, the next one, and some that were replaced. */
+/** Maximum number of roots: the current one, the next one, and some that were replaced. */
 export const ROOTS_MAX = 16;

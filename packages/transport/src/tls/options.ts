@@ -18,7 +18,7 @@ import type { AuthorizePeer } from "./peer.ts";
  */
 export interface TlsTransportOptions extends NodeTransportOptions {
   readonly credentials: TlsCredentials;
-  /** Decides about peers, unless `dial` or `listen` get their own. Default: {@link requireValidCertificate}. */
+  /** Authorizes peers, unless `dial` or `listen` get their own. Default: {@link requireValidCertificate}. */
   readonly authorize?: AuthorizePeer;
   /**
    * Transport for datagrams, such as a sealed one. The TLS transport owns it, and closes it. Without it, `bind` is refused:
@@ -33,14 +33,14 @@ export interface TlsTransportOptions extends NodeTransportOptions {
 
 /** Options of `dial`. `keyId` is refused, because a TLS transport has only one key. */
 export interface TlsDialOptions extends DialOptions {
-  /** Decides about the listener before anything is sent to it. Default: the transport's. */
+  /** Authorizes the listener before anything is sent to it. Default: the transport's. */
   readonly authorize?: AuthorizePeer;
 }
 
 /** Options of `listen`. */
 export interface TlsListenOptions extends Omit<ListenOptions, "onConnection"> {
   readonly onConnection: (connection: TlsConnection) => void;
-  /** Decides about dialers. Default: the transport's. */
+  /** Authorizes dialers. Default: the transport's. */
   readonly authorize?: AuthorizePeer;
 }
 

@@ -88,7 +88,7 @@ export function readPeer(socket: TLSSocket, roots: readonly X509Certificate[]): 
 }
 
 /**
- * For a chain whose signatures and dates are right. OpenSSL read the clock earlier, so it may have seen another time. Otherwise the
+ * Classifies OpenSSL's rejection of a chain whose signatures and dates are valid. OpenSSL read the clock earlier, so it may have seen another time. Otherwise the
  * certificate is for another use, or its key is too weak.
  */
 function problemOfOpenSsl(socket: TLSSocket): CertificateProblem {
@@ -97,7 +97,7 @@ function problemOfOpenSsl(socket: TLSSocket): CertificateProblem {
   return code === "CERT_NOT_YET_VALID" ? "not-yet-valid" : "untrusted";
 }
 
-/** `getPeerX509Certificate` has no issuers for listeners before Node 24. */
+/** Reads the peer's certificate chain. Before Node 24, `getPeerX509Certificate` returns no issuers on the listener's side. */
 function readChain(socket: TLSSocket, roots: readonly X509Certificate[]): X509Certificate[] {
   const chain: X509Certificate[] = [];
   let next: Partial<DetailedPeerCertificate> | undefined = socket.getPeerCertificate(true);
@@ -111,7 +111,7 @@ function readChain(socket: TLSSocket, roots: readonly X509Certificate[]): X509Ce
   return chain;
 }
 
-/** The same text is for both sides, so it does not say whose certificate it is. */
+/** Describes a certificate problem. Both sides use the same text, so it does not say whose certificate it is. */
 function describeProblem({ certificate, problem }: TlsPeer): string {
   const now = new Date().toISOString();
   switch (problem) {
