@@ -1,5 +1,5 @@
 /**
- * Calls between nodes. One table of names, requests and answers gives a typed client and a typed server. Both check what
+ * RPC between nodes. One table of method names, requests and responses yields a typed client and a typed server. Both check what
  * they receive.
  * @packageDocumentation
  */
@@ -9,7 +9,7 @@ import type { Schema } from "./schema/schema.ts";
 /** Checks a received value. A `Schema` keeps unknown fields, so they can be passed on. Parsers such as Zod's also fit. */
 export type Check<T> = Schema<T> | { parse(value: unknown): T };
 
-/** A call without `request` has no parameters. An answer without `answer` is not checked, and its type is `unknown`. @sealed */
+/** The schemas of one RPC method. Without `request`, it has no parameters. Without `answer`, its response is not validated and has the type `unknown`. @sealed */
 export interface Call {
   readonly request?: Check<unknown>;
   readonly answer?: Check<unknown>;
@@ -41,7 +41,7 @@ export type Refusal = new (
   options?: { readonly cause?: unknown },
 ) => Error;
 
-/** Creates a client. A method calls `send` at once, so calls keep their order. It rejects with `invalid(…)` for an invalid answer. */
+/** Creates a client. A method calls `send` immediately, so calls keep their order. It rejects with `invalid(…)` for an invalid response. */
 export function createClient<T extends CallTable<T>, O = never>(
   table: T,
   send: (method: keyof T & string, params: unknown, options?: O) => Promise<unknown>,
@@ -61,7 +61,7 @@ export function createClient<T extends CallTable<T>, O = never>(
   return client as Client<T, O>;
 }
 
-/** Creates a server. It checks name and request, and calls the handler at once, so calls keep their order. */
+/** Creates a server. It checks name and request, and calls the handler immediately, so calls keep their order. */
 export function createServer<T extends CallTable<T>>(
   table: T,
   handlers: Handlers<T>,

@@ -1,14 +1,14 @@
 import { orAborted, type PromiseWithResolvers, withResolvers } from "./base/promises.ts";
 import { TaskAccessError } from "./task-access.ts";
 
-/** In `engine.features` of a node that knows `CopyRequest.moment`, and answers `VolumeCopies.advance`. */
+/** Feature flag in `engine.features`: the node can copy several volumes as of one instant (`CopyRequest.moment`, `VolumeCopies.advance`). */
 export const VOLUME_MOMENTS_FEATURE = "volume-moments";
 
 /**
- * Where the copies of one moment wait for each other, in this order:
+ * The barriers that synchronize volume copies so that all capture the same instant. A copy reaches them in this order:
  *
  * - `sent`: it has sent what it can while the containers run.
- * - `ready`: it has sent what changed while it waited, and can pause them at once.
+ * - `ready`: it has sent what changed while it waited, and can pause them immediately.
  * - `paused`: its files do not change. When the last copy gets here, all show that instant.
  */
 export type CopyBarrier = "sent" | "ready" | "paused";
@@ -42,7 +42,7 @@ export class CopyBarriers {
     await orInterrupted(passed, signal).finally(() => this.#waiting.delete(key));
   }
 
-  /** As `VolumeCopies.advance`. The copy need not have begun. */
+  /** Implements `VolumeCopies.advance`. The copy need not have started. */
   async advance({ pass, until, ...copy }: AdvanceRequest, signal: AbortSignal): Promise<void> {
     if (pass !== undefined) this.#waiting.get(keyOf(copy, pass))?.();
     while (until !== undefined && !this.#waiting.has(keyOf(copy, until))) {

@@ -3,13 +3,13 @@ import type { VolumeCopies } from "./volume-copies.ts";
 import type { VolumeFiles } from "./volume-files.ts";
 
 /**
- * The best way in which a node can copy volumes, with the calls for it. A node can also use each way below its best one.
+ * The best volume copy method that a node supports, with the calls for it. The node also supports every method listed below that one.
  *
- * - `changes`: the node sends the changed blocks to a store, while the tasks run.
- * - `archive`: the node packs all files with GNU tar.
- * - `engine`: the Docker Engine packs all files, and loses some of their attributes.
+ * - `changes`: the node sends changed blocks to a copy store while the tasks run.
+ * - `archive`: the node archives all files with GNU tar.
+ * - `engine`: the Docker Engine archives all files, losing some of their attributes.
  *
- * `reason` says why no better way is possible. It continues a sentence about the node, after "because".
+ * `reason` explains why no better method is available. It is worded to follow "because" in a message about the node.
  */
 export type CopyWay =
   | { readonly name: "changes"; readonly files: VolumeFiles; readonly copies: VolumeCopies }
@@ -21,7 +21,7 @@ const EARLIER_RELEASE = "it runs an earlier release";
 /**
  * Asks a node how it can copy volumes. Moves, standbys, exports and imports all follow this answer.
  * A caller that has inspected the volumes passes them, because a single one can need the Engine.
- * @throws TaskAccessError if the node does not answer.
+ * @throws TaskAccessError if the node does not respond.
  */
 export async function chooseCopyWay(
   { files, copies }: VolumeAccess,

@@ -1,7 +1,7 @@
-/** What a volume or a path of a node contains. A member is absent if the node cannot find it out in time. */
+/** Size and modification time of a volume or host path. A field is absent if the node cannot determine it in time. */
 export interface DataFacts {
   readonly isEmpty?: boolean | undefined;
-  /** On the disk. */
+  /** Size on disk. */
   readonly bytes?: number | undefined;
   /** The latest modification time of its files and folders, in Unix milliseconds by the clock of the node. */
   readonly changedAtMs?: number | undefined;
@@ -9,7 +9,11 @@ export interface DataFacts {
 
 /** Measures and deletes the data of one node. All methods throw `TaskAccessError`. */
 export interface DataAccess {
-  /** @param place The name of a volume, or an absolute path. @returns `undefined` if the node does not have it. */
+  /**
+   * Measures a volume or host path.
+   * @param place A volume name, or an absolute path.
+   * @returns `undefined` if it does not exist on the node.
+   */
   measure(place: string): Promise<DataFacts | undefined>;
   /** Deletes a volume, if it exists. Fails with `unavailable` while a task that has not ended mounts it. */
   remove(name: string): Promise<void>;

@@ -19,7 +19,7 @@ export const DEFAULT_NODE_RESTART_MS = 60_000;
 export const NO_RESOURCES: ResourceAmounts = Object.freeze({ nanoCpus: 0, memoryBytes: 0 });
 
 /**
- * Restarts a task whenever it ends, also after success, without limit. The delay of 5 s keeps a task that fails at once
+ * Restarts a task whenever it ends, even after success, without limit. The delay of 5 s keeps a task that fails immediately
  * from using up the node's CPU.
  */
 export const DEFAULT_RESTART_POLICY: RestartPolicy = Object.freeze({

@@ -1,4 +1,4 @@
-/** The room of a file system for programs that are not root. A total of 0 means that it has no such limit. */
+/** The capacity and free space of a file system, as available to non-root programs. A total of 0 means no limit. */
 export interface DiskRoom {
   readonly totalBytes: number;
   readonly freeBytes: number;
@@ -9,27 +9,27 @@ export interface DiskRoom {
 /** A file system on which a node or its tasks keep data. */
 export interface NodeDisk {
   readonly mountPoint: string;
-  /** Absent if the disk does not answer. */
+  /** The disk space. Absent if the disk does not respond. */
   readonly room?: DiskRoom | undefined;
   /** True if the node or a task should write to the disk, but it is read-only. */
   readonly isReadOnly?: boolean | undefined;
 }
 
-/** Something that takes room on a node. */
+/** An item that uses disk space on a node. */
 export interface DiskUse {
   /** Such as `volume` or `images`. `DiskUseJson` of `@waggle/client` lists the kinds. */
   readonly kind: string;
-  /** Which one, if the node has several of the kind. */
+  /** The item's name, if the node has several of this kind. */
   readonly name?: string | undefined;
   readonly mountPoint?: string | undefined;
   /** Absent if the node could not count it in time. */
   readonly bytes?: number | undefined;
 }
 
-/** The disks of a node, and what takes their room. */
+/** A node's disks and disk usage. */
 export interface DiskReport {
   readonly disks: readonly NodeDisk[];
   readonly uses: readonly DiskUse[];
-  /** What the report lacks, and why. */
+  /** Warnings about data missing from the report. */
   readonly warnings: readonly string[];
 }

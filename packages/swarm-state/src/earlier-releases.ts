@@ -1,5 +1,4 @@
-// Earlier releases send and store no reasons, so this file finds them in the messages. No other file of a node may read
-// our own messages. The texts are those of releases that exist: do not change them when you reword a message.
+// Derives reason codes from the error messages of earlier releases, which send and store none. No other node code may parse Waggle's own messages. The patterns match released versions: do not change them when you reword a message.
 import type { TaskReason, TaskStatus } from "./objects/task.ts";
 import type { TaskAccessErrorReason } from "./task-access.ts";
 

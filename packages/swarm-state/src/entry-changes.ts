@@ -57,7 +57,7 @@ function checkLogged(object: unknown): void {
     throw new ShapeError("change: the object has no createdAtMs or updatedAtMs");
 }
 
-/** A shallow copy is enough, since everything below is frozen. */
+/** Sets an object's `specIndex`. A shallow copy is enough, since all nested values are frozen. */
 function withSpecIndex(object: SwarmObject, before?: SwarmObject): SwarmObject {
   if (object.specIndex === undefined || before === undefined) return object;
   // The entry did not change the spec. Its own specIndex may be provisional, so take the stored one.

@@ -8,7 +8,7 @@ import type { SwarmTables } from "./tables/tables.ts";
 import { OpenTransaction } from "./transaction.ts";
 import { TablesView } from "./view.ts";
 
-/** What a fork starts with. */
+/** The initial state of a fork. */
 export interface ForkSetup {
   /** The store's tables. The store calls {@link Fork.keep} before it changes them. */
   readonly tables: SwarmTables;
@@ -17,7 +17,7 @@ export interface ForkSetup {
   readonly onClose: () => void;
 }
 
-/** Copies nothing at first. It holds its own writes, and the old version of each object that the store changes. */
+/** A copy-on-write fork of the store. It holds only its own writes and the old version of each object that the store changes. */
 export class Fork implements StateFork {
   readonly #setup: ForkSetup;
   readonly #tables: PerKind<Overlay<SwarmObject>>;
@@ -57,7 +57,7 @@ export class Fork implements StateFork {
     this.#setup.onClose();
   }
 
-  /** Keeps the object as it is now, or its absence, when the store changes it. */
+  /** Preserves an object's current version, or its absence, before the store changes it. */
   keep(kind: ObjectKind, id: string): void {
     const table = this.#tables.of(kind);
     const object = table.get(id);

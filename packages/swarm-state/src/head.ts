@@ -38,7 +38,7 @@ export class Head {
     }
   }
 
-  /** The later change may have kept the spec of this transaction, which has its index now. */
+  /** Resolves the provisional `specIndex` of a later change that kept this transaction's spec, now that the log index is known. */
   #resolveSpecIndex({ object: { kind, id } }: Change, token: number): void {
     const later = this.tables.of(kind).get(id);
     if (later?.specIndex !== -token) return;

@@ -108,7 +108,7 @@ export const TEMPLATE_VARIABLES_MAX = 200;
 /** Runs that a scheduled job keeps, with their tasks. It keeps as many records of skipped times. Older ones are deleted. */
 export const KEPT_RUNS_MAX = 10;
 
-/** Periods whose times a schedule never repeats. An outage or a jump of the clock begins a new one, and the oldest is forgotten. */
+/** Time spans that a schedule remembers as handled, so that it never repeats a run. An outage or a clock jump starts a new span, and the oldest is forgotten. */
 export const HANDLED_SPANS_MAX = 16;
 
 /** Files, folders and links in one bundle. */
@@ -123,8 +123,8 @@ export const TAR_HEADER_BYTES_MAX: number = 2 * 1024 * 1024;
 /** Longest time for which a route holds requests while its service has no ready task. A longer one is refused. */
 export const ROUTE_HOLD_MS_MAX = 600_000;
 
-/** Problems that were posted to the webhook, and have not ended. Further problems wait until there is room. */
+/** Unresolved problems that were posted to the webhook. Further problems wait until one is resolved. */
 export const OPEN_ALERTS_MAX = 1_000;
 
-/** Messages that wait for a failing webhook. After that, one later message has all changes. */
+/** Messages queued for a failing webhook. Beyond it, all further changes are combined into one later message. */
 export const WAITING_MESSAGES_MAX = 20;

@@ -6,7 +6,7 @@ export interface LocalProposerOptions {
   readonly index?: number;
 }
 
-/** A log of one node, kept nowhere; see {@link createLocalProposer}. @sealed */
+/** A single-node log without persistence; see {@link createLocalProposer}. @sealed */
 export interface LocalProposer extends Proposer {
   /** Index of the newest entry. */
   readonly index: number;
@@ -43,7 +43,7 @@ export function createLocalProposer(options: LocalProposerOptions = {}): LocalPr
   };
 }
 
-/** Nothing was logged. */
+/** The error for a proposal made before `bind`. Nothing was appended. */
 class UnboundError extends Error {
   override readonly name = "UnboundError";
   readonly outcome = "refused";

@@ -21,12 +21,12 @@ export interface LogRights {
   readonly serviceIds: readonly string[];
 }
 
-/** Which lines a node looks for, in the logs of its tasks and in those that it has kept. All conditions must hold. */
+/** A search over a node's task logs and retained logs. All conditions must match. */
 export interface LogSearch {
   readonly stack?: string | undefined;
   /** Names of services, or ids of services and tasks with at least 12 characters. Default: all. */
   readonly names?: readonly string[] | undefined;
-  /** What a line must contain. It is no pattern. */
+  /** Literal text that a line must contain; not a pattern. */
   readonly text?: string | undefined;
   readonly sinceMs?: number | undefined;
   /** Only lines before this time. */
@@ -54,7 +54,7 @@ export interface NodeLogs {
   prune(): Promise<number>;
 }
 
-/** Bytes of the text of a search. Up to this length, the time of V8's search is linear for every text. */
+/** Maximum length of the search text in bytes. Up to this length, V8's string search takes linear time for any input. */
 export const LOG_SEARCH_TEXT_BYTES_MAX = 250;
 
 /** The length of an id as tables print it. A shorter name never counts as the start of an id. */

@@ -31,7 +31,7 @@ interface InFlight {
   readonly changes: readonly Change[];
   /** The transaction's own caller, and callers that read its changes without writing. Emptied when they are settled. */
   readonly waiters: Waiter[];
-  /** The proposer does not know whether the entry is in the log. Its changes stay in the head, since it may be. */
+  /** The proposer does not know whether the entry is in the log. Its changes stay in the speculative state, since it may be. */
   unknown: boolean;
 }
 

@@ -22,10 +22,10 @@ export interface View {
   /** Log index of the last applied entry. In a transaction this excludes entries in flight. */
   readonly index: number;
   get<K extends ObjectKind>(kind: K, id: string): ObjectOf<K> | undefined;
-  /** Sorted by id. With `after`, only objects with a greater id. */
+  /** Lists the objects of a kind, sorted by id. With `after`, only objects with a greater id. */
   list<K extends ObjectKind>(kind: K, after?: string): Iterable<ObjectOf<K>>;
   count(kind: ObjectKind): number;
-  /** Ignores case. For nodes, `name` is the hostname; if several nodes share it, returns the one with the lowest id. */
+  /** Finds an object by name, ignoring case. For nodes, `name` is the hostname; if several nodes share it, returns the one with the lowest id. */
   byName<K extends ObjectKind>(kind: K, name: string): ObjectOf<K> | undefined;
   /** All objects with this name, sorted by id. Only nodes can share a name. */
   listNamed<K extends ObjectKind>(kind: K, name: string): Iterable<ObjectOf<K>>;
@@ -56,7 +56,7 @@ export interface View {
   countBy(kind: ObjectKind, index: IndexName, key: string): number;
 }
 
-/** What a user did that does not change the state, such as `exec`. */
+/** A user action that does not change the state, such as `exec`. */
 export interface UserAction {
   readonly name: string;
   readonly attributes: Readonly<Record<string, string>>;
@@ -106,7 +106,7 @@ export interface ChangeEvent {
   readonly timeUs?: number | undefined;
   /** The user that caused the entry. Absent for the managers' own changes, and for those through a local socket. */
   readonly user?: string | undefined;
-  /** It comes after the changes, and has the time `timeUs`. */
+  /** The user's action. It is ordered after the changes, and has the time `timeUs`. */
   readonly action?: UserAction | undefined;
 }
 
@@ -114,11 +114,11 @@ export interface ChangeEvent {
 export interface StateFork {
   /** The state at the time of the fork, with the fork's own writes. It stays valid until `close`. */
   view(): View;
-  /** Runs `write` with the checks of a real transaction, and applies its changes at once. If it throws, nothing changes. */
+  /** Runs `write` with the checks of a real transaction, and applies its changes immediately. If it throws, nothing changes. */
   update<T>(write: (tx: Transaction) => T): T;
   /** Calls `listener` after each `update`. Returns an unsubscribe function. */
   subscribe(listener: (event: ChangeEvent) => void): () => void;
-  /** Must be called: until then the store keeps old versions of objects for the fork. */
+  /** Releases the fork. Until it is called, the store retains old versions of objects. */
   close(): void;
 }
 
@@ -142,7 +142,7 @@ export interface SwarmStore {
   watch(): AsyncIterableIterator<ChangeEvent>;
   /** Calls `listener` synchronously after each applied entry. Returns an unsubscribe function. */
   subscribe(listener: (event: ChangeEvent) => void): () => void;
-  /** See {@link FullSwarmStore}. Without it, there are no explanations and plans. */
+  /** See {@link FullSwarmStore}. Without it, `explain` and plans are unavailable. */
   fork?(options: { readonly now: () => number }): StateFork;
   /** See {@link FullSwarmStore}. Without it, a new leader does not advance its clock to the time of the state. */
   readonly latestMs?: number;

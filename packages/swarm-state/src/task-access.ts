@@ -33,7 +33,7 @@ export interface ExecOutput {
 
 /** A command that was started in a task. */
 export interface Exec {
-  /** Can be read once. The command waits while it is not read. */
+  /** The command's output, readable once. The command blocks while it is not being read. */
   readonly output: AsyncIterable<ExecOutput>;
   /** Does nothing without a terminal, or after the command has ended. */
   resize(size: TerminalSize): Promise<void>;
@@ -102,7 +102,7 @@ export interface TaskAccess {
  * - `not-found`: the path does not exist. Nothing changed.
  * - `invalid-argument`: the command, user, path or archive cannot be used. Do not retry.
  * - `unimplemented`: the task's node cannot do this. Nothing changed.
- * - `unavailable`: the node or its Docker Engine is busy or does not answer. A command may have started and may still run.
+ * - `unavailable`: the node or its Docker Engine is busy or does not respond. A command may have started and may still run.
  * - `failed`: see the message.
  */
 export type TaskAccessErrorCode =
@@ -126,7 +126,7 @@ export const TASK_ACCESS_REASONS = [
 /**
  * What caused a {@link TaskAccessError}, where callers treat the causes of one code differently. Later releases may add values.
  *
- * - `disk-full`: the node's disk has no room for the copy.
+ * - `disk-full`: the node's disk has no space for the copy.
  * - `cannot-copy-changes`: the node lacks root, a program or an executor that copies the changes of volumes.
  * - `pause-too-short`: the changed files could not be read while the tasks were paused.
  * - `not-a-directory`: an archive should be unpacked into something that is not a folder.

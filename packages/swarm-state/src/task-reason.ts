@@ -12,7 +12,7 @@ const REASONS_OF_STATES: Partial<Record<TaskState, readonly TaskReason[]>> = {
 };
 
 /**
- * The reason of a status that any release has written. A manager that ends a task keeps the other fields of its status, so
+ * Returns the reason code of a task status written by any release. A manager that ends a task keeps the other fields of its status, so
  * a reason counts only in its own state.
  */
 export function taskReasonOf(status: TaskStatus): TaskReason | undefined {

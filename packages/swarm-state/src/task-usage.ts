@@ -1,14 +1,14 @@
-// What a task uses of its node. Nodes keep these measurements in memory; they never enter the state.
+// Resource usage of tasks. Nodes keep these measurements in memory; they never enter the state.
 
-/** Time between two points of a history. */
+/** The sampling interval of the usage history. */
 export const USAGE_STEP_MS = 10_000;
 
-/** Points that a node keeps for each task: ten minutes. */
+/** Samples that a node retains per task: ten minutes. */
 export const USAGE_POINTS_MAX = 60;
 
-/** The use of processors and memory at one time. */
+/** One sample of CPU and memory usage. */
 export interface UsagePoint {
-  /** Busy processors, such as 0.5 or 2. */
+  /** CPU usage in cores, such as 0.5 or 2. */
   readonly cpu: number;
   readonly memoryBytes: number;
 }

@@ -17,7 +17,7 @@ import { TablesView } from "./view.ts";
 
 const ADDRESS_HOLDERS = ["task", "node", "service"] as const;
 
-/** What a transaction starts with. */
+/** The inputs of a transaction. */
 export interface TransactionSetup {
   /** The speculative state: committed objects and changes in flight. */
   readonly below: SwarmTables;
@@ -31,7 +31,7 @@ export interface TransactionSetup {
 export class OpenTransaction extends TablesView implements Transaction {
   readonly #setup: TransactionSetup;
   readonly #writes: Writes<SwarmObject>;
-  /** Known until the cluster is written. */
+  /** The state version that all managers understand, cached until the cluster object is written. */
   #understood: number | undefined;
   attribution: Attribution = {};
 

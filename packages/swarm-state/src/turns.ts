@@ -1,32 +1,32 @@
 /**
- * Divides long work into short turns, so that the event loop also gets to other work, such as Raft's heartbeats.
+ * Divides long work into short time slices, so that the event loop can also run other work, such as Raft's heartbeats.
  * @packageDocumentation
  */
 
-/** The event loop, as {@link Turns} needs it. */
+/** The event-loop interface that {@link Turns} needs. */
 export interface TurnClock {
   /** Milliseconds since any moment. */
   now(): number;
-  /** Calls `call` once, in the next turn of the event loop. Returns a cancel function. */
+  /** Calls `call` once, in the next event-loop iteration. Returns a cancel function. */
   nextTurn(call: () => void): () => void;
   /** Resolves after all promises that can continue now. Default: only the first step of resumed work is counted. */
   afterPromises?(): Promise<void>;
 }
 
-/** All work that uses the same `Turns` shares one budget: ten streams block the event loop no longer than one. */
+/** Splits long-running work into time slices. All work that uses the same instance shares one budget, so ten streams block the event loop no longer than one. */
 export class Turns {
   readonly #clock: TurnClock;
   readonly #turnMs: number;
   readonly #piecesMax: number;
   readonly #waiting: (() => void)[] = [];
-  /** `undefined` until the first piece of work in this turn of the event loop. */
+  /** `undefined` until the first piece of work in this event-loop iteration. */
   #endsAtMs: number | undefined;
   #pieces = 0;
   #cancel: (() => void) | undefined;
   #isStopped = false;
 
   /**
-   * @param piecesMax - Pieces of work in one turn. For work whose cost comes later, such as writes to sockets. Default: any number.
+   * @param piecesMax - Pieces of work in one time slice. For work whose cost comes later, such as writes to sockets. Default: any number.
    */
   constructor(clock: TurnClock, turnMs: number, piecesMax?: number) {
     this.#piecesMax = piecesMax ?? Infinity;
@@ -34,7 +34,7 @@ export class Turns {
     this.#turnMs = turnMs;
   }
 
-  /** Call it before each small piece of work. Returns a promise to wait for if the turn is over. */
+  /** Call it before each small piece of work. Returns a promise to wait for if the time slice is used up. */
   pause(): Promise<void> | undefined {
     if (this.#isStopped || (this.#waiting.length === 0 && this.#hasTime())) return undefined;
     return new Promise((resolve) => this.#waiting.push(resolve));

@@ -2,12 +2,12 @@ import type { VolumeCopies } from "./volume-copies.ts";
 import type { MoveAttempt, VolumeFiles } from "./volume-files.ts";
 import type { VolumePoints } from "./volume-points.ts";
 
-/** In `engine.features` of a node that offers {@link VolumeAccess} and checks `Task.requiredVolumes`. */
+/** Feature flag in `engine.features`: the node offers {@link VolumeAccess} and checks `Task.requiredVolumes`. */
 export const VOLUMES_FEATURE = "volumes";
 
 /** A volume in the Docker Engine of a node. */
 export interface VolumeFacts {
-  /** The same on nodes that share an Engine. Empty if unknown. */
+  /** Identifies the physical volume. Equal on nodes that share an Engine; empty if unknown. */
   readonly identity: string;
   /** Whether the Engine keeps its data itself. Otherwise a driver or a mount does. */
   readonly isLocal: boolean;
@@ -27,7 +27,7 @@ export interface VolumeWriteOptions extends MoveAttempt {
 
 /** The volumes of one node. All methods throw `TaskAccessError`; only `unavailable` is worth a retry. */
 export interface VolumeAccess {
-  /** The better way to copy. `read`, `write` and `checksums` go through the Engine, which loses attributes and refuses some links. */
+  /** Direct file access, the preferred copy method. `read`, `write` and `checksums` go through the Engine, which loses attributes and refuses some links. */
   readonly files?: VolumeFiles | undefined;
   /** Absent on nodes of earlier releases. */
   readonly copies?: VolumeCopies | undefined;
@@ -43,13 +43,13 @@ export interface VolumeAccess {
     archive: AsyncIterable<Uint8Array>,
     options: VolumeWriteOptions,
   ): Promise<void>;
-  /** Checksums of a growing part of the files, with their owners and modes. The last one covers all. */
+  /** Yields running checksums of the files, including their owners and modes. The last one covers all files. */
   checksums(name: string): AsyncIterable<string>;
   /** Deletes the volume if this move wrote it, and no task has used it. */
   discard(name: string, moveId: string): Promise<void>;
 }
 
-/** The name of a stage: the volume that holds the new data of a move or an import, until they have replaced the old. */
+/** Returns the name of a staging volume, which holds the new data of a move or import until it replaces the old data. */
 export function stageName(moveId: string): string {
   return `waggle-import-${moveId}`;
 }

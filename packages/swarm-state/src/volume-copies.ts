@@ -6,40 +6,40 @@ import type { Labels } from "./objects/fields.ts";
 import type { Task } from "./objects/task.ts";
 import type { MoveAttempt } from "./volume-files.ts";
 
-/** In `engine.features` of a node that answers the calls of {@link VolumeCopies}. */
+/** Feature flag in `engine.features`: the node implements {@link VolumeCopies}. */
 export const VOLUME_COPIES_FEATURE = "volume-copies";
 
-/** `identity` differs after the volume was deleted and created again. */
+/** A volume in a copy. `identity` changes if the volume is deleted and recreated. */
 export interface CopiedVolume {
   readonly name: string;
   readonly identity: string;
 }
 
-/** One copy of some volumes, into a store. */
+/** A request to copy some volumes into a copy store. */
 export interface CopyRequest {
-  /** An id as objects have it. A store is for the volumes of one node: after a move, an import or a failover, use a new one. */
+  /** The copy store's ID, in object ID format. A copy store serves the volumes of one node: use a new one after a move, import or failover. */
   readonly storeId: string;
-  /** The volumes to copy at one instant. The store then has only these. */
+  /** The volumes to copy at one instant. The copy store then has only these. */
   readonly names: readonly string[];
   /** How long their containers may be paused. With 0 they are not, and the copy is consistent only if none runs. */
   readonly maxPauseMs: number;
-  /** Whether the node deletes the store by itself after a day without use. */
+  /** Whether the node deletes the copy store by itself after a day without use. */
   readonly isTemporary: boolean;
-  /** Reads and compares all files on both nodes, also those that seem unchanged. */
+  /** Reads and compares all files on both nodes, including those that seem unchanged. */
   readonly isThorough: boolean;
-  /** Volumes of which another store may have the last copy. */
+  /** Volumes of which another copy store may have the last copy. */
   readonly known?: readonly CopiedVolume[] | undefined;
-  /** The volumes that were restored since the store's copy. They may have another identity now. */
+  /** The volumes that were restored since the copy store's copy. They may have another identity now. */
   readonly restored?: readonly string[] | undefined;
-  /** The present time by the manager's clock, for the time of the copy. Default: the clock of the store's node. */
+  /** The current time by the manager's clock, for the time of the copy. Default: the clock of the copy store's node. */
   readonly nowMs?: number | undefined;
-  /** How long the store keeps its earlier copies as points in time. Default: it keeps none. See `VolumePoints`. */
+  /** How long the copy store keeps its earlier copies as recovery points. Default: it keeps none. See `VolumePoints`. */
   readonly keepMs?: number | undefined;
-  /** The name of this point. A point with a name is not thinned out. */
+  /** The name of this recovery point. Named points are exempt from thinning. */
   readonly name?: string | undefined;
-  /** The revision that has last run on the volumes. The store records it with this point. */
+  /** The revision that has last run on the volumes. The copy store records it with this recovery point. */
   readonly origin?: DataOrigin | undefined;
-  /** The same id for all copies that must show one instant. The sender then waits at each `CopyBarrier`. */
+  /** An ID shared by all copies that must capture the same instant. The sender then waits at each `CopyBarrier`. */
   readonly moment?: string | undefined;
   /** With `moment`: pauses the containers even if their files seem idle. */
   readonly mustPause?: boolean | undefined;
@@ -47,7 +47,7 @@ export interface CopyRequest {
 
 /** A copy that has arrived, and is on disk. */
 export interface CopyResult {
-  /** Time since the instant that the copy shows. */
+  /** Time since the instant that the copy captures. */
   readonly ageMs: number;
   readonly pauseMs: number;
   /** The size of all files. */
@@ -55,25 +55,25 @@ export interface CopyResult {
   readonly volumes: readonly CopiedVolume[];
 }
 
-/** The whole copy in a store. */
+/** The latest complete copy in a copy store. */
 export interface StoredCopy {
   readonly names: readonly string[];
-  /** What the next changes build on. Empty if all files must be sent again: the store was changed by hand, or unpacked. */
+  /** Identifies the base for the next incremental copy. Empty if all files must be resent, because the copy store was modified manually or unpacked. */
   readonly base: string;
   /** What is wrong with its files, if anything. */
   readonly damage?: string | undefined;
 }
 
-/** A volume of a store, and the move whose stage it becomes. */
+/** A volume in a copy store, and the move for which it is unpacked into a staging volume. */
 export interface CopyStage extends MoveAttempt {
   readonly name: string;
-  /** The volume that the stage is for. Default: the one that was copied. Only for nodes with `VolumePoints`. */
+  /** The volume that the staging volume is for. Default: the one that was copied. Only for nodes with `VolumePoints`. */
   readonly into?: { readonly name: string; readonly labels?: Labels | undefined } | undefined;
 }
 
-/** How a store is unpacked. Nodes without `VolumePoints` ignore this. */
+/** How a copy store is unpacked. Nodes without `VolumePoints` ignore this. */
 export interface UnpackOptions {
-  /** Whether the node first reads the files, and refuses damaged ones. Default: only if it has a reason to doubt them. */
+  /** Whether the node first reads the files, and refuses damaged ones. Default: only if it has a reason to suspect corruption. */
   readonly check?: "all" | "none" | undefined;
 }
 
@@ -81,11 +81,11 @@ export interface UnpackOptions {
 export interface SetAsideOptions {
   readonly moveId: string;
   readonly as: string;
-  /** Moves only the files, so that a swap can follow and the standby goes on. Only for nodes with `VolumePoints`. */
+  /** Moves only the files, so that a swap can follow and the standby continues. Only for nodes with `VolumePoints`. */
   readonly keepsVolume?: boolean | undefined;
 }
 
-/** What a node needs to load the image of a task. */
+/** The parameters that a node needs to pull a task's image. */
 export interface ImageRequest extends Pick<ContainerSpec, "image" | "imageCopy" | "registryAuth"> {
   /** Whether the service comes from a Compose file. */
   readonly isCompose: boolean;
@@ -99,31 +99,27 @@ export interface ImageRequest extends Pick<ContainerSpec, "image" | "imageCopy" 
 export type Progress = () => void;
 
 /**
- * Keeps copies of volumes up to date by sending what has changed. A _store_ has one whole copy of some volumes at every
- * instant after its first. No task can mount it. Usable if `VolumeFiles.obstacle` finds nothing.
+ * Keeps copies of volumes up to date by sending what has changed. A _copy store_ always holds one complete copy of some volumes, once its first copy has finished. No task can mount it. Usable if `VolumeFiles.obstacle` finds nothing.
  *
  * Methods throw `TaskAccessError`: `unavailable` if a retry may help, `not-found` for a missing volume or store,
- * `unimplemented` for volumes beyond the limits, and else `failed`. A later call for a store ends an earlier `receive`.
+ * `unimplemented` for volumes beyond the limits, and else `failed`. A later call for a copy store ends an earlier `receive`.
  */
 export interface VolumeCopies {
-  /** `undefined` if the store has no whole copy. */
+  /** Describes the copy in a copy store. Returns `undefined` if there is no complete copy. */
   inspect(storeId: string): Promise<StoredCopy | undefined>;
-  /** What has changed in the volumes of this node since the copy `base`. Yields at least every few seconds. */
+  /** Streams the changes to this node's volumes since the copy `base`. Yields at least every few seconds. */
   changes(request: CopyRequest & { readonly base: string }): AsyncIterable<Uint8Array>;
-  /** Leads a copy of this node with a `moment` through its barriers. Needs `VOLUME_MOMENTS_FEATURE`. */
+  /** Advances an outgoing copy that has a `moment` through its barriers. Requires `VOLUME_MOMENTS_FEATURE`. */
   advance?(request: AdvanceRequest): Promise<void>;
-  /** Applies all changes to the store, or none. Refuses a volume with another identity than in the store, or in `known`. */
+  /** Applies all changes to the copy store, or none. Refuses a volume with another identity than in the copy store, or in `known`. */
   receive(
     request: CopyRequest,
     changes: AsyncIterable<Uint8Array>,
     progress: Progress,
   ): Promise<CopyResult>;
-  /** Copies the volumes of this node into a store of this node. */
+  /** Copies the volumes of this node into a copy store of this node. */
   copyHere(request: CopyRequest, progress: Progress): Promise<CopyResult>;
-  /**
-   * Makes a complete stage of each volume, for `VolumeFiles.swap` or `pack`. This needs no room, and the store stays whole.
-   * If the store keeps points in time, and there is room, the stages get files of their own. So these points outlast the swap.
-   */
+  /** Creates a complete staging volume from each copied volume, for `VolumeFiles.swap` or `pack`. This needs no extra disk space and leaves the copy store intact. If the copy store keeps recovery points and there is enough space, the staging volumes get their own files, so that the recovery points survive the swap. */
   unpack(
     storeId: string,
     stages: readonly CopyStage[],
@@ -134,16 +130,16 @@ export interface VolumeCopies {
   loadImage(request: ImageRequest, progress: Progress): Promise<void>;
   /** Renames a volume that no running container mounts. Does nothing if it is missing, or if this move has brought it. */
   setAside(name: string, options: SetAsideOptions): Promise<void>;
-  /** Deletes a store. What was unpacked from it stays. */
+  /** Deletes a copy store. What was unpacked from it stays. */
   remove(storeId: string): Promise<void>;
 }
 
-/** The name of the volume in which an Engine has a store. */
+/** The name of the Engine volume that holds a copy store. */
 export function storeVolumeName(storeId: string): string {
   return `waggle-copy-${storeId}`;
 }
 
-/** The id of the store in the volume of this name, if it has one. */
+/** The id of the copy store in the volume of this name, if it has one. */
 export function storeIdOf(volumeName: string): string | undefined {
   return /^waggle-copy-([\da-z]{25})$/.exec(volumeName)?.[1];
 }
@@ -157,7 +153,7 @@ export function imageRequestOf({ spec, service }: Pick<Task, "spec" | "service">
   return { ...request, pullPolicy, ...(image.startsWith(`${givenImage}@`) && { givenImage }) };
 }
 
-/** Brings a store of `target` up to date. `progress` gets the bytes that were sent since its last call. @throws TaskAccessError */
+/** Brings a copy store of `target` up to date. `progress` gets the bytes that were sent since its last call. @throws TaskAccessError */
 export async function copyVolumes(
   {
     source,

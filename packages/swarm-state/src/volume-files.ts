@@ -1,4 +1,4 @@
-/** In `engine.features` of a node that answers the calls of {@link VolumeFiles}. */
+/** Feature flag in `engine.features`: the node implements {@link VolumeFiles}. */
 export const VOLUME_FILES_FEATURE = "volume-files";
 
 /** One attempt of a move to write a volume. The volume keeps it as a label. */
@@ -13,7 +13,7 @@ export interface VolumeStageOptions extends MoveAttempt {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** The end of a pin. */
+/** Records that a volume is no longer pinned to this node. */
 export interface VolumeDeparture {
   /** `Volume.sinceMs` while the volume was on this node. */
   readonly sinceMs: number;
@@ -22,7 +22,7 @@ export interface VolumeDeparture {
 }
 
 /**
- * Copies the files of volumes with all their attributes. New data are written beside the volume, into a _stage_: the volume
+ * Copies the files of volumes with all their attributes. New data are written beside the volume, into a _staging volume_: the volume
  * `stageName`, which no task mounts. `VolumeAccess` can read and discard it. Methods throw as those of `VolumeAccess` do.
  */
 export interface VolumeFiles {
@@ -30,17 +30,17 @@ export interface VolumeFiles {
   obstacle(): Promise<string | undefined>;
   /** The content as a tar archive whose first entry is `./`. */
   pack(name: string): AsyncIterable<Uint8Array>;
-  /** Unpacks a whole archive into the stage of the move, and syncs it. Does not change the volume. Resolves to warnings. */
+  /** Unpacks a whole archive into the staging volume of the move, and syncs it. Does not change the volume. Resolves to warnings. */
   stage(
     name: string,
     archive: AsyncIterable<Uint8Array>,
     options: VolumeStageOptions,
   ): Promise<readonly string[]>;
-  /** `undefined` if the move has no complete stage. `swapping` also after the swap. */
+  /** `undefined` if the move has no complete staging volume. `swapping` also after the swap. */
   stateOf(moveId: string): Promise<"complete" | "swapping" | undefined>;
-  /** Signs of progress, and at last a digest of the files of a volume or a stage, with their contents and attributes. */
+  /** Yields progress heartbeats, and finally a digest of the contents and attributes of the files in a volume or staging volume. */
   digests(name: string): AsyncIterable<string>;
-  /** Makes the stage the content of its volume. A repetition only finishes that. The old data stay in the stage. */
+  /** Swaps the staged data into its volume. Repeating the call only completes the swap. The old data remains in the staging volume. */
   swap(moveId: string, options: { readonly replaces: boolean }): Promise<void>;
   /** Marks the volume as an old copy. The node then rejects tasks with that pin, which a recovery may bring back. */
   leave(name: string, departure: VolumeDeparture): Promise<void>;

@@ -35,7 +35,7 @@ export function forwardAbort(
   return onAbort(signal, () => controller.abort(signal?.reason));
 }
 
-/** Calls `call` when `signal` is aborted, or at once if it already is. Returns a function that removes the listener. */
+/** Calls `call` when `signal` is aborted, or immediately if it already is. Returns a function that removes the listener. */
 export function onAbort(signal: AbortSignal | undefined, call: () => void): () => void {
   if (signal?.aborted === true) call();
   else signal?.addEventListener("abort", call, { once: true });

@@ -3,7 +3,7 @@ export function isCount(value: unknown): value is number {
   return Number.isSafeInteger(value) && Number(value) >= 0;
 }
 
-/** Also for arrays of another realm, where `instanceof` fails. */
+/** Whether `value` is a Uint8Array, including one from another realm, where `instanceof` fails. */
 export function isBytes(value: unknown): value is Uint8Array {
   return ArrayBuffer.isView(value) && tagOf(value) === "Uint8Array";
 }
@@ -17,14 +17,14 @@ export function isPromise(value: unknown): value is PromiseLike<unknown> {
   );
 }
 
-/** Whether a function that must be synchronous has returned a promise. Its rejection is then ignored: report the mistake. */
+/** Whether a function that must be synchronous returned a promise. If so, its rejection is suppressed, and the caller must report the misuse. */
 export function dropPromise(value: unknown): value is PromiseLike<unknown> {
   if (!isPromise(value)) return false;
   value.then(undefined, () => undefined);
   return true;
 }
 
-/** Names a wrong value in an error. It shows no text, which may be secret. */
+/** Describes an invalid value for an error message. Omits string contents, which may be secret. */
 export function describeValue(value: unknown): string {
   if (value === undefined || value === null || typeof value === "number") return String(value);
   return `a value of the type ${tagOf(value)}`;

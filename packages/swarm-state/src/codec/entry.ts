@@ -16,7 +16,7 @@ import { isCompact, type LoggedChange } from "./logged-change.ts";
 const WHOLE_OBJECTS = 1;
 const COMPACT = 2;
 
-/** Earlier releases ignore the user of an entry, but refuse an entry without changes. */
+/** The first state version that allows an entry with only a user action. Earlier releases ignore an entry's user, but reject an entry without changes. */
 export const ACTIONS_SINCE = 9;
 
 /** Schema of {@link UserAction}. */
@@ -118,7 +118,7 @@ export function timeOf(entry: LogEntry, beforeUs: number): number {
   return Math.max(entry.timeUs ?? entry.token * 1_000, beforeUs + eventCount(entry));
 }
 
-/** Each change and the action take one microsecond. */
+/** Counts the events of an entry: one per change, and one for the action. Each takes one microsecond. */
 export function eventCount({
   changes,
   action,

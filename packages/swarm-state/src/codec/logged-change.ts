@@ -91,7 +91,7 @@ function specOf(task: Values, tables: SwarmTables): ServiceSpec | undefined {
   return service?.kind === "service" ? service.spec : undefined;
 }
 
-/** Objects are immutable, so unchanged parts are identical. */
+/** Computes the changed fields. Objects are immutable, so unchanged parts can be compared by identity. */
 function difference(
   stored: Values,
   object: Values,
@@ -107,12 +107,12 @@ function difference(
   return unset.length === 0 ? { set } : { set, unset };
 }
 
-/** Objects may have fields of later releases, which their types do not contain. */
+/** Views an object as a plain record, because it may have fields from later releases that its type lacks. */
 function fieldsOf(object: object): Values {
   return object as Values;
 }
 
-/** The version is the log index, so it is unknown when the entry is written. */
+/** Omits the version, which is the log index and so unknown when the entry is written. */
 function withoutVersion(object: Values): Values {
   // JSON leaves it out. `delete` would make the object slow to copy.
   return { ...object, version: undefined };

@@ -6,7 +6,7 @@ import { validateObject } from "../objects/validate-object.ts";
 import { isPlain, ShapeError } from "../schema/schema.ts";
 import { swarmIndexing } from "../tables/tables.ts";
 
-/** What the store of a swarm remembers of earlier entries. */
+/** Metadata that the swarm store carries from one log entry to the next. */
 export interface SwarmPosition {
   /** Token of the last entry that took effect; see `entry.ts`. */
   readonly lineage: number;
@@ -38,7 +38,7 @@ export const swarmModel: Model<SwarmObject, SwarmPosition> = {
   },
 };
 
-/** The spec and the labels are most of a task. Tasks share them, so `parts` keeps their JSON. */
+/** Serializes a task. The spec and labels make up most of it and are shared between tasks, so `parts` caches their JSON. */
 function jsonOfTask(task: Task, parts: Map<object, string>): string {
   const jsonOf = (part: object): string => {
     let text = parts.get(part);
@@ -49,7 +49,7 @@ function jsonOfTask(task: Task, parts: Map<object, string>): string {
   return `${own.slice(0, -1)},"service":${jsonOf(task.service)},"spec":${jsonOf(task.spec)}}`;
 }
 
-/** Tasks of a service have the same spec and labels. Keeps them only once, as the log does. `parts` has them by their JSON. */
+/** Deduplicates the spec and labels that a service's tasks share, as the log does. `parts` caches them by their JSON. */
 function shareParts(task: Record<string, unknown>, parts: Map<string, unknown>): void {
   for (const field of ["spec", "service"]) {
     const text = JSON.stringify(task[field]);

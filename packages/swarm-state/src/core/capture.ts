@@ -7,7 +7,7 @@ import type { PerKind } from "./tables.ts";
 interface Part<O extends CoreObject> {
   readonly table: Table<O>;
   readonly ids: readonly string[];
-  /** The first ones of `ids`, as far as they are collected. */
+  /** The objects collected so far, in the order of `ids`. */
   readonly objects: O[];
   /** Objects that the store has changed since, as they were before. `undefined` if there was none. */
   readonly kept: Map<string, O | undefined>;
@@ -33,7 +33,7 @@ export class Capture<O extends CoreObject> implements Iterable<O> {
     this.counts = counts;
   }
 
-  /** Keeps the object as it is now, when the store changes it. */
+  /** Preserves an object's current version before the store changes it (copy-on-write). */
   keep(kind: string, id: string): void {
     const part = this.#parts.get(kind);
     if (part?.kept.has(id) === false) part.kept.set(id, part.table.get(id));

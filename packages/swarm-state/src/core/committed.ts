@@ -94,7 +94,7 @@ export class CommittedState<O extends CoreObject, P extends object> {
     onRestored(header);
   }
 
-  /** Advances the captures, so that also one that is never read comes to an end. */
+  /** Advances the captures, so that even one that is never read completes. */
   #collect(): void {
     for (const capture of this.#captures)
       if (capture.collect(CAPTURED_OBJECTS_PER_ENTRY)) this.#captures.delete(capture);

@@ -29,13 +29,13 @@ export interface Indexing<O> {
   readonly createSummary?: () => Summary<O>;
 }
 
-/** Sorted keys that follow from all objects of a table together. */
+/** A set of sorted keys derived from all objects of a table. */
 export interface Summary<O> {
   replace(before: O | undefined, after: O | undefined): void;
   keys(): IdCursor;
 }
 
-/** What the core must know about a store. `O` is an object, and `P` is what the store remembers of earlier entries. */
+/** Describes a store's data model to the core. `O` is the object type, and `P` is the metadata carried from one log entry to the next. */
 export interface Model<O extends CoreObject, P> extends Indexing<O> {
   /** A snapshot has these kinds first, and then all others that have objects, sorted by name. */
   readonly kinds: readonly string[];

@@ -13,7 +13,7 @@ export function checkLimit(
   );
 }
 
-/** Checks what the user's clock has returned. */
+/** Validates a time returned by the application's clock. */
 export function checkedTime(nowMs: number): number {
   if (typeof nowMs === "number" && Number.isSafeInteger(Math.floor(nowMs))) return nowMs;
   throw new StoreError("misuse", `now() must return milliseconds, not ${describeValue(nowMs)}`);

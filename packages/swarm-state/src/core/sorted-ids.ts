@@ -35,7 +35,7 @@ export class SortedIds {
     this.#edition += 1;
     this.#size += 1;
     if (chunk === undefined) {
-      // Most sets stay small, and `push` would reserve room for 17 chunks.
+      // Most sets stay small, and `push` would reserve capacity for 17 chunks.
       this.#chunks = [[id]];
       return;
     }

@@ -2,10 +2,10 @@ import { hashPlain } from "./hash-plain.ts";
 import type { CoreObject, Model } from "./model.ts";
 import { PerKind } from "./tables.ts";
 
-/** Rename it if the same log can give another hash than in an earlier release. */
+/** The name of the hash scheme. Change it if the same log can yield a different hash than in an earlier release. */
 const SCHEME = "waggle-objects/1";
 
-/** A large map blocks the event loop each time it doubles. Many small ones grow at different times. */
+/** Number of map shards. One large map would block the event loop each time it doubles; small ones grow at different times. */
 const SHARDS = 64;
 
 /** A hash of all objects of a store. Only hashes with the same `scheme` can be compared. */
@@ -17,7 +17,7 @@ export interface StateHash {
 /** The sum of the hashes of all objects. It does not depend on the order of the writes. */
 export class HashSum<O extends CoreObject> {
   readonly #model: Model<O, unknown>;
-  /** By id, so that a replaced or deleted object is not read again. */
+  /** Object hashes by ID, so that a replaced or deleted object need not be hashed again. */
   readonly #hashes = new PerKind(() => new Array<Map<string, number> | undefined>(SHARDS));
   #sum = 0;
 

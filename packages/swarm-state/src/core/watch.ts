@@ -10,7 +10,7 @@ interface Event {
 
 type Listener<E> = (event: E) => unknown;
 
-/** What one reader gets. */
+/** Options of one watch reader. */
 export interface Reading<E> {
   /** Earlier events, which come first. */
   readonly missed?: Iterable<E>;
@@ -86,7 +86,7 @@ export class Watchers<E extends Event> {
     return iterator;
   }
 
-  /** Never throws, because that would stop the log in the middle of an entry. */
+  /** Reports a listener's error. Never throws, because that would stop the log in the middle of an entry. */
   report(error: unknown): void {
     try {
       this.#options.onListenerError(error);

@@ -4,14 +4,14 @@ import { ONE_OFF_LABEL } from "../objects/one-off.ts";
 import type { VolumeReplica } from "../objects/volume.ts";
 import { localVolumesOf, type VolumeUser } from "./local-volumes.ts";
 
-/** Tasks mount these to reach the system, not to keep data. */
+/** Host paths that tasks mount to access the system, not to store data. */
 const SYSTEM_PATH =
   /^\/(?:(?:proc|sys|dev|run|var\/run|lib\/modules|var\/lib\/docker|tmp\/\.X11-unix)(?:\/.*)?|etc(?:\/(?:localtime|timezone|hosts|resolv\.conf))?|tmp|var|var\/log|.*\.sock(?:et)?|)$/;
 
-/** On a service: the read-only paths that count as its data because another service writes there, as a JSON list. */
+/** Service label: the read-only paths that count as its data because another service writes there, as a JSON list. */
 export const READ_PATHS_LABEL = "waggle.read-paths";
 
-/** A path of the host with data, as one replica uses it. */
+/** A host path in which one replica stores data. */
 export interface HostPath {
   /** The name of its pin: `SERVICE.SLOT:PATH`. */
   readonly name: string;
@@ -19,10 +19,10 @@ export interface HostPath {
   readonly replica: VolumeReplica;
 }
 
-/** The path of the host behind a mount, if a task can keep data there. It may contain templates. */
+/** The host path behind a mount, if a task can keep data there. It may contain templates. */
 export function dataPathOf(mount: Omit<Mount, "target">): string | undefined {
   const { o = "", device = "" } = mount.volume?.driver?.options ?? {};
-  // With these options, a volume is another name for a folder of the host.
+  // With these options, a volume is another name for a host folder.
   const source = mount.type === "bind" ? mount.source : /\br?bind\b/.test(o) ? device : "";
   if (mount.readOnly || !source.startsWith("/")) return undefined;
   const path = `/${source
@@ -32,13 +32,13 @@ export function dataPathOf(mount: Omit<Mount, "target">): string | undefined {
   return SYSTEM_PATH.test(path) ? undefined : path;
 }
 
-/** Whether one path is the other, or lies in it. */
+/** Whether two paths are equal, or one contains the other. */
 export function pathsOverlap(one: string, other: string): boolean {
   return `${one}/`.startsWith(`${other}/`) || `${other}/`.startsWith(`${one}/`);
 }
 
 /**
- * The paths of the host that can be pinned. Each replica has its own pins, because the same path is another
+ * The host paths that can be pinned. Each replica has its own pins, because the same path is another
  * folder on each node. All tasks of a job count as one replica. A one-off command counts as the first
  * replica of its service.
  */

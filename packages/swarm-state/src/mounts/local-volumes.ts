@@ -5,13 +5,13 @@ import type { TemplateTask } from "../templates/context.ts";
 import { TemplateError } from "../templates/errors.ts";
 import { createExpander, SOME_NODE } from "../templates/spec-templates.ts";
 
-/** On a service, `true` pins its local volumes and `false` ignores pins. On the volume of a mount, `false` exempts it. */
+/** Label that controls pinning. On a service, `true` pins its local volumes and `false` ignores pins. On a mount's volume, `false` exempts that volume. */
 export const PIN_VOLUMES_LABEL = "waggle.pin-volumes";
 
-/** On the volume of a mount, `true` says that the volume must exist. No node creates it. */
+/** Volume label: `true` means that the volume must already exist. No node creates it. */
 export const EXTERNAL_VOLUME_LABEL = "waggle.external";
 
-/** On a service, `true` lets the update order start-first share the volumes of a replica between two tasks. */
+/** Service label: `true` lets a start-first update share a replica's volumes between two tasks. */
 export const SHARE_VOLUMES_LABEL = "waggle.share-volumes";
 
 const NONE: readonly string[] = Object.freeze([]);
@@ -46,7 +46,7 @@ export function isMountedVolume({ volume }: Mount): boolean {
   return (name !== "" && name !== "local") || options["type"] !== undefined;
 }
 
-/** What {@link localVolumesOf} reads of a task. */
+/** The task fields that {@link localVolumesOf} reads. */
 export type VolumeUser = Omit<TemplateTask, "id" | "nodeId"> & Pick<Task, "keptVolumes">;
 
 /**

@@ -1,4 +1,4 @@
-// JavaScript callers have no compiler. Without these checks, a wrong argument would find nothing, or skip a condition.
+// Runtime argument checks for JavaScript callers. Without them, an invalid argument would silently match nothing or skip a condition.
 import { describeValue } from "../base/values.ts";
 import { StoreError } from "../errors.ts";
 import { isPlain } from "../schema/schema.ts";

@@ -14,16 +14,16 @@ const FIELDS = ["schema", "indexes", "unique", "migrations", "retired"];
 /** The index and key of the objects whose real keys are unknown. No user's index has this name. */
 export const UNINDEXED = ["", "unindexed"] as const;
 
-/** Likewise, of the objects that this program has migrated. */
+/** The reserved index and key of the objects that this program has migrated. */
 export const MIGRATED = ["", "migrated"] as const;
 const MIGRATED_ENTRY = indexEntry(...MIGRATED);
 
 /** The kinds that this program knows. Other members may run another release of it, with other kinds. */
 export class Catalog {
-  /** Equal on members that have the same kinds, formats, indexes and unique indexes. */
+  /** A hash of the kinds, formats, indexes and unique indexes. Equal on members that define the same ones. */
   readonly layout: number;
   readonly kinds: readonly (readonly [name: string, rules: KindRules])[];
-  /** Rows that stand in until an asynchronous schema has answered. `PendingRows` takes them. */
+  /** Placeholder rows whose asynchronous validation is still running. `PendingRows` takes them. */
   readonly pending: { readonly row: Row; readonly ready: Promise<Row> }[] = [];
   readonly #rules = new Map<string, KindRules>();
 
@@ -61,7 +61,7 @@ export class Catalog {
     );
   }
 
-  /** Migrates and indexes a committed object. It never throws: a mistake in this program must not stop the log. */
+  /** Migrates and indexes a committed object. It never throws: a bug in this program must not stop the log. */
   rowOf(stored: StoredObject): Row {
     const rules = this.#rules.get(stored.kind);
     if (rules === undefined) return new Row(stored, stored, NO_ENTRIES);
@@ -141,7 +141,7 @@ function mistakeOf(name: string, kind: unknown): string | undefined {
   return areNames ? undefined : "retired must be a list of names of fields and indexes";
 }
 
-/** Some validators are functions. */
+/** Whether a value is a Standard Schema validator, which may be an object or a function. */
 function isValidator(schema: unknown): boolean {
   const standard: unknown = Reflect.get(Object(schema), "~standard");
   return isPlain(standard) && isFunction(standard["validate"]);

@@ -1,9 +1,6 @@
 import { SLOTS } from "./limits.ts";
 
-/**
- * What a transaction has read and written. Each object, each key of an index, and each kind as a whole is hashed to a
- * slot. Two of them in the same slot only cause a needless retry.
- */
+/** The read set and write set of a transaction. Each object, index key and whole kind is hashed to a slot. A collision only causes an unnecessary retry. */
 export interface Footprint {
   /** Log index of the state that the transaction read. */
   readonly base: number;
@@ -22,7 +19,7 @@ export interface SavedConflicts {
   readonly layoutSince: number;
 }
 
-/** Decides whether a transaction takes effect. It runs no code of the user, so all members decide alike. */
+/** Decides whether a transaction commits (optimistic concurrency control). It runs no application code, so all members decide alike. */
 export class Conflicts {
   /** Log index of the last write, by slot. */
   readonly #changedAt: Map<number, number>;

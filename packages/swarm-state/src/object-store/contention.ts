@@ -3,14 +3,14 @@ import type { Entry } from "./formats.ts";
 import { GIVE_WAY_ATTEMPTS, GIVE_WAY_MS } from "./limits.ts";
 import type { StoreClock } from "./options.ts";
 
-// Both classes only save retries. `Conflicts` alone decides which transactions take effect.
+// Reduces retries under contention. This is only an optimization: `Conflicts` alone decides which transactions commit.
 
-/** Puts the transactions of one member in line, so that they do not conflict with each other. */
+/** Queues the transactions of one member so that they do not conflict with each other. */
 export class Lines {
-  /** The end of the last transaction that writes a slot. */
+  /** For each slot, a promise that resolves when the last transaction writing it finishes. */
   readonly #last = new Map<number, Promise<void>>();
 
-  /** `ahead` has the ends of the transactions that write what this one reads. Call `leave` when it has ended. */
+  /** Enqueues a transaction. `ahead` holds the completion promises of the transactions that write what it reads. Call `leave` when it finishes. */
   join({ reads, writes }: Entry): {
     readonly ahead: readonly Promise<void>[];
     readonly leave: () => void;
@@ -35,10 +35,7 @@ interface Favoured {
   readonly end: () => void;
 }
 
-/**
- * The leader learns of each write first, so it would win every race for a busy object. But all members see failed attempts
- * in the log. They give way to the transaction that has failed most often.
- */
+/** Prevents starvation. The leader learns of each write first, so it would win every race for a contended object. All members see failed attempts in the log, and back off in favour of the transaction that has failed most often. */
 export class RightOfWay {
   readonly #clock: StoreClock;
   #favoured: Favoured | undefined;
@@ -47,7 +44,7 @@ export class RightOfWay {
     this.#clock = clock;
   }
 
-  /** Call it for each entry of the log. */
+  /** Records whether an attempt committed. Call it for each log entry. */
   observe({ attempt, reads, searched }: Entry, tookEffect: boolean): void {
     if (attempt < GIVE_WAY_ATTEMPTS || attempt <= (this.#current()?.attempt ?? 0)) return;
     this.#favoured?.end();
@@ -71,7 +68,7 @@ export class RightOfWay {
     return orTimeout(this.#clock, GIVE_WAY_MS, favoured.ended);
   }
 
-  /** The favour expires, because that transaction may have given up. A clock that jumps back ends it too. */
+  /** Returns the favoured transaction. Its priority expires, because it may have given up, and also ends if the clock jumps back. */
   #current(): Favoured | undefined {
     if (this.#favoured === undefined) return undefined;
     const { sinceMs, attempt } = this.#favoured;

@@ -147,7 +147,7 @@ class RowStore {
     state.checkEntry(index, data);
     const entry = decodeEntry(index, data);
     if (entry === undefined) {
-      // An error would stop every member at this entry, also after a restart.
+      // An error would stop every member at this entry, even after a restart.
       this.#watchers.report(
         new StoreError(
           "misuse",

@@ -1,7 +1,7 @@
 // Compares and copies values field by field. Inputs of a schema need not be JSON data.
 import { PLAIN_DEPTH_MAX } from "../limits.ts";
 
-/** Leads to a part of a value. Numbers are positions in arrays. */
+/** The path to a nested value. Numbers are array indexes. */
 export type Path = readonly (string | number)[];
 
 type Container = Readonly<Record<string, unknown>>;
@@ -52,7 +52,7 @@ export function changedPaths(from: unknown, to: unknown): Path[] {
   return found;
 }
 
-/** Runs at most writes, so it copies `path` only for a difference. */
+/** Collects the paths at which two values differ. It runs on most writes, so it copies `path` only for a difference. */
 function compare(from: unknown, to: unknown, path: (string | number)[], found: Path[]): void {
   const isArray = Array.isArray(from);
   const areAlike = isArray
@@ -72,7 +72,7 @@ function compare(from: unknown, to: unknown, path: (string | number)[], found: P
   }
 }
 
-/** NaN, which equals nothing, unless `value` is a date. */
+/** Returns a date's timestamp. For other values, returns NaN, which equals nothing. */
 function timeOf(value: unknown): number {
   return typeof value === "object" && value !== null && "getTime" in value && !isContainer(value)
     ? Number(value)

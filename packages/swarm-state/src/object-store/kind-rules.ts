@@ -52,7 +52,7 @@ export class KindRules {
     });
   }
 
-  /** Asks the schema about a value that the user has not passed, so it may well throw. */
+  /** Validates a value that the application did not pass, so the schema may well throw. */
   *tryValidate(subject: string, value: unknown): Steps<Validation<unknown>> {
     try {
       return yield* this.#validate(subject, deepCopy(value));
@@ -176,7 +176,7 @@ function call(subject: string, name: string, usersFunction: () => unknown): unkn
   return result;
 }
 
-/** Some validators answer with an array that has the property `issues`. */
+/** Whether a value is a validation result. Some validators return an array with an `issues` property. */
 function isValidation(answer: unknown): answer is Validation<unknown> {
   if (!isPlain(answer) && !Array.isArray(answer)) return false;
   return "issues" in answer && answer["issues"] !== undefined
@@ -184,7 +184,7 @@ function isValidation(answer: unknown): answer is Validation<unknown> {
     : "value" in answer;
 }
 
-/** Throws StoreError `invalid-object`, `too-large`. */
+/** Returns a deeply frozen copy. Throws StoreError `invalid-object`, `too-large`. */
 export function frozenCopy(subject: string, value: unknown): unknown {
   if (value === undefined) throw new StoreError("invalid-object", `${subject} has no value`);
   try {

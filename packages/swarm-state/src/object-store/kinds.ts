@@ -8,7 +8,7 @@ export interface Validator<Input = unknown, Output = Input> {
   };
 }
 
-/** The answer of a {@link Validator}. */
+/** The result of a {@link Validator}. */
 export type Validation<Output> =
   | { readonly value: Output; readonly issues?: undefined }
   | {
@@ -24,11 +24,11 @@ export type IndexKey = string | number | boolean;
 /** Returns the keys under which a value is found: one, several or none. It may depend on nothing but the value. */
 export type Index<Value> = (value: Value) => IndexKey | readonly IndexKey[] | null | undefined;
 
-/** A kind of objects. `Input` is what a transaction writes, and `Value` is what the schema makes of it. */
+/** The definition of an object kind. `Input` is the type that transactions write, and `Value` is the schema's output. */
 export interface Kind<Input, Value, Name extends string> {
   /** Checks each written value. Its output is stored, and must be JSON data. */
   readonly schema: Validator<Input, Value>;
-  /** By name. When you change what an index returns, give it a new name. Default: none. */
+  /** Secondary indexes by name. When you change what an index returns, give it a new name. Default: none. */
   readonly indexes?: Readonly<Record<Name, Index<Value>>> | undefined;
   /** The indexes in which no two objects may have the same key. Default: none. */
   readonly unique?: readonly NoInfer<Name>[] | undefined;
@@ -62,7 +62,7 @@ export type Kinds = Readonly<
   >
 >;
 
-/** What transactions write into objects of a kind. */
+/** The input type that transactions write for a kind. */
 export type InputOf<K extends Kinds, N extends keyof K> = NonNullable<
   K[N]["schema"]["~standard"]["types"]
 >["input"];

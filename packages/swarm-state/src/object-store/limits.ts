@@ -13,13 +13,13 @@ export const TIMEOUT_MS_MAX = 86_400_000;
 /** How long the store waits for a log that ignores its timeout. The log's own error is better, since it knows the outcome. */
 export const LOG_GRACE_MS = 1_000;
 
-/** Slots in which changes are noted; see `conflicts.ts`. Part of the formats of entries and snapshots. */
+/** Hash slots used for conflict detection; see `conflicts.ts`. Part of the entry and snapshot formats. */
 export const SLOTS = 16_384;
 
-/** Attempts of a transaction that must fail before other transactions give way to it. */
+/** Failed attempts of a transaction after which other transactions back off in its favour. */
 export const GIVE_WAY_ATTEMPTS = 3;
 
-/** How long they give way at most, for each failed attempt. So it grows until it suffices for a slow member. */
+/** Maximum backoff per failed attempt, so the total grows until it is long enough for a slow member. */
 export const GIVE_WAY_MS = 20;
 
 /** Issues of a validator that an error names. Its `cause` has all. */
@@ -27,11 +27,11 @@ export const SHOWN_ISSUES_MAX = 5;
 
 /**
  * Objects of all kinds. Beyond it a transaction that adds one rejects with `too-large`. A snapshot may have a million more,
- * which leaves room for transactions in flight.
+ * which allows for transactions in flight.
  */
 export const OBJECTS_MAX = 4_000_000;
 
-/** Runs of a transaction that get no further with the answers of asynchronous schemas. */
+/** Reruns of a transaction that make no progress with the results of asynchronous validation. */
 export const RUNS_WITHOUT_PROGRESS_MAX = 2;
 
 /** How long readers wait for an asynchronous schema to check migrated objects. */

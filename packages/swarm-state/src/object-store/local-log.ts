@@ -1,6 +1,6 @@
 import type { Log, StoreMachine } from "./store.ts";
 
-/** A log for one store that is kept nowhere, for tests: `store.connect(createLocalLog(store))`. */
+/** Creates a log for one store, without persistence, for tests: `store.connect(createLocalLog(store))`. */
 export function createLocalLog(store: StoreMachine & { view(): { readonly index: number } }): Log {
   return {
     async submit(data) {

@@ -11,7 +11,7 @@ import type { Log, WaitOptions } from "./store.ts";
 /** The result of `apply` for an entry. */
 export type Verdict = "committed" | "conflict" | "ignored";
 
-/** The waits of one `update` or `read`. They share a deadline, and their errors say whether the state may have changed. */
+/** Performs the waits of one `update` or `read` under a shared deadline. Its errors say whether the state may have changed. */
 export class LogCall {
   readonly #log: Log;
   readonly #clock: StoreClock;
@@ -91,7 +91,7 @@ export class LogCall {
     return result;
   }
 
-  /** Throws when the call is over. */
+  /** Returns the remaining timeout. Throws if the call has timed out or was aborted. */
   #remaining(): Required<WaitOptions> {
     const signal = this.#signal;
     if (signal?.aborted === true) throw unavailable("the caller aborted", signal.reason);

@@ -1,5 +1,4 @@
-// Two runs in one process do not show that a migration depends on the time or on the machine.
-// So members publish hashes of some migrated values, and compare their own with them.
+// Detects nondeterministic migrations. Two runs in one process do not reveal a dependency on the time or the machine, so members publish hashes of some migrated values and compare them.
 import { InOrder } from "../core/in-order.ts";
 import type { TableReader } from "../core/table.ts";
 import { MIGRATED } from "./catalog.ts";

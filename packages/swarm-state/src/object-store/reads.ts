@@ -4,7 +4,7 @@ import { slotOfEntry, slotOfKind, slotOfObject } from "./conflicts.ts";
 import type { Row } from "./row.ts";
 import type { ReadRecorder } from "./view.ts";
 
-/** What one call of a transaction's function has read. */
+/** The read set of one run of a transaction function. */
 export class Reads implements ReadRecorder {
   readonly slots: Set<number> = new Set<number>();
   /** See `Footprint.searched`. */

@@ -1,4 +1,4 @@
-// The store keeps the output of a schema, and a read-modify-write passes that in as an input.
+// Detects schema transforms that are applied twice: the store keeps a schema's output, and a read-modify-write passes it back as input.
 import { StoreError } from "../errors.ts";
 import {
   byField,

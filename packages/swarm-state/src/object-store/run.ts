@@ -16,24 +16,20 @@ export type Write<T> = (tx: RowTransaction) => T;
 
 /** One call of the user's function. */
 export interface Run<T> {
-  /** It has no changes if the function threw. */
+  /** The resulting log entry. It has no changes if the function threw. */
   readonly entry: Entry;
   readonly outcome: { readonly result: T } | { readonly error: unknown };
   /** Set while schemas are running. After `answered`, call `resume` if the entry is current. */
   readonly paused?: { readonly answered: Promise<unknown>; readonly resume: () => Run<T> };
 }
 
-/** What a transaction starts with. */
+/** The inputs of a transaction run. */
 export interface RunSetup extends Pick<Entry, "attempt" | "nowMs"> {
   readonly catalog: Catalog;
   readonly committed: Rows;
 }
 
-/**
- * Calls `write` on the committed state, which stays unchanged. When asynchronous schemas have
- * answered, only its writes are repeated, because it may have generated ids. It runs again itself
- * if it needs an answer: to read its own write, or to catch an error.
- */
+/** Runs `write` against the committed state without changing it. After asynchronous validation finishes, only its writes are replayed, because it may have generated IDs. The function itself reruns if it needs a validation result: to read its own write, or to catch an error. */
 export function runTransaction<T>(write: Write<T>, setup: RunSetup): Run<T> {
   const validations = new Validations();
   let mostAnswered = -1;

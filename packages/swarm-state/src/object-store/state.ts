@@ -5,7 +5,7 @@ import { type Entry, modelOf } from "./formats.ts";
 import { type Row, written } from "./row.ts";
 import type { ObjectChange } from "./store.ts";
 
-/** What all members have in common. */
+/** The replicated state of an object store, identical on all members. */
 export class ObjectState extends CommittedState<Row, SavedConflicts> {
   conflicts: Conflicts = new Conflicts();
   /** Grows whenever objects may have been migrated. Local to this member. */

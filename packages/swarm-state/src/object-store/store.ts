@@ -14,7 +14,7 @@ export interface ObjectView<K extends Kinds> {
   /** Log index of the state. Pass it as `after` to `watch`, to get all later changes. */
   readonly index: number;
   get<N extends keyof K & string>(kind: N, id: string): ObjectOf<K, N> | undefined;
-  /** Sorted by id. Each object is read when you iterate to it. */
+  /** Lists the objects of a kind, sorted by id. Each object is read when you iterate to it. */
   list<N extends keyof K & string>(kind: N, range?: IdRange): Iterable<ObjectOf<K, N>>;
   count(kind: keyof K & string): number;
   /**
@@ -117,7 +117,7 @@ export interface Log {
   read(options: WaitOptions): Promise<unknown>;
 }
 
-/** What a {@link Log} calls. It is a `StateMachine` of `@waggle/raft`. */
+/** The interface that a {@link Log} calls. It is a `StateMachine` of `@waggle/raft`. */
 export interface StoreMachine {
   /** Applies committed entries, and returns one result for each. */
   apply(
@@ -131,11 +131,11 @@ export interface StoreMachine {
 
 /** One member's copy of the replicated objects. @sealed */
 export interface ObjectStore<K extends Kinds> extends StoreMachine {
-  /** Names the log whose state machine this store is. Call it once, before `update` and `read`. */
+  /** Attaches the log whose state machine this store is. Call it once, before `update` and `read`. */
   connect(log: Log): void;
   /** A hash of all objects as they were written. `@waggle/raft` compares it between members. */
   stateHash(): StateHash;
-  /** The state of this member, at once. It may be behind that of others. */
+  /** Returns this member's state immediately. It may lag behind other members. */
   view(): ObjectView<K>;
   /** A linearizable read: the view has all writes that any member confirmed before the call. @throws StoreError `unavailable`. */
   read(options?: WaitOptions): Promise<ObjectView<K>>;

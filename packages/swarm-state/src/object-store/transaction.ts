@@ -17,13 +17,13 @@ import { type Rows, RowView } from "./view.ts";
 /** The version of an object whose entry has no log index yet. */
 const UNCOMMITTED = -1;
 
-/** What one call of the user's function has done. */
+/** The record of one run of a transaction function. */
 export interface Journal {
   readonly reads: Reads;
   readonly validations: Validations;
-  /** Its writes, which can be repeated when their schemas have answered. */
+  /** Its writes, which can be replayed once their validation has finished. */
   readonly calls: ((tx: RowTransaction) => unknown)[];
-  /** Its calls of `put` that had an answer at once. */
+  /** Number of `put` calls whose validation result was available immediately. */
   answered: number;
 }
 
@@ -85,7 +85,7 @@ export class RowTransaction extends RowView {
     return before !== undefined;
   }
 
-  /** A refusal to drop newer data follows from the stored object, which may be outdated here. */
+  /** Runs a write, and records a read of the object if it fails. A refusal to drop newer data depends on the stored object, which may be stale on this member. */
   #dependOnFailure(kind: string, id: string, write: () => void): void {
     try {
       write();
@@ -150,7 +150,7 @@ export class RowTransaction extends RowView {
     return this.#writes.tables.of(kind).get(id);
   }
 
-  /** Only new keys are checked, so objects that shared a key before the index was unique can still be written. */
+  /** Enforces a unique index. Only new keys are checked, so objects that shared a key before the index was unique can still be written. */
   #checkUnique(index: string, { kind, entries }: Row, before: Row | undefined): void {
     const prefix = indexEntry(index, "");
     const kept = new Set(before?.entries);
@@ -167,7 +167,7 @@ export class RowTransaction extends RowView {
   }
 }
 
-/** An object that was read is a valid condition too. One with only other fields is a misspelt condition. */
+/** Extracts the expected version from a condition. An object that was read is a valid condition too; one with only other fields is treated as misspelt. */
 function versionOf(expected: unknown = {}): number | undefined {
   if (!isPlain(expected)) throw wrongArgument("a condition", "{ version }", expected);
   if (!("version" in expected)) checkOptions(expected, ["version"]);

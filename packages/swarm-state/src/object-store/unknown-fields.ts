@@ -1,4 +1,4 @@
-// Standard Schema does not list fields. A stored field is unknown, and probably from a newer
+// Protects stored fields that this release does not know. Standard Schema does not list fields. A stored field is unknown, and probably from a newer
 // release, if the schema removes or rejects it when it gets the stored value itself.
 import { StoreError } from "../errors.ts";
 import {

@@ -12,7 +12,7 @@ import { type Run, runTransaction, type Write } from "./run.ts";
 import type { ObjectState } from "./state.ts";
 import type { Updated } from "./store.ts";
 
-/** What {@link Updates} needs from the store. */
+/** Dependencies of {@link Updates}. */
 export interface UpdatePorts {
   readonly catalog: Catalog;
   readonly state: ObjectState;
@@ -22,7 +22,7 @@ export interface UpdatePorts {
   readonly releaseCheck: ReleaseCheck;
 }
 
-/** Runs each transaction on this member's state, and again until its entry meets no conflict. */
+/** Runs each transaction against this member's state, and retries it until its entry commits without a conflict. */
 export class Updates {
   readonly #ports: UpdatePorts;
   readonly #lines = new Lines();
@@ -33,7 +33,7 @@ export class Updates {
     this.#ports = ports;
   }
 
-  /** What a transaction does without `tx` would not be checked for conflicts. */
+  /** Throws inside a transaction, because store calls that bypass `tx` would not be checked for conflicts. */
   assertOutside(method: string): void {
     if (this.#isWriting)
       throw new StoreError("misuse", `${method}() cannot be called inside a transaction: use tx`);

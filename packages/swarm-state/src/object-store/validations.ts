@@ -2,13 +2,13 @@ import { deepCopy, isSame, shallowCopy } from "./fields.ts";
 import { type PutCall, valueOf } from "./put-value.ts";
 import { runSteps } from "./steps.ts";
 
-/** The answer of a schema to a `put`. */
+/** The validation result of a `put`. */
 export interface Answer {
   /** Returns the value to store, or throws why there is none. Unset while the schema is running. */
   take?: () => unknown;
 }
 
-/** Keeps the answers of asynchronous schemas, so that a transaction has them when it runs again. */
+/** Caches the results of asynchronous validation, so that they are available when a transaction reruns. */
 export class Validations {
   /** One for each schema that is still running. They never reject. */
   readonly running: Promise<unknown>[] = [];

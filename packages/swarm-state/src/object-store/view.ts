@@ -11,19 +11,19 @@ import type { IndexKey, StoredObject } from "./kinds.ts";
 import type { Row } from "./row.ts";
 import type { IdRange } from "./store.ts";
 
-/** Objects, and the log index up to which they reach. */
+/** The tables of objects, and the log index that they reflect. */
 export interface Rows {
   readonly tables: PerKind<TableReader<Row>>;
   readonly index: number;
 }
 
-/** Is told what a view reads. */
+/** Records the reads of a view. */
 export interface ReadRecorder {
   object(kind: string, id: string): void;
   kind(kind: string): void;
   key(kind: string, index: string, key: string): void;
   row(row: Row): void;
-  /** A list by an index goes on after this id. */
+  /** Records that an index scan continues after this ID. */
   search(kind: string, after: string): void;
 }
 
@@ -104,7 +104,7 @@ export class RowView {
     if (!isIndexKey(key)) throw wrongArgument("a key", "a string, a number or a boolean", key);
     this.#recorder?.key(kind, index, String(key));
     const table = this.#rows.tables.of(kind);
-    // That object may have the key, and an incomplete answer would look like a complete one.
+    // That object may have the key, and an incomplete response would look like a complete one.
     const failure = table.get(table.keyed(...UNINDEXED).after("") ?? "")?.failure;
     if (failure !== undefined) throw failure;
     return table;

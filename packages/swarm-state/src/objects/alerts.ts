@@ -11,21 +11,21 @@ export const ALERTS_ID: string = "alerts".padStart(25, "0");
 /** The state version from which an alert records the causes that it has reported. */
 export const CAUSE_CODES_SINCE = 14;
 
-/** A problem whose beginning is in a message, and whose end is not. */
+/** A problem that has been reported to the webhook, but not yet reported as resolved. */
 export interface OpenAlert {
   readonly key: string;
   /** Such as `node db-1`. */
   readonly subject: string;
   /** The cause of its first finding in `explain`. */
   readonly cause: string;
-  /** The causes that it has reported, such as `exit-1`. Another one gets a further alert. Absent: it stands for all. */
+  /** The causes already reported, such as `exit-1`. A new cause triggers another alert. If absent, the alert covers all causes. */
   readonly causeCodes?: readonly string[] | undefined;
   readonly sinceMs: number;
-  /** Whether it began soon after its last end. Its next end then has to last longer. */
+  /** Whether the problem recurred soon after it was resolved (flapping). It must then stay clear for longer to count as resolved. */
   readonly hasReturned: boolean;
 }
 
-/** Where the leader reports problems, and what it has reported. There is at most one such object. */
+/** The alert configuration and the alerts that the leader has sent. There is at most one such object. */
 export interface Alerts extends ObjectWithoutSpec {
   readonly kind: "alerts";
   /** Both URLs are secrets. The control API never returns them. */
@@ -34,7 +34,7 @@ export interface Alerts extends ObjectWithoutSpec {
   readonly open: readonly OpenAlert[];
   /** The messages that the webhook has not accepted yet, oldest first. `body` is JSON. */
   readonly waiting: readonly { readonly id: string; readonly body: string }[];
-  /** Each message moves this time ahead, and messages wait while it is too far ahead. That limits their rate. */
+  /** Rate limiter state: each message advances this time, and messages wait while it is too far in the future. */
   readonly messagesUntilMs: number;
 }
 

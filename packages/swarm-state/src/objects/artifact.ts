@@ -7,7 +7,7 @@ import type { ContainerSpec, ImageCopy } from "./container-spec.ts";
 import { amount, count, objectId, requiredName } from "./fields.ts";
 import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 
-/** A file in the managers' store: a manifest, the configuration of an image, or a layer. */
+/** A blob in the managers' image store: a manifest, an image configuration, or a layer. */
 export interface BlobReference {
   /** `sha256:` and 64 hexadecimal digits. */
   readonly digest: string;
@@ -18,19 +18,19 @@ export interface BlobReference {
 /** An image or a bundle: an OCI manifest with its blobs. Managers keep the blobs as files, outside the state. */
 export interface Artifact extends ObjectWithoutSpec {
   readonly kind: "artifact";
-  /** That of the manifest. The id is its first 25 digits. */
+  /** The manifest's digest. The artifact ID is its first 25 digits. */
   readonly digest: string;
-  /** Each blob once. The first is the manifest. */
+  /** The artifact's blobs, without duplicates. The first is the manifest. */
   readonly blobs: readonly BlobReference[];
   /** The ids of the nodes that have all blobs. Only those count that are still managers; see {@link holdersOf}. */
   readonly holders: readonly string[];
-  /** Since when nothing names it and no client has asked for it, in Unix milliseconds. It is deleted a day later. */
+  /** When the artifact became unused (unreferenced, and not requested by any client), in Unix milliseconds. It is deleted a day later. */
   readonly unusedSinceMs?: number | undefined;
   /** The stacks of the users with the role `deploy` that have uploaded it. */
   readonly stacks?: readonly string[] | undefined;
 }
 
-/** In `engine.features` of a node that can pull images from the managers' store. */
+/** Feature flag in `engine.features`: the node can pull images from the managers' image store. */
 export const STORED_IMAGES_FEATURE = "stored-images";
 
 /** The host in the names of stored images. No such host can exist. */
@@ -43,7 +43,7 @@ export function isDigest(text: string): boolean {
   return DIGEST.test(text);
 }
 
-/** The name of a stored image in a spec. `name` is such as `shop_api`, and only for people. */
+/** Returns the reference by which a spec names an image in the image store. `name`, such as `shop_api`, is only for display. */
 export function storedImageName(name: string, digest: string): string {
   return `${STORED_IMAGE_HOST}/${name}@${digest}`;
 }

@@ -4,7 +4,7 @@ import { flag, number, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { count, longText, objectId, shortText } from "./fields.ts";
 
-/** The authority that signed a certificate. Both fields are DER in base64, as in Docker's API. */
+/** The certificate authority (CA) that signed a certificate. Both fields are DER in base64, as in Docker's API. */
 export interface Issuer {
   readonly subject: string;
   readonly publicKey: string;
@@ -19,12 +19,12 @@ export interface Root {
   readonly notAfterMs?: number | undefined;
 }
 
-/** The replacement of the root. New certificates come from the new root, while nodes still trust the old one. */
+/** A root CA rotation in progress. New certificates come from the new root, while nodes still trust the old one. */
 export interface RootRotation {
   readonly root: Root;
-  /** The new root, signed by the old one, as PEM. */
+  /** The cross-signed certificate: the new root signed by the old one, as PEM. */
   readonly bridge: string;
-  /** Whether strangers may have the key of the old root. Nothing that it signed is accepted after the rotation. */
+  /** Whether the old root's key may be compromised. If so, nothing that it signed is accepted after the rotation. */
   readonly isCompromised: boolean;
 }
 
@@ -32,11 +32,11 @@ export interface RootRotation {
 export interface RetiredRoot {
   /** As PEM. */
   readonly certificate: string;
-  /** The next root, signed by this one, as PEM. */
+  /** The cross-signed certificate: the next root signed by this one, as PEM. */
   readonly bridge: string;
 }
 
-/** A key that got a manager's certificate. */
+/** A key for which a manager certificate was issued. */
 export interface ManagerKey {
   readonly nodeId: string;
   /** SHA-256 of the public key, in hexadecimal digits. */
@@ -59,7 +59,7 @@ export interface SwarmAuthority {
   /** The root that all nodes trust. */
   readonly root: Root;
   readonly rotation?: RootRotation | undefined;
-  /** The latest first. */
+  /** Replaced roots, newest first. */
   readonly retired: readonly RetiredRoot[];
   /** Keys of former managers. Their certificates count as those of workers. */
   readonly revoked: readonly ManagerKey[];
@@ -84,7 +84,7 @@ export interface GossipKeyRing {
   readonly primaryId: number;
 }
 
-/** The secret part of the authority. The control API never returns it. */
+/** The secret part of the swarm CA. The control API never returns it. */
 export interface SwarmKeys {
   /** Private key of the root, as PEM. */
   readonly root: string;
@@ -101,11 +101,11 @@ export interface SwarmKeys {
   readonly userAuthority?: { readonly certificate: string; readonly key: string } | undefined;
 }
 
-/** What the managers know of a node's certificates. */
+/** The managers' record of the certificates issued to a node. */
 export interface IssuedCertificate {
   /** SHA-256 of the public key, in hexadecimal digits. */
   readonly keyHash: string;
-  /** The key that requested the certificate. It still counts, because the node may not have received the answer. */
+  /** The key that requested the certificate. It still counts, because the node may not have received the response. */
   readonly previousKeyHash?: string | undefined;
   /** Start of the certificate's validity, in Unix milliseconds. */
   readonly notBeforeMs: number;

@@ -1,6 +1,6 @@
 import type { ContainerSpec } from "./container-spec.ts";
 
-/** In `engine.features` of a node that can unpack bundles. */
+/** Feature flag in `engine.features`: the node can unpack bundles. */
 export const BUNDLES_FEATURE = "bundles";
 
 /** The media type of the configuration in a bundle's manifest. Its layers are plain tar archives. */

@@ -58,14 +58,14 @@ export interface UpdateFailure {
   readonly atMs: number;
 }
 
-/** Tasks of a replica that have ended by themselves, each soon after the one before. */
+/** A restart loop: a replica's tasks keep exiting, each soon after the previous one. */
 export interface RestartLoop {
-  /** The first of them. Later errors often only follow from this one. */
+  /** The first failure of the loop. Later errors are often just its consequence. */
   readonly first: UpdateFailure;
   readonly count: number;
 }
 
-/** What the leader knew when it marked a node as down. Times are from its clock. */
+/** The evidence on which the leader marked a node as down. Times are from the leader's clock. */
 export interface NodeOutage {
   readonly atMs: number;
   /** `NodeStatus.message` at that time. */
@@ -113,6 +113,6 @@ export const nodeOutageSchema: Schema<NodeOutage> = record<NodeOutage>({
   suspectedBy: optional(shortText),
   confirmedBy: optional(list(shortText, ACCUSERS_MAX)),
   declaredBy: optional(shortText),
-  // Needs no new state version: a leader that does not know it replaces the tasks at once.
+  // Needs no new state version: a leader that does not know it replaces the tasks immediately.
   isHeld: optional(flag),
 });

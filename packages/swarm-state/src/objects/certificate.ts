@@ -5,13 +5,13 @@ import type { Schema } from "../schema/schema.ts";
 import { count, longText, requiredName, shortText } from "./fields.ts";
 import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 
-/** A certificate with its private key. Its times are those of the issuer's clock, in Unix milliseconds. */
+/** A certificate with its private key. Times are Unix milliseconds, by the issuer's clock unless a field says otherwise. */
 export interface KeyedCertificate {
   /** The certificate, then those of its issuers, as PEM. */
   readonly chain: string;
-  /** As PEM. The control API never returns it. */
+  /** The private key, as PEM. The control API never returns it. */
   readonly key: string;
-  /** The directory of the ACME authority that issued it. Absent: the swarm's own authority did. */
+  /** The directory of the ACME CA that issued it. Absent: the swarm's own CA did. */
   readonly directoryUrl?: string | undefined;
   /** The common name of the issuer. */
   readonly issuerName: string;
@@ -20,17 +20,17 @@ export interface KeyedCertificate {
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
   readonly renewAtMs: number;
-  /** By the state's clock, which never goes back. */
+  /** When the certificate was ordered, by the leader's clock for state timestamps, which never goes back. */
   readonly orderedAtMs: number;
-  /** When to ask the authority for the time of renewal (RFC 9773), by the state's clock. Absent: never. */
+  /** When to query the CA for the renewal time (RFC 9773), by the same clock as `orderedAtMs`. Absent: never. */
   readonly askAtMs?: number | undefined;
 }
 
-/** An order at the ACME authority. A new leader continues it. */
+/** An order at the ACME CA. A new leader continues it. */
 export interface CertificateOrder {
   /** The key of the next certificate, as PEM. */
   readonly key: string;
-  /** Absent until the authority has answered. */
+  /** Absent until the CA has answered. */
   readonly url?: string | undefined;
   readonly startedAtMs: number;
 }
@@ -41,10 +41,10 @@ const CAUSES = ["dns", "connection", "rate-limit", "refused", "authority"] as co
 export interface CertificateProblem {
   /**
    * - `dns`: the name has no address, or that of another machine.
-   * - `connection`: port 80 does not answer, or another server does.
-   * - `rate-limit`: a limit of the authority is reached.
-   * - `refused`: the authority does not issue for this name or account.
-   * - `authority`: the authority cannot be reached, or its answer is wrong.
+   * - `connection`: port 80 does not respond, or another server does.
+   * - `rate-limit`: a limit of the CA is reached.
+   * - `refused`: the CA does not issue for this name or account.
+   * - `authority`: the CA cannot be reached, or its response is wrong.
    */
   readonly cause: (typeof CAUSES)[number];
   readonly message: string;
@@ -57,7 +57,7 @@ export interface Certificate extends ObjectWithoutSpec {
   readonly kind: "certificate";
   /** The host name, in lower case. */
   readonly name: string;
-  /** What the nodes serve. Absent until the first one is issued. */
+  /** The certificate that nodes serve. Absent until the first one is issued. */
   readonly issued?: KeyedCertificate | undefined;
   /** The account to which the next five fields apply. With another account, they count as absent or 0. */
   readonly accountUrl?: string | undefined;
@@ -67,7 +67,7 @@ export interface Certificate extends ObjectWithoutSpec {
   readonly failures: number;
   /** When the last orders failed, the oldest first. */
   readonly failedAtMs?: readonly number[] | undefined;
-  /** The end of the back-off, or of the pause after a success. By the state's clock, like the times above. */
+  /** The end of the back-off, or of the pause after a success. By the leader's clock for state timestamps, like the times above. */
   readonly nextAttemptMs: number;
   /** Whether a user has asked for a renewal, and its attempt has not ended. */
   readonly isRequested?: boolean | undefined;

@@ -1,9 +1,6 @@
 import type { Task } from "./task.ts";
 
-/**
- * The label of a service whose tasks see the addresses of the clients of its published ports. Its value is `keep`. Nodes that
- * can run such tasks have it among their `features`.
- */
+/** Service label that preserves client IP addresses on the service's published ports. Its value is `keep`. Nodes that support it list it in their `features`. */
 export const CLIENT_ADDRESS_LABEL = "waggle.client-address";
 
 /** The id of the ingress network, if the task gets connections there with the client's address. */

@@ -25,7 +25,7 @@ export interface ClusterSpec extends Annotations {
   readonly forceRotate?: number | undefined;
   /** Whether managers need the unlock key after each start. Default: no. */
   readonly autolock?: boolean | undefined;
-  /** Whether all networks are encrypted, also those without the option. Default: no. */
+  /** Whether all networks are encrypted, including those without the option. Default: no. */
   readonly encryptNetworks?: boolean | undefined;
   /** Time from the crash of a node until it is marked as down. Default: `DEFAULT_NODE_DOWN_MS`. */
   readonly nodeDownMs?: number | undefined;
@@ -35,18 +35,18 @@ export interface ClusterSpec extends Annotations {
   readonly pinVolumes?: boolean | undefined;
   /** The load balancers and proxies in front of the routes. Default: none. */
   readonly trustedProxies?: TrustedProxies | undefined;
-  /** How often a backup is expected. A late one is a problem. Default: none is expected. */
+  /** The expected interval between backups. An overdue backup is reported as a problem. Default: no backups are expected. */
   readonly expectBackupMs?: number | undefined;
 }
 
-/** When backups were last written whole, in Unix milliseconds by the leader's clock. */
+/** When backups last completed, in Unix milliseconds by the leader's clock. */
 export interface LastBackup {
   readonly atMs: number;
-  /** The last one that had the volumes. Absent if there was none. */
+  /** The last backup that included volumes. Absent if there was none. */
   readonly withVolumesAtMs?: number | undefined;
 }
 
-/** The subnets that new networks get. Fixed when the swarm is created. */
+/** The address ranges from which new networks are allocated their subnets. Fixed when the swarm is created. */
 export interface AddressPool {
   /** Address ranges to divide into subnets, e.g. `10.0.0.0/8`. */
   readonly subnets: readonly string[];
@@ -66,7 +66,7 @@ export interface Cluster extends ObjectMeta {
   readonly addressPool?: AddressPool | undefined;
   /** UDP port of the overlay networks. Fixed when the swarm is created. Default 4789. */
   readonly dataPathPort?: number | undefined;
-  /** Absent until all managers support certificates. */
+  /** The swarm CA. Absent until all managers support certificates. */
   readonly authority?: SwarmAuthority | undefined;
   /** Present together with `authority`, except in results of the control API. */
   readonly keys?: SwarmKeys | undefined;

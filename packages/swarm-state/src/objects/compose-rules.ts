@@ -8,7 +8,7 @@ import type { Task } from "./task.ts";
  */
 export const COMPOSE_LABEL = "waggle.compose";
 
-/** Whether a service follows the rules of Compose. Takes the spec of the service, or `Task.service`. */
+/** Whether a service follows the rules of Compose. Accepts a service spec or `Task.service`. */
 export function followsCompose({ labels }: { readonly labels: Labels }): boolean {
   return labels[COMPOSE_LABEL] === "true";
 }
@@ -25,7 +25,7 @@ export const PULL_POLICY_LABEL = "waggle.pull-policy";
  */
 const MAY_COMPLETE_LABEL = "waggle.may-complete";
 
-/** Whether a service may end by itself. Takes the spec of the service, or `Task.service`. */
+/** Whether a service may end by itself. Accepts a service spec or `Task.service`. */
 export function mayComplete({ labels }: { readonly labels: Labels }): boolean {
   return labels[MAY_COMPLETE_LABEL] === "true";
 }

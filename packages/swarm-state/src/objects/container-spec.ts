@@ -73,10 +73,7 @@ export interface Privileges {
     | undefined;
 }
 
-/**
- * The stop signal SIGTERM, also if the image names another one. Stored specs have `SIGTERM` as a default, so that spelling
- * cannot say this. Engines and all releases ignore the case of a signal's name.
- */
+/** An explicitly chosen SIGTERM, which overrides the image's stop signal. Stored specs use `SIGTERM` as their default, so an explicit choice needs another spelling. Engines and all releases ignore the case of signal names. */
 export const CHOSEN_SIGTERM = "SIGterm";
 
 /** The state version from which a spec can have an {@link ImageCopy}. */
@@ -84,9 +81,9 @@ export const IMAGE_COPY_SINCE = 11;
 
 /** The managers' copy of an image whose registry needs a login. */
 export interface ImageCopy {
-  /** The original. The copy counts only while the spec has this image. */
+  /** The original image. The copy applies only while the spec names this image. */
   readonly image: string;
-  /** That of the artifact. */
+  /** The digest of the artifact that holds the copy. */
   readonly digest: string;
   /** Such as `amd64`. */
   readonly architecture: string;
@@ -103,7 +100,7 @@ export interface ContainerSpec {
   /** `KEY=value`. */
   readonly env: readonly string[];
   readonly dir: string;
-  /** The digest of a folder in the managers' store: the working directory of a process. A relative `dir` is inside it. */
+  /** The digest of a folder in the managers' image store: the working directory of a process. A relative `dir` is inside it. */
   readonly bundle?: string | undefined;
   readonly user: string;
   /** Empty, or the default `SIGTERM`: the image's signal, or else SIGTERM. See {@link CHOSEN_SIGTERM}. */

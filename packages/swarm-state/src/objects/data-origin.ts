@@ -4,9 +4,9 @@ import { flag, number } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { count, objectId, shortText } from "./fields.ts";
 
-/** Which revision of a stack had last run on some data. */
+/** The stack revision that last ran against a volume's data. */
 export interface DataOrigin {
-  /** A stack that is removed and deployed again repeats its numbers, but not its id. */
+  /** The stack's ID. A stack that is removed and redeployed reuses revision numbers, but not its ID. */
   readonly stackId: string;
   /** The number of a deployment. */
   readonly revision: number;
@@ -16,7 +16,7 @@ export interface DataOrigin {
   readonly undone?: readonly number[] | undefined;
 }
 
-/** The data that a restore has replaced. They are in a volume of their own. */
+/** Data that a restore replaced, preserved in a separate volume. */
 export interface SetAsideData {
   /** `before-restore-ID`. It is the same for all volumes of that restore. */
   readonly id: string;

@@ -1,9 +1,9 @@
 import type { Task } from "./task.ts";
 
-/** In `engine.features` of a node that carries out what {@link needsHostAccess} looks for. */
+/** Feature flag in `engine.features`: the node supports the settings that {@link needsHostAccess} checks for. */
 export const HOST_ACCESS_FEATURE = "host-access";
 
-/** In `engine.features` of a node that carries out `hostPid`. */
+/** Feature flag in `engine.features`: the node supports `hostPid`. */
 export const HOST_PID_FEATURE = "host-pid";
 
 /**

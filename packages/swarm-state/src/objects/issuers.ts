@@ -4,30 +4,30 @@ import type { Schema } from "../schema/schema.ts";
 import { longText, shortText } from "./fields.ts";
 import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 
-/** The swarm's account at an ACME authority. */
+/** The swarm's account at an ACME CA. */
 export interface AcmeAccount {
   readonly directoryUrl: string;
-  /** The roots that the authority's HTTPS server is checked against, as PEM. Default: those of Node. */
+  /** The roots that the CA's HTTPS server is checked against, as PEM. Default: those of Node. */
   readonly trustedRoots?: string | undefined;
   readonly email?: string | undefined;
-  /** The terms that the user accepted, if the authority has any. */
+  /** The terms that the user accepted, if the CA has any. */
   readonly termsUrl?: string | undefined;
-  /** The account's address at the authority. */
+  /** The account's address at the CA. */
   readonly url: string;
-  /** As PEM. The control API never returns it. */
+  /** The account key, as PEM. The control API never returns it. */
   readonly key: string;
-  /** Of the public key (RFC 7638). The answer to a challenge `http-01` is its token, a dot, and this. */
+  /** The thumbprint of the public key (RFC 7638). The response to an `http-01` challenge is its token, a dot, and this value. */
   readonly thumbprint: string;
-  /** Each order moves this time ahead, and orders wait while it is too far ahead. That limits their rate. */
+  /** Rate limiter state: each order advances this time, and orders wait while it is too far in the future. */
   readonly ordersUntilMs: number;
 }
 
-/** The authorities for the host names of routes. There is at most one such object. */
+/** The certificate authorities for route host names. There is at most one such object. */
 export interface Issuers extends ObjectWithoutSpec {
   readonly kind: "issuers";
-  /** Absent until a user names an authority. */
+  /** The ACME account. Absent until a user configures an ACME CA. */
   readonly acme?: AcmeAccount | undefined;
-  /** The swarm's own authority, as PEM. It is not that of the nodes. Absent until a name needs it. */
+  /** The swarm's internal CA for routes, as PEM; separate from the node CA. Absent until a host name needs it. */
   readonly own?: { readonly certificate: string; readonly key: string } | undefined;
   /** When a compromised root of the nodes was replaced. Certificates that were ordered before are replaced too. */
   readonly exposedUntilMs?: number | undefined;

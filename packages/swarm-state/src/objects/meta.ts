@@ -15,7 +15,7 @@ export interface ObjectMeta {
    */
   readonly specIndex?: number | undefined;
   /**
-   * Unix milliseconds by the leader's clock. Never earlier than any time written before, even after a change of leader.
+   * Unix milliseconds by the leader's clock. Never earlier than any time written before, even after a leader change.
    */
   readonly createdAtMs: number;
   readonly updatedAtMs: number;

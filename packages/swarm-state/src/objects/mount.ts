@@ -3,7 +3,7 @@ import { flag, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { count, labels, type Labels, longText, longTexts, shortText } from "./fields.ts";
 
-/** On the volume of a mount, `true` makes the node create the subpath as a folder if it is missing. */
+/** Volume label: `true` makes the node create the subpath as a folder if it is missing. */
 export const CREATE_SUBPATH_LABEL = "waggle.create-subpath";
 
 /** Storage that is mounted at `target` in the container. */

@@ -4,7 +4,7 @@ import type { Schema } from "../schema/schema.ts";
 import { labels, type Labels, requiredName, shortText } from "./fields.ts";
 import { annotationFields, type Annotations, metaFields, type ObjectMeta } from "./meta.ts";
 
-/** What a user sets for an overlay network. */
+/** The user-defined settings of an overlay network. */
 export interface NetworkSpec extends Annotations {
   readonly driver: { readonly name: "overlay"; readonly options: Labels };
   /** Whether the network has no access to other networks. */

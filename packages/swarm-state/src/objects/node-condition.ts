@@ -7,9 +7,9 @@ import { shortText } from "./fields.ts";
 /**
  * The part of a node that has a problem. Later releases may report other kinds.
  *
- * - `engine`: the Docker Engine does not answer.
+ * - `engine`: the Docker Engine does not respond.
  * - `disk`: a disk is full or cannot be written. With the subject `engine`, it is only that of the Docker Engine.
- * - `space`: a disk is nearly full, is read-only, or does not answer. The node still gets tasks. The subject is e.g. `low:/srv`.
+ * - `space`: a disk is nearly full, is read-only, or does not respond. The node still gets tasks. The subject is e.g. `low:/srv`.
  * - `network`: an overlay network cannot be set up. The subject is its id; without one, all networks.
  * - `port`: a published port cannot be opened. The subject is e.g. `8080/tcp`.
  * - `host`: the machine lacks a program or a setting, so some traffic fails. The subject is its name.
@@ -35,7 +35,7 @@ export type NodeConditionKind =
 /** A problem that a node has now. It reports the problem until it is solved. */
 export interface NodeCondition {
   readonly kind: NodeConditionKind;
-  /** What is concerned, depending on the kind. */
+  /** The affected resource; its format depends on the kind. */
   readonly subject?: string | undefined;
   /** What is wrong, and what to do. */
   readonly message: string;
@@ -51,7 +51,7 @@ export const nodeConditionsSchema: Schema<readonly NodeCondition[]> = list(
   NODE_CONDITIONS_MAX,
 );
 
-/** Cuts conditions to what a description can hold. Those of the whole node come first. */
+/** Truncates conditions to fit into a node description. Node-wide conditions come first. */
 export function limitConditions(conditions: readonly NodeCondition[]): readonly NodeCondition[] {
   return [
     ...conditions.filter(({ subject }) => subject === undefined),

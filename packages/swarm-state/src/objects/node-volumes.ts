@@ -7,11 +7,11 @@ import { objectId, shortText } from "./fields.ts";
 /** A volume in the Docker Engine of a node. */
 export interface NodeVolume {
   readonly name: string;
-  /** The same on nodes that share an Engine. */
+  /** Identifies the physical volume. Equal on nodes that share an Engine. */
   readonly identity: string;
   /** The stack or Compose project that created it. Empty: a service outside of stacks did. Absent: unknown. */
   readonly stack?: string | undefined;
-  /** A driver or a mount has its data, such as NFS or a folder of the host. */
+  /** Whether a driver or a mount provides its data, such as NFS or a host folder. */
   readonly isMounted?: boolean | undefined;
 }
 
@@ -20,7 +20,7 @@ export interface NodeVolumes {
   readonly items: readonly NodeVolume[];
   /** The node has more volumes than it may report. */
   readonly isPartial?: boolean | undefined;
-  /** The volumes of which it has a standby copy. So a swarm finds these copies without the state that has made them. */
+  /** The volumes for which the node holds a standby copy. This lets a swarm find the copies even without the state that created them. */
   readonly stored?: readonly { readonly name: string; readonly storeId: string }[] | undefined;
 }
 

@@ -22,19 +22,19 @@ import { type NetworkAddress, networkAddressSchema } from "./network-address.ts"
 import { type NodeCondition, nodeConditionsSchema } from "./node-condition.ts";
 import { type NodeVolumes, nodeVolumesSchema } from "./node-volumes.ts";
 
-/** What a node does: run tasks, and as a manager also keep the swarm's state. */
+/** A node's role. All nodes run tasks; managers also store the swarm's state. */
 export type NodeRole = "worker" | "manager";
 /** Whether a node gets tasks: `pause` keeps the current ones, `drain` moves them to other nodes. */
 export type Availability = "active" | "pause" | "drain";
 
-/** What a user sets for a node. */
+/** The user-defined settings of a node. */
 export interface NodeSpec extends Annotations {
   /** The desired role. {@link Node.manager} shows whether the node is a manager now. */
   readonly role: NodeRole;
   readonly availability: Availability;
 }
 
-/** What a node has for its tasks. */
+/** The resources that a node offers to tasks. */
 export interface NodeResources {
   readonly nanoCpus: number;
   readonly memoryBytes: number;
@@ -72,7 +72,7 @@ export interface RoutePorts {
   readonly https: number;
 }
 
-/** What an agent reports about its node when it opens a session. */
+/** The description of a node, which its agent reports when it opens a session. */
 export interface NodeDescription {
   readonly hostname: string;
   readonly platform: { readonly os: string; readonly architecture: string };
@@ -83,7 +83,7 @@ export interface NodeDescription {
     /** The node's executors: always `process`, and `docker` if it has a Docker Engine. */
     readonly executors: readonly string[];
     /**
-     * What the node supports: `overlay`, or `overlay-over-ipv6` if its own address is an IPv6 address; and `ipv6` for networks
+     * The node's network capabilities: `overlay`, or `overlay-over-ipv6` if its own address is an IPv6 address; and `ipv6` for networks
      * with IPv6.
      */
     readonly networks?: readonly string[] | undefined;
@@ -92,18 +92,18 @@ export interface NodeDescription {
     /** Present if the node can relay connections. `port`: where other relays reach it; 0 while it does not run. */
     readonly relay?: { readonly port: number } | undefined;
     readonly plugins?: readonly EnginePlugin[] | undefined;
-    /** What the node can limit for tasks that are processes: `memory`, `cpu`, `pids`. Absent: nothing. */
+    /** The resource limits that the node can enforce for process tasks: `memory`, `cpu`, `pids`. Absent: none. */
     readonly processLimits?: readonly string[] | undefined;
-    /** What the node can do that some others cannot, e.g. each `ProcessFeature`. Absent: nothing. */
+    /** The node's feature flags, such as each `ProcessFeature`. Absent: none. */
     readonly features?: readonly string[] | undefined;
-    /** What its Docker Engine had when it last answered. Absent without an Engine, and in earlier releases. */
+    /** The volumes that its Docker Engine last reported. Absent without an Engine, and in earlier releases. */
     readonly volumes?: NodeVolumes | undefined;
   };
   /** Address of the node's transport: `host:port`. */
   readonly address: string;
   /** The node's release of Waggle. `engine.version` is that of its Docker Engine, if it has one. Absent in earlier releases. */
   readonly version?: string | undefined;
-  /** A random id of the agent's process. It tells a copy of a node from the original, also at the same address. */
+  /** A random id of the agent's process. It distinguishes a cloned node from the original, even at the same address. */
   readonly runId?: string | undefined;
   /** The port of a manager's dashboard, on its loopback. */
   readonly dashboardPort?: number | undefined;
@@ -119,7 +119,7 @@ export interface NodeDescription {
     | undefined;
   /** Largest MTU of a plain overlay network that the node's interface can carry. Absent: unknown. */
   readonly overlayMtu?: number | undefined;
-  /** Only of nodes with overlay networks. New networks must not hide these IPv4 addresses. */
+  /** The host's IPv4 routes, which new networks must not shadow. Reported only by nodes with overlay networks. */
   readonly hostRoutes?: readonly HostRoute[] | undefined;
   /** The same for IPv6. Earlier managers accept only IPv4 in `hostRoutes`. */
   readonly ipv6HostRoutes?: readonly HostRoute[] | undefined;
@@ -191,10 +191,10 @@ export function conditionsOf({ description, status }: Node): readonly NodeCondit
 /** A node with this label and the value `false` serves no routes, and gets none of their keys and passwords. */
 export const SERVE_ROUTES_LABEL = "waggle.serve-routes";
 
-/** Among the `features` of a node whose relay lets other nodes reach the routed ports of its tasks. */
+/** Feature flag of a node whose relay lets other nodes reach the routed ports of its tasks. */
 export const ROUTES_FEATURE = "routes";
 
-/** Among the `features` of a node that knows trusted proxies, wildcards and the health check for load balancers. */
+/** Feature flag of a node that knows trusted proxies, wildcards and the health check for load balancers. */
 export const BALANCERS_FEATURE = "load-balancers";
 
 /** Undefined if the node serves no routes. */

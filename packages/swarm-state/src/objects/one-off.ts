@@ -20,7 +20,7 @@ interface Labelled {
   readonly labels: Labels;
 }
 
-/** Takes the spec of a service, or `Task.service`. */
+/** Whether a service is a one-off command. Accepts a service spec or `Task.service`. */
 export function isOneOff({ labels }: Labelled): boolean {
   return labels[ONE_OFF_LABEL] !== undefined;
 }

@@ -2,7 +2,7 @@ import type { ContainerSpec } from "./container-spec.ts";
 import { executorFor } from "./executors.ts";
 
 /**
- * What only some nodes can do for a task that is a process. A node lists these in `engine.features` of its description.
+ * Optional node capabilities for process tasks. A node lists these in `engine.features` of its description.
  *
  * - `process-files`: secrets and configs.
  * - `process-mounts`: bind and tmpfs mounts, hosts and DNS settings.
@@ -20,7 +20,7 @@ export type ProcessFeature =
   | "process-hostname";
 
 /**
- * Every node runs processes with the field, only nodes with a feature do, or none does. `refusedAs` is Docker's name.
+ * Which nodes support a spec field for process tasks: all, only those with a feature, or none. `refusedAs` is Docker's name.
  * `onlyIfNew`: nodes ignore the field, as earlier releases did, so stored services keep running.
  */
 type Support =
@@ -28,7 +28,7 @@ type Support =
   | ProcessFeature
   | { readonly refusedAs: string; readonly onlyIfNew?: true };
 
-/** Has every field, so that a new one does not compile without a decision. */
+/** Support by spec field. It is exhaustive, so a new field does not compile until it is classified. */
 const SUPPORT: Readonly<Record<keyof ContainerSpec, Support>> = {
   image: "everywhere",
   labels: "everywhere",
@@ -43,7 +43,7 @@ const SUPPORT: Readonly<Record<keyof ContainerSpec, Support>> = {
   stopSignal: "everywhere",
   stopGracePeriodMs: "everywhere",
   init: "everywhere",
-  // A process sees those of its node anyway.
+  // A process task sees its node's processes anyway.
   hostPid: "everywhere",
   engineNetwork: "everywhere",
   healthCheck: "everywhere",
@@ -76,7 +76,7 @@ const FEATURE_FIELDS = FIELDS.flatMap(([field, support]) =>
 );
 
 /**
- * Why no node can run this spec as a process: a sentence for users. `undefined` if its fields are supported.
+ * Returns an error message if no node can run this spec as a process. `undefined` if its fields are supported.
  * @param options - `isStored`: the swarm has accepted the spec already. Fields that nodes ignore are then no reason.
  */
 export function whyNoProcess(

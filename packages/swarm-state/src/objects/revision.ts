@@ -9,34 +9,34 @@ import { type NetworkSpec, networkSpecSchema } from "./network.ts";
 import { type ServiceSpec, serviceSpecSchema } from "./service.ts";
 import type { NetworkReference } from "./task-spec.ts";
 
-/** What a deployment waits for before it writes a service. */
+/** A dependency that a deployment waits for before it creates or updates a service. */
 export interface StackDependency {
   readonly service: string;
   readonly condition: "started" | "healthy" | "completed";
-  /** With `false`, the deployment goes on if that service fails. */
+  /** With `false`, the deployment continues if that service fails. */
   readonly isRequired: boolean;
-  /** Whether new tasks of that service cause new tasks of this one. */
+  /** Whether replacing the dependency's tasks also replaces this service's tasks. */
   readonly restarts: boolean;
 }
 
 /** A service of a stack. It refers to other objects by name, because they may not exist yet, or be created anew. */
 export interface StackService {
-  /** Without networks, secrets and configs. */
+  /** The service spec, without networks, secrets and configs. */
   readonly spec: ServiceSpec;
   readonly networks: readonly (Omit<NetworkReference, "networkId"> & { readonly name: string })[];
   readonly secrets: readonly Omit<FileReference, "id">[];
   readonly configs: readonly Omit<FileReference, "id">[];
   readonly dependsOn: readonly StackDependency[];
-  /** Of a job: the name of a service. The job also runs whenever that service is about to get new tasks. */
+  /** For a job: the name of a service. The job also runs whenever that service is about to get new tasks. */
   readonly precedes?: string | undefined;
 }
 
-/** What a stack consists of. */
+/** The services and other objects that make up a stack. */
 export interface RevisionSpec {
-  /** Each comes after those that it depends on. */
+  /** The services, each listed after its dependencies. */
   readonly services: readonly StackService[];
   readonly networks: readonly NetworkSpec[];
-  /** The names under which they are stored. */
+  /** The stored names of the stack's secrets. */
   readonly secrets: readonly string[];
   readonly configs: readonly string[];
 }
@@ -47,7 +47,7 @@ export interface Revision extends ObjectMeta {
   readonly spec: RevisionSpec;
 }
 
-/** Takes the references out of a spec. `networkName` gets each `networkId`. */
+/** Converts a service spec to a stack service, which refers to objects by name. `networkName` resolves each `networkId`. */
 export function toStackService(
   spec: ServiceSpec,
   networkName: (networkId: string) => string,

@@ -2,24 +2,24 @@ import type { Annotations } from "./meta.ts";
 import { readKnownRoutes } from "./route-labels.ts";
 import { isWildcard } from "./route.ts";
 
-/** Among the `features` of a node that makes the checks of routes. */
+/** Feature flag of a node that runs route health checks. */
 export const ROUTE_CHECKS_FEATURE = "route-checks";
 
 /** A GET request that a new task must answer before it gets traffic. */
 export interface RouteCheck {
-  /** As a client of the route would write it. */
+  /** The URL, as a client of the route would write it. */
   readonly url: string;
   /** The port of the task. */
   readonly port: number;
   readonly isH2c: boolean;
 }
 
-/** A host name that the route serves, also if it has a wildcard. */
+/** A host name that the route serves, even if it has a wildcard. */
 function sampleHostOf(host: string): string {
   return isWildcard(host) ? host.replace("*", "waggle-check") : host;
 }
 
-/** Of a service's spec, or of `Task.service`: a task keeps the checks of its own release. */
+/** Reads the route health checks from a service spec or from `Task.service`, so a task keeps the checks that it was created with. */
 export function routeChecksOf({ labels }: Annotations): readonly RouteCheck[] {
   return readKnownRoutes(labels).flatMap(({ check, port, host, tls, protocol }) => {
     if (check === undefined || port === undefined) return [];

@@ -12,7 +12,7 @@ export type RouteSpec = Omit<Route, SecretKey> &
 export interface LabelledRoutes {
   /** Sorted by host name and path. Empty if there is a problem. */
   readonly routes: readonly RouteSpec[];
-  /** The first mistake in the labels, for users. */
+  /** A user-facing message for the first error in the labels. */
   readonly problem?: string | undefined;
 }
 
@@ -45,7 +45,7 @@ export function readRouteLabels(labels: Labels): LabelledRoutes {
   return result;
 }
 
-/** For labels that the managers have accepted. A worker may have an earlier release, and not know all their keys. */
+/** Reads routes from labels that the managers have already accepted. Tolerates unknown keys, because a worker may run an earlier release. */
 export function readKnownRoutes(labels: Labels): readonly RouteSpec[] {
   const { routes, problem } = readRouteLabels(labels);
   if (problem === undefined) return routes;
@@ -102,7 +102,7 @@ function readRoute(labels: Labels, start: string): RouteSpec {
   const value = <T>(key: string, parse: (text: string) => T | undefined, expected: string) => {
     const text = labels[start + key];
     if (text === undefined) return undefined;
-    // It may be the password or key itself.
+    // Omit the value, which may be the password or key itself.
     const given = parse === nameOf ? "" : `, not ${JSON.stringify(text)}`;
     return parse(text.trim()) ?? fail(key, `must be ${expected}${given}`);
   };

@@ -10,7 +10,7 @@ export interface RouteSecret {
   readonly name: string;
 }
 
-/** Requests for a host name and a path, and what nodes do with them. It has either `port` or `redirect`. */
+/** An HTTP route: how nodes handle requests for a host name and path. It has either `port` or `redirect`. */
 export interface Route {
   /** In lower case and punycode. `*.example.com` stands for each name with one more label that has no route of its own. */
   readonly host: string;
@@ -28,9 +28,9 @@ export interface Route {
   readonly bodyBytesMax?: number | undefined;
   /** How long requests wait while the service has no ready task. Absent: its stop grace period and 20 s. */
   readonly holdMs?: number | undefined;
-  /** A path, such as `/up`. A new task gets traffic only after it has answered a GET of it with a status from 200 to 299. */
+  /** The health check path, such as `/up`. A new task gets traffic only after it has answered a GET of it with a status from 200 to 299. */
   readonly check?: string | undefined;
-  /** Has a line `NAME:HASH` for each user, as `htpasswd -B` writes them. */
+  /** The basic-auth secret: one `NAME:HASH` line per user, as written by `htpasswd -B`. */
   readonly password?: RouteSecret | undefined;
   /** The user's own certificate chain, as PEM. */
   readonly certificate?: RouteSecret | undefined;
@@ -38,7 +38,7 @@ export interface Route {
   readonly key?: RouteSecret | undefined;
 }
 
-/** The peers from which nodes accept the address of a route's client. */
+/** The proxies that nodes trust to report a client's IP address. */
 export interface TrustedProxies {
   /** IPv4 or IPv6 addresses or subnets, such as `10.0.0.0/24`. */
   readonly subnets: readonly string[];

@@ -15,7 +15,7 @@ export interface ScheduleSpec {
   /** Five fields, or a name such as `@daily`. */
   readonly cron: string;
   readonly timeZone: string;
-  /** What happens at a time when the last run has not ended. */
+  /** The policy when a run is due while the previous one is still active. */
   readonly overlap: "skip" | "replace";
   /** Whether a task that was lost with its node gets a replacement. */
   readonly onLost: "replace" | "fail";
@@ -48,7 +48,7 @@ export interface JobRun {
   readonly exitCode?: number | undefined;
 }
 
-/** Consecutive times that started no run, for the same reason. */
+/** Consecutive scheduled runs that were skipped for the same reason. */
 export interface SkippedTimes extends TimeSpan {
   /** `overlap`: a run had not ended. `missed`: no leader saw the time early enough. `paused`: the job had no replicas. */
   readonly reason: "overlap" | "missed" | "paused";
@@ -59,11 +59,11 @@ export interface SkippedTimes extends TimeSpan {
 /** The schedule of a job, and what it has done. Times are Unix milliseconds by the leader's system clock. */
 export interface Schedule {
   readonly spec: ScheduleSpec;
-  /** The first time after `afterMs` that is not in `handled`. Absent until the leader has computed it. */
+  /** The first scheduled time after `afterMs` that is not in `handled`. Absent until the leader has computed it. */
   readonly next?: { readonly afterMs: number; readonly atMs: number } | undefined;
   /** Why the leader cannot compute `next`. */
   readonly problem?: string | undefined;
-  /** No time in these periods starts a run again, whatever the clock says. In the order of writing. */
+  /** Time spans whose scheduled runs never start again, even if the clock goes back. In the order they were written. */
   readonly handled: readonly TimeSpan[];
   /** Oldest first. The tasks of these runs are kept. */
   readonly runs: readonly JobRun[];

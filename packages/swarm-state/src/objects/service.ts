@@ -79,7 +79,7 @@ export interface ServiceEndpoint {
   readonly routes?: readonly Route[] | undefined;
 }
 
-/** What a user sets for a service. */
+/** The user-defined settings of a service. */
 export interface ServiceSpec extends Annotations {
   readonly task: TaskSpec;
   readonly mode: ServiceMode;
@@ -119,7 +119,7 @@ export interface Service extends ObjectMeta {
    * Increases when a change of the spec requires new tasks. Each task has the `specVersion` that it was created from.
    */
   readonly specVersion: number;
-  /** What a rollback restores. */
+  /** The spec that a rollback restores. */
   readonly previousSpec: ServiceSpec | undefined;
   readonly previousSpecVersion: number | undefined;
   /** Whether the last update changed nothing, and so has not replaced `previousSpec`. */

@@ -34,7 +34,7 @@ export interface DeploymentSource {
 /** The state version from which a rollback records the images that it keeps. */
 export const KEPT_IMAGES_SINCE = 14;
 
-/** A service with data that does not get the image of the deployment that a rollback restores. */
+/** A stateful service whose image a rollback leaves in place instead of restoring the target deployment's image. */
 export interface KeptImage {
   readonly service: string;
   /** The number of the deployment whose image and settings it has. */
@@ -44,16 +44,16 @@ export interface KeptImage {
   readonly message: string;
 }
 
-/** The point in time that a deployment takes before it changes a service. */
+/** The recovery point (point-in-time copy of volumes) that a deployment takes before it changes a service. */
 export interface DeploymentPoint {
   readonly askedAtMs: number;
   readonly volumes: readonly string[];
-  /** For volumes whose services ask for points only from this revision on. */
+  /** Standby settings for volumes whose services first request recovery points in this revision. */
   readonly settings: StandbySettings;
-  /** Whether the deployment continues without the point, if that cannot be taken soon. */
+  /** Whether the deployment continues without the recovery point if it cannot be taken soon. */
   readonly isOptional?: boolean | undefined;
   readonly isTaken?: boolean | undefined;
-  /** The `moment` of its points, if several stores have taken them at one instant. */
+  /** The shared `moment` ID of its recovery points, if several copy stores took them at the same instant. */
   readonly moment?: string | undefined;
 }
 
@@ -71,11 +71,11 @@ export interface DeploymentData {
   readonly replaces?: number | undefined;
 }
 
-/** One attempt to make a stack as a revision describes it. Users know it by its number. */
+/** One attempt to bring a stack to the state that a revision describes. Users refer to it by number. */
 export interface Deployment {
-  /** From 1. */
+  /** The deployment number, starting at 1. */
   readonly number: number;
-  /** A rollback has the same one as the deployment that it restores, unless it keeps images. */
+  /** The deployed revision. A rollback reuses that of the deployment it restores, unless it keeps some images. */
   readonly revisionId: string;
   readonly createdAtMs: number;
   readonly author: string;
@@ -92,11 +92,11 @@ export interface Deployment {
   readonly onFailure: "rollback" | "stop";
   /** How long a service may be without progress. */
   readonly timeoutMs: number;
-  /** It waits for no job of an earlier deployment. */
+  /** Whether it proceeds without waiting for the jobs of earlier deployments. */
   readonly isForced?: boolean | undefined;
-  /** Paths of the host at which no node had files. The nodes of the first tasks create them. */
+  /** Host paths at which no node had files. The nodes of the first tasks create them. */
   readonly newPaths?: readonly string[] | undefined;
-  /** It has no point in time: the user wants none, or an optional one could not be taken. */
+  /** Whether it has no recovery point: the user declined one, or an optional one could not be taken. */
   readonly skipsPoint?: boolean | undefined;
   readonly point?: DeploymentPoint | undefined;
   readonly data?: DeploymentData | undefined;
@@ -107,22 +107,22 @@ export interface Deployment {
   readonly failure?: DeploymentFailure | undefined;
 }
 
-/** How far the latest deployment is with one service. */
+/** The latest deployment's progress for one service. */
 export interface ServiceProgress {
   readonly name: string;
   /** Absent while the service does not exist. */
   readonly serviceId?: string | undefined;
   /** It leaves `waiting` in the transaction that writes the service. So no leader writes it twice. */
   readonly state: "waiting" | "updating" | "ready" | "failed";
-  /** When it got its state, or met its first obstacle. */
+  /** When the service entered this state, or was first blocked. */
   readonly sinceMs: number;
-  /** Why it is not written, although its dependencies allow that. */
+  /** Why the service has not been updated although its dependencies allow it. */
   readonly obstacle?: string | undefined;
   /** When a rollback repeats a write that was refused. */
   readonly retryAtMs?: number | undefined;
-  /** A dependency that got new tasks in an earlier deployment, which did not come to restart this service. */
+  /** A dependency whose tasks were replaced by an earlier deployment that ended before restarting this service. */
   readonly restartsAfter?: string | undefined;
-  /** Of a job before a service: an earlier deployment has started it for the same new tasks of that service. */
+  /** For a job that precedes a service: whether an earlier deployment already started it for the same new tasks of that service. */
   readonly hasRunAhead?: boolean | undefined;
   /** Whether the deployment gave it new tasks. */
   readonly hasNewTasks?: boolean | undefined;
@@ -139,11 +139,11 @@ export interface Stack extends ObjectWithoutSpec {
   readonly name: string;
   /** The latest deployment. */
   readonly deployment: Deployment;
-  /** Earlier ones, oldest first. */
+  /** Earlier deployments, oldest first. */
   readonly history: readonly Deployment[];
   /** One entry for each service of the latest deployment. */
   readonly progress: readonly ServiceProgress[];
-  /** The leader removes its services, each after those that depend on it, and then the stack. */
+  /** Whether the stack is being removed. The leader removes its services, dependents first, and then the stack. */
   readonly isRemoving?: boolean | undefined;
 }
 

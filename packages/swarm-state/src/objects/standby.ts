@@ -8,52 +8,52 @@ import { count, longText, objectId, shortText } from "./fields.ts";
 /** The first state version with standby copies, failovers, and moves that copy while the tasks run. */
 export const STANDBYS_SINCE = 13;
 
-/** The first state version with points in time, restores of volumes, and copies that outlast their standby. */
+/** The first state version with recovery points, restores of volumes, and copies that outlast their standby. */
 export const POINTS_SINCE = 14;
 
-/** The first state version that records the revision and the moment of data. */
+/** The first state version that records which revision and which instant (`moment`) copied data belongs to. */
 export const MOMENTS_SINCE = 17;
 
-/** On a service, a duration such as `5m`: another node keeps a copy of its volumes that is at most this old. */
+/** Service label with a duration such as `5m`: another node keeps a copy of its volumes that is at most this old. */
 export const STANDBY_EVERY_LABEL = "waggle.standby.every";
 
-/** On a service, a duration: how long its containers may be paused for a standby copy. Default: `5s`. */
+/** Service label with a duration: how long its containers may be paused for a standby copy. Default: `5s`. */
 export const STANDBY_MAX_PAUSE_LABEL = "waggle.standby.max-pause";
 
-/** On a service, a duration such as `7d`: how long earlier standby copies are kept as points in time. Default: not at all. */
+/** Service label with a duration such as `7d`: how long earlier standby copies are kept as recovery points. Default: not at all. */
 export const STANDBY_KEEP_LABEL = "waggle.standby.keep";
 
-/** A store of `VolumeCopies`. */
+/** Identifies a copy store: the place on a node that holds a copy of some volumes. See `VolumeCopies`. */
 export interface VolumeStore {
   readonly nodeId: string;
   readonly storeId: string;
 }
 
-/** A store that gets no further copies. It is deleted at this time, or later if it may have the last copy then. */
+/** A copy store that receives no more copies. It is deleted at the recorded time, or later if it may then hold the only remaining copy. */
 export interface EarlierStore extends VolumeStore {
   readonly untilMs: number;
-  /** The instant of its last recorded copy. Absent if an earlier release has retired the store. */
+  /** The instant of its last recorded copy. Absent if an earlier release has retired the copy store. */
   readonly lastAtMs?: number | undefined;
 }
 
-/** The points in time of a store, as it has reported them after its last copy. */
+/** A summary of a copy store's recovery points (points in time), as reported after its last copy. */
 export interface StandbyPoints {
   readonly keepMs: number;
   readonly count: number;
   readonly oldestAtMs: number;
-  /** The room that they take in addition to the last copy. */
+  /** The disk space that they use in addition to the latest copy. */
   readonly bytes: number;
-  /** When a full disk last made the store give up points. */
+  /** When a full disk last forced the copy store to delete recovery points. */
   readonly gaveUpAtMs?: number | undefined;
-  /** The time of the latest point that may be damaged. */
+  /** The time of the latest recovery point that may be damaged. */
   readonly damagedAtMs?: number | undefined;
   /** `askedAtMs` of the last `DeploymentPoint` that was taken. Only leaders before state version 17 write it. */
   readonly askedAtMs?: number | undefined;
 }
 
-/** The last whole copy of a group of volumes. */
+/** The latest complete standby copy of a volume group. */
 export interface StandbyCopy extends VolumeStore {
-  /** The instant that it shows. The store may have a later one. */
+  /** The instant that the copy captures. The copy store may hold a later one. */
   readonly atMs: number;
   readonly pauseMs: number;
   readonly tookMs: number;
@@ -64,15 +64,15 @@ export interface StandbyCopy extends VolumeStore {
   readonly comparedAtMs: number;
   /** The pin that was copied, and the identity of its volume. No other volume of that pin may replace the copy. */
   readonly source?: { readonly sinceMs: number; readonly identity: string } | undefined;
-  /** Whether the store was missing at the last check. */
+  /** Whether the copy store was missing at the last check. */
   readonly isLost?: boolean | undefined;
-  /** Whether the last check has found a file that differs from its original. The next copy mends that. */
+  /** Whether the last check has found a file that differs from its original. The next copy repairs that. */
   readonly isDamaged?: boolean | undefined;
-  /** Present if the store keeps points in time. Only then can it be on the node of the volumes. */
+  /** Present if the copy store keeps recovery points. Only then can it be on the node of the volumes. */
   readonly points?: StandbyPoints | undefined;
 }
 
-/** What the labels of a group's services ask for: the shortest times, but the longest `keepMs`. */
+/** The combined standby settings from the labels of a volume group's services: the shortest durations, but the longest `keepMs`. */
 export interface StandbySettings {
   readonly everyMs: number;
   readonly maxPauseMs: number;
@@ -81,7 +81,7 @@ export interface StandbySettings {
 
 /** Why no standby copy is made. */
 export interface StandbyProblem {
-  /** For users, with advice. */
+  /** A user-facing message, with advice. */
   readonly message: string;
   /** When the first attempt failed. */
   readonly sinceMs: number;
@@ -91,10 +91,10 @@ export interface StandbyProblem {
   readonly nodeId?: string | undefined;
 }
 
-/** The move of a store with points in time to another node, where it gets a new id. */
+/** The transfer of a copy store and its recovery points to another node, where it gets a new ID. */
 export interface StoreTransfer {
   readonly from: VolumeStore;
-  /** The store that the current attempt fills. */
+  /** The copy store that the current attempt fills. */
   readonly to?: VolumeStore | undefined;
   readonly sentBytes: number;
   /** When `to` replaced `from` in the standby. `from` stays a little longer, for requests that have chosen it. */
@@ -109,16 +109,16 @@ export interface StoreTransfer {
 export interface VolumeStandby {
   /** Absent if no service asks for copies now. */
   readonly settings?: StandbySettings | undefined;
-  /** The name of a service that has asked. The standby ends when this service mounts the group without asking. */
+  /** The name of a service that requested the standby. The standby ends when this service mounts the group without requesting one. */
   readonly askedBy?: string | undefined;
-  /** The store for the next copy. `pins` is a hash of the group's pins: other pins need another store. */
+  /** The copy store for the next copy. `pins` is a hash of the group's pins: other pins need another copy store. */
   readonly target?: (VolumeStore & { readonly pins: string }) | undefined;
   readonly copy?: StandbyCopy | undefined;
   readonly problem?: StandbyProblem | undefined;
-  /** Oldest first. */
+  /** Retired copy stores, oldest first. */
   readonly earlier?: readonly EarlierStore[] | undefined;
   readonly transfers?: readonly StoreTransfer[] | undefined;
-  /** The stores that are still to delete. */
+  /** Copy stores that are pending deletion. */
   readonly obsolete?: readonly VolumeStore[] | undefined;
   /** The pins that a failover has ended. Their nodes have not marked their volume as an old copy yet. */
   readonly departures?:

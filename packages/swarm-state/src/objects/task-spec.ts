@@ -7,7 +7,7 @@ import { amount, count, labels, type Labels, longTexts, objectId, shortText } fr
 import { type GenericResource, genericResources } from "./generic-resource.ts";
 import { firstFieldWithFeature } from "./process-features.ts";
 
-/** What a task reserves, or what it may use at most. */
+/** A task's resource reservations or limits. */
 export interface ResourceAmounts {
   readonly nanoCpus: number;
   readonly memoryBytes: number;
@@ -54,7 +54,7 @@ export interface NetworkReference {
   readonly driverOptions?: Readonly<Record<string, string>> | undefined;
 }
 
-/** What each task of a service runs, and where and when. */
+/** The task template of a service: what each task runs, and its placement and restart policy. */
 export interface TaskSpec {
   readonly container: ContainerSpec;
   readonly limits: ResourceAmounts;

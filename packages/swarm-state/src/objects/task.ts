@@ -54,7 +54,7 @@ export interface ContainerStatus {
   readonly exitCode: number | undefined;
 }
 
-/** How often a node has started a task again while it could reach no manager. */
+/** The restarts that a node performed on its own while it could not reach a manager. */
 export interface LocalRestarts {
   readonly count: number;
   /** When the task ended before the last restart, by the node's clock. */
@@ -66,7 +66,7 @@ export interface LocalRestarts {
 /** A volume of one replica: an anonymous volume, or a `VOLUME` of the image. */
 export interface KeptVolume {
   readonly name: string;
-  /** Where the container has it. */
+  /** The mount path in the container. */
   readonly target: string;
 }
 
@@ -75,7 +75,7 @@ export interface KeptVolume {
  *
  * | reason | state | meaning |
  * | --- | --- | --- |
- * | `crowded-out` | `pending` | a node would fit, but its other tasks use a port of the host, or are the most replicas that it may have |
+ * | `crowded-out` | `pending` | a node would fit, but its other tasks use a host port, or are the most replicas that it may have |
  * | `insufficient-resources` | `pending` | a node lacks CPU, memory or generic resources |
  * | `no-free-address` | `pending` | a network has no address left |
  * | `no-suitable-node` | `pending` | the nodes fail other conditions |
@@ -109,7 +109,7 @@ export interface TaskStatus {
   readonly appliedAtMs: number;
   readonly message: string;
   readonly error: string;
-  /** What `message` and `error` say, for programs. Most statuses have none, and earlier releases write none. */
+  /** A machine-readable code for `message` and `error`. Most statuses have none, and earlier releases write none. */
   readonly reason?: TaskReason | undefined;
   readonly container: ContainerStatus | undefined;
   /** Ports in mode `host`, with the port numbers that the node chose. */
@@ -122,7 +122,7 @@ export interface TaskStatus {
 /** The state that a task should reach. */
 export type DesiredState = "ready" | "running" | "shutdown" | "remove";
 
-/** One run of a service's container or process. Managers replace a failed task by a new one. Only a node without managers restarts it. */
+/** One run of a service's container or process. Managers replace a failed task by a new one. Only an isolated node, which cannot reach a manager, restarts it in place. */
 export interface Task extends ObjectMeta {
   readonly kind: "task";
   readonly serviceId: string;
@@ -261,7 +261,7 @@ export const taskSchema: Schema<Task> = record<Task>({
   status: taskStatusSchema,
   desiredState: oneOf(["ready", "running", "shutdown", "remove"]),
   restarts: optional(count),
-  // Needs no new state version: without this field, a task that ends counts as one that ended at once.
+  // Needs no new state version: without this field, a task that ends counts as one that ended immediately.
   runningSinceMs: optional(number()),
   startAfterMs: optional(number()),
   addresses: optional(list(networkAddressSchema, LIST_ITEMS_MAX), { since: 2 }),

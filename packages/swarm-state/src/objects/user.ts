@@ -8,7 +8,7 @@ import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 /** The roles of users, from the fewest rights to the most. */
 export const ROLES = ["read", "deploy", "admin"] as const;
 
-/** What a user may do: look at the swarm, also deploy some stacks, or everything. */
+/** A user's role: read-only access, also deploying some stacks, or full access. */
 export type Role = (typeof ROLES)[number];
 
 /** The user that a request comes from. A request without one, such as on the local socket, is an administrator's. */

@@ -28,11 +28,11 @@ export const COPY_SURVEYS_SINCE = 14;
 
 const MOVE_PHASES = ["checking", "stopping", "copying", "verifying"] as const;
 
-/** What a restore adds to its move. The data that it replaces are set aside. */
+/** The restore-specific fields of a volume move. The data that a restore replaces is set aside. */
 export interface VolumeRestore {
-  /** The point in time of `source`. Absent if `source` is a volume or an upload. */
+  /** The recovery point of `source`. Absent if `source` is a volume or an upload. */
   readonly point?: { readonly storeId: string; readonly id: string } | undefined;
-  /** The instant that the data show, if that is known. */
+  /** The instant that the restored data captures, if known. */
   readonly atMs?: number | undefined;
   /** The stack whose rollback this is a part of. */
   readonly stack?: string | undefined;
@@ -48,59 +48,59 @@ export interface VolumeMove {
   readonly source?: { readonly nodeId: string; readonly name: string } | undefined;
   /** Whether a volume of this name on the target is deleted. Otherwise the move fails. */
   readonly replaces: boolean;
-  /** Whether the tasks may still run and start. The move first copies what it can while they do. */
+  /** Whether the move is in its pre-copy phase, in which it copies what it can while tasks may still run and start. */
   readonly isEarly?: boolean | undefined;
-  /** A failover: the data come from this store of the target, and show this instant. `source` names the target then. */
+  /** A failover: the data come from this copy store of the target, and show this instant. `source` names the target then. */
   readonly failover?:
     | {
         readonly storeId: string;
         readonly atMs: number;
         readonly allowsDamage?: boolean | undefined;
-        /** Whether the store is not that of the standby, and has points in time. */
+        /** Whether the copy store is not that of the standby, and has recovery points. */
         readonly hasPoints?: boolean | undefined;
       }
     | undefined;
   readonly restore?: VolumeRestore | undefined;
-  /** Of the data that a restore or a failover brings, if their point records it. */
+  /** The origin of the data from a restore or failover, if its recovery point records one. */
   readonly origin?: DataOrigin | undefined;
   /** Counts from 1. Each attempt begins with the first phase. */
   readonly attempt: number;
   readonly phase: (typeof MOVE_PHASES)[number];
-  /** Of the archive, in this attempt. */
+  /** Archive bytes copied in this attempt. */
   readonly copiedBytes: number;
   /** Why the last attempt failed, and when the first one did. */
   readonly problem?: { readonly message: string; readonly sinceMs: number } | undefined;
 }
 
-/** The replica that a volume or a path of the host belongs to. It is known by name, so it outlives its service. */
+/** The replica that a volume or a host path belongs to. It is known by name, so it outlives its service. */
 export interface VolumeReplica {
   readonly service: string;
   readonly slot: number;
-  /** Where the container has the data. */
+  /** The mount path in the container. */
   readonly target: string;
 }
 
-/** A volume on the disk of one node. A member is absent if the node cannot find it out. */
+/** One node's copy of a volume. A field is absent if the node cannot determine it. */
 export interface SurveyedCopy {
   readonly nodeId: string;
   readonly isEmpty?: boolean | undefined;
-  /** By the clock of that node. */
+  /** The latest modification time, by that node's clock. */
   readonly changedAtMs?: number | undefined;
 }
 
-/** What the nodes have said about their copies of a volume. */
+/** The result of querying the nodes for their copies of a volume. */
 export interface CopySurvey {
   readonly copies: readonly SurveyedCopy[];
   /** The nodes that may have a copy, and have not answered. */
   readonly silentNodeIds: readonly string[];
 }
 
-/** Says which node has the data of a local volume, or of a writable path of the host. Tasks that mount it run only there. It outlives its services. */
+/** A volume pin: records which node holds the data of a local volume or writable host path. Tasks that mount it run only on that node. The pin outlives its services. */
 export interface Volume extends ObjectWithoutSpec {
   readonly kind: "volume";
-  /** As in the Docker Engine; `SERVICE.SLOT:PATH` for a path of the host. The id follows from it; see {@link volumeId}. */
+  /** As in the Docker Engine; `SERVICE.SLOT:PATH` for a host path. The id follows from it; see {@link volumeId}. */
   readonly name: string;
-  /** Empty if the volume was released: its next task chooses a node. The node may have been removed. */
+  /** The node that holds the data, which may since have been removed. Empty if the volume was released, so that its next task chooses a node. */
   readonly nodeId: string;
   /** When `nodeId` was set. Tasks that ran earlier say nothing about the data. */
   readonly sinceMs: number;
@@ -113,7 +113,7 @@ export interface Volume extends ObjectWithoutSpec {
   readonly partialImportId?: string | undefined;
   /** The target of the move that a recovery has ended. It may have newer data. */
   readonly newerNodeId?: string | undefined;
-  /** Only after a recovery, while no task may start with the data. */
+  /** The copies found on the nodes. Set only after a recovery, while no task may start with the data. */
   readonly survey?: CopySurvey | undefined;
   /** The stack that created it. Empty: a service outside of stacks did. Absent: unknown, as for an external volume. */
   readonly owner?: string | undefined;
@@ -124,7 +124,7 @@ export interface Volume extends ObjectWithoutSpec {
   readonly standby?: VolumeStandby | undefined;
   /** The origin of the data of the last restore or failover. `undone` includes what that has undone. */
   readonly restoredFrom?: DataOrigin | undefined;
-  /** What the last restores have set aside, oldest first. Users may have deleted these data. */
+  /** Data that recent restores have set aside, oldest first. Users may have deleted it. */
   readonly asides?: readonly SetAsideData[] | undefined;
 }
 
@@ -220,7 +220,7 @@ export function unconfirmedSince(volume: Pick<Volume, "partialImportId">): numbe
 const FNV_OFFSET = 0x6c62272e07bb014262b821756295c58dn;
 const FNV_PRIME = 0x1000000000000000000013bn;
 
-/** The 128-bit FNV-1a hash of the name. So planners need no random ids, and two plans cannot both create a volume. */
+/** Derives a volume's ID as the 128-bit FNV-1a hash of its name, so planners need no random IDs and two plans cannot both create the volume. */
 export function volumeId(name: string): string {
   let hash = FNV_OFFSET;
   for (let at = 0; at < name.length; at++)

@@ -40,7 +40,7 @@ export interface NetworkMember {
   readonly ready: boolean;
   /** Only for a task that is not ready: it will be as soon as it runs. Its node may report that by gossip. */
   readonly isStarting?: boolean | undefined;
-  /** Only for a task that follows Compose: its slot, or its node in a global service. It finds itself under its service's names. */
+  /** Only for a Compose task: its slot, or its node in a global service. The task resolves its service's names to itself. */
   readonly replica?: string | undefined;
   /** Only for such a task, from its start until it is healthy: other tasks reach it while its service has no ready task. */
   readonly isStandby?: boolean | undefined;
@@ -80,14 +80,14 @@ export interface NetworkService {
   readonly routedPorts?: readonly number[] | undefined;
   /** See `ServiceEndpoint.proxyProtocol`. */
   readonly proxyProtocol?: number | undefined;
-  /** The same for the services of a Compose project that run one program, its siblings. */
+  /** Groups siblings: the services of a Compose project that run the same program share this number. */
   readonly siblingGroup?: number | undefined;
   /** Whether its siblings see its virtual IP as the source of its TCP connections. */
   readonly callsFromVirtualIp?: boolean | undefined;
 }
 
 /**
- * What the tasks of a node need besides their specs. A secret is sent only to nodes with a task that uses it. Kind and
+ * An object that a node's tasks need besides their specs. A secret is sent only to nodes with a task that uses it. Kind and
  * id identify a dependency.
  */
 export type Dependency = Secret | Config | Network | NetworkMember | NetworkService | Site;

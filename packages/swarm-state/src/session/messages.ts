@@ -28,7 +28,7 @@ export interface DescriptionReport {
   readonly description: NodeDescription;
 }
 
-/** The agent shuts down and stops its tasks, agent → manager. The node is marked down at once. */
+/** The agent shuts down and stops its tasks, agent → manager. The node is marked down immediately. */
 export interface SessionBye {
   readonly type: "bye";
 }
@@ -118,7 +118,7 @@ export interface ManagersChanged {
   readonly managers: readonly ManagerPeer[];
 }
 
-/** The node's trust, at the start of a session and after each change, manager → agent. */
+/** The node's trust configuration, at the start of a session and after each change, manager → agent. */
 export interface TrustChanged {
   readonly type: "trust";
   readonly trust: Trust;

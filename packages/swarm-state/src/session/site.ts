@@ -16,13 +16,13 @@ export interface SiteRoute extends Omit<
   "host" | "check" | "password" | "certificate" | "key"
 > {
   readonly serviceId: string;
-  /** The time in effect: 0 while the service is to have no task. Earlier managers send none. */
+  /** The effective time to hold requests: 0 while the service should have no task. Earlier managers send none. */
   readonly holdMs?: number | undefined;
   /** The content of the route's secret `password`. */
   readonly htpasswd?: string | undefined;
 }
 
-/** All that a node needs to answer for one host name. Only nodes that serve routes get it. */
+/** The routes and certificate that a node needs to serve one host name. Sent only to nodes that serve routes. */
 export interface Site {
   readonly kind: "site";
   /** The host name. */
@@ -33,11 +33,11 @@ export interface Site {
   readonly certificate?: { readonly chain: string; readonly key: string } | undefined;
   /** Whether the swarm has obtained the certificate. Otherwise it may come from a user's secrets. */
   readonly isIssued?: boolean | undefined;
-  /** Of the swarm's ACME account, so the same in all sites. Answers the challenge `http-01`. */
+  /** The thumbprint of the swarm's ACME account, used to respond to `http-01` challenges. The same in all sites. */
   readonly thumbprint?: string | undefined;
   /** Whether the swarm orders no certificate for the name, so that its challenges belong to the service. */
   readonly passesChallenges?: boolean | undefined;
-  /** A setting of the swarm, so the same in all sites. */
+  /** The swarm's trusted proxies; the same in all sites. */
   readonly proxies?: TrustedProxies | undefined;
 }
 

@@ -11,10 +11,7 @@ import { optional, record } from "../schema/composites.ts";
 import { flag, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 
-/**
- * What one node needs of the state to check its peers and its own certificate. The node renews its certificate if role or
- * issuer differ from these.
- */
+/** The trust configuration that a node needs to verify its peers and its own certificate. The node renews its certificate if its role or issuer differs from these. */
 export interface Trust {
   /** The log index at which it was read. */
   readonly index: number;

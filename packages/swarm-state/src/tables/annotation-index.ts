@@ -4,7 +4,7 @@ import type { SwarmObject } from "../objects/object.ts";
 import type { Task } from "../objects/task.ts";
 import { type IdCursor, SortedIds } from "../core/sorted-ids.ts";
 
-/** What {@link View.servicesOfTasks} looks for in `Task.service`. */
+/** The query of {@link View.servicesOfTasks}, matched against `Task.service`. */
 export type AnnotationSearch =
   | { readonly namePrefix: string }
   | {

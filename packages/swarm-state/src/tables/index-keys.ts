@@ -135,7 +135,7 @@ export function indexEntries(object: SwarmObject): readonly string[] {
   }
 }
 
-/** A name with `=` cannot be searched for, because a key ends its name there. */
+/** Returns the index entries for labels. A label name containing `=` is not searchable, because `=` ends the name in a key. */
 function entriesOfLabels(
   labels: Readonly<Record<string, string>>,
   index: IndexName = "label",
@@ -216,7 +216,7 @@ function networkModeOf({ description }: Node): "overlay" | "relay" | undefined {
   return description?.engine.relay === undefined ? undefined : "relay";
 }
 
-/** Only these states and `running` are indexed. Others change often, and nothing searches for them. */
+/** Whether a task waits for the scheduler. Only these states and `running` are indexed; others change often and are never searched. */
 function isWaiting(state: TaskState): boolean {
   return state === "new" || state === "pending";
 }

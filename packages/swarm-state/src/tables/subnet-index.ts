@@ -3,13 +3,13 @@ import { parseIpv6 } from "../objects/ipv6.ts";
 import type { Network } from "../objects/network.ts";
 import type { HostRoute, Node } from "../objects/node.ts";
 
-// Keys are the leading bits of an address, as text. A route or network has one key for itself, and one for each block that
+// An index for finding overlapping subnets. Keys are the leading bits of an address, as text. A route or network has one key for itself, and one for each block that
 // contains it. Blocks have a prefix length of 8, 12, 16 and so on. So a search needs a few dozen lookups, however many nodes
 // and networks there are.
 
 export const LEVEL_MIN = 8;
 export const LEVEL_STEP = 4;
-/** Fewer, because a node has many addresses. */
+/** The prefix lengths indexed for node addresses. There are fewer than for routes, because a node has many addresses. */
 export const ADDRESS_LEVELS: readonly number[] = [16, 28];
 
 /** A subnet, and the start of the keys that it is compared with. */

@@ -3,7 +3,7 @@ import { TaskAccessError } from "../task-access.ts";
 /** A tar archive consists of blocks of this size. */
 export const TAR_BLOCK_BYTES = 512;
 
-/** Why data that do not begin with a header are refused. */
+/** The error message for data that does not begin with a tar header. */
 export const NO_ARCHIVE = "the data are not an uncompressed tar archive with at least one entry";
 
 /** An entry of a tar archive. Its texts have one character per byte, because names need not be UTF-8. */
@@ -39,14 +39,14 @@ export function untilZero(text: string): string {
   return text.split("\0", 1)[0] ?? "";
 }
 
-/** The checksum of a header counts its own field as spaces. */
+/** Computes a header's checksum, counting the checksum field itself as spaces. */
 export function tarChecksumOf(block: Uint8Array): number {
   let sum = 0;
   for (let at = 0; at < TAR_BLOCK_BYTES; at++) sum += at >= 148 && at < 156 ? 32 : (block[at] ?? 0);
   return sum;
 }
 
-/** `undefined` if the block is no header. `records` are those of the extended headers before it. */
+/** Parses a header block, or returns `undefined` if it is not one. `records` come from the preceding extended headers. */
 export function readHeader(
   block: Uint8Array,
   records: ReadonlyMap<string, string>,

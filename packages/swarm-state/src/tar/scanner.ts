@@ -3,7 +3,7 @@ import { NO_ARCHIVE, readHeader, recordsIn, refusal } from "./header.ts";
 import { TAR_BLOCK_BYTES, textOf, untilZero } from "./header.ts";
 import type { TarEntry } from "./header.ts";
 
-/** Sees an archive as it passes. An error that it throws ends the archive. */
+/** Observes an archive as it streams through. Throwing aborts the stream. */
 export interface TarVisitor {
   entry?(entry: TarEntry): void;
   /** Whole blocks of the last entry. Zeros fill its last block. */
@@ -11,9 +11,8 @@ export interface TarVisitor {
 }
 
 /**
- * Passes a tar archive on unchanged, but for the zeros at its end. The end mark is passed on only after the source has
- * ended without an error, so no reader takes a part for the whole.
- * @throws TaskAccessError `invalid-argument` if it is no archive, is damaged, or has no end mark.
+ * Validates a tar stream and passes it on unchanged, except for trailing zeros. The end-of-archive marker is emitted only after the source ends without an error, so no reader mistakes a truncated archive for a complete one.
+ * @throws TaskAccessError `invalid-argument` if it is not an archive, is damaged, or has no end marker.
  */
 export async function* wholeArchive(
   archive: AsyncIterable<Uint8Array>,
@@ -32,12 +31,12 @@ export async function* wholeArchive(
   yield new Uint8Array(2 * TAR_BLOCK_BYTES);
 }
 
-/** Finds the entries. It is not `tar-stream`, which ignores a missing end mark, and decodes names and attributes as UTF-8. */
+/** Parses tar entries. `tar-stream` is not used, because it ignores a missing end mark, and decodes names and attributes as UTF-8. */
 class Scanner {
   readonly #visitor: TarVisitor;
   #entries = 0;
   #zeroBlocks = 0;
-  /** Of the present entry, with padding. */
+  /** Remaining bytes of the current entry, including padding. */
   #bytesLeft = 0;
   #records = new Map<string, string>();
   #headerBytes = 0;

@@ -3,14 +3,14 @@ import { fullNameOf, replicaNumber, type Task } from "../objects/task.ts";
 import { toBytes } from "./bytes.ts";
 import type { Group, Value } from "./values.ts";
 
-/** What templates can read of a node. */
+/** The node fields available to templates. */
 export interface TemplateNode {
   readonly hostname: string;
   readonly os: string;
   readonly architecture: string;
 }
 
-/** What templates can read of a task. */
+/** The task fields available to templates. */
 export type TemplateTask = Pick<
   Task,
   "id" | "serviceId" | "service" | "slot" | "jobIteration" | "nodeId" | "spec"

@@ -7,7 +7,7 @@ import { evaluate } from "./evaluate.ts";
 import { FUNCTIONS, lookup } from "./functions.ts";
 import { expanderWithin, SOME_NODE, someTaskOf } from "./spec-templates.ts";
 
-/** What the template of a secret or config can read. */
+/** The data available to a secret or config template. */
 export interface FileTemplateOptions {
   readonly task: TemplateTask;
   readonly node: TemplateNode;

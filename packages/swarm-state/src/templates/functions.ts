@@ -18,7 +18,7 @@ export type Functions = ReadonlyMap<string, TemplateFunction>;
 const ANY = Infinity;
 const last = (values: readonly Value[]): Value => values.at(-1) ?? null;
 
-/** Those of Go except `call`, because no value is a function, and `join` of SwarmKit. */
+/** The built-in functions: Go's (except `call`, since no value is a function), plus SwarmKit's `join`. */
 export const FUNCTIONS: Functions = new Map<string, TemplateFunction>([
   ["and", { takes: [1, ANY], endsAt: false, call: last }],
   ["or", { takes: [1, ANY], endsAt: true, call: last }],

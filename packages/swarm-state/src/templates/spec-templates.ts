@@ -9,13 +9,13 @@ import { evaluate } from "./evaluate.ts";
 import { FUNCTIONS } from "./functions.ts";
 import { expandPlaceholders, hasOnlyPlaceholders } from "./placeholders.ts";
 
-/** In `engine.features` of a node that evaluates `ContainerSpec.templates`. */
+/** Feature flag in `engine.features`: the node evaluates `ContainerSpec.templates`. */
 export const TEMPLATES_FEATURE = "go-templates";
 
 const EXCERPT_LENGTH = 60;
 const SOME_ID = "0".repeat(25);
 
-/** Stands in for a node while a template is checked. */
+/** A sample node for validating templates. */
 export const SOME_NODE: TemplateNode = {
   hostname: "n".repeat(63),
   os: "linux",
@@ -89,7 +89,7 @@ export function withTemplates(spec: ServiceSpec, before?: ServiceSpec): ServiceS
   return listing(bare, templates.sort());
 }
 
-/** For each text of a stored spec whose double braces stay text: why it is no template. */
+/** Explains, for each string in a stored spec whose double braces are treated literally, why it is not a valid template. */
 export function bracesAsText(spec: ServiceSpec): readonly string[] {
   const { container } = spec.task;
   const templates = new Set(container.templates);
@@ -127,7 +127,7 @@ function listing(spec: ServiceSpec, templates: readonly string[]): ServiceSpec {
   return { ...spec, task: { ...spec.task, container: { ...spec.task.container, templates } } };
 }
 
-/** Stands in for a task while a template is checked. */
+/** Creates a sample task for validating templates. */
 export function someTaskOf({ name, labels, task, mode }: ServiceSpec): TemplateTask {
   const slot = mode.type === "global" || mode.type === "global-job" ? 0 : 1;
   const service = { name, labels };

@@ -1,7 +1,7 @@
 import type { Change, View } from "../store.ts";
 import type { BackoffRange } from "./backoff.ts";
 
-/** Where a key waits for its run. */
+/** The lane and priority with which a key is queued. */
 export interface Place {
   /** Each lane has its own limit of keys that run at the same time. */
   readonly lane: string;
@@ -10,7 +10,7 @@ export interface Place {
 }
 
 /**
- * Brings things in line with the state. Each thing has a key, such as the name of a stack. A reconciler has no
+ * Reconciles resources with the desired state. Each resource has a key, such as the name of a stack. A reconciler has no
  * subscription, timer or retry of its own: a `WorkQueue` calls it.
  */
 export interface Reconciler {
@@ -31,7 +31,7 @@ export interface Reconciler {
   spacingMs?(): number;
   /** Keys of one lane that run at the same time. Default: any number. */
   readonly parallelMax?: number;
-  /** Interval in which all keys run. It rests from a time without keys until the next change that has one. Default: none. */
+  /** The interval at which all keys are reconciled. The timer is suspended while there are no keys, until a change yields one. Default: none. */
   readonly resyncMs?: number;
   /** The delays after failed runs of a key. Default: from 1 s to 10 s. */
   readonly retry?: BackoffRange;

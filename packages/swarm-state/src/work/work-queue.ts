@@ -121,7 +121,7 @@ export class WorkQueue {
     this.#cancelResync ??= startTimer(this.#options.clock, resyncMs, () => this.#resync());
   }
 
-  /** The earliest of all wanted times counts. */
+  /** Schedules a key. If it is scheduled several times, the earliest time wins. */
   #plan(key: string, wantedMs: number): void {
     if (this.#isStopped || wantedMs === Infinity || this.#due.has(key)) return;
     const { clock } = this.#options;
@@ -137,7 +137,7 @@ export class WorkQueue {
     }
   }
 
-  /** A waiting key leaves its lane, because a change may give it another place. */
+  /** Marks a key as due. A waiting key leaves its lane, because a change may give it another position. */
   #makeDue(key: string): void {
     this.#planned.get(key)?.cancel();
     this.#planned.delete(key);
