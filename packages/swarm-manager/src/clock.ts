@@ -5,7 +5,7 @@ import { WORK_PER_TURN_MS } from "./limits.ts";
 export interface Clock {
   /** Unix milliseconds. May jump when the system clock is set. */
   now(): number;
-  /** Milliseconds since any moment. Never jumps, and measures all durations. Default: `now`. */
+  /** Milliseconds since an arbitrary origin. Never jumps, and measures all durations. Default: `now`. */
   monotonic?(): number;
   /** Calls `call` once after the delay. Returns a cancel function. */
   setTimer(delayMs: number, call: () => void): () => void;
@@ -16,7 +16,7 @@ export interface Clock {
   soon?(call: () => void): void;
 }
 
-/** Resolves when the event loop has had a turn for other work. */
+/** Yields to the event loop, so that other work can run. */
 export function nextTurn(clock: Clock): Promise<void> {
   return new Promise((resolve) => {
     if (clock.soon === undefined) clock.setTimer(0, resolve);
@@ -24,7 +24,7 @@ export function nextTurn(clock: Clock): Promise<void> {
   });
 }
 
-/** Turns of {@link WORK_PER_TURN_MS} for long work. */
+/** Splits long work into time slices of {@link WORK_PER_TURN_MS}. */
 export function createTurns(clock: Clock, piecesMax?: number): Turns {
   return new Turns(
     { now: () => clock.now(), nextTurn: (call) => clock.setTimer(0, call) },

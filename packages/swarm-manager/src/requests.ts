@@ -33,7 +33,7 @@ export interface CallOptions {
   readonly signal?: AbortSignal;
 }
 
-/** A client for calls to another manager. After an invalid answer, the outcome is unknown. */
+/** A client for calls to another manager. After an invalid response, the outcome is unknown. */
 export function managerClient<T extends CallTable<T>>(
   table: T,
   send: (method: keyof T & string, params: unknown, options?: CallOptions) => Promise<unknown>,

@@ -11,7 +11,7 @@ export interface AddressChoice {
    * other is free.
    */
   readonly isRecent: (address: string) => boolean;
-  /** The search starts at a position that depends on this id, so different holders get different addresses. */
+  /** The search starts at a position that depends on this id, so different owners get different addresses. */
   readonly holderId: string;
 }
 
@@ -45,7 +45,7 @@ export function capacityOf(network: Network): number {
   return Math.max(0, end - Math.max(pool.first, subnet.first + 2));
 }
 
-/** Reserved: the network and broadcast addresses, the gateway, and the range of the nodes' Engines. */
+/** Whether the address is reserved. That covers the network and broadcast addresses, the gateway, and the range of the nodes' Engines. */
 export function isReserved(address: number, subnet: Subnet, engine: Subnet): boolean {
   return (
     address <= subnet.first + 1 ||

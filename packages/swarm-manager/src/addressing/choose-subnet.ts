@@ -2,7 +2,7 @@ import type { AddressPool } from "@waggle/swarm-state";
 import { parseSubnet, type Subnet } from "./ipv4.ts";
 
 /**
- * The first subnet of the pool without an obstacle, or undefined if there is none.
+ * The first subnet of the pool without a conflict, or undefined if there is none.
  * @param findObstacle - Returns a subnet that overlaps a candidate and must be avoided.
  */
 export function chooseSubnet(

@@ -1,7 +1,7 @@
 import { formatIpv6, parseIpv6 } from "@waggle/swarm-state/internal";
 import { IPV6_SUBNET_TRIES_MAX } from "./limits.ts";
 
-/** Spreads the tries over all of `fd00::/8`, so that one wide subnet is not in the way of all. */
+/** The step between candidates. It spreads them over all of `fd00::/8`, so that one wide subnet cannot block them all. */
 const STRIDE = 2n ** 40n / IPV6_SUBNET_TRIES_MAX + 1n;
 
 /** A range of IPv6 addresses. */

@@ -24,13 +24,13 @@ export interface CallerCall {
   readonly request: unknown;
 }
 
-/** Reads for users. */
+/** Reads on behalf of an authenticated user. */
 export interface CallerReads {
-  /** Runs a read. Plans then fail as the user's write would. Hides nothing in the result. */
+  /** Runs a read as the user. A plan fails wherever the user's write would. The result is not redacted. */
   readAs(call: CallerCall): Promise<unknown>;
 }
 
-/** Writes for users. */
+/** Writes on behalf of an authenticated user. */
 export interface CallerWrites {
   /** Runs a write with the user's rights, and names the user in its log entries. @throws ControlError `permission-denied` */
   writeAs(call: CallerCall): Promise<unknown>;
@@ -75,7 +75,7 @@ export function callerWrites(writes: Methods<AnyWrite>): WriteMethods<CallerWrit
       run: (context, { caller: { name, role, stacks }, method, request }) => {
         const write = methodOf(writes, method, context);
         checkParameters(write.request, method, request);
-        // A `User` has more, which must not get into a deployment.
+        // Copy only these fields: the other fields of a `User` must not be stored in a deployment.
         const caller = { name, role, stacks };
         return write.run(
           { ...context, caller, store: storeOf(context.store, caller) },
@@ -109,7 +109,7 @@ export function callerWrites(writes: Methods<AnyWrite>): WriteMethods<CallerWrit
   };
 }
 
-/** A call for one user cannot name another one. */
+/** Looks up the wrapped method. A call on behalf of one user cannot impersonate another. */
 function methodOf<T>(methods: Methods<T>, name: string, { caller }: ControlContext): T {
   const method =
     caller === undefined && Object.hasOwn(methods(), name) ? methods()[name] : undefined;
@@ -117,7 +117,7 @@ function methodOf<T>(methods: Methods<T>, name: string, { caller }: ControlConte
   throw new ControlError("unimplemented", `no such call: ${name}`);
 }
 
-/** The task can be older than the spec of its service. */
+/** Throws unless the caller may access the task, which can be older than its service's current spec. */
 function requireTaskAccess(view: View, caller: Caller, taskId: string): void {
   const task = requireObject(view, "task", taskId);
   const action = "enter a task of";

@@ -48,7 +48,7 @@ export function contentTooNew(
   return { kind: kindOf(name), ...content };
 }
 
-/** An earlier leader would store these labels, without any effect. */
+/** Checks a request for the labels of a feature. A leader of an earlier release would store them, without any effect. */
 function hasLabel(
   name: ControlWrite,
   request: unknown,
@@ -71,7 +71,7 @@ function isWildcardLabel(label: string, value: string): boolean {
   return isRouteLabel(label) && isWildcard(value);
 }
 
-/** The leader lists the templates of a service. An earlier one would store them as text. */
+/** Returns the request as the leader would store it, with the service's templates listed. An earlier release would store them as plain text. */
 function asStored(view: View, name: ControlWrite, request: unknown): unknown {
   if (name !== "createService" && name !== "updateService") return request;
   const write = request as { id?: string; spec: ServiceSpec; rollback?: boolean };
@@ -80,7 +80,7 @@ function asStored(view: View, name: ControlWrite, request: unknown): unknown {
   return { ...write, spec: withValidTemplates(write.spec, before) };
 }
 
-/** The name of every write ends with the kind of object, e.g. `createNetwork`. */
+/** Returns the kind of object that a write changes. The name of every write ends with the kind of object, e.g. `createNetwork`. */
 function kindOf(name: ControlWrite): ObjectKind {
   return name.replace(/^[a-z]+/, "").toLowerCase() as ObjectKind;
 }

@@ -43,7 +43,7 @@ export function createControlApi(options: ControlApiOptions): FullControlApi {
   return api as unknown as FullControlApi;
 }
 
-/** A plan fails like its write. The refusal of its fork arrives as the cause of a ControlError. */
+/** Converts a plan's version error to the error that the write would throw. The refusal of the forked state arrives as the cause of a ControlError. */
 function asTooOld(view: View, error: unknown): ControlError | undefined {
   const refusal = isControlError(error) ? error.cause : error;
   const newContent = isStoreError(refusal) ? refusal.newContent : undefined;

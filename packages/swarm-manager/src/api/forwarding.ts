@@ -31,7 +31,7 @@ export interface ForwardingOptions {
   /** Whether this manager has left the swarm or was demoted. Calls are then not retried. Default: never. */
   readonly isOver?: () => boolean;
   /**
-   * Subscribes to leader changes; returns an unsubscribe function. A new leader makes waiting calls retry at once.
+   * Subscribes to leader changes; returns an unsubscribe function. A new leader makes waiting calls retry immediately.
    * Default: calls retry only after their delay.
    */
   readonly onLeaderChanged?: (changed: () => void) => () => void;
@@ -101,7 +101,7 @@ function surelyUndone(error: unknown): error is ControlError {
   return isControlError(error) && (error.code === "no-leader" || error.code === "unavailable");
 }
 
-/** A call for a user takes as long as the method in it. */
+/** Returns the timeout of a write. A call on behalf of a user has the timeout of the method that it wraps. */
 function timeoutOf(name: ControlWrite, request: unknown): number | undefined {
   const { method = "" } = name === "writeAs" ? (request as Partial<CallerCall>) : {};
   return WRITE_METHODS[Object.hasOwn(WRITE_METHODS, method) ? (method as ControlWrite) : name]

@@ -23,7 +23,7 @@ export interface AuthorityReconcilerOptions extends Pick<
 > {
   readonly crypto: CryptoPort;
   readonly sharedSecret?: string | undefined;
-  /** Called in the transaction that shuts out the thief of a manager, to drop other keys that were stolen. */
+  /** Called in the transaction that locks out a compromised manager, to discard other stolen keys. */
   readonly onTheftEnded: (tx: Transaction) => void;
 }
 
@@ -31,11 +31,11 @@ export interface AuthorityReconcilerOptions extends Pick<
 interface Step {
   readonly dueMs: number;
   readonly take: (nowMs: number) => Cluster;
-  /** Whether it shuts out the thief of a manager. New keys are safe only from then on. */
+  /** Whether this step locks out a compromised manager. New keys are safe only from then on. */
   readonly endsTheft?: boolean | undefined;
 }
 
-/** Creates the authority, completes root rotations, advances the upgrade, and replaces gossip keys. It has one key. */
+/** Creates the CA, completes root rotations, advances the upgrade from the shared secret to certificates, and rotates gossip keys. It has a single work queue key. */
 export class AuthorityReconciler implements LeaderReconciler {
   readonly name = "authority";
   readonly #options: AuthorityReconcilerOptions;
@@ -118,7 +118,7 @@ export class AuthorityReconciler implements LeaderReconciler {
         authority.upgrade.sinceMs + PROPAGATION_MS + swarmSizeOf(view) * SWITCH_MS_PER_NODE;
       return [{ dueMs, take: (nowMs) => completeSwitch(cluster, nowMs) }];
     }
-    // They differ while another rotation is being committed.
+    // The issuer keys differ while another rotation is being committed.
     if (this.#awaited?.issuerKey !== signingRoot(authority).issuer.publicKey) return [];
     const dueMs = this.#awaited.endMs();
     const endsTheft = authority.rotation?.isCompromised;

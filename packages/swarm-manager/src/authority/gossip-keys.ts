@@ -13,7 +13,7 @@ export function gossipKeysDueMs(keys: SwarmKeys): number {
 }
 
 /**
- * Takes the steps that are due. First all nodes accept a new key, then they send with it, then they refuse older keys. Each key
+ * Performs the steps of the gossip key rotation that are due. First all nodes accept a new key, then they send with it, then they refuse older keys. Each key
  * follows its own age, so further removals do not delay the exclusion of an earlier node.
  */
 export function turnGossipKeys(

@@ -23,7 +23,7 @@ export type Applicant =
 
 /** A certificate for a node. */
 export interface NodeChain {
-  /** The node's certificate as PEM, then the bridges to earlier roots. */
+  /** The node's certificate as PEM, then the cross-signed certificates for earlier roots. */
   readonly chain: string;
   readonly issuer: Issuer;
 }
@@ -70,7 +70,11 @@ export function issueProvisional(
   return signed.keyHash === key.keyHash ? chainOf(cluster, node, signed) : undefined;
 }
 
-/** @throws ControlError `not-found` */
+/**
+ * Returns a node of the swarm.
+ *
+ * @throws ControlError `not-found`
+ */
 export function requireMember(view: View, nodeId: string): Node {
   const node = view.get("node", nodeId);
   if (node !== undefined) return node;
@@ -121,7 +125,7 @@ function sign(
   });
 }
 
-/** Only managers need the bridges to retired roots: nodes that missed a rotation must recognise them. */
+/** Builds a node's certificate chain. Only managers need the cross-signed certificates for retired roots, so that nodes that missed a rotation recognise them. */
 function chainOf({ authority }: SecuredCluster, node: Node, signed: SignedCertificate): NodeChain {
   const earlier = [authority.rotation, ...(roleOf(node) === "manager" ? authority.retired : [])];
   return {

@@ -2,7 +2,7 @@ import type { Node, Transaction, View } from "@waggle/swarm-state";
 import { REVOKED_KEYS_MAX } from "./limits.ts";
 import { securedCluster } from "./secured-cluster.ts";
 
-/** The key of a certificate that this swarm issued. Its holder has proved that it has the private key. */
+/** The key of a certificate that this swarm issued. The peer has proved that it has the private key. */
 export interface ProvenKey {
   readonly nodeId: string;
   /** SHA-256 of the public key, in hexadecimal digits. */
@@ -36,7 +36,7 @@ export function revokeManagerKeys(tx: Transaction, node: Node): Node {
   return { ...node, certificate: { ...certificate, managerKeys: [] } };
 }
 
-/** Deletes a node, and makes the keys that it knows useless. */
+/** Deletes a node, and invalidates the keys that it knows. */
 export function deleteNode(tx: Transaction, node: Node): void {
   revokeManagerKeys(tx, node);
   tx.delete("node", node.id);

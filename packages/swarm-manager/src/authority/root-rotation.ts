@@ -8,7 +8,7 @@ export interface RootRequest {
   /** The new root. Default: the swarm creates one. */
   readonly own?: CertificateAndKey | undefined;
   /**
-   * Whether strangers may know the swarm's keys. The unlock key and the gossip key are then replaced too, and nodes that are
+   * Whether the swarm's keys may be compromised. The unlock key and the gossip key are then replaced too, and nodes that are
    * down must join again.
    */
   readonly isCompromised: boolean;

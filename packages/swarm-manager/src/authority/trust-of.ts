@@ -13,7 +13,7 @@ export function swarmSizeOf(view: View): number {
 }
 
 /**
- * Returns the trust of a node; `undefined` without an authority, or for an unknown node.
+ * Returns the `Trust` to send to a node; `undefined` without a CA, or for an unknown node.
  * @param options - `isProven`: whether the receiver has proved that it is this node. Otherwise it gets no manager's secrets.
  */
 export function trustOf(

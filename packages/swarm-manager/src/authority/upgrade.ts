@@ -5,7 +5,7 @@ import type { SecuredCluster } from "./secured-cluster.ts";
 /** The state version that added certificates. */
 export const AUTHORITY_STATE_VERSION = 4;
 
-/** Gives a swarm its authority. With the shared secret of an earlier release, this begins the upgrade. */
+/** Creates the swarm's CA. If the swarm uses the shared secret of an earlier release, this begins the upgrade to certificates. */
 export function createAuthority(
   cluster: Cluster,
   nowMs: number,

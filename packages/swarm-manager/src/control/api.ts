@@ -47,7 +47,7 @@ export interface ServiceView {
   readonly runningTasks: number;
   /** How many tasks should run; in a replicated job, how many may run at the same time. */
   readonly desiredTasks: number;
-  /** Replicas that have completed in the current run of a job, or in a set-up service. Default: 0. */
+  /** Replicas that have completed in the current run of a job, or in a one-time setup service. Default: 0. */
   readonly completedTasks?: number;
   /** Present if the run of a job is over although not all replicas have completed: one of the tasks that failed. */
   readonly failedTask?: Task | undefined;
@@ -158,8 +158,7 @@ export interface AttachmentRequest {
 /** Options of a read. */
 export interface ReadOptions {
   /**
-   * A version that the caller has read before. A manager that has applied it answers without asking the other managers. The
-   * answer is at least as new as this version, but may be outdated. That is enough to prepare an update of this version: the
+   * A version that the caller has read before. A manager that has applied it responds without contacting the other managers. The response is at least as new as this version, but may be outdated. That is enough to prepare an update of this version: the
    * leader refuses it if the spec has changed. Default: the read is linearizable.
    */
   readonly seenVersion?: number | undefined;
@@ -177,17 +176,17 @@ export interface CoreReads {
   listNodes(selection?: NodeSelection): Promise<readonly NodeView[]>;
   /** The number of all nodes, and of those in the Raft group. Does not read them. */
   countNodes(): Promise<{ readonly nodes: number; readonly managers: number }>;
-  /** Accepts only a full id, as the other `get` methods do. `findIds` finds it by a name. */
+  /** Returns a node. Accepts only a full id, as the other `get` methods do. `findIds` finds it by a name. */
   getNode(id: string, options?: ReadOptions): Promise<NodeView>;
   listServices(selection?: ServiceSelection): Promise<readonly FullServiceView[]>;
   getService(id: string, options?: ReadOptions): Promise<FullServiceView>;
-  /** Sentences about what will not work for the service, because nodes have no overlay networks. */
+  /** Warnings about what will not work for the service, because nodes have no overlay networks. */
   getServiceWarnings(id: string): Promise<readonly string[]>;
   listTasks(selection?: TaskSelection): Promise<readonly Task[]>;
   getTask(id: string): Promise<Task>;
   listNetworks(selection?: NetworkSelection): Promise<readonly Network[]>;
   getNetwork(id: string): Promise<Network>;
-  /** Sentences for users, e.g. that the subnet overlaps a route of a node. */
+  /** Warnings about a network, e.g. that the subnet overlaps a route of a node. */
   getNetworkWarnings(id: string): Promise<readonly string[]>;
   /** Secrets are returned without their data. */
   listSecrets(selection?: ObjectSelection): Promise<readonly Secret[]>;
@@ -220,12 +219,12 @@ export interface CoreWrites {
     readonly version: number;
     readonly spec: NodeSpec;
   }): Promise<Node>;
-  /** Fails if the node is not down or has pinned volumes, unless `force` is set. A manager must be demoted first. */
+  /** Removes a node. Fails if the node is not down or has pinned volumes, unless `force` is set. A manager must be demoted first. */
   removeNode(request: { readonly id: string; readonly force: boolean }): Promise<void>;
 
   createService(request: { readonly spec: ServiceSpec }): Promise<Service>;
   /**
-   * Replaces tasks as the update settings say. A changed task spec starts a new run of a job without a schedule. With `rollback`, restores
+   * Updates a service, and replaces its tasks as the update settings say. A changed task spec starts a new run of a job without a schedule. With `rollback`, restores
    * the previous spec with the rollback settings; `spec` must then be that previous spec, for leaders of earlier
    * releases.
    */
@@ -247,7 +246,7 @@ export interface CoreWrites {
   }): Promise<Rebalance>;
 
   createNetwork(request: { readonly spec: NetworkSpec }): Promise<Network>;
-  /** Fails while a service, a running task or an attached container uses the network. */
+  /** Removes a network. Fails while a service, a running task or an attached container uses the network. */
   removeNetwork(request: { readonly id: string }): Promise<void>;
 
   /** Gives a container of a node an address in an attachable network. Returns `null` if there is no such network. */
@@ -262,22 +261,22 @@ export interface CoreWrites {
   removeAttachment(request: { readonly nodeId: string; readonly id: string }): Promise<void>;
 
   createSecret(request: { readonly spec: FileContent }): Promise<Secret>;
-  /** Only labels can change. `data` may be left empty. */
+  /** Updates a secret. Only labels can change. `data` may be left empty. */
   updateSecret(request: {
     readonly id: string;
     readonly version: number;
     readonly spec: FileContent;
   }): Promise<Secret>;
-  /** Fails while a service uses the secret. */
+  /** Removes a secret. Fails while a service uses the secret. */
   removeSecret(request: { readonly id: string }): Promise<void>;
 
   createConfig(request: { readonly spec: FileContent }): Promise<Config>;
-  /** Only labels can change. `data` may be left empty. */
+  /** Updates a config. Only labels can change. `data` may be left empty. */
   updateConfig(request: {
     readonly id: string;
     readonly version: number;
     readonly spec: FileContent;
   }): Promise<Config>;
-  /** Fails while a service uses the config. */
+  /** Removes a config. Fails while a service uses the config. */
   removeConfig(request: { readonly id: string }): Promise<void>;
 }

@@ -41,13 +41,13 @@ export function managersTooOld(
   return precondition(`${nameOf(content)} need a newer release on every manager. ${pending}`);
 }
 
-/** Leaders of earlier releases would ignore the label. @throws ControlError `failed-precondition` */
+/** Rejects standby labels unless all managers support them. Leaders of earlier releases would ignore them. @throws ControlError `failed-precondition` */
 export function requireStandbys(view: View, { labels }: Annotations): void {
   if (labels[STANDBY_EVERY_LABEL] !== undefined && understoodVersion(view) < STANDBYS_SINCE)
     throw managersTooOld(view, { kind: "volume", path: "standby", stateVersion: STANDBYS_SINCE });
 }
 
-/** A plural, e.g. `networks` or `services with health check`. */
+/** Names the content in the plural, e.g. `networks` or `services with health check`. */
 function nameOf({ kind, path }: NewContent): string {
   if (path === "standby") return "standby copies";
   if (path === "oneOff") return "one-off commands";

@@ -12,10 +12,10 @@ import type { CallWebhook } from "../ports/webhook.ts";
 import type { NextTime } from "../rules/schedules/times.ts";
 import type { ManagerView } from "./api.ts";
 
-/** What the methods of the control API need. */
+/** The dependencies of the control API methods. */
 export interface ControlContext {
   readonly store: SwarmStore;
-  /** Set by `readAs` and `writeAs`. Default: an administrator without a name. */
+  /** The authenticated user, set by `readAs` and `writeAs`. Default: an administrator without a name. */
   readonly caller?: Caller | undefined;
   /** The current view of each manager, by node id. */
   readonly managers: () => ReadonlyMap<string, ManagerView>;
@@ -24,30 +24,30 @@ export interface ControlContext {
   readonly newId: () => string;
   /** For root rotation and autolock. Default: both are refused. */
   readonly crypto?: CryptoPort | undefined;
-  /** For pauses in long computations. Default: the system clock, and no pauses. */
+  /** Used to yield during long computations. Default: the system clock, and no pauses. */
   readonly clock?: Clock | undefined;
-  /** For the certificates of routes. Default: no authority can be set. */
+  /** Issues route certificates. Without it, no CA can be configured. */
   readonly issuer?: IssuerPort | undefined;
   /** For the validity of certificates, and the runs of jobs. Default: `clock`. */
   readonly systemClock?: Pick<Clock, "now"> | undefined;
   /** Checks the schedules of jobs. Default: they are refused. */
   readonly nextTime?: NextTime | undefined;
-  /** For the sizes and the removal of volumes. Default: no node can be asked. */
+  /** Connects to a node to measure and remove volumes. Without it, no node can be queried. */
   readonly openData?: OpenData | undefined;
-  /** For the points in time of volumes. Default: no node can be asked. */
+  /** Connects to a node for the recovery points of volumes. Without it, no node can be queried. */
   readonly openVolumes?: OpenVolumes | undefined;
-  /** For the test of alerts. Default: it is refused. */
+  /** Sends test alerts. Without it, the test is refused. */
   readonly callWebhook?: CallWebhook | undefined;
-  /** For explanations. Default: they name only suspicions that are stored in the state. */
+  /** Gossip state for explanations. Without it, they name only the suspicions in the replicated state. */
   readonly gossip?: Pick<GossipPort, "stateOf" | "suspicionOf"> | undefined;
-  /** For explanations: asks the leader. Never rejects. Default: explanations show no failing work. */
+  /** Fetches the leader's failing work items for explanations. Never rejects. Without it, explanations show none. */
   readonly askFailingWork?: (selection: WorkSelection) => Promise<readonly FailingWork[]>;
 }
 
 type RequestOf<M> = M extends (request: infer R) => unknown ? R : never;
 type ResultOf<M> = M extends (...request: never[]) => Promise<infer R> ? R : never;
 
-/** Reads. `view` includes every write that was acknowledged before the call. */
+/** A table of read handlers. `view` includes every write that was acknowledged before the call. */
 export type ReadMethods<T> = {
   readonly [K in keyof T]: (
     view: View,
@@ -56,16 +56,16 @@ export type ReadMethods<T> = {
   ) => ResultOf<T[K]> | Promise<ResultOf<T[K]>>;
 };
 
-/** Writes. `request` and `answer` check what other managers send. `run` is called only on the leader. */
+/** A table of write handlers. `request` and `answer` validate what other managers send. `run` is called only on the leader. */
 export type WriteMethods<T> = {
   readonly [K in keyof T]: {
     readonly request: Schema<RequestOf<T[K]>>;
-    /** Absent if the method returns nothing. */
+    /** Validates the response. Absent if the method returns nothing. */
     readonly answer?: Check<ResultOf<T[K]>>;
     readonly run: (context: ControlContext, request: RequestOf<T[K]>) => Promise<ResultOf<T[K]>>;
     /** State version of the release that added the method. Earlier leaders do not know it. Absent means 1. */
     readonly since?: number;
-    /** Time for the leader's answer, if the method takes longer than a write. */
+    /** Timeout for the leader's response, if the method takes longer than a write. */
     readonly timeoutMs?: number;
   };
 };

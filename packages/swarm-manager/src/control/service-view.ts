@@ -5,7 +5,7 @@ import { groupReplicas, isInCurrentRun, isResult } from "../planner/replicas.ts"
 import { isLive } from "../planner/task-facts.ts";
 import type { FullServiceView } from "./api.ts";
 
-/** Adds the task counts. Of a job, only tasks of its current run count. */
+/** Adds the task counts to a service. For a job, only the tasks of its current run count. */
 export function serviceView(view: View, service: Service): FullServiceView {
   return withCounts(view, service, tasksOnDownNodes(view, [service]));
 }
@@ -52,7 +52,7 @@ function shorterLists(view: View, services: readonly Service[]): readonly Iterab
   return ofNodes;
 }
 
-/** Reads the tasks only where the spec does not have their number: for global services and for jobs. */
+/** Counts desired and completed tasks. Reads the tasks only where the spec does not have their number: for global services and for jobs. */
 function progressOf(
   view: View,
   service: Service,
@@ -84,7 +84,7 @@ function progressOf(
   };
 }
 
-/** The replicas of a service without `restart` that have ended for good. */
+/** Counts the replicas of a one-time setup service (one without `restart`) that have completed. */
 function completedSetUps(view: View, service: Service, replicas: number): number {
   if (!mayComplete(service.spec) || view.countBy("task", "running", service.id) >= replicas)
     return 0;

@@ -57,14 +57,14 @@ export class AssignmentSet {
     return this.#urgency;
   }
 
-  /** A snapshot replaced the state. */
+  /** Starts over with a complete set, after a snapshot has replaced the state. */
   restart(): void {
     this.#isNew = true;
     this.#networks.close();
     this.#raise("now");
   }
 
-  /** A task of the node was created or changed. */
+  /** Records that a task of the node was created or changed. */
   noteTask(task: Task): void {
     if (this.#isNew) return;
     if (this.#relayNetworks.note(task)) this.noteNode();
@@ -79,12 +79,12 @@ export class AssignmentSet {
     if (this.#tasks.noteRemoval(taskId) || this.#files.hasNew) this.#raise("soon");
   }
 
-  /** A secret or config changed. */
+  /** Records that a secret or config changed. */
   noteFile(key: string): void {
     if (!this.#isNew && this.#files.noteFile(key)) this.#raise("soon");
   }
 
-  /** The node's networks may have changed. */
+  /** Records that the node's networks may have changed. */
   noteNode(): void {
     const networkIds = this.#networkIds();
     if (this.#isNew || !this.#networks.move(networkIds)) return;
@@ -129,7 +129,7 @@ export class AssignmentSet {
     return [...messages.map((message) => () => message), () => this.#endOfSet(tasks)];
   }
 
-  /** Reads secrets only now: their tasks may have ended since the first message of the set. */
+  /** Builds the last message of a complete set. Reads secrets only now: their tasks may have ended since the first message of the set. */
   #endOfSet(tasks: readonly Task[]): Assignments {
     const view = this.#view();
     const files = this.#files.restart(view, view.tasksOfNode(this.#options.nodeId));
@@ -183,13 +183,13 @@ export class AssignmentSet {
     ]);
   }
 
-  /** An agent of an earlier release would end its session at a site. */
+  /** Whether to send sites to the node. An agent of an earlier release would close its session on receiving one. */
   #servesRoutes({ spec, description: stored }: Node): boolean {
     const { description = stored } = this.#options;
     return routePortsOf({ spec, description }) !== undefined && hasRoutes(this.#view());
   }
 
-  /** An agent of an earlier release would send the frames of an encrypted network in clear text. */
+  /** Whether the agent supports the network. An agent of an earlier release would send the frames of an encrypted network in clear text. */
   #canJoin(networkId: string): boolean {
     const { description } = this.#options;
     return (

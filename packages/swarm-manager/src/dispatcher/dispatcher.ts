@@ -49,12 +49,12 @@ export interface DispatcherOptions {
   readonly clock: Clock;
   /** Default: no logging. */
   readonly logger?: Logger;
-  /** Simultaneous connections. Default 20,000. More are closed at once. */
+  /** Simultaneous connections. Default 20,000. More are closed immediately. */
   readonly sessionsMax?: number;
   /** Returns the state version that this manager announces to the leader. Default: `STATE_VERSION`. */
   readonly stateVersion?: () => number;
   /**
-   * Asked when a session comes from another process than the node's last one: whether that one still runs. `claimed` is the
+   * Checks whether the node's previous process still runs, when a different process opens a session as that node. `claimed` is the
    * description in the new session, and `host` its source. Must not reject. Default: no, the newer session wins.
    */
   readonly hasOtherHolder?:
@@ -75,7 +75,7 @@ export interface Dispatcher {
   announce(): Promise<void>;
   /** Sends the list of managers to all agents if it changed. Changes of the state are detected without this call. */
   managersChanged(): void;
-  /** Tells all agents that this manager follows the log. An agent that does not hear this for 15 s tries other managers. */
+  /** Sends all agents a heartbeat, which shows that this manager follows the Raft log. An agent that gets none for 15 s tries other managers. */
   heartbeat(): void;
   /** Closes all sessions, and refuses new ones with this reason until `resume`. */
   shed(reason: string): void;
@@ -84,7 +84,7 @@ export interface Dispatcher {
   stop(): Promise<void>;
 }
 
-/** Creates a dispatcher, which follows the store at once. */
+/** Creates a dispatcher, which starts watching the store immediately. */
 export function createDispatcher(options: DispatcherOptions): Dispatcher {
   return new AgentDispatcher(options);
 }
@@ -165,7 +165,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
 
   shed(reason: string): void {
     this.#shedReason = reason;
-    // Not refused: agents spread their next connections only after a lost session.
+    // Drop the sessions rather than refuse them: agents stagger their reconnects only after a lost session.
     for (const session of [...this.#sessions.keys()]) session.drop();
   }
 
@@ -321,7 +321,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
 
   /**
    * Ends the session if another one has overwritten its description. That may be a late message of a session that the agent
-   * has left. The agent reconnects, and sends its present description.
+   * has left. The agent reconnects, and sends its current description.
    */
   #checkDescription({ description: before }: Node, { id, description }: Node): void {
     // A leader of an earlier release leaves out new fields.
@@ -331,7 +331,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     if (deepEqual(session.description, before)) session.drop();
   }
 
-  /** TLS checks a peer only once. If its key was replaced since, the agent reconnects with the new one. */
+  /** Authenticates the session's peer again, which TLS does only once. If its key was replaced since, the agent reconnects with the new one. */
   #checkAgain(session: Session | undefined): void {
     if (session === undefined) return;
     if (this.#isAuthentic(session)) session.checkTrust();

@@ -16,9 +16,9 @@ interface LateSessionWatchOptions {
 /** Measures how long each agent has been silent, and reports the late ones to the leader. */
 export class LateSessionWatch {
   readonly #options: LateSessionWatchOptions;
-  /** The first tick after the last message of each session, oldest first. */
+  /** The time of the first tick after the last message of each session, oldest first. */
   readonly #heardAtMs = new Map<Watched, number>();
-  /** Sessions that the leader may take for late. */
+  /** Sessions that the leader may consider late. */
   readonly #reported = new Set<Watched>();
   /** The sum of all ticks. Not a clock: a manager that is frozen or slow must not blame its agents for that time. */
   #tickedMs = 0;
@@ -30,7 +30,7 @@ export class LateSessionWatch {
     this.#options = options;
   }
 
-  /** Call it for a new session whose agent sends heartbeats. */
+  /** Starts watching a new session whose agent sends heartbeats. */
   add(session: Watched): void {
     this.#heardAtMs.set(session, this.#tickedMs + SILENCE_TICK_MS);
     if (this.#cancelTimer === undefined) this.#schedule();
@@ -40,7 +40,7 @@ export class LateSessionWatch {
     if (this.#heardAtMs.delete(session)) this.add(session);
   }
 
-  /** Returns how long the session had been silent, if it was watched. */
+  /** Stops watching a session. Returns how long the session had been silent, if it was watched. */
   remove(session: Watched): number | undefined {
     if (!this.#heardAtMs.has(session)) return undefined;
     const silentMs = this.#silenceOf(session);

@@ -29,13 +29,13 @@ export interface SessionClosed {
   readonly silentMs?: number | undefined;
 }
 
-/** The sessions of one manager that are late, or were until now. Also sent without any, to show that the manager runs. */
+/** A manager's report of the sessions whose heartbeats are overdue, or were until now. An empty report shows that the manager is alive. */
 export interface LateSessions {
   readonly managerId: string;
   readonly sessions: readonly {
     readonly nodeId: string;
     readonly sessionId: string;
-    /** Time since the agent's last message. 0 if it has answered. */
+    /** Time since the agent's last message. 0 if it has responded. */
     readonly silentMs: number;
   }[];
 }
@@ -60,6 +60,6 @@ export interface LeaderPort {
   sessionOpened(session: SessionOpened): Promise<void>;
   sessionClosed(session: SessionClosed): Promise<void>;
   announceSessions(announcement: SessionsAnnounced): Promise<void>;
-  /** Default: the leader learns only of the end of a session. */
+  /** Reports sessions with overdue heartbeats. Without it, the leader learns only of the end of a session. */
   reportLateSessions?(report: LateSessions): Promise<void>;
 }

@@ -70,7 +70,7 @@ export function createLeaderService(options: LeaderServiceOptions): Required<Lea
 }
 
 /**
- * Writes one part after the other, so that the reports of several managers together do not block the event loop. Skips a
+ * Writes one batch at a time, so that the reports of several managers together do not block the event loop. Skips a
  * single item that is too large for a transaction. It would never fit, and must not block the others.
  */
 async function writeInParts<T>(
@@ -90,13 +90,13 @@ async function writeInParts<T>(
     await writeHalved(part, write).catch(throwAsControlError);
 }
 
-/** Ignores earlier states than the stored one, and statuses without news. */
+/** Stores task statuses. Ignores states that precede the stored one, and unchanged statuses. */
 function writeStatuses(tx: Transaction, statuses: readonly ReportedStatus[], nowMs: number): void {
   for (const { nodeId, taskId, status } of statuses) {
     const task = tx.get("task", taskId);
     if (task?.nodeId !== nodeId) continue;
     if (taskStateRank(status.state) < taskStateRank(task.status.state)) continue;
-    // It is the result of a job. An agent that could not store it reports another end after a restart.
+    // `complete` is the result of a job, and must stay. An agent that could not persist it reports a different final state after a restart.
     if (task.status.state === "complete" && status.state !== "complete") continue;
     const known = {
       ...task.status,
@@ -130,7 +130,7 @@ function writeSession(tx: Transaction, session: SessionOpened): void {
   tx.update({ ...withStatus(tx, node, status), description, manager, hostname: undefined });
 }
 
-/** For a node that has a session. */
+/** Marks a node that has a session as ready. */
 export function markReady(tx: Transaction, nodeId: string): void {
   const node = tx.get("node", nodeId);
   if (node === undefined || node.status.state === "ready" || node.description === undefined) return;

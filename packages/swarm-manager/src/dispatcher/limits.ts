@@ -1,5 +1,5 @@
 /**
- * Sessions on one manager, including connections that have not sent `hello` yet. More connections are closed at once.
+ * Sessions on one manager, including connections that have not sent `hello` yet. More connections are closed immediately.
  */
 export const SESSIONS_MAX = 20_000;
 
@@ -12,19 +12,16 @@ export const HELLO_TIMEOUT_MS = 10_000;
  */
 export const SEND_TIMEOUT_MS = 10_000;
 
-/**
- * Steps of all sessions in one turn of the event loop. Each sends at most one frame. Their time is no sufficient limit, because
- * frames are encrypted and written only at the end of the turn.
- */
+/** Maximum session steps per event-loop iteration. Each sends at most one frame. A time limit is not enough, because frames are encrypted and written only at the end of the iteration. */
 export const SESSION_STEPS_PER_TURN_MAX = 100;
 
 /**
  * Minimum time between two messages with changed assignments in one session. After a longer pause the next one is sent
- * at once.
+ * immediately.
  */
 export const ASSIGNMENTS_BATCH_MS = 100;
 
-/** The same for urgent changes: an address no longer accepts connections, and other nodes must stop using it. */
+/** The minimum time between two messages for urgent changes: an address no longer accepts connections, and other nodes must stop using it. */
 export const URGENT_ASSIGNMENTS_BATCH_MS = 20;
 
 /**
@@ -64,7 +61,7 @@ export const NETWORK_CONTENTS_KEPT_MAX = 8;
 
 /**
  * Minimum time between two batches of statuses to the leader, for all sessions together. After a longer pause the next
- * one is sent at once.
+ * one is sent immediately.
  */
 export const STATUS_BATCH_DELAY_MS = 20;
 
@@ -87,7 +84,7 @@ export const ACKNOWLEDGEMENT_DELAY_MS_MAX = 5_000;
 /** Reports whose acknowledgement may wait. An agent stops reporting when four are open. */
 export const DELAYED_ACKNOWLEDGEMENTS_MAX = 2;
 
-/** Statuses in one batch to the leader. A full batch is sent at once. The leader refuses larger ones. */
+/** Statuses in one batch to the leader. A full batch is sent immediately. The leader refuses larger ones. */
 export const STATUS_BATCH_ITEMS_MAX = 1_000;
 
 /**
@@ -103,7 +100,7 @@ export const STATUSES_PER_TRANSACTION_MAX = 200;
 export const REPORT_RETRY_DELAY_MS_MIN = 50;
 export const REPORT_RETRY_DELAY_MS_MAX = 1_000;
 
-/** The step in which the silence of sessions is counted. */
+/** The resolution with which session inactivity is measured. */
 export const SILENCE_TICK_MS = 500;
 
 /** Silence after which a session is late. Agents send a heartbeat at least every 6 s. */

@@ -81,7 +81,7 @@ export class NodeTasks {
   }
 
   /**
-   * An accepted task stays with the agent even if the node's networks change. A task that has to stop needs no
+   * Whether the task can be sent to the agent. An accepted task stays with the agent even if the node's networks change. A task that has to stop needs no
    * networks.
    */
   #canBeSent(task: Task): boolean {

@@ -3,10 +3,10 @@ import type { Clock } from "../clock.ts";
 import { type ControlErrorCode, isControlError } from "../errors.ts";
 import { REPORT_RETRY_DELAY_MS_MAX, REPORT_RETRY_DELAY_MS_MIN } from "./limits.ts";
 
-/** Repeats reports to the leader, with exponential backoff. */
+/** Retries reports to the leader, with exponential backoff. */
 export class Retries {
   readonly #clock: Clock;
-  /** Each function ends a pause. */
+  /** Callbacks that cut short the pending backoff delays. */
   readonly #pauses = new Set<() => void>();
   #stopped = false;
 

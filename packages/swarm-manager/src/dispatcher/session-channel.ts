@@ -1,6 +1,6 @@
 import type { ProvenKey } from "../authority/node-key.ts";
 
-/** The certificate that an agent showed. */
+/** The certificate that an agent presented. */
 export interface SessionPeer extends ProvenKey {
   /** Whether it has expired, or its root was replaced. The agent then learns only whether its node was removed. */
   readonly isOutdated: boolean;
@@ -15,7 +15,7 @@ export interface SessionChannel {
   readonly frames: AsyncIterable<Uint8Array>;
   /** Sends queued frames, then closes. */
   close(): Promise<void>;
-  /** Closes at once. */
+  /** Closes immediately. */
   destroy(): void;
   /** Resolves when the channel is closed. Never rejects. */
   readonly closed: Promise<unknown>;

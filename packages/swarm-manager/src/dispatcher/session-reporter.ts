@@ -92,7 +92,7 @@ export class SessionReporter {
     );
   }
 
-  /** If many attempts fail, reports all open sessions instead; the ended one is not among them. */
+  /** Reports a closed session. If many attempts fail, reports all open sessions instead; the ended one is not among them. */
   async #reportClosed(session: ReportedSession, ending: Ending): Promise<void> {
     const { nodeId, sessionId } = session;
     const { leader, managerId } = this.#options;
@@ -104,7 +104,7 @@ export class SessionReporter {
     if (!isReported && this.#announcing === 0) await this.announce();
   }
 
-  /** Returns false if it gave up. Nothing has to be reported of a node that does not exist. */
+  /** Retries a report, and returns false if it gave up. A node that does not exist needs no report. */
   #retryUntilReported(send: () => Promise<void>, isStillNeeded: () => boolean): Promise<boolean> {
     return this.#retries.untilSent(send, ["not-found"], isStillNeeded).catch(() => true);
   }

@@ -33,7 +33,7 @@ export interface SessionHooks {
   readonly turns: Turns;
   /** Decides on a `hello`: calls `accept`, `refuse` or `drop` of the session. Never rejects. */
   admit(session: Session, hello: SessionHello): Promise<void>;
-  /** Forwards statuses; resolves when there is room for more. */
+  /** Forwards statuses; resolves when the queue has capacity for more. */
   report(report: PendingReport): Promise<void>;
   /** Called for each message of the agent. */
   heard(session: Session): void;
@@ -143,7 +143,7 @@ export class Session {
     this.flush();
   }
 
-  /** Closes the connection at once; the agent reconnects. */
+  /** Closes the connection immediately; the agent reconnects. */
   drop(): void {
     this.#end("lost");
     this.channel.destroy();
@@ -259,7 +259,7 @@ export class Session {
     return this.#nextTrust() ?? this.#nextAssignments();
   }
 
-  /** A heartbeat is not a message of its own: agents of earlier releases end the session at an unknown one. */
+  /** Builds the next acknowledgement, which doubles as the heartbeat: agents of earlier releases close the session on an unknown message type. */
   #takeAcknowledgement(): DispatcherMessage {
     const heartbeat = this.#isHeartbeatDue && { heartbeat: true };
     this.#isHeartbeatDue = false;
@@ -286,7 +286,7 @@ export class Session {
   }
 
   /**
-   * Sends at once after a pause. Otherwise waits for the end of the batch interval, so that one message carries several
+   * Returns the next assignments, immediately if the session was idle. Otherwise waits for the end of the batch interval, so that one message carries several
    * changes.
    */
   #nextAssignments(): DispatcherMessage | undefined {
@@ -300,7 +300,7 @@ export class Session {
       return undefined;
     }
     const message = assignments.take();
-    // The interval starts only when everything was sent: remaining changes follow at once, as does the first change
+    // The interval starts only when everything was sent: remaining changes follow immediately, as does the first change
     // after a complete set.
     if (message?.mode === "incremental" && assignments.urgency() === "never")
       this.#assignmentsSentMs = this.#hooks.clock.now();

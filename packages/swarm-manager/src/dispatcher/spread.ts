@@ -2,7 +2,7 @@ import type { Clock } from "../clock.ts";
 
 const TICK_MS = 100;
 
-/** Calls `run` for each item, evenly distributed over `durationMs`. Starts at once. Returns a function that skips the rest. */
+/** Calls `run` for each item, evenly distributed over `durationMs`. Starts immediately. Returns a function that skips the rest. */
 export function spread<T>(
   items: readonly T[],
   run: (item: T) => void,

@@ -44,7 +44,7 @@ export class StatusBatcher {
   #sentMs = -Infinity;
   /** Statuses in the last batch. */
   #sentItems = 0;
-  /** Whether the end of a task waits. */
+  /** Whether a terminal task status is queued. */
   #isUrgent = false;
   #stopped = false;
   #timer: { readonly dueMs: number; readonly cancel: () => void } | undefined;
@@ -57,7 +57,7 @@ export class StatusBatcher {
     this.#logger = logger;
   }
 
-  /** Resolves when there is room for the next report. Await it before reading more (back-pressure). */
+  /** Queues a report, and resolves when the queue has capacity for the next one. Await it before reading more (back-pressure). */
   add(report: PendingReport): Promise<void> {
     if (this.#stopped) return Promise.resolve();
     this.#queue.push(report);
@@ -77,7 +77,7 @@ export class StatusBatcher {
     for (const resolve of this.#waitingForRoom.splice(0)) resolve();
   }
 
-  /** After a pause the first batch is sent at once, so that other nodes quickly see that a task has ended. */
+  /** Schedules the next batch. After an idle period it is sent immediately, so that other nodes quickly see that a task has ended. */
   #schedule(): void {
     if (this.#sending || this.#queue.length === 0) return;
     if (this.#pendingItems >= STATUS_BATCH_ITEMS_MAX || this.#taken > 0) {
@@ -128,7 +128,7 @@ export class StatusBatcher {
     return { parts, size, finished: this.#queue.splice(0, finished) };
   }
 
-  /** Returns false if the leader refuses these statuses for good, or if the dispatcher stops. */
+  /** Sends a batch to the leader. Returns false if the leader rejects it permanently, or if the dispatcher stops. */
   async #deliver(parts: readonly Part[]): Promise<boolean> {
     const send = async (): Promise<void> => {
       const statuses = parts.flatMap((part) => (part.isOutdated() ? [] : part.statuses));

@@ -55,7 +55,7 @@ export function waitingDemotion(view: View, node: Node): readonly Finding[] {
   return [problem("demotion-waits", text, { details, advice })];
 }
 
-/** A process with a bundle runs as an unprivileged user, except where its spec or its node rules that out. */
+/** Reports a process that can read its node's keys. A process with a bundle runs as an unprivileged user, except where its spec or its node rules that out. */
 export function readsNodeKeys(
   view: View,
   { spec }: Service,

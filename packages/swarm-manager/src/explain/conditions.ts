@@ -16,7 +16,7 @@ function effectOf({ kind, subject }: NodeCondition): string | undefined {
   return `${NO_TASKS} in ${subject === undefined ? "overlay networks" : "this network"}. ${spared}`;
 }
 
-/** e.g. `the Docker Engine`, `network back` */
+/** Names the component that a condition concerns, e.g. `the Docker Engine` or `network back`. */
 export function partOf(view: View, { kind, subject = "" }: NodeCondition): string {
   switch (kind) {
     case "engine":
@@ -50,7 +50,7 @@ export function conditionFindings(view: View, node: Node): readonly Finding[] {
   });
 }
 
-/** For a task that runs on the node. */
+/** The finding for a running task that a condition of its node impairs. */
 export function impairedFinding(view: View, nodeId: string, condition: NodeCondition): Finding {
   const node = namedNode(view, nodeId);
   const text = `Node ${node.name} has a problem with ${partOf(view, condition)}, so it gets traffic only if no other task is ready.`;

@@ -4,7 +4,7 @@ import { FINDINGS_MAX, RELATED_OBJECTS_MAX } from "./limits.ts";
 
 /** What explanations are computed from. */
 export interface ExplainContext {
-  /** Must stay the same across pauses: the view of a fork. */
+  /** The view of a forked state, which stays the same while the work yields. */
   readonly view: View;
   readonly nowMs: number;
   /** Await it in long loops, so that the event loop stays free. */
@@ -25,10 +25,10 @@ export function problem(cause: FindingCause, text: string, parts: Parts = {}): F
   return { ...info(cause, text, parts), severity: "problem" };
 }
 
-/** What follows from another finding, if there is one. */
+/** Causes that are usually the effect of another finding. */
 const EFFECTS: ReadonlySet<FindingCause> = new Set(["deploying", "route"] as const);
 
-/** Puts problems first, causes before their effects, and the votes of gossip last. Limits the number. */
+/** Sorts and limits findings: problems first, causes before their effects, and gossip suspicions last. */
 export function ranked(findings: readonly Finding[]): readonly Finding[] {
   const rank = ({ severity, cause }: Finding): number => {
     if (severity === "problem") return EFFECTS.has(cause) ? 1 : 0;
@@ -37,7 +37,7 @@ export function ranked(findings: readonly Finding[]): readonly Finding[] {
   return findings.toSorted((a, b) => rank(a) - rank(b)).slice(0, FINDINGS_MAX);
 }
 
-/** One thing to say about a task. */
+/** A finding about a task, computed on demand. */
 export interface Topic {
   /** Tasks of a service with the same key get the same finding, so it is computed for only one of them. */
   readonly key: string;

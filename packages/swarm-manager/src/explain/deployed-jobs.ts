@@ -8,7 +8,7 @@ import { durationText } from "../rules/words.ts";
 import { info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 
-/** A run by hand would come in addition to that of the deployment. */
+/** Explains that a deployment will rerun the job. A manual run would be a duplicate. */
 export function repeatedByDeployment(view: View, task: Task): Finding | undefined {
   const { service } = task;
   const stack = findStack(view, service.labels[STACK_LABEL] ?? "");
@@ -23,7 +23,7 @@ export function repeatedByDeployment(view: View, task: Task): Finding | undefine
   return problem("deploying", text, { details: ["so its work may be done twice"] });
 }
 
-/** After a rollback, a job keeps the spec of the failed revision. The stack does not need it, and a run by hand could harm its data. */
+/** Explains a job that kept the spec of a failed revision after a rollback. The stack does not need it, and a manual run could harm its data. */
 export function leftByRollback(view: View, task: Task): Finding | undefined {
   const stack = findStack(view, task.service.labels[STACK_LABEL] ?? "");
   const isDeployed = stack?.progress.some(({ name }) => name === task.service.name) === true;

@@ -34,7 +34,7 @@ import { volumesOfNode } from "./volumes.ts";
 const START_ADVICE =
   "Start it on its machine: `sudo systemctl start swarm-node`, or `swarm-node run` with the same options as before.";
 
-/** What this manager knows of a node besides the state. */
+/** Information about a node that is not in the replicated state. */
 export interface LiveFacts {
   readonly suspicion: Suspicion | undefined;
   readonly manager: ManagerView | undefined;
@@ -69,7 +69,7 @@ export async function explainNode(
   const { view } = context;
   const name = nodeArgument(view, node.id);
   const findings = [...clustersOfNode(view, node.id), ...findingsOfNode(context, node, facts)];
-  // Backups concern the whole swarm, for which its managers stand.
+  // Backups concern the whole swarm, so every manager reports them.
   if (node.manager !== undefined) findings.push(...backupFindings(context));
   findings.push(...stateFindings(view, facts.manager), ...pointsOfNode(view, node));
   const { availability } = node.spec;

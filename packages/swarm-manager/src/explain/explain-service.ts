@@ -20,14 +20,14 @@ import { standbysOfServices } from "./standby.ts";
 import { topicsOf } from "./task-findings.ts";
 import { explainUpdate, type UpdateCounts } from "./update.ts";
 
-/** Tasks for which the same is true. */
+/** Tasks that share a finding. */
 interface Group {
   readonly topic: Topic;
   readonly first: Task[];
   count: number;
 }
 
-/** What the current tasks of a service show. */
+/** A summary of a service's current tasks. */
 interface Survey extends UpdateCounts {
   readonly groups: readonly Group[];
   /** Nodes on which the service has a current task. */
@@ -138,7 +138,7 @@ async function explainGroup(view: View, { topic, first, count }: Group): Promise
   };
 }
 
-/** A global service has no task on nodes that cannot run it, so no task says why. */
+/** Explains the nodes on which a global service has no task. A global service has no task on nodes that cannot run it, so no task says why. */
 export async function nodesWithoutTask(
   context: ExplainContext,
   service: Service,

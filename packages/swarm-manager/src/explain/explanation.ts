@@ -64,7 +64,7 @@ export type FindingCause =
   | "state-differs"
   | "manager-unreachable";
 
-/** One reason for the state of an object. Its texts are for people, and can contain names and errors of users. */
+/** One reason for the state of an object. Its texts are for people, and can contain user-supplied names and error messages. */
 export interface Finding {
   readonly cause: FindingCause;
   /** `problem`: it needs attention. `info`: it is intended, or over. */
@@ -83,7 +83,7 @@ export interface Finding {
 export interface Explanation extends NamedObject {
   /** The state in one sentence. */
   readonly summary: string;
-  /** Problems first, and causes before their effects. The votes of gossip come last. Empty if there is nothing to explain. */
+  /** The findings: problems first, and causes before their effects. Gossip suspicions come last. Empty if there is nothing to explain. */
   readonly findings: readonly Finding[];
 }
 

@@ -14,7 +14,7 @@ export interface ForkWork extends Pick<
   /** The time of the fork's transactions. */
   readonly time: { nowMs: number };
   readonly pause: () => Promise<void> | undefined;
-  /** Whether the time for a preview is over. */
+  /** Whether the preview's deadline has passed. */
   readonly isLate: () => boolean;
 }
 

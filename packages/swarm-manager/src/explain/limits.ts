@@ -19,14 +19,14 @@ export const SIMULATED_TASKS_MAX = 50_000;
 /** Time for one preview. After that it ends as incomplete. */
 export const PREVIEW_MS_MAX = 20_000;
 
-/** Time before the end of a route's own certificate from which that is a problem: 14 days, or a quarter of its life. */
+/** How long before its expiry a user-supplied route certificate is reported as a problem: 14 days, or a quarter of its lifetime. */
 export const OWN_CERTIFICATE_WARNING_MS = 1_209_600_000;
 
-/** A task that waits longer for an earlier writer of its data has a problem. */
+/** How long a task may wait for an earlier writer of its data before that is reported as a problem. */
 export const USUAL_WRITER_WAIT_MS = 60_000;
 
 /** Problems of one service in the explanation of its stack. */
 export const PROBLEMS_PER_SERVICE_MAX = 3;
 
-/** The advice for the first failure of a loop shows the output from this long before it. */
+/** How much log output before the first failure of a crash loop the suggested command shows. */
 export const OUTPUT_BEFORE_FAILURE_MS = 30_000;

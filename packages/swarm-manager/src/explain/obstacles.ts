@@ -14,7 +14,7 @@ import { partOf } from "./conditions.ts";
 export interface Obstacle {
   /** A short phrase, the same for all nodes that have this obstacle. */
   readonly text: string;
-  /** What removes it on this node: a part of a sentence. */
+  /** How to remove the obstacle on this node, as a sentence fragment. */
   readonly remedy: string;
   /** The missing share of a resource, from 0 to 1. */
   readonly shortage?: number;
@@ -30,7 +30,7 @@ export interface Attempt {
   readonly usage: UsedNode;
 }
 
-/** Says what is behind a filter of the scheduler that the node does not pass. */
+/** Lists the reasons why a node fails a scheduler filter. */
 export function obstaclesOf(filter: NodeFilter, attempt: Attempt): readonly Obstacle[] {
   const { task, usage } = attempt;
   switch (filter.name) {

@@ -37,7 +37,7 @@ export function heldFinding(context: ExplainContext, { id, outage }: Node): Find
   });
 }
 
-/** When the brake releases a node that is held since `sinceMs`. A range, because only the leader knows the load. */
+/** Describes when the replacement rate limiter releases a node that is held since `sinceMs`. A range, because only the leader knows the load. */
 function releaseText({ view, nowMs }: ExplainContext, sinceMs: number): string {
   const nodes = [...view.list("node")];
   const times = nodes.filter(isHeld).map(({ outage }) => outage?.atMs ?? sinceMs);

@@ -23,7 +23,7 @@ export function createTrial(
   const named = service?.spec ?? { name: task.serviceId, labels: {} };
   return (node) => {
     const usage: UsedNode = { ...emptyUsage(), node };
-    // A node that is down stops its replaced tasks when it returns. Nobody has to free their room.
+    // A node that is down stops its replaced tasks when it returns. Nobody has to free their resources.
     const isDown = node.status.state === "down";
     for (const other of dependsOnLoad(task) ? view.tasksOfNode(node.id) : [])
       if (!isDown || isLive(other)) countTask(usage, other, 1);
@@ -35,7 +35,7 @@ export function createTrial(
   };
 }
 
-/** For most tasks it is not necessary to read the other tasks of a node. */
+/** Whether placement depends on a node's other tasks. For most tasks, those need not be read. */
 function dependsOnLoad({
   spec: { reservations, placement },
   hostPorts = [],
@@ -58,7 +58,7 @@ export class TurnedAway {
     this.#groups.set(key, group);
   }
 
-  /** One detail for each obstacle, and one advice: all that its most suitable node would need. */
+  /** Returns one detail per obstacle, with advice on everything that the closest matching node would need. */
   describe({ view }: ExplainContext): Pick<Finding, "details" | "advice" | "related"> {
     const groups = [...this.#groups]
       .sort(([, a], [, b]) => b.nodeIds.length - a.nodeIds.length)
@@ -84,7 +84,7 @@ interface Candidate {
   readonly obstacles: readonly Obstacle[];
 }
 
-/** How much would have to change: mainly the number of obstacles. */
+/** Scores how far a node is from fitting: mainly the number of obstacles. */
 function distanceOf({ obstacles }: Candidate): number {
   return obstacles.reduce((sum, { shortage = 0 }) => sum + 1 + shortage / 2, 0);
 }

@@ -1,4 +1,4 @@
-// What happens to the points in time on a node that is drained, or that has their volume.
+// Explains what happens to the recovery points on a node that is drained, or that also stores their volume.
 import type { Node, View, Volume } from "@waggle/swarm-state";
 import { storeVolumeName } from "@waggle/swarm-state/internal";
 import {
@@ -17,12 +17,12 @@ import { info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { FINDINGS_MAX } from "./limits.ts";
 
-/** The points of these volumes that have to move. */
+/** Findings about the recovery points of these volumes that have to move. */
 export function pointsOfVolumes(view: View, volumes: Iterable<Volume>): Finding[] {
   return findingsOf(view, storesOf(view, [...volumes]));
 }
 
-/** The points that have to leave the node. For a drained node, also the earlier data that never move. */
+/** Findings about the recovery points that have to leave the node. For a drained node, also the earlier data that never move. */
 export function pointsOfNode(view: View, node: Node): Finding[] {
   const volumes = [...view.listBy("volume", "state", "standby")];
   const stores = storesOf(view, volumes).filter((each) => each.node.id === node.id);

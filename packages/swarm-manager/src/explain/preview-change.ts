@@ -121,7 +121,7 @@ export async function previewChange(
 }
 
 /**
- * `before` is the node before the drain. If it was drained already, points that have not left yet are a problem. That stops
+ * Lists the recovery points that a drain affects. `before` is the node before the drain. If it was drained already, points that have not left yet are a problem. That stops
  * `machine rm` of earlier releases, which plans again after its drain, but does not wait for points.
  */
 function pointsAtStake(view: View, before: Node | undefined) {
@@ -136,7 +136,7 @@ function isPending(task: Task | undefined): boolean {
   return task?.status.state === "pending";
 }
 
-/** Returns the id of the changed service. Empty for a change of a node. */
+/** Writes the change, and returns the id of the changed service. Empty for a change of a node. */
 function write(
   tx: Transaction,
   change: ProposedChange,
@@ -223,7 +223,7 @@ export async function explainMisfits(
   return findings;
 }
 
-/** A global service that no node can run gets no task that could stay pending. */
+/** Explains a global service that no node can run. It gets no task, so no pending task shows the reason. */
 export async function explainNoTask(
   context: ExplainContext,
   service: Service | undefined,

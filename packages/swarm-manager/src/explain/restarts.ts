@@ -8,7 +8,7 @@ import { type ExplainContext, info, problem, type Topic } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { OUTPUT_BEFORE_FAILURE_MS, RECENT_RESTART_MS } from "./limits.ts";
 
-/** For a live task. `history` has the tasks of its replica, oldest first. */
+/** Explains the restarts that led to a live task. `history` has the tasks of its replica, oldest first. */
 export function restartTopics(
   context: ExplainContext,
   task: Task,
@@ -76,7 +76,7 @@ function interrupted(context: ExplainContext, before: Task, history: readonly Ta
   });
 }
 
-/** Adds the start of the loop to a finding about its latest failure. */
+/** Adds the start of the crash loop to a finding about its latest failure. */
 export function withFirstFailure(
   { view, nowMs }: ExplainContext,
   finding: Finding,
@@ -93,7 +93,7 @@ export function withFirstFailure(
   return { ...finding, details: [...finding.details, detail], advice };
 }
 
-/** The id of a deleted task names nothing. */
+/** The `logs` arguments that show the first failure of a crash loop. If its task was deleted, they select by time. */
 function outputOf(view: View, service: string, { first }: RestartLoop): string {
   if (view.get("task", first.taskId) !== undefined) return first.taskId;
   return `--since ${new Date(first.atMs - OUTPUT_BEFORE_FAILURE_MS).toISOString()} ${service}`;

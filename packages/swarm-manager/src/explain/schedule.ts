@@ -16,7 +16,7 @@ export function scheduleSummary(job: ScheduledJob): string {
   return next === undefined ? last : `${last} Next run: ${timeText(job, next.atMs)}.`;
 }
 
-/** Why the last run failed, why times were skipped since, and what delays the next run. */
+/** Why the last run failed, why scheduled runs were skipped since, and what delays the next run. */
 export function explainSchedule(view: View, job: ScheduledJob): Finding[] {
   const { runs, skipped, next, handled, problem: obstacle } = job.schedule;
   const findings: Finding[] = [];
@@ -78,7 +78,7 @@ function skippedFinding(
   return finding("run-skipped", `${times} skipped: ${SKIP_REASONS[reason]}.`, { advice: [advice] });
 }
 
-/** `2027-03-28 03:00 Europe/Berlin` */
+/** Formats a time, such as `2027-03-28 03:00 Europe/Berlin`. */
 function timeText({ schedule }: ScheduledJob, atMs: number): string {
   const timeZone = schedule.problem === undefined ? schedule.spec.timeZone : "UTC";
   // This locale writes dates as ISO 8601 does.

@@ -10,13 +10,13 @@ import { createUpdater } from "../planner/updater/updater.ts";
 import type { ForkWork } from "./fork.ts";
 import { SIMULATED_TASKS_MAX } from "./limits.ts";
 
-/** The simulation advances `time`. */
+/** Options of a `Simulation`, which advances `time`. */
 export interface SimulationOptions extends Pick<ForkWork, "fork" | "time" | "pause" | "isLate"> {
   readonly newId: () => string;
 }
 
 /**
- * Runs the planners of the leader on a fork of the state, in virtual time. Tasks start and stop at once and never fail.
+ * Runs the planners of the leader on a fork of the state, in virtual time. Tasks start and stop instantly and never fail.
  * The orchestrator and the updater see only what changes in the fork, so other work of the swarm is left out. No task is
  * deleted.
  */

@@ -34,7 +34,7 @@ import { explainPending } from "./placement.ts";
 import { restartTopics, withFirstFailure } from "./restarts.ts";
 import { volumeTopics } from "./volumes.ts";
 
-/** What there is to say about a task. `history` has the tasks of its replica, oldest first. */
+/** Lists the findings for a task. `history` has the tasks of its replica, oldest first. */
 export function topicsOf(context: ExplainContext, task: Task, history: readonly Task[]): Topic[] {
   const { view } = context;
   const topics: Topic[] = [];
@@ -202,7 +202,7 @@ function ended(view: View, task: Task, history: readonly Task[]): Finding {
   return problem("failed", `It failed on ${node.name}: ${errorText(task)}`, { ...parts, advice });
 }
 
-/** No node reports on a task while its node is down, so the task last changed when it was stopped. */
+/** Returns when the task was stopped. No node reports on a task while its node is down, so the task last changed when it was stopped. */
 function stopTimeOf(task: Task, history: readonly Task[]): number {
   return history[history.indexOf(task) + 1]?.createdAtMs ?? task.updatedAtMs;
 }

@@ -59,7 +59,7 @@ export function explainUpdate(
   return findings;
 }
 
-/** A change of a single service would last only until the next deployment of its stack. */
+/** Advice for a service of a stack. A change of a single service would last only until the next deployment of its stack. */
 function waysOfStack(view: View, { spec }: Service): string[] | undefined {
   const stack = findStack(view, spec.labels[STACK_LABEL] ?? "");
   if (stack?.deployment.state !== "failed") return undefined;
@@ -74,7 +74,7 @@ function progressOf({ updated, outdated, paused }: UpdateCounts): string[] {
   return paused === 0 ? [progress] : [progress, waiting];
 }
 
-/** Leaders of earlier releases store only the message. */
+/** Describes an update's failure. Leaders of earlier releases store only the message. */
 function failureParts(
   view: View,
   failure: UpdateFailure | undefined,

@@ -75,7 +75,7 @@ function doubtDetails(view: View, volume: Volume): string[] {
   return [...surveyLines(view, volume), ...failure];
 }
 
-/** The task of a released volume waits if it could run only on nodes with an older copy. */
+/** Explains why the task of a released volume waits: it could run only on nodes with an older copy. */
 function besideOlderCopy(
   view: View,
   task: Task,

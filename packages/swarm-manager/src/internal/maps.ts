@@ -2,7 +2,7 @@ export function addTo<K, V>(sets: Map<K, Set<V>>, key: K, value: V): void {
   getOrInsert(sets, key, () => new Set()).add(value);
 }
 
-/** Deletes the key with its last value. */
+/** Removes a value from the key's set, and deletes the key if the set becomes empty. */
 export function deleteFrom<K, V>(sets: Map<K, Set<V>>, key: K, value: V): void {
   const set = sets.get(key);
   if (set?.delete(value) === true && set.size === 0) sets.delete(key);

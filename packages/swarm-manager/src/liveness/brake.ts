@@ -16,7 +16,7 @@ interface BrakeOptions {
   readonly logger: Logger;
 }
 
-/** Lets the planners replace the tasks of held nodes: after a wait, and then at a rate that follows the size of the swarm. */
+/** Limits the rate of task replacement after a mass failure. A held node is down, but keeps its tasks. Held nodes are released to the planners after a wait, at a rate that depends on the size of the swarm. */
 export class Brake {
   readonly #options: BrakeOptions;
   /** Since when this leader knows that a node is held, by node id, oldest first. */
@@ -33,7 +33,7 @@ export class Brake {
     this.#options = options;
   }
 
-  /** Call it for each stored version of a node; with `undefined` for a removed one. */
+  /** Tracks whether a node is held. Call it for each stored version of a node; with `undefined` for a removed one. */
   stored(nodeId: string, node: Node | undefined): void {
     if (node?.status.state === "ready" && this.#heldSinceMs.has(nodeId))
       this.#returnedAtMs = this.#options.clock.now();
@@ -52,7 +52,7 @@ export class Brake {
     this.#mostHeld = 0;
   }
 
-  /** A node stays first until its release is stored, so a failed write is repeated. */
+  /** Releases the nodes that are due. A node stays first in the queue until its release is stored, so a failed write is repeated. */
   #advance(): void {
     const { clock, trouble, isOverloaded, swarmSize } = this.#options;
     const { holdMsMax, intervalMs, burst } = paceOf(this.#mostHeld, swarmSize(), isOverloaded());

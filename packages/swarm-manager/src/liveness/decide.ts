@@ -13,7 +13,7 @@ export interface NodeFacts {
   readonly sessionOpen: boolean;
   /** For how long its open session has been silent, or 0 if it is not late. Default: its manager does not report that. */
   readonly sessionSilentMs?: number | undefined;
-  /** When a node last gave a sign of life outside of an open session, if it may only be slow. Default: its process has ended. */
+  /** When a node that may merely be slow was last heard from outside an open session. Absent if its process has exited. */
   readonly heardAtMs?: number | undefined;
   /** When the manager of its open session last reported. Default: never. */
   readonly reportedAtMs?: number | undefined;
@@ -29,14 +29,14 @@ export interface NodeFacts {
   /** For a dead node, when the suspicion began that led to this. Default: `gossipSinceMs`. */
   readonly suspectedAtMs?: number | undefined;
   readonly leadingSinceMs: number;
-  /** Whether the node restarts if it is missed. Default: no. */
+  /** Whether the node is assumed to be restarting if it disappears. Default: no. */
   readonly isRestartExpected?: boolean;
   /** Since when it is stored as restarting. Default: it is not. */
   readonly restartingSinceMs?: number | undefined;
 }
 
 /**
- * `down`: mark the node down, or with `isRestart` as restarting. `keep`: change nothing, and decide again at `wakeAtMs` even if nothing changes until
+ * The result of a liveness check. `down`: mark the node down, or with `isRestart` as restarting. `keep`: change nothing, and decide again at `wakeAtMs` even if nothing changes until
  * then.
  * @sealed
  */
@@ -50,7 +50,7 @@ const KEEP: Verdict = { type: "keep", wakeAtMs: undefined };
  * Decides whether a node is down. A pure function. Two sources count: the node's session with a manager, and gossip. If
  * only one of them fails, the node is not down yet. It is down when both fail, when its agent has shut down, or after a
  * long time without a working session. A session fails by a long silence, or by the end of the node's process.
- * For a node that restarts, only the time counts. A node whose session answers is never down.
+ * For a node that restarts, only the time counts. A node whose session responds is never down.
  */
 export function decideNodeLiveness(
   facts: NodeFacts,
@@ -104,7 +104,7 @@ function decideWithSession(facts: NodeFacts, nowMs: number, options: LivenessOpt
   return isGoneInGossip(facts) ? downAt(missedSinceMs(facts) + silenceMs, nowMs, message) : KEEP;
 }
 
-/** The session counted until its manager's last report, however old the verdict of gossip is. */
+/** Since when the node counts as missing. Its session counted until its manager's last report, however old the verdict of gossip is. */
 function missedSinceMs({ gossipSinceMs, reportedAtMs = -Infinity, ...facts }: NodeFacts): number {
   return facts.sessionSilentMs === undefined
     ? Math.max(gossipSinceMs, reportedAtMs)
@@ -134,7 +134,7 @@ function isGoneInGossip(facts: NodeFacts): boolean {
   return (facts.gossip === "dead" || facts.gossip === "left") && isGossipNewerThanSession(facts);
 }
 
-/** If the session was opened after gossip began to miss the node, the node is alive; only gossip does not reach it. */
+/** Whether gossip's state is newer than the session. If the session was opened after gossip began to miss the node, the node is alive; only gossip does not reach it. */
 function isGossipNewerThanSession(facts: NodeFacts): boolean {
   const { sessionOpenedAtMs, suspectedAtMs = facts.gossipSinceMs } = facts;
   return sessionOpenedAtMs === undefined || suspectedAtMs > sessionOpenedAtMs;

@@ -36,7 +36,7 @@ export function replacementsLeft(tx: Transaction, factsOf: (node: Node) => NodeF
   return Math.max(REPLACED_NODES_MIN, share) - replaced;
 }
 
-/** Whether many nodes have just answered late. Silent ones are then likely to answer too, and replacements would add load. */
+/** Whether many nodes have just responded late. Silent nodes are then likely to respond too, and replacements would add load. */
 export function isOverloaded(records: ReadonlyMap<string, NodeRecord>, nowMs: number): boolean {
   let slow = 0;
   for (const { answeredLateAtMs = -Infinity } of records.values())

@@ -16,7 +16,7 @@ export const WRITE_RETRY_DELAY_MS = 500;
 /** Silence after which a node is down. It leaves time to start the replacements within 15 s. */
 export const SESSION_SILENCE_MS = 13_500;
 
-/** A shortage of CPU makes that at most this many times longer. */
+/** The maximum factor by which CPU starvation extends `SESSION_SILENCE_MS`. */
 export const SILENCE_SLOWDOWN_MAX = 4;
 
 /** Silence after which the leader probes a node itself. */
@@ -28,31 +28,31 @@ export const HEARTBEAT_GAP_MS = 5_000;
 /** Time without a report after which a manager is silent. It sends one every 2 s. */
 export const MANAGER_SILENCE_MS = 4_000;
 
-/** A silent manager that does not answer in Raft either, after this many such times in a row, is cut off. Its sessions count as lost. */
+/** A manager that neither reports nor responds in Raft for this many consecutive checks is considered cut off. Its sessions count as lost. */
 export const MANAGER_MISSES_MAX = 3;
 
-/** For this time after its last periodic report, a manager that answers in Raft counts as reporting. */
+/** For this time after its last periodic report, a manager that responds in Raft counts as reporting. */
 export const REPORT_DELAY_MS_MAX = 30_000;
 
 /** Time without a session after which a node gets no new tasks. */
 export const NO_SESSION_MS = 10_000;
 
-/** Added to that for each node of the swarm, because each change of a node's state is a write. */
+/** Added to `NO_SESSION_MS` for each node of the swarm, because each change of a node's state is a write. */
 export const NO_SESSION_MS_PER_NODE = 5;
 
 /** If more nodes than this wait for a session, the managers are the likely cause. */
 export const RECONNECTING_NODES_MIN = 10;
 
-/** In a large swarm, it must be more than this share of the nodes. */
+/** In a large swarm, the waiting nodes must also exceed this share of all nodes. */
 export const RECONNECTING_SHARE_MIN = 0.05;
 
-/** Such nodes keep their tasks until none of them has opened a session for this time. */
+/** Reconnecting nodes keep their tasks until none of them has opened a session for this time. */
 export const RECONNECTION_PAUSE_MS = 30_000;
 
-/** Added to that for each node of the swarm, because agents wait longer in a large one. */
+/** Added to `RECONNECTION_PAUSE_MS` for each node of the swarm, because agents wait longer in a large one. */
 export const RECONNECTION_PAUSE_MS_PER_NODE = 30;
 
-/** Time without any gossip after which a leader takes itself for cut off. Otherwise two packets arrive per second. */
+/** Time without any gossip after which a leader considers itself cut off. Otherwise two packets arrive per second. */
 export const SILENCE_MS = 2_000;
 
 /** A timer that is later than this shows that the leader was stalled. */
@@ -64,22 +64,22 @@ export const SHORT_STALL_MS_MAX = 10_000;
 /** Short stalls and silences postpone the verdict on a node by at most this time. */
 export const SHORT_STALLS_DELAY_MS_MAX = 60_000;
 
-/** Nodes that fail within this time count as failed at once. */
+/** Nodes that fail within this time count as failed simultaneously. */
 export const AT_ONCE_MS = 10_000;
 
-/** If at least two nodes and more than this share of all fail at once, their tasks are held. */
+/** If at least two nodes and more than this share of all fail simultaneously, their tasks are held instead of replaced. */
 export const FAILED_SHARE_MAX: number = 1 / 3;
 
 /** The same share holds tasks if at least three nodes fail one after the other within this time, and stay down. */
 export const TRICKLE_MS = 300_000;
 
-/** The time in which replacements are counted for their rate, and for which a node that has answered late counts as slow. */
+/** The time in which replacements are counted for their rate, and for which a node that has responded late counts as slow. */
 export const RATE_WINDOW_MS = 60_000;
 
 /** The share of the nodes whose tasks are replaced in that time without a wait. */
 export const REPLACED_SHARE_MAX = 0.1;
 
-/** The number of such nodes in a small swarm. */
+/** The number of nodes whose tasks are replaced without a wait in a small swarm. */
 export const REPLACED_NODES_MIN = 5;
 
 /** If at least two nodes and this share of all are slow, the swarm is overloaded. Silent nodes then keep their tasks. */
@@ -88,10 +88,10 @@ export const SLOW_SHARE_MAX = 0.1;
 /** The shortest time for which tasks are held. */
 export const HOLD_MS = 30_000;
 
-/** It begins again when a held node returns, up to this total. */
+/** The longest hold. The hold restarts whenever a held node returns, up to this total. */
 export const HOLD_MS_MAX = 120_000;
 
-/** After that, time between the replacement of the tasks of one node and the next. */
+/** After the hold, time between the replacement of the tasks of one node and the next. */
 export const RELEASE_INTERVAL_MS = 10_000;
 
 /** The interval is shorter if all held nodes would take longer than this. */
@@ -100,7 +100,7 @@ export const RELEASE_ALL_MS = 300_000;
 /** While the swarm is overloaded, the tasks of one node are replaced in this time, however many nodes are held. */
 export const OVERLOADED_RELEASE_INTERVAL_MS = 30_000;
 
-/** In a large swarm, those of this share of the nodes are. */
+/** In a large overloaded swarm, the share of nodes whose tasks are replaced per interval. */
 export const OVERLOADED_RELEASE_SHARE = 0.02;
 
 /** Up to this share of held nodes is no mass failure. They do not wait for other nodes that return, or for short stalls. */
@@ -109,5 +109,5 @@ export const FEW_HELD_SHARE_MAX = 0.05;
 /** The shortest value of the settings `nodeDownMs` and `nodeRestartMs` of a swarm. */
 export const NODE_WAIT_MS_MIN = 1_000;
 
-/** Their longest value. */
+/** The longest value of `nodeDownMs` and `nodeRestartMs`. */
 export const NODE_WAIT_MS_MAX = 3_600_000;

@@ -37,7 +37,7 @@ export interface NodeMonitorOptions {
   readonly clock: Clock;
   readonly gossip: GossipPort;
   readonly options?: Partial<LivenessOptions>;
-  /** Whether a manager has just answered the leader in Raft. Default: only gossip shows that a silent manager is lost. */
+  /** Whether a manager has just responded to the leader in Raft. Default: only gossip shows that a silent manager is lost. */
   readonly isInContact?: (managerId: string) => boolean;
   /** Default: no logging. */
   readonly logger?: Logger;
@@ -56,7 +56,7 @@ export interface NodeMonitor extends SessionObserver {
   stop(): void;
 }
 
-/** @throws ControlError `invalid-argument` for invalid options. */
+/** Creates a node monitor, which is idle until `start`. @throws ControlError `invalid-argument` for invalid options. */
 export function createNodeMonitor(options: NodeMonitorOptions): NodeMonitor {
   return new Monitor(options);
 }
@@ -79,7 +79,7 @@ class Monitor implements NodeMonitor {
   readonly #holders: SessionHolders;
   readonly #reconnection: Reconnection;
   readonly #writes: WriteQueue;
-  /** Nodes that wait for their check, because there were too many for one turn of the event loop. */
+  /** Nodes that wait for their check, because there were too many for one event-loop iteration. */
   readonly #uncheckedIds = new Set<string>();
   /** `#options` with the settings of the swarm. */
   #times: LivenessOptions;
@@ -173,7 +173,7 @@ class Monitor implements NodeMonitor {
     void this.#checkInTurns(sessions.map(({ nodeId }) => nodeId));
   }
 
-  /** Returns whether the node exists. */
+  /** Records an open session. Returns whether the node exists. */
   #open(managerId: string, { nodeId, sessionId }: SessionsAnnounced["sessions"][number]): boolean {
     if (this.#store.view().get("node", nodeId) === undefined) return false;
     this.#holders.add(managerId);
@@ -241,7 +241,7 @@ class Monitor implements NodeMonitor {
     void this.#checkInTurns(Array.from(view.list("node"), ({ id }) => id));
   }
 
-  /** Begins at once, unless earlier nodes still wait. */
+  /** Checks nodes in time slices. Starts immediately, unless earlier nodes are still queued. */
   async #checkInTurns(nodeIds: readonly string[]): Promise<void> {
     const isRunning = this.#uncheckedIds.size > 0;
     for (const id of nodeIds) this.#uncheckedIds.add(id);
@@ -286,7 +286,7 @@ class Monitor implements NodeMonitor {
     return wakeAtMs > nowMs ? { type: "keep", wakeAtMs } : verdict;
   }
 
-  /** With `isOpening`, the leader service marks the node as ready, together with its new description. */
+  /** Reevaluates a node's liveness. With `isOpening`, the leader service marks the node as ready, together with its new description. */
   #check(nodeId: string, { isOpening = false } = {}): void {
     const node = this.#store.view().get("node", nodeId);
     if (node === undefined) return;

@@ -6,7 +6,7 @@ import { isRestartExpected } from "../rules/node-restart.ts";
 
 interface OpenSession {
   readonly managerId: string;
-  /** 0 unless its manager reports it as late. */
+  /** How long the session has been silent. 0 unless its manager reports it as late. */
   silentMs: number;
 }
 
@@ -21,7 +21,7 @@ export class NodeRecord {
   readonly #sessions = new Map<string, OpenSession>();
   #openedAtMs: number | undefined;
   #lostAtMs: number | undefined;
-  /** Its last sign of life outside of an open session. */
+  /** When the node was last heard from outside an open session. */
   #heardAtMs: number;
   #bye = false;
   #hasHeard = false;
@@ -29,11 +29,11 @@ export class NodeRecord {
   #gossipSinceMs: number;
   #suspectedAtMs: number | undefined;
   #restartingSinceMs: number | undefined;
-  /** What a connection to its port has shown since its last sign of life. */
+  /** The result of probing the node's port since it was last heard from. */
   port: "unknown" | "asked" | "closed" = "unknown";
-  /** When a late session last answered. */
+  /** When a late session last responded. */
   answeredLateAtMs: number | undefined;
-  /** Since when the node would be down, if the leader had no trouble of its own. */
+  /** Since when the node would be down, if the leader had not been stalled or cut off itself. */
   overdueSinceMs: number | undefined;
   /** Cancels the timer for the next decision. */
   cancelTimer: () => void = () => undefined;
@@ -74,7 +74,7 @@ export class NodeRecord {
     this.overdueSinceMs = undefined;
   }
 
-  /** `bye` counts even if this leader did not know the session, unless the node has another one. */
+  /** Records a closed session. `bye` counts even if this leader did not know the session, unless the node has another one. */
   closed(sessionId: string, reason: "bye" | "lost", nowMs: number, heardAtMs: number): void {
     const known = this.#sessions.delete(sessionId);
     this.#heardAtMs = Math.max(this.#heardAtMs, heardAtMs);

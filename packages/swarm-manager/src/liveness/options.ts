@@ -3,7 +3,7 @@ import type { View } from "@waggle/swarm-state";
 import { invalid } from "../errors.ts";
 import { HEARTBEAT_GAP_MS, SESSION_SILENCE_MS, SILENCE_SLOWDOWN_MAX } from "./limits.ts";
 
-/** After which time the leader marks silent nodes as down. All in milliseconds. Settings of the swarm come first. */
+/** The timeouts, in milliseconds, after which the leader marks silent nodes as down. The swarm's settings take precedence. */
 export interface LivenessOptions {
   /** For a node whose process has ended, counted from the end of its session. Default 2,500. */
   readonly sessionLossGraceMs: number;

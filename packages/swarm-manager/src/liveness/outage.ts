@@ -15,7 +15,7 @@ export function accusersOf(
   };
 }
 
-/** Gossip also remembers suspicions of earlier outages. */
+/** Returns the suspicion that belongs to the current outage. Gossip also remembers suspicions of earlier outages. */
 export function currentSuspicion(gossip: GossipPort, nodeId: string): Suspicion | undefined {
   const state = gossip.stateOf(nodeId);
   return state === "suspect" || state === "dead" ? gossip.suspicionOf?.(nodeId) : undefined;

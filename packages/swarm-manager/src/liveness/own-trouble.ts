@@ -9,7 +9,7 @@ import {
 } from "./limits.ts";
 import type { LivenessOptions } from "./options.ts";
 
-/** Notices that the leader itself is or was cut off or stalled. Healthy nodes then look as if they had failed. */
+/** Detects that the leader itself is or was cut off or stalled. Healthy nodes then look as if they had failed. */
 export class OwnTrouble {
   readonly #clock: Clock;
   readonly #gossip: GossipPort;
@@ -47,14 +47,14 @@ export class OwnTrouble {
     );
   }
 
-  /** Until when the failure of this node may be the leader's own. Ask again then. */
+  /** Until when this node's apparent failure may be caused by the leader itself. Check again then. */
   doubtsUntilMs(
     { sessionOpenedAtMs = -Infinity, sessionLostAtMs }: NodeFacts,
     overdueSinceMs: number,
   ): number {
     const nowMs = this.#clock.now();
     const heardAtMs = nowMs - (this.#gossip.silence?.().currentMs ?? 0);
-    // A node that crashes closes its session before the silence. So the crash of the only other node is no doubt.
+    // A node that crashes closes its session before the silence. So the crash of the only other node casts no doubt on the leader.
     const missedAtMs = sessionLostAtMs ?? nowMs;
     const deadlineMs = overdueSinceMs + SHORT_STALLS_DELAY_MS_MAX;
     const doubtfulMs = nowMs < deadlineMs ? SILENCE_MS : SHORT_STALL_MS_MAX;

@@ -17,7 +17,7 @@ interface Pace {
   readonly burst: number;
 }
 
-/** How fast the brake releases `held` nodes in a swarm of `size` nodes. */
+/** How fast the rate limiter releases `held` nodes in a swarm of `size` nodes. */
 export function paceOf(held: number, size: number, isOverloaded: boolean): Pace {
   const share = Math.max(1, Math.floor(size * OVERLOADED_RELEASE_SHARE));
   const slowestMs = OVERLOADED_RELEASE_INTERVAL_MS / share;

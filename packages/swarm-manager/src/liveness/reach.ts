@@ -15,7 +15,7 @@ export function outOfReachAtMs(facts: NodeFacts, swarmSize: number): number {
   return sessionLostAtMs + NO_SESSION_MS + swarmSize * NO_SESSION_MS_PER_NODE;
 }
 
-/** Whether a node that was out of reach, or was taken for restarting, answers in a session. */
+/** Whether a node that was out of reach, or was assumed to be restarting, responds in a session. */
 export function isBackInReach({ state, sessionOpen, sessionSilentMs }: NodeFacts): boolean {
   return (state === "unknown" || state === "disconnected") && sessionOpen && sessionSilentMs === 0;
 }

@@ -9,7 +9,7 @@ import {
 import type { NodeRecord } from "./node-record.ts";
 
 /**
- * Notices that many nodes open their sessions again, as after the loss of a manager. Thousands of handshakes can take minutes, so
+ * Detects a reconnect storm, in which many nodes reopen their sessions, as after the loss of a manager. Thousands of handshakes can take minutes, so
  * the deadline follows the progress.
  */
 export class Reconnection {
@@ -21,7 +21,7 @@ export class Reconnection {
   /** Each node counts as progress only once, so one that comes and goes cannot postpone the deadline for ever. */
   readonly #arrived = new Set<string>();
   readonly #postponed = new Set<string>();
-  /** Absent while there is no such reconnection. */
+  /** When the reconnect storm last made progress. Absent if there is none. */
   #progressAtMs: number | undefined;
 
   constructor(
@@ -34,7 +34,7 @@ export class Reconnection {
     this.#onEnded = onEnded;
   }
 
-  /** Call it with any news of a node; with `undefined` for a removed one. */
+  /** Updates a node's entry. Call it on every change, with `undefined` for a removed one. */
   note(nodeId: string, facts: NodeFacts | undefined): void {
     const nowMs = this.#clock.now();
     if (facts !== undefined && isWaiting(facts) && this.#mayRun(nodeId)) this.#waiting.add(nodeId);

@@ -9,9 +9,9 @@ interface Holder {
   /** Whether its periodic reports arrive. Managers of earlier releases send none. */
   isPunctual: boolean;
   punctualAtMs?: number;
-  /** Whether it answered in Raft at the last check, and its periodic reports, if any, may only be late. */
+  /** Whether it responded in Raft at the last check, and its periodic reports, if any, may only be late. */
   isExcused: boolean;
-  /** Checks in a row at which it was silent, and did not answer in Raft either. */
+  /** Checks in a row at which it was silent, and did not respond in Raft either. */
   misses: number;
   cancelTimer?: (() => void) | undefined;
   /** While the manager seems to have failed, the sessions that it had: their nodes by session id. */
@@ -42,7 +42,7 @@ export class SessionHolders {
     return this.#holders.has(nodeId);
   }
 
-  /** A manager that answers in Raft would report the end of a session, even if its periodic reports are late, or it sends none. */
+  /** Whether the manager would report a closed session. One that responds in Raft would report the end of a session, even if its periodic reports are late, or it sends none. */
   isReporting(managerId: string): boolean {
     const holder = this.#holders.get(managerId);
     return holder !== undefined && (holder.isPunctual || holder.isExcused);
@@ -85,7 +85,7 @@ export class SessionHolders {
     if (wasSilent) this.#options.onChanged(this.#nodesAt(managerId));
   }
 
-  /** Call it with news of any node. */
+  /** Reevaluates the sessions that a manager serves. Call it on every change of any node. */
   review(nodeId: string): void {
     const { gossip, records } = this.#options;
     const holder = this.#holders.get(nodeId);
@@ -161,7 +161,7 @@ export class SessionHolders {
     return closed;
   }
 
-  /** A manager that was only slow still has its sessions. It does not report them again, unless it was marked as down. */
+  /** Restores a manager's suspended sessions. A manager that was only slow still has its sessions. It does not report them again, unless it was marked as down. */
   #reopen(managerId: string, holder: Holder): void {
     const { clock, records, onChanged } = this.#options;
     const { suspended } = holder;

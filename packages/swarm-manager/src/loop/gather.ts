@@ -1,10 +1,7 @@
 import type { Clock } from "../clock.ts";
 import { GATHERED_CALLS_MAX, GATHER_MS, UNGATHERED_CALLS_PER_SECOND } from "../limits.ts";
 
-/**
- * Returns a function that lets frequent callers continue in groups. A round of Raft costs the same messages and disk syncs
- * for a group as for one caller. Rare callers do not wait.
- */
+/** Returns a function that batches frequent callers. A Raft round costs the same messages and disk syncs for a batch as for one caller. Infrequent callers do not wait. */
 export function createGathering(clock: Clock): () => Promise<void> | undefined {
   const waiting: (() => void)[] = [];
   let cancelTimer: (() => void) | undefined;

@@ -3,13 +3,13 @@
  */
 export const CHANGES_PER_TRANSACTION_MAX = 200;
 
-/** Transactions of one plan in flight; the next ones wait. They start in one turn of the event loop. */
+/** Transactions of one plan in flight; the next ones wait. They start in one event-loop iteration. */
 export const TRANSACTIONS_IN_FLIGHT_MAX = 2;
 
 /** Minimum time between the starts of two runs. Under load, one run then handles many changes. */
 export const RUN_SPACING_MS = 10;
 
-/** Time after which a run gives the event loop a turn, before it calls the next planner or writes a plan. */
+/** Time after which a run yields to the event loop, before it calls the next planner or writes a plan. */
 export const PLANNING_TURN_MS = 4;
 
 /** Ids of changed objects that are remembered. With more, the planner reads the whole state instead. */

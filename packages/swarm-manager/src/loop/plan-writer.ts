@@ -101,7 +101,7 @@ class GroupRefusal extends Error {
   }
 }
 
-/** Checks only the code, so that it works with any store. */
+/** Whether the error is an address conflict. Checks only the code, so that it works with any store. */
 function isAddressConflict(error: Error): boolean {
   return "code" in error && error.code === "address-conflict";
 }

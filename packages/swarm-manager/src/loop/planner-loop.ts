@@ -161,7 +161,7 @@ class Loop implements PlannerLoop {
     }
   }
 
-  /** Waiting for a write counts too: the run then continues in the turn that applied it. */
+  /** Whether the time slice is used up. Waiting for a write counts too, because the run continues in the event-loop iteration that applied it. */
   #isTurnOver(): boolean {
     return this.#options.clock.now() - this.#turnStartedAtMs >= PLANNING_TURN_MS;
   }

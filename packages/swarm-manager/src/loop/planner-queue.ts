@@ -15,7 +15,7 @@ import { isSmall, Survey, weightOfNode } from "./survey.ts";
 export class PlannerQueue {
   readonly planner: Planner;
   #all: boolean;
-  /** Present while the whole state is read in portions. */
+  /** The scan in progress, while the whole state is read in batches. */
   #survey: Survey | undefined;
   #changed = new Ids();
   readonly #wakes = new Wakes();
@@ -118,7 +118,7 @@ export class PlannerQueue {
     this.#backoffUntilMs = -Infinity;
   }
 
-  /** Leaves the nodes that changed first, with about one portion of tasks. The others stay in the queue. */
+  /** Keeps the nodes that changed first, up to about one batch of tasks. The others stay queued. */
   #postponeNodes({ nodes }: Ids, view: View): void {
     const kept = Math.ceil(PORTION_OBJECTS_MAX / weightOfNode(view));
     for (const id of [...nodes].slice(kept)) {

@@ -13,14 +13,14 @@ export class ReasonLog {
     this.#byObject.delete(reason.objectId);
     this.#byObject.set(reason.objectId, [...kept, reason]);
     if (this.#byObject.size <= EXPLAINED_OBJECTS_MAX) return;
-    // Drops many at once: to find its first key, a map skips all that were deleted before.
+    // Drops many together: to find its first key, a map skips all that were deleted before.
     for (const oldest of this.#byObject.keys()) {
       this.#byObject.delete(oldest);
       if (this.#byObject.size <= 0.9 * EXPLAINED_OBJECTS_MAX) return;
     }
   }
 
-  /** Newest last. */
+  /** Returns the reasons for an object, newest last. */
   of(objectId: string): readonly Reason[] {
     return this.#byObject.get(objectId) ?? [];
   }

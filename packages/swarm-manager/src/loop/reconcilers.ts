@@ -13,7 +13,7 @@ import { FAILING_WORK_MAX } from "./limits.ts";
 /** What the reconcilers of the leader may use. */
 export interface LeaderContext {
   readonly store: SwarmStore;
-  /** The clock of the state. It never goes back, so it can stay ahead for years after one manager's clock was wrong. */
+  /** The clock of the replicated state, in Unix milliseconds. It never goes back, so it can stay ahead for years after one manager's clock was wrong. */
   readonly clock: Clock;
   /** For the times of schedules, and the validity of certificates. */
   readonly systemClock: Pick<Clock, "now">;
@@ -44,9 +44,9 @@ export interface LeaderReconciler extends Reconciler {
 
 /** Background work of the leader whose last attempt has failed. The leader tries it again. */
 export interface FailingWork {
-  /** Such as `stacks`. */
+  /** The reconciler's name, such as `stacks`. */
   readonly reconciler: string;
-  /** Such as the name of a stack. */
+  /** The work queue key, such as the name of a stack. */
   readonly key: string;
   /** Completes the sentence "The leader cannot …". */
   readonly work: string;
@@ -66,7 +66,7 @@ export interface WorkSelection {
 }
 
 export interface RunningReconcilers {
-  /** At most {@link FAILING_WORK_MAX} for each reconciler, the oldest first. */
+  /** Lists failing work: at most {@link FAILING_WORK_MAX} for each reconciler, the oldest first. */
   failingWork(selection?: WorkSelection): FailingWork[];
   stop(): void;
 }

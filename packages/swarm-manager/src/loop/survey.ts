@@ -4,7 +4,7 @@ import { PORTION_OBJECTS_MAX } from "./limits.ts";
 
 type Kind = Wake["kind"];
 
-/** Lists all objects of some kinds in portions. Objects that change in the meantime must be checked separately. */
+/** Lists all objects of some kinds in batches. Objects that change in the meantime must be checked separately. */
 export class Survey {
   #kinds: readonly Kind[];
   /** The last listed id of the first kind in `#kinds`. */
@@ -18,7 +18,7 @@ export class Survey {
     return this.#kinds.length === 0;
   }
 
-  /** Adds the next portion: as many objects as a planner can read without blocking the event loop. */
+  /** Adds the next batch: as many objects as a planner can read without blocking the event loop. */
   next(view: View, add: (kind: Kind, id: string) => void): void {
     let room = PORTION_OBJECTS_MAX;
     for (const kind of this.#kinds) {
@@ -33,7 +33,7 @@ export class Survey {
     }
   }
 
-  /** A planner reads a service with all of its tasks, and a node too, unless it gets the tasks themselves. */
+  /** Estimates how many objects a planner reads for this one. A planner reads a service with all of its tasks, and a node too, unless it gets the tasks themselves. */
   #weightOf(view: View, object: SwarmObject): number {
     if (object.kind === "service") return 1 + replicasOf(view, object.spec.mode);
     if (object.kind === "task" || this.#kinds.includes("task")) return 1;

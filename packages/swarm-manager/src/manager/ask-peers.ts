@@ -19,7 +19,7 @@ export interface AskPeersOptions {
 
 /**
  * Asks every manager for its state version, since a leader of an earlier release does not store it. Returns the
- * versions by node id. For managers that do not answer in time, returns the stored version.
+ * versions by node id. For managers that do not respond in time, returns the stored version.
  */
 export function askStateVersions(options: AskPeersOptions): Promise<ReadonlyMap<string, number>> {
   const { store, channels, clock, selfId } = options;

@@ -12,13 +12,13 @@ import { anyText, type CallOptions, managerClient } from "../requests.ts";
 import type { LeaderRoute } from "./leader-route.ts";
 import { FAILING_WORK_ANSWER_MS } from "./limits.ts";
 
-/** The calls that every manager answers, not only the leader. */
+/** The calls that every manager serves, not only the leader. */
 interface PeerCalls {
   /** The manager's `STATE_VERSION`. Earlier releases do not know this call. */
   readonly getStateVersion: { readonly answer: Schema<number> };
-  /** Answered once a leader and a quorum have confirmed a read there. */
+  /** Responds once a leader and a quorum have confirmed a read on that manager. */
   readonly confirmQuorum: { readonly answer: Schema<boolean> };
-  /** Empty unless the manager is the leader. Earlier releases do not know this call. */
+  /** The failing background work. Empty unless the manager is the leader. Earlier releases do not know this call. */
   readonly getFailingWork: {
     readonly request: Schema<WorkSelection>;
     readonly answer: Schema<readonly FailingWork[]>;
@@ -64,7 +64,7 @@ export function peerClient(
   return managerClient(PEER_CALLS, (...call) => channels.call(raftId, ...call));
 }
 
-/** Returns nothing if the leader does not answer in time, or has an earlier release. */
+/** Fetches the leader's failing work. Returns nothing if the leader does not respond in time, or runs an earlier release. */
 export function askFailingWork(
   leader: Pick<LeaderRoute, "call">,
   clock: Clock,

@@ -18,7 +18,7 @@ export interface LeaderRouteOptions {
 export interface LeaderRoute {
   /** For the reports of this manager's dispatcher. */
   readonly port: LeaderPort;
-  /** @throws ControlError `no-leader` while there is no leader, and the errors of {@link ManagerChannels.call}. */
+  /** Calls a method on the leader. @throws ControlError `no-leader` while there is no leader, and the errors of {@link ManagerChannels.call}. */
   call(
     method: string,
     params: unknown,

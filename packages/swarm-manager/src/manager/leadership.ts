@@ -35,7 +35,7 @@ export interface LeadershipOptions extends Pick<
 export interface Leadership {
   begin(): void;
   end(): void;
-  /** Empty unless this manager is the leader. */
+  /** Lists the failing background work. Empty unless this manager is the leader. */
   failingWork(selection?: WorkSelection): readonly FailingWork[];
 }
 

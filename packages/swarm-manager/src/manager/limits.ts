@@ -13,5 +13,5 @@ export const LOG_CHECK_MISSES_MAX = 5;
 /** Time between two heartbeats to each agent. A multiple of {@link LOG_CHECK_INTERVAL_MS}. */
 export const HEARTBEAT_INTERVAL_MS = 5_000;
 
-/** Time for which `explain` waits for the errors of the leader's background work. It then answers without them. */
+/** Time for which `explain` waits for the errors of the leader's background work. It then responds without them. */
 export const FAILING_WORK_ANSWER_MS = 2_000;

@@ -28,7 +28,7 @@ export interface Manager {
   readonly control: FullControlApi;
   readonly joins: JoinService;
   readonly certificates: CertificateService;
-  /** Serves the connection of one agent until it ends. `peer` is the certificate that it showed. */
+  /** Serves the connection of one agent until it ends. `peer` is the certificate that it presented. */
   acceptSession(channel: SessionChannel, peer?: SessionPeer): void;
   /** Handles a call that another manager made with its {@link ManagerChannels}. @throws ControlError */
   answer(method: string, params: unknown): Promise<unknown>;
@@ -118,7 +118,7 @@ function forwardTo(
   };
 }
 
-/** Returns a function that tells whether this manager leads. Each write asks, and the whole status is costly. */
+/** Returns a function that tells whether this manager leads. Every write checks this, and reading the full Raft status is costly. */
 function watchRole(raft: RaftPort): () => boolean {
   let isLeader: boolean | undefined;
   raft.subscribe(() => (isLeader = undefined));

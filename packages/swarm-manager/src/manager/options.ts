@@ -63,11 +63,11 @@ export interface ManagerOptions {
   readonly hasOtherHolder?: DispatcherOptions["hasOtherHolder"];
   /** Called on the leader after each run of a planner, for metrics. Must not throw. Default: nothing. */
   readonly onPlannerRun?: ((run: PlannerRun) => void) | undefined;
-  /** Reaches the volumes of a node, for moves. Default: moves fail. */
+  /** Connects to the volumes of a node, for moves. Default: moves fail. */
   readonly openVolumes?: OpenVolumes | undefined;
-  /** Reaches the data of a node, for sizes and removals. Default: no node can be asked. */
+  /** Connects to a node to measure and remove data. Default: no node can be queried. */
   readonly openData?: OpenData | undefined;
-  /** Reaches the URLs of alerts. Default: this manager sends none. */
+  /** Sends HTTP requests to the alert URLs. Default: this manager sends no alerts. */
   readonly callWebhook?: CallWebhook | undefined;
   /** Waits for an `import()` of background work. A simulation stops its clock meanwhile. Default: it only waits. */
   readonly load?: (<T>(code: Promise<T>) => Promise<T>) | undefined;

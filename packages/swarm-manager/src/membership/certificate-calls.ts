@@ -15,7 +15,7 @@ import type { Applicant, NodeChain } from "../authority/issue.ts";
 import { PEM_LENGTH_MAX } from "../authority/limits.ts";
 import { anyText, requestId } from "../requests.ts";
 
-/** What a node gets from the authority. @sealed */
+/** The certificate authority's response to a node. @sealed */
 export interface Grant {
   readonly trust: Trust;
   readonly certificate?: NodeChain | undefined;

@@ -26,7 +26,7 @@ import { isRaftMember } from "./raft-membership.ts";
 import { retireMember, type RetireMemberOptions } from "./retire-member.ts";
 
 /**
- * The swarm's authority, as nodes use it. Works on every manager. Requests are PKCS#10 as PEM.
+ * The swarm's certificate authority, as nodes use it. Works on every manager. Requests are PKCS#10 as PEM.
  * @throws ControlError on every asynchronous method: `not-found` if the node was removed, `failed-precondition` if the key is not
  * the node's. After other errors, repeat the call.
  * @sealed
@@ -37,7 +37,7 @@ export interface CertificateService {
   /** Returns a certificate for the key in `request`, after the leader has recorded that key. */
   issue(applicant: Applicant, request: string): Promise<Grant>;
   /**
-   * Returns the node's trust; needs no leader. With a request for its present key, a manager also gets a provisional
+   * Returns the node's trust; needs no leader. With a request for its current key, a manager also gets a provisional
    * certificate. Pass one only if the certificate of `key` has the role manager.
    */
   refresh(key: ProvenKey, request: string | undefined): Promise<Grant>;
@@ -45,7 +45,7 @@ export interface CertificateService {
   completePromotion(key: ProvenKey, promotion: Promotion): Promise<void>;
   /**
    * Removes a manager that has lost its log from the Raft group. It keeps its role, and can then complete a promotion with
-   * a new Raft id. Refused while its member still answers. Does nothing if it is no member.
+   * a new Raft id. Refused while its member still responds. Does nothing if it is no member.
    */
   retireMember?(key: ProvenKey): Promise<Grant>;
 }

@@ -163,7 +163,7 @@ async function promoteSoon(
   }
 }
 
-/** A member that the others cannot reach would weaken the quorum. */
+/** Throws unless the new manager is reachable. A member that the others cannot reach would weaken the quorum. */
 async function assertReachable(
   channels: Pick<ManagerChannels, "probe">,
   address: string,

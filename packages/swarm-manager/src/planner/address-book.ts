@@ -25,7 +25,7 @@ export class AddressBook {
     this.#recent = recent;
   }
 
-  /** Whether all networks may have an address for another task on the node. */
+  /** Whether all networks may have a free address for another task on the node. */
   hasRoom(node: Node, networkIds: readonly string[]): boolean {
     return networkIds.every(
       (id) => !this.#full.has(id) && (this.#isIn(node, id) || !this.#fullForNodes.has(id)),

@@ -38,14 +38,14 @@ const BUILT_IN_LOG_DRIVERS: ReadonlySet<string> = new Set([
   "syslog",
 ]);
 
-/** The relay of an earlier release does not let other nodes reach a port that only a route names. */
+/** The capability to relay routed ports. The relay of an earlier release does not let other nodes reach a port that only a route names. */
 const ROUTED_PORTS: Capability = {
   isOffered: (engine) =>
     engine.features?.includes(ROUTES_FEATURE) === true || offersOverlay(engine),
   name: "support for routes: update the node",
 };
 
-/** What decides about the needs of a task. */
+/** The fields that determine a task's requirements. */
 type Demands = Pick<Task, "spec" | "hostPorts">;
 
 /** Returns what such a task needs from a node. */
@@ -125,7 +125,7 @@ function feature(id: string): Capability {
   return { isOffered: ({ features = [] }) => features.includes(id), name: FEATURES[id] ?? id };
 }
 
-/** Containers always have limits. Processes need control groups, which only some nodes may create. */
+/** The capabilities that a process needs for resource limits. Containers always have limits. Processes need control groups, which only some nodes may create. */
 function processLimits({ limits }: TaskSpec): Capability[] {
   const { memoryBytes, nanoCpus, pids = 0 } = limits;
   const amounts = { memory: memoryBytes, cpu: nanoCpus, pids };
@@ -147,7 +147,7 @@ function usesOverlay({ networks = [] }: TaskSpec, service: Service | undefined):
   );
 }
 
-/** A name without a tag means the tag `latest`. */
+/** The capability for a plugin. A name without a tag means the tag `latest`. */
 function plugin(type: "Volume" | "Log", name: string): Capability {
   const short = name.replace(/:latest$/, "");
   return {

@@ -13,7 +13,7 @@ export function hindranceOn(
 }
 
 /**
- * The condition of its node that may keep a running task from answering: a network fails, or a container is without its
+ * The condition of its node that may keep a running task from responding: a network fails, or a container is without its
  * Engine, and so without DNS and health checks. A full disk does not count, because many programs do not write.
  */
 export function impairmentOf(view: View, task: Task): NodeCondition | undefined {

@@ -1,4 +1,4 @@
-/** Reasons in one plan; more are left out, e.g. when many tasks fail at once. */
+/** Reasons in one plan; more are left out, e.g. when many tasks fail together. */
 export const REASONS_PER_PLAN_MAX = 1_000;
 
 /**

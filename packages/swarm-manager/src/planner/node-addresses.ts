@@ -26,7 +26,7 @@ export function createNodeAddressPlanner(): Planner {
       const ingress = findIngress(view);
       const isSame = ingress?.id === last?.id && ingress?.isUsed === last?.isUsed;
       last = ingress;
-      // After a first portion, all nodes follow anyway.
+      // After a first batch, all nodes follow anyway.
       const changedIngress = isSame || changed?.portion?.isFirst === true ? undefined : ingress;
       const nodes =
         changed === undefined ? view.list("node") : affectedNodes(view, changed, changedIngress);
@@ -76,7 +76,7 @@ function affectedNodes(
   return nodes;
 }
 
-/** A node that is temporarily down keeps its address. */
+/** Whether the node needs an ingress address. A node that is temporarily down keeps its address. */
 function belongsToIngress(node: Node, { id, network, isUsed }: Ingress): boolean {
   if (!isUsed || !hasOverlay(node) || !canJoin(node.description, network)) return false;
   return isInNetwork(node, id) || node.status.state === "ready";

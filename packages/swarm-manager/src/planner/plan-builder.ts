@@ -18,7 +18,7 @@ export interface PlanBuilder {
    * counts.
    */
   wakeAt(timeMs: number, object: Pick<Wake, "kind" | "id">): void;
-  /** Whether the plan has room for more changes. If not, the planner continues with `object` in a new plan at once. */
+  /** Whether the plan's budget allows more changes. If not, the planner immediately continues with `object` in a new plan. */
   hasRoomFor(object: Pick<Wake, "kind" | "id">): boolean;
   addReason(objectId: string, text: string): void;
   build(): Plan;

@@ -69,7 +69,7 @@ export interface ChangedIds {
   readonly tasks: ReadonlySet<string>;
   /** Whether a volume has changed, or a stack, whose coming services may share one. Default: no. */
   readonly hasVolumes?: boolean;
-  /** Present while the whole state is read in portions; see {@link Planner.portionsOf}. */
+  /** Present while the whole state is read in batches; see {@link Planner.portionsOf}. */
   readonly portion?: { readonly isFirst: boolean; readonly isLast: boolean };
 }
 
@@ -82,13 +82,12 @@ export interface ChangedIds {
 export interface Planner {
   readonly name: string;
   /**
-   * The kinds of objects that the planner must see to know the whole state. If given, a large state is read in
-   * portions, so that it does not block the event loop: the planner is called with some of these objects at a time, as
+   * The kinds of objects that the planner must see to know the whole state. If given, a large state is read in batches, so that it does not block the event loop: the planner is called with some of these objects at a time, as
    * if they had changed.
    */
   readonly portionsOf?: readonly Wake["kind"][];
   /**
-   * Whether the planner reads the tasks of each changed node. If many nodes change at once, it then gets a few of them
+   * Whether the planner reads the tasks of each changed node. If many nodes change together, it then gets a few of them
    * at a time. Default: it gets all of them in its next call.
    */
   readonly readsTasksOfNodes?: boolean;

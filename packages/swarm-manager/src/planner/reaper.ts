@@ -52,7 +52,7 @@ function* replicasToTrim(view: View, changed: ChangedIds | undefined): Generator
   for (const task of replicas.values()) yield [...view.tasksOfReplica(task)];
 }
 
-/** A replica needs a check only if it has tasks that are not live. */
+/** Yields the tasks that are not live. Only their replicas need a check. */
 function* pastTasks(tasks: Iterable<Task>): Generator<Task> {
   for (const task of tasks) if (!isLive(task)) yield task;
 }
@@ -116,7 +116,7 @@ function trimHistory(service: Service, out: PlanBuilder, counted: Task[], limit:
   }
 }
 
-/** Without a window, the newest task has the number of its restarts, unless an earlier release created it. */
+/** How many tasks to keep for counting restart attempts. Without a window, the newest task has the number of its restarts, unless an earlier release created it. */
 function attemptsToKeep(tasks: readonly Task[]): number {
   const newest = tasks.at(-1);
   if (newest === undefined || newest.restarts !== undefined) return 0;
@@ -148,7 +148,7 @@ function orphan(view: View, out: PlanBuilder, task: Task): void {
   out.update(task.id, { ...task, status: { ...task.status, ...status } });
 }
 
-/** Tasks that count as restart attempts are deleted last. The sort is stable, so the oldest go first among equals. */
+/** Ranks a task for deletion. Tasks that count as restart attempts are deleted last. The sort is stable, so the oldest go first among equals. */
 function usefulness(task: Task): number {
   return task.spec.restart.maxAttempts > 0 && endedByItself(task) ? 1 : 0;
 }

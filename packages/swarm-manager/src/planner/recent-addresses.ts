@@ -6,7 +6,7 @@ import { ADDRESS_REST_MS, RECENT_ADDRESSES_MAX } from "./limits.ts";
  * new leader can start without them.
  */
 export class RecentAddresses {
-  /** By address key, oldest first. */
+  /** When each address was freed, by address key, oldest first. */
   readonly #freedAtMs = new Map<string, number>();
 
   /** Adds the addresses of a task that has ended or was deleted. */

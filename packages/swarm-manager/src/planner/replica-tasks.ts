@@ -72,7 +72,7 @@ function isDelayed(task: Task, nowMs: number): boolean {
 function promote({ view, service, out }: ServiceContext, replica: Replica, task: Task): void {
   if (!isPrepared(task) && startsInTwoSteps(view, service)) return;
   if (predecessorOf(view, task) !== undefined) return;
-  // A node that is away has not stopped the old task. It would start this one beside it, with the same volumes.
+  // A node that is unavailable has not stopped the old task. It would start this one beside it, with the same volumes.
   const isBeside = (old: Task) => old !== task && old.nodeId === task.nodeId && !hasEnded(old);
   const shared = replica.tasks.some(isBeside) ? view.get("node", task.nodeId) : undefined;
   if (shared !== undefined && shared.status.state !== "ready") return;

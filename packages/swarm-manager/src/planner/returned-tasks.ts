@@ -64,7 +64,7 @@ export function settleReturned(
   return true;
 }
 
-/** The task may have ended with a reboot. A replacement that is under way is then worth keeping. */
+/** When a task on a returned node may be kept. The task may have ended with a reboot. A replacement that is under way is then worth keeping. */
 function keptAtMs(view: View, { live }: Replica, { nodeId }: Task): number {
   if (!live.some((other) => wasAssigned(other) && other.nodeId !== nodeId)) return 0;
   return (view.get("node", nodeId)?.updatedAtMs ?? 0) + RETURNED_REPORT_WAIT_MS;
@@ -72,14 +72,14 @@ function keptAtMs(view: View, { live }: Replica, { nodeId }: Task): number {
 
 function needsTask({ spec }: Service, { live }: Replica): boolean {
   if (spec.labels[KEEP_RETURNED_LABEL] === "false") return false;
-  // Without a replacement, another replica of the job has taken the turn of this one.
+  // Without a replacement, another replica of the job has taken the concurrency slot of this one.
   const { mode } = spec;
   const takesTurns = mode.type === "replicated-job" && mode.totalCompletions > mode.maxConcurrent;
   if (takesTurns && live.length === 0) return false;
   return live.every((task) => task.status.state !== "running");
 }
 
-/** An update of the service must not be undone. While it is paused, the replacement has the old spec too. */
+/** Whether the returned task still fits its service. An update of the service must not be undone. While it is paused, the replacement has the old spec too. */
 function fits(
   { view, service }: Pick<ServiceContext, "view" | "service">,
   { live }: Replica,

@@ -79,7 +79,7 @@ export class ServiceSpread {
     return best;
   }
 
-  /** With the same gain, the node with more tasks by the further criteria. */
+  /** Breaks a tie in gain, in favour of the node with more tasks by the remaining criteria. */
   #isBetterDonor(from: UsedNode, difference: number, best: SpreadGain): boolean {
     if (difference !== best.difference) return difference > best.difference;
     return (this.#compare(from, best.from, 0)?.difference ?? 0) > 0;

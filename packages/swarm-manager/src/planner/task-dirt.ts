@@ -29,7 +29,7 @@ export function isTaskDirty(service: Service, task: Task, node: Node | undefined
   return node?.id !== task.nodeId || !meetsConstraints(node, wanted);
 }
 
-/** A new check replaces the tasks. Otherwise a wrong path would show only after the next crash, when no task is left. */
+/** Whether both have the same route checks. A new check replaces the tasks. Otherwise a wrong path would show only after the next crash, when no task is left. */
 export function hasSameChecks(a: Annotations, b: Annotations): boolean {
   return deepEqual(routeChecksOf(a), routeChecksOf(b));
 }
@@ -38,7 +38,7 @@ function hasNetworking(node: Node): boolean {
   return hasOverlay(node) || node.description?.engine.relay !== undefined;
 }
 
-/** A container is connected to its networks when it is created. Networks that it no longer needs do no harm. */
+/** Whether the task lacks a network of its service. A container is connected to its networks when it is created. Networks that it no longer needs do no harm. */
 function lacksNetwork(service: Service, task: Task): boolean {
   return networksOf(service.spec.task, service).some(
     (id) => !isInNetwork(task, id) && task.relayNetworkIds?.includes(id) !== true,
@@ -72,7 +72,7 @@ function compare(spec: TaskSpec, wanted: TaskSpec): Difference {
 }
 
 /**
- * Docker's clients add the tag `latest` to an image without a tag, even when they only scale a service. Credentials and
+ * Normalizes a spec for comparison. Docker's clients add the tag `latest` to an image without a tag, even when they only scale a service. Credentials and
  * the copy of the image are ignored, because a new login must not replace tasks.
  */
 function comparable(spec: TaskSpec): TaskSpec {

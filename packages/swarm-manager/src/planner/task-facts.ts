@@ -47,7 +47,7 @@ function isNodeLost(view: View, task: Task): boolean {
   return node === undefined || node.status.state === "down";
 }
 
-/** Whether the node is down but keeps its tasks for now, because many nodes failed at once. */
+/** Whether the node is down but keeps its tasks for now, because many nodes failed simultaneously. */
 export function isHeld({ status, outage }: Node): boolean {
   return status.state === "down" && outage?.isHeld === true;
 }

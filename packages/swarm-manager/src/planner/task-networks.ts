@@ -9,7 +9,7 @@ export function networksOf(spec: TaskSpec, service: Service | undefined): readon
   return [...ids];
 }
 
-/** The ingress network is the only one where a service has an address although its spec does not name the network. */
+/** Returns the id of the ingress network, which is the only one where a service has an address although its spec does not name the network. */
 function ingressIdOf({ spec, endpoint }: Service): string | undefined {
   const named = new Set(spec.task.networks?.map(({ networkId }) => networkId));
   return endpoint?.virtualAddresses.find(({ networkId }) => !named.has(networkId))?.networkId;

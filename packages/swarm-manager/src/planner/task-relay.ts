@@ -68,7 +68,7 @@ export function relayFieldsOf(
   };
 }
 
-/** A task learns its ports when it starts. Ports that it no longer needs do no harm, except for the main one. */
+/** Whether the task lacks a port of its service. A task learns its ports when it starts. Ports that it no longer needs do no harm, except for the main one. */
 export function lacksPort(service: Service, { targetPorts: own }: Task): boolean {
   if (own === undefined) return false;
   return targetPortsOf(service.spec.task, service.spec.endpoint, routesOf(service)).some(

@@ -31,14 +31,14 @@ export interface SignedCertificate {
 }
 
 /**
- * The cryptography of the swarm's authority. `@waggle/swarm-identity` has the functions for it. Methods throw ControlError
+ * The cryptography of the swarm's certificate authority. `@waggle/swarm-identity` has the functions for it. Methods throw ControlError
  * `invalid-argument` for input that they cannot use.
  */
 export interface CryptoPort {
   createRoot(): RootAndKey;
   /** Checks a user's root, and returns it in canonical form. */
   importRoot(given: CertificateAndKey): RootAndKey;
-  /** Signs the certificate of the next root with the present one. Returns PEM. */
+  /** Signs the certificate of the next root with the current one. Returns PEM. */
   crossSign(present: CertificateAndKey, next: string): string;
   /** Signs a certificate for the key in `request` (PKCS#10 as PEM). */
   sign(signer: CertificateAndKey, request: string, subject: CertificateSubject): SignedCertificate;

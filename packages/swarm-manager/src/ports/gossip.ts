@@ -15,7 +15,7 @@ export interface Suspicion {
   readonly reason: "no-answer" | "reported" | "accused" | "exchanged";
   readonly startedAtMs: number;
   readonly endedAtMs: number | undefined;
-  /** `refuted`: the node answered. `failed`: it was declared dead. `left`: it announced that it leaves. */
+  /** `refuted`: the node responded. `failed`: it was declared dead. `left`: it announced that it leaves. */
   readonly outcome: "open" | "refuted" | "failed" | "left";
   /** The node that declared it dead. Empty for other outcomes. */
   readonly declaredBy: string;
@@ -45,8 +45,8 @@ export interface GossipPort {
   isPortClosed?(nodeId: string): Promise<boolean>;
   /** The open or last suspicion of the node. Default: none is known. */
   suspicionOf?(nodeId: string): Suspicion | undefined;
-  /** How many times longer than usual the node may need to answer, because it or this node is short of CPU. Default 1. */
+  /** How many times longer than usual the node may need to respond, because it or this node is short of CPU. Default 1. */
   slowdown?(nodeId: string): number;
-  /** Default: this node is never cut off. */
+  /** Reports how long no gossip has arrived. Default: this node is never cut off. */
   silence?(): Silence;
 }

@@ -47,7 +47,7 @@ export interface IssuerPort {
   read(
     chain: string,
   ): Pick<KeyedCertificate, "issuerName" | "serial" | "notBeforeMs" | "notAfterMs">;
-  /** The signal ends all calls of the result. */
+  /** Creates an ACME client. The signal aborts all of its calls. */
   connect(access: AcmeAccess, signal: AbortSignal): AcmePort;
   /** The IPv4 and IPv6 addresses in DNS; none if it has no record. Rejects with the system's `code`, like `fetch`. */
   resolve(host: string, signal: AbortSignal): Promise<readonly string[]>;

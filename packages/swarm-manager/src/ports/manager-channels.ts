@@ -12,6 +12,6 @@ export interface ManagerChannels {
     params: unknown,
     options?: { readonly signal?: AbortSignal; readonly timeoutMs?: number },
   ): Promise<unknown>;
-  /** Resolves if a manager answers at `address` (`host:port`). Rejects with the reason if not. */
+  /** Resolves if a manager responds at `address` (`host:port`). Rejects with the reason if not. */
   probe(address: string): Promise<void>;
 }

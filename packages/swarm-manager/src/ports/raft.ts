@@ -4,13 +4,13 @@ export interface RaftPort {
   /** Resolves when this node has applied everything that was committed before the call. */
   read(): Promise<unknown>;
   /**
-   * Works only on the leader, like the next three methods. `context` is passed to every member in the `members` event.
+   * Adds a learner. Works only on the leader, like the next three methods. `context` is passed to every member in the `members` event.
    * An error with `outcome: "unknown"` means that the change may still take effect.
    */
   addLearner(raftId: number, context: Uint8Array): Promise<unknown>;
   /** Resolves when the learner is a voter. Rejects if it does not catch up. */
   promoteMember(raftId: number, options?: { readonly signal?: AbortSignal }): Promise<unknown>;
-  /** Does nothing if the id is not a member. */
+  /** Removes a member. Does nothing if the id is not a member. */
   removeMember(raftId: number): Promise<unknown>;
   /** Resolves when another member is the leader. */
   transferLeadership(): Promise<unknown>;
@@ -32,7 +32,7 @@ export interface RaftPortStatus {
       readonly voters: readonly number[];
       readonly learners: readonly number[];
     };
-    /** Empty on followers. */
+    /** The other members, as the leader sees them. Empty on followers. */
     readonly peers: readonly { readonly id: number; readonly recentlyActive: boolean }[];
   };
   /** The result of the comparison of state hashes. Without it, `explain` shows none. */

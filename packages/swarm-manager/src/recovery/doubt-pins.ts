@@ -13,10 +13,7 @@ export function lastWriteOf(view: View): number {
   return lastMs;
 }
 
-/**
- * A volume may have moved, or have got its first data, after a recovered state was written. So no new task starts with one
- * until the leader has asked the nodes. Tasks that run go on.
- */
+/** Marks volume pins as unconfirmed. A volume may have moved, or received its first data, after the recovered state was written. So no new task mounts one until the leader has queried the nodes. Running tasks continue. */
 export async function doubtPins(store: SwarmStore, stateAtMs: number): Promise<void> {
   await forgetTransfers(store);
   const view = store.view();
@@ -46,7 +43,7 @@ export async function doubtPins(store: SwarmStore, stateAtMs: number): Promise<v
   );
 }
 
-/** A transfer may have ended since, and its new store then has the only points. Unrecorded, it is found and never deleted. */
+/** Drops the recorded transfers of copy stores. One may have finished since, and its new store then holds the only recovery points. An unrecorded store is discovered, and never deleted. */
 function forgetTransfers(store: SwarmStore): Promise<void> {
   return store.update((tx) => {
     for (const volume of [...tx.listBy("volume", "state", "standby")])

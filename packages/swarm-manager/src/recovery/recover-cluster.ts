@@ -19,7 +19,7 @@ export function otherManagers(view: View, nodeId: string): readonly Node[] {
 
 /**
  * Makes this node the only manager, after the others were lost. Their nodes are removed from the state, so they are
- * strangers if they come back, and the planners replace their tasks. Moves of volumes end, and no task starts with a
+ * no longer members if they come back, and the planners replace their tasks. Moves of volumes end, and no task starts with a
  * pinned volume until the nodes have said that they have no newer copy. Everything else stays. Use it on a store that no
  * Raft group is connected to, then start a new group with the result.
  * @returns The removed nodes.

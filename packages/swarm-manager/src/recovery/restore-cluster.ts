@@ -21,7 +21,7 @@ import { becomeOnlyManager } from "./recover-cluster.ts";
 export interface RestoreClusterOptions {
   /** Whether to remove the workers too, and the URLs of alerts. Default: they stay, and can connect again. */
   readonly withoutNodes?: boolean | undefined;
-  /** Of this node. Default: as in the backup. */
+  /** The availability of this node. Default: as in the backup. */
   readonly availability?: Availability | undefined;
   /** When the backup was made, if it has volumes. Those of lost machines are blocked until they are imported. */
   readonly volumesOfMs?: number | undefined;
@@ -31,7 +31,7 @@ export interface RestoreClusterOptions {
 
 /**
  * Prepares the state of a backup for a new machine, which takes the place of the manager that made the backup. Does what
- * `recoverCluster` does. It also ends the tasks of that manager, so that the planners replace them at once.
+ * `recoverCluster` does. It also ends the tasks of that manager, so that the planners replace them immediately.
  * @throws the errors of `recoverCluster`.
  */
 export async function restoreCluster(
@@ -52,7 +52,7 @@ export async function restoreCluster(
   const others = [...view.list("node")].filter(({ id }) => id !== self.nodeId);
   if (withoutNodes) {
     await writeEach(others, deleteNode);
-    // The original swarm may still run. The signs of life of a copy would hide its failure.
+    // The original swarm may still run. The alert heartbeats of a copy would hide its failure.
     await writeEach([...store.view().list("alerts")], (tx, { id }) => tx.delete("alerts", id));
   }
   await writeEach([...store.view().list("volume")], (tx, volume) => {
@@ -79,7 +79,7 @@ export async function restoreCluster(
   });
 }
 
-/** The new machine has neither the volumes nor the standby copies of the one that it replaces. */
+/** Adjusts a volume's record after a restore. The new machine has neither the volumes nor the standby copies of the one that it replaces. */
 function restoreVolume(tx: Transaction, stored: Volume, selfId: string, backupMs?: number): void {
   const isLost = (id = ""): boolean => id === selfId || tx.get("node", id) === undefined;
   const { name, nodeId, newerNodeId, isCreated, standby } = stored;

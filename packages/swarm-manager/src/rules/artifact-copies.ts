@@ -8,13 +8,13 @@ export function isMajority(view: View, nodeIds: readonly string[]): boolean {
 
 /** How many artifacts of a demoted manager the remaining managers still have to copy. */
 export interface MissingCopies {
-  /** Most of them lack these. */
+  /** The number of artifacts that most remaining managers lack. */
   readonly scarce: number;
   /** Those of the scarce ones that no running manager would have. */
   readonly last: number;
 }
 
-/** A manager that is down cannot pass anything on, so nothing waits for it. */
+/** Counts the artifacts to copy before a manager is demoted. A manager that is down cannot pass anything on, so nothing waits for it. */
 export function missingCopies(view: View, { id, spec, manager, status }: Node): MissingCopies {
   const missing = { scarce: 0, last: 0 };
   if (spec.role !== "worker" || manager === undefined || status.state === "down") return missing;

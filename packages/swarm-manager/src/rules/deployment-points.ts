@@ -2,7 +2,7 @@
 import type { DeploymentPoint, Stack, View, VolumeMove } from "@waggle/swarm-state";
 import { findStack } from "./stack-members.ts";
 
-/** A point that a deployment in progress has asked for. */
+/** A recovery point that a deployment in progress has asked for. */
 export interface WantedPoint extends DeploymentPoint {
   readonly stackId: string;
   readonly name: string;
@@ -13,7 +13,7 @@ export function pointNameOf(revision: number): string {
   return `before-revision-${revision}`;
 }
 
-/** It lasts until the deployment has ended, because only then do the services themselves ask for points. */
+/** The recovery point that the stack's deployment requests. The request lasts until the deployment has ended, because only then do the services themselves ask for points. */
 export function wantedPointOf({ id, deployment }: Stack): WantedPoint | undefined {
   const { state, point, number } = deployment;
   if (state !== "deploying" || point === undefined) return undefined;

@@ -31,7 +31,7 @@ export const NAMED_NODES_MAX = 3;
 /** Characters of a task's error in a finding. */
 export const SHOWN_ERROR_CHARS_MAX = 500;
 
-/** Volumes or waiting tasks that an answer names. */
+/** Volumes or waiting tasks that a response names. */
 export const NAMED_VOLUMES_MAX = 10;
 
 /** By default, a route holds requests for the stop grace period of its service and this time, in which the next task can start. */
@@ -58,7 +58,7 @@ export const SAME_CHANGE_MS = 1_000;
 /** A backup is late only after this further share of its interval, because one run takes longer than another. */
 export const BACKUP_GRACE_SHARE = 0.1;
 
-/** The shortest time for which a service can keep points in time. */
+/** The shortest time for which a service can keep recovery points. */
 export const STANDBY_KEEP_MS_MIN = 60_000;
 
 /** The longest such time. */
@@ -67,5 +67,5 @@ export const STANDBY_KEEP_MS_MAX: number = 366 * 86_400_000;
 /** How long a standby copy stays after no service wants it any more. */
 export const STANDBY_UNWANTED_MS: number = 7 * 86_400_000;
 
-/** For this time after a full disk has cost points in time, that is a problem. */
+/** How long recovery points that were deleted because of a full disk are reported as a problem. */
 export const POINTS_GIVEN_UP_MS = 86_400_000;

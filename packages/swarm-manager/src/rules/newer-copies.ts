@@ -39,7 +39,7 @@ export function newerCopiesOf<T extends SurveyedCopy>(volume: Volume, copies: re
   });
 }
 
-/** `last changed 2027-01-15 08:01:30 UTC` */
+/** Describes a copy's last change, such as `last changed 2027-01-15 08:01:30 UTC`. */
 export function changeText({ isEmpty, changedAtMs }: Omit<SurveyedCopy, "nodeId">): string {
   if (isEmpty === true) return "empty";
   return changedAtMs === undefined
@@ -47,7 +47,7 @@ export function changeText({ isEmpty, changedAtMs }: Omit<SurveyedCopy, "nodeId"
     : `last changed ${exactTimeText(changedAtMs)}`;
 }
 
-/** One line for each copy of a volume in doubt, and one for the nodes that have not answered. */
+/** One line for each copy of a volume whose pin is unconfirmed, and one for the nodes that have not responded. */
 export function surveyLines(view: View, volume: Volume): string[] {
   const { copies = [], silentNodeIds = [] } = volume.survey ?? {};
   const backupAtMs = awaitedBackupOf(volume);
@@ -62,7 +62,7 @@ export function surveyLines(view: View, volume: Volume): string[] {
   ];
 }
 
-/** The choices that the nodes' answers give a user. Copies from before a move come last, after `others`. */
+/** The choices that the nodes' responses give a user. Copies from before a move come last, after `others`. */
 export function surveyChoices(
   view: View,
   volume: Volume,

@@ -13,7 +13,12 @@ export function isRestricted(caller: Caller | undefined): caller is Caller {
   return caller !== undefined && caller.role !== "admin";
 }
 
-/** @param what - Completes "may not". @param instead - Something that the user can do, as a sentence. */
+/**
+ * Creates a permission error.
+ *
+ * @param what - Completes "may not".
+ * @param instead - Something that the user can do, as a sentence.
+ */
 export function refusal({ name }: Caller, what: string, instead?: string): ControlError {
   const advice =
     instead === undefined ? "An administrator can do this" : `${instead}, or ask an administrator`;
@@ -31,26 +36,31 @@ export function owns(caller: Caller, { labels }: Annotations): boolean {
   return ownsStack(caller, labels[STACK_LABEL]);
 }
 
-/** Such as `stack shop`. */
+/** Names an object's owner, such as `stack shop`. */
 export function ownerText({ labels }: Annotations): string {
   const stack = labels[STACK_LABEL];
   return stack === undefined ? "no stack" : `stack ${stack}`;
 }
 
-/** @throws ControlError `permission-denied` */
+/** Checks that the caller may deploy the stack. @throws ControlError `permission-denied` */
 export function requireStackAccess(caller: Caller | undefined, stack: string): void {
   if (!isRestricted(caller) || ownsStack(caller, stack)) return;
   throw refusal(caller, `change stack ${stack}, only ${caller.stacks.join(", ") || "none"}`);
 }
 
-/** @param action - Such as `remove secret`. @throws ControlError `permission-denied` */
+/**
+ * Checks that the caller owns the object.
+ *
+ * @param action - Such as `remove secret`.
+ * @throws ControlError `permission-denied`
+ */
 export function requireOwner(caller: Caller | undefined, action: string, spec: Annotations): void {
   if (!isRestricted(caller) || owns(caller, spec)) return;
   throw refusal(caller, `${action} ${spec.name}, which belongs to ${ownerText(spec)}`);
 }
 
 /**
- * A stack has the names that begin with its own and `_`. But `a_b_c` is a name of stack
+ * Finds the stack that owns a name. A stack owns the names that begin with its own and `_`. But `a_b_c` is a name of stack
  * `a_b`, not of `a`, if that stack exists or a user has it.
  */
 export function stackOfName({ view, caller }: Scope, name: string): string | undefined {
@@ -69,7 +79,7 @@ export function whyForeignName(scope: Scope, name: string): string | undefined {
   return ownsStack(scope.caller, stack) ? undefined : `is a name of stack ${stack}`;
 }
 
-/** Names of objects are unique in any case. */
+/** Whether a stack of this name is known, ignoring case, as object names do. */
 function isKnownStack(view: View, name: string): boolean {
   const lower = name.toLowerCase();
   return (

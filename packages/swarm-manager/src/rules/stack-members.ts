@@ -8,7 +8,7 @@ export type FileKind = "secret" | "config";
 export type MemberKind = "service" | "network" | FileKind;
 
 export const FILE_KINDS: readonly FileKind[] = ["secret", "config"];
-/** In the order in which they can be removed. */
+/** The kinds of objects in a stack, in the order in which they can be removed. */
 export const MEMBER_KINDS: readonly MemberKind[] = ["service", "network", ...FILE_KINDS];
 
 /** Marks the secrets and configs that the managers delete when they are unused. Its value is the name in the spec. */
@@ -28,13 +28,13 @@ export function hasMembers(view: View, stack: string): boolean {
   return MEMBER_KINDS.some((kind) => view.countBy(kind, "label", `${STACK_LABEL}=${stack}`) > 0);
 }
 
-/** Unlike the names of other objects, that of a stack is also the value of a label. So case matters. */
+/** Finds a stack by exact name. Unlike other names, it is also a label value, so case matters. */
 export function findStack(view: View, name: string): Stack | undefined {
   const stack = view.byName("stack", name);
   return stack?.name === name ? stack : undefined;
 }
 
-/** @throws ControlError `not-found` */
+/** Returns a stack by name. @throws ControlError `not-found` */
 export function requireStack(view: View, name: string): Stack {
   const stack = findStack(view, name);
   if (stack !== undefined) return stack;
@@ -44,7 +44,7 @@ export function requireStack(view: View, name: string): Stack {
   throw new ControlError("not-found", `stack ${name} ${why}`);
 }
 
-/** Oldest first. */
+/** The retained deployments of a stack, oldest first. */
 export function deploymentsOf({ history, deployment }: Stack): readonly Deployment[] {
   return [...history, deployment];
 }

@@ -39,7 +39,7 @@ export interface StandbyStatus {
    * - `starting`: the first copy is being made.
    * - `missing`: there is no copy, and a problem prevents one.
    * - `kept`: no service asks for copies now. The last one stays until the volume is removed.
-   * - `local`: the swarm has one node, which keeps points in time of its own volume.
+   * - `local`: the swarm has one node, which keeps recovery points of its own volume.
    */
   readonly state: "fresh" | "late" | "starting" | "missing" | "kept" | "local";
   /** Absent in the state `kept`. */
@@ -48,9 +48,9 @@ export interface StandbyStatus {
   readonly copy?: StandbyCopy | undefined;
   /** The age of `copy`, by the clock of this manager. */
   readonly ageMs?: number | undefined;
-  /** The points in time, and the node that has them. */
+  /** The recovery points, and the node that stores them. */
   readonly points?: (StandbyPoints & { readonly nodeId: string }) | undefined;
-  /** Whole sentences, with advice. Always set in the states `late` and `missing`. */
+  /** A description of the problem, with advice. Always set in the states `late` and `missing`. */
   readonly problem?: string | undefined;
 }
 
@@ -69,7 +69,7 @@ export function standbySettingsOf({ labels }: Annotations): StandbySettings | un
   return canKeep ? { everyMs, maxPauseMs, keepMs } : undefined;
 }
 
-/** @throws ControlError `invalid-argument` */
+/** Validates a service's standby labels. @throws ControlError `invalid-argument` */
 export function validateStandby(spec: ServiceSpec): void {
   const names = Object.keys(spec.labels).filter((name) => name.startsWith("waggle.standby"));
   const known = [STANDBY_EVERY_LABEL, STANDBY_MAX_PAUSE_LABEL, STANDBY_KEEP_LABEL];
@@ -92,12 +92,12 @@ export function usableCopyOf(view: View, { nodeId, standby }: Volume): StandbyCo
   return view.get("node", copy.nodeId) && copy;
 }
 
-/** After a release, the next task would get an empty volume, and its copy would replace the standby copy. */
+/** Whether the volume's pin can safely be released. After a release, the next task would get an empty volume, and its copy would replace the standby copy. */
 export function isReleasable(view: View, volume: Volume): boolean {
   return volume.standby?.settings === undefined || usableCopyOf(view, volume) === undefined;
 }
 
-/** `undefined` if the volume has no standby copy, and needs none. The index `state` finds the others by the key `standby`. */
+/** Returns a volume's standby status, or `undefined` if the volume has no standby copy, and needs none. The index `state` finds the others by the key `standby`. */
 export function standbyOf(view: View, volume: Volume, nowMs: number): StandbyStatus | undefined {
   const status = statusOfCopy(view, volume, nowMs);
   const { nodeId = "", points, isLost } = volume.standby?.copy ?? {};

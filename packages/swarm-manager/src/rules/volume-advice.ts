@@ -48,7 +48,7 @@ export function waysOut(view: View, volume: Volume, nowMs?: number): string[] {
   ];
 }
 
-/** The restore, if the volume's node is lost and a backup with volumes was made. */
+/** Suggests a restore if the volume's node is lost and a backup with volumes was made. */
 function backupAdvice(view: View, { name, nodeId }: Volume): string[] {
   const hasBackup = clusterOf(view)?.lastBackup?.withVolumesAtMs !== undefined;
   if (!hasBackup || !isNodeLost(view, nodeId)) return [];
@@ -57,13 +57,13 @@ function backupAdvice(view: View, { name, nodeId }: Volume): string[] {
   ];
 }
 
-/** Whether the last survey has found a newer copy, or lacks the answer of a node. */
+/** Whether the last scan found a newer copy, or lacks a node's response. */
 export function mayHaveNewerCopy(volume: Volume): boolean {
   const { copies = [], silentNodeIds = [] } = volume.survey ?? {};
   return silentNodeIds.length > 0 || newerCopiesOf(volume, copies).length > 0;
 }
 
-/** The failover, if the volume's node is lost and a copy exists. All volumes of one copy get the same text. */
+/** Suggests a failover if the volume's node is lost and a copy exists. All volumes of one copy get the same text. */
 export function failoverAdvice(view: View, volume: Volume, nowMs?: number): string[] {
   const copy = isNodeLost(view, volume.nodeId) ? usableCopyOf(view, volume) : undefined;
   if (copy === undefined) return [];
@@ -76,7 +76,7 @@ export function failoverAdvice(view: View, volume: Volume, nowMs?: number): stri
   ];
 }
 
-/** `on node b (3 min old)` */
+/** Describes a standby copy, such as `on node b (3 min old)`. */
 export function copyText(view: View, { nodeId, atMs }: StandbyCopy, nowMs?: number): string {
   const age =
     nowMs === undefined ? "" : ` (${durationText(Math.round((nowMs - atMs) / 1e3) * 1e3)} old)`;
@@ -110,12 +110,12 @@ export function howToUnite(view: View, pins: readonly Pick<Volume, "name" | "nod
   return `Bring them to one node: ${moves.join(", ")}.`;
 }
 
-/** Waggle does not copy a path of the host. */
+/** Advice for a host path, which Waggle does not copy. */
 export function waysOfPath(name: string): string {
   return `To use another node, stop the service, copy the files, run \`swarm-node volume release ${quoted(name)}\`, and deploy with a constraint for that node.`;
 }
 
-/** `node b, which is drained` */
+/** Describes a node and its state, such as `node b, which is drained`. */
 export function placeOf(view: View, nodeId: string): string {
   const node = view.get("node", nodeId);
   const place = `node ${namedNode(view, nodeId).name}`;

@@ -36,7 +36,7 @@ export function quoted(word: string): string {
   return /^\w[\w.=:/-]*$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }
 
-/** `a, b, c and 2 more` */
+/** Abbreviates a list, such as `a, b, c and 2 more`. */
 export function firstFew<T>(items: readonly T[], max: number, textOf: (item: T) => string): string {
   const more = items.length > max ? ` and ${items.length - max} more` : "";
   return items.slice(0, max).map(textOf).join(", ") + more;
@@ -46,7 +46,7 @@ export function nodeNames(view: View, ids: readonly string[]): string {
   return firstFew(ids, NAMED_NODES_MAX, (id) => namedNode(view, id).name);
 }
 
-/** `1 task`, `2 tasks` */
+/** Formats a count with its noun, such as `1 task` or `2 tasks`. */
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }

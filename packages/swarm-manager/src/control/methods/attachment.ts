@@ -40,7 +40,7 @@ const updateRequest = record<Parameters<Writes["updateAttachment"]>[0]>({
   container: attachedContainerSchema,
 });
 
-/** Nodes send these requests, so each is checked, also on the leader itself. All can be repeated. */
+/** The writes for network attachments. Nodes send them, so each is validated, even on the leader itself. All are idempotent. */
 export const attachmentWrites: WriteMethods<Writes> = {
   createAttachment: {
     request: createRequest,
@@ -134,7 +134,7 @@ function create(tx: Transaction, request: AttachmentRequest, nowMs: number): Att
   return attachment;
 }
 
-/** By id, by name, or by the start of the id. */
+/** Finds a network by id, name or id prefix. */
 function findNetwork(view: View, text: string): Network | undefined {
   const named = view.get("network", text) ?? view.byName("network", text);
   if (named !== undefined || text === "") return named;

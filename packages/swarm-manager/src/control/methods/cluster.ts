@@ -78,13 +78,13 @@ export const clusterWrites: WriteMethods<
   },
 };
 
-/** Rotating a token replaces its secret; the old token becomes invalid. */
+/** Updates the cluster object. Rotating a token replaces its secret; the old token becomes invalid. */
 function update(tx: Transaction, request: ClusterUpdate, context: ControlContext): void {
   requireSpecSeen(requireCluster(tx), request.version);
   const { spec, rotate } = request;
   const cluster = withNewKeys(tx, request, context);
   const { worker, manager } = cluster.joinSecrets;
-  // A stranger could otherwise join during the rotation, and get the new keys.
+  // An attacker could otherwise join during the rotation, and get the new keys.
   const isCompromised = rotate.root?.isCompromised === true;
   const joinSecrets = {
     worker: rotate.workerToken || isCompromised ? context.newId() : worker,

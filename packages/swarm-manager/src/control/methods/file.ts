@@ -19,7 +19,7 @@ import { selectObjects } from "./select-objects.ts";
 
 type UpdateRequest = Parameters<CoreWrites["updateSecret" | "updateConfig"]>[0];
 
-/** API responses never contain the data of a secret. Only nodes with a task that uses it get the data. */
+/** Strips a secret's data, which API responses never contain. Only nodes with a task that uses it get the data. */
 function withoutData(secret: Secret): Secret {
   return { ...secret, spec: { ...secret.spec, data: "" } };
 }
@@ -84,7 +84,7 @@ async function create<K extends FileKind>(
   return requireObject(store.view(), kind, id);
 }
 
-/** Only labels can change, because running tasks keep the old content. */
+/** Updates a secret or config. Only labels can change, because running tasks keep the old content. */
 async function update<K extends FileKind>(
   { store, caller }: ControlContext,
   kind: K,
@@ -92,7 +92,7 @@ async function update<K extends FileKind>(
 ): Promise<ObjectOf<K>> {
   await store.update((tx: Transaction) => {
     const stored: Secret | Config = requireObject<FileKind>(tx, kind, id);
-    // First, or the answer would tell whether `data` is the content of the secret.
+    // Check permissions first, or the response would reveal whether `data` matches the secret.
     requireOwner(caller, `change ${kind}`, stored.spec);
     requireSpecSeen(stored, version);
     const wanted = { ...stored.spec, labels: spec.labels };

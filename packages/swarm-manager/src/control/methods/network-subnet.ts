@@ -15,7 +15,7 @@ type Overlap = NonNullable<ReturnType<typeof findHostRoute>>;
 
 /**
  * The subnet of a new network: the user's, or a free one of the pool.
- * @param addresses The subnet is larger than the pool's usual one if it needs that for so many addresses, and the pool has room.
+ * @param addresses The subnet is larger than the pool's usual one if it needs that for so many addresses, and the pool has enough free addresses.
  * @throws ControlError `invalid-argument`, `failed-precondition`
  */
 export function subnetFor(view: View, spec: NetworkSpec, addresses = 0): Subnet {
@@ -57,7 +57,7 @@ export function subnetWarnings(view: View, network: Network): readonly string[] 
   });
 }
 
-/** A wide route, such as 10.0.0.0/8 to a VPN, may cover the whole pool. It is avoided only while that is possible. */
+/** Allocates a subnet from the pool. A wide route, such as 10.0.0.0/8 to a VPN, may cover the whole pool. It is avoided only while that is possible. */
 function fromPool(view: View, addresses: number): Subnet {
   const pool = requireCluster(view).addressPool ?? DEFAULT_ADDRESS_POOL;
   let last: Overlap | undefined;

@@ -84,7 +84,7 @@ export const networkWrites: WriteMethods<Pick<CoreWrites, "createNetwork" | "rem
   },
 };
 
-/** `spec` must be valid. For `addresses`, see {@link subnetFor}. */
+/** Creates a network in the transaction. `spec` must be valid. For `addresses`, see {@link subnetFor}. */
 export function writeNewNetwork(
   tx: Transaction,
   id: string,
@@ -129,7 +129,7 @@ function createNetwork(tx: Transaction, id: string, spec: NetworkSpec, addresses
   });
 }
 
-/** Does not begin with the lowest one: nodes may still use that of a removed network, until its last tasks have stopped. */
+/** Allocates a VXLAN id. The search does not start at the lowest: nodes may still use the id of a removed network, until its last tasks have stopped. */
 function freeVxlanId(view: View, networkId: string): number {
   const count = VXLAN_ID_MAX - VXLAN_ID_MIN + 1;
   for (let at = parseInt(networkId.slice(-8), 36) % count; ; at = (at + 1) % count) {
@@ -140,7 +140,7 @@ function freeVxlanId(view: View, networkId: string): number {
 }
 
 /**
- * Tasks that will be stopped do not count, because `docker stack rm` removes networks directly after their services.
+ * Checks that a network can be removed. Tasks that will be stopped do not count, because `docker stack rm` removes networks directly after their services.
  * @throws ControlError `failed-precondition` while the network is in use.
  */
 export function refuseRemoval(view: View, { id, spec }: Network): void {
@@ -155,7 +155,7 @@ export function refuseRemoval(view: View, { id, spec }: Network): void {
   refuseAttached(view, id);
 }
 
-/** Tasks of a removed service do not count: the orchestrator stops them soon. */
+/** Whether the task keeps its network in use. Tasks of a removed service do not count: the orchestrator stops them soon. */
 function isUsing(view: View, task: Task): boolean {
   return isLive(task) && !hasEnded(task) && view.get("service", task.serviceId) !== undefined;
 }

@@ -43,7 +43,7 @@ export const nodeReads: ReadMethods<Pick<CoreReads, "listNodes" | "countNodes" |
 };
 
 /**
- * A new role is only recorded here. The role reconciler carries out a demotion, and the node itself a promotion.
+ * The writes for nodes. A new role is only recorded here. The role reconciler carries out a demotion, and the node itself a promotion.
  * When a node is removed, the planners replace
  * its tasks and mark them as orphaned.
  */

@@ -16,7 +16,7 @@ export interface ListRequest<T> extends Page {
   readonly matches: (object: T) => boolean;
 }
 
-/** Reads the candidates of the filter that has the fewest. Only a page is sorted by id. */
+/** Lists objects by scanning the candidates of the most selective filter. The result is sorted by id only if a page is requested. */
 export function readList<K extends ObjectKind>(
   view: View,
   kind: K,
@@ -38,7 +38,7 @@ export function readList<K extends ObjectKind>(
   return limit === Infinity && after === "" ? found : found.sort(byId).slice(0, limit);
 }
 
-/** The candidates of the filter that has the fewest; without filters, all objects. */
+/** The candidates of the most selective filter; without filters, all objects. */
 export function fewestOf<K extends ObjectKind>(
   view: View,
   kind: K,

@@ -114,7 +114,7 @@ function whyNot(view: View, { id, spec, updateStatus }: Service): string | undef
   return undefined;
 }
 
-/** The plan may be some milliseconds old, so tasks that changed since are left out. */
+/** Marks the tasks to move. The plan may be some milliseconds old, so tasks that changed since are left out. */
 function markTasks(tx: Transaction, serviceId: string, moves: readonly TaskMove[]): void {
   const service = requireObject(tx, "service", serviceId);
   const reason = whyNot(tx, service);
@@ -149,7 +149,7 @@ function toRebalance({ moves, ...rest }: PlannedRebalance): Rebalance {
 }
 
 /**
- * Reads the resources that tasks use on each node, in portions. `pause` is awaited between them, so that the event loop
+ * Reads the resources that tasks use on each node, in batches. `pause` is awaited between them, so that the event loop
  * stays free. The result is that of the moment at which the promise resolves.
  */
 export async function readUsage(

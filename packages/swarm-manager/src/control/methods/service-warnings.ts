@@ -9,7 +9,7 @@ const UNPRIVILEGED_PORT_MIN = 1_024;
 
 const HOSTNAME_FEATURE: ProcessFeature = "process-hostname";
 
-/** Sentences about the parts of a spec that may not work as the user expects. */
+/** Warnings about the parts of a spec that may not work as the user expects. */
 export function serviceWarnings(view: View, spec: ServiceSpec): readonly string[] {
   return [
     ...networkWarnings(view, spec),
@@ -18,7 +18,7 @@ export function serviceWarnings(view: View, spec: ServiceSpec): readonly string[
   ];
 }
 
-/** Sentences about what will not work for a service, because nodes of the swarm have no overlay networks. */
+/** Warnings about what will not work for a service, because nodes of the swarm have no overlay networks. */
 function networkWarnings(view: View, spec: ServiceSpec): readonly string[] {
   if (view.countBy("node", "mode", "relay") === 0) return [];
   const lowPorts = (spec.endpoint?.ports ?? [])
@@ -57,7 +57,7 @@ function warningsOfNetworks(view: View, spec: ServiceSpec): readonly string[] {
   ];
 }
 
-/** A process with a host name also runs on nodes that cannot set it. */
+/** Warns that a process with a host name may run on nodes that cannot set it. */
 function hostnameWarnings(view: View, { name, task }: ServiceSpec): readonly string[] {
   const { image, hostname } = task.container;
   if (hostname === "" || executorFor(image) !== "process") return [];

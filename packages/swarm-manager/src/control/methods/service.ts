@@ -41,12 +41,12 @@ import { withAnyKey } from "./read-list.ts";
 import { selectObjects } from "./select-objects.ts";
 import { serviceWarnings } from "./service-warnings.ts";
 
-/** Managers of earlier releases would not clear `isSpecRepeated`. */
+/** The state version that added `isSpecRepeated`. Managers of earlier releases would not clear it. */
 const REPEATED_SPEC_STATE_VERSION = 7;
 
 interface ServiceUpdate {
   readonly id: string;
-  /** Absent if the service was read in this transaction. */
+  /** The version that the caller read. Absent if the service was read in this transaction. */
   readonly version?: number;
   readonly spec: ServiceSpec;
   readonly rollback?: boolean | undefined;
@@ -70,7 +70,7 @@ export const serviceReads: ReadMethods<
   getServiceWarnings: (view, id) => serviceWarnings(view, requireObject(view, "service", id).spec),
 };
 
-/** Checks that depend on the state run in the transaction, so that the state cannot change in between. */
+/** The writes for services. Checks that depend on the state run in the transaction, so that the state cannot change in between. */
 export const serviceWrites: WriteMethods<
   Pick<CoreWrites, "createService" | "updateService" | "removeService">
 > = {
@@ -117,7 +117,7 @@ export function validSpec(spec: ServiceSpec): ServiceSpec {
   return readParameters(serviceSpecSchema, "spec", spec);
 }
 
-/** `spec` must come from {@link validSpec}. */
+/** Creates a service in the transaction. `spec` must come from {@link validSpec}. */
 export function writeNewService(
   tx: Transaction,
   { id, spec, newId, stack }: Pick<ServiceUpdate, "id" | "spec" | "newId" | "stack">,
@@ -152,7 +152,7 @@ export function writeNewService(
   });
 }
 
-/** Earlier releases accepted any signal and grace period. A service that has one of those can still be changed in other ways. */
+/** Validates the stop signal and grace period. Earlier releases accepted any value, so a service with an invalid one can still be changed in other ways. */
 function validateStopping(
   { stopSignal, stopGracePeriodMs }: ContainerSpec,
   before: ContainerSpec | undefined,
@@ -242,7 +242,7 @@ function requirePreviousSpec({ id, previousSpec }: Service): ServiceSpec {
   throw precondition(`service ${id} does not have a previous spec`);
 }
 
-/** With this status, the updater uses the settings for rollbacks. */
+/** The status of a rollback that has just started. With it, the updater uses the settings for rollbacks. */
 function rollbackStarted(nowMs: number): UpdateStatus {
   return {
     state: "rollback-started",

@@ -30,17 +30,14 @@ export const taskReads: ReadMethods<Pick<CoreReads, "listTasks" | "getTask">> = 
 
 const listQueues = new WeakMap<SwarmStore, ReturnType<typeof oneAtATime>>();
 
-/** Long lists are read one after the other, so that they need one fork and leave the others to `explain` and plans. */
+/** Serializes the reads of long lists, so that they need only one fork of the state and leave the others to `explain` and plans. */
 function afterOtherLists(store: SwarmStore, read: () => Promise<Task[]>): Promise<Task[]> {
   const enqueue = listQueues.get(store) ?? oneAtATime();
   listQueues.set(store, enqueue);
   return enqueue(read);
 }
 
-/**
- * Reads a long list from a fork, so that it shows one state although other work goes on in between. If no fork is free,
- * reads it without a pause.
- */
+/** Reads a long list in time slices from a fork, which gives a consistent snapshot. If no fork is free, reads it without yielding. */
 async function readInTurns(
   store: SwarmStore,
   clock: Clock,

@@ -62,7 +62,7 @@ function validateAddressPool({ subnets, networkBits }: AddressPool): void {
   }
 }
 
-/** @throws ControlError `invalid-argument` */
+/** Validates a cluster spec. @throws ControlError `invalid-argument` */
 export function validateCluster(spec: ClusterSpec): void {
   if (spec.name !== DEFAULT_CLUSTER_NAME)
     throw invalid("modification of cluster name is not allowed");

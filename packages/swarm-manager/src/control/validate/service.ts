@@ -66,7 +66,7 @@ function validateUpdate(update: UpdateConfig | undefined): void {
   }
 }
 
-/** Checks the label that keeps the addresses of clients. @throws ControlError `invalid-argument` */
+/** Checks the label that preserves client addresses. @throws ControlError `invalid-argument` */
 function validateClientAddress({ labels, endpoint }: ServiceSpec): void {
   const value = labels[CLIENT_ADDRESS_LABEL];
   if (value === undefined) return;

@@ -12,7 +12,7 @@ import { validateAliases, validateDuration } from "./values.ts";
 
 const CONSTRAINT_KEY = /^[a-z_][a-z0-9\-_.]+$/i;
 
-/** @throws ControlError `invalid-argument` with Docker's text. */
+/** Validates a task spec. @throws ControlError `invalid-argument` with Docker's text. */
 export function validateTask(task: TaskSpec): void {
   validateResources(task.limits);
   validateResources(task.reservations);

@@ -13,7 +13,7 @@ export function withValidTemplates(
   return refusing("ContainerSpec", () => withTemplates(spec, before));
 }
 
-/** A text with double braces that is no template stays text. It may be a mistyped template, so this says why. */
+/** Warns about strings with double braces that are not valid templates. They stay plain text, but may be typos, so the warning gives the reason. */
 export function templateWarnings(spec: ServiceSpec): readonly string[] {
   const [first, ...others] = bracesAsText(spec);
   if (first === undefined) return [];
@@ -24,7 +24,7 @@ export function templateWarnings(spec: ServiceSpec): readonly string[] {
   ];
 }
 
-/** @throws ControlError `invalid-argument` */
+/** Validates the template of a secret or config. @throws ControlError `invalid-argument` */
 export function validateFileTemplate(kind: "secret" | "config", spec: FileContent): void {
   if (spec.templating === undefined) return;
   refusing(`the template of ${kind} ${spec.name}`, () => checkFileTemplate(atob(spec.data)));

@@ -11,7 +11,7 @@ import {
 
 const dnsName = /^[a-zA-Z0-9](?:[a-zA-Z0-9_-]*[a-zA-Z0-9])?$/;
 
-/** The names that Linux, macOS or a Docker Engine know. */
+/** The signal names that Linux, macOS or a Docker Engine know. */
 const SIGNAL_NAMES: ReadonlySet<string> = new Set(
   `ABRT ALRM BUS CHLD CLD CONT EMT FPE HUP ILL INFO INT IO IOT KILL PIPE POLL PROF PWR QUIT SEGV STKFLT STOP SYS TERM
   TRAP TSTP TTIN TTOU URG USR1 USR2 VTALRM WINCH XCPU XFSZ`.split(/\s+/),

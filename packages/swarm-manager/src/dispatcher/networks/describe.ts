@@ -58,7 +58,7 @@ export function describeObject(
   }
 }
 
-/** Undefined if the task is in no network or has ended, or if its node has no known address. */
+/** Converts a task to a network member. Undefined if the task is in no network or has ended, or if its node has no known address. */
 export function describeTask(view: View, task: Task): NetworkMember | undefined {
   const { addresses = NONE, relayNetworkIds, targetPorts } = task;
   if ((addresses.length === 0 && relayNetworkIds === undefined) || !holdsAddresses(task))
@@ -92,7 +92,7 @@ export function describeTask(view: View, task: Task): NetworkMember | undefined 
   });
 }
 
-/** Undefined if the node is in no network, or has no known address of its own. */
+/** Converts a node to a network member. Undefined if the node is in no network, or has no known address of its own. */
 function describeNode(view: View, node: Node): NetworkMember | undefined {
   const { description } = node;
   const relayNetworkIds = Object.freeze(relayNetworksOfNode(view, node));
@@ -147,7 +147,7 @@ function relayPortOf({ engine: { relay } }: NodeDescription): Pick<NetworkMember
   return relay === undefined || relay.port === 0 ? {} : { relayPort: relay.port };
 }
 
-/** Only members of encrypted networks have the key, so that a new one changes nothing in other networks. */
+/** Returns the node's key for a member. Only members of encrypted networks carry it, so that a new one changes nothing in other networks. */
 function hostKeyOf(
   view: View,
   { description }: Node,
@@ -160,7 +160,7 @@ function hostKeyOf(
 }
 
 /**
- * Undefined if the service is in no network. The ingress network is the one where the service has an address although
+ * Converts a service to a network item. Undefined if the service is in no network. The ingress network is the one where the service has an address although
  * its spec does not name the network. There the service has published ports but no DNS name.
  */
 function describeService(view: View, { id, spec, endpoint }: Service): NetworkService | undefined {
@@ -232,7 +232,7 @@ export function reduceTo(item: NetworkItem, networkIds: ReadonlySet<string>): Ne
   });
 }
 
-/** A template can take long, and each change of a node describes all of its tasks again. */
+/** Caches expanded host names. A template can be slow, and each change of a node describes all of its tasks again. */
 const hostnames = new WeakMap<Task, string>();
 
 /** What the DNS servers of the nodes must know of a task, besides its name. */

@@ -10,14 +10,14 @@ interface Impaired {
 
 /**
  * Takes tasks out of load balancing while a condition of their node impairs them, and their service has other ready tasks.
- * The last ones stay, because they may still answer.
+ * The last ones stay, because they may still respond.
  */
 export class ImpairedTasks {
   readonly #byService = new Map<string, Impaired>();
   /** Services with impaired tasks, of which a task has changed. */
   readonly #changed = new Set<string>();
 
-  /** Call it for each change of a task or its node. `task` is the last version of a deleted task. */
+  /** Converts a task to a network member, taking impairment into account. Call it for each change of a task or its node. `task` is the last version of a deleted task. */
   describe(view: View, { id, serviceId }: Task): NetworkMember | undefined {
     const task = view.get("task", id);
     const member = task && describeTask(view, task);

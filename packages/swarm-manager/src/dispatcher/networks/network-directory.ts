@@ -178,7 +178,7 @@ export class NetworkDirectory {
       this.#replace(dependencyKey({ kind: "site", id }), describeSite(view, id));
   }
 
-  /** Returns the present attachments of a node, and remembers their keys. */
+  /** Returns the current attachments of a node, and remembers their keys. */
   #noteAttachments(nodeId: string): readonly NetworkMember[] {
     const items = describeAttachments(this.#view(), this.#view().get("node", nodeId));
     if (items.length === 0) this.#attachments.delete(nodeId);
@@ -207,7 +207,7 @@ export class NetworkDirectory {
     if (key !== undefined) this.#replace(key, this.#describe(object));
   }
 
-  /** Describes the present version of the object. */
+  /** Describes the current version of the object. */
   #describe(object: SwarmObject): NetworkItem | undefined {
     const view = this.#view();
     return object.kind === "task"

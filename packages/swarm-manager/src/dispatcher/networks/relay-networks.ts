@@ -3,13 +3,13 @@ import { holdsAddresses } from "@waggle/swarm-state/internal";
 import { addCount } from "../../internal/maps.ts";
 import { hasOverlay } from "../../planner/task-networks.ts";
 
-/** A node that has only a relay serves all published ports, so it is in the ingress network without an address. */
+/** The networks that a node joins through its relay. A node that has only a relay serves all published ports, so it is in the ingress network without an address. */
 export function relayNetworksOfNode(view: View, node: Node): readonly string[] {
   if (node.description?.engine.relay === undefined || hasOverlay(node)) return [];
   return Array.from(view.listBy("network", "mode", "ingress"), ({ id }) => id);
 }
 
-/** Counts the networks in which the tasks of one node are without an address. */
+/** Tracks the networks that a node's tasks join without an address, through the relay. */
 export class RelayNetworks {
   readonly #ofTask = new Map<string, readonly string[]>();
   readonly #tasksIn = new Map<string, number>();
@@ -24,7 +24,7 @@ export class RelayNetworks {
     for (const task of tasks) this.note(task);
   }
 
-  /** Returns whether `ids` has changed. */
+  /** Records a new or changed task. Returns whether `ids` has changed. */
   note(task: Task): boolean {
     const { id, relayNetworkIds } = task;
     if (relayNetworkIds === undefined || !holdsAddresses(task)) return this.noteRemoval(id);
@@ -33,7 +33,7 @@ export class RelayNetworks {
     return this.#count(relayNetworkIds, 1);
   }
 
-  /** Returns whether `ids` has changed. */
+  /** Records a removed task. Returns whether `ids` has changed. */
   noteRemoval(taskId: string): boolean {
     const networkIds = this.#ofTask.get(taskId);
     if (networkIds === undefined) return false;

@@ -5,7 +5,7 @@ import type { Finding } from "../../explain/explanation.ts";
 import { endedByItself } from "../../planner/restart-policy.ts";
 import { volumesOf } from "../../planner/volumes/users.ts";
 
-/** A program that has failed without an exit code of its own, as by its health check. */
+/** The cause code of a program that failed without an exit code of its own, such as through its health check. */
 const UNHEALTHY = "unhealthy";
 const NOT_STARTED = "not-started";
 
@@ -31,7 +31,7 @@ export function causeCodesOfService(view: View, service: Service, finding: Findi
   ];
 }
 
-/** Damage is news also while copies are late, and so are points in time that a full disk has cost. */
+/** Cause codes for the copy store. Corruption gets a new alert even while copies are overdue, and so do recovery points lost to a full disk. */
 function storeCodes(view: View, service: Service): string[] {
   const copies = volumesOf(view, service).flatMap(
     (name) => volumeNamed(view, name)?.standby?.copy ?? [],
@@ -43,7 +43,7 @@ function storeCodes(view: View, service: Service): string[] {
   return [...(isDamaged ? ["damaged"] : []), ...(hasGivenUp ? ["gave-up-points"] : [])];
 }
 
-/** A node can have several conditions of one kind, such as two full disks. */
+/** Cause codes for a node's finding. A node can have several conditions of one kind, such as two full disks. */
 export function causeCodesOfNode(node: Node, { cause, details }: Finding): string[] {
   if (cause !== "node-condition" || node.status.state === "down") return [];
   return conditionsOf(node)
@@ -51,7 +51,7 @@ export function causeCodesOfNode(node: Node, { cause, details }: Finding): strin
     .map(({ kind, subject = "" }) => `${kind}-${subject}`);
 }
 
-/** Whether a program has run and failed. Only such a failure can come from a database that is away. */
+/** Whether a program has run and failed. Only such a failure can come from an unavailable database. */
 export function isCrash(causeCodes: readonly string[]): boolean {
   return causeCodes.some((code) => code === UNHEALTHY || code.startsWith("exit-"));
 }
@@ -75,7 +75,7 @@ function crashCodeOf(view: View, { cause, related }: Finding): string {
   return hasExited ? `exit-${status.container?.exitCode ?? 0}` : UNHEALTHY;
 }
 
-/** It is news if a service that lacked some replicas has none. */
+/** Cause codes for an outage. A degraded service gets a new alert when it loses its last replica. */
 function outageCodes(view: View, { id }: Service): string[] {
   return view.countBy("task", "running", id) === 0 ? ["down"] : [];
 }

@@ -3,7 +3,7 @@ import type { OpenAlert } from "@waggle/swarm-state";
 import { ALERT_LINE_MAX } from "./limits.ts";
 import type { Problem } from "./problems.ts";
 
-/** The key of a further alert for the problems with this key. */
+/** The key of a follow-up alert for the problems with this key. */
 export function furtherKey(key: string, causeCode: string): string {
   return `${key}#${causeCode.slice(0, ALERT_LINE_MAX)}`;
 }

@@ -13,10 +13,7 @@ interface Sender {
 /** The statuses with which a receiver refuses the content of a request. */
 const REFUSALS = [400, 413, 422];
 
-/**
- * Posts a message, or without one sends a sign of life. Returns the status of success. An error has no part of the URL,
- * and nothing of the answer, which can quote the URL.
- */
+/** Posts a message, or a heartbeat if there is no body. Returns the successful HTTP status. Errors contain neither the URL nor the response, which can quote the URL. */
 export async function deliver(sender: Sender, url: string, body?: string): Promise<number> {
   let status = 0;
   const forms = body === undefined ? [undefined] : formsOf(body);
@@ -49,7 +46,7 @@ function call(sender: Sender, request: Parameters<CallWebhook>[0]): Promise<numb
   return withDeadline(sender.clock, WEBHOOK_ANSWER_MS, attempt, sender.signal);
 }
 
-/** The URL is a secret, and the message of the original error can quote it. So the new error has only its code. */
+/** Reduces an error to its code, because its message can quote the secret URL. */
 function withoutUrl(error: unknown, signal: AbortSignal): Error {
   if (signal.aborted)
     return new Error(`the receiver did not answer within ${durationText(WEBHOOK_ANSWER_MS)}`);

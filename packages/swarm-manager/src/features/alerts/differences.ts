@@ -1,6 +1,6 @@
 import { ALERT_AFTER_MS, ALERT_GATHER_MS } from "./limits.ts";
 
-/** A problem without an alert has `began`. An alert without its problem has `ended`. */
+/** An alert transition: `began` for a problem without an alert, `ended` for an alert whose problem is gone. */
 type Direction = "began" | "ended";
 
 /**
@@ -34,7 +34,7 @@ export class Differences {
     return { sinceMs, hasLasted: lastedMs >= ALERT_GATHER_MS };
   }
 
-  /** A message is due when one difference has lasted for a minute. It waits a little for a young one, so that it can report both. */
+  /** A message is due when one difference has lasted for a minute. It waits a little for a more recent one, so that it can report both. */
   get isMessageDue(): boolean {
     const hasYoungDifference = this.#nowMs - this.#newestSinceMs < ALERT_GATHER_MS;
     const waitMs = hasYoungDifference ? 2 * ALERT_GATHER_MS : 0;

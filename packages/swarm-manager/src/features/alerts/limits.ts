@@ -1,33 +1,33 @@
 import type { BackoffRange } from "@waggle/swarm-state/internal";
 
-/** Time for which a problem, or its end, must last before it is posted. */
+/** How long a problem, or its resolution, must last before it is posted. */
 export const ALERT_AFTER_MS = 60_000;
 
-/** A message also has the changes that have lasted this long. It waits for younger ones, at most for twice this time. */
+/** A message also includes the changes that have lasted this long. It waits for more recent ones, for at most twice this time. */
 export const ALERT_GATHER_MS = 15_000;
 
-/** A problem that returns within this time after its end must then be absent for this time. */
+/** The flapping window. A problem that returns within this time after it was resolved must then be absent this long to count as resolved. */
 export const ALERT_FLAPPING_MS = 900_000;
 
-/** Messages that can follow each other at once. */
+/** The maximum number of messages in a burst. */
 export const ALERT_BURST_MAX = 10;
 
 /** Time between two messages after such a burst. */
 export const ALERT_SPACING_MS = 120_000;
 
-/** Shortest time between two searches for problems. A search explains only what has changed. */
+/** The minimum time between two scans for problems. A scan covers only what has changed. */
 export const ALERT_SEARCH_MS = 5_000;
 
-/** After a long search, the leader waits this many times its duration, but at most a minute. */
+/** After a long scan, the leader waits this many times its duration, but at most a minute. */
 export const ALERT_REST_FACTOR = 20;
 
-/** The leader searches all objects from time to time, to find what expires. It waits this time for each node and task, but at least a minute. */
+/** The leader periodically scans all objects, to find what expires. It waits this time for each node and task, but at least a minute. */
 export const ALERT_SWEEP_MS_PER_OBJECT = 10;
 
 /** Characters of a message's text. Rocket.Chat refuses more than 5,000. */
 export const ALERT_TEXT_MAX = 4_500;
 
-/** The same for a receiver that refuses the whole text. Discord refuses more than 2,000. */
+/** Characters of the shortened text for a receiver that refuses the whole text. Discord refuses more than 2,000. */
 export const ALERT_SHORT_TEXT_MAX = 1_900;
 
 /** Characters of one line of a message. */
@@ -45,11 +45,11 @@ export const ALERT_LISTED_MAX = 50;
 /** Characters of a webhook's URL. */
 export const WEBHOOK_URL_MAX = 4_096;
 
-/** Time for the answer of a webhook. */
+/** Timeout for a webhook's response. */
 export const WEBHOOK_ANSWER_MS = 10_000;
 
 /** Delays after failed requests to a webhook. */
 export const WEBHOOK_BACKOFF: BackoffRange = { minMs: 5_000, maxMs: 60_000 };
 
-/** Time between two signs of life. */
+/** Time between two requests to the heartbeat URL. */
 export const HEARTBEAT_INTERVAL_MS = 60_000;

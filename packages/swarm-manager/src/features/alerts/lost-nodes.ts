@@ -8,7 +8,7 @@ import { pinnedVolumesOf } from "../../planner/volumes/pins.ts";
 import { findStack, membersOf } from "../../rules/stack-members.ts";
 import { failingStandbyOf } from "./causes.ts";
 
-/** Users drain a worker before they switch it off. A drained manager still counts for the quorum. */
+/** Whether a node was taken out of service on purpose. Users drain a worker before they switch it off. A drained manager still counts for the quorum. */
 export function isRetired({ spec, manager }: Node): boolean {
   return spec.availability === "drain" && manager === undefined;
 }
@@ -32,7 +32,7 @@ export function lostNodeOfFinding(
   return (finding.cause === "node-without-task" ? lost.find(couldRunIt) : lost[0])?.id;
 }
 
-/** The lost node without which a service is down that this one may need. A web server often fails without its database. */
+/** Finds a lost node that has taken down a service on which this one may depend. A web server often fails without its database. */
 export function lostNodeOfStack(view: View, { id, spec }: Service): string | undefined {
   const stack = spec.labels[STACK_LABEL];
   if (stack === undefined) return undefined;
@@ -72,7 +72,7 @@ function neededBy(view: View, stack: string, name: string): ReadonlySet<string> 
   return needed;
 }
 
-/** After the loss of a standby's node, the leader makes a copy on another node. That one can have a problem of its own. */
+/** Whether the copy fails on a node that is still up. After the loss of a standby's node, the leader makes a copy on another node. That one can have a problem of its own. */
 function isRefusedByLiveNode(view: View, finding: Finding): boolean {
   const { problem, target } = failingStandbyOf(view, finding) ?? {};
   if (target === undefined || problem?.nodeId !== target.nodeId) return false;

@@ -13,11 +13,11 @@ const FENCE = "```";
 export interface News {
   readonly began: readonly OpenAlert[];
   readonly ended: readonly OpenAlert[];
-  /** All present problems. */
+  /** All current problems. */
   readonly problems: readonly Problem[];
 }
 
-/** The JSON that the webhook gets. All text of users is in one code block, where chat services format nothing. */
+/** The JSON that the webhook gets. All user-supplied text is in one code block, where chat services format nothing. */
 export function buildAlertBody(
   tx: Transaction,
   id: string,
@@ -43,7 +43,7 @@ export function buildAlertBody(
   return JSON.stringify({ text, id, swarm, status, began: listed(began), ended: listed(ended) });
 }
 
-/** The most urgent lines come first, because the end may be cut. */
+/** Yields the lines of a message. The most urgent lines come first, because the end may be cut. */
 function* linesOf(tx: Transaction, news: News, facts: LeaderFacts): Generator<string> {
   const { began, ended, problems } = news;
   const nodeAlerts = began.filter(({ key }) => key.endsWith("/node-down"));
@@ -61,7 +61,7 @@ function* linesOf(tx: Transaction, news: News, facts: LeaderFacts): Generator<st
   }
 }
 
-/** Names what suffers from the loss of these nodes. */
+/** Lists what the loss of these nodes affects. */
 function effectLines(
   tx: Transaction,
   problems: readonly Problem[],
@@ -74,7 +74,7 @@ function effectLines(
   return [...namesLine("Services that are down", down), ...namesLine("Also affected", affected)];
 }
 
-/** No line if all managers answer. */
+/** Describes the state of the quorum. Empty if all managers respond. */
 function quorumLine(facts: LeaderFacts): string[] {
   const voters = [...facts.managers().values()].filter(({ learner }) => !learner);
   const answering = voters.filter(({ reachability }) => reachability === "reachable").length;
@@ -92,7 +92,7 @@ function findingLines({ subject, finding: { cause, text, details, advice } }: Pr
     .map((line) => (line.length > ALERT_LINE_MAX ? `${line.slice(0, ALERT_LINE_MAX)}…` : line));
 }
 
-/** Each command begins its line, so it is easy to copy. */
+/** Yields the suggested failover commands. Each command begins its line, so it is easy to copy. */
 function* failoverLines(tx: Transaction, nodeIds: ReadonlySet<string>): Generator<string> {
   const namedStoreIds = new Set<string>();
   for (const nodeId of nodeIds)
@@ -132,13 +132,13 @@ function nameOf({ subject }: Pick<OpenAlert, "subject">): string {
   return subject.replace(/^(?:node|service) /, "");
 }
 
-/** Errors of tasks often quote the URL of a database. */
+/** Redacts passwords. Task errors often quote a database URL. */
 function withoutPasswords(line: string): string {
   return line.replace(/:\/\/[^\s/]*@/g, "://…@");
 }
 
 /**
- * Replaces what could end the code block, and what some chat services carry out even there: `<!channel>`, `@all` and links.
+ * Replaces what could end the code block, and what some chat services interpret even there: `<!channel>`, `@all` and links.
  * A command at the end of a line loses its quotes and its full stop, so it can be copied.
  */
 function plain(line: string): string {

@@ -64,11 +64,11 @@ function setUrls(tx: Transaction, { webhook, heartbeat }: PerAlertUrl<string>): 
   if (before === undefined)
     tx.create<Alerts>({ kind: "alerts", id: ALERTS_ID, ...urls, ...nothingPosted });
   else if (webhookUrl === before.webhookUrl) tx.update({ ...before, ...urls });
-  // A new webhook must learn of all present problems.
+  // A new webhook must learn of all current problems.
   else tx.update({ ...before, ...urls, ...nothingPosted });
 }
 
-/** The parser of URLs drops line breaks, so it would join two URLs of a file. */
+/** Validates an alert URL. The URL parser drops line breaks, so it would join two URLs of a file. */
 function validUrl(url: string | undefined, subject: string): string | undefined {
   if (url === undefined) return undefined;
   if (url.length <= WEBHOOK_URL_MAX && /^https?:\/\/\S+$/i.test(url) && URL.canParse(url))

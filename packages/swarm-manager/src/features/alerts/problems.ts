@@ -21,7 +21,7 @@ import { causeCodesOfNode, causeCodesOfService, isCrash } from "./causes.ts";
 import { ALERT_AFTER_MS, ALERT_LINE_MAX, ALERT_SWEEP_MS_PER_OBJECT } from "./limits.ts";
 import { isLost, isRetired, lostNodeOfFinding, lostNodeOfStack } from "./lost-nodes.ts";
 
-/** What alerts need of the leader. */
+/** The parts of the leader's context that alerts use. */
 export interface LeaderFacts
   extends LeaderContext, Pick<ControlContext, "managers" | "membership"> {
   /** Resolves when a quorum has confirmed the leader. */
@@ -36,7 +36,7 @@ export interface Problem {
   readonly key: string;
   readonly subject: string;
   readonly finding: Finding;
-  /** Tell its cause from others with the same key. A code that no open alert has gets a further alert. Default: none. */
+  /** Codes that distinguish its cause from others with the same key. A code that no open alert covers gets a follow-up alert. Default: none. */
   readonly causeCodes?: readonly string[];
   /** The lost node that has caused it. The problem is then a part of that node's alert. */
   readonly lostNodeId?: string | undefined;
@@ -100,7 +100,7 @@ export class Problems {
       this.#hasNodeChanged = false;
       const context = { view: fork.view(), nowMs: this.#facts.clock.now(), pause };
       const managers = this.#facts.managers();
-      // The state does not say whether a manager answers.
+      // The state does not say whether a manager is reachable.
       for (const id of managers.keys()) names.add(`node/${id}`);
       for (const name of this.#sweep(context)) names.add(name);
       for (const name of names) {

@@ -7,7 +7,7 @@ import { deliver } from "./deliver.ts";
 import { ALERT_SEARCH_MS, HEARTBEAT_INTERVAL_MS, WEBHOOK_BACKOFF } from "./limits.ts";
 import type { Reporter } from "./reporter.ts";
 
-/** The keys. They run independently, so a slow receiver delays only its own requests. */
+/** The reconciler's work queue keys. They run independently, so a slow receiver delays only its own requests. */
 const WORK: Readonly<Record<string, string>> = {
   search: "record alerts",
   webhook: "post to the webhook",
@@ -16,7 +16,7 @@ const WORK: Readonly<Record<string, string>> = {
 
 type Context = LeaderFacts & { readonly callWebhook: CallWebhook };
 
-/** Writes messages about problems to the state, posts them in their order, and sends signs of life. */
+/** Writes messages about problems to the state, posts them in their order, and sends heartbeats. */
 export function createAlertReconciler(context: LeaderFacts): LeaderReconciler | undefined {
   const { callWebhook } = context;
   return callWebhook && new AlertReconciler({ ...context, callWebhook });
@@ -63,7 +63,7 @@ class AlertReconciler implements LeaderReconciler {
     return undefined;
   }
 
-  /** The removal of the message from the state starts this work again, for the next one. */
+  /** Posts the oldest queued message. Removing it from the state triggers this work again for the next one. */
   async #postOldestMessage({ webhookUrl, waiting }: Alerts, signal: AbortSignal): Promise<void> {
     const [message] = waiting;
     if (webhookUrl === undefined || message === undefined) return;
@@ -78,13 +78,13 @@ class AlertReconciler implements LeaderReconciler {
   async #sendHeartbeat(url: string | undefined, signal: AbortSignal): Promise<number | undefined> {
     if (url === undefined) return undefined;
     const startMs = this.#context.clock.now();
-    // A leader that cannot store its messages cannot report problems. The missing sign of life reports that.
+    // A leader that cannot store its messages cannot report problems. The missing heartbeat reports that.
     if (this.#reporter?.isStoring === true) return startMs + ALERT_SEARCH_MS;
     await this.#deliver(signal, url);
     return startMs + HEARTBEAT_INTERVAL_MS;
   }
 
-  /** Asks the quorum first, because a leader that has lost it may not know that yet. */
+  /** Sends a request after confirming the quorum, because a leader that has lost it may not know that yet. */
   async #deliver(signal: AbortSignal, url: string, body?: string): Promise<void> {
     await this.#context.barrier();
     await deliver({ ...this.#context, signal }, url, body);
@@ -99,7 +99,7 @@ class AlertReconciler implements LeaderReconciler {
     return this.#reporter.report();
   }
 
-  /** Only a swarm with a webhook loads the code of explanations, which the reporter needs. */
+  /** Lazy-loads the reporter, so that only a swarm with a webhook loads the `explain` code. */
   async #createReporter(): Promise<Reporter> {
     const loading = import("./reporter.ts");
     const loaded = await (this.#context.load?.(loading) ?? loading);

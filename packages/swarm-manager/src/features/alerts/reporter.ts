@@ -24,7 +24,7 @@ import { type LeaderFacts, type Problem, Problems } from "./problems.ts";
 
 /** What one comparison of the problems with the open alerts reads. */
 interface Comparison {
-  /** Both by the key of the problems. */
+  /** The open alerts. This map and `problems` are keyed by problem key. */
   readonly open: ReadonlyMap<string, readonly OpenAlert[]>;
   readonly problems: ReadonlyMap<string, readonly Problem[]>;
   readonly differences: Differences;
@@ -50,7 +50,7 @@ export class Reporter {
     this.problems = new Problems(facts);
   }
 
-  /** Returns the time of the next call. */
+  /** Compares problems with alerts, and queues a message if one is due. Returns the time of the next call. */
   async report(): Promise<number> {
     const { clock } = this.#facts;
     const startMs = clock.now();
@@ -122,14 +122,14 @@ export class Reporter {
     return { key, subject: subject.slice(0, ALERT_LINE_MAX), cause, sinceMs, hasReturned };
   }
 
-  /** Without its causes, an alert stands for all. So it also does if it has too many. */
+  /** Records the causes of an alert. If there are too many, it records none, and then covers all causes. */
   #withCauses(alert: OpenAlert, causeCodes: readonly string[]): OpenAlert {
     const isStorable = understoodVersion(this.#facts.store.view()) >= CAUSE_CODES_SINCE;
     const hasFew = causeCodes.length > 0 && causeCodes.length <= ALERT_CAUSES_MAX;
     return isStorable && hasFew ? { ...alert, causeCodes } : alert;
   }
 
-  /** One write has the message and the alerts that it opens and ends, so a new leader neither loses nor repeats it. */
+  /** Stores the message atomically with the alerts that it opens and resolves, so a new leader neither loses nor repeats it. */
   async #storeMessage(news: News): Promise<void> {
     const { store, newId, clock } = this.#facts;
     const ended = new Set(news.ended.map(({ key }) => key));
@@ -187,7 +187,7 @@ function findReplaced(
     );
 }
 
-/** Each message moves `messagesUntilMs` ahead by one spacing. A burst has ended when that time is too far ahead. */
+/** Whether the rate limit allows another message. Each message moves `messagesUntilMs` ahead by one spacing. A burst has ended when that time is too far ahead. */
 function hasRoomForMessage({ waiting, messagesUntilMs }: Alerts, nowMs: number): boolean {
   const aheadMs = (ALERT_BURST_MAX - 1) * ALERT_SPACING_MS;
   return waiting.length < WAITING_MESSAGES_MAX && messagesUntilMs <= nowMs + aheadMs;

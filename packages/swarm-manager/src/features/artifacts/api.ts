@@ -1,6 +1,6 @@
 import type { BlobReference } from "@waggle/swarm-state";
 
-/** What managers record about the images and bundles in their files. All calls can be repeated. */
+/** Writes that record which images and bundles the managers store on disk. All calls are idempotent. */
 export interface ArtifactWrites {
   /** Records that these managers have the blobs, of which the first is the manifest. They must be a majority. */
   createArtifact(request: {

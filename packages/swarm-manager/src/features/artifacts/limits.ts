@@ -1,10 +1,10 @@
-/** Time for which an artifact stays when nothing names it and no client asks for it. */
+/** How long an artifact is retained once nothing references it and no client looks it up. */
 export const ARTIFACT_KEEP_MS: number = 24 * 3_600_000;
 
-/** A client's question renews that time only if this much of it has passed, so that most questions write nothing. */
+/** A client's lookup extends the retention only if this much of it has passed, so that most lookups write nothing. */
 export const ARTIFACT_RENEW_MS = 3_600_000;
 
-/** Interval in which the leader looks for unused artifacts. */
+/** The interval of the leader's scan for unused artifacts. */
 export const COLLECT_INTERVAL_MS = 600_000;
 
 /** Artifacts of a swarm. */

@@ -2,10 +2,10 @@ import type { Artifact, View } from "@waggle/swarm-state";
 import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
 import { ARTIFACT_KEEP_MS, COLLECT_INTERVAL_MS, COLLECT_WRITES_MAX } from "./limits.ts";
 
-/** The kinds of objects that name artifacts. */
+/** The kinds of objects that reference artifacts. */
 const USERS = ["revision", "service", "task"] as const;
 
-/** Deletes artifacts that nothing has named for a day. Each manager then deletes their files. A key is the id of an artifact. */
+/** Deletes artifacts that nothing has referenced for a day. Each manager then deletes their files. A key is the id of an artifact. */
 export function createArtifactReconciler({
   store,
   clock,
@@ -32,7 +32,7 @@ export function createArtifactReconciler({
   };
 }
 
-/** Returns the same object if nothing is to change, and `undefined` if the artifact is to be deleted. */
+/** Applies the retention rules to an artifact. Returns the same object if nothing is to change, and `undefined` if the artifact is to be deleted. */
 function aged(view: View, artifact: Artifact, nowMs: number): Artifact | undefined {
   const { digest, createdAtMs, unusedSinceMs } = artifact;
   if (USERS.some((kind) => view.countBy(kind, "artifact", digest) > 0))

@@ -38,7 +38,7 @@ import {
 import type { AcmeFailure } from "./outcomes.ts";
 import { writeIssuers } from "./writes.ts";
 
-/** One step for one name. */
+/** The context of one ACME step for one host name. */
 export interface AcmeStep {
   readonly store: SwarmStore;
   readonly issuer: IssuerPort;
@@ -53,7 +53,7 @@ export interface AcmeStep {
   readonly repeats: number;
 }
 
-/** The milliseconds after which the step is repeated. `undefined`: the state says what follows. */
+/** The delay in milliseconds before the step is repeated. `undefined` if the stored state determines the next step. */
 export type Pause = number | undefined;
 
 /** Checks the name, and stores the key of an order. A failing check only delays the order. */
@@ -83,7 +83,7 @@ export async function beginOrder(step: AcmeStep): Promise<Pause> {
       return { ...present, order, problem: problem ?? earlier, nextAttemptMs: 0 };
     }
     pause = backoffMs(repeats, CHECK_BACKOFF);
-    // The stored text may go on with that of the authority.
+    // The stored text may be followed by the CA's message.
     // eslint-disable-next-line waggle/codes -- This only avoids writing the same text again.
     if (problem === undefined || present.problem?.message.startsWith(problem.message) === true)
       return undefined;
@@ -95,7 +95,7 @@ export async function beginOrder(step: AcmeStep): Promise<Pause> {
   return pause;
 }
 
-/** The order's URL is stored before the authority validates or issues anything. So no leader orders a certificate twice. */
+/** Advances an ACME order. Its URL is stored before the CA validates or issues anything, so no leader orders a certificate twice. */
 export async function advanceOrder(step: AcmeStep): Promise<Pause> {
   const {
     issuer,
@@ -147,7 +147,7 @@ export async function askForWindow(step: AcmeStep): Promise<Pause> {
   return undefined;
 }
 
-/** Without an answer, the time of renewal stays. */
+/** Fetches the CA's current renewal window. Without a response, the renewal time is unchanged. */
 function withPresentWindow(step: AcmeStep, issued: KeyedCertificate): Promise<KeyedCertificate> {
   return call(step, (acme) => acme.renewalWindow(issued.chain)).then(
     (window) => withWindow(issued, window, step.clock.now()),
@@ -165,7 +165,7 @@ function attempt<T>(
   );
 }
 
-/** Stores the failure, unless it should pass within seconds. */
+/** Stores the failure, unless it is expected to clear within seconds. */
 async function handleFailure(step: AcmeStep, failure: AcmeFailure): Promise<Pause> {
   const { certificate, clock, repeats } = step;
   const { code, retryAfterMs = Infinity } = failure;
@@ -198,7 +198,7 @@ function call<T>(step: AcmeStep, work: (acme: AcmePort) => Promise<T>): Promise<
   );
 }
 
-/** Does nothing if a user has changed the account meanwhile. */
+/** Updates the stored certificate, unless a user has changed the account meanwhile. */
 async function change(
   { store, signal, certificate, account: { url } }: AcmeStep,
   edit: (present: Certificate, tx: Transaction, account: AcmeAccount) => Certificate | undefined,

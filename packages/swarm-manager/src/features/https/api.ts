@@ -1,19 +1,19 @@
 import type { AcmeAccount } from "@waggle/swarm-state";
 import type { CertificateView } from "./describe.ts";
 
-/** A request to name the ACME authority. */
+/** A request to configure the ACME certificate authority (CA). */
 export interface AcmeRequest {
   readonly directoryUrl: string;
-  /** Without it, the call fails with the address of the terms, and changes nothing. */
+  /** Whether the user accepts the CA's terms of service. If not, the call fails with their URL, and changes nothing. */
   readonly acceptsTerms: boolean;
   readonly email?: string | undefined;
-  /** The roots of the authority's HTTPS server, as PEM. Default: those of Node. */
+  /** The trusted roots for the CA's HTTPS server, as PEM. Default: those of Node.js. */
   readonly trustedRoots?: string | undefined;
   /** For external account binding. It is not stored. */
   readonly externalAccount?: { readonly keyId: string; readonly hmacKey: string } | undefined;
 }
 
-/** The authorities for routes, without their keys. */
+/** The CAs that issue route certificates, without their keys. */
 export interface IssuersView {
   readonly acme?: Omit<AcmeAccount, "key" | "ordersUntilMs"> | undefined;
   /** The root of the swarm's own authority, as PEM. */
@@ -22,7 +22,7 @@ export interface IssuersView {
 
 /** Reads of the automatic certificates of routes. */
 export interface CertificateReads {
-  /** Sorted by name. With `host`, at most that one. */
+  /** Lists certificates by host name, or only that of `host`. */
   listCertificates(selection?: {
     readonly host?: string | undefined;
   }): Promise<readonly CertificateView[]>;
@@ -31,7 +31,7 @@ export interface CertificateReads {
 
 /** Writes of the automatic certificates of routes. */
 export interface CertificateWrites {
-  /** Creates an account at the authority, or updates the present one. Certificates of another authority are replaced. */
+  /** Creates an ACME account, or updates the current one. Certificates from another CA are replaced. */
   setAcmeAuthority(request: AcmeRequest): Promise<void>;
   /** Forgets this account, unless another has replaced it. Certificates stay, and are not renewed. */
   unsetAcmeAuthority(request: { readonly accountUrl: string }): Promise<void>;

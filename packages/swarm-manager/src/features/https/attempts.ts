@@ -11,7 +11,7 @@ export function forAccount(
   return { ...certificate, ...fresh, accountUrl: account?.url, failures: 0, nextAttemptMs: 0 };
 }
 
-/** Before this time, an order would exceed a limit of the authority for the name. Not even a user can ask for one. */
+/** The earliest time at which an order stays within the CA's rate limits for the name. Even a user's request must wait until then. */
 export function heldUntilMs({ problem, nextAttemptMs, failedAtMs = [] }: Certificate): number {
   const afterFailures = (failedAtMs.at(-FAILED_ORDERS_MAX) ?? -Infinity) + FAILURE_WINDOW_MS;
   return Math.max(afterFailures, problem?.cause === "rate-limit" ? nextAttemptMs : 0);

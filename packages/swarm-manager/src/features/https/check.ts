@@ -3,7 +3,7 @@ import { hostOf } from "../../addressing/host-of.ts";
 import type { IssuerPort } from "../../ports/issuer.ts";
 import { CHECKED_ADDRESSES_MAX } from "./limits.ts";
 
-/** What the leader's own check of a name needs. */
+/** The context of the leader's self-check of a host name, which precedes an order. */
 export interface Check {
   readonly host: string;
   readonly token: string;
@@ -13,7 +13,7 @@ export interface Check {
   readonly signal: AbortSignal;
 }
 
-/** The leader has no IPv6, which says nothing about the address. */
+/** Error codes which mean that the leader has no IPv6. They say nothing about the address. */
 const NO_IPV6: readonly string[] = ["ENETUNREACH", "EADDRNOTAVAIL", "EAFNOSUPPORT"];
 
 /** Fetches a challenge from each address of the name, as the authority would. Returns why that fails. Never rejects. */

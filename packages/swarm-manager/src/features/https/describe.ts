@@ -9,7 +9,7 @@ import type {
 import { forAccount, kindOfOrder, orderAllowedAtMs } from "./attempts.ts";
 import { isNeeded, isPrivateName } from "../../rules/routes/certificate-names.ts";
 
-/** What a host name has, until when, and why not. It contains no key. */
+/** The status of a host name's certificate, with its expiry and any problem. Contains no key. */
 export interface CertificateView {
   readonly host: string;
   /**
@@ -24,7 +24,7 @@ export interface CertificateView {
         "directoryUrl" | "issuerName" | "serial" | "notBeforeMs" | "notAfterMs" | "renewAtMs"
       >
     | undefined;
-  /** Why it has none from the ACME authority, or why the renewal fails. `no-authority`: no user has named one. */
+  /** Why it has none from the ACME authority, or why the renewal fails. `no-authority`: no user has configured one. */
   readonly problem?:
     | { readonly cause: CertificateProblem["cause"] | "no-authority"; readonly message: string }
     | undefined;
@@ -36,7 +36,7 @@ export interface CertificateView {
   readonly nextAttemptMs?: number | undefined;
   /** Whether a renewal that a user asked for is under way. */
   readonly isRequested: boolean;
-  /** All of this in sentences. */
+  /** A human-readable summary of this status. */
   readonly summary: string;
 }
 
@@ -133,7 +133,7 @@ function whatItHas(state: CertificateView["state"], issued: CertificateView["iss
   return `has a certificate of ${issuer}, ${end} ${timeText(issued.notAfterMs)}`;
 }
 
-/** `2027-03-01 12:00 UTC` */
+/** Formats a time, such as `2027-03-01 12:00 UTC`. */
 export function timeText(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")} UTC`;
 }

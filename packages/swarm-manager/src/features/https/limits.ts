@@ -6,7 +6,7 @@ const HOUR_MS = 60 * MINUTE_MS;
 /** Automatic certificates. Beyond it, those without a route are deleted before they expire. */
 export const CERTIFICATES_MAX = 10_000;
 
-/** Names for which the leader talks to the network at once; and as many for which it only writes. */
+/** Concurrent certificate steps that use the network. The same limit applies separately to steps that only write. */
 export const CERTIFICATE_STEPS_MAX = 8;
 
 /** Time for the requests of one step, or of a registration. */
@@ -75,14 +75,14 @@ export const ORDER_BURSTS: Readonly<Record<"renewal" | "first" | "retry", number
 /** Time between two automatic certificates of a name, whatever the clock says, unless the renewal is urgent. Let's Encrypt allows 5 a week. */
 export const RENEWAL_PAUSE_MS: number = 36 * HOUR_MS;
 
-/** Time until the authority is asked for the time of renewal again: the default, and the bounds of its `Retry-After`. */
+/** The interval for polling the CA's renewal information: the default, and the bounds on its `Retry-After`. */
 export const ASK_MS: Readonly<Record<"usual" | "min" | "max", number>> = {
   usual: 6 * HOUR_MS,
   min: HOUR_MS,
   max: 24 * HOUR_MS,
 };
 
-/** The leader looks at all names this often, because the system clock may have been set. */
+/** The leader rechecks all host names this often, because the system clock may have been set. */
 export const SURVEY_INTERVAL_MS: number = 10 * MINUTE_MS;
 
 /** Characters of an authority's roots as PEM. */

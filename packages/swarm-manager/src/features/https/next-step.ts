@@ -15,13 +15,13 @@ export type Action = "remove" | "issue" | "begin" | "advance" | "ask";
 
 export interface Step {
   readonly action: Action;
-  /** By the state's clock. */
+  /** When the step is due, by the clock of the replicated state. */
   readonly atMs: number;
   /** Whether the name has a problem. Other names go first. */
   readonly isFailing?: boolean;
 }
 
-/** The state's clock measures delays, and never goes back. The system clock says whether a certificate is valid. */
+/** The current time by two clocks. The clock of the replicated state measures delays, and never goes back. The system clock says whether a certificate is valid. */
 export interface Times {
   readonly stateMs: number;
   readonly systemMs: number;
@@ -70,7 +70,7 @@ function orderStep(certificate: Certificate, account: AcmeAccount, renewalMs: nu
   return { action: "begin", atMs, isFailing };
 }
 
-/** By the system clock, or by the certificate's age if that clock is behind. */
+/** Returns when to renew: by the system clock, or by the certificate's age if that clock is behind. */
 function renewalTime(issued: KeyedCertificate, times: Times): number {
   const byAge = issued.orderedAtMs + (issued.renewAtMs - issued.notBeforeMs);
   return Math.min(inStateTime(issued.renewAtMs, times), byAge);

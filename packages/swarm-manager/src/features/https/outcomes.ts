@@ -21,7 +21,7 @@ export interface AcmeFailure {
   readonly retryAfterMs?: number | undefined;
 }
 
-/** The authority's types of problems with fetching a challenge. */
+/** The ACME problem types for a failed challenge fetch. */
 const VALIDATION_CAUSES: ReadonlyMap<string | undefined, "dns" | "connection"> = new Map([
   ["dns", "dns"],
   ["connection", "connection"],
@@ -40,12 +40,12 @@ export function detailOf({ message }: AcmeFailure): string {
   return /https:\/\/\S+$/.test(message) ? message : `${message.replace(/\.$/, "")}.`;
 }
 
-/** Renews after two thirds of the validity. */
+/** Schedules the renewal after two thirds of the validity. */
 export function withRenewalTime(issued: Omit<KeyedCertificate, "renewAtMs">): KeyedCertificate {
   return { ...issued, renewAtMs: afterShare(issued, 2 / 3) };
 }
 
-/** Takes a moment in the authority's window. The serial number chooses it, so that it stays the same. */
+/** Picks a renewal time within the CA's window. It is derived from the serial number, so that it is stable. */
 export function withWindow(
   issued: KeyedCertificate,
   window: Awaited<ReturnType<AcmePort["renewalWindow"]>>,
@@ -70,7 +70,7 @@ export function isUrgent(issued: KeyedCertificate | undefined): boolean {
   return issued !== undefined && issued.renewAtMs < afterShare(issued, 1 / 3);
 }
 
-/** The pause after a success ends when the renewal becomes urgent. The back-off after a failure stays. */
+/** Applies a new renewal window. The pause after a success ends when the renewal becomes urgent. The back-off after a failure stays. */
 export function afterWindow(certificate: Certificate, issued: KeyedCertificate): Certificate {
   const endsPause =
     certificate.problem === undefined && isUrgent(issued) && !isUrgent(certificate.issued);
@@ -95,7 +95,7 @@ export function afterSuccess(
   };
 }
 
-/** Keeps the present certificate, and the order if it may still succeed. While that order is open, no other may have `replaces`. */
+/** Records a failed attempt. Keeps the current certificate, and the order if it may still succeed. While that order is open, no other may have `replaces`. */
 export function afterFailure(
   certificate: Certificate,
   failure: AcmeFailure,
@@ -126,7 +126,7 @@ export function afterFailure(
   return { ...failed, order: mayContinue ? order : undefined, nextAttemptMs };
 }
 
-/** Let's Encrypt answers with status 404 for an order or an authorization that has expired. */
+/** Whether the CA no longer knows the order. Let's Encrypt responds with status 404 for an order or an authorization that has expired. */
 export function isUnknownOrder({ order }: Certificate, { status }: AcmeFailure): boolean {
   return order?.url !== undefined && status === 404;
 }
@@ -151,7 +151,7 @@ function problemOf(certificate: Certificate, failure: AcmeFailure): CertificateP
     };
   if (cause !== undefined)
     return problem(cause, "The authority could not fetch the challenge from port 80");
-  // Let's Encrypt reports it as a limit. But a user ends the pause, and may then renew at once.
+  // Let's Encrypt reports it as a limit. But a user ends the pause, and may then renew immediately.
   // eslint-disable-next-line waggle/codes -- This is a text of the authority.
   if (code === "rate-limited" && message.includes("/unpause?"))
     return problem("refused", "The authority has paused the name after many failures");

@@ -23,7 +23,7 @@ class HttpsReconciler implements LeaderReconciler {
   readonly resyncMs: number = SURVEY_INTERVAL_MS;
   readonly retry: BackoffRange = CHECK_BACKOFF;
   readonly #context: LeaderContext & { readonly issuer: IssuerPort };
-  /** Polls and checks are repeated without a write. By host name. */
+  /** Counts the repeated polls and checks of each host name. They are not written to the state. */
   readonly #repeated = new Map<string, { action: Action; count: number; atMs: number }>();
 
   constructor(context: LeaderContext & { readonly issuer: IssuerPort }) {
@@ -58,7 +58,7 @@ class HttpsReconciler implements LeaderReconciler {
   }
 
   /**
-   * Steps without the network have their own lane, so a slow authority delays none of them. Orders under way go first,
+   * Assigns a queue lane and priority. Steps without the network have their own lane, so a slow authority delays none of them. Orders under way go first,
    * and names with a problem last.
    */
   placeOf(host: string, view: View): Place {

@@ -12,7 +12,7 @@ import { writeIssuers } from "./writes.ts";
 
 const ISSUERS = { kind: "issuers", path: "", stateVersion: 9 } as const;
 
-/** Registers at the authority, and then stores the account. So a wrong address or root changes nothing. */
+/** Registers with the CA, and then stores the account. So a wrong address or root changes nothing. */
 export async function setAuthority(
   { store, issuer, clock }: ControlContext,
   request: AcmeRequest,

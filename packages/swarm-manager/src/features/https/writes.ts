@@ -5,7 +5,7 @@ import type { IssuerPort } from "../../ports/issuer.ts";
 import { isPrivateName } from "../../rules/routes/certificate-names.ts";
 import { withRenewalTime } from "./outcomes.ts";
 
-/** There is only one such object. */
+/** The id of the singleton issuers object. */
 const ISSUERS_ID = "issuers".padStart(25, "0");
 
 export function writeIssuers(tx: Transaction, change: Pick<Issuers, "acme" | "own">): void {
@@ -14,14 +14,14 @@ export function writeIssuers(tx: Transaction, change: Pick<Issuers, "acme" | "ow
   else tx.update({ ...issuers, ...change });
 }
 
-/** After a theft, forgets the account and the own root, and makes all certificates due. */
+/** After a key compromise, discards the ACME account and the swarm's own root, and makes all certificates due for renewal. */
 export function dropExposedIssuers(tx: Transaction): void {
   const issuers = issuersOf(tx);
   if (issuers !== undefined)
     tx.update({ ...issuers, acme: undefined, own: undefined, exposedUntilMs: tx.nowMs });
 }
 
-/** Issues a certificate of the swarm's own authority. That of a public name serves until the ACME authority's is there. */
+/** Issues a certificate from the swarm's own CA. For a public name, it serves until the ACME certificate arrives. */
 export function issueOwn(
   tx: Transaction,
   host: string,

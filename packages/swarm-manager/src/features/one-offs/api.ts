@@ -3,15 +3,15 @@ import type { StackSpec } from "../stacks/api.ts";
 
 /** How a one-off command differs from the tasks of its service. */
 export interface OneOffCommand {
-  /** Absent: the service's. With an entry point, the service's arguments are dropped. */
+  /** Overrides the service's entry point, and then also drops the service's arguments. */
   readonly entrypoint?: readonly string[] | undefined;
-  /** Empty: the service's. */
+  /** The arguments. If empty, the service's are used. */
   readonly args: readonly string[];
   /** `KEY=value`, on top of the service's variables. */
   readonly env: readonly string[];
-  /** Empty: the service's. */
+  /** The user. If empty, the service's is used. */
   readonly user: string;
-  /** Empty: the service's. */
+  /** The working directory. If empty, the service's is used. */
   readonly dir: string;
   readonly stdin: boolean;
   readonly tty: boolean;
@@ -29,9 +29,9 @@ export interface OneOffRequest {
 
 /** One-off commands. Each is a job with the label `waggle.one-off`, and `id` is the id of that job. */
 export interface OneOffWrites {
-  /** The task starts only when a client attaches to it. So a repeated request does not run the command twice. */
+  /** Creates a one-off command. Its task starts only when a client attaches to it. So a repeated request does not run the command twice. */
   createOneOff(request: OneOffRequest): Promise<Service>;
-  /** The leader removes a command that was not renewed for 45 s. */
+  /** Renews the command's lease. The leader removes a command that was not renewed for 45 s. */
   renewOneOff(request: { readonly id: string }): Promise<void>;
   /** Stops the command, and removes it with the networks, secrets and configs that only it needed. */
   removeOneOff(request: { readonly id: string }): Promise<void>;

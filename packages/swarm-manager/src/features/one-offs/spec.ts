@@ -20,7 +20,7 @@ import { isAvailable, wasAssigned } from "../../planner/task-facts.ts";
 import { isPlacedByPins, pinnedVolumesOf } from "../../planner/volumes/pins.ts";
 import type { OneOffCommand } from "./api.ts";
 
-/** Other labels would give the command the routes or the schedule of its service. */
+/** The labels that a command inherits. Other labels would give the command the routes or the schedule of its service. */
 const KEPT_LABELS = [
   STACK_LABEL,
   COMPOSE_LABEL,
@@ -51,7 +51,7 @@ export function oneOffSpec(
     task: {
       ...task,
       container: containerOf(origin, command),
-      // The command must fit beside the task that has reserved the room.
+      // The command must fit beside the task that has reserved the resources.
       reservations: { ...task.reservations, nanoCpus: 0, memoryBytes: 0 },
       restart: { ...task.restart, condition: "none" },
       placement: {
@@ -101,7 +101,7 @@ function containerOf(origin: ServiceSpec, command: OneOffCommand): ContainerSpec
   };
 }
 
-/** The job has another name and slot, so its templates would name new, empty volumes. */
+/** Expands a mount's templates as for the first replica. The job has another name and slot, so its templates would name new, empty volumes. */
 function asInFirstReplica(origin: ServiceSpec, mount: Mount): Mount {
   const source = mount.source
     .replaceAll(/\{\{ *\.Service\.Name *\}\}/g, origin.name)

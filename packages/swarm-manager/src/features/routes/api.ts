@@ -6,9 +6,9 @@ export interface RouteCertificate {
   readonly source: "own" | "acme" | "swarm" | "none";
   /** In Unix milliseconds. */
   readonly notAfterMs?: number | undefined;
-  /** Whether the first one of the right authority is being ordered, and no attempt has failed. */
+  /** Whether the first certificate from the intended CA is being ordered, and no attempt has failed. */
   readonly isAwaited?: boolean | undefined;
-  /** What the name has, and until when, in sentences. */
+  /** A human-readable summary of the certificate and its expiry. */
   readonly summary: string;
   /** Why there is none, or why it is not valid or not renewed. */
   readonly problem?: string | undefined;
@@ -18,7 +18,7 @@ export interface RouteCertificate {
 export interface RouteView {
   readonly route: Route;
   readonly service: Service;
-  /** With the nodes' port, if that is not the standard one. */
+  /** The route's URL, with the nodes' port, if that is not the standard one. */
   readonly url: string;
   /** The service's tasks that get requests. */
   readonly readyTasks: number;

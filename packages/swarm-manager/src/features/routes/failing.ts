@@ -3,7 +3,7 @@ import { type ExplainContext, problem } from "../../explain/context.ts";
 import type { Finding } from "../../explain/explanation.ts";
 import { counted, nodeNames } from "../../rules/words.ts";
 
-/** The last report of a node that is down is outdated. */
+/** Lists the routes that a node reports as failing. The report of a node that is down is outdated, and ignored. */
 export function failingRoutesOf({
   status,
   description,

@@ -28,7 +28,7 @@ const SCHEMES = ["http", "https"] as const;
 
 /** How the nodes that are up serve routes. */
 export interface ServingNodes {
-  /** The most common ones. Absent: no node has such a port. */
+  /** The most common HTTP and HTTPS ports. Each is absent if no node has such a port. */
   readonly ports: Partial<RoutePorts>;
   /** What keeps nodes from serving a route without TLS, or with it. */
   findings(tls: boolean): readonly Finding[];
@@ -83,7 +83,7 @@ export async function surveyServingNodes({ view, pause }: ExplainContext): Promi
   };
 }
 
-/** A node leaves a port in mode `ingress` to its service. In mode `host`, the first to open it has it. */
+/** Explains why a node has not opened a port. A node leaves a port in mode `ingress` to its service. In mode `host`, the first to open it has it. */
 function whyClosed(view: View, node: Node, port: number): string | undefined {
   const key = portKey({ protocol: "tcp", publishedPort: port });
   const [service] = view.listBy("service", "port", key);

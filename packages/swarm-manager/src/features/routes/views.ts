@@ -89,7 +89,7 @@ function findingOf({ route, service, url, readyTasks, certificate }: RouteView):
     : problem("route", certificate.problem, { details: [text], related });
 }
 
-/** Managers of an earlier release stored such labels like any other. */
+/** Reports route labels that were never parsed. Managers of an earlier release stored such labels like any other. */
 function unreadLabels(service: Service): Finding[] {
   const { routes, problem: mistake } = readRouteLabels(service.spec.labels);
   if (routesOf(service).length > 0 || (routes.length === 0 && mistake === undefined)) return [];

@@ -24,7 +24,7 @@ export function advanceJob(
     if (nextTime === undefined) throw new Error("it does not support schedules");
     taken = takeTimes(job.schedule, at.systemMs, nextTime);
   } catch (error) {
-    // Such as a zone that only the Node of another manager knows.
+    // For example, a time zone that only another manager's Node.js knows.
     const problem = (error as Error).message.slice(0, SHOWN_ERROR_CHARS_MAX);
     return problem === job.schedule.problem ? job : withSchedule(job, { problem });
   }
@@ -39,7 +39,7 @@ export function advanceJob(
   return startRun(job, at, dueAtMs);
 }
 
-/** Records the end of the run under way, if its tasks have ended or its time is over. */
+/** Records the end of the current run, if its tasks have ended or it has timed out. */
 export function settleRun(view: View, job: ScheduledJob, at: Moment): ScheduledJob {
   const end = openRunOf(job) && outcomeOf(view, job, at.nowMs);
   return end === undefined ? job : endRun(job, at, end);

@@ -1,17 +1,17 @@
 import type { JobRun, Schedule, SkippedTimes } from "@waggle/swarm-state";
 
-/** A run with its tasks, or times that were skipped. */
+/** A run with its tasks, or scheduled occurrences that were skipped. */
 export interface RunView {
   readonly run: JobRun | SkippedTimes;
-  /** Why the run did not succeed, or why the times were skipped. Otherwise empty. */
+  /** Why the run did not succeed, or why the occurrences were skipped. Otherwise empty. */
   readonly message: string;
-  /** At most 100, oldest first. */
+  /** The run's tasks: at most 100, oldest first. */
   readonly taskIds: readonly string[];
 }
 
 /** A scheduled job. */
 export interface JobView extends Pick<Schedule, "spec" | "lastSuccessAtMs"> {
-  /** Of its service. */
+  /** The id of the job's service. */
   readonly id: string;
   readonly name: string;
   readonly stack: string | undefined;
@@ -25,7 +25,7 @@ export interface JobView extends Pick<Schedule, "spec" | "lastSuccessAtMs"> {
 export interface JobReads {
   /** Sorted by name. */
   listJobs(): Promise<readonly JobView[]>;
-  /** The kept runs and skipped times of a service, newest first. Fails if it has no schedule. */
+  /** The retained runs and skipped occurrences of a service, newest first. Fails if it has no schedule. */
   listRuns(id: string): Promise<readonly RunView[]>;
 }
 

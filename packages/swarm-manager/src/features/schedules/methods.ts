@@ -94,7 +94,7 @@ function runView(view: View, serviceId: string, run: JobRun): RunView {
   return { run, message: run.message, taskIds };
 }
 
-/** Skipped times come after the run that started before them. */
+/** The sort position of a run. Skipped occurrences follow the run that started before them. */
 function positionOf({ run }: RunView): number {
   return "reason" in run ? run.afterIteration + 0.5 : run.iteration;
 }

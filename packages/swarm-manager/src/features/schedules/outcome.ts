@@ -6,7 +6,7 @@ import { endedByItself } from "../../planner/restart-policy.ts";
 import { type RunEnd, type ScheduledJob, timeLimitOf } from "../../rules/schedules/runs.ts";
 import { durationText, errorText, namedNode, namedTask, stopText } from "../../rules/words.ts";
 
-/** How the job's run under way has ended. `undefined` if it goes on. */
+/** The outcome of the job's current run, or `undefined` if it is still running. */
 export function outcomeOf(view: View, job: ScheduledJob, nowMs: number): RunEnd | undefined {
   if (isScaledToZero(job)) return { state: "failed", message: "the job was scaled to 0" };
   const end = endOfTasks(view, job);

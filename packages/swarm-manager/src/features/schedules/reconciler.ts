@@ -12,7 +12,7 @@ import { needsTimes } from "../../rules/schedules/times.ts";
 import { advanceJob } from "./advance.ts";
 import { JOBS_IN_FLIGHT_MAX } from "./limits.ts";
 
-/** Starts and ends the runs of scheduled jobs. A key is the id of a job. Between its times, nothing is written. */
+/** Starts and ends the runs of scheduled jobs. A key is the id of a job. Between runs, nothing is written. */
 export function createScheduleReconciler({
   store,
   clock,
@@ -21,7 +21,7 @@ export function createScheduleReconciler({
 }: Pick<LeaderContext, "store" | "clock" | "systemClock" | "nextTime">): LeaderReconciler {
   const advance = (view: View, job: ScheduledJob, nowMs: number): ScheduledJob =>
     advanceJob(view, job, { nowMs, systemMs: systemClock.now() }, nextTime);
-  /** When the next run starts, or the present one reaches its time limit. */
+  /** When the next run starts, or the current one reaches its time limit. */
   const dueMs = (job: ScheduledJob): number => {
     const { next, problem } = job.schedule;
     const systemMs = systemClock.now();

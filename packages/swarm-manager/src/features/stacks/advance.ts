@@ -84,7 +84,7 @@ function portionOf(steps: readonly Step[]): Step[] {
   });
 }
 
-/** The spec was valid when it was submitted. But since then, somebody may have taken a port or removed a secret. */
+/** Applies a step, and handles its rejection. The spec was valid when it was submitted. But since then, somebody may have taken a port or removed a secret. */
 function attempt(writing: Writing, step: Step): End | undefined {
   if (step.type === "end") return step;
   try {
@@ -112,7 +112,7 @@ function subjectOf(step: Exclude<Step, End>): string {
   return (step.type === "write" ? step.wanted : step.service).spec.name;
 }
 
-/** @throws the errors of the control API. */
+/** Applies one deployment step. @throws the errors of the control API. */
 export function take(writing: Writing, step: Exclude<Step, End>): void {
   const { tx, newId } = writing;
   const name = subjectOf(step);
@@ -165,7 +165,7 @@ function record({ tx, rollout }: Writing, name: string, change: Partial<ServiceP
   if (task !== undefined) tx.update({ ...task, keptUntilMs: tx.nowMs + FAILED_TASK_KEPT_MS });
 }
 
-/** A failed deployment and its rollback are written together, so that no leader finds only the first. */
+/** Finishes a deployment. A failed deployment and its rollback are written together, so that no leader finds only the first. */
 function end(writing: Writing, stack: Stack, { failure, isFinal }: End): Stack {
   const { tx, rollout } = writing;
   const state = failure === undefined ? "deployed" : "failed";
@@ -200,7 +200,7 @@ function rollbackAfter(writing: Writing, stack: Stack): Target | undefined {
   return { revisionId, source, rollbackTo, ...(mixed && writeMixed(writing, mixed)) };
 }
 
-/** The content is a revision of its own, so a later failure returns to it. A leader of an earlier release can deploy it too. */
+/** Stores the content of a partial rollback. It is a revision of its own, so a later failure returns to it. A leader of an earlier release can deploy it too. */
 function writeMixed({ tx, newId }: Writing, { content, keptImages }: MixedRollback): Target {
   const revisionId = newId();
   tx.create<Revision>({ kind: "revision", id: revisionId, spec: content });
@@ -235,7 +235,7 @@ function holdForJobs(rollout: Rollout, times: Times, next: NextSteps): NextSteps
   return { ...next, steps: [{ type: "end", failure, ...(isUntouched && { isFinal: true }) }] };
 }
 
-/** A schedule can start a run in the middle of a deployment. Further runs do not move the deadline. */
+/** When the deployment began to wait for a job. A schedule can start a run in the middle of a deployment. Further runs do not move the deadline. */
 function waitsSinceMs({ progress }: Rollout, { jobStatus }: Service, { beganAtMs }: Times): number {
   const lastStepAtMs = Math.max(...Array.from(progress.values(), ({ sinceMs }) => sinceMs));
   return Math.max(beganAtMs, Math.min(jobStatus?.startedAtMs ?? 0, lastStepAtMs));

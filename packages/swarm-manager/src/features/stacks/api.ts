@@ -9,16 +9,16 @@ import type {
 import type { Explanation } from "../../explain/explanation.ts";
 import type { NamedObject } from "../../rules/words.ts";
 
-/** What a user wants a stack to be. Networks, secrets and configs that it names but does not list must exist. */
+/** The desired state of a stack. Networks, secrets and configs that it names but does not list must exist. */
 export interface StackSpec {
-  /** Each with the tasks that complete one after the other before it gets new tasks. Only their task spec counts. */
+  /** The services. Each has `preStart` steps, which complete in order before it gets new tasks. Only the task spec of a step is used. */
   readonly services: readonly (StackService & { readonly preStart: readonly StackService[] })[];
   readonly networks: readonly NetworkSpec[];
   readonly secrets: readonly FileContent[];
   readonly configs: readonly FileContent[];
 }
 
-/** A spec to deploy, or a deployment to return to. Without both, the last good one with other content. */
+/** A request to deploy a spec, or to roll back to a deployment. With neither, it rolls back to the last good deployment with different content. */
 export interface DeployRequest {
   readonly name: string;
   readonly spec?: StackSpec | undefined;
@@ -34,13 +34,13 @@ export interface DeployRequest {
   readonly onFailure?: Deployment["onFailure"] | undefined;
   /** How long a service may be without progress. Default: ten minutes. */
   readonly timeoutMs?: number | undefined;
-  /** Replaces a deployment in progress, and stops running jobs of earlier revisions. Default: both end first. */
+  /** Replaces a deployment in progress, and stops running jobs of earlier revisions. Default: waits for both to finish. */
   readonly force?: boolean | undefined;
   /** Those `newPaths` of the plan that the nodes create as empty folders. Default: none. */
   readonly newPaths?: readonly string[] | undefined;
-  /** Takes no point in time of the volumes first. Default: it takes one of the volumes that keep points. */
+  /** Skips the recovery point before the deployment. By default, one is taken of each volume that keeps recovery points. */
   readonly withoutPoint?: boolean | undefined;
-  /** Only in a rollback: the volumes go back too, to the latest moment of that revision. Default: they stay as they are. */
+  /** For a rollback: also restores the volumes to their latest state under that revision. By default they are unchanged. */
   readonly withData?: boolean | undefined;
   /** Only with `withData`: the ids or names of other entries in the histories of the volumes. A volume with none of them stays as it is. */
   readonly points?: readonly string[] | undefined;
@@ -71,7 +71,7 @@ export interface StackOutage {
   readonly needsHost?: boolean | undefined;
 }
 
-/** A place in which a stack keeps data. */
+/** A volume or host path in which a stack keeps data. */
 export interface StackData {
   /** `image`: an anonymous volume, or a `VOLUME` of the image. */
   readonly kind: "volume" | "image" | "path";
@@ -80,7 +80,7 @@ export interface StackData {
   /** Only for `image`: where the container has it. */
   readonly target?: string | undefined;
   readonly services: readonly string[];
-  /** If not, each node that runs one of the services has its own data. */
+  /** Whether the data is pinned to one node. If not, each node that runs one of the services has its own data. */
   readonly isPinned: boolean;
   /** Where the data are, or would be. Absent without a pin, or if no task would be placed. */
   readonly node?: NamedObject | undefined;
@@ -92,7 +92,7 @@ export interface StackData {
   readonly bytes?: number | undefined;
   /** How old its standby copy may be. Absent if it gets none. */
   readonly standbyEveryMs?: number | undefined;
-  /** How long its points in time are kept. Absent if it gets none. */
+  /** How long its recovery points are kept. Absent if it gets none. */
   readonly standbyKeepMs?: number | undefined;
 }
 
@@ -113,19 +113,19 @@ export interface StackPlan {
   readonly waitsFor?: number | undefined;
   /** The latest deployment. */
   readonly present?: Deployment | undefined;
-  /** Only in a rollback. */
+  /** The deployment that a rollback restores. Absent otherwise. */
   readonly restores?: Deployment | undefined;
   /** Whether all managers can store the source of a request. */
   readonly recordsSource?: boolean | undefined;
-  /** The point in time that is taken first. */
+  /** The recovery point that is taken first. */
   readonly point?: { readonly name: string; readonly volumes: readonly string[] } | undefined;
-  /** Whether all managers can keep points in time. */
+  /** Whether all managers can keep recovery points. */
   readonly keepsPoints?: boolean | undefined;
   /** Whether all managers can keep standby copies. */
   readonly keepsStandbys?: boolean | undefined;
 }
 
-/** How far a service of a stack is. */
+/** The progress of one service of a stack. */
 export interface StackServiceStatus extends Pick<ServiceProgress, "name" | "serviceId" | "state"> {
   readonly message: string;
   /** `next`: the service waits for nothing, so the leader writes it within moments. */
@@ -155,9 +155,9 @@ export interface StackView {
 export interface StackReads {
   listStacks(): Promise<readonly StackView[]>;
   getStack(name: string): Promise<StackView>;
-  /** Oldest first. */
+  /** Lists a stack's deployments, oldest first. */
   listDeployments(name: string): Promise<readonly Deployment[]>;
-  /** Fails as `deployStack` would. Changes nothing. */
+  /** Computes what a deployment would do. Fails as `deployStack` would. Changes nothing. */
   planStack(request: DeployRequest): Promise<StackPlan>;
   /** What a deployment waits for, or why it failed. */
   explainStack(name: string): Promise<Omit<Explanation, "kind">>;

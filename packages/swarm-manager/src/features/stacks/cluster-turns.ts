@@ -1,5 +1,5 @@
 // A deployment replaces the members of a cluster one at a time. Missing members have nothing to lose, and may need each other
-// to become healthy, so they are all written at once. That also starts a new cluster.
+// to become healthy, so they are all written concurrently. That also starts a new cluster.
 import type { StackService } from "@waggle/swarm-state";
 import { controlErrorOf, isControlError } from "../../errors.ts";
 import { isMissing, type Member } from "../../planner/clusters/members.ts";
@@ -68,7 +68,7 @@ function wouldStop(rollout: Rollout, wanted: StackService): boolean {
   }
 }
 
-/** An earlier deployment may have begun the change. */
+/** Whether the service is being changed. An earlier deployment may have begun the change. */
 function isChanging(rollout: Rollout, name: string): boolean {
   const isPaused = phaseOf(rollout.view.byName("service", name)?.updateStatus) === "paused";
   const isWatched = rollout.progress.get(name)?.state === "updating";

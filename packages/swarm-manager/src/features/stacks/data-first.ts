@@ -19,7 +19,7 @@ export type DataStep =
   | { readonly type: "wait"; readonly untilMs: number }
   | { readonly type: "fail"; readonly failure: DeploymentFailure };
 
-/** A deployment takes a point, and a rollback restores its data, before either writes a service. `undefined` when that is done. */
+/** Returns the next data step. A deployment takes a recovery point, and a rollback restores its data, before either writes a service. `undefined` when that is done. */
 export function dataStep(writing: Writing, stack: Stack, times: Times): DataStep | undefined {
   const { rollout } = writing;
   const { data, point, skipsPoint } = stack.deployment;

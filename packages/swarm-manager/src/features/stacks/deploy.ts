@@ -21,7 +21,7 @@ import { Rollout } from "./rollout.ts";
 import { awaitedDeployment, notItsTurn } from "./turns.ts";
 
 /**
- * Checks the whole request on a fork. Then writes each secret and config, since one can nearly fill a transaction, and
+ * Starts a deployment. Checks the whole request on a fork. Then writes each secret and config, since one can nearly fill a transaction, and
  * last the revision. Only that write takes effect.
  */
 export async function deployStack(
@@ -67,7 +67,7 @@ export async function deployStack(
     if (present !== version) return undefined;
     return writeDeployment(tx, context, request, { ...proposal, pins, data });
   });
-  // Not thrown in the transaction, which would answer before the other revision is committed and can be read.
+  // Not thrown in the transaction, which would respond before the other revision is committed and can be read.
   if (written === undefined) throw changedMeanwhile(name);
   return written;
 }

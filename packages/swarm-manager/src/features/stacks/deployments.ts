@@ -16,7 +16,7 @@ import { Rollout } from "./rollout.ts";
 
 const FORCE_STATE_VERSION = 10;
 
-/** What the user, or a failure, decides about a deployment. */
+/** The parameters of a new deployment, set by the user or by an automatic rollback. */
 export type Order = Omit<Deployment, "number" | "createdAtMs" | "state" | "failure">;
 
 /** Whether all managers can store the source of a deployment. */

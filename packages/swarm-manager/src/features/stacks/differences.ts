@@ -21,7 +21,7 @@ import { fieldChanges, fieldName } from "./field-changes.ts";
 import { movedTag } from "./moved-tags.ts";
 import { filesOf, valueChanges } from "./value-changes.ts";
 
-/** `deploy` gives each new image another one. */
+/** The label that `deploy` changes with every new image. */
 const BUILD_INPUTS = "label waggle-build-inputs";
 
 /** How each part of a service changes. Variables, commands and labels can hold secrets, so their values are left out. */
@@ -63,7 +63,7 @@ function partDifferences(key: string, a: Part | undefined, b: Part | undefined):
   return [`${key} is ${a ? "removed" : "added"}${summary && `: ${summary}`}`];
 }
 
-/** Of the secrets and configs that both specs have: their paths, owners and modes. */
+/** Compares the paths, owners and modes of the secrets and configs that both specs use. */
 function targetDifferences(view: View, old: StackService, next: StackService): string[] {
   const targetsOf = (service: StackService) => {
     const targets = new Map<string, object[]>();
@@ -87,7 +87,7 @@ export function routeName({ host, path }: Pick<Route, "host" | "path">): string 
   return path === "/" ? host : host + path;
 }
 
-/** Names digests only where nothing else tells two images apart. The commits of the revisions tell two builds apart. */
+/** Describes image changes. Names digests only where nothing else tells two images apart. The commits of the revisions tell two builds apart. */
 function imageDifferences({ spec: old }: StackService, { spec: next }: StackService): string[] {
   const images = [old.task.container.image, next.task.container.image];
   const copies = [old, next].map(({ task }) => task.container.imageCopy);
@@ -194,7 +194,7 @@ function namedOf({ spec, networks, dependsOn }: StackService): Map<string, Part>
   return parts;
 }
 
-/** The source of a bundle is a digest. */
+/** Describes a mount for the diff. The source of a bundle is a digest. */
 function mountPart({ type, source, ...options }: Mount): Part {
   const isBundle = type === "bundle";
   const shown = isBundle ? "files of the project" : `${type} ${source}`.trimEnd();
@@ -202,7 +202,7 @@ function mountPart({ type, source, ...options }: Mount): Part {
   return { field: "mount", value, summary: options.readOnly ? `${shown}, read-only` : shown };
 }
 
-/** Zero stands for the image's value. */
+/** Describes a health check for the diff. Zero means the image's value. */
 function healthPart({ test, ...numbers }: HealthCheck): Part {
   const isOff = test[0] === "NONE";
   const given = Object.fromEntries(Object.entries(numbers).filter(([, value]) => value !== 0));

@@ -1,4 +1,4 @@
-// Jobs that a deployment finds, and has not started. One that has begun ends first. One that has not begun is cancelled.
+// Handles jobs that were not started by this deployment. A running job finishes first; one that has not begun is cancelled.
 import { hasEnded, type Service, type Task, type Transaction } from "@waggle/swarm-state";
 import { isJob } from "../../control/methods/service.ts";
 import { isControlError, precondition } from "../../errors.ts";
@@ -52,7 +52,7 @@ export function jobWarnings(rollout: Rollout, nowMs: number): string[] {
   ];
 }
 
-/** A rollback with data cannot wait for a job as others do, because its restore stops the job's database. @throws ControlError */
+/** Rejects a data rollback while a job runs. It cannot wait for the job, because its restore stops the job's database. @throws ControlError */
 export function requireNoAwaitedJob(rollout: Rollout, nowMs: number): void {
   const job = awaitedJobs(rollout).find((each) => !mustBeCancelled(rollout, each, nowMs));
   if (job !== undefined)
@@ -68,7 +68,7 @@ function earlierJobs({ view, name, progress, isRollback }: Rollout): Service[] {
   });
 }
 
-/** Other changes of a scheduled job leave its run alone. */
+/** Whether the deployment stops the job's current run. Other changes of a scheduled job leave its run alone. */
 function endsItsRun({ services }: Rollout, { spec }: Service): boolean {
   const wanted = services.get(spec.name)?.spec;
   if (wanted?.mode.type !== spec.mode.type) return true;
@@ -86,7 +86,7 @@ function isUnderWay(rollout: Rollout, job: Service): boolean {
   return completed > 0 && unplaced.length + failures.length + lost.length === 0;
 }
 
-/** When a job is given up that runs only on nodes that are down. Until then, they may only be cut off. */
+/** When to abandon a job that runs only on nodes that are down. Until then, they may only be cut off. */
 export function givenUpAtMs({ view }: Rollout, job: Service): number {
   const tasks = [...view.tasksOfService(job.id)];
   const lost = tasks.filter(isLost);
@@ -94,7 +94,7 @@ export function givenUpAtMs({ view }: Rollout, job: Service): number {
   return lost.reduce((time, task) => Math.max(time, task.updatedAtMs), 0) + LOST_TASK_WAIT_MS;
 }
 
-/** See `startsInTwoSteps`. */
+/** Whether the task may have started already; see `startsInTwoSteps`. */
 function mayBeRunning(task: Task): boolean {
   return task.desiredState === "running" && wasAssigned(task) && !hasEnded(task);
 }

@@ -45,7 +45,7 @@ export async function explainStack(
   };
 }
 
-/** The problems of a service that is not ready. Without any, how far it is. */
+/** The problems of a service that is not ready. If it has none, its progress. */
 async function explainOpenService(
   context: ExplainContext,
   { failure }: Deployment,

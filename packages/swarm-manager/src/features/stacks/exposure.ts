@@ -1,4 +1,4 @@
-// A forgotten override file can open a site or a database to all. Routes and ports can move between services, so these
+// Warnings about newly exposed services. A forgotten override file can open a site or a database to all. Routes and ports can move between services, so these
 // warnings compare what a client reaches before and after a deployment.
 import { BlockList, isIPv6 } from "node:net";
 import {
@@ -66,7 +66,7 @@ function hostLosses({ before, after }: Views, host: string): string[] {
   return losses;
 }
 
-/** Of routes that lead to the same tasks under another host name or path. */
+/** Finds the protection lost by routes that lead to the same tasks under another host name or path. */
 function movedRouteLosses(
   views: Views,
   before: readonly HeldRoute[],
@@ -90,7 +90,7 @@ function movedRouteLosses(
   });
 }
 
-/** Leaves out redirects too. */
+/** Returns `all` without `others`, and without redirects. */
 function without(all: readonly HeldRoute[], others: readonly HeldRoute[]): HeldRoute[] {
   const serves = ({ route }: HeldRoute): boolean => route.redirect === undefined;
   const names = new Set(others.filter(serves).map(({ route }) => routeName(route)));

@@ -7,7 +7,7 @@ import { withStackLabel } from "./normalise.ts";
 
 const SUFFIX_LENGTH = 8;
 
-/** In base64: `{{""}}`, which stands for an empty file, and the `\n` or `\r\n` of `echo "$UNSET" >file`. */
+/** Contents that count as blank, in base64: `{{""}}`, which stands for an empty file, and the `\n` or `\r\n` of `echo "$UNSET" >file`. */
 const BLANK_CONTENTS: readonly string[] = ["e3siIn19", "Cg==", "DQo="];
 
 /** A secret or config as a revision needs it. */
@@ -60,7 +60,7 @@ export function isManaged({ labels }: FileContent): boolean {
   return FILE_LABEL in labels;
 }
 
-/** With the label that lets the managers delete it. */
+/** Returns the spec with the label that lets the managers delete it. */
 export function managed(spec: FileContent): FileContent {
   return { ...spec, labels: { ...spec.labels, [FILE_LABEL]: givenName(spec) } };
 }

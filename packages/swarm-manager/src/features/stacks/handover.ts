@@ -7,14 +7,14 @@ import type { Rollout } from "./rollout.ts";
 
 /** What the tasks of earlier revisions still hold. */
 interface Held {
-  /** Of services that were removed. */
+  /** The names of removed services. */
   readonly names: ReadonlySet<string>;
-  /** Only those that their service gives up. */
+  /** The volumes that their services no longer mount. */
   readonly volumes: ReadonlySet<string>;
 }
 
 /**
- * What must be gone before a service is written: itself in another mode, since a mode cannot change, and the services that
+ * Tracks what must be gone before a service is written: itself in another mode, since a mode cannot change, and the services that
  * leave it a volume. Otherwise a database could run twice on the same data. Reads the state once, when first asked.
  */
 export class Handover {
@@ -26,7 +26,7 @@ export class Handover {
     this.#rollout = rollout;
   }
 
-  /** One that the revision has is created again in its turn. To wait for its update could take for ever: it may depend on this one. */
+  /** Lists the services to remove before this one is written. One that the revision still contains is recreated later. Waiting for its update could deadlock, because it may depend on this one. */
   servicesToRemove(spec: ServiceSpec): Service[] {
     const { view, name, progress } = this.#rollout;
     const givers = this.#gained(spec)
@@ -88,7 +88,7 @@ export function surplusServices(rollout: Rollout): Service[] {
   return deployedServices(view, name).filter((service) => isSurplus(rollout, service));
 }
 
-/** A rollback writes no job, so none replaces a service. */
+/** Whether the revision drops the service. A rollback writes no job, so none replaces a service. */
 function isSurplus({ services, isRollback }: Rollout, { spec }: Service): boolean {
   const wanted = services.get(spec.name)?.spec;
   return wanted === undefined || (isRollback && isJob(wanted) && !isJob(spec));

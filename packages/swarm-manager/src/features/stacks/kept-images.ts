@@ -1,4 +1,4 @@
-// A new version of a database converts its files. The old version then refuses them, or damages them. So an automatic
+// Chooses the images of stateful services in a rollback. A new version of a database converts its files. The old version then refuses them, or damages them. So an automatic
 // rollback leaves a service with data on the image that it ran on. If such a service fails in any rollback, a further
 // rollback gives it the other image.
 import type { KeptImage, RevisionSpec, Stack, StackService, View } from "@waggle/swarm-state";
@@ -78,7 +78,7 @@ function lastRunOf(rollout: Rollout, stack: Stack, name: string): Choice | undef
   return choice && { ...choice, reason: isStarting ? "starting" : "ran-well" };
 }
 
-/** A service changes its image at most twice: from the kept one to the restored one, and back. */
+/** The next image to try for a service. A service changes its image at most twice: from the kept one to the restored one, and back. */
 function otherChoiceOf(rollout: Rollout, stack: Stack, name: string): Choice | undefined {
   const { rollbackTo, keptImages, onFailure, data } = stack.deployment;
   // The newer image would change the restored data again.
@@ -96,7 +96,7 @@ function otherChoiceOf(rollout: Rollout, stack: Stack, name: string): Choice | u
     : undefined;
 }
 
-/** A service that only waits for its node would not run on another image either. */
+/** Whether the service has actually tried its image. A service that only waits for its node would not run on another image either. */
 function hasTriedImage(rollout: Rollout, name: string): boolean {
   const { failures = [], starting = [] } = rollout.survey(name) ?? {};
   return failures.length + starting.length > 0;
@@ -119,7 +119,7 @@ function contentIn(view: View, stack: Stack, wanted: number | undefined): Revisi
   return deployment && contentOf(view, deployment);
 }
 
-/** A database that keeps a new password refuses an application that has the old one again. So messages name both. */
+/** Describes a partial rollback. A database that keeps a new password refuses an application that has the old one again. So messages name both. */
 function describeMix(
   view: View,
   restored: RevisionSpec,
@@ -156,7 +156,7 @@ function describeMix(
   return { content, keptImages };
 }
 
-/** An image may need the settings that came with it, so they stay too. The other services must still reach it. */
+/** Replaces one service in a revision. An image may need the settings that came with it, so they stay too. The other services must still reach it. */
 function withService(base: RevisionSpec, { content, service, reason }: Choice): RevisionSpec {
   const replace = (other: StackService): StackService => {
     if (other.spec.name !== service.spec.name) return other;

@@ -1,4 +1,4 @@
-/** Services of one stack, including the jobs before them. More are refused: their revision is written in one turn. */
+/** Services of one stack, including the jobs before them. More are refused: their revision is written in one event-loop iteration. */
 export const STACK_SERVICES_MAX = 600;
 
 /** Networks, secrets, configs and new paths of one stack, each. More are refused. */
@@ -13,16 +13,16 @@ export const DEPLOYMENTS_KEPT = 10;
 /** How long a service of a deployment may be without progress, unless the request says otherwise. */
 export const DEPLOYMENT_TIMEOUT_MS = 600_000;
 
-/** A service has failed if its new tasks still fail this long after the first one: with the default delay, the third. */
+/** A service has failed if its new tasks still fail this long after the first one: with the default delay, that is the third failure. */
 export const FAILING_MS_MAX = 10_000;
 
-/** The same for a service that may be waiting: in its first start, or for a database with new tasks. */
+/** The failure grace period of a service that may be waiting: in its first start, or for a database with new tasks. */
 export const FAILING_DEPENDENT_MS_MAX = 60_000;
 
 /** An update has failed if a new task is unhealthy for this long before its first passed check. */
 export const UNHEALTHY_UPDATE_MS_MAX = 30_000;
 
-/** A service has failed if a new task fits on no node for this long, and no node that could run it is away. */
+/** A service has failed if a new task fits on no node for this long, and no node that could run it is unavailable. */
 export const UNPLACED_MS_MAX = 20_000;
 
 /** Time for the scheduler to place a task that has waited longer, after what it waited for has changed. */
@@ -49,28 +49,28 @@ export const STEPS_PER_TRANSACTION_MAX = 20;
 /** Characters of specs in such a transaction, unless it has only one. */
 export const STEP_CHARACTERS_MAX = 100_000;
 
-/** Bounds of the delay before the leader looks at a changed stack. One look then handles many changes. */
+/** Bounds of the debounce delay before the leader reconciles a changed stack. One pass then handles many changes. */
 export const RECONCILE_SPACING_MS: Readonly<Record<"min" | "max", number>> = {
   min: 10,
   max: 1_000,
 };
 
-/** That delay is this many times as long as the last look took, so a large stack cannot occupy the leader. */
+/** That delay is this many times as long as the last pass took, so a large stack cannot occupy the leader. */
 export const RECONCILE_REST_FACTOR = 4;
 
 /** Time for the leader to accept a deployment. It may first ask nodes where the data is. */
 export const DEPLOY_ANSWER_MS = 20_000;
 
-/** How long a request waits for the removal of a stack whose services stop one after the other. The removal goes on. */
+/** How long a request waits for the removal of a stack whose services stop one after the other. The removal continues after that. */
 export const REMOVAL_WAIT_MS = 600_000;
 
 /** A new network has this many times the addresses that its stack needs: an update can double the tasks, and stacks grow. */
 export const NETWORK_ROOM_FACTOR = 3;
 
-/** A deployment waits this long for its point in time while the standby has a problem. That is enough for two attempts. */
+/** A deployment waits this long for its recovery point while the standby has a problem. That is enough for two attempts. */
 export const POINT_PROBLEM_MS_MAX = 45_000;
 
-/** A deployment that runs no job, and changes no image of a service with data, waits this long for its point in time. */
+/** A deployment that runs no job, and changes no image of a service with data, waits this long for its recovery point. */
 export const OPTIONAL_POINT_MS_MAX = 45_000;
 
 /** Such a deployment continues without a point when a problem of a standby has lasted this long. */

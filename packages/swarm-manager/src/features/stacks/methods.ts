@@ -35,7 +35,7 @@ import { stackView } from "./status.ts";
 
 type Wanted = StackSpec["services"][number];
 
-/** All services together would take too long. `propose` checks one after the other. */
+/** Skips validation here, which would block too long for all services together. `propose` validates them one at a time. */
 const checkedLater: Schema<Wanted> = { check: () => undefined, read: (value) => value as Wanted };
 
 const shortText = text(STACK_TEXT_MAX);

@@ -23,7 +23,7 @@ interface Demand {
   readonly nodes: number;
 }
 
-/** Creates a network with room for the revision, for its updates, and for more services. @throws like `writeNewNetwork` */
+/** Creates a network with enough addresses for the revision, for its updates, and for more services. @throws like `writeNewNetwork` */
 export function writeNetworkFor(
   tx: Transaction,
   id: string,
@@ -44,7 +44,7 @@ export function networksUsedBy(view: View, { services }: RevisionSpec): Network[
 }
 
 /**
- * A revision that needs no more addresses than its services have is never refused.
+ * Checks that the network has enough free addresses. A revision that needs no more addresses than its services have is never refused.
  * @throws ControlError `failed-precondition` if tasks would wait for an address.
  */
 export function requireRoom(view: View, network: Network, content: RevisionSpec): void {

@@ -30,7 +30,7 @@ export type Step =
       readonly isFinal?: true;
     };
 
-/** What a deployment does next, and when time alone can change that. */
+/** The next steps of a deployment, and when to reevaluate them if the state does not change. */
 export interface NextSteps {
   readonly steps: readonly Step[];
   readonly wakeAtMs: number;
@@ -42,14 +42,14 @@ type HasOtherImage = (name: string) => boolean;
 const WAIT = now([]);
 
 /**
- * Networks come first. Then each service is written when its dependencies allow it, and watched until it is ready. Last,
- * services go that the revision does not have. It reads only the state, so any leader can continue.
+ * Computes a deployment's next steps. Networks come first. Then each service is written when its dependencies allow it, and watched until it is ready. Last,
+ * services that the revision lacks are removed. It reads only the state, so any leader can continue.
  */
 export function nextSteps(rollout: Rollout, times: Times, hasOtherImage: HasOtherImage): NextSteps {
   const { view, content, progress } = rollout;
   const entries = [...progress.values()];
   const removed = entries.find(({ serviceId }) => serviceId && !view.get("service", serviceId));
-  // As by `docker stack rm`. A rollback would create again what the user has removed.
+  // A service was removed, for example by `docker stack rm`. A rollback would create again what the user has removed.
   if (removed !== undefined) {
     const failure = { service: removed.name, message: "it was removed during the deployment" };
     return now([{ type: "end", failure, isFinal: true }]);

@@ -96,7 +96,7 @@ function withJobs({ preStart, ...service }: StackSpec["services"][number]): Stac
   return [...all, { ...service, dependsOn }];
 }
 
-/** A step is the first to write to a volume, so it must pin it. It also gets its image as its service does. */
+/** The labels of a `preStart` step. A step is the first to write to a volume, so it must pin it. It also gets its image as its service does. */
 function labelsOfStep({ spec: { labels, task } }: StackService, step: StackService): Labels {
   const kept = [PIN_VOLUMES_LABEL, PULL_POLICY_LABEL];
   if (PULL_POLICY_LABEL in labels && step.spec.task.container.image === task.container.image)

@@ -1,4 +1,4 @@
-// How long a deployment accepts failures of new tasks. Many applications exit until their database answers, and a first
+// How long a deployment accepts failures of new tasks. Many applications exit until their database responds, and a first
 // start can be long. But a broken update must be rolled back soon.
 import type { Service, Task, View } from "@waggle/swarm-state";
 import {
@@ -16,12 +16,12 @@ import type { Rollout } from "./rollout.ts";
 /** Exit codes of a command that does not exist, cannot be run, or needs another processor. */
 const NOT_STARTED: readonly (number | undefined)[] = [126, 127, 132];
 
-/** As after a lack of memory. */
+/** The exit code after SIGKILL, such as from the OOM killer. */
 const KILLED = 137;
 
 /** How long the tasks of a service may keep failing. */
 export interface Patience {
-  /** `Infinity` while a dependency is not up. The deadline of that one applies. */
+  /** The grace period. `Infinity` while a dependency is not up, in which case that dependency's deadline applies. */
   readonly ms: number;
   /** A service that it may be waiting for until the deployment's timeout. */
   readonly awaits?: string;
@@ -38,7 +38,7 @@ export function patienceOf(rollout: Rollout, name: string, timeoutMs: number): P
   const isFirst = rollout.isFirstStart(name);
   // Many files leave out `depends_on`.
   const others = isFirst ? [...rollout.services.keys()].filter(isStarting) : starting;
-  // Only a health check tells when a service answers.
+  // Only a health check tells when a service accepts requests.
   const unchecked = others.filter((other) => {
     const spec = rollout.services.get(other)?.spec;
     return other !== name && (spec === undefined || !hasHealthCheck(spec));
@@ -79,7 +79,7 @@ function wasTakenAway({ view, progress }: Rollout, needed: string, name: string)
   );
 }
 
-/** Direct and indirect ones. */
+/** Lists the direct and indirect dependencies of a service. */
 function dependenciesOf({ services }: Rollout, name: string): Set<string> {
   const found = new Set([name]);
   for (const each of found)
@@ -94,7 +94,7 @@ function isJobIn({ services }: Rollout, name: string): boolean {
 }
 
 /**
- * When an update has failed whose new task has been unhealthy from its start. The task first gets the time that earlier
+ * The deadline of an update whose new task has been unhealthy from its start. The task first gets the time that earlier
  * tasks of its replica needed for their start.
  */
 export function unhealthyUntilMs(view: View, { specVersion }: Service, task: Task): number {

@@ -70,7 +70,7 @@ function doubts(view: View, content: RevisionSpec, clusters: readonly ServiceClu
   return [...outsiders, ...series];
 }
 
-/** A drain is easy to forget, and new volumes stay on the other nodes for good. */
+/** Warns about nodes that take no new tasks. A drain is easy to forget, and new volumes stay on the other nodes for good. */
 export function idleNodeWarnings(view: View): string[] {
   const nodes = [...view.list("node")];
   return Object.entries({ drain: "drained", pause: "paused" }).flatMap(([availability, word]) => {

@@ -46,7 +46,7 @@ import { awaitedDeployment } from "./turns.ts";
 
 type PlanWork = ForkWork & { readonly stored: () => View };
 
-/** Rehearses the deployment, and then runs the planners on the fork to see which tasks would not fit. */
+/** Simulates the deployment, and then runs the planners on the fork to see which tasks would not fit. */
 export async function planStack(work: PlanWork, request: DeployRequest): Promise<StackPlan> {
   const { fork, time, pause } = work;
   const view = fork.view();
@@ -62,7 +62,7 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
   const simulation = new Simulation(work);
   await simulation.prepare();
   const changes = await rehearse(work, request.name, proposal);
-  // After the rehearsal, which refuses paths that the user may not mount.
+  // After the dry run, which refuses paths that the user may not mount.
   const [located, newPaths] = await Promise.all([
     locateData(work, work.stored(), proposal.content),
     request.spec === undefined ? [] : findNewPaths(work, work.stored(), proposal.content),
@@ -119,7 +119,7 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
   };
 }
 
-/** What only the state before the deployment shows. */
+/** Warnings that need the state before the deployment. */
 function warningsBeforeRehearsal(
   work: ForkWork,
   request: DeployRequest,
@@ -172,7 +172,7 @@ function startTrialRuns({ fork }: ForkWork, services: readonly Service[]): void 
     fork.update((tx) => tx.update(startRun(job, { nowMs: tx.nowMs, systemMs: tx.nowMs })));
 }
 
-/** The planners keep the data of a service only if its stack exists, and find its cluster in the revision. */
+/** Creates the stack in the forked state. The planners keep the data of a service only if its stack exists, and find its cluster in the revision. */
 function assumeStack(tx: Transaction, name: string, spec: RevisionSpec, newId: () => string): void {
   const revisionId = newId();
   tx.create({ kind: "revision", id: revisionId, spec });
@@ -192,7 +192,7 @@ function assumeStack(tx: Transaction, name: string, spec: RevisionSpec, newId: (
   tx.create<Stack>({ kind: "stack", id: newId(), name, deployment, history: [], progress: [] });
 }
 
-/** A dry run uploads nothing. */
+/** Pretends that the artifacts exist, because a dry run uploads nothing. */
 function assumeUploaded(
   tx: Transaction,
   { services }: RevisionSpec,
@@ -230,7 +230,7 @@ async function warningsOf(
   ];
 }
 
-/** A detail may be a sentence or a phrase. */
+/** Appends a detail, which may be a sentence or a phrase. */
 function appendDetail(text: string, detail: string): string {
   return /[.:]$/.test(text) ? `${text} ${detail}` : `${text}; ${detail}`;
 }

@@ -42,15 +42,15 @@ import { servicesInOrder, withStackLabel } from "./normalise.ts";
 /** The revision that a request asks for. */
 export interface Proposal {
   readonly content: RevisionSpec;
-  /** Must be written before the revision. */
+  /** The secrets and configs to write before the revision. */
   readonly files: readonly StackFile[];
-  /** Only in a rollback. */
+  /** The deployment that a rollback restores. Absent otherwise. */
   readonly restores?: Deployment | undefined;
 }
 
 const jobsSchema = list(stackServiceSchema, STACK_SERVICES_MAX);
 
-/** @throws ControlError `invalid-argument`, `not-found`, `failed-precondition`; the errors of the store. */
+/** Validates a request, and builds its revision. @throws ControlError `invalid-argument`, `not-found`, `failed-precondition`; the errors of the store. */
 export async function propose(context: ForkWork, request: DeployRequest): Promise<Proposal> {
   const { fork, newId, pause } = context;
   const { name, spec, rollbackTo } = request;
@@ -74,7 +74,7 @@ export async function propose(context: ForkWork, request: DeployRequest): Promis
   return proposal;
 }
 
-/** Says in errors which part of the stack they are about. */
+/** Runs `run`, and adds the affected part of the stack to its errors. */
 export function about<T>(subject: string, run: () => T): T {
   try {
     return run();
@@ -150,7 +150,7 @@ function originOf(image: string): string {
   return image.slice(0, image.indexOf("/") + 1);
 }
 
-/** With `version`, the target is the same when the request is repeated. */
+/** Chooses the deployment to roll back to. With `version`, the target is the same when the request is repeated. */
 function rollbackTarget(
   view: View,
   { name, rollbackTo, version, withData }: DeployRequest,
@@ -178,7 +178,7 @@ function rollbackTarget(
 }
 
 /**
- * After a rollback that has left the data, such as an automatic one, the user wants the data of the same revision. After one
+ * The default target of a data rollback. After a rollback that left the data unchanged, such as an automatic one, the user wants the data of the same revision. After one
  * with data, the user wants to undo it. `undefined` after other deployments.
  */
 function targetWithData(stack: Stack, latest: Deployment): Deployment | undefined {

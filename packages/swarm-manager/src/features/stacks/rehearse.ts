@@ -110,7 +110,7 @@ function change(
   return { kind, name, action, details: [], restarts: 0 };
 }
 
-/** Its labels are not compared, since they have no effect. */
+/** Whether the network already exists. Its labels are not compared, since they have no effect. */
 function hasNetwork(view: View, stack: string, wanted: NetworkSpec): boolean {
   const live = view.byName("network", wanted.name)?.spec;
   if (live === undefined) return false;
@@ -127,7 +127,7 @@ function hasNetwork(view: View, stack: string, wanted: NetworkSpec): boolean {
   );
 }
 
-/** A network that the swarm has encrypted fits a spec with the option, and one without it. */
+/** Normalizes the encryption option for comparison. A network that the swarm has encrypted fits a spec with the option, and one without it. */
 function asEncrypted(spec: NetworkSpec): NetworkSpec {
   const options = { ...spec.driver.options, encrypted: "" };
   return { ...spec, driver: { ...spec.driver, options }, encrypted: true };

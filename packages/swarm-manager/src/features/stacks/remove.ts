@@ -63,7 +63,7 @@ export async function removeStack({ store, clock }: Context, name: string): Prom
   );
 }
 
-/** Returns whether the reconciler goes on. Otherwise the stack is deleted, and its members are still there. */
+/** Starts a removal, and returns whether the reconciler continues it. Otherwise the stack is deleted, and its members are still there. */
 function beginRemoval(tx: Transaction, name: string): boolean {
   const stack = hasMembers(tx, name) ? findStack(tx, name) : requireStack(tx, name);
   if (stack === undefined) return false;
@@ -179,7 +179,7 @@ export function tidy(tx: Transaction, name: string): number {
     for (const file of membersOf(tx, kind, name)) {
       const isKept = kept.has(file.spec.name);
       if (isKept && !isManaged(file.spec)) {
-        // One can nearly fill a transaction.
+        // A single secret or config can nearly fill a transaction.
         tx.update({ ...file, spec: managed(file.spec) });
         return tx.nowMs;
       }

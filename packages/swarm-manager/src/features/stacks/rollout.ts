@@ -13,19 +13,19 @@ import type { ServiceCluster } from "../../planner/clusters/recognise.ts";
 import { contentOf, lastGoodOf } from "../../rules/stack-members.ts";
 import { hasReached, type Survey, surveyService } from "./survey.ts";
 
-/** A revision on its way into the state. */
+/** The rollout of a revision: its desired services, and their progress. */
 export class Rollout {
   readonly view: View;
-  /** Of the stack. */
+  /** The name of the stack. */
   readonly name: string;
   readonly content: RevisionSpec;
   /** A rollback runs no jobs, and restores as much as it can. */
   readonly isRollback: boolean;
-  /** It waits for no job of an earlier deployment. */
+  /** Whether the rollout skips waiting for the jobs of earlier deployments. */
   readonly isForced: boolean;
-  /** Its services with data were all stopped, and start again. */
+  /** Whether the rollout restores data. Its stateful services were then all stopped, and start again. */
   readonly restoresData: boolean;
-  /** By the name of the service. */
+  /** The progress of each service, by name. */
   readonly progress: Map<string, ServiceProgress>;
   readonly services: ReadonlyMap<string, StackService>;
   /** What a rollback would restore. */
@@ -62,7 +62,7 @@ export class Rollout {
     return new Rollout(view, { ...setup, good, content: contentOf(view, deployment) }, progress);
   }
 
-  /** As the tasks were at the first call for this service. Undefined if it does not exist. */
+  /** Summarizes a service's tasks, cached from the first call. Undefined if the service does not exist. */
   survey(name: string): Survey | undefined {
     if (!this.#surveys.has(name)) {
       const service = this.view.byName("service", name);
@@ -71,7 +71,7 @@ export class Rollout {
     return this.#surveys.get(name);
   }
 
-  /** Of the service's cluster, as they were at the first call. Empty if it is in none. */
+  /** The members of the service's cluster, cached from the first call. Empty if it is in none. */
   clusterMembers(name: string): readonly Member[] {
     const spec = this.services.get(name)?.spec;
     const cluster = spec && clusterOfService(this.view, spec);
@@ -97,7 +97,7 @@ export class Rollout {
     );
   }
 
-  /** A service that has failed or was refused delays no other. If the deployment needs it, that has ended. */
+  /** Whether a dependency condition is met. A failed or rejected service blocks no other: if it was required, the deployment has already ended. */
   isMet(name: string, condition: StackDependency["condition"]): boolean {
     const { state, retryAtMs } = this.progress.get(name) ?? {};
     if (state !== "updating") return state !== "waiting" || retryAtMs !== undefined;

@@ -56,7 +56,7 @@ function awaitedStatus({ id, spec }: Service, { timeoutMs }: Deployment): StackS
   return { name: spec.name, serviceId: id, state: "updating", message };
 }
 
-/** Says why a deployment goes on, although the tasks of a service keep failing. */
+/** Explains why a deployment continues although the tasks of a service keep failing. */
 function whyPatient(
   rollout: Rollout,
   { timeoutMs }: Deployment,
@@ -70,14 +70,14 @@ function whyPatient(
   return `: ${errorText(failure)}. It may be waiting for ${awaits}, so it is restarted for up to ${durationText(timeoutMs)}`;
 }
 
-/** After a last attempt, the deployment itself fails and names the task. */
+/** The failed task to show in a service's status. After a last attempt, the deployment itself fails and names the task. */
 function crashOf({ failures, lastAttempt }: Survey, { state, sinceMs }: ServiceProgress) {
   const task = state === "updating" && lastAttempt === undefined ? failures.at(-1) : undefined;
   if (task === undefined || task.status.appliedAtMs < sinceMs) return undefined;
   return { failedTask: { id: task.id, error: errorText(task) } };
 }
 
-/** During a deployment, how far that is with the service. After it, how the service is now. */
+/** The service's progress during a deployment, and its current status afterwards. */
 function statusOf(
   rollout: Rollout,
   { deployment }: Stack,

@@ -11,7 +11,7 @@ export interface Dependent {
   readonly untilMs: number;
 }
 
-/** By the name of a service, the dependent that it has to outlive for the longest time. */
+/** Maps each service name to the dependent that it must outlive the longest. */
 export function dependentsIn(view: View, stack: Stack): Map<string, Dependent> {
   const ends = endsOf(view, stack.name);
   const dependents = new Map<string, Dependent>();
@@ -24,7 +24,7 @@ export function dependentsIn(view: View, stack: Stack): Map<string, Dependent> {
   return dependents;
 }
 
-/** By the name of a service that exists or still has tasks, the latest time of its end. */
+/** Maps each service that exists or still has tasks to the latest time at which it stops. */
 function endsOf(view: View, stack: string): Map<string, number> {
   const ends = new Map(membersOf(view, "service", stack).map(({ spec }) => [spec.name, Infinity]));
   for (const id of view.servicesOfTasks({ label: `${STACK_LABEL}=${stack}` })) {

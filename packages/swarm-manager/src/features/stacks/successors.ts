@@ -1,6 +1,6 @@
 import type { Service, View } from "@waggle/swarm-state";
 
-/** The state before a deployment, and after its rehearsal. */
+/** The state before a deployment, and after its dry run. */
 export type Views = Readonly<Record<"before" | "after", View>>;
 
 /** Whether `next` is the service `old`, or could be that service under a new name. Only warnings may rely on this. */

@@ -7,7 +7,7 @@ import { isTaskDirty } from "../../planner/task-dirt.ts";
 import { isStopping, mayStillRun } from "../../planner/task-facts.ts";
 import { SUSPICIOUS_INTERRUPTIONS } from "../../rules/limits.ts";
 
-/** What the tasks of a service show of its present spec. */
+/** A summary of a service's tasks, relative to its current spec. */
 export interface Survey {
   /** Replicas that it should have. */
   readonly wanted: number;
@@ -15,11 +15,11 @@ export interface Survey {
   readonly hasNoNode: boolean;
   /** Replicas that have completed, and get no other task. */
   readonly completed: number;
-  /** Tasks that should run now or soon, by how far they are. With a health check, a task runs once it is healthy. */
+  /** Tasks that should run now or soon, grouped by progress. With a health check, a task runs once it is healthy. */
   readonly running: readonly Task[];
   readonly starting: readonly Task[];
   readonly waiting: readonly Task[];
-  /** Tasks that fit on no node, although no other task of their replica is about to make room. */
+  /** Tasks that fit on no node, although no other task of their replica is about to free resources. */
   readonly unplaced: readonly Task[];
   /** Tasks that ended by themselves although they should not have, oldest first. */
   readonly failures: readonly Task[];
@@ -37,7 +37,7 @@ type Tally = {
   -readonly [K in keyof Survey]: Survey[K] extends readonly Task[] ? Task[] : Survey[K];
 };
 
-/** The runs of a scheduled job do not count: no deployment waits for them. */
+/** Summarizes the tasks of a service. The runs of a scheduled job do not count: no deployment waits for them. */
 export function surveyService(view: View, service: Service): Survey {
   const isScheduled = service.schedule !== undefined;
   const tasks = (isScheduled ? [] : [...view.tasksOfService(service.id)]).filter(
@@ -108,7 +108,7 @@ function countWanted(view: View, service: Service, replicas: readonly Replica[])
     ).length;
 }
 
-/** Whether all replicas have completed, or have a task of the present spec that is at least this far. */
+/** Whether all replicas have completed, or have a task of the current spec that is at least this far. */
 export function hasReached(survey: Survey, goal: "started" | "healthy" | "completed"): boolean {
   const running = goal === "completed" ? 0 : survey.running.length;
   const starting = goal === "started" ? survey.starting.filter(hasStarted).length : 0;
@@ -116,7 +116,7 @@ export function hasReached(survey: Survey, goal: "started" | "healthy" | "comple
   return isReplaced && survey.completed + running + starting >= survey.wanted;
 }
 
-/** A task is `starting` before the Engine has started its container. After that, its agent reports what it waits for. */
+/** Whether the task's container has started. A task is `starting` before the Engine has started its container. After that, its agent reports what it waits for. */
 function hasStarted({ service, spec, status }: Task): boolean {
   return !followsCompose(service) || spec.container.image === PROCESS_IMAGE || hasNews(status);
 }
@@ -125,7 +125,7 @@ function hasNews({ message }: Task["status"]): boolean {
   return !["", "starting"].includes(message);
 }
 
-/** Such as `2 of 3 tasks are running`. */
+/** Describes a service's progress, such as `2 of 3 tasks are running`. */
 export function progressText({ jobStatus, schedule }: Service, survey: Survey): string {
   if (schedule !== undefined)
     return `has the schedule ${schedule.spec.cron} (${schedule.spec.timeZone})`;

@@ -15,7 +15,7 @@ export function awaitedDeployment(
   return deepEqual(contentOf(view, latest), content) ? undefined : latest;
 }
 
-/** With this code, commands of earlier releases repeat their request for a minute. */
+/** The error for a deployment that must wait for another. Its code makes clients of earlier releases retry for a minute. */
 export function notItsTurn(name: string, { number }: Deployment): ControlError {
   return new ControlError(
     "unavailable",

@@ -1,4 +1,4 @@
-// Variables, secrets and configs: their changes are named, and their values never.
+// Describes changes to variables, secrets and configs by name, never by value.
 import type { StackService, View } from "@waggle/swarm-state";
 import { FILE_KINDS } from "../../rules/stack-members.ts";
 import { givenName, isBlank } from "./files.ts";
@@ -12,7 +12,7 @@ interface Value {
 const ADDED = { set: "is added", empty: "is added, but empty", unset: "is added without a value" };
 const CHANGED = { set: "gets a value", empty: "becomes empty", unset: "loses its value" };
 
-/** Such as `variable TOKEN` with `is removed`. A missing password must not look like a new one. */
+/** Lists the changed values, such as `variable TOKEN` with `is removed`. A missing password must not look like a new one. */
 export function valueChanges(
   view: View,
   old: StackService,

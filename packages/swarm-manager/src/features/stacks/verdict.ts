@@ -12,7 +12,7 @@ import { SCHEDULER_TURN_MS, UNPLACED_MS_MAX } from "./limits.ts";
 import { unhealthyUntilMs } from "./patience.ts";
 import { hasReached, progressText, type Survey } from "./survey.ts";
 
-/** By the leader's clock. */
+/** The timestamps that determine a deployment's deadlines, by the leader's clock. */
 export interface Times {
   readonly nowMs: number;
   /** When the deployment began. */
@@ -113,7 +113,7 @@ function failedBy(view: View, task: Task, again: string): Verdict {
   return { type: "failed", message: `task ${where}: ${errorText(task)}`, taskId: task.id };
 }
 
-/** Further replicas are updated only when the new tasks have kept running, so that a broken version does not spread. */
+/** When a paused update may resume. Further replicas are updated only when the new tasks have kept running, so that a broken version does not spread. */
 function resumeTime({ service, survey }: Watched, stableAtMs: number): number {
   if (survey.starting.length + survey.waiting.length > 0) return Infinity;
   const failedAtMs = latest(survey.failures, ({ status }) => status.appliedAtMs);
@@ -143,7 +143,7 @@ function healthDeadline({ view, service, graceUntilMs }: Watched, task: Task): D
   };
 }
 
-/** Each new task, and each one that begins to run, is progress. So the time does not depend on the number of replicas. */
+/** The service's progress deadline. Each new task, and each one that begins to run, is progress. So the time does not depend on the number of replicas. */
 function progressDeadline(watched: Watched): Deadline {
   const { view, service, survey, progress, timeoutMs, graceUntilMs } = watched;
   const { running, starting, waiting, unplaced, failures } = survey;
@@ -181,7 +181,7 @@ function progressDeadline(watched: Watched): Deadline {
   };
 }
 
-/** Whether the task waits for a move of its volume, for a choice of its data or for an earlier user of it, or a node is away that might run it. */
+/** Whether the task may still become schedulable: it waits for a volume move, a choice of data or an earlier task that uses the data, or a node that could run it is unavailable. */
 function mayGetRoom(view: View, task: Task): boolean {
   for (const volume of pinnedVolumesOf(view, task))
     if (

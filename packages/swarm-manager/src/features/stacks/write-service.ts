@@ -25,7 +25,7 @@ import { JOB_TASKS_CANCELLED_MAX } from "./limits.ts";
 import type { MemberKind } from "../../rules/stack-members.ts";
 import type { Rollout } from "./rollout.ts";
 
-/** What the writes of a deployment need. `rollout` reads from `tx`. */
+/** The context of a deployment's writes. `rollout` reads from `tx`. */
 export interface Writing {
   readonly tx: Transaction;
   readonly rollout: Rollout;
@@ -72,7 +72,7 @@ function dropOutdatedTasks(tx: Transaction, serviceId: string, specVersion: numb
     tx.update({ ...task, desiredState: "remove" });
 }
 
-/** An update without a change continues a paused one. */
+/** Updates a service. An update without a change resumes a paused one. */
 export function update(
   { tx, rollout, newId }: Writing,
   { id }: Service,
@@ -131,7 +131,7 @@ export function getsNewTasks(rollout: Rollout, wanted: StackService): boolean {
   return !needsSameTasks(specFor(rollout, wanted, live), live.spec);
 }
 
-/** A task can stay although its service changes, as when a rollback comes before its replacement. */
+/** Whether the deployment replaces the task. A task can stay although its service changes, as when a rollback comes before its replacement. */
 export function replacesTask(rollout: Rollout, wanted: StackService, task: Task): boolean {
   const live = requireObject(rollout.view, "service", task.serviceId);
   const own = task.specVersion === live.previousSpecVersion ? live.previousSpec : undefined;
@@ -159,7 +159,7 @@ export function resolve(
   return { ...spec, task: { ...spec.task, container, networks: ids } };
 }
 
-/** A port can move within a stack, as when a service is renamed. Its holder is updated or removed later anyway. */
+/** Takes published ports over from other services of the stack, as when a service is renamed. The previous owner is updated or removed later anyway. */
 function takePorts(writing: Writing, spec: ServiceSpec): void {
   const { tx, rollout } = writing;
   for (const port of spec.endpoint?.ports ?? []) {

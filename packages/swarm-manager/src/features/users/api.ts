@@ -15,7 +15,7 @@ export interface UserReads {
 /** Writes of users. `name` is the complete name of a user, in any case. */
 export interface UserWrites {
   createUser(request: Caller & { readonly invitation: NewInvitation }): Promise<User>;
-  /** What is absent stays, except that a user keeps stacks only with the role `deploy`. */
+  /** Updates a user. Omitted fields are unchanged, except that a user keeps stacks only with the role `deploy`. */
   updateUser(request: {
     readonly name: string;
     readonly role?: Role | undefined;

@@ -141,7 +141,7 @@ function invite(tx: Transaction, request: Request<"inviteUser">, context: Contro
 }
 
 function accept(tx: Transaction, { secretHash, keyHash }: Request<"acceptInvitation">): void {
-  // The answer to an earlier attempt was lost.
+  // The response to an earlier attempt was lost.
   if (userWithKey(tx, keyHash) !== undefined) return;
   const user = invitedUser(tx, secretHash);
   if (user?.invitation === undefined || tx.nowMs >= user.invitation.expiresAtMs)
@@ -150,7 +150,7 @@ function accept(tx: Transaction, { secretHash, keyHash }: Request<"acceptInvitat
   tx.update({ ...user, keys, invitation: undefined });
 }
 
-/** There is none before the first user, and after the rotation of a compromised root. Earlier keys do not count then. */
+/** Creates the CA for user access if it is missing. There is none before the first user, and after the rotation of a compromised root. Earlier keys do not count then. */
 function provideAuthority(tx: Transaction, { crypto }: ControlContext): void {
   const cluster = requireCertificates(tx, "Inviting a user");
   if (cluster.keys.userAuthority !== undefined) return;

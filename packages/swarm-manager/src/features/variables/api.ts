@@ -4,13 +4,13 @@ import type { Variable } from "@waggle/swarm-state";
 export interface VariableUpdate {
   readonly stack: string;
   readonly set: readonly Pick<Variable, "name" | "value">[];
-  /** Names that the stack lacks are ignored, so the request can be repeated. */
+  /** The variables to remove. Unknown names are ignored, so the request can be repeated. */
   readonly remove: readonly string[];
 }
 
 /** The reads of the control API for the variables of stacks. */
 export interface VariableReads {
-  /** With their values, sorted by name. Only for users who may deploy the stack. */
+  /** Lists a stack's variables with their values, sorted by name. Only for users who may deploy the stack. */
   listVariables(stack: string): Promise<readonly Variable[]>;
   /** The names of the stacks that have variables, deployed or not. */
   listStacksWithVariables(): Promise<readonly string[]>;
@@ -18,6 +18,6 @@ export interface VariableReads {
 
 /** The writes of the control API for the variables of stacks. */
 export interface VariableWrites {
-  /** Makes all changes or none. The stack need not exist, and no service changes. */
+  /** Updates the variables atomically. The stack need not exist, and no service changes. */
   updateVariables(request: VariableUpdate): Promise<void>;
 }

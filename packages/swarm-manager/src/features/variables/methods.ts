@@ -45,7 +45,7 @@ export const variableWrites: WriteMethods<VariableWrites> = {
   },
 };
 
-/** The index ignores the case of names, but the rights of users do not. */
+/** Finds a stack's variables by exact name. The index is case-insensitive, but user permissions are not. */
 function findVariables(view: View, stack: string): Variables | undefined {
   const found = view.byName("variables", stack);
   return found?.name === stack ? found : undefined;
@@ -70,7 +70,7 @@ function update(
   else tx.update({ ...before, items });
 }
 
-/** A wrong name is not quoted, because it may be a part of a value. */
+/** Validates a variable. An invalid name is not quoted, because it may be a part of a value. */
 function validateVariable({ name, value }: Pick<Variable, "name" | "value">, index: number): void {
   if (name.length > VARIABLE_NAME_MAX || !NAME.test(name))
     throw invalid(

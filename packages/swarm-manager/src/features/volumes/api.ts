@@ -12,47 +12,47 @@ export interface WaitingTask {
 /** A node that has a volume. */
 export interface VolumeCopyView {
   readonly nodeId: string;
-  /** Only if sizes were asked for, and the node has answered. */
+  /** The size. This and the next three fields are set only if sizes were requested and the node responded. */
   readonly bytes?: number | undefined;
-  /** Likewise: whether it has no files. */
+  /** Whether it has no files. */
   readonly isEmpty?: boolean | undefined;
-  /** Likewise: when its files last changed, by the clock of its node. */
+  /** When its files last changed, by the clock of its node. */
   readonly changedAtMs?: number | undefined;
-  /** Likewise: whether it may have writes that the volume's own data lack. */
+  /** Whether it may have writes that the volume's own data lack. */
   readonly mayBeNewer?: boolean | undefined;
 }
 
-/** What a list of volumes contains. */
+/** Options for listing volumes. */
 export interface VolumeListRequest {
   /** Also the volumes that nodes have, but no pin names. Default: no. */
   readonly all?: boolean | undefined;
   /** Only the volumes that a service of this stack mounts. Default: those of all stacks, and others. */
   readonly stack?: string | undefined;
-  /** Asks the nodes, which can take some seconds. Default: no. */
+  /** Queries the nodes for sizes, which can take some seconds. Default: no. */
   readonly withSizes?: boolean | undefined;
 }
 
-/** A volume with its users. */
+/** A volume, with the services that mount it. */
 export interface VolumeView {
   readonly volume: Volume;
   /** Names of the services that mount it. */
   readonly services: readonly string[];
   /**
-   * The same for all volumes and paths that tasks use together, directly or through other volumes. They move together, and are
+   * The volume's group, shared by all volumes and paths that tasks use together, directly or through other volumes. They move together, and are
    * copied at one instant. It is the first of their names. Absent if the volume has no node.
    */
   readonly group?: string | undefined;
-  /** At most ten. */
+  /** Up to ten tasks that wait for the volume. */
   readonly waiting?: readonly WaitingTask[] | undefined;
   /** The labels with which a service would create it. */
   readonly labels?: Labels | undefined;
   /** All nodes that have it, also the one of its pin. */
   readonly copies?: readonly VolumeCopyView[] | undefined;
-  /** Only with sizes, while a recovery has left it open which copy counts: the nodes that may have one, and do not answer. */
+  /** Only with sizes, while a recovery has left it open which copy counts: the nodes that may have one, and do not respond. */
   readonly silentNodeIds?: readonly string[] | undefined;
   /** Absent if it has no standby copy, and needs none. */
   readonly standby?: StandbyStatus | undefined;
-  /** The stores that have it and get no further copies. Those without `untilMs` are not in the state, and stay until a user removes them. */
+  /** The copy stores that contain the volume and get no further copies. Those without `untilMs` are not in the state, and stay until a user removes them. */
   readonly otherStores?:
     | readonly (VolumeStore & { readonly untilMs?: number | undefined })[]
     | undefined;
@@ -62,7 +62,7 @@ export interface VolumeView {
   readonly clusterVolumes?: readonly string[] | undefined;
 }
 
-/** A request to bring a volume to a node. The other volumes of its users come with it, unless `withoutCopy` is set. */
+/** A request to move a volume to a node. The other volumes of its tasks move with it, unless `withoutCopy` is set. */
 export interface VolumeMoveRequest {
   readonly name: string;
   readonly nodeId: string;
@@ -109,8 +109,7 @@ export interface VolumeRemovals {
 /** Starts services from standby copies. */
 export interface VolumeFailovers {
   /**
-   * Begins to replace the volume and the others of its group with their standby copy, on the node of that copy. It goes
-   * on and ends as a move does. The tasks lose all later writes, which the former node keeps. Only for administrators.
+   * Begins to replace the volume and the others of its group with their standby copy, on the node of that copy. Progress and completion are reported as for a move. The tasks lose all later writes, which the former node keeps. Only for administrators.
    */
   failoverVolume(request: VolumeFailoverRequest): Promise<Volume>;
 }
@@ -118,7 +117,7 @@ export interface VolumeFailovers {
 /** A request to start from a standby copy. */
 export interface VolumeFailoverRequest {
   readonly name: string;
-  /** The store with the copy. Default: that of the standby, unless another one is newer; without a standby, the newest. */
+  /** The copy store to use. Default: that of the standby, unless another one is newer; without a standby, the newest. */
   readonly storeId?: string | undefined;
   /** Uses the copy also if some of its files are damaged. Default: the failover fails then. */
   readonly allowDamage?: boolean | undefined;
@@ -126,17 +125,17 @@ export interface VolumeFailoverRequest {
   readonly alone?: boolean | undefined;
 }
 
-/** Data that a volume had: a point in time, or a whole volume that a restore, a failover or a move has left. */
+/** Earlier data of a volume: a recovery point, or a whole volume that a restore, a failover or a move has left. */
 export interface HistoryEntry extends Pick<VolumePoint, "name" | "origin" | "moment" | "damage"> {
-  /** That of the point. For a whole volume, `before-restore-ID`, `before-failover-ID` or `on-NODE`. */
+  /** The id of the recovery point. For a whole volume, `before-restore-ID`, `before-failover-ID` or `on-NODE`. */
   readonly id: string;
   readonly nodeId: string;
-  /** The instant of a point, or the last change of a whole volume. Absent if its node has not answered. */
+  /** The instant of a point, or the last change of a whole volume. Absent if its node has not responded. */
   readonly atMs?: number | undefined;
   readonly bytes?: number | undefined;
   /** As `VolumePoint.ownBytes`. */
   readonly ownBytes?: number | undefined;
-  /** Absent for a whole volume. */
+  /** The copy store that contains the recovery point. Absent for a whole volume. */
   readonly storeId?: string | undefined;
   /** Whether it is the latest point of its store, which a failover would use. */
   readonly isWholeCopy?: boolean | undefined;
@@ -146,17 +145,17 @@ export interface HistoryEntry extends Pick<VolumePoint, "name" | "origin" | "mom
   readonly setAsideAtMs?: number | undefined;
   /** The name under which the node has the data. */
   readonly volume: string;
-  /** The volumes that go back together with this one. */
+  /** The volumes that are restored together with this one. */
   readonly others: readonly string[];
 }
 
-/** What the nodes have of a volume. */
+/** The earlier data of a volume that the nodes store. */
 export interface VolumeHistory {
   /** Latest first. */
   readonly entries: readonly HistoryEntry[];
-  /** Whole sentences. */
+  /** Warnings for the user, as complete sentences. */
   readonly warnings: readonly string[];
-  /** Whether a node that has points has not answered. */
+  /** Whether a node that stores recovery points has not responded. */
   readonly isIncomplete?: boolean | undefined;
   /** Of an incomplete history: no point after this time is missing. Absent if that is not known. */
   readonly completeAfterMs?: number | undefined;
@@ -165,7 +164,7 @@ export interface VolumeHistory {
 /** A request to replace the data of a volume. It has either `point` or `uploadId`. */
 export interface VolumeRestoreRequest {
   readonly name: string;
-  /** The `id` of an entry of its history. With `into`, also `now` for its present data. */
+  /** The `id` of an entry of its history. With `into`, also `now` for its current data. */
   readonly point?: string | undefined;
   /** The data come from the volume `waggle-import-UPLOAD` of the node `nodeId`. */
   readonly uploadId?: string | undefined;
@@ -173,24 +172,24 @@ export interface VolumeRestoreRequest {
   readonly into?: string | undefined;
   /** The node for a volume that is new, or whose node is lost. Default: the one that has the data. */
   readonly nodeId?: string | undefined;
-  /** Leaves the `others` of the point as they are. Default: they go back too, unless `into` is set. */
+  /** Leaves the `others` of the point as they are. Default: they are restored too, unless `into` is set. */
   readonly only?: boolean | undefined;
   /** Lets one member of a cluster get other data while the others keep theirs. Default: that is refused. */
   readonly alone?: boolean | undefined;
-  /** A volume of each other member of its cluster, with an entry of that history. All go back together. Default: none. */
+  /** A volume of each other member of its cluster, with an entry of that history. All are restored together. Default: none. */
   readonly members?: readonly { readonly name: string; readonly point: string }[] | undefined;
 }
 
 /** Reads the earlier data of volumes. */
 export interface VolumeHistories {
-  /** Asks the nodes, which can take some seconds. The volume needs no pin. */
+  /** Fetches a volume's history from the nodes, which can take some seconds. The volume needs no pin. */
   getVolumeHistory(name: string): Promise<VolumeHistory>;
 }
 
-/** Brings earlier data back. */
+/** Restores earlier data of volumes. */
 export interface VolumeRestores {
   /**
-   * Begins a restore, which goes on and ends as a move does. Returns the volume that gets the data. The data that it replaces
+   * Begins a restore, whose progress and completion are reported as for a move. Returns the volume that gets the data. The data that it replaces
    * are set aside, and become an entry of its history. A user with the role `deploy` must own all volumes concerned.
    */
   restoreVolume(request: VolumeRestoreRequest): Promise<Volume>;

@@ -20,7 +20,7 @@ import { validateStop } from "./validate.ts";
 import { labelsOf, servicesOf } from "./views.ts";
 import { isInPlace, setNode, stopUsers } from "./writes.ts";
 
-/** What a move needs. */
+/** The dependencies of a volume move. */
 export interface MoveContext {
   readonly store: SwarmStore;
   readonly clock: Clock;
@@ -36,7 +36,7 @@ export class Attempt {
   readonly #context: MoveContext;
   readonly #volumes: readonly MovingVolume[];
   readonly #ended = new AbortController();
-  /** By the id of the volume. */
+  /** The bytes copied so far, by volume id. */
   readonly #copiedBytes = new Map<string, number>();
   #progressAtMs: number;
 
@@ -47,7 +47,7 @@ export class Attempt {
     this.#progressAtMs = context.clock.now();
   }
 
-  /** @throws TaskAccessError, or an error of the store. */
+  /** Runs the attempt. @throws TaskAccessError, or an error of the state store. */
   async run(signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
     const unlink = forwardAbort(signal, this.#ended);
@@ -103,7 +103,7 @@ export class Attempt {
     await this.#arrive((volume) => transfers.get(volume)?.hasData === true);
   }
 
-  /** Copies what it can while the tasks run. Returns the transfer that sends the rest, or `undefined` if the volumes need archives. */
+  /** Pre-copies data while the tasks run. Returns the transfer that sends the remaining changes, or `undefined` if the move must fall back to full tar archives. */
   async #copyEarly(volumes: readonly MovingVolume[]): Promise<StoreTransfer | undefined> {
     if (volumes.length === 0) return undefined;
     const incremental = await StoreTransfer.open(this.#contextOf(), this.#volumes);
@@ -190,7 +190,7 @@ export class Attempt {
     });
   }
 
-  /** The bytes of a store count for the first volume. */
+  /** The transfer context of a volume. Bytes sent to a copy store are attributed to the first volume. */
   #contextOf(id = this.#volumes[0]?.id ?? ""): Omit<TransferContext, "setOverwriting"> {
     return {
       open: (nodeId) => this.#open(nodeId),
@@ -229,7 +229,7 @@ export class Attempt {
     return tasks.filter((task) => mayStillRun(view, task));
   }
 
-  /** Does not wait for a node that is down. The grace period counts as progress. */
+  /** Stops the tasks that use the volumes. Does not wait for a node that is down. The grace period counts as progress. */
   async #stopTasks(): Promise<void> {
     const { clock } = this.#context;
     const { signal } = this.#ended;

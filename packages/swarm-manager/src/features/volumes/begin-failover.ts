@@ -79,7 +79,7 @@ export function beginFailover(
   }
 }
 
-/** The nodes' own answers count, because a store can be newer than the state says, or missing from it. */
+/** Chooses the copy for a failover. The nodes' responses decide, because a copy store can be newer than the state says, or missing from it. */
 function chooseCopy(
   view: View,
   { name, storeId }: VolumeFailoverRequest,

@@ -80,7 +80,7 @@ function validateRequest({ name, uploadId, replace, withoutCopy }: VolumeMoveReq
     throw invalid("a move without a copy replaces nothing. Nothing changed.");
 }
 
-/** Whether the request only cancels the present move, because it names the node that has the volume. */
+/** Whether the request only cancels the current move, because it names the node that has the volume. */
 function asksToStay(view: View, volume: Volume, request: VolumeMoveRequest): boolean {
   if (volume.nodeId !== request.nodeId) return false;
   // A restore changes nothing while the tasks still run.
@@ -147,7 +147,7 @@ function mayBeInDoubt(view: View, volume: Volume): boolean {
   return !runs && last?.status.state === "rejected";
 }
 
-/** Users choose an existing copy for each volume by itself, and import each volume of a lost node. */
+/** Lists the volumes that must move along. Users choose an existing copy for each volume separately, and import each volume of a lost node. */
 function companionsFor(view: View, request: VolumeMoveRequest): Volume[] {
   const { name, nodeId, uploadId, withoutCopy } = request;
   if (withoutCopy === true || volumeNamed(view, name)?.nodeId === nodeId) return [];

@@ -26,7 +26,7 @@ interface CleanupContext extends MoveContext {
 type Work = (target: VolumeAccess) => Promise<void>;
 
 /**
- * Never rejects. Call it right after the move has ended: only that state shows whether it has succeeded. The node refuses
+ * Deletes a move's temporary data on the target node. Never rejects. Call it right after the move has ended: only that state shows whether it has succeeded. The node refuses
  * to delete a volume that a task may have used.
  */
 export async function cleanUpTarget(context: CleanupContext, moving: MovingVolume): Promise<void> {
@@ -36,7 +36,7 @@ export async function cleanUpTarget(context: CleanupContext, moving: MovingVolum
   if (node === undefined || move.source === undefined) return;
   const { nodeId, failure, partialImportId } = volumeNamed(store.view(), name) ?? {};
   const hasArrived = nodeId === move.toNodeId && failure === undefined;
-  // The stage of such a move may have the only whole data.
+  // The staging volume of such a move may hold the only complete data.
   const wasOverwriting = partialImportId === move.id;
   try {
     await withDeadline(clock, MOVE_SILENCE_MS, async (signal) => {
@@ -67,7 +67,7 @@ export async function cleanUpTarget(context: CleanupContext, moving: MovingVolum
   }
 }
 
-/** A temporary store has the id of the first move of its group. A restore has one for each volume, and an import has none. */
+/** Deletes a move's temporary copy store. It has the id of the first move of its group. A restore has one for each volume, and an import has none. */
 async function removeTemporaryStore(
   target: VolumeAccess,
   { name, move }: MovingVolume,

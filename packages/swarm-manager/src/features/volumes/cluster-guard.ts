@@ -1,4 +1,4 @@
-// The members of a cluster remember what each has confirmed. One that has forgotten it may crash, or lose confirmed writes.
+// Prevents restoring only some members of a cluster. Members remember what each has acknowledged, so one that has forgotten it may crash, or lose acknowledged writes.
 import { type View, type Volume, volumeNamed } from "@waggle/swarm-state";
 import { awaitedBackupOf } from "@waggle/swarm-state/internal";
 import { precondition } from "../../errors.ts";
@@ -39,7 +39,7 @@ function getsOtherData({ name, nodeId, newerNodeId, move }: Volume): boolean {
   return move.toNodeId !== nodeId && move.toNodeId !== newerNodeId;
 }
 
-/** The restore of a swarm imports one volume after the other. The other volume awaits the same backup, or has got its data since. */
+/** Whether two volumes come from the same backup. The restore of a swarm imports one volume after the other. The other volume awaits the same backup, or has got its data since. */
 function sharesBackup(volume: Volume, other: Volume): boolean {
   const backupMs = awaitedBackupOf(volume);
   if (backupMs === undefined || volume.move?.failover !== undefined) return false;

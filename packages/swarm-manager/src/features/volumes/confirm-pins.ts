@@ -24,10 +24,7 @@ import {
 import { measure } from "./measure.ts";
 import { nodesThatKeepVolumes, surveyOf } from "./survey.ts";
 
-/**
- * After a recovery, asks all nodes for their copies of each volume in doubt. It lets the tasks start when every node has
- * answered, and none has newer data. Otherwise it stores the answers, from which a user chooses. A key is the name of a volume.
- */
+/** After a recovery, queries all nodes for their copies of each volume whose pin is unconfirmed. Tasks may start once every node has responded, and none has newer data. Otherwise the responses are stored for a user to choose from. A key is the name of a volume. */
 export function createPinConfirmer(context: LeaderContext): LeaderReconciler {
   const { store, clock } = context;
   /** Nodes change often, and volumes are rarely in doubt. So a change of a node does not search all volumes. */

@@ -2,18 +2,18 @@ import type { Node, VolumeAccess } from "@waggle/swarm-state";
 import type { CoreReads } from "../../control/api.ts";
 import type { VolumeHistories, VolumeReads } from "./api.ts";
 
-/** What an export needs of the server that has got its request. */
+/** The dependencies of an export, provided by the server that received the request. */
 export interface ExportContext {
   readonly control: Pick<VolumeReads, "getVolume" | "listVolumes"> &
     VolumeHistories &
     Pick<CoreReads, "listNodes">;
-  /** Reaches the volumes of a node, until the client goes away. Rejects if the node is down or removed. */
+  /** Connects to a node's volumes until the client disconnects. Rejects if the node is down or removed. */
   open(nodeId: string): Promise<{ readonly node: Node; readonly access: VolumeAccess }>;
-  /** Reaches them for a limited time, also after the client has gone. */
+  /** Connects to a node's volumes for a limited time, even after the client has disconnected. */
   openForCleanup(node: Node): Promise<VolumeAccess>;
-  /** The id of a new store or stage. */
+  /** Returns an id for a new copy store or staging volume. */
   newId(): string;
-  /** Gets a short text for users, often, while the export prepares its archives. */
+  /** Receives frequent short progress messages while the export prepares its archives. */
   progress(text: string): void;
 }
 
@@ -24,7 +24,7 @@ export interface ExportedVolume {
   readonly node: Node;
   /** The content as a tar archive. */
   readonly archive: AsyncIterable<Uint8Array>;
-  /** Whether the archive shows one instant. If not, containers may write while it is read. */
+  /** Whether the archive is a point-in-time snapshot. If not, containers may write while it is read. */
   readonly isConsistent: boolean;
   /** Present if the Docker Engine makes the archive: why the node has no better way. */
   readonly engineReason?: string | undefined;
@@ -38,7 +38,7 @@ export interface ExportedVolume {
  * An export is not possible, and nothing has changed. The message is for users.
  *
  * - `not-found`: the node no longer has the volume. A retry does not help.
- * - `conflict`: the present state of the volumes or their nodes prevents the export. A retry is safe.
+ * - `conflict`: the current state of the volumes or their nodes prevents the export. A retry is safe.
  */
 export class ExportError extends Error {
   override readonly name = "ExportError";

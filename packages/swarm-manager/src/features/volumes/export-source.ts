@@ -2,13 +2,13 @@
 import type { HistoryEntry, VolumeView } from "./api.ts";
 import { type ExportContext, ExportError } from "./export-context.ts";
 
-/** A volume of a node, or one in a store there. */
+/** A volume on a node, or in one of its copy stores. */
 export interface OtherCopy {
   readonly nodeId: string;
   readonly name: string;
   readonly store?: {
     readonly storeId: string;
-    /** Absent if the store is unpacked as it is. That needs no room, but the next copy must then send everything. */
+    /** The recovery point to read. Absent if the copy store is unpacked in place, which needs no disk space, but forces the next copy to send everything. */
     readonly pointId?: string;
     readonly atMs: number;
     readonly isAskedFor: boolean;
@@ -21,7 +21,7 @@ interface Choice {
   readonly orStandby: boolean;
 }
 
-/** `undefined` for the volume on the node of its pin. @throws ExportError, and the errors of the control API. */
+/** Finds the copy to export. Returns `undefined` for the volume on the node of its pin. @throws ExportError, and the errors of the control API. */
 export async function findOtherCopy(
   { control }: ExportContext,
   name: string,

@@ -14,7 +14,7 @@ import { EXPORT_PAUSE_MS } from "./limits.ts";
 import { Snapshot } from "./snapshot.ts";
 import { isInPlace } from "./writes.ts";
 
-/** What a user asks of an export. */
+/** The options of a volume export. */
 export interface ExportRequest {
   /** The volumes, which must be on one node. */
   readonly names: readonly string[];
@@ -57,7 +57,7 @@ export class VolumeExport {
     return { name, node, isConsistent: false, ...archiveOf(name, access, way) };
   }
 
-  /** The volumes from one instant, if their node can do that. The caller must read each archive before it asks for the next. */
+  /** Yields a consistent snapshot of the volumes, if their node can do that. The caller must read each archive before it asks for the next. */
   async *readTogether(request: ExportRequest): AsyncGenerator<ExportedVolume, void> {
     const [name, ...others] = request.names;
     const other =
@@ -137,7 +137,7 @@ export class VolumeExport {
   }
 }
 
-/** Leaves out the volumes that no task has created yet. */
+/** Inspects the volumes, and omits those that no task has created yet. */
 async function inspectAll(
   node: Node,
   access: VolumeAccess,
@@ -165,7 +165,7 @@ function archiveOf(
   return { archive: way.files.pack(name) };
 }
 
-/** The archives of unused volumes show one instant only if no container has started while they were read. */
+/** Throws if a container started while unused volumes were read, because their archives may then be inconsistent. */
 async function requireStillUnused(access: VolumeAccess, names: readonly string[]): Promise<void> {
   for (const name of names) {
     const facts = await access.inspect(name);

@@ -29,12 +29,12 @@ export function asideNameOf(name: string, asideId: string): string {
   return `${name.slice(0, 200)}-${asideId}`;
 }
 
-/** Points have the time of the system. The clock of the state can be ahead of that. */
+/** Converts a time of the replicated state to system time, which recovery points use. The state's clock can be ahead. */
 export function toSystemTime({ clock, systemClock = clock }: HistoryAsker, ms: number): number {
   return ms - Math.max(0, (clock?.now() ?? 0) - (systemClock?.now() ?? 0));
 }
 
-/** Asks the nodes for all copies of a volume but the one in use. The state says only whom to ask. Never rejects. */
+/** Queries the nodes for all copies of a volume except the one in use. The state determines only which nodes to query. Never rejects. */
 export async function historyOf(
   asker: HistoryAsker,
   view: View,
@@ -53,7 +53,7 @@ export async function historyOf(
   };
 }
 
-/** A machine that joins again may still have a store whose points have moved. The recorded store comes first. */
+/** Removes duplicate recovery points. A machine that rejoins may still have a copy store whose points have moved. The recorded store comes first. */
 function withoutRepeats(points: readonly HistoryEntry[]): HistoryEntry[] {
   const seen = new Set<string>();
   return points.filter(({ id, atMs }) => !seen.has(`${id} ${atMs}`) && seen.add(`${id} ${atMs}`));
@@ -107,7 +107,7 @@ function completeAfter(answers: readonly VolumeHistory[]): number | undefined {
   return Number.isFinite(latestMs) ? latestMs : undefined;
 }
 
-/** A text says why there is no answer. It continues a sentence that has named the node and its state. */
+/** Queries a copy store for its recovery points. On failure, returns the reason as a fragment to append to the node's name and state. */
 async function askStore(
   { clock, openVolumes }: HistoryAsker,
   view: View,
@@ -182,12 +182,12 @@ function volumesOn(view: View, { id, description }: Node): string[] {
   return [...new Set([...reported, ...recent])];
 }
 
-/** An empty folder has a time too, but no data. */
+/** When the data last changed. An empty folder has a modification time too, but no data. */
 function changeOf(answer: Answer): number | undefined {
   return typeof answer === "object" && answer.isEmpty !== true ? answer.changedAtMs : undefined;
 }
 
-/** Those of `names` that go back together with the volume: all that its services use too. Without a pin, that is not known, so all do. */
+/** Those of `names` that are restored together with the volume: all that its services use too. Without a pin, that is not known, so all do. */
 function companionsAmong(view: View, name: string, names: readonly string[]): string[] {
   const volume = volumeNamed(view, name);
   const group = volume && volume.nodeId !== "" ? groupOf(view, volume) : undefined;

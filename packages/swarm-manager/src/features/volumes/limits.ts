@@ -13,7 +13,7 @@ export const MOVE_GIVE_UP_MS = 300_000;
 /** The longest pause between two attempts to delete the temporary volumes of a move. */
 export const CLEANUP_RETRY_MS_MAX = 60_000;
 
-/** After this time, the leader leaves those volumes to their node. */
+/** After this time, the leader leaves the cleanup of temporary volumes to their node. */
 export const CLEANUP_GIVE_UP_MS = 3_600_000;
 
 /** How often the progress of a move is stored. */
@@ -25,25 +25,25 @@ export const MOVE_ERROR_CHARS_MAX = 1_000;
 /** Nodes with an old copy that a volume remembers. */
 export const FORMER_NODES_MAX = 10;
 
-/** A node that does not say within this time what a volume or path contains counts as one that cannot be asked. */
+/** Timeout for a node to measure a volume or path. After it, the content counts as unknown. */
 export const ASK_MS_MAX = 4_000;
 
-/** Questions to nodes at the same time. */
+/** The maximum number of concurrent measurement requests to nodes. */
 export const ASKS_AT_ONCE_MAX = 32;
 
-/** After this time, a plan or a list asks no further node. */
+/** After this time, a plan or a list queries no further node. */
 export const ASKING_MS_MAX = 4_000;
 
 /** Time for a node to delete a volume. */
 export const REMOVAL_MS_MAX = 300_000;
 
-/** Replicas of one service whose data a plan looks at. The scheduler keeps all of them with their data. */
+/** Replicas of one service whose data a plan inspects. The scheduler keeps all of them with their data. */
 export const PLANNED_REPLICAS_MAX = 20;
 
-/** Copies that a move makes while the tasks run. It ends them earlier if a copy does not halve the rest. */
+/** Pre-copy rounds that a move makes while the tasks run. It stops earlier if a round does not halve the remaining data. */
 export const EARLY_COPIES_MAX = 4;
 
-/** A copy of fewer bytes leaves so little that the move stops the tasks. */
+/** A pre-copy round that sends fewer bytes has converged, so the move stops the tasks. */
 export const EARLY_REST_BYTES = 1_048_576;
 
 /** Standby copies that one node sends at the same time. */
@@ -52,10 +52,10 @@ export const STANDBY_COPIES_AT_ONCE_MAX = 4;
 /** A standby copy ends if a node makes no progress for this time, beyond the longest pause. */
 export const STANDBY_SILENCE_MS = 60_000;
 
-/** Time for a node to answer a question about a standby. */
+/** Timeout for a query to a node about a standby. */
 export const STANDBY_ASK_MS_MAX = 20_000;
 
-/** How often the leader checks that the store of a standby exists. */
+/** How often the leader checks that the copy store of a standby exists. */
 export const STANDBY_CHECK_MS = 60_000;
 
 /** How often a standby copy compares all files on both nodes. */
@@ -70,22 +70,22 @@ export const STANDBY_BACKOFF_MS_MIN = 30_000;
 /** The longest such delay, unless copies are wanted less often. */
 export const STANDBY_BACKOFF_MS_MAX = 900_000;
 
-/** The node of a standby is replaced when it has not answered for this time. A reboot takes less. */
+/** The node of a standby is replaced when it has not responded for this time. A reboot takes less. */
 export const STANDBY_REPLACE_MS = 180_000;
 
 /** Nodes that the leader asks in one search for the node of a standby. */
 export const STANDBY_CANDIDATES_MAX = 10;
 
-/** Stores to delete, and old copies to mark, that a volume remembers. */
+/** Copy stores to delete, and old copies to mark, that a volume remembers. */
 export const STANDBY_LEFTOVERS_MAX = 20;
 
-/** How often the progress of a store's transfer is stored. */
+/** How often the progress of a copy store's transfer is stored. */
 export const TRANSFER_PROGRESS_MS = 5_000;
 
-/** The longest delay after the transfer of a store has failed. */
+/** The longest delay after the transfer of a copy store has failed. */
 export const TRANSFER_BACKOFF_MS_MAX = 300_000;
 
-/** How long a store stays after its transfer. A request that was listing its points has begun its restore by then. */
+/** How long a copy store stays after its transfer. A request that was listing its points has begun its restore by then. */
 export const TRANSFER_GRACE_MS = 10_000;
 
 /** How long an export may pause containers, unless the request or their services set that. */
@@ -94,19 +94,19 @@ export const EXPORT_PAUSE_MS = 5_000;
 /** Nodes on which an export tries to make its temporary copy. */
 export const EXPORT_NODES_MAX = 4;
 
-/** Volumes about which the leader asks all nodes at the same time, after a recovery. */
+/** Volumes for whose copies the leader scans all nodes concurrently, after a recovery. */
 export const SURVEYS_AT_ONCE_MAX = 4;
 
-/** Pause before the leader asks again, if a node that is not down has not answered. */
+/** Delay before the scan is retried, if a node that is not down has not responded. */
 export const SURVEY_RETRY_MS = 3_000;
 
-/** Pause before it asks again about a volume that waits for a choice. Each question makes a node visit all files. */
+/** Delay between scans for a volume that awaits a user's choice. Each scan makes a node visit all files. */
 export const SURVEY_AGAIN_MS = 60_000;
 
-/** Copies, and nodes without an answer, that the survey of a volume stores. */
+/** Copies, and unresponsive nodes, that the scan of a volume records. */
 export const SURVEYED_NODES_MAX = 20;
 
-/** Time for a node to list the points in time of a store. */
+/** Timeout for a node to list the recovery points in a copy store. */
 export const HISTORY_ASK_MS_MAX = 8_000;
 
 /** Time for the leader to begin a restore or a failover, which first asks the nodes. */
@@ -121,7 +121,7 @@ export const STANDBY_IMAGE_MS_MAX = 1_800_000;
 /** How often that node is asked again to load the same images. For a tag without a digest, it asks the registry each time. */
 export const STANDBY_IMAGE_AGAIN_MS = 3_600_000;
 
-/** Standby copies of one node that can show one instant. Beyond that, a deployment takes its points one after the other. */
+/** Standby copies of one node that can be taken at the same instant. Beyond that, a deployment takes its points one after the other. */
 export const MOMENT_COPIES_PER_NODE_MAX = 16;
 
 /** Restores of a volume for which the state records the origin of the replaced data. */

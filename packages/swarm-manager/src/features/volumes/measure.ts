@@ -4,7 +4,7 @@ import type { Clock } from "../../clock.ts";
 import type { OpenData } from "../../ports/volumes.ts";
 import { ASK_MS_MAX, ASKING_MS_MAX, ASKS_AT_ONCE_MAX } from "./limits.ts";
 
-/** How a manager asks nodes. Without both members, no node answers. */
+/** The dependencies for measuring data on nodes. Unless both fields are set, no node is queried. */
 export interface Asker {
   readonly openData?: OpenData | undefined;
   readonly clock?: Clock | undefined;
@@ -18,7 +18,7 @@ export interface Question {
 
 export type Answer = DataFacts | "missing" | "unknown";
 
-/** Asks the nodes what these places contain. Takes a few seconds at most, and never rejects. */
+/** Measures these volumes and paths on their nodes. Takes a few seconds at most, and never rejects. */
 export async function measure<T extends Question>(
   { openData, clock }: Asker,
   questions: readonly T[],
@@ -26,7 +26,7 @@ export async function measure<T extends Question>(
   const answers = new Map<string, Answer>();
   const keyOf = ({ node, place }: Question): string => `${node.id}/${place}`;
   const endMs = (clock?.now() ?? 0) + ASKING_MS_MAX;
-  // All loops read from this one iterator, so each question is asked once.
+  // All loops read from this one iterator, so each request is sent once.
   const remaining = questions.values();
   const askRemaining = async (): Promise<void> => {
     for (const { node, place } of remaining) {
@@ -41,7 +41,7 @@ export async function measure<T extends Question>(
         );
         answers.set(key, facts ?? "missing");
       } catch {
-        // The answer stays unknown.
+        // The result stays unknown.
       }
     }
   };
@@ -52,7 +52,7 @@ export async function measure<T extends Question>(
   }));
 }
 
-/** Whether the place is known to have no files. */
+/** Whether the volume or path is known to have no files. */
 export function isEmpty(answer: Answer): boolean {
   return answer === "missing" || (answer !== "unknown" && answer.isEmpty === true);
 }

@@ -29,7 +29,7 @@ export async function withMeasuredCopies(
   );
 }
 
-/** After a recovery, the reports of the nodes may be outdated. Only the leader's survey shows which nodes have no copy. */
+/** Lists the nodes to query. After a recovery, their reports may be outdated, and only the leader's scan shows which nodes have no copy. */
 function nodesToAsk(view: View, { volume, copies = [] }: VolumeView): Node[] {
   const { nodeId, isCreated, survey } = volume;
   if (isInDoubt(volume) && survey === undefined) return nodesThatKeepVolumes(view);

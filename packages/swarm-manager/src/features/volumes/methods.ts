@@ -151,7 +151,7 @@ function requireVolume(view: View, name: string): Volume {
   return volume;
 }
 
-/** While tasks or nodes name the volume, its object stays. Otherwise they would pin it again where it was. */
+/** Removes a volume's pin. While tasks or nodes reference the volume, its object stays. Otherwise they would pin it again where it was. */
 function release(tx: Transaction, volume: Volume): void {
   const { name } = volume;
   const users = usersOf(tx, name);

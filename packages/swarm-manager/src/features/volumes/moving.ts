@@ -10,7 +10,7 @@ export function movingVolumes(view: View): MovingVolume[] {
   );
 }
 
-/** The same for volumes that move together. */
+/** Returns the id shared by volumes that move together. */
 export function groupIdOf({ id, groupId = id }: VolumeMove): string {
   return groupId;
 }
@@ -37,7 +37,7 @@ export function cancelCompanions(tx: Transaction, { id, move }: Volume): void {
       tx.update({ ...other, move: undefined });
 }
 
-/** An error that another attempt would meet too. */
+/** Creates a permanent error, which a retry would not fix. */
 export function failed(message: string): TaskAccessError {
   return new TaskAccessError("failed", message);
 }
@@ -46,7 +46,7 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Whether a restore or a failover takes its data from this store. */
+/** Whether a restore or a failover takes its data from this copy store. */
 export function isStoreRestored(view: View, storeId: string): boolean {
   return movingVolumes(view).some(
     ({ move }) => (move.failover ?? move.restore?.point)?.storeId === storeId,

@@ -8,12 +8,12 @@ import type { Node, VolumeAccess, VolumeDeparture } from "@waggle/swarm-state";
 import { chooseCopyWay } from "@waggle/swarm-state/internal";
 import type { OpenVolumes } from "../../ports/volumes.ts";
 
-/** Whether the node reports that it knows stores. This needs no call, but only `chooseCopyWay` shows whether it can use them. */
+/** Whether the node reports support for copy stores. This needs no call, but only `chooseCopyWay` shows whether it can use them. */
 export function offersCopies({ description }: Node): boolean {
   return description?.engine.features?.includes(VOLUME_COPIES_FEATURE) === true;
 }
 
-/** Whether the node reports that it knows points in time, and restores. */
+/** Whether the node reports support for recovery points and restores. */
 export function offersPoints({ description }: Node): boolean {
   return description?.engine.features?.includes(VOLUME_POINTS_FEATURE) === true;
 }

@@ -8,7 +8,7 @@ import { REMOVAL_MS_MAX } from "./limits.ts";
 import { isStoreRestored } from "./moving.ts";
 import { withStandby } from "./standby/fields.ts";
 
-/** Deletes a store that gets no further copies, with all its volumes and points. @throws ControlError */
+/** Deletes a copy store that gets no further copies, with all its volumes and points. @throws ControlError */
 export async function removeStore(
   { store, clock, openVolumes }: ControlContext,
   storeId: string,

@@ -16,7 +16,7 @@ import { NO_STANDBY, withStandby } from "./standby/fields.ts";
 import { nodesWith, servicesOf } from "./views.ts";
 import { setNode } from "./writes.ts";
 
-/** Deletes the data first, and the pin last. So a task that starts meanwhile is rejected, and does not get an empty volume. */
+/** Removes a volume: the data first, and the pin last. So a task that starts meanwhile is rejected, and does not get an empty volume. */
 export async function removeVolume(
   context: ControlContext,
   { name, nodeId }: { readonly name: string; readonly nodeId?: string | undefined },
@@ -106,7 +106,7 @@ async function removeCopy(
   }
 }
 
-/** While tasks name the volume, its object stays. Otherwise they would pin it again where they last ran. It also stays until its stores are deleted. */
+/** Removes a deleted volume or copy from the state. While tasks reference the volume, its object stays. Otherwise they would pin it again where they last ran. It also stays until its stores are deleted. */
 function forget(tx: Transaction, name: string, nodeId: string | undefined): void {
   const stored = volumeNamed(tx, name);
   if (stored === undefined) return;

@@ -15,7 +15,7 @@ import { offersCopies } from "./nodes.ts";
 /** The node that has the volumes. */
 interface Source {
   readonly node: Node;
-  /** A point in time has only `changes`. */
+  /** The copy operations of the source. A recovery point offers only `changes`. */
   readonly copies: Pick<VolumeCopies, "changes"> & Partial<Pick<VolumeCopies, "copyHere">>;
 }
 
@@ -24,7 +24,7 @@ interface SnapshotRequest {
   readonly maxPauseMs: number;
 }
 
-/** A store or a stage that an export may have created. */
+/** A copy store or staging volume that an export may have created. */
 interface Leftover {
   readonly node: Node;
   remove(access: VolumeAccess): Promise<void>;
@@ -39,7 +39,7 @@ export class Snapshot {
     this.#context = context;
   }
 
-  /** Copies the volumes into a store of their own node. If that node is full, it tries others. @throws ExportError */
+  /** Copies the volumes into a copy store on their own node. If that node is full, it tries others. @throws ExportError */
   async take(source: Source, request: SnapshotRequest): Promise<VolumeStore> {
     const errors: unknown[] = [];
     for (const node of await this.#candidates(source.node)) {
@@ -49,7 +49,7 @@ export class Snapshot {
         errors.push(error);
         const wouldFailElsewhere = node === source.node && !isDiskFull(error);
         if (wouldFailElsewhere) break;
-        // The source needs some room too.
+        // The source needs some disk space too.
         await this.remove();
       }
     }
@@ -60,7 +60,7 @@ export class Snapshot {
     );
   }
 
-  /** The volumes of a store. It can be one that {@link take} has made, or that of a standby. */
+  /** Yields the volumes in a copy store. It can be one that {@link take} has made, or that of a standby. */
   async *read(
     { nodeId, storeId }: VolumeStore,
     names: readonly string[],

@@ -5,10 +5,7 @@ import { readReplica, replicaOf } from "../../planner/replicas.ts";
 import { endedByItself } from "../../planner/restart-policy.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
 
-/**
- * Gives a new task to each replica of the volume that its restart policy has given up. The orchestrator starts the others.
- * Jobs, one-off commands and programs that have exited with 0 have done their work, and do not run again.
- */
+/** Creates a new task for each replica that mounts the volume and has exhausted its restart policy. The orchestrator starts the others. Jobs, one-off commands and programs that exited with 0 are finished, and do not run again. */
 export function startUsers(tx: Transaction, name: string, newId: () => string): void {
   for (const task of usersOf(tx, name)) {
     const service = tx.get("service", task.serviceId);

@@ -22,7 +22,7 @@ export function sharesOwnData(
   return both.length > 1 && !mayDiffer(both);
 }
 
-/** Sums up the answers of the nodes about one volume. */
+/** Summarizes the nodes' responses about their copies of one volume. */
 export function surveyOf(
   view: View,
   volume: Volume,

@@ -15,28 +15,28 @@ import type { TransferContext } from "./transfer.ts";
 type Context = Pick<TransferContext, "open" | "nameOf" | "progress">;
 type Nodes = Readonly<Record<"source" | "target", VolumeCopies>>;
 
-/** Brings the volumes of a move into a store on its target. Each copy sends only what has changed since the last one. */
+/** Transfers the volumes of a move incrementally into a copy store on the target node. Each copy sends only what has changed since the last one. */
 export class StoreTransfer {
   readonly #context: Context;
   readonly #nodes: Nodes;
-  /** Whether the store of the standby has failed, for example because of its pause. */
+  /** Whether a copy into the standby's copy store has failed, for example because of the pause that it needs. */
   #avoidsStandby = false;
-  /** The store whose files were all compared with the volumes. */
+  /** The id of the copy store whose files were all compared with the volumes. */
   #comparedId = "";
 
-  /** `undefined` if the volumes need archives. */
+  /** Starts an incremental transfer, or returns `undefined` if the move must fall back to full tar archives. */
   static async open(
     context: Context,
     volumes: readonly MovingVolume[],
   ): Promise<StoreTransfer | undefined> {
     const [first] = volumes;
     if (first === undefined) return undefined;
-    // A store is for the volumes of one node. An import has another source.
+    // A copy store holds the volumes of one node. An import has another source.
     const comeFromOneNode = volumes.every(
       ({ name, move }) => move.source?.name === name && move.source.nodeId === first.nodeId,
     );
     if (!comeFromOneNode) return undefined;
-    // `open` throws for a removed node. If a call had begun by then, nothing would wait for its answer.
+    // Open both nodes before calling either: `open` throws for a removed node, which would leave a pending call with an unhandled rejection.
     const from = context.open(first.nodeId);
     const to = context.open(first.move.toNodeId);
     const [source, target] = await Promise.all([chooseCopyWay(from), chooseCopyWay(to)]);
@@ -57,7 +57,7 @@ export class StoreTransfer {
       await this.#nodes.target.loadImage(request, () => this.#context.progress(0));
   }
 
-  /** Copies while the tasks run, as long as that shrinks the rest. Returns false if the volumes need archives. */
+  /** Pre-copies while the tasks run, as long as the remaining changes shrink. Returns false if the move must fall back to tar archives. */
   async copyEarly(volumes: readonly MovingVolume[]): Promise<boolean> {
     let previousBytes = Infinity;
     for (let round = 0; round < EARLY_COPIES_MAX; round++) {
@@ -71,7 +71,7 @@ export class StoreTransfer {
     return true;
   }
 
-  /** Copies the rest, and makes the stages once `checked` has resolved. Returns false if the volumes need archives. */
+  /** Copies the remaining changes, and creates the staging volumes once `checked`, the final check of the nodes, has resolved. Returns false if the move must fall back to tar archives. */
   async stage(volumes: readonly MovingVolume[], checked: Promise<void>): Promise<boolean> {
     if (volumes.length === 0) return false;
     const sentBytes = await this.#copy(volumes);
@@ -83,7 +83,7 @@ export class StoreTransfer {
     return true;
   }
 
-  /** Returns the bytes that it has sent, or `undefined` if the volumes are beyond the limits of a store. */
+  /** Runs one copy. Returns the bytes sent, or `undefined` if the volumes exceed the limits of a copy store. */
   async #copy(volumes: readonly MovingVolume[]): Promise<number | undefined> {
     const store = this.#storeFor(volumes);
     const request: CopyRequest = {
@@ -110,7 +110,7 @@ export class StoreTransfer {
     return sentBytes;
   }
 
-  /** The store of a standby has most of the data already. It must stay whole, so copies into it pause the tasks. */
+  /** Chooses the copy store. The standby's already contains most of the data, but must stay consistent, so copies into it pause the tasks. */
   #storeFor(
     volumes: readonly MovingVolume[],
   ): Pick<CopyRequest, "storeId" | "maxPauseMs" | "isTemporary"> {
@@ -118,7 +118,7 @@ export class StoreTransfer {
     const { target, settings, problem, copy } = standby ?? {};
     const isOnTarget = target?.nodeId === move.toNodeId && target.pins === pinsOf(volumes);
     const isWorking = settings !== undefined && problem === undefined && !this.#avoidsStandby;
-    // A store with points in time would have to copy its files while the tasks are stopped.
+    // A copy store with recovery points would have to copy its files while the tasks are stopped.
     const hasPoints = settings?.keepMs !== undefined || copy?.points !== undefined;
     if (isOnTarget && isWorking && !hasPoints)
       return { storeId: target.storeId, maxPauseMs: settings.maxPauseMs, isTemporary: false };
@@ -126,10 +126,7 @@ export class StoreTransfer {
   }
 }
 
-/**
- * Makes the stages of a failover from its store, which changes no volume. Returns the step that puts them in place. That
- * step keeps a volume of the same name under another one: it may have the later writes of an earlier failover.
- */
+/** Creates the staging volumes of a failover from its copy store, without changing any volume. Returns the step that swaps them in. That step renames an existing volume of the same name instead of deleting it, because it may contain writes made after an earlier failover. */
 export async function stageFailover(
   context: Context,
   volumes: readonly MovingVolume[],
@@ -144,7 +141,7 @@ export async function stageFailover(
   const copied = volumes.filter(({ move }) => move.source !== undefined);
   const states = new Map<MovingVolume, string | undefined>();
   for (const volume of copied) states.set(volume, await files.stateOf(volume.move.id));
-  // An earlier attempt begins to swap only after it has made all stages, of one instant.
+  // Once an earlier attempt has begun to swap, all staging volumes exist and are from one instant, so they must not be staged again.
   const hasBegunToSwap = [...states.values()].includes("swapping");
   const check = failover?.allowsDamage === true ? "none" : "all";
   if (!hasBegunToSwap)
@@ -165,7 +162,7 @@ export async function stageFailover(
   };
 }
 
-/** A copy that was under way when the failover began may have the very writes that the user wants to lose. */
+/** Checks that the copy store still holds the copy that the user chose. One that finished after the failover began may contain the very writes that the user wants to undo. */
 async function requireNamedCopy(context: Context, { move }: MovingVolume): Promise<void> {
   const { storeId = "", atMs = Infinity } = move.failover ?? {};
   const history = await context.open(move.toNodeId).points?.history(storeId);
@@ -175,7 +172,7 @@ async function requireNamedCopy(context: Context, { move }: MovingVolume): Promi
   );
 }
 
-/** Without its source, a damaged copy does not get better by waiting. */
+/** Adds advice to an error about a damaged copy. Without its source, waiting cannot repair it. */
 function withAdviceOnDamage(error: unknown, name: string): unknown {
   if (!(error instanceof TaskAccessError) || error.reason !== "damaged") return error;
   return failed(

@@ -2,24 +2,24 @@ import type { VolumeAccess, VolumeFacts, VolumeFiles, VolumeMove } from "@waggle
 import { chooseCopyWay, stageName } from "@waggle/swarm-state/internal";
 import { failed, groupIdOf, type MovingVolume } from "./moving.ts";
 
-/** What a transfer needs of its attempt. */
+/** The context that a move attempt provides to a transfer. */
 export interface TransferContext {
   open(nodeId: string): VolumeAccess;
   nameOf(nodeId: string): string;
   enter(phase: VolumeMove["phase"]): Promise<void>;
   /** Stores whether the data on the target may have changed. */
   setOverwriting(isOverwriting: boolean): Promise<void>;
-  /** Reports a sign of life, with the bytes that were copied since the last one. */
+  /** Reports progress, with the bytes copied since the last report. */
   progress(bytes: number): void;
 }
 
-/** The steps that bring the data of one volume to its target. It copies with an archive, unless a store has brought the data. */
+/** Transfers one volume to its target node. It uses a tar archive, unless the data has arrived through a copy store. */
 export class Transfer {
   readonly #context: TransferContext;
   readonly #volume: MovingVolume;
   /** The volume to copy, at the last check. */
   #source: VolumeFacts | undefined;
-  /** The state of the stage on the target, if the target has one. */
+  /** The state of the staging volume on the target, if the target has one. */
   #stage: Awaited<ReturnType<VolumeFiles["stateOf"]>>;
 
   constructor(context: TransferContext, volume: MovingVolume) {
@@ -44,12 +44,12 @@ export class Transfer {
     return move.source?.name !== name;
   }
 
-  /** Notes that a store has become the stage. Call it instead of {@link copy}. */
+  /** Records that the data was staged from a copy store. Call it instead of {@link copy}. */
   noteStaged(): void {
     this.#stage = "complete";
   }
 
-  /** Call it when the tasks have stopped. */
+  /** Throws if the volume is still in use. Call it when the tasks have stopped. */
   requireUnused(): void {
     const { source } = this.#volume.move;
     const { users = [] } = this.#source ?? {};
@@ -99,14 +99,14 @@ export class Transfer {
   async copy(): Promise<void> {
     const { name, move } = this.#volume;
     if (move.source === undefined || this.#source === undefined) return;
-    // An upload cannot change, so its stage is still right. The stage of an earlier attempt of a move may be outdated.
+    // An upload cannot change, so its staging volume is still valid. That of an earlier move attempt may be outdated.
     const isUploadStaged = this.#isImport && this.#stage === "complete";
     if (isUploadStaged || this.#stage === "swapping") return;
     const sourceName = move.source.name;
     const options = { moveId: move.id, attempt: move.attempt, labels: this.#source.labels };
     const source = this.#context.open(move.source.nodeId);
     const target = this.#context.open(move.toNodeId);
-    // An upload that is no stage has come through the Engine. And an Engine cannot unpack all archives of GNU tar.
+    // An upload that is not a staging volume has come through the Engine. And an Engine cannot unpack all archives of GNU tar.
     const targetFiles = this.#isImport ? undefined : await filesOf(target);
     const sourceFiles = targetFiles === undefined ? undefined : await filesOf(source);
 
@@ -121,7 +121,7 @@ export class Transfer {
 
     await this.#context.enter("verifying");
     const copyName = targetFiles === undefined ? name : stageName(move.id);
-    // Both nodes must compute the same kind of sum.
+    // Both nodes must compute the same kind of checksum.
     const sums =
       sourceFiles !== undefined && targetFiles !== undefined
         ? [sourceFiles.digests(sourceName), targetFiles.digests(copyName)]
@@ -173,7 +173,7 @@ export class Transfer {
   }
 }
 
-/** `undefined` if the node copies only through its Engine. */
+/** Returns direct access to the node's volume files, or `undefined` if the node copies only through its Engine. */
 async function filesOf(access: VolumeAccess): Promise<VolumeFiles | undefined> {
   const way = await chooseCopyWay(access);
   return way.name === "engine" ? undefined : way.files;

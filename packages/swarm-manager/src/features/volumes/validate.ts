@@ -34,7 +34,7 @@ export function validateSource(view: View, volume: Volume): void {
   requireSupport(view, node);
 }
 
-/** Checks that all users of a volume can run on the target of its move. @throws ControlError `failed-precondition` */
+/** Checks that all tasks that mount a volume can run on the target of its move. @throws ControlError `failed-precondition` */
 export function validateTarget(
   view: View,
   name: string,
@@ -75,7 +75,7 @@ export function validateTarget(
   }
 }
 
-/** Tasks have started and services have changed since an early move began. A `ControlError` is worth a retry. */
+/** Validates a move again before it stops the tasks, because tasks and services may have changed during the pre-copy. A `ControlError` is worth a retry. */
 export function validateStop(view: View, { name, move }: MovingVolume): void {
   const [other] = companionsOf(view, name, move.toNodeId);
   if (other !== undefined && move.restore === undefined)

@@ -96,7 +96,7 @@ export function nodesWith(view: View, name: string): Node[] {
   return [...new Set([...copiesOf(view, name).map(({ node }) => node), ...silent])];
 }
 
-/** A removed volume keeps its object while ended tasks name it. */
+/** Whether to list the volume. A removed volume keeps its object while ended tasks reference it. */
 function isWorthListing({
   volume,
   services,
@@ -110,7 +110,7 @@ function isWorthListing({
   return nodeId !== "" || hasStatus || services.length > 0 || copies.length > 0;
 }
 
-/** Without `all`, only those of which a node has a standby copy. A user who has lost a swarm must see these. */
+/** Lists the volumes that have no pin. Without `all`, only those of which a node has a standby copy. A user who has lost a swarm must see these. */
 function unpinnedVolumes(view: View, { all }: { readonly all: boolean }): VolumeView[] {
   const names = new Set<string>();
   for (const { description } of view.list("node")) {

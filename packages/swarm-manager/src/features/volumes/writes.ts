@@ -39,7 +39,7 @@ export function setNode(
   home: Pick<Volume, "nodeId" | "isCreated">,
 ): void {
   const former = new Set(volume.formerNodeIds);
-  // The node that had the data last stands at the end.
+  // The node that had the data last comes last.
   if (volume.isCreated) {
     former.delete(volume.nodeId);
     former.add(volume.nodeId);

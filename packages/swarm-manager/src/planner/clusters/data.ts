@@ -16,7 +16,7 @@ export interface MemberData {
   readonly volumes: readonly Volume[];
 }
 
-/** The data of all members of the service's cluster, also of those that have no task, or were scaled to 0 by hand. */
+/** The data of all members of the service's cluster, also of those that have no task, or were scaled to 0 manually. */
 export function dataOfMembers(view: View, service: Annotations): MemberData[] {
   const names = clusterOfService(view, service)?.services;
   if (names === undefined) return [];

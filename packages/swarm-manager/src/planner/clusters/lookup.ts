@@ -1,4 +1,4 @@
-// A revision does not show the `VOLUME`s of its images. Their pins do, once the first tasks have started.
+// Finds the application cluster that a service belongs to. A revision does not show the `VOLUME`s of its images. Their pins do, once the first tasks have started.
 import { STACK_LABEL } from "@waggle/swarm-state";
 import type { Annotations, RevisionSpec, Stack, View } from "@waggle/swarm-state";
 import { getOrInsert } from "../../internal/maps.ts";
@@ -6,7 +6,7 @@ import { findStack } from "../../rules/stack-members.ts";
 import { ownVolumesOf } from "../volumes/own-data.ts";
 import { recogniseClusters, seriesOf, type ServiceCluster } from "./recognise.ts";
 
-/** What is known of a revision, which never changes. */
+/** The cached cluster detection for an immutable revision. */
 interface Recognition {
   /** The clusters if every image had a `VOLUME`. Only the pins of their services matter. */
   readonly possible: readonly ServiceCluster[];

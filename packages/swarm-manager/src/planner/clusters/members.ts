@@ -14,7 +14,7 @@ export interface Member {
   readonly name: string;
   readonly service: string;
   readonly live: readonly Task[];
-  /** With a health check, a task runs once it is healthy. */
+  /** The member's running task. With a health check, a task runs once it is healthy. */
   readonly running: Task | undefined;
   /** From when another member may stop. `Infinity` while this one is missing. */
   readonly steadyAtMs: number;
@@ -31,7 +31,7 @@ export function isMissing({ steadyAtMs }: Member): boolean {
   return steadyAtMs === Infinity;
 }
 
-/** How long a task must have run. Without a health check, nothing tells when it has rejoined. */
+/** How long a member's task must run before it counts as stable. Without a health check, nothing tells when it has rejoined. */
 export function steadyAfterMs(spec: ServiceSpec): number {
   const { monitorMs, delayMs } = spec.update ?? DEFAULT_UPDATE_CONFIG;
   return Math.max(monitorMs, delayMs, hasHealthCheck(spec) ? 0 : UNCHECKED_MEMBER_WAIT_MS);
@@ -62,11 +62,11 @@ function membersOfService(view: View, stack: Stack, name: string): Member[] {
       steadyAtMs: running === undefined ? latestMs : steadyTime(view, service, running),
     };
   });
-  // A replica has no task while its volume moves, or if the service was scaled to 0 by hand.
+  // A replica has no task while its volume moves, or if the service was scaled to 0 manually.
   return members.length < Math.max(1, replicasOf(service.spec)) ? [...members, absent] : members;
 }
 
-/** The status of a task is only its node's last report. A reboot, or the end of the Engine, shows there later. */
+/** When a member's task counts as stable. The status of a task is only its node's last report. A reboot, or the end of the Engine, shows there later. */
 function steadyTime(view: View, { spec }: Service, task: Task): number {
   const node = view.get("node", task.nodeId);
   if (node?.status.state !== "ready" || isPaused(task.status)) return Infinity;
@@ -76,7 +76,7 @@ function steadyTime(view: View, { spec }: Service, task: Task): number {
   return Math.max(startMs + steadyAfterMs(spec), (node.returnedAtMs ?? 0) + MEMBER_REPORT_WAIT_MS);
 }
 
-/** A member that the present deployment adds may be unable to start before the others know it. */
+/** Until when to wait for a new member. One that the current deployment adds may be unable to start before the others know it. */
 function newMemberDeadline(stack: Stack, name: string, service: Service | undefined): number {
   const { state, createdAtMs: beganAtMs } = stack.deployment;
   const createdAtMs = service?.createdAtMs ?? beganAtMs;

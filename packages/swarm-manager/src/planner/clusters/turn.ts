@@ -4,7 +4,7 @@ import { clusterMembers, isMissing, type Member } from "./members.ts";
 
 /**
  * From when an update may stop the task whose place `successor` takes. A deployment has checked the other members before it
- * wrote the service. But one can fail while the image is fetched, and users also update services by hand.
+ * wrote the service. But one can fail while the image is fetched, and users also update services manually.
  */
 export function turnAtMs(view: View, service: Service, successor: Task): number {
   if (updateConfigOf(service).parallelism !== 1) return 0;

@@ -52,7 +52,7 @@ function decideOnNode(view: View, service: Service, replica: Replica): Decision 
   return replica.live.some((task) => isTaskDirty(service, task, node)) ? "stop" : "keep";
 }
 
-/** A node's attributes are known only after its first session. */
+/** Whether the service should run on the node. A node's attributes are known only after its first session. */
 function isWanted(node: Node, { spec: { task } }: Service): boolean {
   return node.description !== undefined && meetsConstraints(node, task) && hasPlatform(node, task);
 }

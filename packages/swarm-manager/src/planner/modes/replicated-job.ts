@@ -10,7 +10,7 @@ const NOTHING: ReplicatedJobMode = {
 
 /**
  * `totalCompletions` replicas, of which `maxConcurrent` run at the same time. They start in the order of their slots. A
- * replica whose restart policy allows no further attempt makes room for the next one.
+ * replica whose restart policy allows no further attempt gives way to the next one.
  */
 export const replicatedJobMode: Mode = {
   decideAll(view, service, replicas) {
@@ -74,13 +74,13 @@ function openSlots(view: View, service: Service, first: number, count: number): 
   return open;
 }
 
-/** Also true for 0. */
+/** Whether the count is a power of two, or 0. */
 function isPowerOfTwo(count: number): boolean {
   return (count & (count - 1)) === 0;
 }
 
 /**
- * Binary search: replicas start in the order of their slots, so those that have not started are usually the last ones. One
+ * Finds the first slot that has not started, by binary search: replicas start in the order of their slots, so those that have not started are usually the last ones. One
  * is left behind if its earlier task changed while the new one was written.
  */
 function firstOpenSlot(view: View, service: Service): number {

@@ -19,7 +19,7 @@ export function scheduled(mode: Mode): Mode {
   };
 }
 
-/** A changed spec stops no task of the run under way, and a lower scale deletes no task of a kept run. */
+/** Adjusts a decision for a scheduled job. A changed spec stops no task of the run under way, and a lower scale deletes no task of a kept run. */
 function adjust(service: Service, { slot, tasks, live }: Replica, decision: Decision): Decision {
   if (decision === "remove" && slot === 0) return decision;
   if (openRunOf(service) === undefined) return "stop";

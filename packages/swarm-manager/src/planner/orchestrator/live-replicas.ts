@@ -7,9 +7,9 @@ import { hasOwnData } from "../volumes/own-data.ts";
 const NOT_RUNNING = 2 ** 32;
 
 interface NodeTasks {
-  /** By task id. */
+  /** The rank of each task, by id. */
   readonly ranks: Map<string, number>;
-  /** Absent after a change. */
+  /** The sorted ranks. Cleared on each change. */
   sorted?: Float64Array | undefined;
 }
 
@@ -17,7 +17,7 @@ interface NodeTasks {
 export class LiveReplicas {
   readonly #tasks = new Map<string, Task>();
   readonly #tasksPerSlot = new Map<number, number>();
-  /** Tasks without a node have the empty id. */
+  /** The tasks by node id. Tasks without a node have the empty id. */
   readonly #byNode = new Map<string, NodeTasks>();
   readonly #waiting = new Set<Task>();
   #withOwnData = 0;

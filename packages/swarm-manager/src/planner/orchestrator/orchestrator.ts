@@ -32,7 +32,7 @@ export interface OrchestratorOptions {
  * they have completed.
  *
  * Creates missing tasks and removes surplus ones. Restarts ended tasks according to their restart policy. Replaces
- * tasks at once if their node is down, removed, drained, or no longer meets their constraints. A waiting task (desired
+ * tasks immediately if their node is down, removed, drained, or no longer meets their constraints. A waiting task (desired
  * state `ready`) starts when its delay is over and the old task has stopped, or one minute after its grace period. Marks the tasks of
  * removed services for removal. Nodes in state `unknown` or `disconnected` keep their tasks, so a change of leader
  * restarts nothing. A task whose node returns before its replacement runs stays.
@@ -85,7 +85,7 @@ function allServices(view: View): Affected {
   return { services, replicas: new Map() };
 }
 
-/** A changed task affects only its replica, unless the decision depends on the whole service. */
+/** Finds the services and replicas to check. A changed task affects only its replica, unless the decision depends on the whole service. */
 function affectedBy(view: View, changed: ChangedIds, steady: SteadyServices): Affected {
   const services = new Set<string>();
   const replicas: Affected["replicas"] = new Map();

@@ -40,7 +40,7 @@ export class ReplicaCounter {
       this.#usedSlots.add(task.slot);
   }
 
-  /** `undefined` if a replica may have no live task. Whether it counts then depends on its restart policy. */
+  /** Returns the number of replicas, or `undefined` if a replica may have no live task. Whether it counts then depends on its restart policy. */
   count(): number | undefined {
     for (const slot of this.#usedSlots) if (!this.live.has(slot)) return undefined;
     return this.live.slots;

@@ -40,15 +40,15 @@ const NO_SCALING: Scaling = { added: [], removed: [], waiting: [] };
  */
 export class SteadyServices {
   readonly #services = new Map<string, Steady>();
-  /** Only of large services. */
+  /** The live replicas of large services, by service id. */
   readonly #live = new Map<string, LiveReplicas>();
-  /** Of large services that are not known yet. */
+  /** The counters of large services whose replica count is not known yet. */
   readonly #counters = new Map<string, ReplicaCounter>();
   readonly #unfinished = new Set<string>();
   /** Slots that the current plan may still change. */
   #room = NEW_TASKS_PER_PLAN_MAX;
 
-  /** Services with more slots to change than earlier plans had room for. The tasks of those plans cause the next one. */
+  /** Services with more slots to change than earlier plans had budget for. The tasks of those plans cause the next one. */
   get unfinished(): ReadonlySet<string> {
     return this.#unfinished;
   }
@@ -58,7 +58,7 @@ export class SteadyServices {
     return this.#counters.keys();
   }
 
-  /** Call it first for each plan. */
+  /** Updates the tables from the changes. Call it at the start of each plan. */
   refresh(view: View, changed: ChangedIds | undefined): void {
     this.#room = NEW_TASKS_PER_PLAN_MAX;
     if (changed === undefined || changed.portion?.isFirst === true)
@@ -104,7 +104,7 @@ export class SteadyServices {
 
   /**
    * Reads the next tasks of a large service that is not known yet. The caller checks them one by one. With the last ones come
-   * the slots to add or remove. `undefined` if this is no such service, or if all replicas must be checked at once.
+   * the slots to add or remove. `undefined` if this is no such service, or if all replicas must be checked together.
    */
   count(view: View, { id, spec: { mode } }: Service): Counting | undefined {
     if (mode.type !== "replicated" || this.#services.has(id) || this.#live.has(id))
@@ -125,7 +125,7 @@ export class SteadyServices {
   }
 
   /**
-   * The slots that an update of the service adds or removes, as many as the plan has room for. `undefined` if all replicas
+   * The slots that an update of the service adds or removes, as many as the plan has budget for. `undefined` if all replicas
    * must be checked.
    */
   scale({ id, spec: { mode } }: Service, changed: ChangedIds): Scaling | undefined {
@@ -163,7 +163,7 @@ export class SteadyServices {
     return table?.isExactly(replicas) === true ? table : undefined;
   }
 
-  /** Creating the table reads all tasks. So it is created while the service is still small, or when it is needed. */
+  /** Starts tracking a service's live replicas. Creating the table reads all tasks. So it is created while the service is still small, or when it is needed. */
   #track(view: View, id: string): void {
     const mode = view.get("service", id)?.spec.mode;
     const known = this.#services.get(id);

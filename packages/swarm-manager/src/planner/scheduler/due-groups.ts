@@ -4,9 +4,9 @@ import type { PlanBuilder } from "../plan-builder.ts";
 import type { ChangedIds } from "../planner.ts";
 import type { WaitingGroup } from "./waiting-group.ts";
 
-/** Each change makes all waiting groups due. If they are too many for one plan, they take turns. */
+/** Selects the waiting groups for each plan. Every change makes all of them due; if there are too many for one plan, they are served round-robin. */
 export class DueGroups {
-  /** They come first in the next plan, so that groups that never fit do not keep it from reaching others. */
+  /** The groups left over from the last plan. They come first in the next plan, so that groups that never fit do not keep it from reaching others. */
   #rest: readonly WaitingGroup[] = [];
   /** The task for which the next plan was requested. */
   #woken: Task | undefined;

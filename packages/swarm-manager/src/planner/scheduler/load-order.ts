@@ -7,7 +7,7 @@ interface Entry {
   readonly usage: UsedNode;
 }
 
-/** Each move shifts the whole list. With more, it is built again. */
+/** The most entries that are moved individually, since each move shifts the whole list. With more, the list is rebuilt. */
 const SINGLE_MOVES_MAX = 50;
 
 /** The existing nodes, sorted by their number of live tasks, then by id. Only changed nodes are sorted again. */

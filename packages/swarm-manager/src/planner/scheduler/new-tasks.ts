@@ -1,4 +1,4 @@
-// A task that is created with its node needs one write instead of two, on every manager.
+// Schedules new tasks before they are written. A task that is created with its node needs one write instead of two, on every manager.
 import type { View } from "@waggle/swarm-state";
 import { pinNamesOf } from "@waggle/swarm-state/internal";
 import { getOrInsert } from "../../internal/maps.ts";
@@ -9,7 +9,7 @@ import { WaitingGroup } from "./waiting-group.ts";
 
 /**
  * The tasks of a plan that can be placed before they are written. There are none if the place of a task could depend on
- * more than the present state: if older tasks wait, or the plan does more than add tasks without volumes that start at once.
+ * more than the current state: if older tasks wait, or the plan does more than add tasks without volumes that start immediately.
  */
 export function groupsOfNewTasks(
   view: View,

@@ -15,7 +15,7 @@ export class PlanRoom {
     return this.#left;
   }
 
-  /** If not, the planner continues in a new plan at once. */
+  /** Whether budget is left for the task. If not, the planner immediately continues in a new plan. */
   isLeftFor(task: Task): boolean {
     if (this.#left > 0) return this.#out.hasRoomFor(task);
     this.#out.wakeAt(this.#out.nowMs, task);

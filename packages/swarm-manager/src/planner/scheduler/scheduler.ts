@@ -40,7 +40,7 @@ import { WaitingTasks } from "./waiting-tasks.ts";
  * until their node passes the filters. A task does not count for its service when its replacement is placed.
  *
  * A task that fits on no node stays `pending`, with the reasons in `status.error`. It is tried again whenever a node,
- * its load or a service changes. The oldest services come first, unless so many wait that they take turns; see
+ * its load or a service changes. The oldest services come first, unless so many wait that they are served round-robin; see
  * `DueGroups`. A task that is stopped before it got a node becomes `shutdown`.
  *
  * While no task waits, new tasks get their node before they are written; see `groupsOfNewTasks`.
@@ -73,7 +73,7 @@ export function createScheduler(): Planner {
       const pins = new VolumePins(view);
       const pinWriter = new PinWriter(pins, out);
       pinWriter.observe(changed);
-      // While a large state is read in portions, the free resources of the nodes are not known yet.
+      // While a large state is read in batches, the free resources of the nodes are not known yet.
       if (!usage.isComplete) return out.build();
       if (changed !== undefined && !mayMatter(view, changed)) return out.build();
       for (const changedNode of usage.changedNodes(changed)) evictTasks(view, out, changedNode);
@@ -110,7 +110,7 @@ export function createScheduler(): Planner {
   };
 }
 
-/** Only the progress of assigned tasks never affects waiting ones. */
+/** Whether the changes may affect waiting tasks. Mere progress of assigned tasks does not. */
 function mayMatter(view: View, changed: ChangedIds): boolean {
   if (changed.hasVolumes === true) return true;
   if (changed.nodes.size > 0 || changed.services.size > 0 || changed.portion?.isLast === true)
@@ -129,7 +129,7 @@ interface PlacementContext {
   readonly book: AddressBook;
   readonly pins: VolumePins;
   readonly pinWriter: PinWriter;
-  /** Of deleted tasks. */
+  /** The recent failures of deleted tasks. */
   readonly failures: RecentFailures;
 }
 
@@ -163,7 +163,7 @@ function placeOnOwnNode(context: PlacementContext, task: Task): void {
 }
 
 /**
- * Assigns a successor to the node of its predecessor, which has most layers of its image. The two never run at once, so they
+ * Assigns a successor to the node of its predecessor, which has most layers of its image. The two never run concurrently, so they
  * can have the same ports and reservations. Returns whether the node took the task.
  */
 function takeOldPlace(context: PlacementContext, task: Task, filters: NodeFilters): boolean {
@@ -182,7 +182,7 @@ interface Misfit {
   readonly placed: ReadonlySet<Task>;
 }
 
-/** Errors are written last, and those of small groups first. So a large group that cannot be placed delays no other. */
+/** Places the waiting groups. Errors are written last, and those of small groups first. So a large group that cannot be placed delays no other. */
 function placeGroups(context: PlacementContext, groups: readonly WaitingGroup[]): void {
   const room = new PlanRoom(context.out, NEW_TASKS_PER_PLAN_MAX);
   const misfits: Misfit[] = [];
@@ -229,7 +229,7 @@ function placeGroup(
   return undefined;
 }
 
-/** Returns whether a node took the task. If a node has no address for it, it fails the filters from then on. */
+/** Places one task, and returns whether a node took it. If a node has no address for it, it fails the filters from then on. */
 function placeOne(context: PlacementContext, task: Task, chooser: NodeChooser): boolean {
   for (let node = chooser.next(); node !== undefined; node = chooser.next())
     if (assign(context, task, node)) {
@@ -322,7 +322,7 @@ function assign(context: PlacementContext, task: Task, usage: UsedNode): boolean
   return true;
 }
 
-/** Writes only new errors, so that a task that cannot be placed does not cause a write at every attempt. */
+/** Marks a task as pending. Writes only new errors, so that a task that cannot be placed does not cause a write at every attempt. */
 function keepWaiting(out: PlanBuilder, task: Task, { error, reason }: Rejection): void {
   out.addReason(task.id, error);
   if (task.status.state === "pending" && task.status.error === error) return;

@@ -48,14 +48,14 @@ export function countStaying(
     (absent?.get(node.id) ?? 0);
 }
 
-/** The `VOLUME` of an image shows only when its task is pinned, which is too late to spread it. */
+/** Lists the services that are spread as one, including possible cluster members. The `VOLUME` of an image shows only when its task is pinned, which is too late to spread it. */
 function spreadTogether(view: View, service: Annotations): readonly string[] {
   const content = latestContentOf(view, service);
   if (content === undefined) return [];
   return clusterOfService(view, service)?.services ?? possibleSeriesOf(content, service.name);
 }
 
-/** By the node that they will start on. */
+/** Counts the cluster members without a placed task, by the node that they will start on. */
 function countAbsentMembers(
   view: View,
   service: Annotations,

@@ -46,7 +46,7 @@ export class UsageTable {
     if (changed.portion?.isLast === true) this.#isComplete = true;
   }
 
-  /** Whether all tasks are counted. False only while a large state is read in portions. */
+  /** Whether all tasks are counted. False only while a large state is read in batches. */
   get isComplete(): boolean {
     return this.#isComplete;
   }

@@ -4,9 +4,9 @@ import { Heap } from "./heap.ts";
 
 /** The tasks of one service version that wait for any node. If one of them fits nowhere, none does. */
 export class WaitingGroup {
-  /** By the error of pending tasks. New tasks have none. */
+  /** The tasks, grouped by their scheduling error. New tasks have none. */
   readonly #byError = new Map<string | undefined, Set<Task>>();
-  /** Deleted tasks stay in it until they come first, or are the majority. */
+  /** The tasks by age. Deleted tasks stay in the heap until they come first, or are the majority. */
   #byAge = new Heap<Task>([], isOlder);
   #size = 0;
 
@@ -38,7 +38,7 @@ export class WaitingGroup {
     return undefined;
   }
 
-  /** Reads only as many tasks as the caller takes. Do not use the group otherwise during the iteration. */
+  /** Yields the tasks, oldest first. Reads only as many tasks as the caller takes. Do not use the group otherwise during the iteration. */
   *oldestFirst(): Generator<Task> {
     const taken: Task[] = [];
     try {

@@ -7,7 +7,7 @@ import { isLive, isUnassigned } from "../task-facts.ts";
 import { hasOwnData } from "../volumes/own-data.ts";
 import { WaitingGroup } from "./waiting-group.ts";
 
-/** Stands beside the ids of nodes and services in {@link causesOf}. */
+/** A pseudo-id for address exhaustion, used beside node and service ids in {@link causesOf}. */
 const FREE_ADDRESSES = "free addresses";
 
 /**
@@ -108,7 +108,7 @@ export class WaitingTasks {
   }
 }
 
-/** Replicas with volumes of their own do not fit on the same nodes. */
+/** The key of a task's waiting group. Replicas with volumes of their own do not fit on the same nodes. */
 function groupKey(task: Task): string {
   const hasOwnVolume = localSourcesOf(task.spec).some((source) => source.includes("{{"));
   return hasOwnVolume || hasOwnData(task) ? `${versionKey(task)}/${task.slot}` : versionKey(task);

@@ -43,7 +43,7 @@ export function continueUpdate(context: ServiceContext, tracker: UpdateTracker):
  * Reduces each replica that needs no update to one live task. Returns whether any replica had several, or was not
  * checked yet.
  *
- * The old tasks stop when the new one runs. With order stop-first they stop at once, or when a successor is prepared. Replicas that still need their update are
+ * The old tasks stop when the new one runs. With order stop-first they stop immediately, or when a successor is prepared. Replicas that still need their update are
  * skipped, unless the update is paused. A task can be up to date although the version increased: its spec is the same
  * again, or only the placement changed and its node still fits. Such tasks get the current version and spec, so that
  * comparing versions is enough later.
@@ -159,7 +159,7 @@ function causeToReplace({ service }: ServiceContext, task: Task): StopCause {
   return service.updateStatus?.state.startsWith("rollback") === true ? "rollback" : "update";
 }
 
-/** If a new task failed while the old one still runs, the next attempt waits for the restart delay. */
+/** When to retry a replica's update. If a new task failed while the old one still runs, the next attempt waits for the restart delay. */
 function retryAtMs({ made }: UpdatedReplica, nowMs: number): number | undefined {
   const failed = made.findLast(endedByItself);
   if (failed === undefined) return undefined;

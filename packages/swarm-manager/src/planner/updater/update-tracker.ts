@@ -40,7 +40,7 @@ export class UpdateTracker {
   /** Replicas with several live tasks, or with one that has the version of an earlier spec. */
   readonly #mixed = new Set<Key>();
   readonly #busy = new Set<Key>();
-  /** Replicas that count for the share of failed ones. */
+  /** Replicas that count towards the failure ratio. */
   readonly #concerned = new Set<Key>();
   /** The first task of the update that failed in each replica. */
   readonly #failed = new Map<Key, Task>();
@@ -185,7 +185,7 @@ function hasSameSpecObject(a: Service, b: Service): boolean {
   return a.spec === b.spec || (a.specIndex ?? a.version) === (b.specIndex ?? b.version);
 }
 
-/** By slot, or by node. Large services keep the order of the task ids, because sorting them would take too long. */
+/** Sorts replicas by slot, or by node. Large services keep the order of the task ids, because sorting them would take too long. */
 function sorted(keys: Set<Key>): Set<Key> {
   if (keys.size > UPDATE_TASKS_PER_PLAN_MAX) return keys;
   return new Set([...keys].sort((a, b) => (a < b ? -1 : 1)));
@@ -196,7 +196,7 @@ function classify(view: View, service: Service, key: Key): UpdatedReplica | unde
   return classifyReplica(view, service, readReplica(view, service, name));
 }
 
-/** Replicas without a running task are updated first, since this interrupts nothing. */
+/** Returns a replica's update priority. Replicas without a running task are updated first, since this interrupts nothing. */
 function turnOf({ replica, made }: UpdatedReplica): Turn {
   if (made.some(endedByItself)) return "retry";
   return replica.live.some((task) => task.status.state === "running") ? "serving" : "idle";

@@ -31,10 +31,10 @@ export interface UpdaterOptions {
  */
 export function createUpdater(options: UpdaterOptions): Planner {
   const name = "updater";
-  /** Of services that are being updated, or whose update is paused. */
+  /** The trackers of services that are being updated, or whose update is paused. */
   const trackers: Trackers = new Map();
   const settled: SettledServices = new Map();
-  /** Services whose update may wait for the tasks of others in their cluster. Each plan looks at them. */
+  /** Services whose update may wait for the tasks of others in their cluster. Each plan checks them. */
   const inClusters = new Set<string>();
   return {
     name,

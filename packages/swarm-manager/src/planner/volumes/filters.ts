@@ -61,7 +61,7 @@ export function doubtOf(
   return volume.partialImportId && "may be outdated, or have only a part of an import";
 }
 
-/** Reads the home at each call: the first task of a plan chooses it for the others. */
+/** Keeps a task on its volume's node. The location is read on each call, because the first task of a plan chooses it for the others. */
 function atHome(pins: VolumePins, task: VolumeUser, name: string): NodeFilter {
   const home = pins.homeOf(name);
   if (isBlocked(home) || home.partialImportId !== undefined) {
@@ -82,13 +82,13 @@ function onNoNode(reason: string): NodeFilter {
   return { name: "volume", passes: () => false, explain: () => reason };
 }
 
-/** `volume shop_data`, `path /srv/shop` */
+/** Names a volume or host path, such as `volume shop_data` or `path /srv/shop`. */
 export function placeText(name: string): string {
   const path = pathOfPin(name);
   return path === undefined ? `volume ${name}` : `path ${path}`;
 }
 
-/** A node that does not report its volumes rejects the task itself. */
+/** Requires a node that has the external volume. A node that does not report its volumes rejects the task itself. */
 function withExternal({ view }: VolumePins, name: string): NodeFilter {
   const nodeIds = new Set(copiesOf(view, name).map(({ node }) => node.id));
   return {
@@ -99,7 +99,7 @@ function withExternal({ view }: VolumePins, name: string): NodeFilter {
   };
 }
 
-/** Services of a stack that use one path get the same node, as under Compose, unless their constraints part them. */
+/** Services of a stack that use one path get the same node, as under Compose, unless their constraints separate them. */
 function withSharersOfPaths(
   pins: VolumePins,
   task: VolumeUser,
@@ -119,7 +119,7 @@ function withSharersOfPaths(
   return [{ name: "volume", passes: ({ node }) => nodeIds.includes(node.id), explain }];
 }
 
-/** Earlier releases would give the task an empty volume instead. */
+/** Requires a node that can keep a replica's volumes. Earlier releases would give the task an empty volume instead. */
 const keepsVolumes: NodeFilter = {
   name: "capability",
   passes: ({ node }) =>

@@ -17,7 +17,7 @@ import { keepsOwnData } from "./own-data.ts";
 import { ownershipOf } from "./ownership.ts";
 import { isBlocked, type Pin, ranAtMs, type VolumePins } from "./pins.ts";
 
-/** What the assignment of a task means for its volumes. */
+/** The volume pins that a task's assignment relies on or creates. */
 export interface Claim {
   /** The value of `Task.requiredVolumes`. */
   readonly required: readonly string[] | undefined;
@@ -56,7 +56,7 @@ export class PinWriter {
     }
   }
 
-  /** `undefined` if no pin concerns the task. */
+  /** Claims the task's volumes on a node. Returns `undefined` if no pin concerns the task. */
   claim(task: Task, service: Service | undefined, { id: nodeId }: Node): Claim | undefined {
     const pins = this.#pins;
     const names = pins.namesOf(task, service);

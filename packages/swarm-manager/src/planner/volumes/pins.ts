@@ -73,16 +73,16 @@ export function isBlocked({ move }: Pick<Volume, "move">): boolean {
 export interface Home extends Pick<Volume, "isCreated" | "move" | "partialImportId"> {
   /** One node; none for a new volume; several if it has no pin, and its replicas have data of their own. */
   readonly nodeIds: readonly string[];
-  /** If not, `nodeIds` follows from the tasks, or from the reports of the nodes. */
+  /** Whether a pin is stored. If not, `nodeIds` follows from the tasks, or from the reports of the nodes. */
   readonly isPinned: boolean;
-  /** If several nodes report the volume, and nothing shows which copy counts. `nodeIds` is empty then. */
+  /** The conflicting copies, if several nodes report the volume, and nothing shows which copy counts. `nodeIds` is empty then. */
   readonly copies?: readonly Copy[] | undefined;
 }
 
 /** A pin that a plan writes. */
 export type Pin = Pick<Volume, "name" | "nodeId" | "isCreated" | "owner" | "replica">;
 
-/** The homes of volumes in one state, with the pins of the current plan. */
+/** Looks up which nodes store each volume in one state, including the pins of the current plan. */
 export class VolumePins {
   readonly view: View;
   readonly #homes = new Map<string, Home>();
@@ -151,7 +151,7 @@ function readHome(view: View, name: string): Home {
     return { nodeIds: [nodeId], isCreated, isPinned: true, move, partialImportId };
   const users = usersOf(view, name).filter(wasAssigned);
   const ran = users.filter((task) => (ranAtMs(task) ?? -1) >= sinceMs);
-  // A job may have run beside an empty volume. What counts is where the lasting services wrote.
+  // A job may have run beside an empty volume. What counts is where the long-running services wrote.
   const telling = [
     ran.filter((task) => task.jobIteration === undefined && task.desiredState !== "remove"),
     ran,
@@ -165,7 +165,7 @@ function readHome(view: View, name: string): Home {
   return { ...home, nodeIds: copies.map(({ node }) => node.id), isCreated: copies.length > 0 };
 }
 
-/** A pin without data gives way if no task has it, and the data may be elsewhere: a node can lack a path. */
+/** Whether a pin is binding. A pin without data gives way if no task has it, and the data may be elsewhere: a node can lack a path. */
 function holds(view: View, volume: Volume): boolean {
   const { name, nodeId, isCreated, move, replica } = volume;
   if (nodeId === "" || isCreated || move !== undefined) return nodeId !== "";
@@ -177,7 +177,7 @@ function holds(view: View, volume: Volume): boolean {
   );
 }
 
-/** Without the copies that a move or a release has left behind. */
+/** The copies of a volume, without the copies that a move or a release has left behind. */
 function presentCopiesOf(view: View, name: string, volume: Volume | undefined): Copy[] {
   return copiesOf(view, name).filter(({ node }) => !volume?.formerNodeIds?.includes(node.id));
 }

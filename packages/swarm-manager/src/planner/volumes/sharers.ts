@@ -11,7 +11,7 @@ const RESOURCES = ["nanoCpus", "memoryBytes"] as const;
 
 const explain = (nodes: string): string => `other users of its volume do not fit on ${nodes}`;
 
-/** The first task of a volume chooses the node for all services that share it, directly or through other volumes. */
+/** Node filters for shared volumes. The first task of a volume chooses the node for all services that share it, directly or through other volumes. */
 export function sharerFilters(pins: VolumePins, task: VolumeUser): NodeFilter[] {
   const { view } = pins;
   const isNew = (name: string): boolean => pins.homeOf(name).nodeIds.length === 0;
@@ -57,10 +57,10 @@ export function sharerFilters(pins: VolumePins, task: VolumeUser): NodeFilter[] 
 
 type UsersByVolume = ReadonlyMap<string, readonly ServiceSpec[]>;
 
-/** Each waiting task of a stack asks for them, and a revision never changes. */
+/** Caches the volume consumers of each immutable revision, because every waiting task of a stack needs them. */
 const usersInRevision = new WeakMap<Revision, UsersByVolume>();
 
-/** A deployment writes its services one after the other, so some do not exist yet. */
+/** The services of the revision being deployed. A deployment writes its services one after the other, so some do not exist yet. */
 export function comingServices(view: View, stack: Stack | undefined): UsersByVolume {
   const deployment = stack?.deployment;
   const revision =

@@ -1,4 +1,4 @@
-// Where the stores of a standby belong: not on a drained node, and not on the node of their volumes.
+// Where the copy stores of a standby belong: not on a drained node, and not on the node of their volumes.
 import { STORE_TRANSFERS_FEATURE } from "@waggle/swarm-state";
 import type { Node, StoreTransfer, View, Volume, VolumeUser } from "@waggle/swarm-state";
 import { conditionsOf, MOMENTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
@@ -8,7 +8,7 @@ import { hasPlatform, meetsConstraints } from "../placement.ts";
 import { isAvailable } from "../task-facts.ts";
 import { allUsersOf } from "./users.ts";
 
-/** A store with points in time, and the volumes that record it. */
+/** A copy store with recovery points, and the volumes that record it. */
 export interface PointStore {
   readonly storeId: string;
   readonly node: Node;
@@ -18,7 +18,7 @@ export interface PointStore {
   readonly transfer: StoreTransfer | undefined;
 }
 
-/** `undefined` if no volume has points in this store, or if its node was removed. */
+/** Looks up a copy store. Returns `undefined` if no volume has recovery points in it, or if its node was removed. */
 export function pointStoreOf(view: View, storeId: string): PointStore | undefined {
   const all = [...view.listBy("volume", "standby", storeId)];
   const recordOf = ({ standby }: Volume) =>
@@ -41,7 +41,7 @@ export function isMisplaced({ node, volumes }: PointStore): boolean {
   return node.spec.availability === "drain" || volumes.some(({ nodeId }) => nodeId === node.id);
 }
 
-/** Why the node can neither send nor receive a store, with advice. */
+/** Why the node can neither send nor receive a copy store, with advice. */
 export function whyNoTransfer(view: View, node: Node): string | undefined {
   if (node.status.state !== "ready") return `They are on ${placeOf(view, node.id)}. Start it.`;
   if (node.description?.engine.features?.includes(STORE_TRANSFERS_FEATURE) !== true)
@@ -76,7 +76,7 @@ export function destinationsOf(view: View, { node: source, volumes }: PointStore
   ];
 }
 
-/** Whether the node has disk space, and all users of the volumes could run there after a failover. */
+/** Whether the node has disk space, and all tasks that mount the volumes could run there after a failover. */
 export function suits(
   node: Node,
   {

@@ -52,7 +52,7 @@ function* unwrittenServices(view: View, name: string): Generator<Planned> {
       yield { id: view.byName("service", spec.name)?.id ?? "", spec };
 }
 
-/** Slots beyond the replicas count as long as they have volumes of their own. */
+/** Yields the tasks that a service would create. Slots beyond the replicas count as long as they have volumes of their own. */
 function* comingUsers(view: View, service: Planned): Generator<VolumeUser> {
   const { id: serviceId, spec } = service;
   if (!isPlacedByPins(spec)) return;
@@ -69,7 +69,7 @@ function* comingUsers(view: View, service: Planned): Generator<VolumeUser> {
   }
 }
 
-/** The other volumes that must come to the node, so that no user of this volume, or of those, has its volumes apart. */
+/** The other volumes that must move to the node too, so that no task ends up with its volumes on different nodes. */
 export function companionsOf(
   view: View,
   name: string,

@@ -81,7 +81,7 @@ function virtualAddress(
   );
 }
 
-/** In mode `host`, the task's node chooses the port if none is given. */
+/** Allocates published ports. In mode `host`, the task's node chooses the port if none is given. */
 function choosePorts(
   view: View,
   published: readonly PortConfig[],

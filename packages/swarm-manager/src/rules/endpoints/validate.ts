@@ -23,7 +23,7 @@ export function validateEndpoint(endpoint: EndpointSpec | undefined): void {
 }
 
 /**
- * The load balancers do not forward SCTP. Earlier releases accepted such a port, so a service may keep one that it has.
+ * Rejects SCTP ports, which the load balancers do not forward. Earlier releases accepted such a port, so a service may keep one that it has.
  * @throws ControlError `unimplemented`
  */
 export function validateProtocols(

@@ -1,7 +1,7 @@
 import { type Route, routesOf, type Service, type View } from "@waggle/swarm-state";
 import { needsCertificate } from "@waggle/swarm-state/internal";
 
-/** Reserved by RFC 6761, RFC 6762, RFC 8375 and ICANN; `lan` by custom. A number at the end makes an IP address. */
+/** Private domain suffixes, reserved by RFC 6761, RFC 6762, RFC 8375 and ICANN; `lan` by custom. A number at the end makes an IP address. */
 const PRIVATE_END = /\.(localhost|local|internal|lan|home\.arpa|test|example|invalid|\d+)$/;
 
 /** Whether no public authority serves the name: a reserved name, a single label, or an IP address. */
@@ -9,7 +9,7 @@ export function isPrivateName(host: string): boolean {
   return !host.includes(".") || PRIVATE_END.test(`.${host}`);
 }
 
-/** A service can have a thousand routes, and each name asks for its own. */
+/** Caches the host names of a service's routes. There can be a thousand, and each name looks them up. */
 const hostsOfRoutes = new WeakMap<readonly Route[], ReadonlySet<string>>();
 
 /** The names for which a service needs automatic certificates. */

@@ -13,12 +13,12 @@ export function isWanted({ desiredState }: Task): boolean {
   return desiredState === "running" || desiredState === "ready";
 }
 
-/** The move of a volume stops a task in one write, and the planner creates its successor in a later one. */
+/** Whether the task should run, or was stopped for a volume move. The move of a volume stops a task in one write, and the planner creates its successor in a later one. */
 export function isWantedOrMoving(task: Task): boolean {
   return isWanted(task) || (task.stopCause === "volume" && !hasEnded(task));
 }
 
-/** False if the service is scaled to 0, or if its restart policy has given up. */
+/** Whether the service will have a task. False if the service is scaled to 0, or if its restart policy has given up. */
 export function expectsTask(view: View, { id }: Service): boolean {
   for (const task of view.tasksOfService(id)) if (isWantedOrMoving(task)) return true;
   return false;

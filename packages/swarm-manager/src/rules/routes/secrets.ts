@@ -5,7 +5,7 @@ import { ROUTE_SECRET_BYTES_MAX } from "../limits.ts";
 
 const HTPASSWD_LINE = /^[^:\s][^:]*:\$2[aby]\$(?:0[4-9]|1[0-4])\$[./A-Za-z\d]{53}$/;
 
-/** Many routes can share a certificate, and parsing takes up to a millisecond. */
+/** Caches parsed certificates. Many routes can share a certificate, and parsing takes up to a millisecond. */
 const certificates = new WeakMap<Secret, X509Certificate | undefined>();
 const keysChecked = new WeakMap<X509Certificate, string>();
 
@@ -62,7 +62,7 @@ export function validateRouteSecrets(view: View, route: Route): void {
   keysChecked.set(leaf, key.id);
 }
 
-/** Never quotes the text. */
+/** Returns what is wrong with a password file, without quoting it. */
 function passwordMistake(text: string): string | undefined {
   const lines = text.split("\n").map((line) => (line.startsWith("#") ? "" : line.trim()));
   if (lines.every((line) => line === "")) return "it has no user";

@@ -11,7 +11,7 @@ export interface HeldRoute {
   readonly service: Service;
 }
 
-/** A service can have hundreds of routes, and each host name reads its own. */
+/** Caches routes by host name. A service can have hundreds of routes, and each host name reads its own. */
 const grouped = new WeakMap<readonly Route[], ReadonlyMap<string, readonly Route[]>>();
 
 function byHost(routes: readonly Route[]): ReadonlyMap<string, readonly Route[]> {

@@ -19,7 +19,7 @@ export function validateRoutes(view: View, spec: ServiceSpec, holder: RouteHolde
   validateRoutePortsKept(view, spec, holder);
 }
 
-/** Nodes give a published port to its service. So publishing port 80 or 443 would end the routes of all others. */
+/** Rejects published ports that routes need. Nodes give a published port to its service. So publishing port 80 or 443 would end the routes of all others. */
 function validateRoutePortsKept(view: View, spec: ServiceSpec, holder: RouteHolder): void {
   const before = publishedBy(view.get("service", holder.serviceId)?.spec);
   const added = publishedBy(spec).filter((port) => !before.includes(port));

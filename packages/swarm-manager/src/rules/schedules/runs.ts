@@ -16,7 +16,7 @@ export interface Moment {
 /** How a run has ended. */
 export type RunEnd = Pick<JobRun, "state" | "message" | "failedTaskId" | "exitCode">;
 
-/** Why times were skipped, for users. */
+/** Why scheduled occurrences were skipped, for users. */
 export const SKIP_REASONS: Readonly<Record<SkippedTimes["reason"], string>> = {
   overlap: "the run before had not ended",
   missed: "the swarm had no leader in time, or the leader's clock jumped",
@@ -65,7 +65,7 @@ export function endRun(job: ScheduledJob, at: Moment, end: RunEnd): ScheduledJob
   });
 }
 
-/** Records times that start no run. */
+/** Records scheduled occurrences that start no run. */
 export function skipTimes(
   job: ScheduledJob,
   reason: SkippedTimes["reason"],

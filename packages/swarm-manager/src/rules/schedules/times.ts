@@ -1,4 +1,4 @@
-// Which time of a schedule is due. A clock may be wrong or jump, so the schedule remembers the times that it has handled.
+// Finds the occurrence of a schedule that is due. A clock may be wrong or jump, so the schedule remembers the occurrences that it has handled.
 import type { Schedule, ScheduleSpec, ServiceSpec, TimeSpan } from "@waggle/swarm-state";
 import { HANDLED_SPANS_MAX } from "@waggle/swarm-state/internal";
 import { ControlError, invalid } from "../../errors.ts";
@@ -15,9 +15,9 @@ export type NextTime = (
 
 /** The result of {@link takeTimes}. */
 export interface TakenTimes extends Pick<Schedule, "next" | "handled"> {
-  /** Times that have passed, and must not start a run. */
+  /** Occurrences that have passed, and must not start a run. */
   readonly missed?: TimeSpan | undefined;
-  /** The time that is due now. */
+  /** The occurrence that is due now. */
   readonly dueAtMs?: number | undefined;
 }
 
@@ -82,7 +82,7 @@ function firstOpen(after: After, handled: readonly TimeSpan[], afterMs: number):
   return { afterMs, atMs };
 }
 
-/** The latest time from `firstMs`, which is one, to `untilMs`. It bisects, since a year can have half a million times. */
+/** The latest occurrence between `firstMs`, itself an occurrence, and `untilMs`. It bisects, since a year can have half a million. */
 function latestUntil(after: After, firstMs: number, untilMs: number): number {
   let latestMs = firstMs;
   let highMs = untilMs;

@@ -68,7 +68,7 @@ export function unreachableTaskWarnings(view: View, stack: string): string[] {
   );
 }
 
-/** A command that starts during a rollback could have the abandoned code. @throws ControlError */
+/** Rejects a one-off command during a data rollback, because it could run the abandoned code. @throws ControlError */
 export function requireNoDataRollback(view: View, stack: string): void {
   const { state, data } = findStack(view, stack)?.deployment ?? {};
   if (state !== "deploying" || data === undefined) return;
@@ -77,20 +77,20 @@ export function requireNoDataRollback(view: View, stack: string): void {
   );
 }
 
-/** Even a run with the restored code would act on what it has read from the abandoned data. */
+/** Whether a data rollback interrupts the service's run. Even a run with the restored code would act on what it has read from the abandoned data. */
 function isInterrupted(view: View, { id, spec, schedule }: Service): boolean {
   if (isOneOff(spec)) return true;
   return schedule !== undefined && runsAnyTask(view, id);
 }
 
-/** As when the rollback replaces one without data, which has written the service but not ended its tasks. */
+/** Whether the service still runs a task of an earlier spec. That happens if this rollback replaces one without data, which updated the service but has not stopped its tasks yet. */
 function hasOutdatedTask(view: View, service: Service): boolean {
   return [...view.tasksOfService(service.id)].some(
     (task) => mayStillRun(view, task) && isTaskDirty(service, task, view.get("node", task.nodeId)),
   );
 }
 
-/** Those of the stack whose tasks are still stopping, such as a job that `--force` has cancelled. */
+/** Lists the stack's removed services whose tasks are still stopping, such as a job that `--force` has cancelled. */
 function removedServices(view: View, stack: string): string[] {
   return [...view.servicesOfTasks({ label: `${STACK_LABEL}=${stack}` })].filter(
     (id) =>

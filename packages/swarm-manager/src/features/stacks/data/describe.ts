@@ -20,7 +20,7 @@ export interface DataSection {
 }
 
 /**
- * Says where each place of the revision is, and what it contains.
+ * Says where each volume and host path of the revision is, and what it contains.
  * @param views The state before the deployment, and after the planners have placed its tasks.
  * @param found The pins that the deployment writes before it starts a task, and the paths that nodes can create.
  */
@@ -77,7 +77,7 @@ export async function describeData(
     };
   });
   const own = new Set(content.services.map(({ spec }) => spec.name));
-  // A service of another stack may go on asking for the standby of a shared volume.
+  // A service of another stack may still request the standby of a shared volume.
   for (const { name } of places.filter((place) =>
     own.has(volumeNamed(before, place.name)?.standby?.askedBy ?? ""),
   )) {
@@ -95,7 +95,7 @@ export async function describeData(
   return { data, warnings };
 }
 
-/** Whether the first task of the place could get more than one node. */
+/** Whether the first task that uses this data could be placed on more than one node. */
 function hasChoice(view: View, { users }: Place, isBound: (name: string) => boolean): boolean {
   if (users.some((user) => pinNamesOf(user).some(isBound))) return false;
   const suitable = [...view.list("node")].filter((node) =>
@@ -121,7 +121,7 @@ function problemsOf(
     : [];
 }
 
-/** A user who gives a database its first named volume expects its data there. */
+/** Warns when a new mount replaces an image's volume. A user who gives a database its first named volume expects its data there. */
 function replacedVolumes(view: View, { name, path, users }: Place): string[] {
   return users.flatMap(({ service, slot, spec }) => {
     // Where the service has a named volume or a path already, its own volume has older data.
@@ -146,7 +146,7 @@ function replacedVolumes(view: View, { name, path, users }: Place): string[] {
   });
 }
 
-/** A service that gets another name does not take the volumes of its image along. */
+/** Warns about image volumes that are left behind. A renamed service does not take them along. */
 export function leftVolumeWarnings(view: View, removed: readonly string[]): string[] {
   return removed
     .flatMap((service) => ownVolumesOf(view, service, 1))
@@ -158,7 +158,7 @@ export function leftVolumeWarnings(view: View, removed: readonly string[]): stri
     );
 }
 
-/** Under Compose, these services would see the same files. */
+/** Warns about services that mount the same path on different nodes. Under Compose, they would see the same files. */
 function partedPaths(
   view: View,
   places: readonly (Place & { readonly nodeId: string | undefined })[],

@@ -1,4 +1,4 @@
-// Which moment a rollback with data returns to, as the deployments have recorded it.
+// Finds the point in time that a data rollback restores, from the deployment history.
 import type { Deployment, Stack, View } from "@waggle/swarm-state";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import { pointNameOf } from "../../../rules/deployment-points.ts";

@@ -1,4 +1,4 @@
-// A volume that gets another name starts empty, and its data seem lost. So the plan names the volume that has them.
+// Warns about volumes that are no longer mounted. A renamed volume starts empty and its data seems lost, so the plan names the old volume.
 import { type Mount, type Service, type View, volumeNamed } from "@waggle/swarm-state";
 import { copiesOf } from "../../../planner/volumes/copies.ts";
 import { deployedServices } from "../../../rules/stack-members.ts";
@@ -8,7 +8,7 @@ import { runningContent } from "../proposal.ts";
 import { maySucceed, type Views } from "../successors.ts";
 import { type Place, placesOf } from "./places.ts";
 
-/** Names the volumes and writable paths of the nodes that a service stops using, and the volumes that the whole stack does. */
+/** Names the volumes and writable host paths that a service stops using, and the volumes that the whole stack does. */
 export function unmountedVolumeWarnings(
   views: Views,
   request: DeployRequest,
@@ -72,7 +72,7 @@ function mountsOf({ spec }: Service): readonly Mount[] {
   return spec.task.container.mounts ?? [];
 }
 
-/** Empty if no node is known to have the volume. */
+/** Names the nodes that store the volume. Empty if no node is known to have the volume. */
 function nodesOf(view: View, name: string): string {
   const pin = volumeNamed(view, name);
   const isPinned = pin?.isCreated === true && pin.nodeId !== "";

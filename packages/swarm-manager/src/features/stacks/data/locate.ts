@@ -28,7 +28,7 @@ interface Finding {
 }
 
 /**
- * Finds the node of each place that the state leaves open: a volume with several copies, and a path of the host.
+ * Finds the node of all data whose location the state does not determine: a volume with several copies, and a path of the host.
  * @throws ControlError `failed-precondition` if an external volume is missing, several copies have data, or a replica's
  * data are on several nodes.
  */
@@ -78,7 +78,7 @@ function requireExternal(homes: VolumePins, { name, users }: Place): void {
   );
 }
 
-/** A sentence about the nodes whose volumes are not known for sure. Empty if there is none. */
+/** A message about the nodes whose volumes are not known for sure. Empty if there is none. */
 export function unknownNodesText(view: View): string {
   const reasons = [...view.list("node")].flatMap((node) => {
     const why = whyUnknown(node);
@@ -114,7 +114,7 @@ function chooseCopy(view: View, { name }: Place, findings: readonly Finding[]): 
   );
 }
 
-/** The same path may be a folder of its own on each node, or shared storage. So several copies only get a warning. */
+/** Chooses the node for a host path. The same path may be a folder of its own on each node, or shared storage. So several copies only get a warning. */
 function choosePath(
   { homes, places, warnings }: { homes: VolumePins; places: readonly Place[]; warnings: string[] },
   { path, users: [user] }: Place & { readonly path: HostPath },
@@ -166,7 +166,7 @@ function suitingSharers(
   return replica.slot === 1 && suiting.length > 0 ? suiting : findings;
 }
 
-/** `a (41.5 MB, last changed 2027-01-15 08:01:30 UTC), b (size unknown)` */
+/** Formats copy sizes, such as `a (41.5 MB, last changed 2027-01-15 08:01:30 UTC), b (size unknown)` */
 function sizesText(view: View, findings: readonly Finding[]): string {
   return firstFew(findings, NAMED_NODES_MAX, ({ node, answer }) => {
     const bytes = bytesOf(answer);
@@ -177,7 +177,7 @@ function sizesText(view: View, findings: readonly Finding[]): string {
 }
 
 /**
- * Volumes part if one is moved or imported while no service has both. A scheduled job would be deployed, and never run.
+ * Checks that each replica's data is on one node. Volumes get separated if one is moved or imported while no service has both. A scheduled job would be deployed, and never run.
  * @throws ControlError `failed-precondition` if a replica has data on several nodes.
  */
 export function requireTogether(homes: VolumePins, places: readonly Place[]): void {
@@ -199,7 +199,7 @@ export function requireTogether(homes: VolumePins, places: readonly Place[]): vo
   }
 }
 
-/** A volume that is moving counts for its target. */
+/** Lists a replica's data with its nodes. A volume that is moving counts for its target. */
 function placedDataOf(homes: VolumePins, user: Replica): { name: string; nodeId: string }[] {
   return homes.namesOf(user, { spec: user.service }).flatMap((name) => {
     const { nodeIds, move } = homes.homeOf(name);

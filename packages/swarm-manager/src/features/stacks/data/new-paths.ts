@@ -1,4 +1,4 @@
-// Compose creates the missing source of a bind mount. In a swarm, an empty folder must not hide the files of another node.
+// Finds the host paths that nodes may create. Compose creates the missing source of a bind mount. In a swarm, an empty folder must not hide the files of another node.
 import { type RevisionSpec, type ServiceSpec, type View, volumeNamed } from "@waggle/swarm-state";
 import { followsCompose, understoodVersion } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "../../../planner/placement.ts";
@@ -25,7 +25,7 @@ export async function findNewPaths(
     ...uses.filter(({ spec, path }) => runsWith(view, spec, path)).map(({ path }) => path),
     ...pinnedPaths(view, content),
   ]);
-  // A node that cannot be asked gives the answer `unknown`.
+  // A node that cannot be queried yields `unknown`.
   const nodes = [...view.list("node")].filter(
     (node) => node.description?.engine.volumes !== undefined || whyUnknown(node) !== undefined,
   );
@@ -37,13 +37,13 @@ export async function findNewPaths(
   const [missing, taken] = [new Set<string>(), new Set<string>()];
   for (const { place, answer, suits } of await measure(asker, questions)) {
     if (suits && answer === "missing") missing.add(place);
-    // With a constraint, the user can leave out a node that does not answer.
+    // With a constraint, the user can leave out a node that does not respond.
     if (!isEmpty(answer) && (suits || answer !== "unknown")) taken.add(place);
   }
   return [...missing].filter((path) => !taken.has(path)).slice(0, STACK_OBJECTS_MAX);
 }
 
-/** A scheduled job starts after its deployment. It then creates only the paths that get a pin. */
+/** The host paths that a service may create. A scheduled job starts after its deployment. It then creates only the paths that get a pin. */
 function pathsOf(spec: ServiceSpec): string[] {
   const { image, mounts = [] } = spec.task.container;
   if (!followsCompose(spec) || image === "process") return [];

@@ -29,7 +29,7 @@ export function pinAhead(tx: Transaction, content: RevisionSpec, located: readon
   }
 }
 
-/** An import and earlier releases name no owner. A volume that its stack now calls external must outlive `stack rm --volumes`. */
+/** Updates the stack that owns a volume. Imports and earlier releases record no owner. A volume that its stack now calls external must outlive `stack rm --volumes`. */
 function updateOwner(tx: Transaction, { name, isExternal, users: [user] }: Place): void {
   const stored = volumeNamed(tx, name);
   if (stored === undefined) return;

@@ -12,7 +12,7 @@ import { keptVolumesFor } from "../../../planner/volumes/own-data.ts";
 import { isPlacedByPins, wantsPins } from "../../../planner/volumes/pins.ts";
 import { PLANNED_REPLICAS_MAX } from "../../volumes/limits.ts";
 
-/** A stand-in for a task that a revision will have. */
+/** A placeholder for a task that a revision will have. */
 export interface Replica extends VolumeUser {
   readonly service: ServiceSpec;
 }
@@ -24,13 +24,13 @@ export interface Place {
   readonly kind: "volume" | "image" | "path";
   readonly path?: HostPath | undefined;
   readonly isExternal: boolean;
-  /** Not if its services are global, or have opted out. */
+  /** Whether it is pinned. It is not if its services are global, or have opted out. */
   readonly getsPin: boolean;
   /** One replica of each service that mounts it. */
   readonly users: readonly [Replica, ...Replica[]];
 }
 
-/** The places of a revision, in the order of its services. The volumes of an image are known once a task has had them. */
+/** The volumes and host paths of a revision, in the order of its services. The volumes of an image are known once a task has had them. */
 export function placesOf(view: View, { services }: RevisionSpec): Place[] {
   const places = new Map<string, Place>();
   for (const { spec } of services)
@@ -76,7 +76,7 @@ function placesOfReplica(view: View, replica: Replica): Place[] {
   return [...volumes, ...paths];
 }
 
-/** A service without replicas has the data of its first one. */
+/** Lists a service's planned replicas. A service scaled to zero keeps the data of its first replica. */
 function replicasOf(view: View, spec: ServiceSpec): Replica[] {
   const { mode, task } = spec;
   const live = view.byName("service", spec.name);
@@ -99,7 +99,7 @@ function replicasOf(view: View, spec: ServiceSpec): Replica[] {
     });
 }
 
-/** The volumes of its image have the same names on all nodes. */
+/** Returns a representative replica of a global service. The volumes of its image have the same names on all nodes. */
 function anyGlobalReplica(view: View, serviceId: string): ReplicaName {
   const [task] = view.listBy("task", "running", serviceId);
   return { slot: 0, nodeId: task?.nodeId ?? "" };

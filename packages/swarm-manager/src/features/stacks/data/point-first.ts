@@ -1,4 +1,4 @@
-// Before a deployment changes a service, the standbys of its volumes take a point in time.
+// Before a deployment changes a service, the standbys of its volumes take a recovery point.
 import { volumeNamed } from "@waggle/swarm-state";
 import type {
   Deployment,
@@ -27,7 +27,7 @@ import type { Times } from "../verdict.ts";
 import { changesImageOnData } from "./shared-data.ts";
 
 /**
- * The point that the deployment takes, if volumes keep points. It is required if the deployment runs a job, or changes the
+ * The recovery point that the deployment takes, if any volume keeps recovery points. It is required if the deployment runs a job, or changes the
  * image of a service with data. `running` is the deployment that this one replaces.
  */
 export function neededPoint(
@@ -49,7 +49,7 @@ export function neededPoint(
   return optional && { ...optional, isOptional: true };
 }
 
-/** A point of those volumes of these services that have data, and keep points. */
+/** A recovery point that covers these services' volumes, as far as they contain data and keep recovery points. */
 function pointOf(
   view: View,
   specs: readonly ServiceSpec[],

@@ -18,17 +18,17 @@ export interface RollbackData {
   readonly note?: string | undefined;
 }
 
-/** The instant that the data show. */
+/** The point in time that a history entry represents. */
 export function timeOf({ setAsideAtMs, atMs = 0 }: HistoryEntry): number {
   return setAsideAtMs ?? atMs;
 }
 
-/** The volumes of one copy have the same id, and so have those that one restore has set aside. */
+/** Whether all entries are from the same instant. The volumes of one copy have the same id, and so have those that one restore has set aside. */
 export function isOneMoment(points: readonly ChosenPoint[]): boolean {
   return new Set(points.map(({ entry }) => entry.moment ?? entry.id)).size === 1;
 }
 
-/** What the rollback gives up, for its plan. */
+/** Warnings for the plan about the data that the rollback discards. */
 export function rollbackDataWarnings(data: RollbackData, nowMs: number): string[] {
   const { points, unchanged, note } = data;
   const restored = points.map(({ volume, entry }) => {

@@ -1,4 +1,4 @@
-// Which points in time `stack rollback --with-data` restores.
+// Chooses the recovery points that `stack rollback --with-data` restores.
 import type { Deployment, Stack, View } from "@waggle/swarm-state";
 import { POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { type ControlError, precondition } from "../../../errors.ts";
@@ -20,14 +20,14 @@ interface Search {
   readonly stack: Stack;
   readonly target: Deployment;
   readonly sameCode: readonly Deployment[];
-  /** By the names of the target's volumes. */
+  /** The history of each volume of the target revision, by name. */
   readonly histories: ReadonlyMap<string, VolumeHistory>;
 }
 
 type Choice = Pick<RollbackData, "points" | "note">;
 
 /**
- * Asks the nodes for the latest moment of the restored revision, or for the points that the user has named.
+ * Queries the nodes for the latest recovery point of the restored revision, or for the points that the user has named.
  * `undefined` unless the request is a rollback with data.
  * @throws ControlError `failed-precondition` if these are out of reach, or the user must choose.
  */
@@ -119,7 +119,11 @@ function namedPoints(search: Search, names: readonly string[]): Choice {
   return isDoubted ? { points, note } : { points };
 }
 
-/** @throws ControlError unless each of its volumes still has its point. */
+/**
+ * Returns the recovery points that a deployment saved.
+ *
+ * @throws ControlError if one of its volumes no longer has its point.
+ */
 function pointsOfMoment(search: Search, { name, volumes, has }: SavedMoment): ChosenPoint[] {
   const points = findPoints(search, (entry) => has(entry) && isOfStack(search, entry)).filter(
     ({ volume }) => volumes.includes(volume),
@@ -158,7 +162,7 @@ function findPoints(
   });
 }
 
-/** A stack that was removed and deployed again repeats the names of its points. */
+/** Whether a recovery point belongs to this instance of the stack. A stack that was removed and deployed again repeats the names of its points. */
 function isOfStack({ asker, stack }: Search, { origin, storeId, atMs = 0 }: HistoryEntry): boolean {
   if (storeId === undefined || origin?.stackId === stack.id) return true;
   return atMs >= toSystemTime(asker, stack.createdAtMs);
@@ -173,7 +177,7 @@ function lacksJobs({ stack, sameCode }: Search, { entry: { origin } }: ChosenPoi
   );
 }
 
-/** A node that is silent may have the right point. */
+/** Throws if the history is incomplete: a node that did not respond may store the right recovery point. */
 function requireComplete(volume: string, { isIncomplete, warnings }: VolumeHistory): void {
   if (isIncomplete !== true) return;
   throw refusal(`volume ${volume} cannot go back now`, [

@@ -1,4 +1,4 @@
-// A rollback with data: the volumes get their stages, the newer services stop, and the volumes are swapped. Only then are the
+// A rollback with data: the volumes are staged, the newer services stop, and the volumes are swapped. Only then are the
 // earlier services written. So neither revision ever runs on the data of the other.
 import { volumeNamed } from "@waggle/swarm-state";
 import type { DeploymentData, Transaction, View, Volume } from "@waggle/swarm-state";
@@ -32,7 +32,7 @@ export function beginRestoringData(
   };
 }
 
-/** The data of the rollback after its next step. A text says why it has failed. */
+/** Advances a data rollback by one step, and returns its new state, or an error message if it has failed. */
 export function advanceData(
   writing: Writing,
   data: DeploymentData,

@@ -14,7 +14,7 @@ export function plannedStandbys(
 ): {
   readonly everyMs: ReadonlyMap<string, number>;
   readonly keepMs: ReadonlyMap<string, number>;
-  /** The places whose services ask for a standby, also those that cannot get one now. */
+  /** The volumes and paths whose services request a standby, including those that cannot get one now. */
   readonly wanted: ReadonlySet<string>;
   readonly warnings: readonly string[];
 } {
@@ -70,7 +70,7 @@ function obstacleOf(view: View, group: readonly Place[]): string | undefined {
   return suitable.length > 1 ? undefined : "until a second node meets the placement constraints";
 }
 
-/** What the revision takes from the present standby of a volume. `keepMs` and `isWanted` are what it asks for. */
+/** Warns about what a volume's current standby loses with this revision. `keepMs` and `isWanted` are the revision's settings. */
 export function endingStandbyWarnings(
   view: View,
   name: string,

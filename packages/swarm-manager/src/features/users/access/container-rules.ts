@@ -5,7 +5,7 @@ import { any, each, fields, keys, never, oneOf, type Rule } from "./field-rules.
 import { ownerText, owns, ownsStack, stackOfName } from "../../../rules/ownership.ts";
 import { volumeName } from "./volume-rules.ts";
 
-/** Containers have these anyway, unless they drop them. */
+/** The capabilities that containers have by default. */
 const DEFAULT_CAPABILITIES = [
   "AUDIT_WRITE",
   "CHOWN",
@@ -23,7 +23,7 @@ const DEFAULT_CAPABILITIES = [
   "SYS_CHROOT",
 ];
 
-/** These concern only the container's own network. */
+/** The allowed sysctls, which affect only the container's own network. */
 const SYSCTLS = [
   "net.core.somaxconn",
   "net.ipv4.ip_local_port_range",
@@ -36,13 +36,13 @@ const SYSCTLS = [
   "net.ipv4.tcp_syncookies",
 ];
 
-/** Engines take this for the start of the id of any image that they have. */
+/** Matches names that an Engine treats as an id prefix of any of its images. */
 const IMAGE_ID = /^(?:sha256:)?[\da-f]+$/;
 
 /** The name that a build gives its image, such as `shop_web`, in each form that an Engine accepts. */
 const BUILT_IMAGE = /^(?:(?:index\.)?docker\.io\/)?(?:library\/)?([\w.-]+)(?:[:@][^/]*)?$/;
 
-/** If a pull fails, a node uses the image that its Engine has under that name. */
+/** The rule for image names. If a pull fails, a node uses the image that its Engine has under that name. */
 const imageName: Rule<string> = (image, scope) => {
   if (executorFor(image) === "process") return "a process without a container";
   if (IMAGE_ID.test(image)) return "the id of an image instead of its name";
@@ -60,7 +60,7 @@ export function ownObject(kind: "network" | "secret" | "config"): Rule<string> {
   };
 }
 
-/** Nodes and tools act on these labels of containers and volumes. */
+/** Restricts the container and volume labels that nodes and tools act on. */
 const engineLabels: Rule<Labels> = (labels, scope) => {
   const stack = labels[STACK_LABEL];
   if (stack !== undefined && !ownsStack(scope.caller, stack)) return `the label of another stack`;
@@ -97,7 +97,7 @@ const mount: Rule<Mount> = (value, scope) =>
   mountFields(value, scope) ??
   (value.type === "volume" ? volumeName(value.source, scope) : undefined);
 
-/** Their templates read only the task's own variables, secrets and configs. */
+/** The rule for secrets and configs. Their templates read only the task's own variables, secrets and configs. */
 const files = (kind: "secret" | "config"): Rule<readonly FileReference[]> =>
   each(
     fields<FileReference>({
@@ -108,7 +108,7 @@ const files = (kind: "secret" | "config"): Rule<readonly FileReference[]> =>
     }),
   );
 
-/** Images and bundles of the managers' store have their own rule, which depends on the stored service. */
+/** The rule for container specs. Images and bundles in the managers' image store have their own rule, which depends on the stored service. */
 export const containerRule: Rule<ContainerSpec> = fields<ContainerSpec>({
   image: imageName,
   labels: engineLabels,

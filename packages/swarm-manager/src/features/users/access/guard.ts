@@ -53,7 +53,7 @@ const CHECKS: { readonly [K in ObjectKind]: Check<ObjectOf<K>> } = {
   alerts: forAdministrators,
   service: checkService,
   network: (scope, write) => {
-    // The first published port creates it.
+    // The first published port creates the ingress network.
     const ingress = withSwarmEncryption(scope.view, DEFAULT_INGRESS);
     if (!deepEqual(write.after?.spec, ingress)) checkMember(scope, write, networkRule);
   },
@@ -68,7 +68,7 @@ const CHECKS: { readonly [K in ObjectKind]: Check<ObjectOf<K>> } = {
       requireConfined(scope, "remove", service);
   },
   variables: ({ caller }, { object }) => requireStackAccess(caller, object.name),
-  // It has no effect without its stack, and each step of its deployment is checked.
+  // A revision has no effect without its stack, and each step of its deployment is checked.
   revision: any,
   artifact: any,
   volume: (scope, write) => {
@@ -163,7 +163,7 @@ function checkService(scope: Scope, write: Write<Service>): void {
   if (refused !== undefined) throw refusal(scope.caller, `give service ${spec.name} ${refused}`);
 }
 
-/** Without what an update changes even if the spec is the same. */
+/** The service without the fields that every update changes, even if the spec is the same. */
 function essenceOf(service: Service): object {
   const history = {
     previousSpec: undefined,
@@ -173,7 +173,7 @@ function essenceOf(service: Service): object {
   return { ...service, ...history, updateStatus: undefined };
 }
 
-/** What an administrator gave more rights stays with administrators, also in the user's stack. */
+/** Rejects changes to anything that an administrator gave extra privileges, even in the user's own stack. */
 export function requireConfined(scope: Scope, action: string, service: Service): void {
   const refused = serviceRule(service, scope);
   if (refused !== undefined)

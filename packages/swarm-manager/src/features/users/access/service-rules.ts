@@ -78,7 +78,7 @@ const port = fields<PortConfig>({
   },
 });
 
-/** A service could take such a port while its node restarts, and get the tokens that browsers send. */
+/** Whether the nodes themselves listen on this port. A service could take such a port while its node restarts, and get the tokens that browsers send. */
 function isPortOfNodes(view: View, number: number): boolean {
   const dataPathPort = clusterOf(view)?.dataPathPort ?? DEFAULT_DATA_PATH_PORT;
   if (number === dataPathPort || number === WIREGUARD_PORT) return true;
@@ -103,7 +103,7 @@ export const specRule: Rule<ServiceSpec> = fields<ServiceSpec>({
   endpoint: fields<EndpointSpec>({ mode: any, ports: each(port) }),
 });
 
-/** Browsers trust all paths of a host alike, so stacks do not share one. */
+/** The rule for routes. Browsers trust all paths of a host alike, so stacks do not share one. */
 const route: Rule<Route> = (value, scope) => {
   for (const host of rivalsOf(scope.view, value.host))
     for (const { spec } of scope.view.listBy("service", "host", host)) {

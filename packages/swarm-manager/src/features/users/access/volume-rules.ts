@@ -7,10 +7,10 @@ import { volumeOfAside } from "../../../rules/asides.ts";
 import type { Rule } from "./field-rules.ts";
 import { owns, ownsStack, type Scope, whyForeignName } from "../../../rules/ownership.ts";
 
-/** A slot cannot change which stack has the name, if no `_` follows it. Other templates could give any name. */
+/** Matches the allowed volume names. A slot cannot change which stack has the name, if no `_` follows it. Other templates could give any name. */
 const VOLUME_NAME = /^([\w.-]+)(?:(\{\{ *\.Task\.Slot *\}\})([a-zA-Z\d.-]*))?$/;
 
-/** Engines know a volume only by its name. */
+/** The rule for volume names. Engines identify a volume only by its name. */
 export const volumeName: Rule<string> = (source, scope) => {
   if (source === "") return undefined;
   const [, start, slot, end = ""] = VOLUME_NAME.exec(source) ?? [];
@@ -48,7 +48,7 @@ function namesWithSlot({ view }: Scope, start: string, end: string): Set<string>
   return names;
 }
 
-/** An Engine keeps the options of a volume, so a mount without options gets them too. */
+/** Why existing mounts forbid using the volume. An Engine keeps the options of a volume, so a mount without options gets them too. */
 function whyMounted({ view }: Scope, name: string): string | undefined {
   const isMounted =
     view.countBy("service", "volume", mountedKey(name)) > 0 ||
@@ -56,7 +56,7 @@ function whyMounted({ view }: Scope, name: string): string | undefined {
   return isMounted ? "has a driver or options" : undefined;
 }
 
-/** The owner outlives its stack: in the pin, and in a label of the volume. */
+/** Why the volume belongs to someone else. The owner outlives its stack: in the pin, and in a label of the volume. */
 function whyOwnedByOthers({ view, caller }: Scope, name: string): string | undefined {
   const pinned = volumeNamed(view, name)?.owner;
   const owners = pinned === undefined ? copiesOf(view, name).map(({ stack }) => stack) : [pinned];

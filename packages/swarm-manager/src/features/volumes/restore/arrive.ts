@@ -4,10 +4,7 @@ import type { MovingVolume } from "../moving.ts";
 import { afterArrival, pinsOf, withStandby } from "../standby/fields.ts";
 import { isInPlace, setNode } from "../writes.ts";
 
-/**
- * Ends the restore of a volume with a new pin. A new pin usually needs a new store. But the data are on the same node as
- * before, so no late copy of other data can arrive. The standby keeps its store then, and its points stay in one line.
- */
+/** Completes the restore of a volume with a new pin. A new pin usually needs a new copy store. But if the data is on the same node as before, no late copy of other data can arrive. The standby then keeps its copy store, and its recovery points remain one sequence. */
 export function arriveRestored(tx: Transaction, volume: MovingVolume): void {
   const createdInGroup = (member: Volume): Volume[] =>
     groupOf(tx, member).filter(({ isCreated }) => isCreated);

@@ -26,7 +26,7 @@ export interface Restoration extends Pick<VolumeMove, "origin"> {
   readonly ignoresNode?: boolean;
 }
 
-/** @throws ControlError `invalid-argument` */
+/** Validates a restore request. @throws ControlError `invalid-argument` */
 export function validateRestore({
   name,
   into = name,
@@ -67,7 +67,7 @@ export function restorationsOf(
   ];
 }
 
-/** `entry` is from the history of the volume `listed`, and has the volume `name` too. */
+/** Describes the restore of one volume. `entry` is from the history of the volume `listed`, and has the volume `name` too. */
 export function restorationOf(entry: HistoryEntry, listed: string, name: string): Restoration {
   const { nodeId, storeId, id, atMs, volume, origin } = entry;
   // Volumes that were set aside together have the same ending.
@@ -80,7 +80,7 @@ export function restorationOf(entry: HistoryEntry, listed: string, name: string)
   };
 }
 
-/** @throws ControlError `not-found` */
+/** Finds an entry in a volume's history. @throws ControlError `not-found` */
 export function requireEntry(history: VolumeHistory, name: string, id: string): HistoryEntry {
   const entry = history.entries.find((each) => each.id === id);
   if (entry !== undefined) return entry;
@@ -135,7 +135,7 @@ export function beginRestore(
   }
 }
 
-/** A move cannot end without its source. */
+/** Cancels a move whose source node is lost, because it can never finish. */
 function endStrandedMove(tx: Transaction, volume: Volume | undefined): void {
   if (volume === undefined || !isNodeLost(tx, volume.move?.source?.nodeId ?? "")) return;
   cancelCompanions(tx, volume);

@@ -1,4 +1,4 @@
-// A restore that takes all members of a cluster back. They stop together, and none starts before all have their earlier data.
+// A restore of all members of a cluster. They stop together, and none starts before all have their earlier data.
 import type { View } from "@waggle/swarm-state";
 import { invalid } from "../../../errors.ts";
 import { otherMembersOf } from "../../../planner/clusters/data.ts";

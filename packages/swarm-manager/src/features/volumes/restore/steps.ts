@@ -6,7 +6,7 @@ import { EXPORT_PAUSE_MS } from "../limits.ts";
 import { failed, groupIdOf, type MovingVolume } from "../moving.ts";
 import type { TransferContext } from "../transfer.ts";
 
-/** What a restore needs of its attempt. */
+/** The context that a move attempt provides to a restore. */
 export interface RestoreContext extends Pick<TransferContext, "open" | "nameOf" | "progress"> {
   /** The labels with which a service would create the volume. */
   labelsOf(name: string): Labels | undefined;
@@ -26,7 +26,7 @@ export class RestoreSteps {
     this.#target = context.open(volume.move.toNodeId);
   }
 
-  /** Puts the wanted data beside the volume, while its tasks run. */
+  /** Stages the restored data beside the volume, while its tasks run. */
   async stage(): Promise<void> {
     const { name, move } = this.#volume;
     const { files, copies } = await this.#wayOf(move.toNodeId);
@@ -61,7 +61,7 @@ export class RestoreSteps {
     await copies.unpack(move.id, [stage], () => this.#context.progress(0));
   }
 
-  /** Sets the present data aside, and puts the staged ones in their place. Call it when the tasks have stopped. */
+  /** Sets the current data aside, and puts the staged ones in their place. Call it when the tasks have stopped. */
   async swap(): Promise<void> {
     const { name, move } = this.#volume;
     const { files, copies } = await this.#wayOf(move.toNodeId);

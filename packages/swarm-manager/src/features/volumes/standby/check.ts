@@ -18,7 +18,7 @@ export async function checkNode(run: NodeRun, node: Node): Promise<void> {
   if (way.name !== "changes") throw cannotCopy(way.reason);
 }
 
-/** Whether the node answers, and passes {@link checkNode}. */
+/** Whether the node responds, and passes {@link checkNode}. */
 export async function canKeepCopies(run: StandbyRun, node: Node): Promise<boolean> {
   try {
     await checkNode(run, node);
@@ -28,7 +28,7 @@ export async function canKeepCopies(run: StandbyRun, node: Node): Promise<boolea
   }
 }
 
-/** Lets the node of each store of the group check a part of it, and records which are damaged or gone. Returns false if the present one is. */
+/** Verifies a part of each of the group's copy stores, and records which are damaged or missing. Returns false if the current one is. */
 export async function checkStores(run: StandbyRun): Promise<boolean> {
   const standbys = run.group.volumes.flatMap(({ standby }) => standby ?? []);
   const copies = standbys.flatMap(({ copy }) => copy ?? []);
@@ -49,7 +49,7 @@ type StoreState = "whole" | "damaged" | "lost" | "unknown";
 async function stateOfStore(run: StandbyRun, nodeId: string, storeId: string): Promise<StoreState> {
   const node = run.store.view().get("node", nodeId);
   if (node?.status.state !== "ready") return "unknown";
-  // The store notes what this finds, and says so below.
+  // The copy store records the result, which is read below.
   await whileAdvancing(run, STANDBY_ASK_MS_MAX, async (signal, progress) =>
     run.open(node, signal).points?.check(storeId, progress),
   ).catch(() => undefined);

@@ -10,7 +10,7 @@ import { canKeepCopies, checkNode } from "./check.ts";
 import { pinsOf, type StandbyTarget } from "./fields.ts";
 import { askNode, CopyBlockedError, type StandbyRun } from "./run.ts";
 
-/** The recorded target, if it was chosen for the present pins of the group, and its node still suits the group. */
+/** The recorded target, if it was chosen for the current pins of the group, and its node still suits the group. */
 export function presentTarget(
   { store, group }: StandbyRun,
   volume: Volume,
@@ -18,7 +18,7 @@ export function presentTarget(
   const { target, copy } = volume.standby ?? {};
   if (target?.pins !== pinsOf(group.created)) return undefined;
   const keepsPoints = group.settings?.keepMs !== undefined;
-  // The next copy would end the points of this store at once. As an earlier store, it keeps them for their time.
+  // The next copy would delete the recovery points of this store immediately. As an earlier store, it keeps them for their time.
   if (!keepsPoints && copy?.storeId === target.storeId && copy.points !== undefined)
     return undefined;
   if (target.nodeId === volume.nodeId) return keepsPoints ? target : undefined;
@@ -27,8 +27,8 @@ export function presentTarget(
 }
 
 /**
- * Chooses the store that gets the next copy. The present one stays, unless its node has failed and another node can take
- * its place. If no other node can, points in time are kept on the volume's own. `failedNodeIds` collects the nodes that have
+ * Chooses the copy store for the next copy. The current one stays, unless its node has failed and another node can take
+ * its place. If no other node can, recovery points are kept on the volume's own node. `failedNodeIds` collects the nodes that have
  * failed, with the latest one last.
  * @throws CopyBlockedError, TaskAccessError
  */
@@ -61,7 +61,7 @@ export async function chooseTarget(
   const found = await findTarget(run, volume, candidatesOf(run, [...failedNodeIds])).catch(
     () => undefined,
   );
-  // On the same node, the present store is better than a new one, because it has most of the data.
+  // On the same node, the current store is better than a new one, because it has most of the data.
   return found === undefined || found.nodeId === present.nodeId ? (local ?? present) : found;
 }
 
@@ -72,7 +72,7 @@ export function hasNewCandidate(run: StandbyRun, { nodeId, standby }: Volume): b
   return candidatesOf(run, []).some(({ updatedAtMs }) => updatedAtMs >= copy.atMs - copy.tookMs);
 }
 
-/** A store on the volume's own node, for points in time. It replaces a copy that a failover could use only after a drain. */
+/** A copy store on the volume's own node, for recovery points. It replaces a copy that a failover could use only after a drain. */
 function localTarget(
   { store, group, newId }: StandbyRun,
   volume: Volume,
@@ -117,7 +117,7 @@ async function isGone(run: StandbyRun, volume: Volume, node: Node): Promise<bool
   return hasLasted && !(await canKeepCopies(run, node));
 }
 
-/** Returns a new store on the best node that can keep it. @throws CopyBlockedError, TaskAccessError */
+/** Returns a new copy store on the best node that can keep it. @throws CopyBlockedError, TaskAccessError */
 async function findTarget(
   run: StandbyRun,
   volume: Volume,
@@ -141,7 +141,7 @@ async function findTarget(
   throw new CopyBlockedError(`No other node can keep the copy. ${SUITABLE_NODE}${lastRefusal}`);
 }
 
-/** The nodes to ask. Those that have not failed come first, then those that know points in time, then managers, then nodes with few standbys. */
+/** The nodes to ask. Those that have not failed come first, then those that support recovery points, then managers, then nodes with few standbys. */
 function candidatesOf({ store, group }: StandbyRun, failedNodeIds: readonly string[]): Node[] {
   const view = store.view();
   const failureRank = ({ id }: Node): number => failedNodeIds.indexOf(id);

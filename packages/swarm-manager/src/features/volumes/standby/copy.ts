@@ -19,7 +19,7 @@ export interface ArrivedCopy extends CopyResult {
   readonly sentBytes: number;
 }
 
-/** Sends the changes of the group's volumes to a store. @throws TaskAccessError */
+/** Sends the changes of the group's volumes to a copy store. @throws TaskAccessError */
 export function copyGroup(
   run: StandbyRun,
   nodes: { readonly source: Node; readonly target: Node },

@@ -18,10 +18,10 @@ import { STANDBY_UNWANTED_MS } from "../../../rules/limits.ts";
 import { pointStoresOf, receivesCopies } from "../../../rules/stores.ts";
 import { STANDBY_LEFTOVERS_MAX } from "../limits.ts";
 
-/** The store that gets the next copy of a standby. */
+/** The copy store that gets the next copy of a standby. */
 export type StandbyTarget = NonNullable<VolumeStandby["target"]>;
 
-/** The change that ends a standby. Its present stores are deleted, unless they become `earlier` ones. */
+/** The change that ends a standby. Its current copy stores are deleted, unless they become `earlier` ones. */
 export const NO_STANDBY: VolumeStandby = {
   settings: undefined,
   askedBy: undefined,
@@ -30,13 +30,13 @@ export const NO_STANDBY: VolumeStandby = {
   problem: undefined,
 };
 
-/** A digest of the pins of these volumes. A store is for one such value, which `target.pins` has. */
+/** A digest of the pins of these volumes. A copy store is valid for one such digest, recorded in `target.pins`. */
 export function pinsOf(volumes: readonly Volume[]): string {
   const pins = volumes.map(({ name, nodeId, sinceMs }) => `${name} ${nodeId} ${sinceMs}`);
   return volumeId(pins.sort().join());
 }
 
-/** The volumes whose present pin has a standby copy, as they were when it was made. */
+/** The volumes whose current pin has a standby copy, as they were when it was made. */
 export function copiedOf(volumes: readonly Volume[]): CopiedVolume[] {
   return volumes.flatMap(({ name, sinceMs, standby }) => {
     const source = standby?.copy?.source;
@@ -147,7 +147,7 @@ function storesOf({
   return [target, copy, ...earlier, ...moving].filter((store) => store !== undefined);
 }
 
-/** A transfer ends early if its source is given up, or gets copies again. */
+/** Lists the copy store transfers that are still valid. A transfer ends early if its source is given up, or gets copies again. */
 function validTransfersOf(standby: VolumeStandby): StoreTransfer[] | undefined {
   const canMove = ({ storeId }: VolumeStore): boolean =>
     pointStoresOf(standby).some((each) => each.storeId === storeId) &&

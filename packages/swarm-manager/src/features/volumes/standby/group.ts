@@ -16,7 +16,7 @@ export interface Group {
   readonly users: readonly VolumeUser[];
   /** What the services, or a deployment in progress, ask for. `undefined` if none asks for a standby. */
   readonly settings: StandbySettings | undefined;
-  /** The first by name of the services that ask. */
+  /** The alphabetically first service that requests a standby. */
   readonly askedBy: string | undefined;
 }
 
@@ -52,7 +52,7 @@ function wishesOf(
   });
 }
 
-/** Whether a move needs the volume, or the store of its standby. While the tasks of a move still run, copies to other nodes go on. */
+/** Whether a move needs the volume, or the store of its standby. While the tasks of a move still run, copies to other nodes continue. */
 export function isNeededByMove({ move, standby }: Volume): boolean {
   if (move === undefined) return false;
   const stopsTasks = move.isEarly !== true;

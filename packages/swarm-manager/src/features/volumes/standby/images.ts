@@ -22,7 +22,7 @@ export function createStandbyImageLoader({
   clock,
   openVolumes: open = noVolumes,
 }: LeaderContext): LeaderReconciler {
-  /** By volume: what was loaded where, and when. A cron job may delete unused images, so that counts only for a while. */
+  /** Records for each volume which images were loaded where, and when. A cron job may delete unused images, so that counts only for a while. */
   const loaded = new Map<string, { readonly what: string; readonly atMs: number }>();
 
   async function reconcile(name: string, signal: AbortSignal): Promise<number | undefined> {

@@ -24,7 +24,7 @@ interface WantedStandby {
   readonly point: WantedPoint | undefined;
 }
 
-/** Does what is due for the standby of a group. Returns the time of the next run. */
+/** Performs the work that is due for the standby of a group. Returns the time of the next run. */
 export async function keepStandby(run: StandbyRun, retries: RetryState): Promise<number> {
   const { store, clock, group } = run;
   await recordSettings(run);

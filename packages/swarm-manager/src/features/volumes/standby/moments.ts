@@ -1,4 +1,4 @@
-// The standbys of a stack take the point of a deployment together, so that all show one instant.
+// Coordinates the standby copies of a stack, so that a deployment's recovery point is consistent across volumes.
 import { TaskAccessError, volumeNamed } from "@waggle/swarm-state";
 import type { CopyBarrier, SwarmStore, View } from "@waggle/swarm-state";
 import {
@@ -15,7 +15,7 @@ import { MOMENT_COPIES_PER_NODE_MAX } from "../limits.ts";
 import { offersMoments } from "../nodes.ts";
 import type { Group } from "./group.ts";
 
-/** What a moment needs of the run of a standby. */
+/** The part of a standby run that a coordinated copy uses. */
 interface Run {
   readonly store: SwarmStore;
   readonly group: Group;
@@ -23,7 +23,7 @@ interface Run {
   readonly ended: AbortController;
 }
 
-/** One attempt to take a point of all volumes of a deployment. Each group is copied in its own run. */
+/** One attempt to take a consistent recovery point of all volumes of a deployment. Each group is copied in its own run. */
 export class Moment {
   /** Absent if the copies do not wait for each other: there is only one, or they cannot. */
   readonly id: string | undefined;
@@ -71,7 +71,7 @@ export class Moment {
     if (this.id !== undefined) this.ended.abort();
   }
 
-  /** Returns whether all volumes have arrived. */
+  /** Records that a group has reached a step. Returns whether all volumes have arrived. */
   #arrive({ store, group }: Run, step: CopyBarrier | "stored"): boolean {
     const arrived = getOrInsert(this.#arrived, step, () => new Set<string>());
     for (const { name } of group.created) arrived.add(name);
@@ -81,9 +81,9 @@ export class Moment {
   }
 }
 
-/** The attempts in progress. They are not in the state, so a new leader starts over. */
+/** Tracks the coordinated copies in progress. They are not in the state, so a new leader starts over. */
 export class Moments {
-  /** By the id of the stack. */
+  /** The current attempt of each stack, by stack id. */
   readonly #attempts = new Map<string, Moment>();
   readonly #enqueue: (volume: string) => void;
 
@@ -116,7 +116,7 @@ export class Moments {
     }
   }
 
-  /** Call it when the deployment waits no longer. A later copy could have the writes of its revision. */
+  /** Aborts the stack's attempt. Call it when the deployment waits no longer. A later copy could have the writes of its revision. */
   end(stackId: string): void {
     this.#attempts.get(stackId)?.ended.abort();
     this.#attempts.delete(stackId);
@@ -135,7 +135,7 @@ export class Moments {
   }
 }
 
-/** Whether the point has several groups, and their nodes can copy all of them at once. */
+/** Whether the point has several groups, and their nodes can copy all of them concurrently. */
 export function usesBarriers(view: View, point: WantedPoint): boolean {
   const groupNameOf = createGroupNamer(view);
   const groupsByNode = new Map<string, Set<string>>();

@@ -1,4 +1,4 @@
-// What a standby's run does for points in time.
+// The recovery point handling of a standby run.
 import type { Node, StandbyPoints, StandbySettings } from "@waggle/swarm-state";
 import { awaitedPointFor, type WantedPoint } from "../../../rules/deployment-points.ts";
 import { askNode, type StandbyRun } from "./run.ts";
@@ -10,7 +10,7 @@ export function awaitedPoint({ store, group, moments }: StandbyRun): WantedPoint
   return point && names.some((name) => !moments.hasStored(point, name)) ? point : undefined;
 }
 
-/** What the store has after a copy. `undefined` if it keeps no points. @throws TaskAccessError */
+/** Fetches the recovery points in the copy store after a copy. `undefined` if it keeps no points. @throws TaskAccessError */
 export async function askForPoints(
   run: StandbyRun,
   { node, storeId }: { readonly node: Node; readonly storeId: string },

@@ -33,9 +33,9 @@ class StandbyReconciler implements LeaderReconciler {
   readonly name = "standbys";
   readonly parallelMax = STANDBY_COPIES_AT_ONCE_MAX;
   readonly #context: StandbyContext;
-  /** By the name of the first volume of a group. */
+  /** The retry state of each group, by the name of its first volume. */
   readonly #retries = new Map<string, RetryState>();
-  /** Ends the present run of a group, by the name of each of its volumes. */
+  /** Aborts the current run of a group, by the name of each of its volumes. */
   readonly #runs = new Map<string, AbortController>();
   readonly #moments = new Moments((name) => this.#enqueue?.(name));
   #enqueue: ((name: string) => void) | undefined;
@@ -54,7 +54,7 @@ class StandbyReconciler implements LeaderReconciler {
   }
 
   placeOf(name: string, view: View): Place {
-    // Copies that wait for each other must all run at once.
+    // Copies that wait for each other must all run concurrently.
     const point = awaitedPointFor(view, [name]);
     if (point !== undefined && usesBarriers(view, point)) return { lane: name, rank: 0 };
     return { lane: volumeNamed(view, name)?.nodeId ?? "", rank: 0 };
@@ -97,7 +97,7 @@ class StandbyReconciler implements LeaderReconciler {
     if (hasNewPin || isNeededByMove(volume)) this.#runs.get(volume.name)?.abort();
   }
 
-  /** Also ends the runs that copy from or to a node that is down. */
+  /** The volumes affected by a change of a node. Also aborts the runs that copy from or to a node that is down. */
   #keysOfNode(view: View, node: Node, previous: Node | undefined): string[] {
     const isUnchanged =
       previous?.status.state === node.status.state && deepEqual(previous.spec, node.spec);

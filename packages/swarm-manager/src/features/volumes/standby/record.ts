@@ -45,7 +45,7 @@ export async function recordSettings(run: StandbyRun): Promise<void> {
   );
 }
 
-/** Gives up the earlier stores whose time is over. They stay while their volume is not safe on its node. */
+/** Releases the earlier copy stores that have expired. They stay while their volume is not safe on its node. */
 export async function recordExpiry(run: StandbyRun): Promise<void> {
   const view = run.store.view();
   await writeStandbys(run, (volume) => {
@@ -61,7 +61,7 @@ export function recordTarget(run: StandbyRun, target: StandbyTarget): Promise<bo
   return writeStandbys(run, () => ({ target }));
 }
 
-/** Records whether the node of a store still has it, and whether it is whole. */
+/** Records whether a copy store still exists on its node, and whether it is intact. */
 export async function recordStoreCheck(
   run: StandbyRun,
   storeId: string,
@@ -125,7 +125,7 @@ export async function recordProblem(
   }));
 }
 
-/** Writes nothing and returns false if the run is outdated: a pin has changed, or a move has begun. */
+/** Updates the group's standbys. Writes nothing and returns false if the run is outdated: a pin has changed, or a move has begun. */
 function writeStandbys(
   { store, group }: StandbyRun,
   changeOf: (volume: Volume) => VolumeStandby,

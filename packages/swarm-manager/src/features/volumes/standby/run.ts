@@ -9,7 +9,7 @@ import type { Moments } from "./moments.ts";
 /** One run of the reconciler for one group of volumes. A run makes at most one copy. */
 export interface StandbyRun extends MoveContext {
   readonly newId: () => string;
-  /** For the times of points, which users compare with their own clocks. */
+  /** The clock for the timestamps of recovery points, which users compare with their own clocks. */
   readonly systemClock: Pick<Clock, "now">;
   /** The group as it was when the run began. */
   readonly group: Group;
@@ -38,7 +38,7 @@ export function askNode<T>(
   );
 }
 
-/** Runs long work on nodes. It ends if it does not call `progress` for `silenceMs`. @throws TaskAccessError */
+/** Runs long work on nodes. The work is aborted if it does not call `progress` for `silenceMs`. @throws TaskAccessError */
 export async function whileAdvancing<T>(
   { clock, ended }: NodeRun,
   silenceMs: number,

@@ -19,7 +19,7 @@ export function isComparisonDue({ atMs, comparedAtMs }: StandbyCopy): boolean {
   return atMs - comparedAtMs >= STANDBY_COMPARE_MS;
 }
 
-/** The next copy must end in time, also if it takes twice as long. A comparison of all files takes longer, so it begins early. */
+/** When to start the next copy. It must finish in time even if it takes twice as long. A comparison of all files takes longer, so it begins early. */
 export function nextCopyAtMs(last: StandbyCopy, { everyMs }: StandbySettings): number {
   const earliestMs = last.atMs + everyMs / 4;
   if (isComparisonDue(last)) return earliestMs;
@@ -39,7 +39,7 @@ interface CopySetup {
   readonly point?: DeploymentPoint | undefined;
 }
 
-/** A copy that has reached its nodes may have paused the tasks, so its failure has longer delays. */
+/** The retry backoffs. A copy that has reached its nodes may have paused the tasks, so its failure has longer delays. */
 interface Backoffs {
   readonly unreachable: Backoff;
   readonly failed: Backoff;
@@ -47,7 +47,7 @@ interface Backoffs {
 
 /**
  * What the leader remembers of a group between its runs. It is not in the state, so a new leader checks the stores, and
- * repeats a failed copy, at once.
+ * repeats a failed copy, immediately.
  */
 export class RetryState {
   /** When the leader asks again whether the stores exist. */

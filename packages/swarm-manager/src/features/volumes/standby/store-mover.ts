@@ -25,7 +25,7 @@ import { CopyBlockedError, type NodeRun } from "./run.ts";
 import { transferStore, writeTransfer } from "./store-transfer.ts";
 
 /**
- * Moves points in time off drained nodes, and off the node of their volumes. A key is the id of a store. Only stores that get
+ * Moves recovery points off drained nodes, and off the node of their volumes. A key is the id of a copy store. Only stores that get
  * no copies move, so neither a standby copy nor a deployment waits for this.
  */
 export function createStoreMover({
@@ -69,7 +69,7 @@ function changesPlaces(change: Change): boolean {
   return change.type !== "update" || !deepEqual(factsOf(object), factsOf(change.previous as Node));
 }
 
-/** Does what is due for one store. Returns the time of the next run. */
+/** Performs the work that is due for one copy store. Returns the time of the next run. */
 async function placeStore(run: NodeRun, storeId: string): Promise<number | undefined> {
   const { store, clock } = run;
   const view = store.view();
@@ -106,14 +106,14 @@ async function releaseSource(
   return clock.now() + STANDBY_RETRY_MS;
 }
 
-/** The delay is as long as the failures have lasted, so it doubles, also across leaders. */
+/** When to retry a transfer. The delay is as long as the failures have lasted, so it doubles, also across leaders. */
 function retryAtMsOf(problem: StoreTransfer["problem"]): number {
   if (problem === undefined) return 0;
   const { sinceMs, atMs } = problem;
   return atMs + Math.min(Math.max(atMs - sinceMs, STANDBY_RETRY_MS), TRANSFER_BACKOFF_MS_MAX);
 }
 
-/** Records the first failure if no node takes the store. */
+/** Tries each destination node. Records the first failure if no node takes the store. */
 async function tryDestinations(
   run: NodeRun,
   source: PointStore,

@@ -1,4 +1,4 @@
-// One attempt to move a store to another node, and its writes to the state.
+// One attempt to move a copy store to another node, and its writes to the state.
 import type { Node, StoreTransfer, Transaction, View, VolumeStore } from "@waggle/swarm-state";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import {
