@@ -1,4 +1,4 @@
-/** A line of a file. */
+/** A source location: a file and a line in it. */
 export interface Place {
   /** An absolute path. */
   readonly file: string;
@@ -6,14 +6,14 @@ export interface Place {
   readonly line: number;
 }
 
-/** Something that the author of a project should know, but that does not stop it. */
+/** A non-fatal warning for the author of a project. */
 export interface Notice {
   readonly message: string;
   readonly place?: Place | undefined;
 }
 
 /**
- * Why a project was refused. Reading changes nothing, so it is safe to try again after mending the cause.
+ * Why a project was refused. Reading changes nothing, so it is safe to try again after fixing the cause.
  *
  * | code | meaning |
  * | --- | --- |
@@ -23,7 +23,7 @@ export interface Notice {
  * | `variable` | a reference to a variable is malformed, or a required variable has no value |
  * | `invalid` | a key or value is not allowed, or parts of the project contradict each other |
  * | `limit` | the project is too large or too deeply nested |
- * | `unsupported` | the project is valid, but a stack cannot carry it out |
+ * | `unsupported` | the project is valid, but a stack cannot support it |
  */
 export type ComposeErrorCode =
   | "not-found"

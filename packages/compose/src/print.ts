@@ -19,7 +19,7 @@ export function printModel(model: ComposeModel, format: "json" | "yaml"): string
   return document.toString({ lineWidth: 0, directives: false });
 }
 
-/** The library's own conversion takes three times as long. Equal values share a node in `scalars`. */
+/** Converts a value to a YAML node. The library's own conversion takes three times as long. Equal values share a node in `scalars`. */
 function toNode(value: unknown, scalars: Map<unknown, Scalar>): Node {
   if (Array.isArray(value))
     return Object.assign(new YAMLSeq(), { items: value.map((item) => toNode(item, scalars)) });

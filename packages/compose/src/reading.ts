@@ -10,7 +10,7 @@ import {
 } from "./limits.ts";
 import { isScalar, type Node } from "./tree.ts";
 
-/** What one call of `loadProject` has read and noticed. It keeps the limits for all files together. */
+/** The state of one `loadProject` call: reads files, collects notices, and enforces the limits across all files. */
 export class Reading {
   readonly #fileSystem: FileSystem;
   readonly #contents = new Map<string, Uint8Array>();
@@ -30,7 +30,7 @@ export class Reading {
     return [...this.#contents.keys()];
   }
 
-  /** Of notices with the same `key`, only the first is kept. */
+  /** Records a notice, unless one with the same `key` is already recorded. */
   notice(message: string, place?: Place, key: string = formatNotice({ message, place })): void {
     if (this.#notices.size < NOTICES_MAX && !this.#notices.has(key))
       this.#notices.set(key, { message, place });
@@ -44,7 +44,7 @@ export class Reading {
     throw new ComposeError("not-found", `${file} ${reason}.`, place);
   }
 
-  /** Whether there is a file. A folder is none: `.env` is often one of Python. */
+  /** Whether the file exists. A folder does not count: `.env` is often a Python virtual environment. */
   async has(file: string, place?: Place): Promise<boolean> {
     return typeof (await this.#read(file, place)) === "object";
   }
@@ -69,7 +69,7 @@ export class Reading {
     this.count(1 + Math.floor(text.length / CHARACTERS_PER_VALUE), place);
   }
 
-  /** Counts all of a tree that is used once more, at `depth`. */
+  /** Counts every value of a tree that is reused at `depth`. */
   countTree(node: Node, place: Place, depth = 0): void {
     checkDepth(depth, place);
     this.countText(isScalar(node) ? node.text : "", place);
@@ -132,7 +132,7 @@ function decode(bytes: Uint8Array, file: string, ignored?: RegExp): string {
   return text;
 }
 
-/** Without a byte order mark, UTF-16 shows in the zero byte of its first character. */
+/** Detects the encoding. Without a byte order mark, UTF-16 is recognized by the zero byte in its first character. */
 function encodingOf([first, second]: Uint8Array): string {
   if ((first === 0xff && second === 0xfe) || second === 0) return "utf-16le";
   return (first === 0xfe && second === 0xff) || first === 0 ? "utf-16be" : "utf-8";

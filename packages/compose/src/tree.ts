@@ -1,4 +1,4 @@
-// The content of a file. Nodes never change, so aliases and services that extend others can share them.
+// The parsed tree of a YAML file. Nodes are immutable, so aliases and services that extend others can share them.
 import type { Place } from "./errors.ts";
 
 interface Located {
@@ -13,11 +13,11 @@ export interface Scalar extends Located {
   readonly kind: "string" | "integer" | "float" | "boolean" | "time" | "null";
   /** The value as Compose turns it into text: `31` for `0x1F`. */
   readonly text: string;
-  /** What stands in the file, if YAML read it as something else than a string. */
+  /** The original text, if YAML parsed it as something other than a string. */
   readonly written?: string;
-  /** Of a path that is absolute by now: whether it was written relative to its file. */
+  /** For a resolved path: whether it was written relative to its file. */
   readonly wasRelative?: boolean;
-  /** Whether the text has its beginning from the variable `PWD`. */
+  /** Whether the text began with the variable `PWD`. */
   readonly beganWithPwd?: boolean | undefined;
 }
 
@@ -128,7 +128,7 @@ export function wasRelative(root: Node, path: Path): boolean {
   return isScalar(node) && node.wasRelative === true;
 }
 
-/** Whether the part at `path` has its beginning from the variable `PWD`. */
+/** Whether the part at `path` began with the variable `PWD`. */
 export function beganWithPwd(root: Node, path: Path): boolean {
   const node = nearest(root, path);
   return isScalar(node) && node.beganWithPwd === true;

@@ -1,4 +1,4 @@
-// Times and sizes as Compose writes them.
+// Durations and sizes in Compose's format.
 const NANOSECONDS: Readonly<Record<string, number>> = {
   ns: 1,
   us: 1e3,

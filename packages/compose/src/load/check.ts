@@ -1,25 +1,25 @@
-// Whether the parts of a project fit together.
+// Checks that the parts of a project are consistent with each other.
 import { ComposeError } from "../errors.ts";
 import type { ComposeModel } from "../model/project.ts";
 import type { Service } from "../model/service.ts";
 import { suggest } from "../shapes/suggest.ts";
 import { locate, type Node, type Path } from "../tree.ts";
 
-/** Where something is wrong, and the rest of a sentence that starts with that path. */
+/** The path of an invalid value, and the error message that follows that path. */
 type Problem = readonly [Path, string];
 
 /** The top-level keys whose entries services use. */
 export const SECTIONS = ["networks", "volumes", "secrets", "configs", "models"] as const;
 
-/** The use of a top-level entry by a service. */
+/** A service's reference to a top-level entry. */
 export interface Use {
   readonly section: (typeof SECTIONS)[number];
   readonly name: string;
-  /** Below the service. */
+  /** The path of the reference, relative to the service. */
   readonly path: Path;
 }
 
-/** All that a service uses. */
+/** Lists the top-level entries that a service references. */
 export function usesOf({
   networks = {},
   models = {},
@@ -52,7 +52,7 @@ export function usesOf({
   ];
 }
 
-/** Throws for the first problem. `inactive` has the services whose profiles are not active. */
+/** Validates the model, and throws at the first problem. `inactive` lists the services whose profiles are not active. */
 export function checkModel(
   model: ComposeModel,
   inactive: ReadonlyMap<string, Service>,
@@ -168,7 +168,7 @@ function* checkOthers(
   }
 }
 
-/** Searches depth first, with a stack of its own: a chain may be as long as the project. */
+/** Finds a dependency cycle. The depth-first search is iterative, because a chain may include every service. */
 function findCycle(services: ReadonlyMap<string, Service>): string[] | undefined {
   const states = new Map<string, "open" | "done">();
   const stack = [{ name: "", waiting: [...services.keys()].reverse() }];

@@ -1,4 +1,4 @@
-// Makes one tree of all files: those that are merged, included and extended.
+// Combines merged, included and extended files into one tree.
 import { dirname } from "node:path";
 import { ComposeError, type Place } from "../errors.ts";
 import { checkDepth, type Reading } from "../reading.ts";
@@ -62,7 +62,7 @@ export class Combiner {
     return documents;
   }
 
-  /** Returns undefined if the files are empty. `parents` are the files that include them, at `place`. */
+  /** Merges the files into one tree, or returns undefined if they are empty. `parents` are the files that include them, at `place`. */
   async combine(
     sources: Sources,
     parents: readonly string[] = [],
@@ -102,7 +102,7 @@ export class Combiner {
     });
   }
 
-  /** Puts the included projects below a document. */
+  /** Merges a document over the projects that it includes. */
   async #include(document: Node, sources: Sources, parents: readonly string[]): Promise<Node> {
     const list = childOf(document, "include");
     if (document.kind !== "mapping" || list === undefined) return document;

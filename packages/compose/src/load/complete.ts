@@ -1,4 +1,4 @@
-// Adds to a service what follows from its other keys, from variables and from files.
+// Completes a service with values derived from its other keys, from variables and from files.
 import type { Named } from "../model/common.ts";
 import type { Dependency, Service } from "../model/service.ts";
 import type { Reading } from "../reading.ts";
@@ -6,7 +6,7 @@ import { childOf, locate, type Node } from "../tree.ts";
 import { readEnvFile } from "../variables/env-file.ts";
 import { isStoredFile, lookUp, type Sources } from "./find.ts";
 
-/** A service as its shape reads it. */
+/** A service as parsed, before derived values are added. */
 export interface WrittenService extends Service {
   readonly env_file?: readonly {
     readonly path: string;
@@ -15,7 +15,7 @@ export interface WrittenService extends Service {
   }[];
 }
 
-/** `node` is the service in the tree. */
+/** Adds the derived values to a parsed service. `node` is the service in the YAML tree. */
 export async function completeService(
   written: WrittenService,
   node: Node,
@@ -54,7 +54,7 @@ export async function completeService(
   return defined(service) as Service;
 }
 
-/** A service needs those that it links to, or shares something with. Of several reasons, the last counts. */
+/** Lists implicit dependencies: services that this one links to or shares something with. For duplicates, the last entry wins. */
 function impliedDependencies(service: Service): [string, Dependency][] {
   const started = { condition: "service_started", required: true } as const;
   const nameOf = (text: string): string => text.split(":", 1)[0] ?? text;
@@ -114,7 +114,7 @@ async function readLabels(
   return [...labels, ...Object.entries(service.labels ?? {})];
 }
 
-/** Gives names without a value that of the variable. */
+/** Fills in each name that has no value from the variable of that name. */
 function inherit(
   values: Named<string | null> | undefined,
   sources: Sources,

@@ -14,11 +14,11 @@ const OVERRIDE_NAMES = [
   "docker-compose.override.yaml",
 ];
 
-/** The files of a project, in the order of merging, with what their values are relative to. */
+/** The files of a project in merge order, with their base directory and variables. */
 export interface Sources {
   readonly files: readonly string[];
   readonly directory: string;
-  /** With the stored variables. */
+  /** The variables for interpolation, including those stored in the swarm. */
   readonly env: ReadonlyMap<string, string>;
   readonly stored: StoredVariables;
 }
@@ -81,7 +81,7 @@ export function lookUp({ env, stored }: Sources, name: string): string | undefin
   return env.get(name);
 }
 
-/** Whether the stored variables stand for this file, so that it may be missing. */
+/** Whether the stored variables substitute for this file, so that it may be missing. */
 export function isStoredFile({ directory, stored }: Sources, path: string): boolean {
   return stored.values.size > 0 && path === join(directory, ".env");
 }
@@ -120,7 +120,7 @@ function split(text: string | undefined, separator: string): string[] {
     .filter((part) => part !== "");
 }
 
-/** Undefined for an empty list. */
+/** Returns the list, or undefined if it is empty. */
 export function nonEmpty<T extends readonly unknown[]>(items: T | undefined): T | undefined {
   return items?.length === 0 ? undefined : items;
 }

@@ -15,7 +15,7 @@ import { Combiner } from "./combine.ts";
 import { completeService, defined, namedOf, type WrittenService } from "./complete.ts";
 import { findSources, nonEmpty, type Sources } from "./find.ts";
 
-/** A project as its shape reads it. */
+/** A project as parsed, before derived values are added. */
 interface Written extends Omit<ComposeModel, "name" | "services"> {
   readonly version?: string;
   readonly services?: Named<WrittenService>;

@@ -7,7 +7,7 @@ export type Named<T> = Readonly<Record<string, T>>;
 /** A number of bytes in decimal digits, such as `"1048576"`. `"-1"` means no limit. */
 export type Bytes = string;
 
-/** A time as Go writes it, such as `"1m30s"` or `"500ms"`. `parseDuration` reads it. */
+/** A duration in Go's format, such as `"1m30s"` or `"500ms"`. `parseDuration` reads it. */
 export type Duration = string;
 
 /** A limit of a process. A number is both the soft and the hard limit. */
@@ -33,7 +33,7 @@ export interface DeviceRequest extends Extensible {
   readonly options?: Named<string>;
 }
 
-/** A command that runs at a point in the life of a container. */
+/** A container lifecycle hook. */
 export interface Hook extends Extensible {
   readonly command?: readonly string[] | null;
   readonly image?: string;

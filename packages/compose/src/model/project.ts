@@ -14,7 +14,7 @@ export interface Project {
   /** The variables of `storedEnv` to which the shell or a file gives another value. */
   readonly overrides?: readonly VariableOverride[] | undefined;
   readonly notices: readonly Notice[];
-  /** Where a part of the model was written, such as `["services", "web", "ports", 0]`. For a default, it is the nearest part around it. */
+  /** Returns the source location of a model path, such as `["services", "web", "ports", 0]`. For a default value, returns that of the nearest ancestor. */
   locate(path: readonly (string | number)[]): Place | undefined;
   /** Whether a part of the model, such as the `source` of a bind mount, was written as a relative path. The model has it absolute. */
   wasRelative(path: readonly (string | number)[]): boolean;
@@ -22,7 +22,7 @@ export interface Project {
   beganWithPwd?(path: readonly (string | number)[]): boolean;
 }
 
-/** A local value that wins over a stored one. */
+/** A local value that overrides a variable stored in the swarm. */
 export interface VariableOverride {
   readonly name: string;
   /** The absolute path of the file that has it. Absent for the shell. */
@@ -47,7 +47,7 @@ export interface ComposeModel extends Extensible {
 
 /** What networks, volumes, configs and secrets have in common. */
 export interface Resource extends Extensible {
-  /** By default `PROJECT_KEY`, or only the key if it is external. */
+  /** The name in the swarm. Default: `PROJECT_KEY`, or only the key if the resource is external. */
   readonly name: string;
   readonly external?: boolean;
   readonly driver?: string;

@@ -21,7 +21,7 @@ export interface Service extends Extensible {
   readonly cap_drop?: readonly string[];
   readonly cgroup?: string;
   readonly cgroup_parent?: string;
-  /** null keeps that of the image. An empty list clears it. */
+  /** Overrides the image's command. null keeps it, and an empty list clears it. */
   readonly command: readonly string[] | null;
   readonly configs?: readonly FileReference[];
   readonly container_name?: string;
@@ -50,7 +50,7 @@ export interface Service extends Extensible {
   readonly domainname?: string;
   /** Like `command`. */
   readonly entrypoint: readonly string[] | null;
-  /** With the variables of `env_file`. null stands for a variable that has no value anywhere. */
+  /** The environment, including the variables of `env_file`. null means that a variable has no value anywhere. */
   readonly environment?: Named<string | null>;
   readonly expose?: readonly string[];
   readonly external_links?: readonly string[];
@@ -65,7 +65,7 @@ export interface Service extends Extensible {
   readonly ipc?: string;
   readonly isolation?: string;
   readonly label_file?: readonly string[];
-  /** With the labels of `label_file`. */
+  /** The container labels, including those of `label_file`. */
   readonly labels?: Named<string>;
   readonly links?: readonly string[];
   readonly logging?: Extensible & { readonly driver?: string; readonly options?: Named<string> };

@@ -7,7 +7,7 @@ const PART =
 
 /**
  * Splits a command into words, as Compose does. No shell is involved: nothing is expanded, and the words end at an operator such
- * as `&&`, which is where `rest` starts. Returns undefined if a quote or parenthesis is not in order.
+ * as `&&`, which is where `rest` starts. Returns undefined if a quote or parenthesis is unbalanced.
  */
 export function splitCommand(text: string): { words: string[]; rest: string } | undefined {
   const words: string[] = [];

@@ -1,4 +1,4 @@
-// Commands that run beside the main one.
+// The schemas of lifecycle hooks and `develop`.
 import { command } from "./command.ts";
 import { list, oneOrMore, set } from "./lists.ts";
 import { type Fields, struct, variables } from "./mappings.ts";

@@ -1,4 +1,4 @@
-// What services and builds ask of their machine.
+// The schemas of the host resources that services and builds request.
 import { fieldsOf, listOf, scalarOf } from "../tree.ts";
 import { list, set } from "./lists.ts";
 import { type Fields, labels, named, struct } from "./mappings.ts";
@@ -80,7 +80,7 @@ export const gpus: Shape = withShortForm(deviceRequests([]), (node) =>
     : undefined,
 );
 
-/** Compose writes these keys with a capital letter in JSON. */
+/** The schema of a per-device setting of `blkio_config`. Compose capitalizes the keys of its entries in JSON. */
 function perDevice(key: string, shape: Shape, zero: unknown): Shape {
   const capital = key.charAt(0).toUpperCase() + key.slice(1);
   return list({

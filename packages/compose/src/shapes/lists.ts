@@ -11,7 +11,7 @@ import {
 } from "./shape.ts";
 import { string, toPlain } from "./values.ts";
 
-/** Items with the same key are the same thing. The last one takes the place of the first. */
+/** Returns the identity of a list item. Among items with the same key, the last replaces the first. */
 type KeyOf = (item: Node) => string | undefined;
 
 /** A list. Merging appends the items that it does not have yet. */

@@ -50,7 +50,7 @@ const extensionMapping = keyByKey(() => extension);
 
 interface StructOptions {
   readonly required?: readonly string[];
-  /** The values of keys that are not written. */
+  /** Default values for omitted keys. */
   readonly defaults?: Fields;
 }
 

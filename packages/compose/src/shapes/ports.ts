@@ -5,7 +5,7 @@ import { struct } from "./mappings.ts";
 import { type At, below, invalid, refined, type Shape, withShortForm } from "./shape.ts";
 import { integer, string, stringOrNumber } from "./values.ts";
 
-/** A port in its long form: a mapping, and five keys with their values. */
+/** The number of values in a long-form port: a mapping, and five keys with their values. */
 const VALUES_PER_PORT = 11;
 
 const address = refined(string, (text, node, at) => {
@@ -26,7 +26,7 @@ const port = struct(
   { required: ["target"], defaults: { mode: "ingress", protocol: "tcp" } },
 );
 
-/** For Compose, `published: 80` and `published: "80"` are two ports. */
+/** The merge key of a port. For Compose, `published: 80` and `published: "80"` are two ports. */
 function keyOf(item: Node): string {
   const { kind } = childOf(item, "published") ?? {};
   return [

@@ -18,7 +18,7 @@ import { boolean, integer, string, stringOrNumber } from "./values.ts";
 
 const driver = { driver: string, driver_opts: named(stringOrNumber) };
 
-/** Something that has a name outside of the project. It may be null, and may have the old form `external: { name }`. */
+/** The schema of a top-level resource, which has a name outside of the project. It may be null, and may have the old form `external: { name }`. */
 function resource(table: Fields<Shape>, defaults: Fields = {}): Shape<Fields> {
   const shape = struct(
     { name: keptInModel(string), external: boolean, labels, ...table },
@@ -52,7 +52,7 @@ const pool = struct({
   aux_addresses: named(string),
 });
 
-/** The later subnets count. One that was there before keeps its other keys. */
+/** The schema of address pools. On merge, the later list of subnets wins, but a subnet in both keeps its other keys. */
 const pools: Shape = {
   ...list(pool),
   merge(base, over) {

@@ -67,7 +67,7 @@ const healthcheck = struct({
 const logOption = textFrom("a string or a number", "string", "integer", "float", "time", "null");
 const loggingFields = struct({ driver: string, options: named(logOption) });
 
-/** The options of one driver mean nothing to another. */
+/** The schema of `logging`. Options are not merged across different drivers. */
 const logging: Shape = {
   ...loggingFields,
   merge(base, over) {

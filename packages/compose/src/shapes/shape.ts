@@ -1,5 +1,4 @@
-// The keys of the specification form a table of shapes. A shape knows all about its value: short forms, merging, checks and the
-// form in the model.
+// A shape is the schema of one value in the Compose specification. It defines the value's short forms, merging, validation and form in the model.
 import { ComposeError } from "../errors.ts";
 import type { Reading } from "../reading.ts";
 import { type Node, untagged } from "../tree.ts";
@@ -11,7 +10,7 @@ export interface At {
   readonly reading: Reading;
 }
 
-/** What the values of one file are relative to. */
+/** The context of one file, against which its values are resolved. */
 export interface Origin extends At {
   readonly directory: string;
   readonly lookup: (name: string) => string | undefined;
@@ -20,11 +19,11 @@ export interface Origin extends At {
 /** How a model is printed. */
 export type Format = "json" | "yaml";
 
-/** The treatment of a value, in the order of the steps. */
+/** The schema of a value. Its processing steps are listed in the order in which they run. */
 export interface Shape<T = unknown> {
   /** For each file: returns the long form, with absolute paths. Leaves a value of the wrong kind to `read`. */
   readonly expand?: (node: Node, origin: Origin) => Node;
-  /** Puts a later value over an earlier one. By default the later one wins, unless it is null. */
+  /** Merges a later value over an earlier one. By default the later one wins, unless it is null. */
   readonly merge?: (base: Node, over: Node) => Node;
   /** Checks the merged value, and returns its form in the model. */
   readonly read: (node: Node, at: At) => T;
@@ -69,12 +68,12 @@ export function expandChild(
   return expand(shape, node, { path: below(origin, step).path, reading, directory, lookup });
 }
 
-/** The error for a value. `problem` continues a sentence that starts with its path. */
+/** Creates the error for an invalid value. The message is the value's path, followed by `problem`. */
 export function invalid(node: Node, at: At, problem: string): ComposeError {
   return new ComposeError("invalid", `${at.path} ${problem}`, node.place);
 }
 
-/** A kind in the words of a message. */
+/** Names a node kind for an error message. */
 export function describeKind(kind: Node["kind"]): string {
   if (kind === "integer" || kind === "float") return "a number";
   return kind === "time" ? "a date" : `a ${kind}`;
@@ -88,7 +87,7 @@ export function expected(what: string, node: Node, at: At): ComposeError {
   return invalid(node, at, `must be ${what}, not ${describeKind(node.kind)}.${advice}`);
 }
 
-/** The model has this key also if it is false, zero or empty. */
+/** Keeps the key in the model even if its value is false, zero or empty. */
 export function kept<T>(shape: Shape<T>): Shape<T> {
   return { ...shape, isEmpty: undefined };
 }

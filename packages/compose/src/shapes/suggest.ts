@@ -11,7 +11,7 @@ export function suggest(typed: string, known: Iterable<string>): string {
   return best === undefined ? "" : ` Did you mean "${best}"?`;
 }
 
-/** The characters to add, remove or replace. */
+/** Returns the edit distance between two strings. */
 function countEdits(from: string, to: string): number {
   let row = Array.from({ length: to.length + 1 }, (_, index) => index);
   for (let done = 0; done < from.length; done += 1) {

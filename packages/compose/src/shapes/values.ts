@@ -53,7 +53,7 @@ export const anyText: Shape<string> = textFrom(
   "null",
 );
 
-/** One of some words. */
+/** A string that must be one of `words`. */
 export function oneOf(...words: readonly string[]): Shape<string> {
   return refined(string, (word, node, at) => {
     if (words.includes(word)) return word;
@@ -111,7 +111,7 @@ export function integer({
   });
 }
 
-/** A whole number that must not be a string. In one, `0755` would silently be decimal. */
+/** An integer that must not be quoted. In a string, `0755` would silently be read as decimal. */
 export const unquotedInteger: Shape<number> = refined(
   scalar("a number without quotes", "integer"),
   (_scalar, node, at) => integer({ min: 0 }).read(node, at),
@@ -147,7 +147,7 @@ export const bytes: Shape<string> = sizeOf(
 /** A size that must not be a plain number. */
 export const bytesInString: Shape<string> = sizeOf(scalar("a string such as 512m", "string"));
 
-/** A time that may be zero. */
+/** A duration that may be zero. */
 export const duration: Shape<string> = kept(
   refined(scalar("a time such as 30s", "string"), ({ text }, node, at) => {
     const time = parseDuration(text);

@@ -14,7 +14,7 @@ const STOPS_BY_DEFAULT: readonly (readonly [label: RegExp, exception: string])[]
   [/^bckupr\.volumes(?:\.|$)/, "bckupr.stop"],
 ];
 
-/** A tool that stops a container through the Engine would copy the files while the next task writes to them. */
+/** Warns about backup tools that stop containers through the Engine: they would copy the files while the replacement task writes to them. */
 export function noticeStoppingBackupTools({ labels = {} }: Service, report: Report): void {
   const names = Object.keys(labels).filter((name) => labels[name] !== "false");
   const stopsByDefault = (name: string): boolean =>

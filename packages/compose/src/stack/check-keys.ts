@@ -3,7 +3,7 @@ import type { Report } from "./report.ts";
 
 const UNKNOWN: Row = { result: "notice", text: "a stack does not know this key" };
 
-/** Reports each key of `part` that a stack does not carry out. */
+/** Reports each key of `part` that a stack does not support. */
 export function checkKeys(part: object, table: Table, report: Report, isInProcess = false): void {
   const isProcess =
     "image" in part && typeof part.image === "string" ? part.image === "process" : isInProcess;
@@ -20,7 +20,7 @@ export function checkKeys(part: object, table: Table, report: Report, isInProces
   }
 }
 
-/** The refusal of what only containers have. */
+/** The error message for a container-only setting on a process service. */
 export const NOT_FOR_PROCESSES =
   "not supported for `image: process`. Remove it, or use a container image";
 

@@ -61,7 +61,7 @@ export function variablesOf(context: Context, more?: Named<string | null>): stri
   );
 }
 
-/** Nodes without overlay networks must know the ports of a process. */
+/** Translates `expose`. Nodes without overlay networks must know the ports of a process. */
 function declaredPorts({ service: { expose = [] }, report }: Context): Named<string> {
   const variables: Record<string, string> = {};
   for (const [index, text] of expose.entries()) {

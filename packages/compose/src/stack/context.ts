@@ -10,7 +10,7 @@ export interface StackContext {
   readonly project: Project;
   readonly sources: Sources;
   readonly files: Files;
-  /** By the name of an image, the service that builds it. */
+  /** Maps an image name to the service that builds it. */
   readonly builders: ReadonlyMap<string, Service>;
   /** What the relative paths of the project become. */
   readonly folders: Folders;
@@ -18,22 +18,22 @@ export interface StackContext {
   readonly jobs: ReadonlySet<string>;
   /** The keys of the services that others wait for until they are healthy. */
   readonly servers: ReadonlySet<string>;
-  /** By the key of a service, the further names that `links` give it. */
+  /** Maps a service key to the aliases that `links` give it. */
   readonly links: ReadonlyMap<string, readonly string[]>;
-  /** By the key of a service, the labels that `x-standby` gives it. */
+  /** Maps a service key to the labels that `x-standby` gives it. */
   readonly standbyLabels: ReadonlyMap<string, Readonly<Record<string, string>>>;
-  /** By a port such as `80/tcp`, the services that publish it so far. */
+  /** Maps a port such as `80/tcp` to the services that publish it so far. */
   readonly publishers: Map<string, { readonly key: string; readonly isIngress: boolean }>;
 }
 
-/** What the translation of one service reads. */
+/** The context for translating one service. */
 export interface Context extends StackContext {
-  /** Such as `api`. */
+  /** The service's key in the Compose file, such as `api`. */
   readonly key: string;
-  /** Such as `shop_api`. */
+  /** The service's name in the swarm, such as `shop_api`. */
   readonly name: string;
   readonly service: Service;
   readonly isProcess: boolean;
-  /** About this service. */
+  /** Collects notices and errors about this service. */
   readonly report: Report;
 }

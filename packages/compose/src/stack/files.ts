@@ -10,13 +10,13 @@ import { STACK_LABEL, validName } from "./text.ts";
 
 const PROGRAM = /^(?:#!|.ELF)/s;
 
-/** Bundles and images are not encrypted, so they are no place for a secret. */
+/** Advice for oversized files. Bundles and images are not encrypted, so they are not suggested for secrets. */
 const WAYS_OF_LARGE_FILES = {
   config: "Mount the folder of the file with `:ro`, or copy it into the image",
   secret: "Copy the file to the nodes, and mount its absolute path with `:ro`",
 };
 
-/** What a file is kept as. */
+/** The kind of swarm object that stores a file. */
 export type FileKind = "secret" | "config";
 
 /** A secret or config in a task. */
@@ -66,7 +66,7 @@ export class Files {
     return { kind, name, file: { Name, UID: uid, GID: gid, Mode } };
   }
 
-  /** Compose mounts the file itself, with its mode. The owner's id means nothing on a node, so all users may read the copy. */
+  /** Returns the default file mode. Compose mounts the file itself, with its mode. The owner's id means nothing on a node, so all users may read the copy. */
   async #defaultMode(kind: FileKind, { name, file }: FileObject, report: Report): Promise<number> {
     const { mode = 0o444 } = (file === undefined ? undefined : await statOf(file)) ?? {};
     const content = atob(this.#specs[kind].get(name)?.Data ?? "");

@@ -25,7 +25,7 @@ export function pullLabelsOf({ pull_policy: policy }: Service): Record<string, s
   return policy === "missing" || policy === "never" ? { "waggle.pull-policy": policy } : {};
 }
 
-/** By the name of an image, with its tag, the first service that builds it. */
+/** Maps each tagged image name to the first service that builds it. */
 export function buildersOf(model: ComposeModel): Map<string, Service> {
   const builders = new Map<string, Service>();
   for (const [key, service] of Object.entries(model.services).reverse())

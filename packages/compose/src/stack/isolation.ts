@@ -7,7 +7,7 @@ interface Translated {
   readonly report: Report;
 }
 
-/** The networks of a file can keep two services apart. If both are in the ingress network, that one connects them. */
+/** Warns when the ingress network connects two services that the file's networks isolate from each other. */
 export function noticeSharedIngress(
   services: readonly Translated[],
   isNew: (name: string) => boolean,
@@ -25,7 +25,7 @@ export function noticeSharedIngress(
   }
 }
 
-/** A port in place of a route would lose the route's TLS and password. A process has no ports in mode `host`. */
+/** Advice on leaving the ingress network. A port in place of a route would lose the route's TLS and password. A process has no ports in mode `host`. */
 function howToLeave(spec: StackServiceJson): string {
   return hasRoute(spec) || spec.Spec.TaskTemplate.ContainerSpec.Image === "process"
     ? ""

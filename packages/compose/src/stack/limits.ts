@@ -1,4 +1,4 @@
-// The limits of the managers. A project that exceeds one is mended or refused here, where its lines are known.
+// The limits of the managers. A project that exceeds one is adjusted or refused here, where its lines are known.
 
 /** The most characters in the name of a stack, service or network. */
 export const NAME_LENGTH_MAX = 63;
@@ -9,5 +9,5 @@ export const FILE_NAME_LENGTH_MAX = 55;
 /** The size that a secret or config must stay below. */
 export const FILE_BYTES_END = { secret: 512_000, config: 1_024_000 } as const;
 
-/** The largest profile of seccomp. */
+/** The maximum size of a seccomp profile, in bytes. */
 export const PROFILE_BYTES_MAX = 131_072;

@@ -60,7 +60,7 @@ export async function storageOf(context: Context): Promise<Storage> {
 }
 
 /**
- * Such an anonymous volume only shields the image's dependencies from a folder that is mounted for development. If that folder
+ * Whether an anonymous volume only shields the image's dependencies from a folder that is mounted for development. If that folder
  * is left out, the volume would keep the dependencies of the first build for ever.
  */
 function shieldsDependencies(

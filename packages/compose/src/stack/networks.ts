@@ -101,7 +101,7 @@ export function attachmentsOf(context: Context): NonNullable<TaskSpecJson["Netwo
   });
 }
 
-/** By the key of a service, the names that others give it in `links`. */
+/** Maps a service key to the aliases that other services give it in `links`. */
 export function linksOf({ services }: ComposeModel): Map<string, string[]> {
   const found = new Map<string, string[]>();
   for (const link of Object.values(services)

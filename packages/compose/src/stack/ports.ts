@@ -38,7 +38,7 @@ export function endpointOf(context: Context): EndpointSpecJson {
 }
 
 /**
- * A published port would open such a service to all, and give it a way out. A file with `driver: overlay` is written for
+ * Whether all networks of the service are internal. A published port would expose it, and give it outbound access. A file with `driver: overlay` is written for
  * Docker Swarm, which does that.
  */
 function hasOnlyInternalNetworks({ project: { model }, service }: Context): boolean {
@@ -80,7 +80,7 @@ function portOf({ service, isProcess }: Context, port: Port, report: Report): Po
   return { Name, Protocol, TargetPort, PublishedPort: Number(first), PublishMode, HostIP };
 }
 
-/** Ports in mode `host` may repeat, since their tasks can be on different nodes. Each rival is named once, not for each port of a range. */
+/** Claims a published port, and reports conflicts. Ports in mode `host` may repeat, since their tasks can be on different nodes. Each conflicting service is named once per range. */
 function claim(
   { publishers, key }: Context,
   port: PortJson,

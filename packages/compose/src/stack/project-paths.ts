@@ -103,7 +103,7 @@ async function folderMount(
   return { Type: "bundle", Source, Target: literal(target), ReadOnly: true };
 }
 
-/** A path of the nodes, or a subpath of a volume, may be a file. */
+/** Whether the mount is known to be a folder. A host path, or a subpath of a volume, may be a file. */
 async function isFolderMount({ folders }: Context, mount: Mount): Promise<boolean> {
   if (mount.type !== "bind") return mount.volume?.subpath === undefined;
   const use = folders.uses.find((each) => each.mount === mount);

@@ -1,4 +1,4 @@
-// The managers refuse a stack in the terms of its spec. This module finds the line of the project that they mean.
+// Maps the managers' validation errors, which refer to the stack spec, back to lines of the project.
 import type { Notice } from "../errors.ts";
 import type { Report } from "./report.ts";
 
@@ -38,7 +38,7 @@ const BY_NAME = /^(service|network|secret|config) (\S+?)(?:-pre-start-\d+)?: (.*
 const TOO_MANY = /^the stack has \d+ (service|network|secret|config)s/;
 const TOO_LARGE = /^the (?:request body|object|transaction) .*\d (?:bytes|values)/;
 
-/** A refusal of the managers, at the part of the project that it is about. `undefined` if it names none. */
+/** Attaches the source location to an error message from the managers. Returns `undefined` if it names no part of the project. */
 export function locateRefusal(parts: readonly Part[], message: string): Notice | undefined {
   const text = message.replace(/^rpc error: code = \w+ desc = /, "").replace(/\.$/, "");
   const all = (kind: string): Part[] => parts.filter((part) => part.kind === kind.toLowerCase());
@@ -66,7 +66,7 @@ function atField(part: Part | undefined, fields: string): Report | undefined {
   return field === undefined ? part?.report : part?.report.at(KEYS_OF_FIELDS[field] ?? field);
 }
 
-/** The limit of a request also counts the content of secrets and configs. That of a revision does not. */
+/** Attributes a size error to the largest object. The limit of a request also counts the content of secrets and configs. That of a revision does not. */
 function atLargest(parts: readonly Part[], text: string): Notice | undefined {
   const countsFiles = /^the request body .* bytes/.test(text);
   const [largest] = parts

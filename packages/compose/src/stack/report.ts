@@ -7,7 +7,7 @@ interface Findings {
   readonly refusals: Map<string, Notice>;
 }
 
-/** Collects notices and refusals about one part of a project. A refusal does not throw, so that the user sees all at once. */
+/** Collects notices and errors about one part of a project. Reporting an error does not throw, so the user sees all errors together. */
 export class Report {
   readonly path: Path;
   readonly #project: Project;
@@ -23,7 +23,7 @@ export class Report {
     this.#findings = findings;
   }
 
-  /** The report about a part of this part. */
+  /** Returns the collector for a nested key or item. */
   at(...steps: Path): Report {
     return new Report(this.#project, [...this.path, ...steps], this.#findings);
   }
@@ -44,13 +44,13 @@ export class Report {
     throw new ComposeError("unsupported", lines.join("\n"), first.place);
   }
 
-  /** The text with the keys and the line of this part. */
+  /** Adds this part's key path and source location to a message. */
   describe(text: string): Notice {
     const keys = this.path.filter((step) => typeof step === "string").join(".");
     return { message: `${keys}: ${text}.`, place: this.#project.locate(this.path) };
   }
 
-  /** The ports of a range, and the steps before a service, would repeat a message. */
+  /** Records a message once. Port ranges and `pre_start` steps would otherwise repeat it. */
   #add(found: Map<string, Notice>, text: string): void {
     const notice = this.describe(text);
     found.set(formatNotice(notice), notice);

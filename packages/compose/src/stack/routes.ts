@@ -145,7 +145,7 @@ function unknownKey(name: string): string {
   return `a route has no such key. ${known ? `Write \`${known}\`` : `It has ${Object.keys(KEYS).join(", ")}`}`;
 }
 
-/** Never quotes the value: it may be the password itself. */
+/** Resolves the secret that a route names. An error never quotes the value: it may be the password itself. */
 async function secretName(
   { project, files }: Context,
   source: string,

@@ -42,7 +42,7 @@ export function scheduleLabelsOf({ project, service, report }: Context): Record<
     report
       .at("pre_start")
       .refuse("these steps would not run before each run of the schedule. Put them into `command`");
-  // Without its schedule, the command would run at once, and again whenever it ends.
+  // Without its schedule, the command would run immediately, and again whenever it exits.
   if (service.deploy?.["x-schedule"] !== undefined)
     report.at("deploy", "x-schedule").refuse("has no effect here. Move it out of `deploy`");
   if (service["x-schedules"] !== undefined)

@@ -10,7 +10,7 @@ import { hasSchedule } from "./schedule.ts";
 /** Microseconds: the kernel's default for `cpu_period`. */
 const CPU_PERIOD = 100_000;
 
-/** The words of Docker's containers and of its services. Compose takes both. */
+/** Restart policies, in the spelling of both Docker containers and services. Compose accepts both. */
 const RESTARTS = {
   no: "none",
   always: "any",
@@ -20,7 +20,7 @@ const RESTARTS = {
   any: "any",
 } as const;
 
-/** A time of the model in the unit of specs. */
+/** Converts a duration of the model to nanoseconds, the unit of specs. */
 export function nanoseconds(time: Duration | undefined): number | undefined {
   return time === undefined ? undefined : parseDuration(time);
 }
@@ -71,7 +71,7 @@ export function restartOf(
   };
 }
 
-/** Whether the service ends for good when it exits with 0. One that has the signs of a server is restarted. */
+/** Whether the service may be a one-time setup step, which is not restarted after it exits with 0. A service that looks like a server is restarted. */
 export function maySetUp({ service, servers, key }: Context, routeLabels: Named<string>): boolean {
   const { restart, deploy, ports = [], expose = [] } = service;
   const labels = Object.keys({ ...routeLabels, ...deploy?.labels });
@@ -111,12 +111,12 @@ function quotaOf({ cpu_quota: quota = 0, cpu_period: period = CPU_PERIOD }: Serv
   return quota / period;
 }
 
-/** The model has the precision of a float of 32 bits. */
+/** Converts CPUs to billionths of a CPU. The model has only 32-bit float precision. */
 function nanoCpus(cpus = 0): number {
   return amount(Math.round(cpus * 1e4) * 1e5);
 }
 
-/** Compose writes "no limit" as -1, and specs as 0. */
+/** Converts a limit. Compose writes "no limit" as -1, and specs as 0. */
 function amount(value: string | number = 0): number {
   return Math.max(Number(value), 0);
 }

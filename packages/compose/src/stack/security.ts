@@ -51,7 +51,7 @@ function hostPidOf({ service, report }: Context): true | undefined {
   return undefined;
 }
 
-/** In the form of `docker stack deploy`. */
+/** Normalizes capability names as `docker stack deploy` does. */
 function capabilitiesOf(names: readonly string[] = []): string[] {
   return [
     ...new Set(names.map((name) => name.toUpperCase().replace(/^(?!CAP_|ALL$)/, "CAP_"))),

@@ -2,7 +2,7 @@ import type { Context } from "./context.ts";
 import { isProjectPath } from "./folders/paths.ts";
 
 /**
- * The mounts of a service have no field for `z` and `Z`, so labels of the container tell the node. Only paths of the nodes need
+ * Translates the SELinux options `z` and `Z` to container labels, because service mounts have no field for them. Only host paths need
  * them: volumes and the files of the project are always labelled, and a node replaces Docker's socket by its own.
  */
 export function relabelLabelsOf({

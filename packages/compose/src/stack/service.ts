@@ -116,7 +116,7 @@ function dependenciesOf({ project: { model }, service }: Context): StackDependen
     }));
 }
 
-/** A step of `pre_start` has the files and networks of its service, but does not answer to its names. */
+/** Translates a `pre_start` step. It shares its service's files and networks, but not its network aliases. */
 function stepOf(context: Context, task: TaskSpecJson, step: Hook): TaskSpecJson {
   const { ContainerSpec: container } = task;
   const Image =

@@ -1,7 +1,7 @@
 import type { TaskSpecJson } from "@waggle/client";
 import type { Source } from "./translation.ts";
 
-/** The sources of a stack. Until their references are known, specs have placeholders. */
+/** Collects the images and folders that a stack needs. Specs contain placeholders until the final references are known. */
 export class Sources {
   readonly #byPlaceholder = new Map<string, Source>();
 
@@ -42,7 +42,7 @@ export class Sources {
   }
 }
 
-/** A build that several services share has the aliases of all. */
+/** Merges two equal sources. A build that several services share has the aliases of all. */
 function merged(first: Source, second: Source): Source {
   if (first.kind !== "build" || second.kind !== "build") return first;
   return { ...first, aliases: [...(first.aliases ?? []), ...(second.aliases ?? [])] };

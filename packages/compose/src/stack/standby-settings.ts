@@ -44,7 +44,7 @@ export function stricterOf(one: StandbyLabels, other: StandbyLabels): StandbyLab
   return labels;
 }
 
-/** The value of a variable is a text. */
+/** Whether the value disables the standby. It may be a string, because variables expand to strings. */
 function isOff(value: unknown): boolean {
   return [undefined, null, false, "false"].some((off) => off === value);
 }

@@ -23,13 +23,13 @@ interface Scope {
   readonly root: Report;
 }
 
-/** A service that has the data, and why it does not pin them. */
+/** A service that mounts the data, and the reason if it does not pin that data. */
 interface User {
   readonly key: string;
   readonly obstacle: string | undefined;
 }
 
-/** A mapping of the file that may have the key. */
+/** A YAML mapping in which `x-standby` may appear. */
 interface Holder {
   readonly part: object;
   readonly report: Report;
@@ -66,7 +66,7 @@ export function standbyLabelsOf(
   return labels;
 }
 
-/** Compose ignores unknown keys that start with `x-`, so a mistake would leave the data without a copy. */
+/** Reports misplaced or misspelled keys. Compose ignores unknown keys that start with `x-`, so a mistake would leave the data without a copy. */
 function reportMistakes(model: ComposeModel, holders: readonly Holder[], root: Report): void {
   // At the top level, the key may hold an anchor.
   if (KEY in model && !holders.some(({ part }) => KEY in part))
@@ -112,7 +112,7 @@ function folderHolders({ project, folders, root }: Scope): Holder[] {
   );
 }
 
-/** A service asks for all its volumes, also for those of its image. */
+/** Yields the mappings within services that may have `x-standby`. On the service itself, it covers all its volumes, including those of its image. */
 function* serviceHolders(scope: Scope): Generator<Holder> {
   const { model } = scope.project;
   for (const [key, service] of Object.entries(model.services)) {

@@ -29,7 +29,7 @@ const SWARM_FIELD =
   /\{\{(?:[^{}]*[\s(|$-])?\.(?:Service\.(?:ID|Name|Labels)|Node\.(?:ID|Hostname|Platform)|Task\.(?:ID|Name|Slot))\b/;
 
 /**
- * Managers read variables, host names and mounts as Go's templates, and Compose does not. So only a text that names a field
+ * Escapes template syntax. Managers read variables, host names and mounts as Go's templates, and Compose does not. So only a text that names a field
  * of Docker Swarm stays a template. In all others, double braces are quoted.
  */
 export function literal(text: string): string {
@@ -41,7 +41,7 @@ export function literals(values: Readonly<Record<string, string>>): Record<strin
   return Object.fromEntries(Object.entries(values).map(([key, text]) => [key, literal(text)]));
 }
 
-/** The entries by their keys, so that the order in a file changes no spec. */
+/** Returns the entries sorted by key, so that the order in a file changes no spec. */
 export function sortedEntries<T>(values: Readonly<Record<string, T>> = {}): [string, T][] {
   return Object.entries(values).sort(([a], [b]) => (a < b ? -1 : 1));
 }

@@ -24,8 +24,8 @@ import { withInheritedMounts } from "./volumes-from.ts";
 /**
  * Translates a project to a stack, with the names and labels of `docker stack deploy`. It reads the files of secrets, configs and
  * relative bind mounts from this machine, and changes nothing.
- * @param deployed - What the swarm has of the stack. Without it, a folder that is a volume there may become files.
- * @throws ComposeError `unsupported`, with a line for each key that a stack cannot carry out.
+ * @param deployed - The stack's deployed services and volumes. Without it, a folder that is a volume there may become files.
+ * @throws ComposeError `unsupported`, with a line for each key that a stack does not support.
  */
 export async function translateProject(given: Project, deployed?: Deployed): Promise<Translation> {
   const root = new Report(withInheritedMounts(given));

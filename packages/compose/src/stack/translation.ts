@@ -2,7 +2,7 @@ import type { PinnedVolumeJson, ServiceSpecJson, StackSpecJson } from "@waggle/c
 import type { Notice } from "../errors.ts";
 import type { Build } from "../model/build.ts";
 
-/** Something that must reach the nodes before a stack can run. `name` is that of its first user, such as `shop_api`. */
+/** An image, build or folder that must reach the nodes before a stack can run. `name` is that of its first user, such as `shop_api`. */
 export type Source =
   | {
       readonly kind: "build";
@@ -36,7 +36,7 @@ export type Source =
         | undefined;
     };
 
-/** What a swarm has of a stack. It shows what the project's folders became earlier. */
+/** The deployed services and volumes of a stack. They show how earlier deployments stored the project's folders. */
 export interface Deployed {
   /** The services of the stack. */
   readonly services: readonly ServiceSpecJson[];
@@ -46,13 +46,13 @@ export interface Deployed {
 
 /** A folder of the project that is a volume in the swarm. @sealed */
 export interface FolderVolume {
-  /** Such as `shop_data-1a2b3c`. */
+  /** The volume name, such as `shop_data-1a2b3c`. */
   readonly name: string;
-  /** Absolute. The folder may not exist. */
+  /** The absolute local path. The folder may not exist. */
   readonly path: string;
   /** Present if the path is a single file: its name, which is the only one in the volume. */
   readonly file?: string | undefined;
-  /** Such as `./data`. */
+  /** The path as shown in messages, such as `./data`. */
   readonly shown: string;
   /** Whether the swarm does not know the volume yet. */
   readonly isNew: boolean;
@@ -64,11 +64,11 @@ export interface FolderVolume {
 export interface Translation {
   /** What a stack does differently from Compose. The notices of the project itself are not repeated. */
   readonly notices: readonly Notice[];
-  /** Equal sources are listed once. */
+  /** The images and folders that the stack needs, without duplicates. */
   readonly sources: readonly Source[];
   /** The folders that are volumes. */
   readonly volumes: readonly FolderVolume[];
-  /** The paths that services have in a volume now, and get as files. The volume keeps its data. */
+  /** The paths that are currently mounted as volumes, and will be sent as files instead. The volumes keep their data. */
   readonly leftVolumes: readonly Pick<FolderVolume, "shown" | "name">[];
   /** Finds the line that a refusal of the managers is about, such as one for size. `undefined` if it names no part of the project. */
   readonly locateRefusal: (message: string) => Notice | undefined;

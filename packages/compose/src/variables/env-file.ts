@@ -1,4 +1,4 @@
-// Files of variables. Messages never quote a line, because it may hold a password.
+// Parses env files. Messages never quote a line, because it may hold a password.
 import { ComposeError, type Place } from "../errors.ts";
 import { substitute, type Variables } from "./substitute.ts";
 
@@ -106,7 +106,7 @@ function findClosingQuote(text: string, start: number, place: Place): number {
   throw new ComposeError("syntax", "the quote of this value is never closed.", place);
 }
 
-/** `\0` is followed by three octal digits. */
+/** Resolves escape sequences. `\0` is followed by three octal digits. */
 function unescape(text: string): string {
   return text.replace(
     /\\(?:0([0-3][0-7]{2})|0(\d{0,3})|(.))/g,

@@ -59,7 +59,7 @@ export function substitute(text: string, place: Place, variables: Variables, dep
   return result + text.slice(done);
 }
 
-/** As in Compose, the character after `{` is no brace, and if the braces of the line do not balance, its last one closes. */
+/** Finds the end of a variable reference. As in Compose, the character after `{` is no brace, and if the braces of the line do not balance, its last one closes. */
 function findClosingBrace(text: string, start: number): number | undefined {
   let open = 1;
   let last: number | undefined;

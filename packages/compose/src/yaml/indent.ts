@@ -1,4 +1,4 @@
-// YAML wants the further lines of a value in quotes or brackets indented deeper than its key. Compose does not, and people's files
+// Indents multi-line values for the parser. YAML wants the continuation lines of a value in quotes or brackets indented deeper than its key. Compose does not, and people's files
 // rely on that. Blanks at the start of such lines mean nothing, so adding some changes neither the value nor any line number.
 import { CST } from "yaml";
 

@@ -20,7 +20,7 @@ import { toTrees } from "./to-tree.ts";
 /** All values stay strings here. Keys are compared later, because the library takes quadratic time for it. */
 const OPTIONS = { schema: "failsafe", uniqueKeys: false, resolveKnownTags: false } as const;
 
-/** Unlike YAML, Compose accepts those from 127 on. Text that was encoded twice has them. */
+/** Forbidden control characters. Unlike YAML, Compose accepts codes from 127 up, which occur in double-encoded text. */
 const CONTROL_CHARACTER = /[\0-\x08\v\f\x0e-\x1f]/;
 
 /** For YAML, such a space is a part of the key. */
@@ -85,7 +85,7 @@ function tokenize(
   return { tokens, placeAt };
 }
 
-/** The library ends a block of text with a line break even if the file ends without one. Compose does not. */
+/** Removes the line break that the parser added. The library ends a block of text with a line break even if the file ends without one. Compose does not. */
 function dropAddedBreak(node: ParsedNode | null | undefined, text: string): void {
   if (isMap(node)) dropAddedBreak(node.items.at(-1)?.value, text);
   else if (isSeq(node)) dropAddedBreak(node.items.at(-1), text);

@@ -39,7 +39,7 @@ function readNumber(written: string): Value | undefined {
   return Number.isFinite(float) ? { kind: "float", text: formatFloat(float) } : undefined;
 }
 
-/** Go writes an exponent from a million on, with at least two digits. */
+/** Formats a float as Go does: from one million up with an exponent of at least two digits. */
 function formatFloat(float: number): string {
   if (Object.is(float, -0)) return "-0";
   const size = Math.abs(float);

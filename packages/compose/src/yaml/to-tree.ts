@@ -103,7 +103,7 @@ class Converter {
   }
 }
 
-/** Keys of the mapping itself win, and then those of earlier aliases. */
+/** Applies a `<<` merge. Keys of the mapping itself win, and then those of earlier aliases. */
 function mergeInto(entries: Map<string, Node>, sources: Node): void {
   for (const source of sources.kind === "list" ? sources.items : [sources]) {
     if (source.kind !== "mapping")

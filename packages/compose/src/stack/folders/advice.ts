@@ -31,7 +31,7 @@ export function howToWrite({ project, folders }: Context, path: string): string 
     : `If a task writes to it, and all ${tasks} tasks may run on one node, write ${choice}`;
 }
 
-/** A further sentence on how a path that is a volume becomes files. Empty for a file that may be too large for that. */
+/** Advice on how a path that is a volume becomes files. Empty for a file that may be too large for that. */
 export function howToSend({ project }: Context, shown: string, stats: Stats | undefined): string {
   if (stats?.isFile() === true && stats.size >= FILE_BYTES_END.secret) return "";
   const create = stats === undefined ? "create it, and " : "";

@@ -6,7 +6,7 @@ import { pathWithin, type Use } from "./paths.ts";
 
 const CHOICES = ["files", "volume", "empty"] as const;
 
-/** `empty` is a volume that is not filled from the folder. */
+/** A value of `x-folders`. `empty` is a volume that is not seeded from the folder. */
 export type FolderChoice = (typeof CHOICES)[number];
 
 /** Reads `x-folders`. The keys of the result are absolute paths. */
@@ -46,7 +46,7 @@ function typeOf(entry: unknown, report: Report): unknown {
   return "type" in entry ? entry.type : "volume";
 }
 
-/** The text that makes this choice for a path such as `./data`. It has the key only if pasting it cannot repeat that key. */
+/** Returns the YAML snippet that selects this choice for a path such as `./data`. It includes the `x-folders` key only if pasting it cannot duplicate that key. */
 export function choiceText({ model }: Project, shown: string, choice: FolderChoice): string {
   const entry = `${/^[\w./-]+$/.test(shown) ? shown : JSON.stringify(shown)}: ${choice}`;
   const mounts = Object.values(model.services).flatMap(({ volumes = [] }) => volumes);

@@ -24,7 +24,7 @@ import {
 const DATA_NAME =
   /(?:(?<!meta|test)data|\b(?:db|database|storage|state|volumes?|uploads?|downloads|media|logs?|cache|tmp|backups?|letsencrypt))$/i;
 
-/** People edit the files of such a folder. Its owner and the target of its mount do not matter. */
+/** Matches the names of folders whose files people edit. For these, the owner and the target of its mount do not matter. */
 const CODE_NAME =
   /\b(?:src|site|static|public|dist|templates|scripts|migrations|dashboards|provisioning|conf\.d)$/i;
 
@@ -48,13 +48,13 @@ async function isData(
   return !isSetup && [source, target].some((path) => DATA_NAME.test(basename(path)));
 }
 
-/** Where the nodes have a path of the project. */
+/** How a project path is stored on the nodes, and why. */
 export type Place = { readonly reason: "chosen" | "earlier" | "guessed" } & (
   | { readonly kind: "files" }
   | { readonly kind: "volume"; readonly volume: FolderVolume; readonly subpath: string }
 );
 
-/** The places of all relative paths of a project. All services get the same one for a path, also those that only read. */
+/** Decides how each relative path of a project is stored on the nodes. The decision applies to all services, including those that only read the path. */
 export class Folders {
   readonly history: History;
   readonly uses: readonly Use[];
@@ -93,7 +93,7 @@ export class Folders {
     return this.#places.get(path) ?? { kind: "files", reason: "guessed" };
   }
 
-  /** Whether the notice about a guess stands at this mount: the first one of its path that can write, or else the first. */
+  /** Whether the notice about a guess is reported at this mount: the first one of its path that can write, or else the first. */
   explainsGuess(mount: Mount): boolean {
     const all = this.uses.filter(({ path }) => path === mount.source).map((use) => use.mount);
     const first = all.find(({ read_only: isReadOnly }) => isReadOnly !== true) ?? all[0];
@@ -104,7 +104,7 @@ export class Folders {
     return this.#choices.get(path);
   }
 
-  /** The paths that services have as volumes now, and get as files. */
+  /** The paths that are currently mounted as volumes, and will be sent as files instead. */
   get leftVolumes(): Pick<FolderVolume, "shown" | "name">[] {
     return [...this.#places].flatMap(([path, { kind }]) => {
       const name = kind === "files" ? this.#mountedVolumeOf(path) : undefined;
@@ -158,7 +158,7 @@ export class Folders {
     return { ...this.#ownVolume(path, nameOfPath(this.#project, path, isAround)), reason };
   }
 
-  /** Processes have no volumes, and those of global services cannot be filled. */
+  /** Whether this mount writes a data file that needs a volume. Processes have no volumes, and those of global services cannot be filled. */
   #writesData({ key, path, mount }: Use): boolean {
     const { image, deploy } = this.#project.model.services[key] ?? {};
     if (image === "process" || deploy?.mode?.startsWith("global") === true) return false;

@@ -9,7 +9,7 @@ import { nameOfFileVolume, nameOfPath, pathWithin, shownPath, type Use } from ".
 /** On a service: the folders that it gets as files, as a JSON list. The digest of a bundle does not name its folder. */
 export const FOLDERS_LABEL = "waggle.folders";
 
-/** Answers questions about the stack as it is deployed. */
+/** Looks up how the deployed stack mounts the project's paths. */
 export class History {
   readonly #project: Project;
   readonly #deployed: Deployed;
@@ -35,13 +35,13 @@ export class History {
     return isKnown || this.mountsOf(name).length > 0 ? name : undefined;
   }
 
-  /** The path of the nodes that a service has mounted at this target. */
+  /** The host path that a service bind-mounts at this target. */
   boundPathAt(service: string, target: string): string | undefined {
     const { Mounts = [] } = this.#specOf(service)?.TaskTemplate.ContainerSpec ?? {};
     return Mounts.find(({ Type, Target }) => Type === "bind" && Target === target)?.Source;
   }
 
-  /** Whether a service mounts this path of the nodes, or has left a pin for it, such as `shop_db.1:/srv/data`. */
+  /** Whether a service mounts this host path, or has left a pin for it, such as `shop_db.1:/srv/data`. */
   hasNodePath(path: string): boolean {
     const { services, volumes } = this.#deployed;
     const mounted = services

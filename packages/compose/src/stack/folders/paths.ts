@@ -10,12 +10,12 @@ import { distinctName, serviceName } from "../text.ts";
 
 /** A relative bind mount of a service. */
 export interface Use {
-  /** Such as `api`. */
+  /** The service's key, such as `api`. */
   readonly key: string;
-  /** Such as `shop_api`. */
+  /** The service's name in the swarm, such as `shop_api`. */
   readonly service: string;
   readonly mount: Mount;
-  /** Absolute. */
+  /** The absolute source path. */
   readonly path: string;
 }
 
@@ -35,16 +35,13 @@ export function isProjectPath(project: Project, { type }: Mount, path: Path): bo
   return type === "bind" && project.wasRelative([...path, "source"]);
 }
 
-/** Such as `./data` or `../shared`. */
+/** Formats a path for messages, such as `./data` or `../shared`. */
 export function shownPath({ directory }: Project, path: string): string {
   const way = relative(directory, path).replaceAll(sep, "/");
   return way === ".." || way.startsWith("../") ? way : `./${way}`;
 }
 
-/**
- * The name of the path's volume, config or secret. The volume of a folder that lies around older volumes has another name: it
- * gets those mounted inside of it. Under the plain name it could have files of its own there, which that would hide.
- */
+/** The name of the path's volume, config or secret. A folder that encloses older volumes gets a different name, because those are mounted inside it. A volume with the plain name might contain files there, which the mounts would hide. */
 export function nameOfPath(project: Project, path: string, isAround = false): string {
   const way = relative(project.directory, path).replaceAll(sep, "/");
   return distinctName(`${project.model.name}_${way}${isAround ? "/" : ""}`, FILE_NAME_LENGTH_MAX);
@@ -68,7 +65,7 @@ export function isInside(folder: string, path: string): boolean {
   return (pathWithin(folder, path) ?? "") !== "";
 }
 
-/** A path that this user may not look at counts as missing: only a container can have made it so. */
+/** Stats a path. An inaccessible path counts as missing: only a container can have made it so. */
 export function statOf(path: string): Promise<Stats | undefined> {
   return stat(path).catch(() => undefined);
 }

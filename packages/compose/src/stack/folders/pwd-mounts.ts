@@ -13,11 +13,11 @@ interface PwdMount {
   readonly report: Report;
   /** The source, as if it were written as a relative path. */
   readonly local: string;
-  /** The path of the nodes that the deployed stack uses for it. */
+  /** The host path that the deployed stack uses for it. */
   readonly deployed: string | undefined;
 }
 
-/** The project in which bind mounts that begin with `${PWD}` count as relative, unless the stack has them as paths of the nodes. */
+/** Returns the project with bind mounts that begin with `${PWD}` treated as relative, unless the deployed stack already uses them as host paths. */
 export async function withPwdMounts(
   project: Project,
   history: History,
@@ -72,7 +72,7 @@ async function pwdMountsOf(project: Project, history: History, root: Report): Pr
   return found;
 }
 
-/** The shell's PWD keeps symbolic links. The name of a volume must not depend on them. */
+/** Resolves a source that begins with PWD. The shell's PWD keeps symbolic links. The name of a volume must not depend on them. */
 async function localPathOf({ directory }: Project, pwd: string, source: string): Promise<string> {
   const path = resolve(await realpath(pwd), relative(pwd, source));
   const way = pathWithin(await realpath(directory), path);

@@ -57,7 +57,7 @@ export async function folderVolumeMount(
   return { ...common, Type: "volume", Source: volume.name, VolumeOptions };
 }
 
-/** Without `NoCopy`, the Engine gives an empty volume the files and the owner of the image's folder. A bind mount never gets those. */
+/** Mounts a whole volume. Without `NoCopy`, the Engine gives an empty volume the files and the owner of the image's folder. A bind mount never gets those. */
 async function wholeVolume(
   { project, folders }: Context,
   { name, path, file, isFilled }: FolderVolume,
@@ -73,7 +73,7 @@ async function wholeVolume(
   return { Type: "volume", Source: name, VolumeOptions: { NoCopy: isOwn || undefined, Labels } };
 }
 
-/** A service that mounts a folder also sees the folders in it that have volumes of their own. `mounts` are those that it has. */
+/** Returns the additional mounts for subfolders that have their own volumes. `mounts` are the service's existing mounts. */
 export async function innerMounts(
   context: Context,
   mounts: readonly MountJson[],
