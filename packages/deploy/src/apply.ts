@@ -41,7 +41,7 @@ export function rollBackStack(
   return applyToStack(deploymentOf(client, stack, options), request, options);
 }
 
-/** Plans a request, asks, submits it, and waits until the stack is healthy. @throws DeployError */
+/** Plans a request, asks for confirmation, submits it, and waits until the stack is healthy. @throws DeployError */
 export async function applyToStack(
   deployment: Deployment,
   given: DeployRequestJson,
@@ -96,7 +96,7 @@ export async function applyToStack(
   return { stack, plan, revision };
 }
 
-/** Only a warning: scripts deploy earlier commits on purpose. */
+/** Warns if the commit may lack deployed work. This is not an error, because scripts deploy earlier commits on purpose. */
 async function warnOfCommitOrder(
   deployment: Deployment,
   { Present: present, Changes: changes }: StackPlanJson,
@@ -108,7 +108,7 @@ async function warnOfCommitOrder(
   if (warning !== undefined) deployment.emit({ type: "warning", message: `Warning: ${warning}` });
 }
 
-/** A manager of an earlier release would accept the labels of a standby, and make no copy. */
+/** Throws if the stack needs standby copies and the manager lacks them. An earlier release would accept the labels, but never copy. */
 export function requireStandbys(
   { Spec: spec }: DeployRequestJson,
   plan: Pick<StackPlanJson, "KeepsStandbys" | "KeepsPoints">,
@@ -156,7 +156,7 @@ async function planFolders(
   }
 }
 
-/** Resolves to `undefined` if another deployment has taken the turn since the plan. The spec then needs a new plan. */
+/** Submits the request. Resolves to `undefined` if another deployment has started since the plan; the spec then needs a new plan. */
 async function submitInTurn(
   deployment: Deployment,
   request: DeployRequestJson,
@@ -169,7 +169,7 @@ async function submitInTurn(
       return client.stacks.deploy(name, request);
     });
   } catch (error) {
-    // After a lost answer, the newer revision may be that of this request.
+    // After a lost response, the newer revision may be that of this request.
     const isRefused = attempts === 1 && isClientError(error) && error.status < 500;
     if (!isRefused || request.Spec === undefined) throw error;
     const stack = await client.stacks.inspect(name).catch(() => undefined);

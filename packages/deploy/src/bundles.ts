@@ -73,7 +73,7 @@ function fingerprintOf(entries: readonly BundleEntry[], settledMs: number): stri
   return hash.digest("hex");
 }
 
-/** Reads the files only if one of them has changed since an earlier run. */
+/** Returns the layer's digest and size. Reads the files only if one of them has changed since an earlier run. */
 async function blobOf(
   { cache, signal }: Shipment,
   { entries, fingerprint }: BundleLayer,
@@ -85,7 +85,7 @@ async function blobOf(
   return blob;
 }
 
-/** Nodes and managers do not encrypt bundles, and these often hold passwords. */
+/** Names that are excluded from bundles. Nodes and managers do not encrypt bundles, and these often hold passwords. */
 const NEVER_PACKED = /^\.(?:git|env(?:\..*)?)$/;
 
 /** A folder that becomes a bundle. */

@@ -40,7 +40,7 @@ export async function commitOrderWarning(
     : `${own} and ${deployed} have diverged. ${undoes}, unless that work was rebased or squashed. Otherwise, merge it first.`;
 }
 
-/** Without its history, a commit still names its parents and its time. So most deployments from CI need no warning. */
+/** Whether the commit is known to be newer than the deployed one. In a shallow clone, a commit still names its parents and its time. So most deployments from CI need no warning. */
 async function isKnownToBeLater(ask: Ask, { commit, present }: Replacement): Promise<boolean> {
   const [header = ""] = (await ask(`cat-file commit ${commit}`)).split("\n\n", 1);
   const [, seconds] = /^committer .* (\d+) \S+$/m.exec(header) ?? [];

@@ -31,7 +31,7 @@ import { ProjectData, type TranslatedProject } from "./volumes/project-data.ts";
  * the managers, and waits until all services are ready.
  * @param client - A client of a manager.
  * @param project - The result of `loadProject` of `@waggle/compose`.
- * @throws DeployError; ComposeError if a stack cannot carry out the project; ClientError if a request fails.
+ * @throws DeployError; ComposeError if a stack cannot run the project; ClientError if a request fails.
  */
 export async function deployProject(
   client: DeployClient,
@@ -41,7 +41,7 @@ export async function deployProject(
   const { model, directory } = project;
   const { onFailure, timeoutMs, message } = options;
   const deployment = deploymentOf(client, model.name, options);
-  // At once: the user may edit or commit while the builds run.
+  // Read this first: the user may edit or commit while the builds run.
   const reading = readRevisionSource(deployment, { directory, message });
   const translated = await translate(deployment, project);
   const spec = await shipProject(deployment, translated);
@@ -68,7 +68,11 @@ function withPlace(error: unknown, { locateRefusal }: Translation): unknown {
   return new ClientError(error.code, formatNotice(located), { status: error.status, cause: error });
 }
 
-/** @throws ComposeError with all that cannot be carried out. */
+/**
+ * Translates the project to a stack.
+ *
+ * @throws ComposeError listing every unsupported setting.
+ */
 export async function translate(
   deployment: Deployment,
   project: Project,
@@ -156,7 +160,7 @@ function bundlesOf({ Bundle, Mounts = [] }: ContainerSpecJson): string[] {
   return [Bundle, ...mounted].flatMap((digest) => digest ?? []).filter(isDigest);
 }
 
-/** A manager of an earlier release would ignore the schedules of a stack, and run its jobs at once. */
+/** Throws if the stack has schedules and the manager does not support them. An earlier release would ignore them, and run the jobs immediately. */
 export async function requireSchedules(
   { jobs }: { readonly jobs: Pick<DeployClient["jobs"], "list"> },
   { Services: services }: Pick<StackSpecJson, "Services">,

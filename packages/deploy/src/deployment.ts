@@ -13,7 +13,7 @@ import type { DeployEvent } from "./events.ts";
 import { DEPLOY_OUTAGE_MS_MAX, DEPLOY_RETRY_MS } from "./limits.ts";
 import type { ApplyOptions } from "./options.ts";
 
-/** What all steps of one deployment share. */
+/** The shared context of all steps of one deployment. */
 export interface Deployment {
   readonly client: DeployClient;
   readonly stack: string;
@@ -33,14 +33,14 @@ export function deploymentOf(
   return { client, stack, dryRun, env, signal, emit: (event) => options.onEvent?.(event) };
 }
 
-/** Each call of a deployment is safe to repeat, also after status 500, with which the swarm may have changed. */
+/** The retry policy of deployments. Every call is idempotent, so even status 500, after which the swarm may have changed, is retried. */
 const DEPLOY_OUTAGE: OutageRule = {
   isOutage: (error) => isUnanswered(error) || error.status >= 500,
   outageMsMax: DEPLOY_OUTAGE_MS_MAX,
   retryMs: DEPLOY_RETRY_MS,
 };
 
-/** Repeats a call while the swarm has no leader, or its manager is gone. The call must be safe to repeat. */
+/** Retries a call while the swarm has no leader or its manager is unreachable. The call must be idempotent. */
 export function repeatWhileDown<T>(
   { signal, emit }: Pick<Deployment, "signal" | "emit">,
   call: () => Promise<T>,
@@ -57,7 +57,7 @@ export async function deployedServices(
   return (await servicesOfStack(client, stack)).filter((service) => !isOneOff(service));
 }
 
-/** What the swarm has of a stack. Its volumes count also when the stack was removed. */
+/** Fetches the stack's deployed services and volumes. Volumes are included even if the stack was removed. */
 export async function readDeployed({ client, stack }: Deployment): Promise<Deployed> {
   const services = await deployedServices(client, stack);
   const volumes = await client.volumes.list({ all: true }).catch((error: unknown) => {

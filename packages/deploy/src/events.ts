@@ -10,7 +10,7 @@ import type {
 import type { Notice } from "@waggle/compose";
 import type { FolderVolume, Translation } from "@waggle/compose/stack";
 
-/** A new volume that gets the files of a folder of the project. @sealed */
+/** A new volume to be seeded with the files of a project folder. @sealed */
 export interface VolumeFill {
   readonly folder: FolderVolume;
   readonly node: Pick<VolumeNodeJson, "ID" | "Hostname">;
@@ -40,7 +40,7 @@ export type DeployEvent =
   | { readonly type: "build-failed"; readonly source: string; readonly output: string }
   /** The upload of a layer has begun. */
   | { readonly type: "uploading"; readonly source: string; readonly bytes: number }
-  /** How many bytes of that layer are done, at most every 2 s. Fewer have crossed the network. */
+  /** Upload progress of that layer, at most every 2 s. Fewer bytes than reported have crossed the network. */
   | {
       readonly type: "upload-progress";
       readonly source: string;
@@ -73,18 +73,18 @@ export type DeployEvent =
   | { readonly type: "importing"; readonly volume: PinnedVolumeJson }
   /** Another revision was submitted after the plan was made. A new plan follows. */
   | { readonly type: "overtaken"; readonly revision: number }
-  /** The managers have stored the revision. They complete it even if this program ends. */
+  /** The managers have stored the revision. They complete it even if this program exits. */
   | { readonly type: "submitted"; readonly revision: number }
   /** The state or the message of a service has changed. A service that is ready all the time has no event, and restarts repeat none. */
   | { readonly type: "service"; readonly service: StackServiceStatusJson }
   /** No service has changed for 10 s, and the managers know these problems. Each is reported once. */
   | { readonly type: "stalled"; readonly findings: readonly FindingJson[] }
-  /** The first new task of a service has failed. The deployment goes on, and may still succeed. */
+  /** The first new task of a service has failed. The deployment continues, and may still succeed. */
   | { readonly type: "task-failed"; readonly service: string; readonly message: string }
   /** A service has failed, and with it the revision. */
   | { readonly type: "service-failed"; readonly service: string; readonly message: string }
   /**
-   * The last lines of the task, after `task-failed` or `service-failed`. Left out if the service has had this event with the
+   * The last log lines of the task, after `task-failed` or `service-failed`. Left out if the service has had this event with the
    * same lines. `problem` is the reason if they could not all be read.
    */
   | {
@@ -94,5 +94,5 @@ export type DeployEvent =
     }
   /** The managers are returning the stack to this earlier revision. */
   | { readonly type: "rolling-back"; readonly revision: number }
-  /** The swarm has no leader, or the manager does not answer. The request is repeated for up to 60 s. */
+  /** The swarm has no leader, or the manager does not respond. The request is retried for up to 60 s. */
   | { readonly type: "retrying"; readonly error: ClientError };

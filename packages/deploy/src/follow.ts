@@ -89,18 +89,18 @@ function exceptionsOf({ KeptImages: kept = [] }: RevisionJson): string {
 
 interface WatchOptions {
   readonly isOwn: boolean;
-  /** Gets each state of the awaited revision. */
+  /** Called with each polled state of the awaited revision. */
   readonly onRead?: (stack: StackJson) => Promise<void>;
 }
 
 interface Watch {
-  /** Resolves to the latest revision, when this one is over. */
+  /** Waits until this revision has finished, and resolves to the latest revision. */
   untilEnded(number: number): Promise<RevisionJson>;
-  /** A revision that was deployed earlier may have lost tasks since. */
+  /** Waits until all services are ready. A revision that was deployed earlier may have lost tasks since. */
   untilReady(number: number): Promise<void>;
 }
 
-/** Reads the stack again and again, and reports each service whose state has changed. If none does, it reports why. */
+/** Polls the stack, and reports each service whose state has changed. If progress stalls, reports why. */
 export function createWatch(deployment: Deployment, { isOwn, onRead }: WatchOptions): Watch {
   const { client, stack: name, signal, emit } = deployment;
   const isNews = createNewsFilter();
@@ -164,14 +164,14 @@ export function createWatch(deployment: Deployment, { isOwn, onRead }: WatchOpti
   };
 }
 
-/** A service whose tasks restart goes through the same messages again and again, with a growing count. */
+/** Creates a filter for repeated statuses. A service in a crash loop cycles through the same messages with a growing count. */
 function createNewsFilter(): (revision: number, service: StackServiceStatusJson) => boolean {
   const latest = new Map<string, string>();
   const steps = new Set<string>();
   return (revision, { Name, State, Message }) => {
     const text = State === "ready" ? "ready" : Message;
     const step = `${revision} ${Name} ${text.replace(/\d+ failed/, "failed")}`;
-    // A service that is ready from the start is no news.
+    // A service that is ready from the start is not reported.
     if (text === (latest.get(Name) ?? "ready") || (State === "updating" && steps.has(step)))
       return false;
     latest.set(Name, text);

@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import type { Deployment } from "./deployment.ts";
 
-/** What a run of `git` has printed. `problem` is the reason if it did not succeed. */
+/** The output of a `git` command. `problem` is the reason if it failed. */
 export interface GitAnswer {
   readonly output: string;
   readonly problem?: string;

@@ -1,16 +1,16 @@
 /** How long a deployment waits for a registry to name the digest of an image. */
 export const REGISTRY_TIMEOUT_MS = 5_000;
 
-/** How long a deployment waits for the local Engine's first answer, and for a plugin or credential helper of `docker`. */
+/** How long a deployment waits for the local Engine's first response, and for a plugin or credential helper of `docker`. */
 export const DOCKER_ANSWER_TIMEOUT_MS = 10_000;
 
-/** Time until an Engine must begin to answer a build, or to send an image. It first stores the context, or packs the image. */
+/** Timeout for the first byte of an Engine's response to a build or an image export. It first stores the context, or packs the image. */
 export const ENGINE_WORK_TIMEOUT_MS = 3_600_000;
 
 /** How long a deployment waits for `git`. Then the revision lacks its commit, or whether the tree was clean. */
 export const GIT_TIMEOUT_MS = 5_000;
 
-/** Characters of the message of a revision. A longer one is cut. */
+/** The maximum length of a revision message, in characters. A longer one is truncated. */
 export const MESSAGE_CHARACTERS_MAX = 200;
 
 /** Images and folders that a deployment builds and uploads at the same time. */
@@ -25,19 +25,19 @@ export const FOLDER_COMPARED_ENTRIES_MAX = 20_000;
 /** How often the upload of a layer or of a volume reports its progress. */
 export const UPLOAD_PROGRESS_MS = 2_000;
 
-/** The deadline of the upload of a layer. Managers end one that stands still. */
+/** Timeout for a layer upload. Managers abort one that stalls. */
 export const UPLOAD_TIMEOUT_MS = 3_600_000;
 
-/** Bytes from which a layer is packed. A link of 20 Mbit/s takes 26 ms for these, which is less than one more request. */
+/** The minimum size at which a layer is compressed and deduplicated. A link of 20 Mbit/s takes 26 ms for these, which is less than one more request. */
 export const PACK_FROM_BYTES: number = 64 * 1024;
 
-/** Bytes of an exported layer after which the manager lists its pieces. The size of an image may count compressed layers, and so hide a large change. */
+/** Bytes of an exported layer after which the manager lists its chunks. The size of an image may count compressed layers, and so hide a large change. */
 export const LARGE_LAYER_BYTES: number = 4 * 1024 * 1024;
 
-/** Images and bundles from which one upload takes unchanged pieces. Managers refuse more. */
+/** The maximum number of images and bundles from which one upload reuses unchanged chunks. Managers refuse more. */
 export const UPLOAD_BASES_MAX = 16;
 
-/** Time for which a manager lists the pieces of earlier layers. The upload then uses those that have arrived. */
+/** Timeout for a manager to list the chunks of earlier layers. The upload then uses those that have arrived. */
 export const INDEX_TIMEOUT_MS = 60_000;
 
 /** Characters at the end of a build's output that are reported if it fails. */
@@ -49,10 +49,10 @@ export const BUILD_PROGRESS_INTERVAL_MS = 2_000;
 /** Unchanged bytes of an image from which a deployment lets the Engine push the new layers, instead of saving all. */
 export const PUSH_FROM_BYTES = 8_000_000;
 
-/** Time for such a push. After it, the image is saved. */
+/** Timeout for such a push. Afterwards, the deployment falls back to `docker save`. */
 export const PUSH_TIMEOUT_MS = 60_000;
 
-/** Digests that a deployment remembers between runs. It forgets those that it has not used for the longest time. */
+/** The maximum number of digests cached between runs. The least recently used are evicted. */
 export const DIGEST_CACHE_ENTRIES_MAX = 2_000;
 
 /** How often a deployment reads the progress. */
@@ -74,6 +74,6 @@ export const UNHEALTHY_STACK_WAIT_MS = 30_000;
 /** The last lines of a failed task that a deployment reports. */
 export const FAILURE_LOG_LINES = 20;
 
-/** Files of one bundle, and their bytes. Nodes refuse a larger one. */
+/** The maximum file count and size of one bundle. Nodes refuse a larger one. */
 export const BUNDLE_FILES_MAX = 500_000;
 export const BUNDLE_BYTES_MAX: number = 4 * 1024 ** 3;

@@ -3,11 +3,11 @@ import type { DeployEvent } from "./events.ts";
 
 /** The options that a deployment and a rollback share. */
 export interface ApplyOptions {
-  /** Gets the progress. It must not throw, except for `translated`, where an error ends the deployment before any build. */
+  /** Receives progress events. It must not throw, except for `translated`, where an error ends the deployment before any build. */
   readonly onEvent?: ((event: DeployEvent) => void) | undefined;
-  /** Asked before a plan with changes is applied, and always with `force`. Default: every plan is applied. */
+  /** Called for confirmation before a plan with changes is applied, and always with `force`. Default: every plan is applied. */
   readonly confirm?: ((plan: StackPlanJson) => boolean | Promise<boolean>) | undefined;
-  /** Ends builds, uploads and waiting. The managers complete a revision that was submitted. */
+  /** Aborts builds, uploads and waiting. The managers complete a revision that was submitted. */
   readonly signal?: AbortSignal | undefined;
   /** The variables for `docker`, its credentials, and the cache of digests. Default: `process.env`. */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
@@ -27,15 +27,15 @@ export interface DeployOptions extends ApplyOptions {
   readonly onFailure?: "rollback" | "stop" | undefined;
   /** How long each service may take to become ready. Default: that of the managers. */
   readonly timeoutMs?: number | undefined;
-  /** Takes no point in time of the volumes first. Default: it takes one of the volumes that keep points. */
+  /** Skips the recovery point before the deployment. By default, one is taken of each volume that keeps recovery points. */
   readonly withoutPoint?: boolean | undefined;
 }
 
 /** The options of {@link rollBackStack}. */
 export interface RollbackOptions extends ApplyOptions {
-  /** The revision to return to. Default: the last good one before the present one. */
+  /** The revision to return to. Default: the last good one before the current one. */
   readonly revision?: number | undefined;
-  /** The volumes go back too, to the latest moment of that revision. `confirm` is always asked then. Default: false. */
+  /** Also restores the volumes to their latest state under that revision. `confirm` is then always called. Default: false. */
   readonly withData?: boolean | undefined;
   /** With `withData`: the ids or names of the entries of `volume history` to use in place of that moment. */
   readonly points?: readonly string[] | undefined;

@@ -7,12 +7,12 @@ type Context = Pick<Deployment, "env" | "signal" | "emit">;
 
 interface SourceOptions {
   readonly directory: string;
-  /** Default: the subject of the commit. */
+  /** The revision message. Default: the subject of the commit. */
   readonly message: string | undefined;
   readonly timeoutMs?: number;
 }
 
-/** The ways in which a project has no commit. They are normal, so they get no notice. */
+/** Matches the Git errors which mean that a project has no commit. They are normal, so they get no notice. */
 const NO_COMMIT = /ENOENT|not a git repository|does not have any commits/i;
 
 /**

@@ -66,7 +66,7 @@ function namesIn({ Services: services }: StackSpecJson): (string | undefined)[] 
   return services.flatMap(({ Spec }) => namesOf(Spec.TaskTemplate.ContainerSpec));
 }
 
-/** The command would create such a volume empty, and no later deployment would fill it. */
+/** Seeds the service's new volumes. The one-off command would otherwise create such a volume empty, and no later deployment would fill it. */
 async function fillNewVolumes(
   deployment: Deployment,
   project: TranslatedProject,

@@ -53,7 +53,7 @@ export async function shipSources(
   return references;
 }
 
-/** A lost connection or leader keeps its code, so that the caller can try again. */
+/** Wraps the error of a source. A lost connection or leader keeps its code, so that the caller can try again. */
 function failureOf({ name }: Source, cause: unknown): Error {
   const message = `${name}: ${messageOf(cause).replace(/[.\s]+$/, "")}. No service was changed.`;
   if (!isClientError(cause) || !(isUnanswered(cause) || lacksLeader(cause)))
@@ -62,7 +62,7 @@ function failureOf({ name }: Source, cause: unknown): Error {
   return new ClientError(code, message, { status, reason, cause: cause.cause });
 }
 
-/** A full disk has the same status, but waiting does not help there. */
+/** Whether the error means that there is no leader. A full disk has the same HTTP status, but retrying does not help there. */
 function lacksLeader({ reason }: ClientError): boolean {
   return reason === "leader-unavailable" || reason === "unknown-outcome";
 }

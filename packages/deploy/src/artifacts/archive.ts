@@ -4,7 +4,7 @@ import { join, posix } from "node:path";
 import { type Header, type Pack, pack } from "tar-stream";
 import { type IgnoreMatch, type IgnoreRule, matchRules, mayHaveException } from "./dockerignore.ts";
 
-/** Size of the pieces of an archive. Smaller files are read at once, which takes a fraction of the time of a stream. */
+/** The chunk size of an archive. Smaller files are read in one call, which is much faster than a stream. */
 const CHUNK_BYTES = 256 * 1024;
 
 /** A file, folder or symbolic link. */
@@ -61,7 +61,7 @@ export function archiveEntryOf({ name, path, stats }: FolderEntry): ArchiveEntry
   return { header: { ...header, type: "symlink", linkname: readlinkSync(path) } };
 }
 
-/** A tar archive. It reads the files as fast as it is read itself. */
+/** Streams a tar archive. Files are read only as fast as the stream is consumed. */
 export async function* archiveOf(entries: readonly ArchiveEntry[]): AsyncGenerator<Uint8Array> {
   const archive = pack();
   const fill = async (): Promise<void> => {

@@ -4,11 +4,11 @@ import type { Environment } from "@waggle/client/internal";
 import { DIGEST_CACHE_ENTRIES_MAX } from "../limits.ts";
 import { type BlobReference, isDigest } from "./names.ts";
 
-/** Remembers between runs which blob something became. Unless the blob is only a hint, its key must name content that cannot change. */
+/** Caches blob digests between runs. Unless an entry is only a hint, its key must identify immutable content. */
 export interface DigestCache {
   get(key: string): BlobReference | undefined;
   set(key: string, blob: BlobReference): void;
-  /** Never rejects: without the file, the next run only takes longer. */
+  /** Writes the cache file. Never rejects: without the file, the next run only takes longer. */
   save(): Promise<void>;
 }
 

@@ -4,10 +4,10 @@ import { INDEX_TIMEOUT_MS, UPLOAD_BASES_MAX, UPLOAD_TIMEOUT_MS } from "../limits
 import type { BlobReference } from "./names.ts";
 import type { Shipment } from "./shipment.ts";
 
-/** Brotli's. The first is as good as gzip, and three times as fast. Buffers hide the speed of the link for the first megabytes. */
+/** Brotli quality levels. The first is as good as gzip, and three times as fast. Buffers hide the speed of the link for the first megabytes. */
 const QUALITIES = [2, 5];
 
-/** Sends layers compressed, and without the pieces that the manager has in its bases. */
+/** Sends layers compressed, omitting the chunks that the manager already stores in the base artifacts. */
 export interface Packer {
   send(blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void>;
 }

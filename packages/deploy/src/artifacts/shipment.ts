@@ -3,7 +3,7 @@ import type { Source } from "@waggle/compose/stack";
 import type { Deployment } from "../deployment.ts";
 import type { DigestCache } from "./digest-cache.ts";
 
-/** As in the placement of a task. */
+/** A platform, in the format of task placement. */
 export interface Platform {
   readonly OS?: string | undefined;
   readonly Architecture?: string | undefined;
@@ -18,9 +18,9 @@ export interface RunningImage {
 
 /** Options of `shipSources`. */
 export interface ShipOptions extends Deployment {
-  /** The images that the stack's services have now. A tag keeps its digest while its registry does not answer. */
+  /** The images that the stack's services have now. A tag keeps its digest while its registry does not respond. */
   readonly currentImages?: readonly string[] | undefined;
-  /** By the name of each service: its present image, and the name that its Compose file gave for that. */
+  /** Maps each service name to its current image, and to that image's name in the Compose file. */
   readonly running?: ReadonlyMap<string, RunningImage> | undefined;
   /** All sources of the project. A build may need the image of one that is not shipped. */
   readonly projectSources?: readonly Source[] | undefined;
@@ -34,7 +34,7 @@ export interface ShipOptions extends Deployment {
   readonly onPlatforms?: ((reference: string, platforms: readonly Platform[]) => void) | undefined;
 }
 
-/** What all parts of one call of `shipSources` share. Its signal is also aborted when one source has failed. */
+/** The shared context of one `shipSources` call. Its signal is also aborted when one source has failed. */
 export interface Shipment extends ShipOptions {
   readonly cache: DigestCache;
   /** Emits a notice about a source. */

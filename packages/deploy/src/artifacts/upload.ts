@@ -16,7 +16,7 @@ export interface Descriptor extends BlobReference {
   readonly mediaType: string;
 }
 
-/** Reads `content` to its end. */
+/** Reads `content` to its end, and returns its digest and size. */
 export async function measure(
   content: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   signal?: AbortSignal,
@@ -34,7 +34,7 @@ export async function measure(
 /** An image or a bundle. */
 interface UploadSubject {
   readonly kind: "image" | "bundle";
-  /** That of its source. */
+  /** The name of its source. */
   readonly name: string;
   /** The digests of all its layers. */
   readonly layers: readonly string[];
@@ -42,7 +42,7 @@ interface UploadSubject {
   readonly running: readonly string[];
 }
 
-/** Brings one image or bundle to the managers' store. In a dry run, the store seems to have everything. */
+/** Uploads one image or bundle to the managers' image store. A dry run treats every blob as already stored. */
 export class ArtifactUpload {
   readonly #shipment: Shipment;
   readonly #subject: UploadSubject;

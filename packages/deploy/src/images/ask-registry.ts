@@ -6,7 +6,7 @@ import type { Deployment } from "../deployment.ts";
 import { REGISTRY_TIMEOUT_MS } from "../limits.ts";
 import type { ImageShipment } from "./engines.ts";
 
-/** What a registry says about an image. `isAbsent`: it has answered, and has no such image. */
+/** The result of a registry lookup. `isAbsent` means that the registry responded, and has no such image. */
 export type Answer =
   | { readonly digest: string; readonly platforms: readonly Platform[] }
   | { readonly isAbsent: boolean; readonly why: string };
@@ -18,7 +18,7 @@ interface Distribution {
   readonly Platforms?: readonly { readonly os: string; readonly architecture: string }[] | null;
 }
 
-/** The Engine behind `client` asks the registry. */
+/** Looks up an image in its registry through the Engine behind `client`. */
 export async function askRegistry(
   { client, signal }: Pick<Deployment, "client" | "signal">,
   image: string,
@@ -45,7 +45,7 @@ export async function askRegistry(
   }
 }
 
-/** The manager asks the registry, so that all users get the same answer. If it has no Engine to ask with, this machine asks. */
+/** Looks up an image through the manager, so that all users get the same result. Falls back to this machine if the manager has no Engine. */
 export async function lookUpImage(
   shipment: ImageShipment,
   image: string,

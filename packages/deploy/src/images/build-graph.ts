@@ -15,7 +15,11 @@ export interface BuildNode {
   readonly externalImages: readonly string[];
 }
 
-/** @throws Error if builds need each other. */
+/**
+ * Loads the dependency graph of a build.
+ *
+ * @throws Error if the dependencies form a cycle.
+ */
 export async function buildGraphOf(
   source: BuildSource,
   all: readonly BuildSource[],

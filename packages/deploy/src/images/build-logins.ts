@@ -1,10 +1,7 @@
 import { allCredentials, type Credentials, credentialsFor, encodeHeader } from "./credentials.ts";
 import type { ImageShipment, Engine } from "./engines.ts";
 
-/**
- * The accounts of a build. The user's own Engine gets all, as from `docker build`. Other people administer a manager too,
- * so it gets only those for the `images` of the build.
- */
+/** Loads the registry credentials for a build. The user's own Engine gets all of them, as with `docker build`. A manager has other administrators, so it gets only those for the build's `images`. */
 export async function accountsFor(
   { env }: Pick<ImageShipment, "env">,
   { host }: Engine,
@@ -15,7 +12,7 @@ export async function accountsFor(
   return accounts.filter((each) => each !== undefined);
 }
 
-/** The header `X-Registry-Config`, from which the classic builder takes them. */
+/** Encodes credentials as the `X-Registry-Config` header, which the classic builder reads. */
 export function loginsHeader(accounts: readonly Credentials[]): string {
   return encodeHeader(Object.fromEntries(accounts.map((each) => [each.serveraddress, each])));
 }

@@ -3,15 +3,15 @@ import type { Build } from "@waggle/compose";
 /** One image to build. */
 export interface BuildPlan {
   readonly build: Build;
-  /** The first belongs to this source alone. */
+  /** The image tags. The first is unique to this source. */
   readonly tags: readonly [string, ...string[]];
-  /** Undefined: that of the Engine. */
+  /** The target platform. Undefined means the Engine's own. */
   readonly platform: string | undefined;
-  /** Its names for the images that this deployment has built in the same Engine. */
+  /** The names of the base images that this deployment has built in the same Engine. */
   readonly builtBases?: readonly string[];
   /** Asks buildx for the fastest level of gzip. The upload decompresses the layers anyway. */
   readonly fastCompression?: boolean | undefined;
-  /** Gets the output of the build as it comes. */
+  /** Receives the build output as it arrives. */
   readonly onOutput: (text: string) => void;
 }
 
@@ -35,7 +35,7 @@ export function ulimitsOf({ ulimits = {} }: Build): { Name: string; Soft: number
   );
 }
 
-/** In the form `NAME:ADDRESS`, which all builders know. */
+/** Returns the extra hosts as `NAME:ADDRESS`, which all builders accept. */
 export function extraHostsOf({ extra_hosts: hosts = [] }: Build): string[] {
   return hosts.map((host) => host.replace("=", ":"));
 }

@@ -22,7 +22,7 @@ type Builder =
   | { readonly version: 1 }
   | { readonly version: 2; readonly session?: string; readonly pull?: boolean };
 
-/** Keys that an Engine cannot carry out without the program. */
+/** Build keys that need `docker buildx`, because the Engine API does not support them. */
 const ONLY_WITH_BUILDX = [
   "additional_contexts",
   "cache_to",
@@ -33,11 +33,11 @@ const ONLY_WITH_BUILDX = [
   "ssh",
 ] as const;
 
-/** What the classic builder does not know. That one is used where possible: only it can keep a sent Dockerfile out of `COPY .`. */
+/** Matches Dockerfile syntax that needs BuildKit. The classic builder is preferred: only it can keep an uploaded Dockerfile out of `COPY .`. */
 const NEEDS_BUILDKIT =
   /^#\s*syntax\s*=|^\s*(?:(?:RUN|COPY|ADD)\s+)?(?:--\S+\s+)*--(?:mount|network|security|chmod|link|parents|exclude|checksum|keep-git-dir)\b|^\s*(?:RUN|COPY)\s.*<<-?["']?\w|\b(?:BUILD|TARGET)(?:PLATFORM|OS|ARCH)\b/im;
 
-/** A Dockerfile that is inline, ignored or outside of the context travels under this name. */
+/** A Dockerfile that is inline, ignored or outside of the context is uploaded under this name. */
 const SENT_DOCKERFILE = ".waggle.Dockerfile";
 
 /** The line in which the classic builder names the image of a step. */
@@ -111,7 +111,7 @@ async function followBuild(
   return id;
 }
 
-/** A node removes an unused image after a day if the image has only names of the managers' store. */
+/** Tags images for garbage collection. A node removes an unused image after a day if all its tags belong to the managers' image store. */
 async function nameForRemoval(
   engine: Engine,
   { tags: [own] }: BuildPlan,

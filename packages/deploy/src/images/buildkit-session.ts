@@ -1,4 +1,4 @@
-// BuildKit asks the client of a build for logins, and without a client it cannot even get a token for a public image.
+// The client side of a BuildKit session. BuildKit requests registry credentials from the client, and without a client it cannot even get a token for a public image.
 // The client upgrades a connection to the Engine, and serves gRPC on it.
 import { randomUUID } from "node:crypto";
 import { createServer, type ServerHttp2Stream } from "node:http2";
@@ -18,7 +18,7 @@ const GRPC_STATUS = { ok: 0, unimplemented: 12 };
 /** A message of gRPC begins with a flag, and four bytes for its length. */
 const PREFIX_BYTES = 5;
 
-/** Runs `build` with the id of a session, in which the Engine gets these accounts and nothing else. */
+/** Runs `build` with the id of a session, in which the Engine gets these credentials and nothing else. */
 export async function withSession<T>(
   { api }: Engine,
   accounts: readonly Credentials[],
@@ -78,7 +78,7 @@ async function serve(
   call.end(Buffer.concat([prefix, answer]));
 }
 
-/** The user and the secret. Without them, BuildKit asks the registry anonymously. */
+/** Returns the user name and secret that BuildKit requests. Without them, it accesses the registry anonymously. */
 function loginFor(question: Buffer, accounts: readonly Credentials[]): string[] {
   const host = fields(question, HOST_FIELD).join("");
   const registries = [host, registryOf(host === DOCKER_HUB_HOST ? "docker.io" : host)];

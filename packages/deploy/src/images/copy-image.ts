@@ -42,7 +42,7 @@ export async function copyImage(
   }
 }
 
-/** The manager's Engine comes first, because the layers then do not pass through this machine. */
+/** Copies the image to the image store. The manager's Engine is tried first, because the layers then do not pass through this machine. */
 async function store(
   shipment: ImageShipment,
   image: string,

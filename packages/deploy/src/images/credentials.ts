@@ -1,24 +1,24 @@
-// The accounts at registries that the `docker` command would use.
+// Finds the registry credentials that the `docker` command would use.
 import type { Environment } from "@waggle/client/internal";
 import { askProgram, type DockerConfig, parseObject, readDockerConfig } from "./docker-program.ts";
 
 /** The name under which `docker login` stores the account of Docker Hub. */
 const DOCKER_HUB = "https://index.docker.io/v1/";
 
-/** An account at a registry, as the Engine takes it. */
+/** Registry credentials in the Engine's format. */
 export type Credentials = { readonly serveraddress: string } & (
   | { readonly username: string; readonly password: string }
   | { readonly identitytoken: string }
 );
 
-/** The account for the registry of an image: that of `DOCKER_AUTH_CONFIG`, or else that of `docker login`. */
+/** Finds the credentials for an image's registry: in `DOCKER_AUTH_CONFIG`, or else from `docker login`. */
 export function credentialsFor(image: string, env: Environment): Promise<Credentials | undefined> {
   const [first = "", ...path] = image.split("/");
   const isHost = path.length > 0 && /[.:]|^localhost$/.test(first);
   return credentialsAt(isHost ? registryOf(first) : DOCKER_HUB, env);
 }
 
-/** All accounts of the user. */
+/** Loads all of the user's registry credentials. */
 export async function allCredentials(env: Environment): Promise<Credentials[]> {
   const { auths, credHelpers, credsStore = "" } = await readDockerConfig(env);
   const stored =
@@ -66,7 +66,7 @@ function findIn(auths: DockerConfig["auths"], serveraddress: string): Credential
   return { serveraddress, username, password: password.join(":") };
 }
 
-/** One name for all spellings of a registry's address. */
+/** Normalizes a registry address. */
 export function registryOf(address: string): string {
   const [host = ""] = address.replace(/^https?:\/\//, "").split("/");
   return /^(?:index\.)?docker\.io$/.test(host) ? DOCKER_HUB : host;

@@ -1,4 +1,4 @@
-// The `docker` command of this machine: its programs and its files.
+// Runs the local `docker` CLI and its helpers, and reads its configuration files.
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
@@ -12,7 +12,7 @@ export interface DockerConfig {
   readonly auths?: Readonly<Record<string, { auth?: string; identitytoken?: string }>>;
   readonly credsStore?: string;
   readonly credHelpers?: Readonly<Record<string, string>>;
-  /** By the address of an Engine, or `default`. */
+  /** Proxy settings, keyed by Engine address or `default`. */
   readonly proxies?: Readonly<Record<string, Readonly<Record<string, string>>>>;
 }
 
@@ -20,7 +20,7 @@ interface DockerContext {
   readonly Endpoints: { readonly docker?: { readonly Host?: unknown } };
 }
 
-/** The output of `docker` or one of its helpers. Undefined if it is not installed, fails, or takes too long. */
+/** Runs `docker` or one of its helpers, and returns the output. Undefined if it is not installed, fails, or takes too long. */
 export function askProgram(
   [program, ...args]: readonly [string, ...string[]],
   env: Environment,
@@ -62,7 +62,7 @@ async function readDockerFile<T>(env: Environment, name: string): Promise<Partia
   return parseObject<T>(await readFile(file, "utf8").catch(() => undefined));
 }
 
-/** Damaged JSON counts as an empty object. */
+/** Parses a JSON object. Invalid JSON yields an empty object. */
 export function parseObject<T>(text = "{}"): Partial<T> {
   try {
     return { ...(JSON.parse(text) as T) };

@@ -27,7 +27,7 @@ export interface Engine {
   readonly host?: string;
 }
 
-/** The answer of an Engine about one of its images. If `Os` is empty, only its ids and names are known. */
+/** An Engine's response to an image inspection. If `Os` is empty, only its ids and names are known. */
 export interface EngineImage {
   readonly Id: string;
   readonly Os: string;
@@ -51,7 +51,7 @@ interface EngineVersion {
   readonly Platform?: { readonly Name: string };
 }
 
-/** The Engine that the `docker` command would use, if it answers. Close its `api`. */
+/** Connects to the Engine that the `docker` command would use, if it responds. The caller must close its `api`. */
 export async function findLocalEngine(env: Environment): Promise<Engine | undefined> {
   const host = await dockerHost(env);
   const api = createClient(routeTo(host, env));
@@ -76,7 +76,7 @@ export async function inspectImage({ api }: Engine, image: string): Promise<Engi
   return (await api.request("GET", `/images/${image}/json`)) as EngineImage;
 }
 
-/** Undefined only if the Engine says that it has no such image. */
+/** Inspects an image. Resolves to undefined only if the Engine reports that it does not exist. */
 export function findImage(engine: Engine, image: string): Promise<EngineImage | undefined> {
   return inspectImage(engine, image).catch((error: unknown) => {
     if (!isClientError(error) || ![400, 403, 404].includes(error.status)) throw error;
@@ -84,14 +84,18 @@ export function findImage(engine: Engine, image: string): Promise<EngineImage | 
   });
 }
 
-/** A line of the answer to a build or a pull. */
+/** One line of the streamed response to a build or pull. */
 interface EngineMessage {
   readonly stream?: string;
   readonly error?: string;
   readonly aux?: string | { readonly ID?: string };
 }
 
-/** @throws the error that a line of the answer reports. */
+/**
+ * Yields the messages of a streamed response.
+ *
+ * @throws the error that a message reports.
+ */
 export async function* messagesOf(
   answer: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<EngineMessage> {
@@ -107,7 +111,11 @@ export async function* messagesOf(
   }
 }
 
-/** @throws the Engine's error. An empty `platform` is that of the Engine. */
+/**
+ * Pulls an image. An empty `platform` means the Engine's own.
+ *
+ * @throws the Engine's error.
+ */
 export async function pullImage(
   { api }: Engine,
   image: string,
@@ -145,7 +153,7 @@ const ARCHITECTURES: Readonly<Record<string, string>> = {
   i686: "386",
 };
 
-/** Containers on macOS run in Linux. */
+/** Formats a container platform. Containers on macOS run in Linux. */
 function platformOf(os: string, architecture: string): string {
   return `${os === "darwin" ? "linux" : os}/${ARCHITECTURES[architecture] ?? architecture}`;
 }
@@ -156,7 +164,7 @@ function routeTo(host: string, env: Environment): ClientOptions {
   const [, name, port] = /^tcp:\/\/([\w.-]+):(\d+)$/.exec(DOCKER_HOST ?? "") ?? [];
   if (name !== undefined && DOCKER_TLS + DOCKER_TLS_VERIFY === "")
     return { connect: () => connect(Number(port), name) };
-  // The program knows SSH, and the certificates of its contexts.
+  // The `docker` CLI handles SSH, and the certificates of its contexts.
   return {
     connect: () => {
       const child = spawn("docker", ["system", "dial-stdio"], {
@@ -170,7 +178,7 @@ function routeTo(host: string, env: Environment): ClientOptions {
   };
 }
 
-/** Where images can come from, and where they must run. Each answer is found once, when it is first needed. */
+/** The available build Engines and the target platforms. Each is detected on first use, and cached. */
 export interface Builders {
   local(): Promise<Engine | undefined>;
   manager(): Promise<Engine | undefined>;
@@ -178,14 +186,14 @@ export interface Builders {
   readonly allowsBuildx: boolean;
   /** Whether buildx is allowed and installed. */
   hasBuildx(): Promise<boolean>;
-  /** Those of the nodes, the most frequent first. */
+  /** The platforms of the nodes, most frequent first. */
   platforms(): Promise<readonly string[]>;
   close(): Promise<void>;
 }
 
 export type BuildSource = Extract<Source, { kind: "build" }>;
 
-/** A shipment with the Engines that its images need. */
+/** A `Shipment` with the Engines that build and export its images. */
 export interface ImageShipment extends Shipment {
   readonly builders: Builders;
   /** The builds that have started, by source and Engine. Each resolves to a name of its image. */

@@ -12,7 +12,7 @@ export class ImageDetails {
   readonly #copies = new Map<string, ImageCopy>();
   readonly #running: ReadonlyMap<string, TaskSpecJson>;
 
-  /** @param running - The task specs of the stack's present services, by their names. */
+  /** @param running - The task specs of the stack's current services, by their names. */
   constructor(running: ReadonlyMap<string, TaskSpecJson>) {
     this.#running = running;
     for (const { ContainerSpec } of running.values())
@@ -20,7 +20,7 @@ export class ImageDetails {
         this.#copies.set(ContainerSpec.Image, ContainerSpec.ImageCopy);
   }
 
-  /** Gives the managers a copy of each image that needs a login, since the login may end. */
+  /** Gives the managers a copy of each image that needs a login, since the login may expire. */
   async copyPrivateImages(shipment: ImageShipment): Promise<void> {
     const { client, dryRun, signal } = shipment;
     const logins = dryRun ? [] : [...this.logins].filter(([image]) => image.includes("@"));
@@ -50,7 +50,7 @@ export class ImageDetails {
     };
   }
 
-  /** An image that runs without platforms gets none: a change of a task spec would run jobs again, and restart dependents. */
+  /** Returns the platforms for a service's placement. An image that already runs without platforms gets none: a change of a task spec would run jobs again, and restart dependents. */
   #platformsOf(service: string, image: string): readonly Platform[] | undefined {
     const before = [this.#running.get(service), ...this.#running.values()]
       .filter((task) => task?.ContainerSpec.Image === image)
@@ -61,7 +61,7 @@ export class ImageDetails {
   }
 }
 
-/** Attestations have the platform `unknown`. As in Docker, `arm` stands for any architecture, since nodes name its variants. */
+/** Converts image platforms to placement platforms. Attestations have the platform `unknown`. As in Docker, `arm` stands for any architecture, since nodes name its variants. */
 function forPlacement(platforms: readonly Platform[]): Platform[] {
   const entries = platforms
     .filter(({ OS }) => OS !== "unknown")

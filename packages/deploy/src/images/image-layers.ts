@@ -16,14 +16,14 @@ const GZIP = "1f8b";
 const ZSTD = "28b52ffd";
 const FILE_BUFFER_BYTES = 1024 * 1024;
 
-/** The layers of one image on their way to the manager. The id of a layer is the digest of its plain content. */
+/** Tracks and uploads the layers of one image. A layer's id is the digest of its uncompressed content. */
 export class ImageLayers {
   readonly ids: readonly string[];
   readonly #upload: ArtifactUpload;
   readonly #cache: DigestCache;
-  /** Digests of blobs. */
+  /** The digests of the blobs that the manager lacks. */
   #missing = new Set<string>();
-  /** By id: those that the manager has, and whose size is known. */
+  /** The layers that the manager stores and whose size is known, by id. */
   readonly #stored = new Map<string, BlobReference>();
 
   constructor(ids: readonly string[], upload: ArtifactUpload, cache: DigestCache) {
@@ -85,7 +85,7 @@ export class ImageLayers {
     this.#cache.set(`layer ${id}`, blob);
   }
 
-  /** Takes a plain layer. It reads `content` only if the manager lacks it. */
+  /** Uploads an uncompressed layer. Reads `content` only if the manager lacks it. */
   async takePlain(blob: BlobReference, content: () => AsyncIterable<Uint8Array>): Promise<void> {
     if (this.#missing.has(blob.digest)) await this.#upload.sendLayer(blob, content());
     this.#missing.delete(blob.digest);
@@ -93,7 +93,7 @@ export class ImageLayers {
   }
 
   /**
-   * Takes something that may be a layer, and may be compressed. It passes through a file, because its digest is known only at its end.
+   * Processes a blob that may be a layer, and may be compressed. It passes through a file, because its digest is known only at its end.
    * Node 20 cannot unpack zstd, so such a blob is uploaded as it is, and the caller must `record` it.
    * @param name - Its name in `docker save`, by which a later run recognises it.
    */

@@ -1,4 +1,4 @@
-// `docker build` prefers the images that the Engine has. Through the Engine's API and with the image store of containerd,
+// Makes builds use the Engine's local base images. `docker build` prefers the images that the Engine has. Through the Engine's API and with the image store of containerd,
 // BuildKit prefers the registry's, unless the registry demands a token or a login and the build has no session.
 import { messageOf } from "@waggle/client/internal";
 import { askRegistry } from "./ask-registry.ts";
@@ -59,7 +59,7 @@ async function otherDigestOf(
   return own.RepoDigests?.some((each) => each.endsWith(answer.digest)) ? undefined : answer.digest;
 }
 
-/** Gives the Engine all images of a build, as far as it can pull them. */
+/** Pulls the base images of a build into the Engine, as far as possible. */
 export async function provideBases(
   shipment: ImageShipment,
   engine: Engine,

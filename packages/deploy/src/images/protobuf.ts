@@ -1,6 +1,6 @@
-// As much of protocol buffers as BuildKit's messages need.
+// A minimal Protocol Buffers codec for BuildKit's messages.
 
-/** The values of a field of bytes. The messages have only those, and numbers of variable length. */
+/** Decodes the values of a length-delimited field. The messages contain only such fields and varints. */
 export function fields(message: Buffer, wanted: number): Buffer[] {
   let at = 0;
   const number = (): number => {

@@ -55,7 +55,7 @@ export async function pushLayers(
   if (name !== undefined) await api.request("DELETE", `/images/${name}`).catch(() => undefined);
 }
 
-/** As much of a registry as an Engine needs to send layers. */
+/** A minimal registry that receives the layers that an Engine pushes. */
 function createReceiver(
   blobs: string,
   layers: ImageLayers,

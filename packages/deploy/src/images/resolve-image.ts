@@ -83,7 +83,7 @@ async function managerKeepsOwn(
   return true;
 }
 
-/** What the tag stands for in the stack: in the source's own service, or else in another one. */
+/** The image that the tag currently resolves to in the stack: in the source's own service, or else in another one. */
 function currentImageOf(
   { running, currentImages = [] }: Shipment,
   { name, image }: ImageSource,

@@ -131,7 +131,7 @@ async function buildBases(shipment: ImageShipment, { node, engine }: BuildOrder)
   }
 }
 
-/** A stored image has one platform. */
+/** Chooses the platform to build for. A stored image supports only one. */
 async function platformFor(
   { builders }: ImageShipment,
   { platform, build: { platforms: offered = [] } }: BuildSource,
@@ -154,7 +154,7 @@ interface BuildOutput {
   clear(): void;
 }
 
-/** Reports the latest line of a long build now and then, and the end of the output if it fails. Repeats it once after a lost snapshot. */
+/** Runs a build, periodically reports its latest line, and reports the tail of the output on failure. Retries once after a lost snapshot. */
 async function withOutput(
   { emit, signal }: ImageShipment,
   source: string,

@@ -9,7 +9,7 @@ import type { Engine, EngineImage } from "./engines.ts";
 import { ImageLayers } from "./image-layers.ts";
 import { pushLayers } from "./push-layers.ts";
 
-/** What an image says about its containers. Engines add further fields, which differ between their releases. */
+/** The container settings of an image config. Engines add further fields, which differ between their releases. */
 const SETTINGS = [
   "User",
   "ExposedPorts",
@@ -39,7 +39,7 @@ export function repositoryOf(name: string): string {
   );
 }
 
-/** Copies an image of an Engine to the managers' store, and returns its name there. An unchanged image is not read. */
+/** Copies an image of an Engine to the managers' image store, and returns its name there. An unchanged image is not read. */
 export async function shipImage(
   shipment: Shipment,
   name: string,
@@ -80,14 +80,14 @@ export async function shipLayers(
   return { upload, layers };
 }
 
-/** An image that runs already keeps its name. Otherwise its services would restart when another one becomes its first user. */
+/** Names a stored image. One that is already running keeps its name. Otherwise its services would restart when another one becomes its first user. */
 export function nameFor(digest: string, name: string, current: readonly string[] = []): string {
   const own = storedImageName(repositoryOf(name), digest);
   if (current.includes(own)) return own;
   return current.find((image) => storedImageDigest(image) === digest) ?? own;
 }
 
-/** The original would need an export. This one lacks the history, which has the values of build arguments. */
+/** Reconstructs the image config, since reading the original would need an export. Omits the history, which contains the values of build arguments. */
 function configOf(image: EngineImage): Buffer {
   const settings = SETTINGS.map((key) => [key, image.Config?.[key] ?? ""] as const);
   const config = {

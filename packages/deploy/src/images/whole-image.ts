@@ -1,4 +1,4 @@
-// The image store of containerd does not download a layer that it has unpacked already, even if that came in another
+// Repairs incomplete images. The containerd image store does not download a layer that it has unpacked already, even if that came in another
 // compression. Such an image runs, but its export lacks the layer, and Engine 28 does not describe it.
 import { randomUUID } from "node:crypto";
 import { Readable } from "node:stream";
@@ -17,9 +17,9 @@ import { type Engine, type EngineImage, inspectImage, messagesOf } from "./engin
 interface Located {
   readonly engine: Engine;
   readonly image: string;
-  /** Default: that of the Engine. */
+  /** The image's platform. Default: the Engine's own. */
   readonly platform?: string | undefined;
-  /** The images whose logins a manager may get. It must not choose them by its answers. Default: `image`. */
+  /** The images whose credentials may be sent to a manager. Its responses must not influence this list. Default: `image`. */
   readonly sources?: readonly string[];
 }
 
@@ -79,7 +79,7 @@ export async function fetchLayers(deployment: Fetching, located: Located): Promi
   throw new IncompleteImage(why);
 }
 
-/** Another pull would skip the layers again. BuildKit downloads all that its result has, and the images share them. */
+/** Fetches the missing layers by building from the image. Another pull would skip the layers again. BuildKit downloads all that its result has, and the images share them. */
 async function buildFrom(
   { engine, image, platform }: Located,
   accounts: readonly Credentials[],

@@ -6,7 +6,7 @@ import { createHolder, packHolder, removeHolder, writersOf } from "./local-engin
 import { packWithTar } from "./pack-with-tar.ts";
 import type { Survey } from "./survey.ts";
 
-/** More than the end of any archive. It is sent only when the archive is known to be whole, so a node accepts no other. */
+/** The size of the archive's tail that is held back, which exceeds any tar trailer. It is sent only once the archive is known to be complete, so a node rejects an incomplete one. */
 const HELD_BYTES = 32 * 1024;
 
 /**
@@ -35,7 +35,7 @@ export class FolderReader {
     return bytes;
   }
 
-  /** A tar archive of the folder, with its root. It has its end only if no container wrote to the folder before or after. */
+  /** Streams a tar archive of the folder, including its root. The trailer is sent only if no container wrote to the folder before or after. */
   async *read(folder: FolderVolume, survey: Survey): AsyncGenerator<Uint8Array> {
     await this.#requireNoWriter(folder);
     let held = Buffer.alloc(0);
@@ -91,7 +91,7 @@ export class FolderReader {
     );
   }
 
-  /** An Engine elsewhere would have other files under the same path. */
+  /** Returns the Engine only if it runs on this machine. A remote one would have other files under the same path. */
   #localEngine(): Promise<DeployClient | undefined> {
     return (this.#engine ??= findLocalEngine(this.#deployment.env).then((engine) => {
       if (engine?.isOnThisMachine === true) return engine.api;

@@ -5,7 +5,7 @@ import { FOLDER_COMPARED_ENTRIES_MAX } from "../limits.ts";
 import { type Survey, surveyFolder } from "./survey.ts";
 
 /**
- * Notices folders whose files the volume did not get. This user's cache remembers each state of a folder that has filled
+ * Detects folders whose files the volume did not get. This user's cache remembers each state of a folder that has filled
  * a volume, or that a deployment has reported.
  */
 export class LocalChanges {
@@ -16,7 +16,7 @@ export class LocalChanges {
     this.#deployment = deployment;
   }
 
-  /** Notes the present state of a folder that fills its volume. */
+  /** Records the current state of a folder that seeds its volume. */
   async note({ name, path }: FolderVolume): Promise<Survey | undefined> {
     const survey = await surveyFolder(path, this.#deployment.signal, FOLDER_COMPARED_ENTRIES_MAX);
     if (survey?.hasFiles !== true) return undefined;
@@ -40,7 +40,7 @@ export class LocalChanges {
     }
   }
 
-  /** Call it when the plan is applied. Never rejects. */
+  /** Saves the recorded states. Call it once the plan is applied. Never rejects. */
   async save(): Promise<void> {
     if (this.#seen.size === 0) return;
     // Opened only now, because the upload of images and folders also writes it.

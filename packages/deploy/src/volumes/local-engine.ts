@@ -1,4 +1,4 @@
-// What the Docker Engine of this machine knows of a folder, and how it reads one that this user may not read.
+// Uses the local Docker Engine to find the containers that write to a folder, and to read folders that this user may not.
 import { realpath } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { isClientError } from "@waggle/client";
@@ -69,7 +69,7 @@ export async function createHolder(
   return Id;
 }
 
-/** Packs the folder of a holder. The archive has no extended attributes. */
+/** Archives the folder that a helper container mounts. The archive has no extended attributes. */
 export function packHolder(
   engine: DeployClient,
   id: string,
@@ -81,7 +81,7 @@ export function packHolder(
   });
 }
 
-/** Never rejects. */
+/** Removes a helper container. Never rejects. */
 export async function removeHolder(engine: DeployClient, id: string): Promise<void> {
   await engine.request("DELETE", `/containers/${id}`, ANSWER).catch(() => undefined);
 }

@@ -4,7 +4,7 @@ import type { Project } from "@waggle/compose";
 import type { Deployment } from "../deployment.ts";
 import { surveyFolder } from "./survey.ts";
 
-/** Entries that show whether a folder has files, beside those that keep it in git. */
+/** How many entries are scanned to tell whether a folder contains more than Git placeholder files. */
 const ENTRIES_LOOKED_AT = 4;
 
 /** Chooses those missing paths of the plan that the nodes create, as Compose does. Reports the others. */

@@ -31,7 +31,7 @@ interface SurveyedFill {
   readonly survey: Survey;
 }
 
-/** Brings the folders of a project into their new volumes. */
+/** Seeds new volumes with the contents of the project's folders. */
 export class ProjectData {
   readonly #project: TranslatedProject;
   readonly #deployment: Deployment;
@@ -56,7 +56,7 @@ export class ProjectData {
     }
   }
 
-  /** Changes nothing. @throws DeployError if a folder's files would be left behind. */
+  /** Plans which folders seed which volumes, without changing anything. @throws DeployError if a folder's files would be left behind. */
   async plan(
     plan: StackPlanJson,
     volumes: readonly FolderVolume[] = this.#project.translation.volumes,
@@ -92,7 +92,7 @@ export class ProjectData {
     return this.#reader.close();
   }
 
-  /** Another deployment may have come first, while this one built its images or waited for its turn. */
+  /** Throws if another deployment changed the volumes while this one was building or queued. */
   async #requireSameVolumes(): Promise<void> {
     const { translation } = this.#project;
     const { sources, volumes: own } = translation;
@@ -107,7 +107,7 @@ export class ProjectData {
     );
   }
 
-  /** Resolves to `undefined` if the volume starts empty. */
+  /** Plans how one volume is seeded. Resolves to `undefined` if it starts empty. */
   async #fillOf(
     folder: FolderVolume,
     place: StackDataJson | undefined,
@@ -130,7 +130,11 @@ export class ProjectData {
   }
 }
 
-/** @param place - What the managers know of the volume. Those of an earlier release say nothing. */
+/**
+ * Whether the volume already contains data.
+ *
+ * @param place - The managers' report on the volume. Earlier releases send none.
+ */
 function hasData({ isNew }: FolderVolume, place: StackDataJson | undefined): boolean {
   if (place === undefined) return !isNew;
   return !place.StartsEmpty || place.OtherNodes.length > 0;

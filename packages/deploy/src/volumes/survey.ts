@@ -3,22 +3,22 @@ import type { Stats } from "node:fs";
 import { access, constants, lstat, readdir, stat } from "node:fs/promises";
 import { codeOf } from "@waggle/client/internal";
 
-/** What a folder of this machine has. */
+/** The result of scanning a local folder. */
 export interface Survey {
   /** The size of all its files. */
   readonly bytes: number;
-  /** Whether it has more than what keeps an empty folder in git. */
+  /** Whether it contains more than Git placeholder files. */
   readonly hasFiles: boolean;
   /** The first path that this user may not read. */
   readonly unreadable: string | undefined;
-  /** Changes with the files that were looked at. */
+  /** A fingerprint that changes when any scanned file does. */
   readonly fingerprint: string;
 }
 
 /** The files that keep an empty folder in git. */
 const PLACEHOLDER = /^\.(?:git)?(?:keep|ignore)$/;
 
-/** Looks at the entries of a folder, the upper levels first, or at a single file. `undefined` if it does not exist. */
+/** Scans a folder breadth first, or a single file. Resolves to `undefined` if it does not exist. */
 export function surveyFolder(
   folder: string,
   signal: AbortSignal,
