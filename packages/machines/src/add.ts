@@ -33,7 +33,7 @@ export interface AddOptions extends NodeChoices, InstallOptions {
   readonly onContext?: (() => void) | undefined;
 }
 
-/** One run of the command. */
+/** The context of one `machine add` command. */
 interface Addition {
   readonly session: Session;
   readonly options: AddOptions;
@@ -50,7 +50,7 @@ interface Installed extends Addition {
   readonly client: Client;
 }
 
-/** Each step first looks at what is there, so a second run completes the first. */
+/** Installs a node on a machine, and adds it to the swarm. Each step is idempotent, so a second run completes an interrupted one. */
 export async function addMachine(
   address: SshAddress,
   options: AddOptions,
@@ -122,7 +122,7 @@ function describeUserNode({ survey: { user, rights }, ssh: { address } }: Login)
     : `${lacks} For a node of root, ${steps}.`;
 }
 
-/** Without a serving swarm, the machine creates one, or is a manager of one already. */
+/** Handles the case that no swarm is available: the machine creates one, unless it is already a manager. */
 async function becomeFirst(machine: Installed): Promise<void> {
   const { swarm, client, login, options, setup, addresses } = machine;
   const {
@@ -189,7 +189,7 @@ async function enter(machine: Installed, manager: Client): Promise<void> {
   if (lost.length > 0) throw describeLost(lost, node);
 }
 
-/** @param reopen - Updates the firewalls, because the swarm's only node may move. */
+/** Joins the machine to the swarm. @param reopen - Updates the firewalls, because the swarm's only node may move. */
 async function join(machine: Installed, mover: Mover, reopen: () => Promise<void>): Promise<void> {
   const { session, options, client, login, addresses, setup } = machine;
   const [only, ...others] = await mover.manager.nodes.list();

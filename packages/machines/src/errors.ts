@@ -5,13 +5,13 @@
  * | --- | --- | --- | --- |
  * | `invalid-argument` | the options or the context do not fit the swarm, or a name is ambiguous | no | with other arguments |
  * | `not-found` | the swarm has no such machine | no | with another name |
- * | `unreachable` | ssh does not reach a node, or no manager of the context serves | no | when it answers |
+ * | `unreachable` | ssh does not reach a node, or no manager of the context serves | no | when it responds |
  * | `needed` | the swarm, its quorum or a service needs the machine | see the message | after a replacement, or with `--force` |
  * | `no-node-program` | Node.js cannot be downloaded, or its archive cannot be used | no | yes, or with `--node-archive` |
  * | `install-failed` | the programs that a node needs were not installed | the node was not | yes |
  * | `foreign-node` | `machine add` did not start the node, so it cannot restart it | the release is installed | no |
- * | `not-joined` | the machine cannot enter the swarm | its node may be installed | after mending the cause |
- * | `network` | the node is in the swarm, but others do not reach it | yes | after mending the cause |
+ * | `not-joined` | the machine cannot enter the swarm | its node may be installed | after fixing the cause |
+ * | `network` | the node is in the swarm, but others do not reach it | yes | after fixing the cause |
  * | `locked` | the node waits for the unlock key | yes | after unlocking it |
  * | `not-ready` | a node or its tasks did not reach the wanted state | yes | yes |
  * | `volumes-lost` | volumes were on a former node of the machine | yes | no; choose for each volume |

@@ -1,5 +1,5 @@
 /**
- * The work of `swarm-node machine` on the laptop. It prints nothing itself.
+ * The client side of `swarm-node machine`. It prints nothing itself.
  * @packageDocumentation
  */
 export { addMachine, type AddOptions } from "./add.ts";

@@ -13,16 +13,16 @@ export const CHECKED_PATHS_MAX = 5;
 /** Time for a machine to connect to a manager's port, before its join. */
 export const CONNECT_TIMEOUT_MS = 5_000;
 
-/** Machines that are asked for their state at the same time. */
+/** The maximum number of machines queried concurrently. */
 export const MACHINES_AT_ONCE = 8;
 
-/** Tries for the password of sudo. */
+/** The number of attempts at the sudo password. */
 export const PASSWORD_TRIES = 3;
 
-/** A download of Node is given up after this time without data. */
+/** A Node.js download is aborted after this time without data. */
 export const DOWNLOAD_SILENCE_MS = 30_000;
 
-/** The largest archive of Node, and the largest program in it. */
+/** The maximum size of a Node.js archive, and of the binary in it. */
 export const NODE_BYTES_MAX: number = 512 * 2 ** 20;
 
 /** Long work prints a line this often. */
@@ -34,5 +34,5 @@ export const FIREWALL_TIMEOUT_MS = 300_000;
 /** How long each step of an installation waits for another program that uses the package manager. */
 export const PACKAGE_LOCK_WAIT_MS = 600_000;
 
-/** Managers end a join after this time. */
+/** Managers abort a join after this time. */
 export const JOIN_TIMEOUT_MS = 20_000;

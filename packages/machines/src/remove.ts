@@ -29,13 +29,13 @@ import { demote, isManager, isReady, warnOfManagerCount } from "./swarm/roles.ts
 
 /** The options of `swarm-node machine rm`. */
 export interface RemoveOptions extends InstallOptions {
-  /** Goes on if services lose data or their place, if ssh does not reach the machine, or if the swarm ends with it. */
+  /** Continues even if services would lose data or their only eligible node, if SSH cannot reach the machine, or if the swarm would cease to exist. */
   readonly force?: boolean | undefined;
-  /** With `force`, it is called before the node is taken out of a swarm that goes on. If it rejects, nothing changes. */
+  /** With `force`, it is called before the node is taken out of a swarm that continues to exist. If it rejects, nothing changes. */
   readonly beforeForcedRemoval?: ((client: Client, nodeId: string) => Promise<void>) | undefined;
 }
 
-/** What is left to do. */
+/** The node and the machine that remain to be removed. */
 interface Target {
   /** Absent if the machine is in no swarm any more. */
   readonly node?: NodeJson | undefined;
@@ -58,7 +58,7 @@ export async function removeMachine(
   const own = given && (await swarmOf(given, session));
   const nodes = await listNodes(session).catch((error: unknown) => {
     if (given === undefined || isMember(own)) throw error;
-    // What is in no swarm can be uninstalled without one.
+    // A machine that is in no swarm can be uninstalled without a manager.
     return [];
   });
   const { node, ssh, mustLeave } = await findTarget({ name, given, own }, nodes, force, session);
@@ -115,7 +115,7 @@ async function listNodes(session: Session): Promise<NodeJson[]> {
   return withManagers(contextOfSession(session), session, ({ nodes }) => nodes.list());
 }
 
-/** `undefined` if no node answers. */
+/** Fetches the swarm status of the machine's node, or `undefined` if no node responds. */
 async function swarmOf(ssh: Ssh, session: Session): Promise<SwarmInfoJson | undefined> {
   return (await infoOf(ssh, session).catch(() => undefined))?.Swarm;
 }

@@ -1,21 +1,21 @@
 import type { Environment } from "@waggle/client/internal";
 import { PROGRESS_INTERVAL_MS } from "./limits.ts";
 
-/** What a command gets from the program that runs it. */
+/** The environment that the calling program provides to a command. */
 export interface Session {
   /** The name of the swarm's context. */
   readonly context: string;
   readonly env: Environment;
   readonly signal: AbortSignal;
-  /** Gets each line for the user. */
+  /** Prints a line for the user. */
   readonly say: (line: string) => void;
-  /** Absent without a terminal. */
+  /** Asks a yes-or-no question. Absent without a terminal. */
   readonly confirm?: ((question: string) => Promise<boolean>) | undefined;
-  /** Absent without a terminal. */
+  /** Prompts for a password. Absent without a terminal. */
   readonly askPassword?: ((prompt: string) => Promise<string>) | undefined;
 }
 
-/** Says what `describe` returns now and then, until `work` has ended. */
+/** Periodically prints the result of `describe` until `work` has finished. */
 export async function withProgress<T>(
   { say }: Pick<Session, "say">,
   describe: () => string,

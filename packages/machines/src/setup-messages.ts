@@ -1,4 +1,4 @@
-// What this package exchanges with `swarm-node machine setup` and `machine uninstall`, which run on the machine. Both sides
+// The messages that this package exchanges with `swarm-node machine setup` and `machine uninstall`, which run on the machine. Both sides
 // always have the same release.
 import type { InitRequestJson, SwarmInfoJson } from "@waggle/client";
 import { reasonOfEarlierSwarmError } from "@waggle/client/internal";
@@ -25,11 +25,11 @@ export interface SetupRequest {
 }
 
 export interface SetupResult {
-  /** Sentences for the user. */
+  /** Messages for the user. */
   readonly notes: readonly string[];
-  /** The path of the node's Node. */
+  /** The path of the Node.js binary that runs the node. */
   readonly node: string;
-  /** The group of the socket of root's node. */
+  /** The group id of the socket, if the node runs as root. */
   readonly gid: number | undefined;
   /** Whether the node was started in another way, and so was left as it is. */
   readonly isForeign: boolean;

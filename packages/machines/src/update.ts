@@ -21,11 +21,11 @@ import { awaitReady, isManager, isReady } from "./swarm/roles.ts";
 
 /** The options of `swarm-node machine update`. */
 export interface UpdateOptions extends InstallOptions {
-  /** Also updates a machine with a member of a cluster that lacks another one. */
+  /** Updates a machine even if it runs a member of a cluster that is already missing another member. */
   readonly force?: boolean | undefined;
 }
 
-/** Workers come first, so that a bad release shows before it can cost the quorum. The leader is last, for one election only. */
+/** Sorts nodes for an update. Workers come first, so that a bad release shows before it can cost the quorum. The leader is last, so that only one election is needed. */
 export function inUpdateOrder(nodes: readonly NodeJson[]): NodeJson[] {
   const rank = (node: NodeJson): number => {
     if (!isManager(node)) return 0;
@@ -36,7 +36,7 @@ export function inUpdateOrder(nodes: readonly NodeJson[]): NodeJson[] {
   );
 }
 
-/** The managers that are away, if the swarm would lose its quorum without this node too. */
+/** The managers that are unavailable, if the swarm would lose its quorum without this node too. */
 export function missingForQuorum(nodes: readonly NodeJson[], id: string): NodeJson[] {
   const managers = nodes.filter(isManager);
   const away = managers.filter((node) => node.ID !== id && !isReady(node));
@@ -46,7 +46,7 @@ export function missingForQuorum(nodes: readonly NodeJson[], id: string): NodeJs
   return isNeeded && !keepsQuorum ? away : [];
 }
 
-/** The messages of the conditions that the node did not have before. A disk with little room is not the fault of a release. */
+/** The messages of the conditions that the node did not have before. Low disk space is not the fault of a release. */
 export function newProblems(
   before: NodeJson,
   { Status: { Conditions: now = [] } }: NodeJson,
@@ -120,7 +120,7 @@ async function choose(
   return [...chosen];
 }
 
-/** Before any change, so that the update does not stop halfway for a key or a password. */
+/** Logs in before any change, so that the update does not stop halfway for a key or a password. */
 async function logIn(
   nodes: readonly NodeJson[],
   names: readonly string[],
@@ -186,7 +186,7 @@ async function updateOne(
     throw new MachineError("not-ready", `its node has new problems: ${problems.join("; ")}.`);
 }
 
-/** Tasks outlive the restart of their node, but not a release that fails to start. */
+/** Waits until the clusters with a member on the node are complete. Tasks outlive the restart of their node, but not a release that fails to start. */
 async function awaitWholeClusters(client: Client, node: NodeJson, session: Session): Promise<void> {
   const whenWhole = untilNone(session, () => findWeakClusters(client, node));
   const weak = await withProgress(session, () => "a cluster lacks a member", whenWhole);

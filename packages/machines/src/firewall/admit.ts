@@ -13,12 +13,12 @@ import { firewallsIn, SwarmFirewalls } from "./swarm-firewalls.ts";
 /** A machine that joins a swarm, or is in it already. */
 export interface Entrant {
   readonly login: Login;
-  /** Empty before it joins. */
+  /** The node id. Empty before it joins. */
   readonly nodeId: string;
-  /** As its node reports it. */
+  /** The address that the node reports for itself. */
   readonly nodeAddress: string;
   readonly addresses: Addresses;
-  /** What the user has chosen for its node, or Docker Swarm has made necessary. */
+  /** The address that the user chose, or that avoids a conflict with Docker Swarm. */
   readonly advertiseAddr?: string | undefined;
   readonly listenAddr?: string | undefined;
   /** Whether rules may be added. Default: ask. */
@@ -67,7 +67,7 @@ export async function admit(
   };
   await open();
   const node = await enter(open).catch(async (error: unknown) => {
-    // The first error says more.
+    // The original error is more useful.
     if (nodeId === "") await settle(nodeId).catch(() => undefined);
     throw error;
   });
@@ -77,7 +77,7 @@ export async function admit(
   return node;
 }
 
-/** Closes the firewalls of the swarm for all that are not its nodes. */
+/** Removes the swarm's firewall rules for addresses that belong to none of its nodes. */
 export async function shutOutOthers(manager: Client, session: Session): Promise<void> {
   const firewalls = new SwarmFirewalls(session, (await manager.swarm.inspect()).DataPathPort);
   await firewalls.close(await firewalls.compare(await listPeers(manager)));

@@ -9,18 +9,18 @@ export const SHOW_FIREWALLD =
 /** Rules have no comments, so this priority marks those of Waggle. It also puts them after the user's rules that deny. */
 const OWN_RULE = 'rule priority="2377"';
 
-/** firewalld rejects what tasks send outside, unless their bridges are trusted. The table `waggle` still isolates them. */
+/** The interfaces to trust. firewalld rejects the outbound traffic of tasks unless their bridges are trusted. The table `waggle` still isolates them. */
 const TRUSTED = Object.values(DEVICES).map((device) => `trusted interface=${device}`);
 
 interface Zone {
   readonly name: string;
   /** Whether it filters the packets of an interface. Zones of only sources are often lists of banned addresses. */
   readonly filters: boolean;
-  /** Those of Waggle. */
+  /** The entries that Waggle added. */
   readonly entries: readonly string[];
 }
 
-/** An entry is a zone, a space, and what follows `--add-` in an option of `firewall-cmd`. */
+/** Parses the state of firewalld. An entry is a zone, a space, and what follows `--add-` in an option of `firewall-cmd`. */
 export function readFirewalld(shown: string): Firewall {
   const [defaultZone = "", ...listings] = shown.split(/^---$/m);
   const [running = [], saved = []] = listings.map(readZones);
@@ -61,7 +61,7 @@ function entryOf(zone: string, richRule: string): string {
   return `${zone} rich-rule=${quote(richRule)}`;
 }
 
-/** As firewalld lists them. */
+/** Formats a rule as rich rules, exactly as firewalld lists them. */
 function richRulesOf({ source, ports, protocol }: Rule): string[] {
   const from =
     source === undefined ? "" : ` family="ipv${isIPv6(source) ? 6 : 4}" source address="${source}"`;

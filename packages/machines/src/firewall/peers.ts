@@ -32,12 +32,12 @@ async function peerOf(node: NodeJson): Promise<Peer> {
   return { node, addresses: [advertised, ...others].filter(isAddress), ports: portsOf(node) };
 }
 
-/** Nodes choose their addresses, and these become part of commands for root. To ufw, `0.0.0.0` and `::` can mean all. */
+/** Whether the text is a specific IP address. Nodes choose their addresses, and these become part of commands for root. To ufw, `0.0.0.0` and `::` can mean all. */
 export function isAddress(text: string | undefined): text is string {
   return text !== undefined && isIP(text) !== 0 && !/%|^[0.:]+$/.test(text);
 }
 
-/** Managers count without the label, because a join fails if one has got a firewall since it was added. */
+/** Whether to check the node's machine for a firewall. Managers are checked even without the label, because a firewall enabled later would make joins fail. */
 export function mayHaveFirewall(node: NodeJson): boolean {
   return hasFirewall(node) || (isManager(node) && isReady(node));
 }
@@ -58,7 +58,7 @@ export async function findSources(login: Login, peers: readonly Peer[]): Promise
 }
 
 /**
- * A node with a floating address sends from another one. Only addresses of the kind that nodes use count, public or private:
+ * Returns a node's additional source addresses. A node with a floating address sends from another one. Only addresses of the kind that nodes use count, public or private:
  * in the network of another provider, the machine's private address can be a stranger's.
  */
 export function otherSources(
@@ -67,7 +67,7 @@ export function otherSources(
   nodes: readonly NodeJson[],
 ): string[] {
   const others = [...new Set(candidates)].filter((address) => address !== node.Status.Addr);
-  // The next laptop may not resolve its name.
+  // The next client machine may be unable to resolve the node's name.
   if (!isAddress(node.Status.Addr)) return others;
   const kinds = new Set(nodes.map(({ Status }) => isPublicAddress(Status.Addr ?? "")));
   return others.filter((address) => kinds.has(isPublicAddress(address)));

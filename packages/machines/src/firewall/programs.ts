@@ -14,13 +14,13 @@ if command -v ufw; then shown=$(${SHOW_UFW}); mark ufw; fi
 if [ -d /run/firewalld ] && firewall-cmd --state 2>/dev/null; then shown=$(${SHOW_FIREWALLD}); mark firewalld; fi`;
 
 /**
- * ufw reads its rules before it takes its own lock, so one of two calls at the same time loses its change. Only root can open
+ * A shell snippet that takes a file lock. ufw reads its rules before it takes its own lock, so one of two calls at the same time loses its change. Only root can open
  * this file.
  */
 const TAKE_TURN =
   "if [ -r /etc/ufw/before.rules ] && command -v flock; then exec 9</etc/ufw/before.rules; flock 9; fi";
 
-/** Needs root. Finds ufw also while it is off, and firewalld only while it runs. @throws MachineFailure */
+/** Reads the machine's firewalls, which needs root. Finds ufw even while it is off, and firewalld only while it runs. @throws MachineFailure */
 export async function readFirewalls(login: Login): Promise<Firewall[]> {
   const output = await run(login, SHOW);
   return Object.entries({ ufw: readUfw, firewalld: readFirewalld }).flatMap(([name, read]) => {
@@ -37,7 +37,11 @@ export interface Change {
   readonly entries: readonly string[];
 }
 
-/** @throws MachineFailure */
+/**
+ * Adds or removes rules on a machine.
+ *
+ * @throws MachineFailure
+ */
 export async function changeFirewall(
   { login, firewall, action, entries }: Change,
   session: Session,
@@ -53,7 +57,7 @@ export async function changeFirewall(
   session.say(action === "add" ? `Added ${rules} to ${where}.` : `Removed ${rules} from ${where}.`);
 }
 
-/** The script can be too long for an argument. */
+/** Runs a script from standard input, because it can be too long for an argument. */
 function run(login: Login, script: string): Promise<string> {
   const seconds = FIREWALL_TIMEOUT_MS / 1000;
   return login.run(

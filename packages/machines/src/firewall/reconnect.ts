@@ -44,7 +44,7 @@ export async function reconnectManagers(
       ...(firewallsIn(survey).length > 0 && { login: await Login.open(ssh, survey, session) }),
     });
   }
-  // Only a leader tells the port. The rest of `machine add` adds the rules for another one.
+  // Only a leader reports the port. The rest of `machine add` adds the rules for another one.
   const firewalls = new SwarmFirewalls(session, TUNNEL_PORT_DEFAULT, openPorts);
   if (!(await firewalls.open(await firewalls.compare([...machines.values()])))) return;
   const elected = waitFor(

@@ -26,15 +26,15 @@ export interface Needs {
   readonly tunnelPort: number;
 }
 
-/** The firewall of a machine, as it was read. An entry is a rule in the words of its program. */
+/** A snapshot of a machine's firewall. An entry is a rule in the syntax of ufw or firewalld. */
 export interface Firewall {
   readonly name: "ufw" | "firewalld";
   readonly isOn: boolean;
-  /** A setting that rules cannot make up for. */
+  /** Describes a problematic setting that no rule can compensate for. */
   readonly warning?: string | undefined;
   /** The entries that Waggle has added. */
   readonly own: readonly string[];
-  /** Also true for an entry of the user. */
+  /** Whether the entry exists, whether Waggle or the user added it. */
   has(entry: string): boolean;
   entriesFor(needs: Needs): string[];
   commandsTo(action: "add" | "remove", entries: readonly string[]): string[];
@@ -47,7 +47,7 @@ export const TUNNEL_PORT_DEFAULT = 4789;
 const RELAY_PORT = 4789;
 const WIREGUARD_PORT = 4788;
 
-/** Without a node, and under managers of earlier releases, these are the defaults. */
+/** Returns a node's ports, or the defaults if there is no node or the managers run an earlier release. */
 export function portsOf(node: NodeJson | undefined): Ports {
   // Earlier managers have no description of a node that has never connected.
   const description = node?.Description;
@@ -59,7 +59,11 @@ export function portsOf(node: NodeJson | undefined): Ports {
   };
 }
 
-/** @param peers - The IP addresses of the other nodes. */
+/**
+ * Returns what a node's firewall must accept.
+ *
+ * @param peers - The IP addresses of the other nodes.
+ */
 export function needsOf(ports: Ports, peers: readonly string[], tunnelPort: number): Needs {
   const sorted = (...numbers: number[]): number[] =>
     [...new Set(numbers)].filter((port) => port > 0).sort((a, b) => a - b);

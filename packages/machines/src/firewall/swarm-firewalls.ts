@@ -10,22 +10,22 @@ import { hasFirewall, mayHaveFirewall, type Peer } from "./peers.ts";
 import { type Change, changeFirewall, readFirewalls } from "./programs.ts";
 import { type Needs, needsOf, sourceOf } from "./rules.ts";
 
-/** The programs in a survey that show a firewall. */
+/** Lists the firewall programs among a machine's facts. */
 export function firewallsIn({ programs }: Survey): string[] {
   return ["ufw", "firewalld"].filter((name) => programs.includes(name));
 }
 
-/** Without a `login`, the label of its node says how ssh reaches it. */
+/** A peer whose firewall can be changed. Without `login`, its SSH address comes from its node label. */
 export type Machine = Peer & { readonly login?: Login };
 
-/** Compares the firewalls of a swarm with its nodes, during one command. A machine that fails gets a warning, and holds up no other. */
+/** Reconciles the swarm's firewalls with its nodes during one command. A failure on one machine causes a warning, and does not block the others. */
 export class SwarmFirewalls {
   readonly #tunnelPort: number;
   readonly #session: Session;
-  /** By node id. `undefined` if there is nothing to do on its machine. */
+  /** Remote shells by node id. `undefined` if there is nothing to do on its machine. */
   readonly #logins = new Map<string, Login | undefined>();
   readonly #said = new Set<string>();
-  /** `undefined` until the user is asked. */
+  /** Whether the user allows new rules. `undefined` until asked. */
   #mayOpen: boolean | undefined;
 
   constructor(session: Session, tunnelPort: number, mayOpen?: boolean) {
@@ -135,7 +135,7 @@ export class SwarmFirewalls {
   }
 }
 
-/** `undefined` if the machine has no firewall. @throws MachineFailure, also if it is not the node's. */
+/** Gathers a machine's facts, or returns `undefined` if it has no firewall. @throws MachineFailure, also if it is not the node's. */
 async function surveyIfFiltered(
   ssh: Ssh,
   node: NodeJson,

@@ -7,7 +7,7 @@ const NO_IPV6 =
   "it drops all IPv6, which encrypted networks use inside of their tunnels. Set IPV6=yes in /etc/default/ufw, and run `ufw reload`.";
 
 /**
- * Waggle's rules have the comment `waggle`. A new rule would replace one of the user that differs only in its action or
+ * Parses the state of ufw. Waggle's rules have the comment `waggle`. A new rule would replace one of the user that differs only in its action or
  * comment, so such a rule counts as present.
  */
 export function readUfw(shown: string): Firewall {
@@ -32,7 +32,7 @@ export function readUfw(shown: string): Firewall {
   };
 }
 
-/** As `ufw show added` prints it. */
+/** Formats a rule as `ufw show added` prints it. */
 function entryOf({ source, ports, protocol }: Rule): string {
   return source === undefined
     ? `${ports.join()}/${protocol}`

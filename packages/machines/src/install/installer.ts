@@ -15,10 +15,10 @@ export interface Release {
   readonly archive: Uint8Array;
 }
 
-/** What machines get. */
+/** The software to install on machines. */
 export interface InstallOptions {
   readonly release: Release;
-  /** An archive of Node to use in place of the download. */
+  /** A Node.js archive to use instead of the download. */
   readonly nodeArchive?: string | undefined;
 }
 
@@ -45,13 +45,13 @@ export const UNPACK: string = [
 
 type Request = Omit<SetupRequest, "user" | "node">;
 
-/** Copies Node and the release to machines, and lets the release set itself up there. */
+/** Copies Node.js and the release to machines, and lets the release set itself up there. */
 export class Installer {
   readonly #session: Session;
   readonly #release: Release;
   readonly #nodes: NodeSupply;
   readonly #wanted: WantedAddresses;
-  /** The Node of each machine that was set up. Its survey is older than that. */
+  /** The Node.js path of each machine that was set up. Its facts were gathered before that. */
   readonly #provided = new WeakMap<Login, string>();
 
   constructor(
@@ -64,7 +64,11 @@ export class Installer {
     this.#nodes = new NodeSupply(session, nodeArchive);
   }
 
-  /** @param prepare - Runs once it is certain that the machine has a Node. */
+  /**
+   * Installs the release on a machine.
+   *
+   * @param prepare - Runs once the machine is known to have Node.js.
+   */
   async install(login: Login, prepare: () => Request | Promise<Request>): Promise<SetupResult> {
     const { ssh, survey, prefix } = login;
     const node = this.#provided.get(login) ?? (await this.#nodes.provide(login));
@@ -89,7 +93,7 @@ export class Installer {
     }
   }
 
-  /** Removes the node and all its files. Resolves to sentences for the user. */
+  /** Removes the node and all its files. Resolves to messages for the user. */
   async uninstall(login: Login): Promise<readonly string[]> {
     this.#session.say(`Uninstalling Waggle on ${login.ssh.address.destination}.`);
     const node = newestNode(login)?.path ?? (await this.#nodes.provide(login));

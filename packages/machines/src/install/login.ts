@@ -6,16 +6,16 @@ import { type Survey, surveyMachine } from "./survey.ts";
 
 const PASSWORD_VARIABLE = "WAGGLE_SUDO_PASSWORD";
 
-/** The last password that sudo took in a command. Its next machine gets that one first. */
+/** The last password that sudo accepted during a command. It is tried first on the next machine. */
 const passwords = new WeakMap<Session, string>();
 
-/** Runs one script with the rights of the machine's node. Resolves to its output. @throws MachineFailure */
+/** Runs one script as the user who owns the machine's node. Resolves to its output. @throws MachineFailure */
 export async function runAsOwner(ssh: Ssh, script: string, session: Session): Promise<string> {
   const login = await Login.open(ssh, await surveyMachine(ssh, session.signal), session);
   return login.run(script);
 }
 
-/** Runs scripts on a machine with the rights of its node. */
+/** Runs scripts on a machine over SSH, as the user who owns its node. */
 export class Login {
   readonly ssh: Ssh;
   readonly survey: Survey;
@@ -34,7 +34,7 @@ export class Login {
     this.#session = session;
   }
 
-  /** Asks for the password of sudo if necessary. An installed node keeps its owner. @throws MachineFailure */
+  /** Opens a shell, and prompts for the sudo password if necessary. An installed node keeps its owner. @throws MachineFailure */
   static async open(ssh: Ssh, survey: Survey, session: Session, useSudo = true): Promise<Login> {
     const { rights, installed } = survey;
     const wantsRoot = installed === undefined ? useSudo : installed === "root";
@@ -44,7 +44,7 @@ export class Login {
     return login;
   }
 
-  /** Resolves to the output. @throws MachineFailure */
+  /** Runs a script, and resolves to its output. @throws MachineFailure */
   async run(
     script: string,
     input: Iterable<string | Uint8Array> = [],

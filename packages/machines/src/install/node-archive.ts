@@ -5,7 +5,7 @@ import { extract } from "tar-stream";
 import { MachineError } from "../errors.ts";
 import { NODE_BYTES_MAX } from "../limits.ts";
 
-/** The program `node` of an archive. */
+/** The `node` binary from a Node.js archive. */
 export interface NodeProgram {
   readonly version: string;
   readonly architecture: string;
@@ -15,7 +15,7 @@ export interface NodeProgram {
 
 const PROGRAM = /^(?:\.\/)?node-v(\d+\.\d+\.\d+)-linux-(\w+)[^/]*\/bin\/node$/;
 
-/** Takes the program from an archive of the Node project. @throws if it is another kind of file, or damaged. */
+/** Extracts the binary from an official Node.js archive. @throws if it is another kind of file, or damaged. */
 export async function readNodeArchive(archive: Uint8Array): Promise<NodeProgram> {
   const entries = extract();
   entries.end(await promisify(gunzip)(archive, { maxOutputLength: NODE_BYTES_MAX }));

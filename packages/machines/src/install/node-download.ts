@@ -15,7 +15,7 @@ export interface NodeRelease {
   readonly sha256: Readonly<Record<Architecture, string>>;
 }
 
-/** The Node that machines get. CONTRIBUTING.md says how to renew it. */
+/** The Node.js release that is installed on machines. CONTRIBUTING.md explains how to update it. */
 export const NODE_RELEASE: NodeRelease = {
   version: "24.22.3",
   sha256: {
@@ -26,7 +26,7 @@ export const NODE_RELEASE: NodeRelease = {
 
 type Io = Pick<Session, "env" | "signal" | "say">;
 
-/** Where the archive is. Version managers and node-gyp know a mirror by the same variable. */
+/** Returns the archive's URL. The mirror variable is the one that version managers and node-gyp use. */
 export function nodeUrl(
   version: string,
   architecture: Architecture,

@@ -19,7 +19,7 @@ import type { FoundNode } from "./survey.ts";
 const OLDEST = "20.8.0";
 const CHUNK_BYTES = 2 ** 16;
 
-/** By `Survey.platform`. The Node project's programs need glibc. */
+/** Maps `Survey.platform` to a Node.js architecture. The official binaries need glibc. */
 const ARCHITECTURES: Readonly<Record<string, Architecture>> = {
   "Linux x86_64": "x64",
   "Linux aarch64": "arm64",
@@ -29,19 +29,19 @@ export function compareVersions(a: string, b: string): number {
   return a.localeCompare(b, "en", { numeric: true });
 }
 
-/** Where a new Node waits. `machine setup` gives it its lasting name, unless it refuses the machine. */
+/** The staging path of a new Node.js binary. `machine setup` moves it to its final path, unless it refuses the machine. */
 export function stagedNodeOf({ prefix }: Pick<Login, "prefix">): string {
   return `${prefix}/lib/waggle/bin/node.new`;
 }
 
-/** The newest Node of the machine that can run a node. Among equal ones, Waggle's own comes first. */
+/** The newest Node.js on the machine that can run Waggle. On a tie, the one that Waggle installed wins. */
 export function newestNode({ survey }: Pick<Login, "survey">): FoundNode | undefined {
   return survey.nodes
     .filter(({ version }) => compareVersions(version, OLDEST) >= 0)
     .sort((a, b) => compareVersions(b.version, a.version))[0];
 }
 
-/** Gives machines their Node. It reads or downloads each archive once. */
+/** Installs Node.js on machines. Each archive is read or downloaded once. */
 export class NodeSupply {
   readonly #session: Session;
   readonly #file: string | undefined;
@@ -55,7 +55,7 @@ export class NodeSupply {
     this.#release = release;
   }
 
-  /** Resolves to the path of the Node that the machine should use. @throws MachineFailure if there is none. */
+  /** Resolves to the path of the Node.js binary that the machine should use. @throws MachineFailure if there is none. */
   async provide(login: Login): Promise<string> {
     const { survey, ssh, prefix } = login;
     const architecture = ARCHITECTURES[survey.platform];

@@ -3,10 +3,10 @@ import { PACKAGE_LOCK_WAIT_MS } from "../limits.ts";
 import type { Survey } from "./survey.ts";
 
 export interface PackageManager {
-  /** Renews the lists of packages. One source that fails makes it fail, so the installation is tried anyway. */
+  /** The command that refreshes the package lists. It fails if any one source does, so the installation is attempted regardless. */
   readonly update?: string;
   readonly install: (packages: readonly string[]) => string[];
-  /** For programs whose package has another name. Without `dockerd`, the distribution has no Docker. */
+  /** Package names that differ from the program name. Without `dockerd`, the distribution has no Docker. */
   readonly packages: Readonly<Record<string, string | undefined>>;
 }
 
@@ -29,7 +29,7 @@ const APK: PackageManager = {
   packages: { dockerd: "docker", ip: "iproute2", conntrack: "conntrack-tools" },
 };
 
-/** Red Hat's system and its rebuilds have none. There, the name `docker` would install Podman. */
+/** The Docker package of each dnf distribution. RHEL and its rebuilds have none. There, the name `docker` would install Podman. */
 const DOCKER_OF_DNF = new Map([
   ["fedora", "moby-engine"],
   ["azurelinux", "moby-engine"],

@@ -7,11 +7,11 @@ import type { Survey } from "./survey.ts";
 
 const COMMON_PACKAGES: PackageManager["packages"] = { nft: "nftables", wg: "wireguard-tools" };
 
-/** Only Debian and its relatives start a service when they install it. */
+/** A shell snippet that starts Docker. Only Debian and its relatives start a service when they install it. */
 const START_DOCKER =
   "if [ -d /run/systemd/system ]; then systemctl enable --now docker; elif command -v rc-update; then rc-update add docker && rc-service docker start; fi";
 
-/** The programs of encrypted networks that the machine lacks. */
+/** Lists the programs that encrypted networks need and the machine lacks. */
 export function missingForEncryption({ programs }: Pick<Survey, "programs">): string[] {
   const needed = programs.includes("wireguard") ? ["wg"] : ["wg", "wireguard-go"];
   return needed.filter((program) => !programs.includes(program));
@@ -20,7 +20,7 @@ export function missingForEncryption({ programs }: Pick<Survey, "programs">): st
 interface Plan {
   /** The packages to install. */
   readonly names: readonly string[];
-  /** Absent if the package manager is unknown. */
+  /** The install command. Absent if the package manager is unknown. */
   readonly command: string | undefined;
   /** Runs `command`, and starts a new Docker. */
   readonly script: string;
@@ -28,7 +28,7 @@ interface Plan {
   readonly needsOtherDocker: boolean;
 }
 
-/** What a node of root lacks on the machine, and how to install it. */
+/** Determines which programs a node running as root lacks on the machine, and how to install them. */
 export function planPrograms(
   survey: Pick<Survey, "programs" | "distribution">,
   encrypts: boolean,

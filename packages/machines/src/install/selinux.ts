@@ -1,7 +1,7 @@
 import { MachineFailure } from "@waggle/client/internal/machines";
 import type { Login } from "./login.ts";
 
-/** Debian's policy has this setting, and it is off at first. Fedora's allows executable memory. */
+/** Tests whether SELinux denies executable memory, as Debian's policy does by default. Fedora's allows executable memory. */
 const FORBIDS_NODE = `PATH=$PATH:/usr/sbin; [ "$(getenforce)" = Enforcing ] && getsebool allow_execmem | grep -q 'off$'`;
 
 /** Explains a crash of Node, if SELinux denies it the memory for compiled code. Node itself prints only its stack. */

@@ -1,13 +1,13 @@
 import { type Ssh } from "@waggle/client/internal/machines";
 import { LINE_MARK } from "../setup-messages.ts";
 
-/** A Node on a machine. */
+/** A Node.js installation on a machine. */
 export interface FoundNode {
   readonly version: string;
   readonly path: string;
 }
 
-/** What a machine offers to the user of ssh. */
+/** Facts about a machine, gathered as the SSH user. */
 export interface Survey {
   readonly user: string;
   readonly home: string;
@@ -15,15 +15,15 @@ export interface Survey {
   readonly groups: readonly number[];
   /** How the user gets the rights of root: by being root, by sudo without or with a password, or not at all. */
   readonly rights: "root" | "sudo" | "password" | "none";
-  /** Whose node `machine add` has installed. */
+  /** The owner of the node that `machine add` installed, if there is one. */
   readonly installed: "root" | "user" | undefined;
   /** As `uname -s -m` prints it, and ` musl` on such a system. */
   readonly platform: string;
   /** The `ID` in `/etc/os-release`. */
   readonly distribution?: string;
-  /** All that run. */
+  /** All working Node.js installations. */
   readonly nodes: readonly FoundNode[];
-  /** Those of the asked programs that exist. `wireguard` stands for the kernel's module. A firewall counts only while it is on. */
+  /** The probed programs that exist. `wireguard` stands for the kernel's module. A firewall counts only while it is on. */
   readonly programs: readonly string[];
   /** The machine's address in this connection. */
   readonly address: string;
@@ -31,7 +31,7 @@ export interface Survey {
   readonly interfaces: readonly { readonly name: string; readonly address: string }[];
 }
 
-/** Version managers add their Node to the PATH only in an interactive shell, so their folders are searched too. */
+/** The script that gathers the facts. Version managers add their Node.js to the PATH only in an interactive shell, so their folders are searched too. */
 const SCRIPT = String.raw`{
 say() { printf '\n${LINE_MARK}%s %s\n' "$1" "$2"; }
 say user "$(id -un)"; say groups "$(id -G)"; say home "$HOME"; say connection "$SSH_CONNECTION"
@@ -64,7 +64,11 @@ exit 0
 } 2>/dev/null </dev/null
 `;
 
-/** Changes nothing. @throws MachineFailure */
+/**
+ * Gathers facts about a machine, without changing it.
+ *
+ * @throws MachineFailure
+ */
 export async function surveyMachine(ssh: Ssh, signal: AbortSignal): Promise<Survey> {
   const { output, failure } = await ssh.run("exec sh", { input: [SCRIPT], signal });
   if (failure !== undefined) throw failure;

@@ -28,7 +28,7 @@ export function firstAddress({ inner, outer }: Addresses): string | undefined {
   return [inner, outer].find((ip) => ip !== undefined && isPublicAddress(ip)) ?? inner;
 }
 
-/** The addresses that a joining node tries in turn. `undefined` is the one from which it reaches a manager. */
+/** The addresses that a joining node tries in order. `undefined` is the one from which it reaches a manager. */
 export function joinAddresses(
   { inner = "", outer }: Addresses,
   managers: readonly string[],
@@ -44,7 +44,7 @@ export async function resolveAddress(given: string, { interfaces }: Survey): Pro
   return interfaces.find(({ name }) => name === host)?.address ?? (await lookUp(host)) ?? host;
 }
 
-/** Of `HOST`, `HOST:PORT` or `[HOST]:PORT`. */
+/** Extracts the host from `HOST`, `HOST:PORT` or `[HOST]:PORT`. */
 export function hostOf(address: string): string {
   return /^\[(.*)\]/.exec(address)?.[1] ?? /^([^:]*):\d+$/.exec(address)?.[1] ?? address;
 }

@@ -29,7 +29,7 @@ export async function awaitMoves(client: Client, node: NodeJson, session: Sessio
   }
 }
 
-/** What services would lose with the node: their quorum, their data, or their only place. One line each. */
+/** What services would lose with the node: their quorum, their data, or their only eligible node. One line each. */
 export async function findLosses(client: Client, node: NodeJson): Promise<string[]> {
   const volumes = await pinnedTo(client, node);
   if (volumes.length > 0)
@@ -38,7 +38,7 @@ export async function findLosses(client: Client, node: NodeJson): Promise<string
       ...volumes.map((volume) => lossOf(volume, node)),
     ];
   const { Problems: problems } = await client.plan({ Action: "drain", Node: node.ID });
-  // `awaitPoints` waits for the points that are moving.
+  // `awaitPoints` waits for the recovery points that are moving.
   return problems
     .filter(({ Cause }) => Cause !== "points-moving")
     .map(({ Text, Advice }) => [Text, ...Advice].join(" "));

@@ -45,7 +45,7 @@ export async function createSwarm(
     say("The swarm encrypts the traffic of tasks between its machines, on UDP port 4788.");
 }
 
-/** The token travels only inside of ssh. A join that fails changes nothing, so the next address can be tried. */
+/** Joins the node to the swarm. The join token is sent only over SSH. A join that fails changes nothing, so the next address can be tried. */
 export async function joinSwarm(
   machine: Newcomer,
   manager: Client,

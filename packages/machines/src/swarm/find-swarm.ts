@@ -7,10 +7,14 @@ import { MachineError } from "../errors.ts";
 export type FoundSwarm =
   | { readonly type: "serving"; readonly nodes: readonly NodeJson[]; readonly encrypts: boolean }
   | { readonly type: "none" }
-  /** No manager serves, so no second swarm may be created. The added machine is in the context, and may be the one to repair. */
+  /** No manager is available, so no second swarm may be created. The added machine is in the context, and may be the one to repair. */
   | { readonly type: "unknown"; readonly error: Error };
 
-/** @throws if no manager serves, and the added machine is not one of them. */
+/**
+ * Finds the swarm of the context.
+ *
+ * @throws if no manager is available, and the added machine is not one of them.
+ */
 export async function findSwarm(
   managers: readonly Ssh[],
   added: SshAddress,

@@ -8,7 +8,7 @@ import { demote, isManager } from "./roles.ts";
 
 /** What identifies a machine. */
 export interface MachineMarks {
-  /** Of its present node. Empty if that is in no swarm. */
+  /** The id of its current node. Empty if that is in no swarm. */
   readonly id: string;
   readonly url: string;
   readonly hostname: string;

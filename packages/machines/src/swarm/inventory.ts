@@ -25,7 +25,11 @@ export interface Member {
   readonly problem?: string | undefined;
 }
 
-/** The session's context. Only with `mayBeNew` it need not exist, and then has no machines. @throws if it is that of a user. */
+/**
+ * Returns the session's context. With `mayBeNew`, a missing context yields one without machines.
+ *
+ * @throws if it is a user context.
+ */
 export function contextOfSession({ context: name, env }: Session, mayBeNew = false): SshContext {
   const stored = readContexts(env).all.find((context) => context.name === name);
   const context = (mayBeNew ? stored : findContext(name, env)) ?? { name, machines: [] };
@@ -47,7 +51,7 @@ export function infoOf(ssh: Ssh, { signal }: Session): Promise<InfoJson> {
 
 /**
  * Finds the machine of each node. It tries `given`, the machines of the context, and the node's label. Earlier releases wrote no
- * label, so it then tries the node's name and address with the context's user. An address counts only if this node answers there.
+ * label, so it then tries the node's name and address with the context's user. An address counts only if this node responds there.
  */
 export async function findMembers(
   nodes: readonly NodeJson[],
@@ -79,7 +83,7 @@ export async function findMembers(
   return members;
 }
 
-/** What answers at an address. */
+/** The result of probing an SSH address. */
 type Answer = Omit<Member, "node"> & { readonly id?: string };
 
 function identify(address: SshAddress, { env, signal }: Session): Promise<Answer> {
@@ -103,7 +107,7 @@ function guessAddresses(user: string, node: NodeJson): SshAddress[] {
   return hosts.map((host) => readSshAddress(user + host));
 }
 
-/** A name with `@` or `ssh:` is an address for ssh. @throws ContextError if that is malformed. */
+/** Parses a name as an SSH address if it has `@` or `ssh:`. @throws ContextError if that is malformed. */
 export function addressIn(name: string): SshAddress | undefined {
   return /@|^ssh:/.test(name) ? readSshAddress(name) : undefined;
 }

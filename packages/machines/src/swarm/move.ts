@@ -66,7 +66,7 @@ export async function moveNode(
 }
 
 /**
- * The first machine had to choose its address before a second one existed. If the second one reaches it only at its private
+ * Changes the address of the swarm's only node if a joining machine needs that. The first machine had to choose its address before a second one existed. If the second one reaches it only at its private
  * address, it moves there. It moves to a public one only on request, because the traffic of tasks may not be encrypted.
  */
 export async function meetOnlyNode(

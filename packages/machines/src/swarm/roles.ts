@@ -22,7 +22,7 @@ export function isReady({ Spec, Status, ManagerStatus }: NodeJson): boolean {
 }
 
 /**
- * A node that has moved stays ready at its former address for a while.
+ * Whether the node is ready at its current address. A node that has moved stays ready at its former address for a while.
  * @param own - The address that the node itself reports.
  */
 export function isReadyAt(node: NodeJson, own: string): boolean {
@@ -53,7 +53,7 @@ export function awaitReady(ssh: Ssh, manager: Client, session: Session): Promise
   });
 }
 
-/** Resolves when the node has left the Raft group. */
+/** Demotes a manager, and resolves when it has left the Raft group. */
 export async function demote(client: Client, node: NodeJson, session: Session): Promise<void> {
   if (!isManager(node) && node.Spec.Role === "worker") return;
   session.say(`Demoting ${nameOf(node)}.`);
