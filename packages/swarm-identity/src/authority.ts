@@ -26,22 +26,22 @@ import { formatTime } from "./x509/time.ts";
 
 export type { Authority };
 
-/** What is public about an authority. @sealed */
+/** The public details of a certificate authority (CA). @sealed */
 export interface AuthorityDetails {
   /** The name of the authority in DER. It is the issuer in the certificates that it signs. */
   readonly subject: Uint8Array;
   /** The public key in DER (SPKI). */
   readonly publicKey: Uint8Array;
-  /** Milliseconds since 1970. */
+  /** The start of the validity period, in Unix milliseconds. */
   readonly notBeforeMs: number;
-  /** Milliseconds since 1970. */
+  /** The expiry time, in Unix milliseconds. */
   readonly notAfterMs: number;
 }
 
 const NAME = encodeName([["commonName", "swarm-ca"]]);
 
 /**
- * Creates an authority with a new P-256 key, valid for 20 years.
+ * Creates a certificate authority with a new P-256 key, valid for 20 years.
  * @param nowMs milliseconds since 1970; the default is the system's clock
  */
 export function createAuthority(
@@ -97,10 +97,9 @@ export function readAuthority(certificate: string): AuthorityDetails {
 }
 
 /**
- * Signs the certificate of a new authority with the key of the present one. Members that send the result after their own
- * certificate are also trusted by members that know only the present authority. So the authority can be replaced while some
- * members are down.
- * @returns the cross-signed certificate as PEM, as long valid as the new authority
+ * Cross-signs the certificate of a new CA with the key of the current CA. Members that send the result after their own certificate are also trusted by members that know only the current CA. So the CA can be replaced while some members are down.
+ *
+ * @returns the cross-signed certificate as PEM, valid as long as the new CA
  * @throws IdentityError `bad-authority`, also if both have the same key: chains with such certificates fail.
  */
 export function crossSignAuthority(

@@ -18,7 +18,7 @@ import { exportKey, parsePrivateKey } from "./x509/private-key.ts";
 import { algorithmOf, signStructure } from "./x509/signer.ts";
 import { sha256 } from "./x509/certificate.ts";
 
-/** A request for a certificate, and the key that the certificate will be for. @sealed */
+/** A certificate signing request (CSR), and its private key. @sealed */
 export interface CertificateRequest {
   /** The request as PEM (PKCS#10), for the authority. */
   readonly request: string;
@@ -26,7 +26,7 @@ export interface CertificateRequest {
   readonly key: string;
 }
 
-/** What an authority uses of a request. @sealed */
+/** The public key from a certificate signing request, which is all that the CA uses. @sealed */
 export interface RequestedKey {
   /** The public key in DER (SPKI). */
   readonly publicKey: Uint8Array;
@@ -37,7 +37,7 @@ export interface RequestedKey {
 const LABEL = "CERTIFICATE REQUEST";
 const extensionRequest = objectId("1.2.840.113549.1.9.14");
 
-/** A P-256 key in DER: this, then the 64 bytes of the point. */
+/** The DER prefix of a P-256 public key. The 64 bytes of the curve point follow. */
 const publicKeyStart = Buffer.from("3059301306072a8648ce3d020106082a8648ce3d03010703420004", "hex");
 const PUBLIC_KEY_BYTES = 91;
 
@@ -109,7 +109,7 @@ function verifyRequest(der: Buffer): RequestedKey {
   return { publicKey: publicKey.raw, keyHash: sha256(publicKey.raw) };
 }
 
-/** Only one encoding is accepted, so that the same key always has the same hash. */
+/** Whether the key is a P-256 key in the expected encoding. Only one encoding is accepted, so that the same key always has the same hash. */
 function isAcceptedKey(publicKey: Buffer): boolean {
   return (
     publicKey.length === PUBLIC_KEY_BYTES &&

@@ -3,7 +3,7 @@ import type { RandomBytes } from "./ids.ts";
 import { createKey } from "./x509/private-key.ts";
 
 /**
- * Everything about keys and certificates that is left to chance. Replace it only in a simulation that must repeat exactly:
+ * The source of randomness for keys and certificates. Replace it only in a simulation that must repeat exactly:
  * whoever can predict it learns the private keys.
  */
 export interface Entropy {
@@ -14,5 +14,5 @@ export interface Entropy {
   sign(hash: string, data: Uint8Array, key: KeyObject): Buffer;
 }
 
-/** The default: that of `node:crypto`. */
+/** The default source of randomness, from `node:crypto`. */
 export const systemEntropy: Entropy = { bytes: randomBytes, createKey, sign };

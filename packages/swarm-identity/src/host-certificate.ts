@@ -5,25 +5,25 @@ import { createCertifiedKey, firstOf } from "./x509/certificate.ts";
 import { AUTHORITY_EXTENSIONS, serverExtensions } from "./x509/extensions.ts";
 import { encodeName } from "./x509/name.ts";
 
-/** What a web server's certificate says. @sealed */
+/** The details of a web server certificate. @sealed */
 export interface HostCertificate {
   /** The common name of its issuer, or else its organization. */
   readonly issuerName: string;
-  /** In hexadecimal digits. */
+  /** The serial number in hexadecimal digits. */
   readonly serial: string;
-  /** Milliseconds since 1970. */
+  /** The start of the validity period, in Unix milliseconds. */
   readonly notBeforeMs: number;
-  /** Milliseconds since 1970. */
+  /** The expiry time, in Unix milliseconds. */
   readonly notAfterMs: number;
 }
 
 /** Options of {@link issueHostCertificate}. */
 export interface HostOptions {
-  /** Milliseconds since 1970. Default: the system's clock. */
+  /** The current time in Unix milliseconds. Default: the system clock. */
   readonly nowMs?: number | undefined;
   /** Default: 90 days. */
   readonly validityMs?: number | undefined;
-  /** Default: that of the system. */
+  /** The source of randomness. Default: the system's. */
   readonly entropy?: Entropy | undefined;
 }
 
@@ -31,7 +31,7 @@ export interface HostOptions {
 const NO_END_MS = Date.UTC(9999, 11, 31, 23, 59, 59);
 
 /**
- * Creates an authority for web servers. It does not expire, because users install it by hand. Its dates do not depend on a clock.
+ * Creates a CA for web server certificates. It does not expire, because users install it manually. Its dates do not depend on a clock.
  * @param name its common name: at most 64 letters, digits and spaces
  */
 export function createHostAuthority(name: string, entropy: Entropy = systemEntropy): Authority {

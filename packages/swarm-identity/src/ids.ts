@@ -11,7 +11,7 @@ const POOL_BYTES = 128 * OBJECT_ID_BYTES;
 
 let pool: Uint8Array = new Uint8Array(0);
 
-/** Fetches the system's random bytes for many ids at once, as `crypto.randomUUID` does. A call costs more than its bytes. */
+/** Fetches the system's random bytes for many ids in one call, as `crypto.randomUUID` does, because the overhead per call dominates. */
 function pooledRandomBytes(count: number): Uint8Array {
   if (pool.length < count) pool = systemRandomBytes(POOL_BYTES);
   const bytes = pool.subarray(0, count);

@@ -1,5 +1,5 @@
 /**
- * Identities for the processes of a project: an authority, certificate requests, certificates and their renewal. Also the
+ * Identities for the processes of a project: a certificate authority, certificate requests, certificates and their renewal. Also the
  * secrets of a swarm: the swarm secret, keys derived from it, join tokens and ids.
  * @packageDocumentation
  */

@@ -7,7 +7,7 @@ export interface Invitation {
   readonly addresses: readonly string[];
   /** The `authorityFingerprint` of the authority that signs the managers' certificates. */
   readonly fingerprint: string;
-  /** From `createJoinSecret`. */
+  /** The invitation's secret, from `createJoinSecret`. */
   readonly secret: string;
 }
 
@@ -23,7 +23,7 @@ export function formatInvitation({ addresses, fingerprint, secret }: Invitation)
   return `${PREFIX}${Buffer.from(addresses.join()).toString("base64url")}-${fingerprint}-${secret}`;
 }
 
-/** Ignores white space, which mail programs insert. @throws IdentityError `bad-token` */
+/** Parses an invitation. Ignores white space, which mail programs insert. @throws IdentityError `bad-token` */
 export function parseInvitation(text: string): Invitation {
   const [, encoded = "", fingerprint, secret] = FORMAT.exec(text.replace(/\s/g, "")) ?? [];
   if (fingerprint === undefined || secret === undefined) {

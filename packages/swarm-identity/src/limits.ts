@@ -22,7 +22,7 @@ export const CERTIFICATE_LENGTH_MAX = 65_536;
 /** Characters of a certificate request in PEM. Longer ones are refused without parsing. */
 export const REQUEST_LENGTH_MAX = 4_096;
 
-/** Certificates in a chain: one of a node, and one for each of the last four replaced authorities. */
+/** Maximum length of a certificate chain: the node certificate, and one for each of the last four replaced CAs. */
 export const CHAIN_LENGTH_MAX = 5;
 
 /** Characters of an organization, role or node id in a certificate: a DNS label has no more. */
@@ -34,7 +34,7 @@ export const AUTHORITY_VALIDITY_MS: number = 20 * 365 * 24 * 3_600_000;
 /** Milliseconds for which an imported authority must still be valid: one year. */
 export const AUTHORITY_VALIDITY_LEFT_MIN_MS: number = 365 * 24 * 3_600_000;
 
-/** Milliseconds by which the certificate of a new authority begins in the past, for machines whose clocks are behind. */
+/** Milliseconds by which a new CA certificate is backdated, for machines whose clocks are behind. */
 export const AUTHORITY_BACKDATING_MS: number = 24 * 3_600_000;
 
 /** Milliseconds for which the certificate of a node is valid by default: 90 days. */
@@ -43,7 +43,7 @@ export const NODE_VALIDITY_MS: number = 90 * 24 * 3_600_000;
 /** Shortest validity of a node's certificate, in milliseconds: one hour. */
 export const NODE_VALIDITY_MIN_MS = 3_600_000;
 
-/** Milliseconds by which the certificate of a node begins in the past, for machines whose clocks are behind. */
+/** Milliseconds by which a node certificate is backdated, for machines whose clocks are behind. */
 export const NODE_BACKDATING_MS = 3_600_000;
 
 /** Bits of an RSA key that signs certificates. Shorter keys are refused. */
@@ -52,13 +52,13 @@ export const RSA_BITS_MIN = 2048;
 /** Milliseconds for which the certificate of a host is valid by default: 90 days. */
 export const HOST_VALIDITY_MS: number = 90 * 24 * 3_600_000;
 
-/** Bytes of one answer of an ACME authority. A chain has about 4,000. */
+/** Maximum bytes of one ACME response. A certificate chain takes about 4,000. */
 export const ACME_ANSWER_BYTES_MAX = 65_536;
 
 /** Characters of a URL from an ACME authority. */
 export const ACME_URL_LENGTH_MAX = 1_024;
 
-/** Characters of an ACME authority's text in an error. The rest is left out. Let's Encrypt's link to end a pause needs up to 1,100. */
+/** Maximum characters of an ACME server's text in an error; the rest is truncated. Let's Encrypt's link to unpause an account needs up to 1,100. */
 export const ACME_DETAIL_LENGTH_MAX = 1_500;
 
 /** How long an ACME authority's directory is used before it is fetched again. */
@@ -73,5 +73,5 @@ export const ACME_NONCES_MAX = 16;
 /** Started challenges and finalizations in a cache. Beyond it, the oldest is dropped. */
 export const ACME_STARTED_MAX = 1_024;
 
-/** Times that one request is sent while the ACME authority refuses its nonce. */
+/** Maximum attempts for one request while the ACME server rejects its nonce. */
 export const ACME_NONCE_ATTEMPTS_MAX = 10;

@@ -26,7 +26,7 @@ import { formatTime } from "./x509/time.ts";
 export type NodeRole = "swarm-manager" | "swarm-worker" | (string & {});
 
 /**
- * Who a node is. Each text has 1 to 63 lower-case letters, digits, dots or dashes, and begins and ends with a letter or digit.
+ * The identity of a node. Each field has 1 to 63 lower-case letters, digits, dots or dashes, and begins and ends with a letter or digit.
  */
 export interface NodeIdentity {
   /** The swarm or project that the node belongs to. */
@@ -40,7 +40,7 @@ export interface NodeIdentity {
 export interface IssueOptions extends NodeIdentity {
   /** Milliseconds from now on, at least one hour; the default is 90 days. The certificate never outlives its authority. */
   readonly validityMs?: number;
-  /** Milliseconds since 1970; the default is the system's clock. */
+  /** The current time in Unix milliseconds. Default: the system clock. */
   readonly nowMs?: number;
   /** Only for simulations. */
   readonly entropy?: Entropy;
@@ -48,9 +48,9 @@ export interface IssueOptions extends NodeIdentity {
 
 /** The content of a node's certificate. */
 export interface NodeCertificate extends NodeIdentity {
-  /** Milliseconds since 1970. */
+  /** The start of the validity period, in Unix milliseconds. */
   readonly notBeforeMs: number;
-  /** Milliseconds since 1970. */
+  /** The expiry time, in Unix milliseconds. */
   readonly notAfterMs: number;
   /** The SHA-256 of the public key in DER (SPKI), in hexadecimal digits. */
   readonly keyHash: string;

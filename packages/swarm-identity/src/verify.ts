@@ -16,7 +16,7 @@ import {
   type ParsedCertificate,
 } from "./x509/certificate.ts";
 
-/** What a peer must be. */
+/** The requirements for a peer's certificate. */
 export interface VerifyOptions {
   /** Certificates of the trusted authorities, each as PEM. */
   readonly authorities: readonly string[];
@@ -31,7 +31,7 @@ export interface VerifyOptions {
    * `keyHash`.
    */
   readonly allowExpired?: boolean;
-  /** Milliseconds since 1970; the default is the system's clock. */
+  /** The current time in Unix milliseconds. Default: the system clock. */
   readonly nowMs?: number;
 }
 
@@ -40,7 +40,7 @@ export interface VerifyOptions {
  * `untrusted`, `wrong-peer`, `expired` or `not-yet-valid`; or `bad-authority` if `authorities` are wrong. It does not throw,
  * because an exception in a listener for connections would end the process.
  *
- * TLS itself cannot tell an expired certificate of the own authority from one that a stranger made: OpenSSL reports both as
+ * TLS itself cannot tell an expired certificate of a trusted CA from a forged one: OpenSSL reports both as
  * expired. This function checks signatures first, and dates last.
  * @param chain the certificate of the node, then cross-signed ones; as PEM, or from {@link peerChain}
  */

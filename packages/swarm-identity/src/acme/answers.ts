@@ -1,10 +1,10 @@
 import { ACME_URL_LENGTH_MAX } from "../limits.ts";
 import { AcmeError } from "./errors.ts";
 
-/** An object from the authority. Each field may have any type. */
+/** An unvalidated JSON object from the ACME server. */
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** Anything but an object has no fields. */
+/** Returns the value if it is an object, and otherwise an empty object. */
 export function fieldsOf(value: unknown): Fields {
   return typeof value === "object" && value !== null ? (value as Fields) : {};
 }
@@ -26,13 +26,13 @@ export function isUrl(value: unknown): value is string {
   return /^https?:\/\/[!-~]+$/.test(value) && URL.canParse(value);
 }
 
-/** ACME requires HTTPS. */
+/** Validates a URL from the server. ACME requires HTTPS. */
 export function requireUrl(value: unknown, what: string): string {
   if (isUrl(value) && value.startsWith("https:")) return value;
   throw new AcmeError("unavailable", `the answer has no HTTPS address for ${what}`);
 }
 
-/** Reads a problem document (RFC 7807). That of a single name says more than that of the whole request. */
+/** Reads a problem document (RFC 7807). A subproblem for a single name is preferred, because it is more specific. */
 export function problemOf(value: unknown): { readonly type: string; readonly detail: string } {
   const whole = fieldsOf(value);
   const { type, detail } = fieldsOf(itemsOf(whole["subproblems"])[0] ?? whole);
@@ -44,7 +44,7 @@ export function problemOf(value: unknown): { readonly type: string; readonly det
   };
 }
 
-/** A date counts from the authority's own clock, so a wrong clock here does not matter. */
+/** Parses `Retry-After`. A date is compared with the server's own clock, so local clock skew does not matter. */
 export function retryAfterOf(
   headers: Readonly<Record<string, string | undefined>>,
 ): number | undefined {

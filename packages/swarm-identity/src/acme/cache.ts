@@ -6,7 +6,7 @@ import {
 } from "../limits.ts";
 import type { Fields } from "./answers.ts";
 
-/** What the clients of one account share, to save requests. Its content is private. */
+/** An opaque cache that the clients of one account share, to save requests. */
 export interface AcmeCache {
   readonly kind: "acme-cache";
 }
@@ -44,7 +44,7 @@ export class Cache implements AcmeCache {
     this.#directory = { value, atMs: this.#now() };
   }
 
-  /** The newest one, so a request with a refused nonce is repeated with the nonce of that refusal. */
+  /** Takes the newest nonce, so a request whose nonce was rejected is retried with the nonce from that rejection. */
   takeNonce(): string | undefined {
     return this.#ifYoung(this.#nonces.pop(), ACME_NONCE_AGE_MS_MAX);
   }

@@ -7,22 +7,22 @@ import { type AcmeOptions, Session } from "./session.ts";
 
 export type { AcmeOrder, OrderProgress };
 
-/** What an authority may want to know about a new account. */
+/** The details for registering a new ACME account. */
 export interface Registration {
   readonly email?: string | undefined;
-  /** For authorities that serve only their customers. `hmacKey` is in base64url. */
+  /** External account binding, for CAs that serve only their customers. `hmacKey` is in base64url. */
   readonly externalAccount?: { readonly keyId: string; readonly hmacKey: string } | undefined;
 }
 
-/** When the authority wants a certificate to be renewed, in milliseconds since 1970. @sealed */
+/** The period in which the CA wants a certificate to be renewed, in milliseconds since 1970. @sealed */
 export interface RenewalWindow {
   readonly startMs: number;
   readonly endMs: number;
-  /** When to ask again. */
+  /** How long to wait before querying again. */
   readonly retryAfterMs: number | undefined;
 }
 
-/** Make one call at a time. Each rejects with an {@link AcmeError}. @sealed */
+/** An ACME client for one account. Make one call at a time. Each rejects with an {@link AcmeError}. @sealed */
 export interface AcmeClient {
   /** Reads the directory. It needs no account. */
   terms(): Promise<{
@@ -32,13 +32,14 @@ export interface AcmeClient {
   /** Accepts the terms, and creates the account of the key or updates its address. Resolves to the account's URL. */
   register(registration?: Registration): Promise<string>;
   /**
-   * Resolves to the URL of a new order. Store it with the key before you go on.
-   * @param replaces the present certificate from this authority as PEM, which exempts the order from some limits
+   * Creates an order, and resolves to its URL. Store the URL with the key before you continue.
+   *
+   * @param replaces the current certificate from this CA as PEM, which exempts the order from some rate limits
    */
   createOrder(hosts: readonly string[], replaces?: string): Promise<string>;
-  /** Does what the order needs next. Call it again until it has the chain. Repeating a call is safe. */
+  /** Performs the order's next step. Call it again until it returns the chain. Repeating a call is safe. */
   advanceOrder(order: AcmeOrder): Promise<OrderProgress>;
-  /** Resolves to `undefined` if the authority offers no renewal information. */
+  /** Fetches the suggested renewal window, or `undefined` if the CA offers no renewal information. */
   renewalWindow(chain: string): Promise<RenewalWindow | undefined>;
 }
 
@@ -118,7 +119,7 @@ function timeOf(value: unknown): number {
   return typeof value === "string" ? Date.parse(value) : Number.NaN;
 }
 
-/** RFC 9773, section 4.1. */
+/** Computes the certificate identifier of RFC 9773, section 4.1. */
 function renewalId(chain: string): string | undefined {
   const { issuerKeyId, serial } = firstOf(chain);
   return issuerKeyId && `${issuerKeyId.toString("base64url")}.${serial.toString("base64url")}`;

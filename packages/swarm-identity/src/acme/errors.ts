@@ -5,7 +5,7 @@ import { ACME_DETAIL_LENGTH_MAX } from "../limits.ts";
  *
  * | code | cause | retry |
  * |---|---|---|
- * | `unavailable` | no answer, a busy server, a server error, or an answer that is not ACME | later, with the same order |
+ * | `unavailable` | no response, a busy server, a server error, or a response that is not ACME | later, with the same order |
  * | `rate-limited` | a limit of the authority is reached | after `retryAfterMs`, with the same order |
  * | `refused` | the authority refused the request | after removing the cause, with a new order |
  * | `order-failed` | the validation failed, the order expired, or its certificate is wrong | with a new order |
@@ -18,11 +18,11 @@ const brand = Symbol.for("@waggle/swarm-identity.AcmeError");
 export class AcmeError extends Error {
   override readonly name = "AcmeError";
   readonly code: AcmeErrorCode;
-  /** The authority's type of problem without its prefix, such as `dns`. Empty if it gave none. */
+  /** The ACME problem type without its prefix, such as `dns`. Empty if the CA gave none. */
   readonly type: string;
   /** From the header `Retry-After`. */
   readonly retryAfterMs: number | undefined;
-  /** The HTTP status, if the authority answered the request with an error. */
+  /** The HTTP status, if the CA responded with an error. */
   readonly status?: number | undefined;
 
   constructor(

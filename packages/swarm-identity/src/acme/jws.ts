@@ -9,7 +9,7 @@ interface Jws {
   readonly signature: string;
 }
 
-/** @throws IdentityError `invalid-option` unless it is a P-256 key as PEM. */
+/** Parses an account key. @throws IdentityError `invalid-option` unless it is a P-256 key as PEM. */
 export function openAccountKey(pem: string): KeyObject {
   const key = parsePrivateKey(pem);
   if (typeof key !== "string" && key.asymmetricKeyDetails?.namedCurve === "prime256v1") return key;
@@ -33,7 +33,7 @@ export function accountThumbprint(key: string): string {
     .digest("base64url");
 }
 
-/** Without a payload, the request only reads. */
+/** Signs a request. Without a payload, it is a POST-as-GET request. */
 export function signRequest(key: KeyObject, header: object, payload: object | undefined): Jws {
   return jws({ alg: "ES256", ...header }, payload, (data) =>
     sign("sha256", Buffer.from(data), { key, dsaEncoding: "ieee-p1363" }),

@@ -44,7 +44,7 @@ export async function advanceOrder(session: Session, order: AcmeOrder): Promise<
   throw new AcmeError("unavailable", "the answer is not an order");
 }
 
-/** The challenge of an authorization, if it is `pending`. Throws why it failed. */
+/** Fetches the challenge of a `pending` authorization. Throws the reason if the authorization has failed. */
 async function pendingChallenge(session: Session, url: string): Promise<Fields | undefined> {
   const { status, challenges } = (await session.post(url)).fields;
   if (status === "valid") return undefined;

@@ -5,7 +5,7 @@ import { type AcmeCache, Cache } from "./cache.ts";
 import { AcmeError } from "./errors.ts";
 import { jwkOf, openAccountKey, signRequest } from "./jws.ts";
 
-/** A request to the authority. Its URL begins with `https:`. */
+/** A request to the ACME server. Its URL begins with `https:`. */
 export interface AcmeRequest {
   readonly method: "GET" | "HEAD" | "POST";
   readonly url: string;
@@ -14,10 +14,10 @@ export interface AcmeRequest {
   readonly signal: AbortSignal;
 }
 
-/** An answer of the authority. */
+/** A response from the ACME server. */
 export interface AcmeAnswer {
   readonly status: number;
-  /** By names in lower case. */
+  /** The response headers, with lower-case names. */
   readonly headers: Readonly<Record<string, string | undefined>>;
   readonly body: string;
 }
@@ -33,13 +33,13 @@ export interface AcmeOptions {
   /** The result of an earlier `register`. Default: call `register` before any order. */
   readonly accountUrl?: string | undefined;
   readonly http: AcmeHttp;
-  /** Ends all calls of this client. Give it a deadline. */
+  /** Aborts all calls of this client. The signal should have a timeout. */
   readonly signal: AbortSignal;
   /** From `createAcmeCache`. Give the same one to all clients of an account. Default: a cache of this client alone. */
   readonly cache?: AcmeCache | undefined;
 }
 
-/** A successful answer. */
+/** A successful response. */
 export interface Reply extends AcmeAnswer {
   readonly fields: Fields;
 }
@@ -76,7 +76,7 @@ export class Session {
     return this.#send("GET", url);
   }
 
-  /** Without a payload, it only reads. */
+  /** Sends a signed request. Without a payload, it is a POST-as-GET request. */
   async post(url: string, payload?: object): Promise<Reply> {
     const { key, accountUrl } = this;
     const signer = accountUrl === undefined ? { jwk: jwkOf(key) } : { kid: accountUrl };

@@ -12,11 +12,11 @@ export interface Authority {
   readonly key: string;
 }
 
-/** The authorities that were read last. Reading one costs as much as verifying two certificates. */
+/** A cache of recently parsed CA certificates. Parsing one costs as much as verifying two certificates. */
 const recent = new Map<string, ParsedCertificate>();
 const RECENT_MAX = 16;
 
-/** Reading a key costs more than signing with it. It is kept only as long as the caller keeps the authority. */
+/** A cache of parsed private keys, because parsing costs more than signing. An entry lives only as long as its `Authority`. */
 const keys = new WeakMap<Authority, { readonly pem: string; readonly key: KeyObject | string }>();
 
 /** Reads certificate and key, to sign with them. */

@@ -32,7 +32,7 @@ export interface ParsedCertificate extends Fields {
   /** The identifier of its key. Certificates that it signs refer to it. */
   readonly keyId: Buffer | undefined;
   readonly issuerKeyId: Buffer | undefined;
-  /** The content of its DER element. */
+  /** The serial number, as the body of its DER element. */
   readonly serial: Buffer;
   /** What limits the certificates that it can sign; `undefined` if nothing does. */
   readonly restriction: string | undefined;
@@ -42,7 +42,7 @@ const LABEL = "CERTIFICATE";
 
 /** The content of a new certificate, except for its issuer. */
 export interface Draft extends Omit<Fields, "issuer"> {
-  /** Without the identifiers of the keys. */
+  /** The extensions, except the key identifiers. */
   readonly extensions: readonly Buffer[];
   /** Default: computed from `publicKey`. */
   readonly keyId?: Buffer;
@@ -50,7 +50,7 @@ export interface Draft extends Omit<Fields, "issuer"> {
 
 /** The signer of a certificate. */
 export interface Issuer {
-  /** In DER. */
+  /** The issuer's name in DER. */
   readonly name: Buffer;
   readonly keyId: Buffer;
   /** The private key. */

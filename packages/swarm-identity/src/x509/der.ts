@@ -17,7 +17,7 @@ export const Tag = {
 /** One DER element. */
 export interface Element {
   readonly tag: number;
-  /** Without tag and length. */
+  /** The content, without tag and length. */
   readonly body: Buffer;
   /** The whole element. */
   readonly raw: Buffer;

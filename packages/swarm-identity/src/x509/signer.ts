@@ -6,7 +6,7 @@ import { bitString, encode, objectId, sequence, Tag } from "./der.ts";
 /** How a kind of key signs. */
 interface Algorithm {
   readonly hash: string;
-  /** The algorithm as it stands in certificates. */
+  /** The algorithm identifier as encoded in certificates. */
   readonly id: Buffer;
 }
 
