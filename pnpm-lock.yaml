@@ -193,7 +193,7 @@ importers:
   packages/engine-api:
     dependencies:
       '@waggle/client':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../client
       '@waggle/swarm-manager':
         specifier: workspace:*

@@ -1,12 +1,14 @@
 // Writes reports of what the packages export, and compares them with the promised exports.
-//   npm run api                        writes the reports into api/current
+//   npm run api                        writes the reports into api/current, and the HTTP reference
 //   node scripts/api.ts --check        writes nothing, and fails if the reports are out of date
 // Both fail if something from api/promised was lost, or if a type has the tag @sealed wrongly or lacks it.
 import { spawnSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { join, resolve } from "node:path";
 import { acceptedInPart, exceptions } from "./api/agreed.ts";
 import { compareApis } from "./api/compare-apis.ts";
+import { findLostEndpoints, renderEndpointFiles } from "./api/endpoints.ts";
 import { findEntryPoints } from "./api/entry-points.ts";
 import { extractDeclarations } from "./api/extract.ts";
 import { type Pages, readPages, writePages } from "./api/pages.ts";
@@ -90,12 +92,26 @@ function checkReports(reports: ReadonlyMap<string, Report>, pages: Pages): boole
   return false;
 }
 
+/** Writes or checks the files that list the HTTP endpoints. Returns whether all is in order. */
+function syncEndpoints(isCheck: boolean): boolean {
+  const outdated = [];
+  for (const [file, content] of renderEndpointFiles()) {
+    if (!isCheck) writeFileSync(join(root, file), content);
+    else if (readFileSync(join(root, file), "utf8") !== content) outdated.push(file);
+  }
+  const lost = findLostEndpoints();
+  print("These files differ from the endpoint table. Run `npm run api`:", outdated);
+  print("Promised HTTP endpoints or query parameters were removed. Restore them:", lost);
+  return outdated.length + lost.length === 0;
+}
+
+const isCheck = process.argv.includes("--check");
 const reports = makeReports();
 const pages = new Map(
   [...reports].map(([specifier, report]) => [specifier, renderPage(specifier, report)]),
 );
 const isKept = checkPromise(reports);
 const areSealsRight = checkSeals(reports);
-if (!process.argv.includes("--check")) writePages(currentFolder, pages);
+if (!isCheck) writePages(currentFolder, pages);
 else if (!checkReports(reports, pages)) process.exitCode = 1;
-if (!isKept || !areSealsRight) process.exitCode = 1;
+if (!syncEndpoints(isCheck) || !isKept || !areSealsRight) process.exitCode = 1;

@@ -15,7 +15,7 @@ export const allowedImports: Readonly<Record<string, AllowedImports>> = {
   "swarm-manager": { values: ["swarm-state"], types: [] },
   "swarm-agent": { values: ["swarm-state"], types: [] },
   "swarm-identity": { values: [], types: [] },
-  "engine-api": { values: ["swarm-state"], types: ["client", "swarm-manager"] },
+  "engine-api": { values: ["client", "swarm-state"], types: ["swarm-manager"] },
   client: { values: [], types: [] },
   compose: { values: [], types: ["client"] },
   deploy: { values: ["client", "compose"], types: [] },

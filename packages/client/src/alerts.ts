@@ -1,4 +1,5 @@
 import type { Connection } from "./connection.ts";
+import { endpoints } from "./endpoints/table.ts";
 import type { CallOptions } from "./options.ts";
 import type { AlertsJson, AlertUrlsJson } from "./types/alert.ts";
 
@@ -15,9 +16,9 @@ export interface Alerts {
 
 export function createAlerts(http: Connection): Alerts {
   return {
-    inspect: (options) => http.json("GET", "/alerts", options),
-    set: (body, options) => http.send("POST", "/alerts", { ...options, body }),
-    test: (options) => http.json("POST", "/alerts/test", options),
-    remove: (options) => http.send("DELETE", "/alerts", options),
+    inspect: (options = {}) => http.call(endpoints.inspectAlerts, options),
+    set: (body, options) => http.call(endpoints.setAlerts, { ...options, body }),
+    test: (options = {}) => http.call(endpoints.testAlerts, options),
+    remove: (options = {}) => http.call(endpoints.removeAlerts, options),
   };
 }

@@ -1,4 +1,5 @@
 import type { Connection } from "./connection.ts";
+import { endpoints } from "./endpoints/table.ts";
 import type { CallOptions } from "./options.ts";
 
 /** The default deadline of an upload, and of its copies to other managers. Managers end a transfer that stands still. */
@@ -37,10 +38,16 @@ export function createArtifacts(http: Connection): Artifacts {
     timeoutMs: options?.timeoutMs ?? TRANSFER_TIMEOUT_MS,
   });
   return {
-    missing: (body, options) => http.json("POST", "/blobs/missing", { ...options, body }),
+    missing: (body, options) => http.call(endpoints.findMissingBlobs, { ...options, body }),
     upload: ({ digest, size, content }, options) =>
-      http.send("PUT", `/blobs/${digest}`, { ...slow(options), query: { size }, content }),
-    create: (digest, options) => http.send("PUT", `/artifacts/${digest}`, slow(options)),
-    has: (digest, options) => http.json("POST", `/artifacts/${digest}/keep`, options),
+      http.call(endpoints.uploadBlob, {
+        ...slow(options),
+        params: { digest },
+        query: { size },
+        content,
+      }),
+    create: (digest, options) =>
+      http.call(endpoints.createArtifact, { ...slow(options), params: { digest } }),
+    has: (digest, options) => http.call(endpoints.keepArtifact, { ...options, params: { digest } }),
   };
 }

@@ -1,4 +1,5 @@
-import { type Connection, pathOf } from "./connection.ts";
+import type { Connection } from "./connection.ts";
+import { endpoints } from "./endpoints/table.ts";
 import { ClientError, mayPass } from "./errors.ts";
 import type { CallOptions } from "./options.ts";
 import type { AcmeJson, AcmeRequestJson, CertificateJson } from "./types/certificate.ts";
@@ -25,14 +26,15 @@ export interface Certificates {
 
 export function createCertificates(http: Connection): Certificates {
   return {
-    list: (options) => http.json("GET", "/certificates", options),
-    renew: (host, options) => http.send("POST", `${pathOf("/certificates", host)}/renew`, options),
+    list: (options = {}) => http.call(endpoints.listCertificates, options),
+    renew: (host, options) =>
+      http.call(endpoints.renewCertificate, { ...options, params: { host } }),
     waitForRenewal: (host, options = {}) => waitForRenewal(http, host, options),
-    root: async (options) =>
-      (await http.json<{ Certificate: string }>("GET", "/certificates/root", options)).Certificate,
-    authority: (options) => http.json("GET", "/acme", options),
-    setAuthority: (body, options) => http.json("POST", "/acme", { ...options, body }),
-    unsetAuthority: (options) => http.send("DELETE", "/acme", options),
+    root: async (options = {}) =>
+      (await http.call(endpoints.getRootCertificate, options)).Certificate,
+    authority: (options = {}) => http.call(endpoints.inspectAcme, options),
+    setAuthority: (body, options) => http.call(endpoints.setAcme, { ...options, body }),
+    unsetAuthority: (options = {}) => http.call(endpoints.removeAcme, options),
   };
 }
 
@@ -45,7 +47,7 @@ async function waitForRenewal(
   const deadlineMs = clock.now() + timeoutMs;
   while (clock.now() < deadlineMs) {
     const found = await http
-      .json<CertificateJson[]>("GET", "/certificates", { signal, query: { host } })
+      .call(endpoints.listCertificates, { signal, query: { host } })
       .catch((error: unknown) => {
         // The renewal outlasts an election, and a restart of this manager.
         if (!mayPass(error)) throw error;

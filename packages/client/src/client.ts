@@ -2,6 +2,7 @@ import { type Alerts, createAlerts } from "./alerts.ts";
 import { type Artifacts, createArtifacts } from "./artifacts.ts";
 import { type Certificates, createCertificates } from "./certificates.ts";
 import { Connection } from "./connection.ts";
+import { endpoints } from "./endpoints/table.ts";
 import { type Exec, exec, execDetached, type SameNode } from "./exec.ts";
 import { createJobs, type Jobs } from "./jobs.ts";
 import { createLogs, type Logs } from "./logs.ts";
@@ -106,14 +107,14 @@ export function clientOf(http: Connection, sameNode: SameNode): FullClient {
     certificates: createCertificates(http),
     alerts: createAlerts(http),
     disks: ({ node, ...options } = {}) =>
-      http.json("GET", "/disks", { ...options, query: { node } }),
+      http.call(endpoints.listDisks, { ...options, query: { node } }),
     info: (options) => http.json("GET", "/info", options),
     version: (options) => http.json("GET", "/version", options),
     events: (options) => readEvents(http, options),
     exec: (task, config, options) => exec({ http, sameNode }, task, config, options),
     execDetached: (task, config, options) => execDetached(http, task, config, options),
     once: (config, options) => startOneOff(http, config, options),
-    plan: (body, options) => http.json("POST", "/swarm/plan", { ...options, body }),
+    plan: (body, options) => http.call(endpoints.planChange, { ...options, body }),
     request: (method, path, options) => http.request(method, path, options),
     stream: (method, path, options) => http.stream(method, path, options),
     close: () => http.close(),

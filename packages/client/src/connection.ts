@@ -2,6 +2,12 @@ import { Agent, type ClientRequest, type IncomingMessage, request } from "node:h
 import { type Duplex, Readable, type Writable } from "node:stream";
 import { type Clock, systemClock } from "./clock.ts";
 import { reasonOfEarlierRefusal } from "./earlier-releases.ts";
+import {
+  type Endpoint,
+  type EndpointOptions,
+  requestTo,
+  type ResponseBody,
+} from "./endpoints/endpoint.ts";
 import { ClientError, invalidAnswer, messageOf, parseJson } from "./errors.ts";
 import type { ClientOptions, Filters, Method, RequestOptions } from "./options.ts";
 import type { ClientErrorReason } from "./types/reasons.ts";
@@ -40,11 +46,21 @@ export class Connection {
 
   /** Resolves to the JSON of the response, or to `undefined` if it has no body. */
   async request(method: Method, path: string, options: RequestOptions = {}): Promise<unknown> {
-    const text = await this.#call(method, path, options, ({ chunks }) => readText(chunks));
+    const text = await this.#execute(method, path, options, ({ chunks }) => readText(chunks));
     return text === "" ? undefined : parseJson(text);
   }
 
-  /** For routes that answer with JSON. */
+  /** Calls one of Waggle's own endpoints. For a streamed response, use `open` with `requestTo`. */
+  async call<E extends Endpoint & { readonly response?: "json" }>(
+    endpoint: E,
+    options: EndpointOptions<E>,
+  ): Promise<ResponseBody<E>> {
+    const args = requestTo(endpoint, options);
+    const response = endpoint.response === "json" ? this.json(...args) : this.send(...args);
+    return (await response) as ResponseBody<E>;
+  }
+
+  /** Sends a request whose response must be JSON. */
   async json<T>(method: Method, path: string, options?: RequestOptions): Promise<T> {
     const json = await this.request(method, path, options);
     if (json === undefined || json === null) throw invalidAnswer("it is empty");
@@ -58,7 +74,7 @@ export class Connection {
 
   /** Resolves when the response begins. After an upgrade, `response.socket` takes input. */
   open(method: Method, path: string, options: RequestOptions = {}): Promise<Streamed> {
-    return this.#call(method, path, options, (streamed) => streamed);
+    return this.#execute(method, path, options, (streamed) => streamed);
   }
 
   async *stream(method: Method, path: string, options?: RequestOptions): AsyncGenerator<Buffer> {
@@ -96,7 +112,7 @@ export class Connection {
   }
 
   /** The deadline includes `read`. */
-  async #call<T>(
+  async #execute<T>(
     method: Method,
     path: string,
     options: RequestOptions,

@@ -1,5 +1,6 @@
 import { sleep } from "./clock.ts";
-import { type Connection, pathOf } from "./connection.ts";
+import type { Connection } from "./connection.ts";
+import { endpoints } from "./endpoints/table.ts";
 import { ClientError, mayPass } from "./errors.ts";
 import type { CallOptions } from "./options.ts";
 import type { JobJson, JobRunJson } from "./types/job.ts";
@@ -31,12 +32,12 @@ export interface Jobs {
 
 export function createJobs(http: Connection): Jobs {
   const runs: Jobs["runs"] = (name, options) =>
-    http.json("GET", `${pathOf("/jobs", name)}/runs`, options);
+    http.call(endpoints.listJobRuns, { ...options, params: { id: name } });
   return {
-    list: (options) => http.json("GET", "/jobs", options),
+    list: (options = {}) => http.call(endpoints.listJobs, options),
     runs,
     run: (name, { replace, ...options } = {}) =>
-      http.json("POST", `${pathOf("/jobs", name)}/run`, { ...options, query: { replace } }),
+      http.call(endpoints.runJob, { ...options, params: { id: name }, query: { replace } }),
     async waitForRun(name, begun, { onProgress, ...options } = {}) {
       const { clock } = http;
       let run: JobRunJson | undefined = begun;

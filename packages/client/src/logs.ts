@@ -1,4 +1,6 @@
 import type { Connection } from "./connection.ts";
+import { requestTo } from "./endpoints/endpoint.ts";
+import { endpoints } from "./endpoints/table.ts";
 import { parseJson } from "./errors.ts";
 import { readLines } from "./frames.ts";
 import type { CallOptions } from "./options.ts";
@@ -33,7 +35,9 @@ export function createLogs(http: Connection): Logs {
       const times = { since: seconds(since), until: seconds(until) };
       const query = { stack, names: names?.join(), grep, follow, tail, ...times };
       try {
-        const { chunks } = await http.open("GET", "/swarm/logs", { ...options, query });
+        const { chunks } = await http.open(
+          ...requestTo(endpoints.searchLogs, { ...options, query }),
+        );
         for await (const json of readLines(chunks, JSON_LINE_LENGTH_MAX))
           yield parseJson(json) as FoundLineJson | MissingLogsJson;
       } catch (error) {
@@ -41,6 +45,6 @@ export function createLogs(http: Connection): Logs {
       }
     },
     prune: (options) =>
-      http.json("POST", "/swarm/logs/prune", { ...options, query: { node: options?.node } }),
+      http.call(endpoints.pruneLogs, { ...options, query: { node: options?.node } }),
   };
 }

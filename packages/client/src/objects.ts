@@ -1,4 +1,6 @@
 import { type Connection, encodeFilters, pathOf } from "./connection.ts";
+import { formatPath } from "./endpoints/endpoint.ts";
+import { endpoints } from "./endpoints/table.ts";
 import { ClientError } from "./errors.ts";
 import type { CallOptions, ListOptions, RequestOptions } from "./options.ts";
 import { type LogLine, type LogOptions, readLogs } from "./streams.ts";
@@ -88,7 +90,6 @@ export interface CommonCalls<T> extends Collection<T> {
   readonly list: (options?: ListOptions & RequestOptions) => Promise<T[]>;
   readonly inspect: (name: string, options?: RequestOptions) => Promise<T>;
   readonly remove: (name: string, options?: RequestOptions) => Promise<void>;
-  readonly explain: (name: string, options?: CallOptions) => Promise<ExplanationJson>;
 }
 
 export function commonCalls<T>(http: Connection, path: string): CommonCalls<T> {
@@ -99,7 +100,6 @@ export function commonCalls<T>(http: Connection, path: string): CommonCalls<T> {
     },
     inspect: (name, options) => http.json("GET", pathOf(path, name), options),
     remove: (name, options) => http.send("DELETE", pathOf(path, name), options),
-    explain: (name, options) => http.json("GET", `${pathOf(path, name)}/explain`, options),
   };
 }
 
@@ -107,28 +107,30 @@ export function createNodes(http: Connection): Nodes {
   const common = commonCalls<NodeJson>(http, "/nodes");
   return {
     ...common,
+    explain: (id, options) => http.call(endpoints.explainNode, { ...options, params: { id } }),
     update: async (name, change, options) => {
       await update(http, (id = name) => pathOf("/nodes", id), change, options);
     },
     remove: (name, options) =>
       common.remove(name, { ...options, query: { force: options?.force } }),
     checkPath: (from, to, options) =>
-      http.json("POST", `${pathOf("/nodes", from)}/check-path`, { ...options, query: { to } }),
+      http.call(endpoints.checkPath, { ...options, params: { id: from }, query: { to } }),
   };
 }
 
 export function createTasks(http: Connection): Tasks {
-  const { list, inspect, explain } = commonCalls<TaskJson>(http, "/tasks");
+  const { list, inspect } = commonCalls<TaskJson>(http, "/tasks");
   return {
     list,
     inspect,
-    explain,
-    logs: (name, options) => readLogs(http, pathOf("/tasks", name), options),
+    explain: (id, options) => http.call(endpoints.explainTask, { ...options, params: { id } }),
+    logs: (name, options) => readLogs(http, `${pathOf("/tasks", name)}/logs`, options),
     listLocal: ({ name, ...options } = {}) =>
-      http.json("GET", "/swarm/local-tasks", { ...options, query: { name } }),
-    localLogs: (name, options) => readLogs(http, pathOf("/swarm/local-tasks", name), options),
+      http.call(endpoints.listLocalTasks, { ...options, query: { name } }),
+    localLogs: (name, options) =>
+      readLogs(http, formatPath(endpoints.getLocalTaskLogs, { id: name }), options),
     usage: ({ signal, timeoutMs, ...query } = {}) =>
-      http.json("GET", "/usage", { signal, timeoutMs, query }),
+      http.call(endpoints.getUsage, { signal, timeoutMs, query }),
   };
 }
 

@@ -1,4 +1,5 @@
 import type { Connection } from "./connection.ts";
+import { endpoints } from "./endpoints/table.ts";
 import type { CallOptions } from "./options.ts";
 import type { RouteJson } from "./types/route.ts";
 
@@ -9,5 +10,5 @@ export interface Routes {
 }
 
 export function createRoutes(http: Connection): Routes {
-  return { list: (options) => http.json("GET", "/routes", options) };
+  return { list: (options = {}) => http.call(endpoints.listRoutes, options) };
 }

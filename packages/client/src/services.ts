@@ -1,4 +1,5 @@
 import { type Connection, pathOf } from "./connection.ts";
+import { endpoints } from "./endpoints/table.ts";
 import { ClientError } from "./errors.ts";
 import { type Collection, commonCalls } from "./objects.ts";
 import type { CallOptions, ListOptions, RequestOptions } from "./options.ts";
@@ -72,6 +73,7 @@ export function createServices(http: Connection): Services {
   };
   return {
     ...common,
+    explain: (id, options) => http.call(endpoints.explainService, { ...options, params: { id } }),
     list: (options) => common.list({ ...options, query: { status: options?.status } }),
     create: async (body, options) => {
       const created = await http.json<Answer & { ID: string }>("POST", "/services/create", {
@@ -86,9 +88,9 @@ export function createServices(http: Connection): Services {
     rollback: (name, options) =>
       change(name, sameSpec(), { ...options, query: { rollback: "previous" } }),
     wait: (name, options) => waitForService(http, name, options),
-    logs: (name, options) => readLogs(http, pathOf("/services", name), options),
+    logs: (name, options) => readLogs(http, `${pathOf("/services", name)}/logs`, options),
     rebalance: (names, options) =>
-      http.json("POST", "/services/rebalance", {
+      http.call(endpoints.rebalanceServices, {
         ...options,
         body: { Services: names, DryRun: options?.dryRun },
       }),

@@ -1,5 +1,5 @@
-import { type Connection, pathOf } from "./connection.ts";
-import { commonCalls } from "./objects.ts";
+import type { Connection } from "./connection.ts";
+import { endpoints } from "./endpoints/table.ts";
 import type { CallOptions } from "./options.ts";
 import type { ExplanationJson } from "./types/diagnosis.ts";
 import type { DeployRequestJson, RevisionJson, StackJson, StackPlanJson } from "./types/stack.ts";
@@ -31,16 +31,23 @@ export interface Stacks {
 }
 
 export function createStacks(http: Connection): Stacks {
-  const { list, inspect, remove, explain } = commonCalls<StackJson>(http, "/stacks");
-  const path = (name: string, action: string): string => `${pathOf("/stacks", name)}/${action}`;
   return {
-    list,
-    inspect,
+    list: (options = {}) => http.call(endpoints.listStacks, options),
+    inspect: (name, options) =>
+      http.call(endpoints.inspectStack, { ...options, params: { id: name } }),
     remove: (name, options) =>
-      remove(name, { ...options, timeoutMs: options?.timeoutMs ?? REMOVAL_TIMEOUT_MS }),
-    explain,
-    history: (name, options) => http.json("GET", path(name, "history"), options),
-    plan: (name, body, options) => http.json("POST", path(name, "plan"), { ...options, body }),
-    deploy: (name, body, options) => http.json("POST", path(name, "deploy"), { ...options, body }),
+      http.call(endpoints.removeStack, {
+        ...options,
+        params: { id: name },
+        timeoutMs: options?.timeoutMs ?? REMOVAL_TIMEOUT_MS,
+      }),
+    explain: (name, options) =>
+      http.call(endpoints.explainStack, { ...options, params: { id: name } }),
+    history: (name, options) =>
+      http.call(endpoints.listRevisions, { ...options, params: { id: name } }),
+    plan: (name, body, options) =>
+      http.call(endpoints.planStack, { ...options, params: { id: name }, body }),
+    deploy: (name, body, options) =>
+      http.call(endpoints.deployStack, { ...options, params: { id: name }, body }),
   };
 }

@@ -46,7 +46,7 @@ export interface EventMessage extends EventJson {
 /** The time, then the attributes sorted by key, then the text. */
 const LOG_LINE = /^(\S+) \S*?swarm\.node\.id=(\w*)\S*?swarm\.task\.id=(\w+)\S* (.*?)\n?$/s;
 
-/** @param path - Of a service or task. */
+/** Reads and parses the lines of the log endpoint at `path`. */
 export async function* readLogs(
   http: Connection,
   path: string,
@@ -63,7 +63,7 @@ export async function* readLogs(
     since: seconds(since),
   };
   try {
-    const { response, chunks } = await http.open("GET", `${path}/logs`, { ...options, query });
+    const { response, chunks } = await http.open("GET", path, { ...options, query });
     // Tasks with a terminal have one stream, without frames.
     if (response.headers["content-type"] === "application/vnd.docker.raw-stream")
       for await (const line of readLines(chunks)) yield logLineOf("stdout", line);

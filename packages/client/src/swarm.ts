@@ -1,4 +1,6 @@
 import type { Connection } from "./connection.ts";
+import { requestTo } from "./endpoints/endpoint.ts";
+import { endpoints } from "./endpoints/table.ts";
 import type { CallOptions } from "./options.ts";
 import type { GossipJson, LoadJson, ManagersJson } from "./types/monitoring.ts";
 import type { NodeSpecJson } from "./types/objects.ts";
@@ -94,17 +96,19 @@ export function createSwarm(http: Connection): Swarm {
       http.send("POST", "/swarm/unlock", { ...options, body: { UnlockKey: key } }),
     unlockKey: async (options) =>
       (await http.json<{ UnlockKey: string }>("GET", "/swarm/unlockkey", options)).UnlockKey,
-    recover: (body = {}, options) => http.json("POST", "/swarm/recover", { ...options, body }),
+    recover: (body = {}, options) => http.call(endpoints.recoverSwarm, { ...options, body }),
     backup: (options) =>
-      http.download("POST", "/swarm/backup", {
-        ...options,
-        query: { withLayers: options?.withLayers },
-        body: { Key: options?.key },
-      }),
+      http.download(
+        ...requestTo(endpoints.createBackup, {
+          ...options,
+          query: { withLayers: options?.withLayers },
+          body: { Key: options?.key },
+        }),
+      ),
     recordBackup: ({ withVolumes, ...options } = {}) =>
-      http.send("POST", "/swarm/backup/record", { ...options, query: { withVolumes } }),
+      http.call(endpoints.recordBackup, { ...options, query: { withVolumes } }),
     restore: (content, { key, signal, timeoutMs, ...query }) =>
-      http.json("POST", "/swarm/restore", {
+      http.call(endpoints.restoreSwarm, {
         signal,
         timeoutMs,
         query,
@@ -112,11 +116,11 @@ export function createSwarm(http: Connection): Swarm {
         headers: { "x-backup-key": key },
       }),
     finishUpgrade: (options) =>
-      http.send("POST", "/swarm/finish-upgrade", { ...options, query: { force: options?.force } }),
-    dashboardLink: async (options) =>
-      (await http.json<{ URL: string }>("GET", "/swarm/dashboard", options)).URL,
-    managers: (options) => http.json("GET", "/swarm/managers", options),
-    gossip: (options) => http.json("GET", "/swarm/gossip", options),
-    load: (options) => http.json("GET", "/swarm/load", options),
+      http.call(endpoints.finishUpgrade, { ...options, query: { force: options?.force } }),
+    dashboardLink: async (options = {}) =>
+      (await http.call(endpoints.getDashboardLink, options)).URL,
+    managers: (options = {}) => http.call(endpoints.getManagers, options),
+    gossip: (options = {}) => http.call(endpoints.getGossip, options),
+    load: (options = {}) => http.call(endpoints.getLoad, options),
   };
 }

@@ -1,4 +1,5 @@
-import { type Connection, pathOf } from "./connection.ts";
+import type { Connection } from "./connection.ts";
+import { endpoints } from "./endpoints/table.ts";
 import type { CallOptions } from "./options.ts";
 import type {
   InvitationJson,
@@ -25,15 +26,15 @@ export interface Users {
 }
 
 export function createUsers(http: Connection): Users {
-  const path = (name: string): string => pathOf("/users", name);
   return {
-    list: (options) => http.json("GET", "/users", options),
-    create: (body, options) => http.json("POST", "/users/create", { ...options, body }),
+    list: (options = {}) => http.call(endpoints.listUsers, options),
+    create: (body, options) => http.call(endpoints.createUser, { ...options, body }),
     update: (name, body, options) =>
-      http.json("POST", `${path(name)}/update`, { ...options, body }),
+      http.call(endpoints.updateUser, { ...options, params: { id: name }, body }),
     invite: (name, body, options) =>
-      http.json("POST", `${path(name)}/invite`, { ...options, body }),
-    remove: (name, options) => http.send("DELETE", path(name), options),
-    whoAmI: (options) => http.json("GET", "/whoami", options),
+      http.call(endpoints.inviteUser, { ...options, params: { id: name }, body }),
+    remove: (name, options) =>
+      http.call(endpoints.removeUser, { ...options, params: { id: name } }),
+    whoAmI: (options = {}) => http.call(endpoints.whoAmI, options),
   };
 }

@@ -1,4 +1,5 @@
-import { type Connection, pathOf } from "./connection.ts";
+import type { Connection } from "./connection.ts";
+import { endpoints } from "./endpoints/table.ts";
 import type { CallOptions } from "./options.ts";
 import type { VariableJson, VariableUpdateJson } from "./types/variable.ts";
 
@@ -13,10 +14,12 @@ export interface Variables {
 }
 
 export function createVariables(http: Connection): Variables {
-  const path = (stack: string): string => `${pathOf("/stacks", stack)}/variables`;
   return {
-    list: (stack, options) => http.json("GET", path(stack), options),
-    values: (stack, options) => http.json("GET", `${path(stack)}/values`, options),
-    update: (stack, body, options) => http.send("POST", path(stack), { ...options, body }),
+    list: (stack, options) =>
+      http.call(endpoints.listVariables, { ...options, params: { id: stack } }),
+    values: (stack, options) =>
+      http.call(endpoints.getVariableValues, { ...options, params: { id: stack } }),
+    update: (stack, body, options) =>
+      http.call(endpoints.updateVariables, { ...options, params: { id: stack }, body }),
   };
 }

@@ -1,4 +1,6 @@
-import { type Connection, pathOf } from "./connection.ts";
+import type { Connection } from "./connection.ts";
+import { requestTo } from "./endpoints/endpoint.ts";
+import { endpoints } from "./endpoints/table.ts";
 import { ClientError, mayPass, parseJson } from "./errors.ts";
 import { readFrames } from "./frames.ts";
 import type { CallOptions } from "./options.ts";
@@ -146,21 +148,26 @@ export interface FullVolumes extends Omit<Volumes, keyof LaterVolumeMethods>, La
 export function createVolumes(http: Connection): FullVolumes & VolumeRestores {
   return {
     list: ({ all, size, ...options } = {}) =>
-      http.json("GET", "/swarm/volumes", { ...options, query: { all, size } }),
-    inspect: (name, options) => http.json("GET", path(name), options),
+      http.call(endpoints.listVolumes, { ...options, query: { all, size } }),
+    inspect: (name, options) =>
+      http.call(endpoints.inspectVolume, { ...options, params: { name } }),
     move: (name, node, { replace, noCopy, alone, ...options } = {}) =>
-      http.json("POST", `${path(name)}/move`, {
+      http.call(endpoints.moveVolume, {
         ...options,
+        params: { name },
         query: { node, replace, noCopy, alone },
       }),
     failover: (name, { store, allowDamage, alone, ...options } = {}) =>
-      http.json("POST", `${path(name)}/failover`, {
+      http.call(endpoints.failoverVolume, {
         ...options,
+        params: { name },
         query: { store, allowDamage, alone },
       }),
-    history: (name, options) => http.json("GET", `${path(name)}/history`, options),
+    history: (name, options) =>
+      http.call(endpoints.getVolumeHistory, { ...options, params: { name } }),
     restore: (name, point, { signal, timeoutMs, members, ...query } = {}) =>
-      http.json("POST", `${path(name)}/restore`, {
+      http.call(endpoints.restoreVolume, {
+        params: { name },
         signal,
         timeoutMs,
         query: {
@@ -170,29 +177,35 @@ export function createVolumes(http: Connection): FullVolumes & VolumeRestores {
         },
       }),
     restoreArchive: (name, content, { signal, timeoutMs = IMPORT_TIMEOUT_MS, ...query } = {}) =>
-      http.json("POST", `${path(name)}/restore-archive`, { signal, timeoutMs, query, content }),
-    export: (name, { onWarning, ...options } = {}) =>
-      http.download("GET", `${path(name)}/export`, options, ({ headers }) => {
-        const warning = headers["waggle-warning"];
-        if (typeof warning === "string") onWarning?.(decodeURIComponent(warning));
+      http.call(endpoints.restoreVolumeArchive, {
+        params: { name },
+        signal,
+        timeoutMs,
+        query,
+        content,
       }),
+    export: (name, { onWarning, ...options } = {}) =>
+      http.download(
+        ...requestTo(endpoints.exportVolume, { ...options, params: { name } }),
+        ({ headers }) => {
+          const warning = headers["waggle-warning"];
+          if (typeof warning === "string") onWarning?.(decodeURIComponent(warning));
+        },
+      ),
     async *exportTogether(names, { signal, timeoutMs, ...options } = {}) {
       const request = { signal, timeoutMs, query: { ...options, names: names.join() } };
-      const frames = readFrames(http.download("POST", "/swarm/volumes/export", request));
+      const frames = readFrames(http.download(...requestTo(endpoints.exportVolumes, request)));
       for await (const { stream, data } of frames)
         yield stream === "stdout" ? data : (parseJson(data.toString()) as ExportNoteJson);
     },
     import: (name, content, { signal, timeoutMs = IMPORT_TIMEOUT_MS, ...query } = {}) =>
-      http.json("POST", `${path(name)}/import`, { signal, timeoutMs, query, content }),
+      http.call(endpoints.importVolume, { params: { name }, signal, timeoutMs, query, content }),
     waitForMove: (begun, options = {}) => waitForMove(http, begun, options),
-    release: (name, options) => http.send("POST", `${path(name)}/release`, options),
+    release: (name, options) =>
+      http.call(endpoints.releaseVolume, { ...options, params: { name } }),
     remove: (name, { node, signal, timeoutMs = REMOVAL_TIMEOUT_MS } = {}) =>
-      http.send("POST", `${path(name)}/remove`, { signal, timeoutMs, query: { node } }),
+      http.call(endpoints.removeVolume, { params: { name }, signal, timeoutMs, query: { node } }),
   };
-}
-
-function path(name: string): string {
-  return pathOf("/swarm/volumes", name);
 }
 
 async function waitForMove(
@@ -208,7 +221,7 @@ async function waitForMove(
     onProgress?.(volume);
     await new Promise<void>((resolve) => void clock.setTimer(POLL_MS, resolve));
     try {
-      volume = await http.json("GET", path(name), options);
+      volume = await http.call(endpoints.inspectVolume, { ...options, params: { name } });
       answeredAtMs = clock.now();
     } catch (error) {
       // The move outlasts an election, and a restart of this manager.

@@ -1,11 +1,14 @@
 import type {
   NodeJson,
   PlanJson,
+  PlanRequestJson,
   ServiceJson,
   ServiceSpecJson,
   StackPlanJson,
   TaskSpecJson,
 } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
+import { postTo } from "../data/endpoints.ts";
 import { getJson, post } from "../data/request.ts";
 import { count } from "../format.ts";
 import type { NodeRow, ServiceRow, StackRow } from "@waggle/node/dashboard";
@@ -75,20 +78,19 @@ export function rollBack(service: ServiceRow): Action {
 
 /** Without a number, to the last good revision before the present one. */
 export function rollBackStack(stack: StackRow, revision?: number): Action {
-  const path = `/api/stacks/${stack.name}`;
+  const params = { id: stack.name };
   const { number, state } = stack.revision;
   const target = revision === undefined ? "" : ` to revision ${revision}`;
   return {
     title: `Roll back ${stack.name}${target}`,
     verb: "Roll back",
     preview: async () => {
-      const answer = await post(`${path}/plan`, { Revision: revision });
-      const stackPlan = (await answer.json()) as StackPlanJson;
+      const stackPlan = await postTo(endpoints.planStack, { params, body: { Revision: revision } });
       const request = { Revision: revision, Version: stackPlan.Version, Author: "dashboard" };
       const canUndo = state === "deployed" && number === stackPlan.Version;
       return {
         stackPlan,
-        apply: () => post(`${path}/deploy`, request),
+        apply: () => postTo(endpoints.deployStack, { params, body: request }),
         done: `Rolling back ${stack.name}${target}.`,
         undo: canUndo ? rollBackStack(stack, number) : undefined,
       };
@@ -99,7 +101,7 @@ export function rollBackStack(stack: StackRow, revision?: number): Action {
 export function runNow({ id, name }: Pick<ServiceRow, "id" | "name">): Action {
   const preview = {
     note: "It starts a run outside its schedule. The next scheduled time stays.",
-    apply: () => post(`/api/jobs/${id}/run`),
+    apply: () => postTo(endpoints.runJob, { params: { id } }),
     done: `Running ${name}.`,
   };
   return { title: `Run ${name} now`, verb: "Run", preview: () => Promise.resolve(preview) };
@@ -192,8 +194,8 @@ function previewSpec(
   };
 }
 
-async function plan(request: object): Promise<PlanJson> {
-  return (await (await post("/api/swarm/plan", request)).json()) as PlanJson;
+function plan(request: PlanRequestJson): Promise<PlanJson> {
+  return postTo(endpoints.planChange, { body: request });
 }
 
 function updatePath(kind: string, { ID, Version }: ServiceJson | NodeJson): string {

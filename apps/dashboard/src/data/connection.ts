@@ -1,4 +1,5 @@
 import { batch, signal } from "@preact/signals";
+import { pageEndpoints } from "@waggle/node/internal/dashboard";
 import { LEADERLESS_MS_MAX, RECONNECT_DELAY_MS, SILENCE_MS_MAX } from "../limits.ts";
 import type { LiveMessage } from "@waggle/node/dashboard";
 import { token } from "../router.ts";
@@ -50,7 +51,7 @@ async function follow(): Promise<void> {
   let isRefused = false;
   try {
     for await (const message of messagesOf(
-      await sendWithToken("/live", { signal: ended.signal }),
+      await sendWithToken(pageEndpoints.streamState.path, { signal: ended.signal }),
     )) {
       clearTimeout(silence);
       silence = setTimeout(end, SILENCE_MS_MAX);

@@ -1,6 +1,8 @@
+import { pageEndpoints } from "@waggle/node/internal/dashboard";
 import { PROOF_TIMEOUT_MS } from "../limits.ts";
 import type { Proof, Server } from "@waggle/node/dashboard";
 import { linkAt, token } from "../router.ts";
+import { pageUrl } from "./endpoints.ts";
 import { type OtherManager, otherManagers } from "./other-managers.ts";
 import { nodes, server } from "./swarm.ts";
 
@@ -15,7 +17,7 @@ export async function askForProof(origin: string, expected: Server): Promise<Pro
   const nonce = crypto.randomUUID();
   const bytes = (text: string) => new TextEncoder().encode(text);
   try {
-    const response = await fetch(`${origin}/proof?nonce=${nonce}`, {
+    const response = await fetch(origin + pageUrl(pageEndpoints.getProof, { query: { nonce } }), {
       credentials: "omit",
       signal: AbortSignal.timeout(PROOF_TIMEOUT_MS),
     });

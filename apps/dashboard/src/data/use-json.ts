@@ -1,6 +1,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { messageOf } from "../format.ts";
 import { RELOAD_DELAY_MS } from "../limits.ts";
+import type { JsonUrl } from "./endpoints.ts";
 import { connection, getJson, RequestError } from "./request.ts";
 import { leaderId } from "./swarm.ts";
 
@@ -14,7 +15,7 @@ export interface Loaded<T> {
 }
 
 /** Reads JSON from the manager, one request at a time. Reads again when `revision` changes. */
-export function useJson<T>(path: string, revision: number | string = 0): Loaded<T> {
+export function useJson<T>(path: JsonUrl<T>, revision: number | string = 0): Loaded<T> {
   const [state, setState] = useState<Loaded<T> & { readonly path?: string }>({});
   const wanted = useRef(revision);
   const wake = useRef<(() => void) | undefined>(undefined);

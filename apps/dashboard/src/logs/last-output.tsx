@@ -3,7 +3,10 @@ import { useLog } from "./use-log.ts";
 
 /** The last lines of a task that has ended. */
 export function LastOutput({ taskId }: { readonly taskId: string }) {
-  const { lines, end } = useLog(`tasks/${taskId}`, { tail: LAST_OUTPUT_LINES, follow: false });
+  const { lines, end } = useLog(
+    { kind: "task", id: taskId },
+    { tail: LAST_OUTPUT_LINES, follow: false },
+  );
   return (
     <div class="log last" role="group" aria-label="Last output" tabIndex={0}>
       {lines.map(({ id, stream, text }) => (

@@ -1,5 +1,7 @@
 import type { FoundLineJson, MissingLogsJson } from "@waggle/client";
+import { endpoints, type QueryValues } from "@waggle/client/internal/endpoints";
 import { useEffect, useState } from "preact/hooks";
+import { apiUrl } from "../data/endpoints.ts";
 import { request } from "../data/request.ts";
 import { count, messageOf } from "../format.ts";
 import { LOG_LINES_SHOWN } from "../limits.ts";
@@ -17,13 +19,14 @@ interface Result {
 export function LogSearch({ scope }: { readonly scope: string }) {
   const [text, setText] = useState("");
   const [hours, setHours] = useState(Infinity);
-  const [query, setQuery] = useState<URLSearchParams>();
+  const [query, setQuery] = useState<QueryValues<typeof endpoints.searchLogs>>();
   const [{ lines, status }, setResult] = useState<Result>({ lines: [], status: "" });
   useEffect(() => {
     if (query === undefined) return undefined;
     const ended = new AbortController();
     setResult({ lines: [], status: "Searching…" });
-    void search(`/api/swarm/logs?${scope}&${query}`, ended.signal).then((result) => {
+    const url = `${apiUrl(endpoints.searchLogs, { query })}&${scope}`;
+    void search(url, ended.signal).then((result) => {
       if (!ended.signal.aborted) setResult(result);
     });
     return () => ended.abort();
@@ -31,7 +34,7 @@ export function LogSearch({ scope }: { readonly scope: string }) {
   const submit = (event: Event): void => {
     event.preventDefault();
     const since = Math.max(0, Date.now() / 1_000 - hours * 3_600).toFixed();
-    setQuery(new URLSearchParams({ grep: text, since, tail: String(LOG_LINES_SHOWN) }));
+    setQuery({ grep: text, since, tail: LOG_LINES_SHOWN });
   };
   return (
     <div class="panel">

@@ -14,13 +14,12 @@ import { LOG_LINES_SHOWN, NOTICE_NODES_MAX } from "../limits.ts";
 import { CopyButton, Filter } from "../parts/basics.tsx";
 import type { LogLine } from "./log-reader.ts";
 import { LogSearch } from "./log-search.tsx";
-import { useLog } from "./use-log.ts";
+import { type LogSource, useLog } from "./use-log.ts";
 
 /** The view follows new lines while it is this close to the end. */
 const AT_END_PIXELS = 24;
 
-interface LogViewProps {
-  readonly path: string;
+interface LogViewProps extends LogSource {
   /** The services whose tasks write the lines. */
   readonly serviceIds: readonly string[];
   /** Its name is left out of the names of tasks. */
@@ -28,7 +27,7 @@ interface LogViewProps {
 }
 
 export function LogView(props: LogViewProps) {
-  const scope = props.path.replace(/^\w+\//, props.stack === undefined ? "names=" : "stack=");
+  const scope = `${props.kind === "stack" ? "stack" : "names"}=${props.id}`;
   return (
     <>
       <LogSearch key={scope} scope={scope} />
@@ -37,8 +36,8 @@ export function LogView(props: LogViewProps) {
   );
 }
 
-function LiveLog({ path, serviceIds, stack = "" }: LogViewProps) {
-  const log = useLog(path, { tail: LOG_LINES_SHOWN, follow: true });
+function LiveLog({ serviceIds, stack = "", ...source }: LogViewProps) {
+  const log = useLog(source, { tail: LOG_LINES_SHOWN, follow: true });
   const [search, setSearch] = useState("");
   const [paused, setPaused] = useState<readonly LogLine[] | undefined>(undefined);
   const box = useRef<HTMLDivElement>(null);

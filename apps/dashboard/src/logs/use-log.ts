@@ -1,3 +1,4 @@
+import { endpoints, formatPath } from "@waggle/client/internal/endpoints";
 import { useEffect, useState } from "preact/hooks";
 import { chunksOf, connection, request } from "../data/request.ts";
 import { messageOf } from "../format.ts";
@@ -13,12 +14,22 @@ export interface Log {
   readonly end?: string | undefined;
 }
 
-/** Reads the log of a service or task. `path` is like `services/ID`. */
+export interface LogSource {
+  readonly kind: "service" | "task" | "stack";
+  /** The id or stack name as it appears in the page's URL, so already percent-encoded. */
+  readonly id: string;
+}
+
+/** Reads the log of a service, task or stack. */
 export function useLog(
-  path: string,
+  { kind, id }: LogSource,
   options: { readonly tail: number; readonly follow: boolean },
 ): Log {
-  const url = `/api/${path}/logs?${QUERY}&tail=${options.tail}&follow=${Number(options.follow)}`;
+  const path =
+    kind === "stack"
+      ? formatPath(endpoints.getStackLogs, { id }, (encoded) => encoded)
+      : `/${kind}s/${id}/logs`;
+  const url = `/api${path}?${QUERY}&tail=${options.tail}&follow=${Number(options.follow)}`;
   const [log, setLog] = useState<Log>({ lines: [] });
   const isLive = connection.value === "live";
   useEffect(() => {

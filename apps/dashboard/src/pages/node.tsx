@@ -36,7 +36,7 @@ export function NodePage({ id }: { readonly id: string }) {
         )}
       </PageHead>
       <div class="halves">
-        <Explanation path={`nodes/${id}`} revision={revision} showsOutput={isAdmin()} />
+        <Explanation kind="node" id={id} revision={revision} showsOutput={isAdmin()} />
         <Details node={node} />
       </div>
       <Panel title="Tasks">

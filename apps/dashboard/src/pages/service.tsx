@@ -1,8 +1,10 @@
 import type { ServiceJson } from "@waggle/client";
 import { shortenImages } from "@waggle/client/internal/images";
+import { pageEndpoints } from "@waggle/node/internal/dashboard";
 import { restart, rollBack, runNow, scale } from "../actions/actions.ts";
 import { ActionButton } from "../actions/dialog.tsx";
 import { mayDeploy } from "../data/access.ts";
+import { pageUrl } from "../data/endpoints.ts";
 import { healthOfService } from "../data/health.ts";
 import {
   compareTasks,
@@ -36,7 +38,7 @@ import { Runs } from "../parts/schedules.tsx";
 import { portsOf } from "../parts/service-table.tsx";
 import { TaskTable } from "../parts/task-table.tsx";
 import { UsagePanel, useUsage } from "../parts/usage.tsx";
-import type { History, ServiceRow } from "@waggle/node/dashboard";
+import type { ServiceRow } from "@waggle/node/dashboard";
 import { Versions } from "./versions.tsx";
 
 const TABS = { "": "Tasks", logs: "Logs", spec: "Spec", versions: "Versions" };
@@ -79,7 +81,7 @@ export function ServicePage(props: { readonly id: string; readonly tab: string }
       <UpdateProgress service={service} />
       <Tabs base={`#/services/${id}`} current={tab} tabs={tabs} />
       {tab === "" && <Tasks service={service} />}
-      {tab === "logs" && <LogView path={`services/${id}`} serviceIds={[id]} />}
+      {tab === "logs" && <LogView kind="service" id={id} serviceIds={[id]} />}
       {tab === "spec" && <Spec service={service} />}
       {tab === "versions" && <Versions service={service} />}
     </>
@@ -112,7 +114,8 @@ function UpdateProgress({ service }: ServiceProps) {
 
 function Tasks({ service }: ServiceProps) {
   const { id, version } = service;
-  const stored = useJson<History>(`/history/${id}`).data?.ended ?? [];
+  const stored =
+    useJson(pageUrl(pageEndpoints.getTaskHistory, { params: { id } })).data?.ended ?? [];
   const ended = new Map([...stored, ...endedByService.list(id)].map((task) => [task.id, task]));
   const history = [...ended.values()].sort((a, b) => b.atMs - a.atMs).slice(0, ENDED_TASKS_MAX);
   const usage = useUsage({ service: id, history: "1" });
@@ -121,7 +124,8 @@ function Tasks({ service }: ServiceProps) {
     <>
       <div class="halves">
         <Explanation
-          path={`services/${id}`}
+          kind="service"
+          id={id}
           revision={`${version} ${tasksByService.revision(id)}`}
           showsOutput={mayDeploy(service.stack)}
         />

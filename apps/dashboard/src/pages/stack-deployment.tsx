@@ -1,6 +1,7 @@
-import type { StackJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import { shortenImages } from "@waggle/client/internal/images";
 import type { StackRow } from "@waggle/node/dashboard";
+import { apiUrl } from "../data/endpoints.ts";
 import { shortName } from "../data/swarm.ts";
 import { useJson } from "../data/use-json.ts";
 import { count } from "../format.ts";
@@ -11,7 +12,10 @@ import { Origin } from "./stack-revisions.tsx";
 /** The deployment under way: a step for each service, in the order in which they depend on each other. */
 export function Deployment(props: { readonly stack: StackRow; readonly revision: string }) {
   const { name, revision } = props.stack;
-  const { data, error } = useJson<StackJson>(`/api/stacks/${name}`, props.revision);
+  const { data, error } = useJson(
+    apiUrl(endpoints.inspectStack, { params: { id: name } }),
+    props.revision,
+  );
   const steps = data?.Revision.Number === revision.number ? data.Services : [];
   const done = steps.filter(({ State }) => State === "ready").length;
   return (

@@ -1,8 +1,10 @@
 import { shortenImages } from "@waggle/client/internal/images";
 import type { RevisionDetails, RevisionRow, StackRow } from "@waggle/node/dashboard";
+import { pageEndpoints } from "@waggle/node/internal/dashboard";
 import { rollBackStack } from "../actions/actions.ts";
 import { ActionButton } from "../actions/dialog.tsx";
 import { mayDeploy } from "../data/access.ts";
+import { pageUrl } from "../data/endpoints.ts";
 import { shortName } from "../data/swarm.ts";
 import { useJson } from "../data/use-json.ts";
 import { count } from "../format.ts";
@@ -14,8 +16,8 @@ const DONE = { create: "added", update: "changed", remove: "removed", run: "run"
 
 export function Revisions({ stack }: { readonly stack: StackRow }) {
   const { number, state } = stack.revision;
-  const { data = [], error } = useJson<RevisionDetails[]>(
-    `/revisions/${stack.id}`,
+  const { data = [], error } = useJson(
+    pageUrl(pageEndpoints.listRevisions, { params: { id: stack.id } }),
     `${number} ${state}`,
   );
   return (

@@ -1,7 +1,10 @@
 import type { PinnedVolumeJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import { sizeText } from "@waggle/client/internal/images";
 import type { Storage, UsedObject } from "@waggle/node/dashboard";
+import { pageEndpoints } from "@waggle/node/internal/dashboard";
 import { nowMs } from "../data/clock.ts";
+import { apiUrl, pageUrl } from "../data/endpoints.ts";
 import { conditionOf, nodeName, nodes } from "../data/swarm.ts";
 import { useJson } from "../data/use-json.ts";
 import { compareNames, formatDuration } from "../format.ts";
@@ -19,7 +22,10 @@ export function StoragePanel({
   readonly stack: string;
   readonly serviceId: string;
 }) {
-  const { data, error } = useJson<Storage>(`/storage/${serviceId}`, nowMs.value);
+  const { data, error } = useJson(
+    pageUrl(pageEndpoints.getStorage, { params: { id: serviceId } }),
+    nowMs.value,
+  );
   if (data === undefined) return <ErrorText error={error} />;
   const files = [
     ...byName(data.secrets).map((file) => ({ ...file, kind: "secret" })),
@@ -49,8 +55,8 @@ export function StoragePanel({
 
 function Volumes({ stack, volumes }: { readonly stack: string } & Pick<Storage, "volumes">) {
   const places = volumes.map(({ name, pin }) => `${name}@${pin?.nodeId}`).join();
-  const sizes = useJson<PinnedVolumeJson[]>(
-    `/api/swarm/volumes?all=true&size=true&stack=${encodeURIComponent(stack)}`,
+  const sizes = useJson(
+    apiUrl(endpoints.listVolumes, { query: { all: true, size: true, stack } }),
     `${Math.floor(nowMs.value / VOLUME_SIZES_MS)} ${places}`,
   );
   const isAsking = sizes.data === undefined && sizes.error === undefined;

@@ -49,7 +49,7 @@ export function StackPage({ id, tab }: { readonly id: string; readonly tab: stri
       </PageHead>
       {mayChange && <Tabs base={`#/stacks/${id}`} current={showsLogs ? tab : ""} tabs={TABS} />}
       {showsLogs ? (
-        <LogView path={`stacks/${id}`} serviceIds={services.map((each) => each.id)} stack={name} />
+        <LogView kind="stack" id={id} serviceIds={services.map((each) => each.id)} stack={name} />
       ) : (
         <Overview application={application} />
       )}
@@ -72,7 +72,8 @@ function Overview({ application }: { readonly application: Application }) {
         {stack?.revision.state === "deploying" && <Deployment stack={stack} revision={revision} />}
         {["bad", "warn"].includes(health.tone) && (
           <Explanation
-            path={stack === undefined ? `services/${worst?.id}` : `stacks/${name}`}
+            kind={stack === undefined ? "service" : "stack"}
+            id={stack === undefined ? (worst?.id ?? "") : name}
             revision={revision}
             showsOutput={mayDeploy(name)}
           />

@@ -52,12 +52,12 @@ export function TaskPage(props: { readonly id: string; readonly tab: string }) {
           {mayRead && <Tabs base={`#/tasks/${id}`} current={tab} tabs={TABS} />}
           {tab === "" && (
             <div class="halves">
-              <Explanation path={`tasks/${id}`} revision={revision} showsOutput={mayRead} />
+              <Explanation kind="task" id={id} revision={revision} showsOutput={mayRead} />
               <Details task={task} />
             </div>
           )}
           {tab === "" && task.Status.State === "running" && <Usage task={task} />}
-          {tab === "logs" && <LogView path={`tasks/${id}`} serviceIds={[task.ServiceID]} />}
+          {tab === "logs" && <LogView kind="task" id={id} serviceIds={[task.ServiceID]} />}
           {tab === "terminal" && (
             <OnDemand load={() => import("../terminal/terminal-view.tsx")}>
               {({ TerminalView }) => <TerminalView taskId={id} />}

@@ -1,17 +1,19 @@
 import type { ServiceJson, ServiceSpecJson, TaskJson } from "@waggle/client";
+import { pageEndpoints } from "@waggle/node/internal/dashboard";
 import { restoreTemplate, withTemplate } from "../actions/actions.ts";
 import { ActionButton } from "../actions/dialog.tsx";
 import { Differences, differences } from "../actions/differences.tsx";
+import { pageUrl } from "../data/endpoints.ts";
 import { useJson } from "../data/use-json.ts";
 import { formatTime } from "../format.ts";
 import { ErrorText, Panel } from "../parts/basics.tsx";
-import type { History, ServiceRow, TaskRow } from "@waggle/node/dashboard";
+import type { ServiceRow, TaskRow } from "@waggle/node/dashboard";
 
 /** The earlier task specs of a service. The swarm knows each as long as it keeps one of its tasks. */
 export function Versions({ service }: { readonly service: ServiceRow }) {
   const { id, version: revision, specVersion } = service;
   const current = useJson<ServiceJson>(`/api/services/${id}`, revision);
-  const history = useJson<History>(`/history/${id}`, revision);
+  const history = useJson(pageUrl(pageEndpoints.getTaskHistory, { params: { id } }), revision);
   const spec = current.data?.Spec;
   if (spec === undefined || history.data === undefined) {
     return <ErrorText error={current.error ?? history.error} />;

@@ -1,5 +1,7 @@
-import type { ExplanationJson, FindingJson } from "@waggle/client";
+import type { FindingJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import { shortenImages } from "@waggle/client/internal/images";
+import { apiUrl } from "../data/endpoints.ts";
 import { useJson } from "../data/use-json.ts";
 import { formatTime } from "../format.ts";
 import { LastOutput } from "../logs/last-output.tsx";
@@ -8,14 +10,23 @@ import { ErrorText, Panel } from "./basics.tsx";
 /** Advice that the page follows itself. Managers of earlier releases name `docker`. */
 const READ_OUTPUT = /`(?:docker|swarm-node) service logs (\w{25})`/;
 
-/** What `swarm-node explain` says about an object. `path` is like `services/ID`. */
+const EXPLAIN = {
+  service: endpoints.explainService,
+  task: endpoints.explainTask,
+  node: endpoints.explainNode,
+  stack: endpoints.explainStack,
+};
+
+/** Shows the output of `swarm-node explain` for an object. */
 export function Explanation(props: {
-  readonly path: string;
+  readonly kind: keyof typeof EXPLAIN;
+  readonly id: string;
   readonly revision: string | number;
   /** Whether the user may read the output of the object's tasks. */
   readonly showsOutput: boolean;
 }) {
-  const { data, error } = useJson<ExplanationJson>(`/api/${props.path}/explain`, props.revision);
+  const url = apiUrl(EXPLAIN[props.kind], { params: { id: props.id } });
+  const { data, error } = useJson(url, props.revision);
   // Routes that work have their own table.
   const findings = data?.Findings.filter(
     ({ Cause, Severity }) => Cause !== "route" || Severity === "problem",

@@ -1,5 +1,7 @@
 import type { RouteCertificateJson, RouteJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import { nowMs } from "../data/clock.ts";
+import { apiUrl } from "../data/endpoints.ts";
 import { addressOf } from "../data/route-address.ts";
 import { useJson } from "../data/use-json.ts";
 import { formatDate } from "../format.ts";
@@ -11,7 +13,7 @@ const SOURCES = { own: "own", acme: "ACME", swarm: "swarm's authority" };
 
 /** All routes of the swarm. Only the managers know the ports of their addresses, and their certificates. */
 export function useRoutes(): readonly RouteJson[] {
-  return useJson<RouteJson[]>("/api/routes", nowMs.value).data ?? [];
+  return useJson(apiUrl(endpoints.listRoutes, {}), nowMs.value).data ?? [];
 }
 
 export function RouteLink({ route }: { readonly route: RouteJson }) {

@@ -1,8 +1,10 @@
 import type { JobJson, JobRunJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import type { ServiceRow } from "@waggle/node/dashboard";
 import { runNow } from "../actions/actions.ts";
 import { ActionButton } from "../actions/dialog.tsx";
 import { mayDeploy } from "../data/access.ts";
+import { apiUrl } from "../data/endpoints.ts";
 import { useJson } from "../data/use-json.ts";
 import { formatDuration, formatTime } from "../format.ts";
 import { Age, Badge, ErrorText, Panel, ServiceLink } from "./basics.tsx";
@@ -10,8 +12,8 @@ import { Table } from "./table.tsx";
 
 /** A run changes its service, so these are read again only when one of the services changes. */
 function useJobs(services: readonly ServiceRow[]) {
-  const { data, error } = useJson<JobJson[]>(
-    "/api/jobs",
+  const { data, error } = useJson(
+    apiUrl(endpoints.listJobs, {}),
     services.map(({ version }) => version).join(),
   );
   return { jobs: data?.filter(({ ID }) => services.some(({ id }) => id === ID)), error };
@@ -56,8 +58,8 @@ export function Schedules({ services }: { readonly services: readonly ServiceRow
 /** The schedule and the runs of one job. */
 export function Runs({ service }: { readonly service: ServiceRow }) {
   const [job] = useJobs([service]).jobs ?? [];
-  const { data = [], error } = useJson<JobRunJson[]>(
-    `/api/jobs/${service.id}/runs`,
+  const { data = [], error } = useJson(
+    apiUrl(endpoints.listJobRuns, { params: { id: service.id } }),
     service.version,
   );
   const timeOf = (run: JobRunJson): number => Date.parse(run.StartedAt ?? run.ScheduledAt ?? "");

@@ -1,6 +1,8 @@
 import type { RouteCountsJson, RouteJson, RouteTrafficJson } from "@waggle/client";
+import { endpoints, type QueryValues } from "@waggle/client/internal/endpoints";
 import { useRef } from "preact/hooks";
 import { nowMs } from "../data/clock.ts";
+import { apiUrl } from "../data/endpoints.ts";
 import { useJson } from "../data/use-json.ts";
 import { count, formatNumber } from "../format.ts";
 import { NOTICE_NODES_MAX } from "../limits.ts";
@@ -9,9 +11,9 @@ import { Unknown } from "./basics.tsx";
 type Counter = "Requests" | "ServerErrors";
 
 /** Two columns for a table of routes, and a note for below it. `selection` is the query of `GET /routes/traffic`. */
-export function useTraffic(selection: Readonly<Record<string, string>>) {
-  const query = new URLSearchParams(selection).toString();
-  const { data, error } = useJson<RouteTrafficJson>(`/api/routes/traffic?${query}`, nowMs.value);
+export function useTraffic(selection: QueryValues<typeof endpoints.getRouteTraffic>) {
+  const url = apiUrl(endpoints.getRouteTraffic, { query: selection });
+  const { data, error } = useJson(url, nowMs.value);
   const answers = useRef<readonly (RouteTrafficJson | undefined)[]>([]);
   if (data !== answers.current[0]) answers.current = [data, answers.current[0]];
   const [, before] = answers.current;

@@ -1,5 +1,7 @@
 import type { MeasuredJson, UsageJson } from "@waggle/client";
+import { endpoints, type QueryValues } from "@waggle/client/internal/endpoints";
 import { nowMs } from "../data/clock.ts";
+import { apiUrl } from "../data/endpoints.ts";
 import { type Loaded, useJson } from "../data/use-json.ts";
 import { formatBytes } from "../format.ts";
 import { ErrorText, Panel, Stat } from "./basics.tsx";
@@ -19,8 +21,8 @@ const MEASURES = {
 type Measure = keyof typeof MEASURES;
 
 /** Measures every few seconds. `selection` is the query of `GET /usage`. */
-export function useUsage(selection: Readonly<Record<string, string>>): Loaded<UsageJson> {
-  return useJson(`/api/usage?${new URLSearchParams(selection).toString()}`, nowMs.value);
+export function useUsage(selection: QueryValues<typeof endpoints.getUsage>): Loaded<UsageJson> {
+  return useJson(apiUrl(endpoints.getUsage, { query: selection }), nowMs.value);
 }
 
 /** Two columns for a table of tasks or services. None if nothing was measured. */

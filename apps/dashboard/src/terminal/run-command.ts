@@ -1,3 +1,5 @@
+import { formatPath } from "@waggle/client/internal/endpoints";
+import { pageEndpoints } from "@waggle/node/internal/dashboard";
 import type { Terminal } from "@xterm/xterm";
 import { chunksOf, connection, getJson, post, request } from "../data/request.ts";
 
@@ -23,13 +25,19 @@ export async function runCommand(
     ConsoleSize: [terminal.rows, terminal.cols],
   });
   const { Id: id } = (await created.json()) as { readonly Id: string };
-  const output = await request(`/terminal/${id}`, { method: "POST", signal });
+  const output = await request(formatPath(pageEndpoints.startTerminal, { id }), {
+    method: "POST",
+    signal,
+  });
   // A failure of these requests also ends the output, which reports it.
   const resize = (): void =>
     void post(`/api/exec/${id}/resize?h=${terminal.rows}&w=${terminal.cols}`).catch(
       () => undefined,
     );
-  const listeners = [terminal.onData(inputTo(`/terminal/${id}/input`)), terminal.onResize(resize)];
+  const listeners = [
+    terminal.onData(inputTo(formatPath(pageEndpoints.writeTerminal, { id }))),
+    terminal.onResize(resize),
+  ];
   terminal.focus();
   try {
     for await (const chunk of chunksOf(output)) {

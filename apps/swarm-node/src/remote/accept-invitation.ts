@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "node:tls";
+import { callEndpoint, endpoints } from "@waggle/client/internal/endpoints";
 import { InvalidArgumentError } from "commander";
 import { type Client, isClientError, type WhoAmIJson } from "@waggle/client";
 import * as contexts from "@waggle/client/internal";
@@ -61,7 +62,9 @@ async function redeem(client: Client, secret: string): Promise<WhoAmIJson> {
   } catch (error) {
     if (!isClientError(error) || error.status !== 401) throw error;
   }
-  await client.request("POST", "/invitation", { headers: { authorization: `Bearer ${secret}` } });
+  await callEndpoint(client, endpoints.acceptInvitation, {
+    headers: { authorization: `Bearer ${secret}` },
+  });
   return client.users.whoAmI();
 }
 

@@ -1,6 +1,7 @@
 import { sleep } from "../clock.ts";
-import { type Connection, encodeFilters, pathOf } from "../connection.ts";
+import { type Connection, encodeFilters } from "../connection.ts";
 import { reasonOfEarlierTaskError } from "../earlier-releases.ts";
+import { endpoints } from "../endpoints/table.ts";
 import { ClientError } from "../errors.ts";
 import { isNotFound } from "../helpers.ts";
 import { outlastOutage } from "../outage.ts";
@@ -23,14 +24,12 @@ const WHILE_RUNNING = ["starting", "running"];
 export class OneOffJob {
   readonly #http: Connection;
   readonly #job: OneOffCreatedJson;
-  readonly #path: string;
   readonly #over = new AbortController();
   #removal: Promise<void> | undefined;
 
   constructor(http: Connection, job: OneOffCreatedJson) {
     this.#http = http;
     this.#job = job;
-    this.#path = pathOf("/one-offs", job.ID);
     void this.#renew();
   }
 
@@ -88,7 +87,7 @@ export class OneOffJob {
   remove(reason: unknown = this.#error("interrupted", "was removed")): Promise<void> {
     this.#over.abort(reason);
     return (this.#removal ??= this.#http
-      .send("DELETE", this.#path, { timeoutMs: REQUEST_TIMEOUT_MS })
+      .call(endpoints.removeOneOff, { params: { id: this.#job.ID }, timeoutMs: REQUEST_TIMEOUT_MS })
       .catch(() => undefined));
   }
 
@@ -117,7 +116,11 @@ export class OneOffJob {
       for (;;) {
         await sleep(clock, RENEW_MS, signal);
         await outlastOutage(ONE_OFF_OUTAGE, { clock, signal }, () =>
-          this.#http.send("POST", `${this.#path}/renew`, { signal, timeoutMs: REQUEST_TIMEOUT_MS }),
+          this.#http.call(endpoints.renewOneOff, {
+            params: { id: this.#job.ID },
+            signal,
+            timeoutMs: REQUEST_TIMEOUT_MS,
+          }),
         );
         const task = await this.#task();
         const isStopped =

@@ -1,11 +1,12 @@
 import type { Connection } from "../connection.ts";
+import { endpoints } from "../endpoints/table.ts";
 import { ClientError, hasReason, isClientError, messageOf } from "../errors.ts";
 import type { Exec } from "../exec.ts";
 import type { Output } from "../frames.ts";
 import { isNotFound, onAbort } from "../helpers.ts";
 import type { CallOptions } from "../options.ts";
 import type { TaskJson } from "../types/objects.ts";
-import type { OneOffConfigJson, OneOffCreatedJson } from "../types/one-off.ts";
+import type { OneOffConfigJson } from "../types/one-off.ts";
 import { OneOffJob } from "./job.ts";
 import { TaskStreams } from "./streams.ts";
 
@@ -36,7 +37,7 @@ export async function startOneOff(
   { onProgress, ...options }: OneOffOptions = {},
 ): Promise<OneOff> {
   const created = await http
-    .json<OneOffCreatedJson>("POST", "/one-offs", { ...options, body: config })
+    .call(endpoints.createOneOff, { ...options, body: config })
     .catch(explainEarlierRelease);
   const job = new OneOffJob(http, created);
   const { signal = new AbortController().signal } = options;

@@ -1,5 +1,7 @@
 import { type Duplex, Writable } from "node:stream";
-import { type Connection, pathOf } from "../connection.ts";
+import type { Connection } from "../connection.ts";
+import { requestTo } from "../endpoints/endpoint.ts";
+import { endpoints } from "../endpoints/table.ts";
 import { isClientError } from "../errors.ts";
 import { type Output, readFrames } from "../frames.ts";
 import { outlastOutage } from "../outage.ts";
@@ -20,7 +22,7 @@ export class TaskStreams {
     },
   });
   readonly #http: Connection;
-  readonly #path: string;
+  readonly #taskId: string;
   readonly #signal: AbortSignal;
   #socket: Duplex | undefined;
   /** Continues the input that waits for a connection. */
@@ -31,7 +33,7 @@ export class TaskStreams {
 
   constructor(http: Connection, taskId: string, signal: AbortSignal) {
     this.#http = http;
-    this.#path = `${pathOf("/tasks", taskId)}/attach`;
+    this.#taskId = taskId;
     this.#signal = signal;
   }
 
@@ -53,12 +55,15 @@ export class TaskStreams {
   async #connect(): Promise<AsyncIterable<Buffer>> {
     const waiting = { clock: this.#http.clock, signal: this.#signal };
     const { response, chunks } = await outlastOutage(ONE_OFF_OUTAGE, waiting, () =>
-      this.#http.open("POST", this.#path, {
-        signal: this.#signal,
-        timeoutMs: REQUEST_TIMEOUT_MS,
-        headers: { connection: "Upgrade", upgrade: "tcp" },
-        query: this.#position,
-      }),
+      this.#http.open(
+        ...requestTo(endpoints.attachToTask, {
+          params: { id: this.#taskId },
+          signal: this.#signal,
+          timeoutMs: REQUEST_TIMEOUT_MS,
+          headers: { connection: "Upgrade", upgrade: "tcp" },
+          query: this.#position,
+        }),
+      ),
     );
     this.#position ??= { input: 0, output: 0 };
     this.#socket = response.socket;

@@ -1,4 +1,5 @@
 import { isClientError } from "@waggle/client";
+import { callEndpoint, endpoints, requestTo } from "@waggle/client/internal/endpoints";
 import { compressForLink, deltaOf, readIndex } from "@waggle/client/internal/packing";
 import { INDEX_TIMEOUT_MS, UPLOAD_BASES_MAX, UPLOAD_TIMEOUT_MS } from "../limits.ts";
 import type { BlobReference } from "./names.ts";
@@ -26,7 +27,7 @@ export async function openPacker(
   const late = AbortSignal.timeout(INDEX_TIMEOUT_MS);
   const options = { query, body: except, signal: AbortSignal.any([signal, late]) };
   try {
-    await readIndex(client.stream("POST", "/blobs/pieces", options), index);
+    await readIndex(client.stream(...requestTo(endpoints.getPieceIndex, options)), index);
   } catch (error) {
     if (isClientError(error) && error.code === "refused") return undefined;
     if (!late.aborted) throw error;
@@ -34,7 +35,8 @@ export async function openPacker(
   const now = (): number => performance.now();
   return {
     send: async ({ digest, size }, content) => {
-      await client.request("PUT", `/blobs/${digest}/packed`, {
+      await callEndpoint(client, endpoints.uploadPackedBlob, {
+        params: { digest },
         query: { ...query, size },
         content: compressForLink(deltaOf(content, index), { qualities: QUALITIES, now }),
         signal,

@@ -1,5 +1,6 @@
 import { type ContainerSpecJson, isClientError } from "@waggle/client";
 import { messageOf } from "@waggle/client/internal";
+import { callEndpoint, endpoints } from "@waggle/client/internal/endpoints";
 import type { Platform } from "../artifacts/shipment.ts";
 import { ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
 import { lookUpImage } from "./ask-registry.ts";
@@ -55,7 +56,7 @@ async function store(
   if (manager !== undefined) {
     const headers = { "x-registry-auth": registryAuth };
     const options = { query: { image }, headers, signal, timeoutMs: ENGINE_WORK_TIMEOUT_MS };
-    const copy = () => client.request("POST", "/artifacts/copy", options) as Promise<ImageCopy>;
+    const copy = () => callEndpoint(client, endpoints.copyImage, options);
     return copy().catch(async (error: unknown) => {
       // The manager's Engine has failed, perhaps with an incomplete export.
       if (!isClientError(error) || error.status !== 500) throw error;

@@ -1,7 +1,7 @@
 import type { StreamPosition, Task, TerminalSize } from "@waggle/swarm-state";
 import { withResolvers } from "@waggle/swarm-state/internal";
 import { EngineApiError, toApiError, unimplemented } from "../errors.ts";
-import type { Exchange, Reply } from "../http/exchange.ts";
+import type { Exchange, HandledReply } from "../http/exchange.ts";
 import { createStreamWriter, signalOf } from "../http/stream-writer.ts";
 import { ATTACH_FRAME_BYTES_MAX, ATTACH_HEARTBEAT_MS } from "../limits.ts";
 import { encodeFrame } from "../logs/encode-lines.ts";
@@ -19,7 +19,7 @@ const RESIZE = 4;
 const NOTHING = new Uint8Array(0);
 
 /** Connects the client to the task of a one-off command. After a loss, the client repeats the request with its position. */
-export async function attachClient(exchange: Exchange, task: Task): Promise<Reply> {
+export async function attachClient(exchange: Exchange, task: Task): Promise<HandledReply> {
   const { ports, upgrade, query } = exchange;
   if (upgrade === undefined)
     throw new EngineApiError(400, "the request must upgrade its connection");

@@ -1,4 +1,5 @@
 import type { AlertsJson, AlertUrlsJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import { requireControl } from "../control/control.ts";
 import { readJson } from "../http/body.ts";
 import { empty, json } from "../http/exchange.ts";
@@ -17,7 +18,7 @@ const urls = record("AlertUrls", {
 
 /** The URLs to which the leader reports problems. Not part of Docker's API. */
 export function addAlertHandlers(router: Router): void {
-  router.on("GET", "/alerts", "admin", async ({ ports }) => {
+  router.serve(endpoints.inspectAlerts, "admin", async ({ ports }) => {
     const { webhook, heartbeat, open, waiting, failures } = await requireControl(ports).getAlerts();
     return json({
       Webhook: webhook,
@@ -31,17 +32,17 @@ export function addAlertHandlers(router: Router): void {
       Failures: [...failures],
     } satisfies AlertsJson);
   });
-  router.onStrict("/alerts", "admin", [], async ({ ports, request }) => {
+  router.serve(endpoints.setAlerts, "admin", async ({ ports, request }) => {
     await requireControl(ports).setAlerts({ urls: urls.read(await readJson(request), "") });
     return empty();
   });
-  router.onStrict("/alerts/test", "admin", [], async ({ ports }) => {
+  router.serve(endpoints.testAlerts, "admin", async ({ ports }) => {
     const control = requireControl(ports);
     const clusterId = (await control.getCluster()).id;
     const { webhook, heartbeat } = await control.testAlerts({ clusterId });
     return json({ Webhook: webhook, Heartbeat: heartbeat } satisfies AlertUrlsJson<number>);
   });
-  router.on("DELETE", "/alerts", "admin", async ({ ports }) => {
+  router.serve(endpoints.removeAlerts, "admin", async ({ ports }) => {
     const control = requireControl(ports);
     await control.removeAlerts({ clusterId: (await control.getCluster()).id });
     return empty();

@@ -1,4 +1,5 @@
 import { pipeline } from "node:stream/promises";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import { IMAGE_COPY_SINCE, isDigest } from "@waggle/swarm-state/internal";
 import { isRestricted, requireAccess } from "../access/access.ts";
 import { recordRequest } from "../control/audit.ts";
@@ -6,7 +7,8 @@ import { requireControl } from "../control/control.ts";
 import { requireEngine } from "../engine/forward.ts";
 import { EngineApiError, unimplemented } from "../errors.ts";
 import { limitIdleUpload, readJson } from "../http/body.ts";
-import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
+import type { ExchangeFor, ReplyFor } from "../http/endpoint-handler.ts";
+import { empty, type Exchange, json } from "../http/exchange.ts";
 import { REMEMBERED_UPLOADS_MAX, UPLOAD_BASES_MAX, UPLOAD_IDLE_MS_MAX } from "../limits.ts";
 import type { ArtifactsPort, UploadBases } from "../ports.ts";
 import type { Router } from "../server/router.ts";
@@ -16,34 +18,34 @@ const PINNED_IMAGE = /^\w[\w.:-]*(?:\/\w[\w.:-]*)*@sha256:[\da-f]{64}$/;
 
 /** The managers' store of images and bundles. Not part of Docker's API. */
 export function addArtifactHandlers(router: Router): void {
-  router.on("POST", "/blobs/missing", "deploy", async (exchange) => {
+  router.serve(endpoints.findMissingBlobs, "deploy", async (exchange) => {
     const digests = await readDigests(exchange);
     return json(await storeOf(exchange).missing(digests));
   });
-  router.on("POST", "/blobs/pieces", "deploy", async (exchange) => {
+  router.serve(endpoints.getPieceIndex, "deploy", async (exchange) => {
     const except = await readDigests(exchange);
     const index = (await basesOf(exchange)).index(except);
     exchange.response.writeHead(200, { "content-type": "application/octet-stream" });
     await pipeline(index, exchange.response).catch(() => undefined);
     return { type: "handled" };
   });
-  router.on("PUT", "/blobs/:digest/packed", "deploy", async (exchange) => {
+  router.serve(endpoints.uploadPackedBlob, "deploy", async (exchange) => {
     await upload(exchange, await basesOf(exchange));
     return empty(201);
   });
   // Each user can read the digest of a running image. Only the upload of its manifest shows that a user has the image.
   const uploads = new Set<string>();
   const keyOf = ({ caller, params }: Exchange): string => `${caller?.name} ${params["digest"]}`;
-  router.on("PUT", "/blobs/:digest", "deploy", async (exchange) => {
+  router.serve(endpoints.uploadBlob, "deploy", async (exchange) => {
     await upload(exchange);
     if (isRestricted(exchange.caller)) uploads.add(keyOf(exchange));
     const [oldest = ""] = uploads;
     if (uploads.size > REMEMBERED_UPLOADS_MAX) uploads.delete(oldest);
     return empty(201);
   });
-  router.on("PUT", "/artifacts/:digest", "deploy", async (exchange) => {
+  router.serve(endpoints.createArtifact, "deploy", async (exchange) => {
     const { caller, ports, params } = exchange;
-    const digest = digestOf(params["digest"]);
+    const digest = digestOf(params.digest);
     if (!uploads.has(keyOf(exchange)))
       requireAccess(
         caller,
@@ -55,17 +57,17 @@ export function addArtifactHandlers(router: Router): void {
     if (isRestricted(caller)) await requireControl(ports).shareArtifact({ digest });
     return empty(201);
   });
-  router.on("POST", "/artifacts/:digest/keep", "deploy", async (exchange) => {
+  router.serve(endpoints.keepArtifact, "deploy", async (exchange) => {
     const { caller, ports, params } = exchange;
-    const digest = digestOf(params["digest"]);
+    const digest = digestOf(params.digest);
     const mayUse = !isRestricted(caller) || (await requireControl(ports).keepArtifact({ digest }));
     return json(mayUse && (await storeOf(exchange).has(digest)));
   });
-  router.on("POST", "/artifacts/copy", "admin", copy);
+  router.serve(endpoints.copyImage, "admin", copy);
 }
 
 /** Copies an image from its registry to the store. */
-async function copy(exchange: Exchange): Promise<Reply> {
+async function copy(exchange: ExchangeFor<"copyImage">): Promise<ReplyFor<"copyImage">> {
   const { ports, query, request, response } = exchange;
   const image = query.get("image") ?? "";
   if (!PINNED_IMAGE.test(image))

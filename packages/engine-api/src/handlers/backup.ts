@@ -1,8 +1,10 @@
 import type { RestoreJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError, unimplemented } from "../errors.ts";
 import { limitIdleUpload, readJson } from "../http/body.ts";
-import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
+import type { ExchangeFor, ReplyFor } from "../http/endpoint-handler.ts";
+import { empty, json } from "../http/exchange.ts";
 import { strictBooleanParameter } from "../http/query.ts";
 import { createStreamWriter } from "../http/stream-writer.ts";
 import { field } from "../json/record.ts";
@@ -17,25 +19,22 @@ const backupRequest = wrapped("BackupRequest", field("Key", text));
 
 /** Not part of Docker's API. */
 export function addBackupHandlers(router: Router): void {
-  router.on("POST", "/swarm/backup", "admin", backup);
-  router.onStrict("/swarm/backup/record", "admin", ["withVolumes"], async ({ ports, query }) => {
+  router.serve(endpoints.createBackup, "admin", backup);
+  router.serve(endpoints.recordBackup, "admin", async ({ ports, query }) => {
     await requireControl(ports).recordBackup({
       hasVolumes: strictBooleanParameter(query, "withVolumes"),
     });
     return empty();
   });
-  const known = [
-    "listenAddr",
-    "advertiseAddr",
-    "availability",
-    "withoutNodes",
-    "awaitVolumes",
-    "dryRun",
-  ];
-  router.onStrict("/swarm/restore", "admin", known, restore);
+  router.serve(endpoints.restoreSwarm, "admin", restore);
 }
 
-async function backup({ ports, request, response, query }: Exchange): Promise<Reply> {
+async function backup({
+  ports,
+  request,
+  response,
+  query,
+}: ExchangeFor<"createBackup">): Promise<ReplyFor<"createBackup">> {
   const key = backupRequest.read(await readJson(request), "");
   requireControl(ports);
   if (ports.swarm.backup === undefined) throw unimplemented("this node cannot make backups");
@@ -52,7 +51,11 @@ async function backup({ ports, request, response, query }: Exchange): Promise<Re
 }
 
 /** The body is the file. The key is in a header, because URLs get into logs. */
-async function restore({ ports, request, query }: Exchange): Promise<Reply> {
+async function restore({
+  ports,
+  request,
+  query,
+}: ExchangeFor<"restoreSwarm">): Promise<ReplyFor<"restoreSwarm">> {
   if (ports.swarm.restore === undefined) throw unimplemented("this node cannot restore backups");
   const wanted = query.get("availability") ?? "";
   const availability = AVAILABILITIES.find((known) => known === wanted);

@@ -1,19 +1,25 @@
 import type { DiskUseJson, NodeDisksJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import { type DiskReport, type DiskUse, hostnameOf, type Node } from "@waggle/swarm-state";
 import { isRestricted } from "../access/access.ts";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError, messageOf, unimplemented } from "../errors.ts";
-import { type Exchange, json, type Reply } from "../http/exchange.ts";
+import type { ExchangeFor, ReplyFor } from "../http/endpoint-handler.ts";
+import { json } from "../http/exchange.ts";
 import { USAGE_NODES_MAX } from "../limits.ts";
 import { findId } from "../lookups/objects.ts";
 import type { Router } from "../server/router.ts";
 
 /** The disks of nodes, and what takes their room. Not part of Docker's API. */
 export function addDiskHandlers(router: Router): void {
-  router.on("GET", "/disks", "read", listDisks);
+  router.serve(endpoints.listDisks, "read", listDisks);
 }
 
-async function listDisks({ caller, ports, query }: Exchange): Promise<Reply> {
+async function listDisks({
+  caller,
+  ports,
+  query,
+}: ExchangeFor<"listDisks">): Promise<ReplyFor<"listDisks">> {
   const control = requireControl(ports);
   const ask = ports.disks?.bind(ports);
   if (ask === undefined) throw unimplemented("this node does not measure disks");

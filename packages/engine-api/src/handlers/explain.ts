@@ -1,9 +1,11 @@
+import type { ExplanationJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import type { ProposedChange } from "@waggle/swarm-manager";
 import type { Service, ServiceSpec } from "@waggle/swarm-state";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError } from "../errors.ts";
 import { readJson } from "../http/body.ts";
-import { type Exchange, json } from "../http/exchange.ts";
+import { type Exchange, json, type JsonReply } from "../http/exchange.ts";
 import { field, record } from "../json/record.ts";
 import { count, nullable, text } from "../json/values.ts";
 import { findId } from "../lookups/objects.ts";
@@ -40,26 +42,29 @@ const ACTIONS: ReadonlyMap<string, string> = new Map([
 
 /** Why objects are in their state, and what a change would do. Not part of Docker's API. */
 export function addExplainHandlers(router: Router): void {
-  for (const kind of ["service", "task", "node"] as const) {
-    router.on("GET", `/${kind}s/:id/explain`, "read", async ({ ports, params }) => {
-      const control = requireControl(ports);
-      const name = params["id"] ?? "";
-      const tasks = kind === "task" ? await tasksOfReplica(control, name) : [];
-      const [newest] = tasks.toSorted(
-        (a, b) => b.createdAtMs - a.createdAtMs || b.version - a.version,
-      );
-      const awaited = kind === "service" ? await explainUncreated(control, name) : undefined;
-      if (awaited !== undefined) return json(awaited);
-      const id = newest?.id ?? (await findId(control, kind, name));
-      return json(writeExplanation(await control.explain({ kind, id })));
-    });
-  }
-  router.on("POST", "/swarm/plan", "deploy", async (exchange) => {
+  router.serve(endpoints.explainService, "read", (exchange) => explain("service", exchange));
+  router.serve(endpoints.explainTask, "read", (exchange) => explain("task", exchange));
+  router.serve(endpoints.explainNode, "read", (exchange) => explain("node", exchange));
+  router.serve(endpoints.planChange, "deploy", async (exchange) => {
     const control = requireControl(exchange.ports);
     const request = planRequest.read(await readJson(exchange.request), "");
     checkFields(request);
     return json(writePreview(await control.previewChange(await changeOf(exchange, request))));
   });
+}
+
+async function explain(
+  kind: "service" | "task" | "node",
+  { ports, params }: Exchange,
+): Promise<JsonReply<ExplanationJson>> {
+  const control = requireControl(ports);
+  const name = params["id"] ?? "";
+  const tasks = kind === "task" ? await tasksOfReplica(control, name) : [];
+  const [newest] = tasks.toSorted((a, b) => b.createdAtMs - a.createdAtMs || b.version - a.version);
+  const awaited = kind === "service" ? await explainUncreated(control, name) : undefined;
+  if (awaited !== undefined) return json(awaited);
+  const id = newest?.id ?? (await findId(control, kind, name));
+  return json(writeExplanation(await control.explain({ kind, id })));
 }
 
 function checkFields({ action, service, node, replicas, spec }: PlanRequest): void {

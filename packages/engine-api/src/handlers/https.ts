@@ -1,10 +1,11 @@
 import { domainToASCII } from "node:url";
 import type { AcmeJson, CertificateJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import type { AcmeRequest, CertificateView } from "@waggle/swarm-manager";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError } from "../errors.ts";
 import { readJson } from "../http/body.ts";
-import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
+import { empty, type Exchange, json, type JsonReply } from "../http/exchange.ts";
 import { field, record } from "../json/record.ts";
 import { toOptionalTime, toTime } from "../json/times.ts";
 import { flag, optional, text } from "../json/values.ts";
@@ -24,12 +25,12 @@ const acmeRequest = record("AcmeRequest", {
 
 /** HTTPS for routes: the certificates of host names, and their authorities. Not part of Docker's API. */
 export function addHttpsHandlers(router: Router): void {
-  router.on("GET", "/certificates", "read", async ({ ports, query }) => {
+  router.serve(endpoints.listCertificates, "read", async ({ ports, query }) => {
     const host = query.get("host") ?? "";
     const selection = host === "" ? {} : { host: hostOf(host) };
     return json((await requireControl(ports).listCertificates(selection)).map(writeCertificate));
   });
-  router.on("GET", "/certificates/root", "read", async ({ ports }) => {
+  router.serve(endpoints.getRootCertificate, "read", async ({ ports }) => {
     const { ownRoot } = await requireControl(ports).getIssuers();
     if (ownRoot !== undefined) return json({ Certificate: ownRoot });
     throw new EngineApiError(
@@ -37,17 +38,17 @@ export function addHttpsHandlers(router: Router): void {
       "the swarm has no authority for routes yet. The first route with HTTPS creates it",
     );
   });
-  router.onStrict("/certificates/:host/renew", "admin", [], async ({ ports, params }) => {
-    await requireControl(ports).renewCertificate({ host: hostOf(params["host"] ?? "") });
+  router.serve(endpoints.renewCertificate, "admin", async ({ ports, params }) => {
+    await requireControl(ports).renewCertificate({ host: hostOf(params.host) });
     return empty();
   });
-  router.on("GET", "/acme", "read", inspect);
-  router.onStrict("/acme", "admin", [], async (exchange) => {
+  router.serve(endpoints.inspectAcme, "read", inspect);
+  router.serve(endpoints.setAcme, "admin", async (exchange) => {
     const control = requireControl(exchange.ports);
     await control.setAcmeAuthority(readRequest(await readJson(exchange.request)));
     return inspect(exchange);
   });
-  router.on("DELETE", "/acme", "admin", async ({ ports }) => {
+  router.serve(endpoints.removeAcme, "admin", async ({ ports }) => {
     const control = requireControl(ports);
     const { acme } = await control.getIssuers();
     await control.unsetAcmeAuthority({ accountUrl: acme?.url ?? "" });
@@ -66,7 +67,7 @@ function readRequest(body: unknown): AcmeRequest {
   );
 }
 
-async function inspect({ ports }: Exchange): Promise<Reply> {
+async function inspect({ ports }: Exchange): Promise<JsonReply<AcmeJson>> {
   const { acme } = await requireControl(ports).getIssuers();
   if (acme === undefined)
     throw new EngineApiError(

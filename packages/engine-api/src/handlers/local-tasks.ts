@@ -1,3 +1,4 @@
+import { endpoints } from "@waggle/client/internal/endpoints";
 import type { Task } from "@waggle/swarm-state";
 import { EngineApiError } from "../errors.ts";
 import { type Exchange, listOf } from "../http/exchange.ts";
@@ -8,15 +9,15 @@ import { logParameters, stream } from "./logs.ts";
 
 /** This node's own tasks and their logs, which need no manager. Not part of Docker's API. */
 export function addLocalTaskHandlers(router: Router): void {
-  router.on("GET", "/swarm/local-tasks", "admin", (exchange) => {
+  router.serve(endpoints.listLocalTasks, "admin", (exchange) => {
     const name = exchange.query.get("name");
     const tasks = portOf(exchange).tasks();
     return listOf(name === null ? tasks : tasksCalled(tasks, name), writeLocalTask);
   });
-  router.on("GET", "/swarm/local-tasks/:id/logs", "admin", (exchange) => {
+  router.serve(endpoints.getLocalTaskLogs, "admin", (exchange) => {
     const options = logParameters(exchange.query);
     const port = portOf(exchange);
-    const name = exchange.params["id"] ?? "";
+    const name = exchange.params.id;
     const tasks = tasksCalled(port.tasks(), name);
     const [first] = tasks;
     if (first === undefined) throw new EngineApiError(404, `this node has no task of ${name}`);

@@ -1,11 +1,13 @@
 import type { PrunedLogsJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import type { FullControlApi } from "@waggle/swarm-manager";
 import { hostnameOf, type LogSearch, type Node, STACK_LABEL, type Task } from "@waggle/swarm-state";
 import { LOG_SEARCH_TEXT_BYTES_MAX, logOriginOf, selectsLog } from "@waggle/swarm-state/internal";
 import { requireOwnService, requireOwnStack } from "../access/access.ts";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError, messageOf } from "../errors.ts";
-import { type Exchange, json, type Reply } from "../http/exchange.ts";
+import type { ExchangeFor, ReplyFor } from "../http/endpoint-handler.ts";
+import { json } from "../http/exchange.ts";
 import { booleanParameter, timeParameter } from "../http/query.ts";
 import { signalOf } from "../http/stream-writer.ts";
 import { LOG_ALL_NODES_MAX } from "../limits.ts";
@@ -18,15 +20,20 @@ import { tailParameter } from "./logs.ts";
 
 /** Logs with those of removed tasks. Docker's routes leave these out, because their clients look up the task of each line. */
 export function addLogSearchHandlers(router: Router): void {
-  router.on("GET", "/swarm/logs", "deploy", searchLogs);
-  router.on("POST", "/swarm/logs/prune", "admin", pruneLogs);
+  router.serve(endpoints.searchLogs, "deploy", searchLogs);
+  router.serve(endpoints.pruneLogs, "admin", pruneLogs);
 }
 
 /**
  * The tasks of the state are read one by one, which can follow them and works with earlier releases. Each node adds
  * all its other logs. A text without `follow` is left to the nodes entirely, with one connection to each.
  */
-async function searchLogs({ ports, caller, query, response }: Exchange): Promise<Reply> {
+async function searchLogs({
+  ports,
+  caller,
+  query,
+  response,
+}: ExchangeFor<"searchLogs">): Promise<ReplyFor<"searchLogs">> {
   const wanted = searchParameters(query);
   const { stack, text, tail, sinceMs } = wanted;
   const follow = booleanParameter(query, "follow");
@@ -124,7 +131,10 @@ async function listNodes(control: FullControlApi, ids?: readonly string[]): Prom
   return (await control.listNodes(ids ? { idPrefixes: ids } : {})).map(({ node }) => node);
 }
 
-async function pruneLogs({ ports, query }: Exchange): Promise<Reply> {
+async function pruneLogs({
+  ports,
+  query,
+}: ExchangeFor<"pruneLogs">): Promise<ReplyFor<"pruneLogs">> {
   const control = requireControl(ports);
   const name = query.get("node");
   if (name === "") throw new EngineApiError(400, "the name of the node is empty. Nothing changed");

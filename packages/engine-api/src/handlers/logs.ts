@@ -1,8 +1,10 @@
+import { endpoints } from "@waggle/client/internal/endpoints";
 import { hasEnded, STACK_LABEL, type Task } from "@waggle/swarm-state";
 import { requireOwnService, requireOwnStack } from "../access/access.ts";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError } from "../errors.ts";
-import type { Exchange, Reply } from "../http/exchange.ts";
+import type { ExchangeFor, ReplyFor } from "../http/endpoint-handler.ts";
+import type { Exchange, HandledReply } from "../http/exchange.ts";
 import { booleanParameter, timeParameter } from "../http/query.ts";
 import { STACK_LOG_TASKS_MAX } from "../limits.ts";
 import { streamType } from "../logs/encode-lines.ts";
@@ -34,13 +36,15 @@ export function addLogHandlers(router: Router): void {
     const { tty } = task.spec.container;
     return stream(exchange, { ...options, tty }, { tasks: [task], later: undefined });
   });
-  router.on("GET", "/stacks/:id/logs", "deploy", streamStack);
+  router.serve(endpoints.getStackLogs, "deploy", streamStack);
 }
 
 /** One stream for all tasks with the stack's label. It has frames, also for tasks with a terminal. */
-async function streamStack(exchange: Exchange): Promise<Reply> {
+async function streamStack(
+  exchange: ExchangeFor<"getStackLogs">,
+): Promise<ReplyFor<"getStackLogs">> {
   const options = logParameters(exchange.query);
-  const { id: name = "" } = exchange.params;
+  const { id: name } = exchange.params;
   requireOwnStack(exchange.caller, "read the logs of", name);
   const control = requireControl(exchange.ports);
   const selection = { labels: [`${STACK_LABEL}=${name}`] };
@@ -96,7 +100,7 @@ export async function stream(
   options: LogStreamOptions,
   source: LogSource,
   logs: LogsPort = ports.logs,
-): Promise<Reply> {
+): Promise<HandledReply> {
   response.writeHead(200, { "Content-Type": streamType(version, options.tty) }).flushHeaders();
   await streamLogs(response, logs, options, source);
   return { type: "handled" };

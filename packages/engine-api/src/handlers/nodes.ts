@@ -1,7 +1,10 @@
+import type { CheckJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import { requireControl } from "../control/control.ts";
 import { unimplemented } from "../errors.ts";
 import { filterWords, labelFilters, objectSelection, parseFilters } from "../filters.ts";
 import { readJson } from "../http/body.ts";
+import type { ExchangeFor, ReplyFor } from "../http/endpoint-handler.ts";
 import { empty, type Exchange, json, listOf, type Reply } from "../http/exchange.ts";
 import { booleanParameter, pageParameters, versionParameter } from "../http/query.ts";
 import { findId, findNode } from "../lookups/objects.ts";
@@ -23,16 +26,20 @@ export function addNodeHandlers(router: Router): void {
     await control.removeNode({ id: node.id, force: booleanParameter(exchange.query, "force") });
     return empty();
   });
-  router.on("POST", "/nodes/:id/check-path", "admin", checkPath);
+  router.serve(endpoints.checkPath, "admin", checkPath);
 }
 
 /** Probes the network between a node and the node `to`. Not part of Docker's API. */
-async function checkPath({ ports, params, query }: Exchange): Promise<Reply> {
+async function checkPath({
+  ports,
+  params,
+  query,
+}: ExchangeFor<"checkPath">): Promise<ReplyFor<"checkPath">> {
   const control = requireControl(ports);
   if (ports.checkPath === undefined) throw unimplemented("this node cannot probe the network");
-  const from = await findId(control, "node", params["id"] ?? "");
+  const from = await findId(control, "node", params.id);
   const to = await findId(control, "node", query.get("to") ?? from);
-  return json(await ports.checkPath(from, to));
+  return json((await ports.checkPath(from, to)) as readonly CheckJson[]);
 }
 
 async function list({ ports, query }: Exchange): Promise<Reply> {

@@ -1,4 +1,5 @@
 import type { OneOffCreatedJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import type { OneOffCommand } from "@waggle/swarm-manager";
 import { isOneOff } from "@waggle/swarm-state/internal";
 import { enterTask } from "../control/audit.ts";
@@ -6,7 +7,8 @@ import { requireControl } from "../control/control.ts";
 import { EngineApiError } from "../errors.ts";
 import { attachClient } from "../exec/attach.ts";
 import { readJson } from "../http/body.ts";
-import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
+import type { ExchangeFor, ReplyFor } from "../http/endpoint-handler.ts";
+import { empty, json } from "../http/exchange.ts";
 import { field, record } from "../json/record.ts";
 import { flag, nullable, text, texts } from "../json/values.ts";
 import { STACK_BODY_BYTES_MAX, STACK_JSON_VALUES_MAX } from "../limits.ts";
@@ -38,24 +40,27 @@ const createRequest = record<Request>("OneOffConfig", {
 
 /** One-off commands. Not part of Docker's API. */
 export function addOneOffHandlers(router: Router): void {
-  router.on("POST", "/one-offs", "deploy", create);
-  router.on("POST", "/one-offs/:id/renew", "deploy", async ({ ports, params }) => {
-    await requireControl(ports).renewOneOff({ id: params["id"] ?? "" });
+  router.serve(endpoints.createOneOff, "deploy", create);
+  router.serve(endpoints.renewOneOff, "deploy", async ({ ports, params }) => {
+    await requireControl(ports).renewOneOff({ id: params.id });
     return empty();
   });
-  router.on("DELETE", "/one-offs/:id", "deploy", async ({ ports, params }) => {
-    await requireControl(ports).removeOneOff({ id: params["id"] ?? "" });
+  router.serve(endpoints.removeOneOff, "deploy", async ({ ports, params }) => {
+    await requireControl(ports).removeOneOff({ id: params.id });
     return empty();
   });
-  router.on("POST", "/tasks/:id/attach", "deploy", async (exchange) => {
-    const task = await requireControl(exchange.ports).getTask(exchange.params["id"] ?? "");
+  router.serve(endpoints.attachToTask, "deploy", async (exchange) => {
+    const task = await requireControl(exchange.ports).getTask(exchange.params.id);
     await enterTask(exchange, "exec", task);
     if (isOneOff(task.service)) return attachClient(exchange, task);
     throw new EngineApiError(400, `task ${task.id} is not a one-off command`);
   });
 }
 
-async function create({ ports, request }: Exchange): Promise<Reply> {
+async function create({
+  ports,
+  request,
+}: ExchangeFor<"createOneOff">): Promise<ReplyFor<"createOneOff">> {
   const control = requireControl(ports);
   const limits = { bytes: STACK_BODY_BYTES_MAX, values: STACK_JSON_VALUES_MAX };
   const { service, stack, ...command } = createRequest.read(await readJson(request, limits), "");

@@ -1,8 +1,10 @@
 import type { RebalanceJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import { hostnameOf } from "@waggle/swarm-state";
 import { requireControl } from "../control/control.ts";
 import { readJson } from "../http/body.ts";
-import { type Exchange, json, type Reply } from "../http/exchange.ts";
+import type { ExchangeFor, ReplyFor } from "../http/endpoint-handler.ts";
+import { json } from "../http/exchange.ts";
 import { field, record } from "../json/record.ts";
 import { flag, texts } from "../json/values.ts";
 import { findId } from "../lookups/objects.ts";
@@ -16,10 +18,13 @@ const rebalanceRequest = record("RebalanceRequest", {
 
 /** Moves tasks so that services are spread evenly. Not part of Docker's API. */
 export function addRebalanceHandlers(router: Router): void {
-  router.onStrict("/services/rebalance", "admin", [], rebalance);
+  router.serve(endpoints.rebalanceServices, "admin", rebalance);
 }
 
-async function rebalance({ ports, request }: Exchange): Promise<Reply> {
+async function rebalance({
+  ports,
+  request,
+}: ExchangeFor<"rebalanceServices">): Promise<ReplyFor<"rebalanceServices">> {
   const control = requireControl(ports);
   const wanted = rebalanceRequest.read(await readJson(request), "");
   const named = wanted.services.map((name) => findId(control, "service", name));

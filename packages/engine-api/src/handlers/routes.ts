@@ -1,23 +1,30 @@
 import type { RouteCountsJson, RouteJson, RouteTrafficJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import type { RouteView } from "@waggle/swarm-manager";
 import { hostnameOf, type Node, STACK_LABEL } from "@waggle/swarm-state";
 import { requireControl } from "../control/control.ts";
 import { messageOf, unimplemented } from "../errors.ts";
-import { type Exchange, json } from "../http/exchange.ts";
+import type { ExchangeFor } from "../http/endpoint-handler.ts";
+import { json } from "../http/exchange.ts";
 import { visibleText } from "../json/visible-text.ts";
 import { USAGE_NODES_MAX } from "../limits.ts";
 import type { Router } from "../server/router.ts";
 
 /** The routes from host names to services. Not part of Docker's API. */
 export function addRouteHandlers(router: Router): void {
-  router.on("GET", "/routes", "read", async ({ ports }) =>
+  router.serve(endpoints.listRoutes, "read", async ({ ports }) =>
     json((await requireControl(ports).listRoutes()).map(writeRoute)),
   );
-  router.on("GET", "/routes/traffic", "read", async (exchange) => json(await sumTraffic(exchange)));
+  router.serve(endpoints.getRouteTraffic, "read", async (exchange) =>
+    json(await sumTraffic(exchange)),
+  );
 }
 
 /** Asks the nodes for their counters. The parameters `stack` and `service`, an id, select the routes. */
-async function sumTraffic({ ports, query }: Exchange): Promise<RouteTrafficJson> {
+async function sumTraffic({
+  ports,
+  query,
+}: ExchangeFor<"getRouteTraffic">): Promise<RouteTrafficJson> {
   const control = requireControl(ports);
   const ask = ports.routeTraffic?.bind(ports);
   if (ask === undefined) throw unimplemented("this node does not count the requests of routes");

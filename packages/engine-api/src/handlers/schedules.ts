@@ -1,4 +1,5 @@
 import type { JobJson, JobRunJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import type { JobView, RunView } from "@waggle/swarm-manager";
 import { requireControl } from "../control/control.ts";
 import { json, listOf } from "../http/exchange.ts";
@@ -10,18 +11,18 @@ import type { Router } from "../server/router.ts";
 
 /** Scheduled jobs. Not part of Docker's API. `:id` names a service. */
 export function addScheduleHandlers(router: Router): void {
-  router.on("GET", "/jobs", "read", async ({ ports }) =>
+  router.serve(endpoints.listJobs, "read", async ({ ports }) =>
     listOf(await requireControl(ports).listJobs(), writeJob),
   );
-  router.on("GET", "/jobs/:id/runs", "read", async ({ ports, params }) => {
+  router.serve(endpoints.listJobRuns, "read", async ({ ports, params }) => {
     const control = requireControl(ports);
-    const id = await findId(control, "service", params["id"] ?? "");
+    const id = await findId(control, "service", params.id);
     return listOf(await control.listRuns(id), writeRun);
   });
-  router.onStrict("/jobs/:id/run", "deploy", ["replace"], async ({ ports, params, query }) => {
+  router.serve(endpoints.runJob, "deploy", async ({ ports, params, query }) => {
     const control = requireControl(ports);
     const replace = strictBooleanParameter(query, "replace");
-    const id = await findId(control, "service", params["id"] ?? "");
+    const id = await findId(control, "service", params.id);
     const run = await control.runJob({ id, replace });
     return json(writeRun({ run, message: "", taskIds: [] }));
   });

@@ -1,7 +1,9 @@
 import type { RecoveryJson, SwarmJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError, unimplemented } from "../errors.ts";
 import { readJson } from "../http/body.ts";
+import type { ExchangeFor, ReplyFor } from "../http/endpoint-handler.ts";
 import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
 import { booleanParameter, strictBooleanParameter, versionParameter } from "../http/query.ts";
 import { toOptionalTime, toTime } from "../json/times.ts";
@@ -19,20 +21,20 @@ import type { Router } from "../server/router.ts";
 /** This node's membership, and the settings of the swarm. */
 export function addSwarmHandlers(router: Router): void {
   router.on("POST", "/swarm/init", "admin", init);
-  router.onStrict("/swarm/recover", "admin", [], recover);
+  router.serve(endpoints.recoverSwarm, "admin", recover);
   router.on("POST", "/swarm/join", "admin", join);
   router.on("POST", "/swarm/leave", "admin", leave);
   router.on("GET", "/swarm", "read", inspect);
   router.on("POST", "/swarm/update", "admin", update);
   router.on("GET", "/swarm/unlockkey", "admin", unlockKey);
-  router.on("GET", "/swarm/dashboard", "read", dashboard);
+  router.serve(endpoints.getDashboardLink, "read", dashboard);
   router.on("POST", "/swarm/unlock", "admin", unlock);
-  router.on("POST", "/swarm/finish-upgrade", "admin", finishUpgrade);
-  router.on("GET", "/swarm/managers", "read", async ({ ports }) =>
+  router.serve(endpoints.finishUpgrade, "admin", finishUpgrade);
+  router.serve(endpoints.getManagers, "read", async ({ ports }) =>
     json(await monitor(ports).managers()),
   );
-  router.on("GET", "/swarm/gossip", "read", ({ ports }) => json(monitor(ports).gossip()));
-  router.on("GET", "/swarm/load", "read", async ({ ports }) => json(await monitor(ports).load()));
+  router.serve(endpoints.getGossip, "read", ({ ports }) => json(monitor(ports).gossip()));
+  router.serve(endpoints.getLoad, "read", async ({ ports }) => json(await monitor(ports).load()));
 }
 
 /** Raft, gossip and load as this manager sees them, also without a quorum. Not part of Docker's API. */
@@ -48,7 +50,10 @@ async function init({ ports, request }: Exchange): Promise<Reply> {
 }
 
 /** Not part of Docker's API, whose `init` with `ForceNewCluster` answers only with the node's id. */
-async function recover({ ports, request }: Exchange): Promise<Reply> {
+async function recover({
+  ports,
+  request,
+}: ExchangeFor<"recoverSwarm">): Promise<ReplyFor<"recoverSwarm">> {
   const wanted = recoveryRequest.read(await readJson(request), "");
   if (ports.swarm.recover === undefined) {
     throw unimplemented("this node cannot recover from a lost quorum");
@@ -70,7 +75,10 @@ async function recover({ ports, request }: Exchange): Promise<Reply> {
 }
 
 /** Not part of Docker's API. */
-function dashboard({ ports, caller }: Exchange): Reply {
+function dashboard({
+  ports,
+  caller,
+}: ExchangeFor<"getDashboardLink">): ReplyFor<"getDashboardLink"> {
   requireControl(ports);
   // No user gets the token of the swarm, which would outlive the user.
   const link = caller ? ports.users?.()?.dashboardLink(caller) : ports.swarm.dashboardLink?.();
@@ -147,7 +155,10 @@ async function unlock({ ports, request }: Exchange): Promise<Reply> {
 }
 
 /** Not part of Docker's API. */
-async function finishUpgrade({ ports, query }: Exchange): Promise<Reply> {
+async function finishUpgrade({
+  ports,
+  query,
+}: ExchangeFor<"finishUpgrade">): Promise<ReplyFor<"finishUpgrade">> {
   await requireControl(ports).finishClusterUpgrade({ force: booleanParameter(query, "force") });
   return empty();
 }

@@ -1,10 +1,12 @@
 import type { UsageJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import type { FullControlApi } from "@waggle/swarm-manager";
 import { hostnameOf, type Node, STACK_LABEL, type Task, type TaskUsage } from "@waggle/swarm-state";
 import { USAGE_POINTS_MAX, USAGE_STEP_MS } from "@waggle/swarm-state/internal";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError, messageOf, unimplemented } from "../errors.ts";
-import { type Exchange, json, type Reply } from "../http/exchange.ts";
+import type { ExchangeFor, ReplyFor } from "../http/endpoint-handler.ts";
+import { json } from "../http/exchange.ts";
 import { booleanParameter } from "../http/query.ts";
 import { USAGE_NODES_MAX, USAGE_TASKS_MAX } from "../limits.ts";
 import { findId } from "../lookups/objects.ts";
@@ -13,10 +15,10 @@ import type { Router } from "../server/router.ts";
 
 /** The CPU and memory of tasks and services. Not part of Docker's API. */
 export function addUsageHandlers(router: Router): void {
-  router.on("GET", "/usage", "read", measure);
+  router.serve(endpoints.getUsage, "read", measure);
 }
 
-async function measure({ ports, query }: Exchange): Promise<Reply> {
+async function measure({ ports, query }: ExchangeFor<"getUsage">): Promise<ReplyFor<"getUsage">> {
   const control = requireControl(ports);
   if (ports.usage === undefined) throw unimplemented("this node does not measure tasks");
   const withHistory = booleanParameter(query, "history");

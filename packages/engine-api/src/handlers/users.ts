@@ -1,9 +1,11 @@
 import type { InvitationJson, UserJson, WhoAmIJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import { ROLES, type User } from "@waggle/swarm-state";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError, unimplemented } from "../errors.ts";
 import { readJson } from "../http/body.ts";
-import { empty, type Exchange, json, listOf, type Reply } from "../http/exchange.ts";
+import type { ExchangeFor, ReplyFor } from "../http/endpoint-handler.ts";
+import { empty, type Exchange, json, type JsonReply, listOf } from "../http/exchange.ts";
 import { field, record } from "../json/record.ts";
 import { toTime } from "../json/times.ts";
 import { duration, flag, invalid, nullable, text, texts, word } from "../json/values.ts";
@@ -37,20 +39,20 @@ const inviteRequest = record("InviteRequest", {
 
 /** Users and their invitations. Not part of Docker's API. */
 export function addUserHandlers(router: Router): void {
-  router.on("GET", "/whoami", "read", whoAmI);
-  router.on("GET", "/users", "admin", async ({ ports }) =>
+  router.serve(endpoints.whoAmI, "read", whoAmI);
+  router.serve(endpoints.listUsers, "admin", async ({ ports }) =>
     listOf(await requireControl(ports).listUsers(), writeUser),
   );
-  router.on("POST", "/users/create", "admin", create);
-  router.on("POST", "/users/:id/update", "admin", update);
-  router.on("POST", "/users/:id/invite", "admin", inviteAgain);
-  router.on("DELETE", "/users/:id", "admin", async (exchange) => {
+  router.serve(endpoints.createUser, "admin", create);
+  router.serve(endpoints.updateUser, "admin", update);
+  router.serve(endpoints.inviteUser, "admin", inviteAgain);
+  router.serve(endpoints.removeUser, "admin", async (exchange) => {
     await requireControl(exchange.ports).removeUser({ name: otherUser(exchange, "remove") });
     return empty();
   });
 }
 
-function whoAmI({ caller, ports }: Exchange): Reply {
+function whoAmI({ caller, ports }: ExchangeFor<"whoAmI">): ReplyFor<"whoAmI"> {
   return json({
     Name: caller?.name ?? "",
     Role: caller?.role ?? "admin",
@@ -59,7 +61,7 @@ function whoAmI({ caller, ports }: Exchange): Reply {
   } satisfies WhoAmIJson);
 }
 
-async function create(exchange: Exchange): Promise<Reply> {
+async function create(exchange: ExchangeFor<"createUser">): Promise<ReplyFor<"createUser">> {
   const control = requireControl(exchange.ports);
   const body = await readJson(exchange.request);
   const { validityMs = DEFAULT_VALIDITY_MS, ...user } = createRequest.read(body, "");
@@ -68,7 +70,7 @@ async function create(exchange: Exchange): Promise<Reply> {
   );
 }
 
-async function update(exchange: Exchange): Promise<Reply> {
+async function update(exchange: ExchangeFor<"updateUser">): Promise<ReplyFor<"updateUser">> {
   const control = requireControl(exchange.ports);
   const rights = updateRequest.read(await readJson(exchange.request), "");
   return json(
@@ -76,11 +78,11 @@ async function update(exchange: Exchange): Promise<Reply> {
   );
 }
 
-async function inviteAgain(exchange: Exchange): Promise<Reply> {
+async function inviteAgain(exchange: ExchangeFor<"inviteUser">): Promise<ReplyFor<"inviteUser">> {
   const control = requireControl(exchange.ports);
   const body = await readJson(exchange.request);
   const { validityMs = DEFAULT_VALIDITY_MS, revokesKeys } = inviteRequest.read(body, "");
-  const name = revokesKeys ? otherUser(exchange, "revoke") : (exchange.params["id"] ?? "");
+  const name = revokesKeys ? otherUser(exchange, "revoke") : exchange.params.id;
   return invite(exchange, (secretHash) =>
     control.inviteUser({ name, revokesKeys, invitation: { secretHash, validityMs } }),
   );
@@ -89,7 +91,7 @@ async function inviteAgain(exchange: Exchange): Promise<Reply> {
 async function invite(
   { ports }: Exchange,
   store: (secretHash: string) => Promise<User>,
-): Promise<Reply> {
+): Promise<JsonReply<InvitationJson>> {
   const users = ports.users?.();
   if (users === undefined) throw unimplemented("this node cannot invite users");
   const { user, text, addresses } = await users.invite(store);

@@ -1,4 +1,5 @@
 import type { VariableJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import { requireControl } from "../control/control.ts";
 import { readJson } from "../http/body.ts";
 import { empty, type Exchange, json, listOf } from "../http/exchange.ts";
@@ -21,22 +22,22 @@ const update = record("VariableUpdate", {
 export function addVariableHandlers(router: Router): void {
   const read = ({ ports, params }: Exchange) =>
     requireControl(ports).listVariables(params["id"] ?? "");
-  router.on("GET", "/variables", "admin", async ({ ports }) =>
+  router.serve(endpoints.listStacksWithVariables, "admin", async ({ ports }) =>
     listOf(await requireControl(ports).listStacksWithVariables(), (Stack) => ({ Stack })),
   );
-  router.on("GET", "/stacks/:id/variables", "deploy", async (exchange) =>
+  router.serve(endpoints.listVariables, "deploy", async (exchange) =>
     listOf(await read(exchange), ({ name, value, updatedAtMs }): VariableJson => ({
       Name: name,
       Empty: value === "",
       UpdatedAt: toTime(updatedAtMs),
     })),
   );
-  router.on("GET", "/stacks/:id/variables/values", "deploy", async (exchange) =>
+  router.serve(endpoints.getVariableValues, "deploy", async (exchange) =>
     json(Object.fromEntries((await read(exchange)).map(({ name, value }) => [name, value]))),
   );
-  router.onStrict("/stacks/:id/variables", "deploy", [], async ({ ports, params, request }) => {
+  router.serve(endpoints.updateVariables, "deploy", async ({ ports, params, request }) => {
     const changes = update.read(await readJson(request), "");
-    await requireControl(ports).updateVariables({ ...changes, stack: params["id"] ?? "" });
+    await requireControl(ports).updateVariables({ ...changes, stack: params.id });
     return empty();
   });
 }

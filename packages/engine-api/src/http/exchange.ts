@@ -26,22 +26,44 @@ export interface ApiVersion {
   readonly minor: number;
 }
 
-/** The result of a handler. `handled`: the handler has written the response itself. */
+/** The result of a handler. */
 export type Reply =
-  | { readonly type: "json"; readonly status: number; readonly body: unknown }
-  | { readonly type: "empty"; readonly status: number }
+  | JsonReply<unknown>
+  | ListReply<object>
+  | EmptyReply
+  | HandledReply
   | { readonly type: "text"; readonly status: number; readonly text: string }
-  | { readonly type: "list"; readonly items: Iterable<object> }
-  | { readonly type: "redirect"; readonly location: string }
-  | { readonly type: "handled" };
+  | { readonly type: "redirect"; readonly location: string };
+
+export interface JsonReply<T> {
+  readonly type: "json";
+  readonly status: number;
+  readonly body: T;
+}
+
+/** A JSON array that is serialized while it is sent. */
+export interface ListReply<T> {
+  readonly type: "list";
+  readonly items: Iterable<T>;
+}
+
+export interface EmptyReply {
+  readonly type: "empty";
+  readonly status: number;
+}
+
+/** Indicates that the handler has written the response itself. */
+export interface HandledReply {
+  readonly type: "handled";
+}
 
 export type Handler = (exchange: Exchange) => Promise<Reply> | Reply;
 
-export function json(body: unknown, status = 200): Reply {
+export function json<T>(body: T, status = 200): JsonReply<T> {
   return { type: "json", status, body };
 }
 
-export function empty(status = 200): Reply {
+export function empty(status = 200): EmptyReply {
   return { type: "empty", status };
 }
 
@@ -49,10 +71,10 @@ export function empty(status = 200): Reply {
  * A list of any length. `write` is called item by item while the response is sent, so that other requests are served in
  * between.
  */
-export function listOf<T>(items: readonly T[], write: (item: T) => object): Reply {
+export function listOf<T, Json>(items: readonly T[], write: (item: T) => Json): ListReply<Json> {
   return { type: "list", items: writeEach(items, write) };
 }
 
-function* writeEach<T>(items: readonly T[], write: (item: T) => object): Iterable<object> {
+function* writeEach<T, Json>(items: readonly T[], write: (item: T) => Json): Iterable<Json> {
   for (const item of items) yield write(item);
 }

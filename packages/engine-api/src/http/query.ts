@@ -2,6 +2,13 @@ import type { Page } from "@waggle/swarm-manager";
 import { EngineApiError } from "../errors.ts";
 import { PAGE_OBJECTS_MAX } from "../limits.ts";
 
+/** A query string from which only the parameters in `Name` can be read. */
+export interface Query<Name extends string> extends URLSearchParams {
+  get(name: Name): string | null;
+  getAll(name: Name): string[];
+  has(name: Name): boolean;
+}
+
 /** Docker treats these strings as false, ignoring case, and all others as true. */
 const falseWords: readonly string[] = ["", "0", "no", "false", "none"];
 
@@ -9,7 +16,10 @@ export function booleanParameterValue(text: string): boolean {
   return !falseWords.includes(text.toLowerCase().trim());
 }
 
-export function booleanParameter(query: URLSearchParams, name: string): boolean {
+export function booleanParameter<Name extends string>(
+  query: Query<Name>,
+  name: NoInfer<Name>,
+): boolean {
   return booleanParameterValue(query.get(name) ?? "");
 }
 
@@ -20,7 +30,10 @@ const goFalse: readonly string[] = ["0", "f", "F", "FALSE", "false", "False"];
  * Parses a boolean that Docker checks strictly. Absent and empty mean false.
  * @throws EngineApiError 400 if Go's `ParseBool` would not accept the value.
  */
-export function strictBooleanParameter(query: URLSearchParams, name: string): boolean {
+export function strictBooleanParameter<Name extends string>(
+  query: Query<Name>,
+  name: NoInfer<Name>,
+): boolean {
   const text = query.get(name) ?? "";
   if (text === "" || goFalse.includes(text)) return false;
   if (goTrue.includes(text)) return true;
@@ -60,7 +73,10 @@ export function pageParameters(query: URLSearchParams): Page {
 }
 
 /** A time as `seconds` or `seconds.nanoseconds`, converted to milliseconds. `undefined` if it is absent or 0. */
-export function timeParameter(query: URLSearchParams, name: string): number | undefined {
+export function timeParameter<Name extends string>(
+  query: Query<Name>,
+  name: NoInfer<Name>,
+): number | undefined {
   const text = query.get(name) ?? "";
   if (text === "" || text === "0") return undefined;
   if (!/^\d{1,12}(\.\d{1,9})?$/.test(text)) {

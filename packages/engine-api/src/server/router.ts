@@ -1,6 +1,8 @@
 import createFindMyWay, { type HTTPMethod } from "find-my-way";
+import type { Endpoint } from "@waggle/client/internal/endpoints";
 import type { Access } from "../access/access.ts";
 import { EngineApiError } from "../errors.ts";
+import type { EndpointHandler } from "../http/endpoint-handler.ts";
 import type { Handler } from "../http/exchange.ts";
 import { PATH_PARAMETER_LENGTH_MAX } from "../limits.ts";
 import type { EnginePorts } from "../ports.ts";
@@ -23,12 +25,14 @@ export interface FoundHandler extends DeclaredHandler {
 
 /** Finds the handler of a request. */
 export interface Router {
+  /** Registers the handler for one of Docker's endpoints. Unknown query parameters are ignored. */
   on(method: HTTPMethod, path: string, access: Access, handler: Handler): void;
-  /**
-   * For handlers that have a dry run. These are not part of Docker's API, and refuse other parameters than `known`: a
-   * typing error must not carry out the request. All other handlers ignore unknown parameters, as Docker does.
-   */
-  onStrict(path: string, access: Access, known: readonly string[], handler: Handler): void;
+  /** Registers the handler for one of Waggle's own endpoints. */
+  serve<E extends Endpoint>(
+    endpoint: E,
+    access: Access,
+    handler: NoInfer<EndpointHandler<E>>,
+  ): void;
   find(method: string, path: string): FoundHandler | undefined;
   readonly declared: readonly DeclaredHandler[];
 }
@@ -44,15 +48,12 @@ export function createRouter(): Router {
   return {
     declared,
     on,
-    onStrict: (path, access, known, handler) => {
-      const checked: Handler = (exchange) => {
-        for (const [name, value] of exchange.query)
-          if (value !== "" && !known.includes(name))
-            throw new EngineApiError(400, `POST ${path} has no parameter ${name}. Nothing changed`);
-        return handler(exchange);
-      };
-      on("POST", path, access, checked);
-    },
+    serve: (endpoint, access, handler) =>
+      on(endpoint.method, endpoint.path, access, (exchange) => {
+        if (endpoint.strict === true) rejectUnknownParameters(endpoint, exchange.query);
+        // The path has matched, so the request has all its path parameters.
+        return (handler as Handler)(exchange);
+      }),
     find: (method, path) => {
       const found = table.find(method as HTTPMethod, path);
       // Parameters cannot be empty: `/services/` is not a service.
@@ -60,6 +61,17 @@ export function createRouter(): Router {
       return { ...(found.store as DeclaredHandler), params: found.params };
     },
   };
+}
+
+function rejectUnknownParameters(
+  { method, path, query: known = {} }: Endpoint,
+  query: URLSearchParams,
+): void {
+  for (const [name, value] of query) {
+    if (value !== "" && !Object.hasOwn(known, name)) {
+      throw new EngineApiError(400, `${method} ${path} has no parameter ${name}. Nothing changed`);
+    }
+  }
 }
 
 /** Finds the handler of a request. */

@@ -102,9 +102,6 @@ const parameters: Readonly<Record<string, string>> = {
   "POST /swarm/leave": "force",
   "POST /swarm/update":
     "version rotateWorkerToken rotateManagerToken rotateManagerUnlockKey rotateCompromisedRoot",
-  "POST /swarm/finish-upgrade": "force",
-  "POST /swarm/restore": "listenAddr advertiseAddr availability withoutNodes dryRun",
-  "POST /nodes/:id/check-path": "to",
   "GET /nodes": "filters limit after",
   "POST /nodes/:id/update": "version",
   "DELETE /nodes/:id": "force",
@@ -151,11 +148,11 @@ test("the page lists how each field and parameter is handled", async () => {
       .join(" "),
   ]);
   const page = [
-    "# Fields of requests",
-    "What becomes of each field that Docker's clients can send for a swarm. Requests with a refused field get status 501, and nothing changes. Zero\nvalues are accepted, because clients send them. Fields that Docker's API does not define are ignored. The answers to creating or updating a service,\nand to creating a network, name them in their warnings.",
+    "# Request fields",
+    "This page lists how Waggle handles each field that Docker's clients can send for a swarm. Requests with a refused field get status 501, and nothing changes. Zero\nvalues are accepted, because clients send them. Fields that Docker's API does not define are ignored. The responses to creating or updating a service,\nand to creating a network, name them in their warnings.",
     renderTable(["object", "field", "result"], fields),
     "## Query parameters",
-    "All of these are supported. Others are ignored. Only the requests with a dry run (`/swarm/recover`, `/swarm/restore`, `/services/rebalance`) refuse\nunknown parameters and fields, with status 400.",
+    "Docker's endpoints support these parameters and ignore all others. Waggle's own endpoints have [a separate reference](endpoints.md), which marks\nthose that reject unknown parameters.",
     renderTable(["request", "parameters"], requests),
     "",
   ].join("\n\n");

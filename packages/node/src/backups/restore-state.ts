@@ -1,5 +1,6 @@
 import type { Client, NodeSpecJson, RestoreJson } from "@waggle/client";
 import { isNotFound } from "@waggle/client/internal";
+import { callEndpoint, endpoints } from "@waggle/client/internal/endpoints";
 import { parseUnlockKey } from "../base/identity/lock.ts";
 import { type BackupHeader, sealBackup } from "../membership/backup/backup-file.ts";
 import { VOLUMES } from "./layout.ts";
@@ -74,11 +75,12 @@ async function leaveEmptySwarm(
 
 async function hasObjects(client: Client): Promise<boolean> {
   const { services, secrets, configs, volumes } = client;
-  const variables = client.request("GET", "/variables").catch((error: unknown) => {
+  const listing = callEndpoint(client, endpoints.listStacksWithVariables, {});
+  const variables = listing.catch((error: unknown) => {
     // Earlier releases store none.
     if (isNotFound(error)) return [];
     throw error;
-  }) as Promise<unknown[]>;
+  });
   const lists = await Promise.all([
     variables,
     ...[services, secrets, configs, volumes].map((kind) => kind.list()),

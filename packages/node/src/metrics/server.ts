@@ -3,6 +3,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import type { AddressInfo } from "node:net";
 import { pipeline } from "node:stream/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import { formatAddress } from "@waggle/transport";
 import { messageOf, NodeError } from "../base/errors.ts";
 import type { Logger } from "../base/logger.ts";
@@ -80,7 +81,7 @@ export async function serveMetrics(options: MetricsServerOptions): Promise<Metri
     response: ServerResponse,
   ): Promise<void> => {
     response.setHeader("Content-Type", CONTENT_TYPE);
-    if (url.split("?")[0] !== "/metrics")
+    if (url.split("?")[0] !== endpoints.getMetrics.path)
       response.writeHead(404).end("The metrics are at /metrics.\n");
     else if (method !== "GET" && method !== "HEAD")
       response.writeHead(405, { Allow: "GET, HEAD" }).end();
@@ -111,7 +112,7 @@ export async function serveMetrics(options: MetricsServerOptions): Promise<Metri
   server.on("error", () => undefined);
   const { port } = server.address() as AddressInfo;
   return {
-    url: `http://${formatAddress({ host: address.host, port })}/metrics`,
+    url: `http://${formatAddress({ host: address.host, port })}${endpoints.getMetrics.path}`,
     close: () => {
       server.close();
       server.closeAllConnections();

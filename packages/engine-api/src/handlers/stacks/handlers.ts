@@ -1,40 +1,38 @@
 import type { ExplanationJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import type { FullControlApi } from "@waggle/swarm-manager";
-import type { HTTPMethod } from "find-my-way";
-import type { Access } from "../../access/access.ts";
 import { requireControl } from "../../control/control.ts";
-import { empty, type Exchange, json, listOf, type Reply } from "../../http/exchange.ts";
+import { empty, json, listOf } from "../../http/exchange.ts";
 import { writeExplanation } from "../../objects/explanation.ts";
 import type { Router } from "../../server/router.ts";
 import { readDeployRequest } from "./request.ts";
 import { writeRevision, writeStack, writeStackPlan } from "./responses.ts";
 
-type StackHandler = (control: FullControlApi, name: string, exchange: Exchange) => Promise<Reply>;
-
 /** Stacks with revisions. Not part of Docker's API. */
 export function addStackHandlers(router: Router): void {
-  const on = (method: HTTPMethod, path: string, access: Access, handler: StackHandler): void =>
-    router.on(method, path, access, (exchange) =>
-      handler(requireControl(exchange.ports), exchange.params["id"] ?? "", exchange),
-    );
-  on("GET", "/stacks", "read", async (control) => listOf(await control.listStacks(), writeStack));
-  on("GET", "/stacks/:id", "read", async (control, name) =>
-    json(writeStack(await control.getStack(name))),
+  router.serve(endpoints.listStacks, "read", async ({ ports }) =>
+    listOf(await requireControl(ports).listStacks(), writeStack),
   );
-  on("GET", "/stacks/:id/history", "read", async (control, name) =>
-    listOf(await control.listDeployments(name), writeRevision),
+  router.serve(endpoints.inspectStack, "read", async ({ ports, params }) =>
+    json(writeStack(await requireControl(ports).getStack(params.id))),
   );
-  on("GET", "/stacks/:id/explain", "read", async (control, name) =>
-    json(writeExplanation({ ...(await control.explainStack(name)), kind: "stack" })),
+  router.serve(endpoints.listRevisions, "read", async ({ ports, params }) =>
+    listOf(await requireControl(ports).listDeployments(params.id), writeRevision),
   );
-  on("POST", "/stacks/:id/plan", "deploy", async (control, _name, exchange) =>
-    json(writeStackPlan(await control.planStack(await readDeployRequest(exchange)))),
-  );
-  on("POST", "/stacks/:id/deploy", "deploy", async (control, _name, exchange) =>
-    json(writeRevision(await control.deployStack(await readDeployRequest(exchange)))),
-  );
-  on("DELETE", "/stacks/:id", "deploy", async (control, name) => {
-    await control.removeStack({ name });
+  router.serve(endpoints.explainStack, "read", async ({ ports, params }) => {
+    const explanation = await requireControl(ports).explainStack(params.id);
+    return json(writeExplanation({ ...explanation, kind: "stack" }));
+  });
+  router.serve(endpoints.planStack, "deploy", async (exchange) => {
+    const control = requireControl(exchange.ports);
+    return json(writeStackPlan(await control.planStack(await readDeployRequest(exchange))));
+  });
+  router.serve(endpoints.deployStack, "deploy", async (exchange) => {
+    const control = requireControl(exchange.ports);
+    return json(writeRevision(await control.deployStack(await readDeployRequest(exchange))));
+  });
+  router.serve(endpoints.removeStack, "deploy", async ({ ports, params }) => {
+    await requireControl(ports).removeStack({ name: params.id });
     return empty();
   });
 }

@@ -4,7 +4,8 @@ import type { ExportNoteJson } from "@waggle/client";
 import type { ExportedVolume, VolumeExport } from "@waggle/swarm-manager/internal";
 import { requireControl } from "../../control/control.ts";
 import { EngineApiError, messageOf } from "../../errors.ts";
-import type { Exchange, Reply } from "../../http/exchange.ts";
+import type { ExchangeFor } from "../../http/endpoint-handler.ts";
+import type { Exchange, HandledReply } from "../../http/exchange.ts";
 import { strictBooleanParameter } from "../../http/query.ts";
 import { createStreamWriter } from "../../http/stream-writer.ts";
 import { toTime } from "../../json/times.ts";
@@ -21,7 +22,7 @@ import { connect, copyable, newId, open } from "./nodes.ts";
 import { engineWarning, importable } from "./through-engine.ts";
 
 /** One volume as a tar archive, with its files as they are. */
-export async function exportVolume(exchange: Exchange, name: string): Promise<Reply> {
+export async function exportVolume(exchange: Exchange, name: string): Promise<HandledReply> {
   const { response } = exchange;
   const volumeExport = await beginExport(exchange, () => undefined);
   const volume = await volumeExport.readAsIs(copyable(name)).catch((error: unknown) => {
@@ -41,7 +42,9 @@ export async function exportVolume(exchange: Exchange, name: string): Promise<Re
  * Volumes of one node from one instant, as Docker's multiplexed stream: the archives are its standard output, and each
  * frame of standard error is an {@link ExportNoteJson}. So progress and a late error reach the client too.
  */
-export async function exportTogether(exchange: Exchange): Promise<Reply> {
+export async function exportTogether(
+  exchange: ExchangeFor<"exportVolumes">,
+): Promise<HandledReply> {
   const { query, response } = exchange;
   const volumeExport = await beginExport(exchange, progressWriter(exchange));
   const node = query.get("node");

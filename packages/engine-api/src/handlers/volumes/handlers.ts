@@ -1,5 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { PinnedVolumeJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import type { FullControlApi } from "@waggle/swarm-manager";
 import { hostnameOf, type Labels } from "@waggle/swarm-state";
 import {
@@ -14,7 +15,7 @@ import { requireAccess, requireOwnVolume } from "../../access/access.ts";
 import { requireControl } from "../../control/control.ts";
 import { EngineApiError, toApiError, withContext } from "../../errors.ts";
 import { limitIdleUpload, streamBody } from "../../http/body.ts";
-import { empty, type Exchange, json, type Reply } from "../../http/exchange.ts";
+import { empty, type Exchange, json, type JsonReply } from "../../http/exchange.ts";
 import { strictBooleanParameter } from "../../http/query.ts";
 import { signalOf } from "../../http/stream-writer.ts";
 import { visibleText } from "../../json/visible-text.ts";
@@ -28,14 +29,14 @@ import { engineWarning } from "./through-engine.ts";
 
 /** Pinned volumes. Not part of Docker's API: `/volumes` has those of the node's own Engine. */
 export function addVolumeHandlers(router: Router): void {
-  router.on("GET", "/swarm/volumes", "read", async ({ ports, query }) => {
+  router.serve(endpoints.listVolumes, "read", async ({ ports, query }) => {
     const control = requireControl(ports);
     const all = strictBooleanParameter(query, "all");
     const withSizes = strictBooleanParameter(query, "size");
     const stack = query.get("stack") ?? undefined;
     return json(await writeVolumes(control, await control.listVolumes({ all, withSizes, stack })));
   });
-  router.onStrict("/swarm/volumes/:name/remove", "admin", ["node"], async (exchange) => {
+  router.serve(endpoints.removeVolume, "admin", async (exchange) => {
     const control = requireControl(exchange.ports);
     const node = exchange.query.get("node");
     // An empty variable in a script must not delete all copies.
@@ -44,42 +45,31 @@ export function addVolumeHandlers(router: Router): void {
     await control.removeVolume({ name: nameOf(exchange), nodeId });
     return empty();
   });
-  router.on("GET", "/swarm/volumes/:name", "read", async (exchange) =>
-    json(await jsonOf(exchange)),
-  );
-  router.on("GET", "/swarm/volumes/:name/export", "admin", (exchange) =>
+  router.serve(endpoints.inspectVolume, "read", async (exchange) => json(await jsonOf(exchange)));
+  router.serve(endpoints.exportVolume, "admin", (exchange) =>
     exportVolume(exchange, nameOf(exchange)),
   );
-  const known = ["names", "maxPauseMs", "asIs", "orStandby", "point", "node"];
-  router.onStrict("/swarm/volumes/export", "admin", known, exportTogether);
-  router.onStrict(
-    "/swarm/volumes/:name/import",
-    "deploy",
-    ["node", "replace", "alone"],
-    (exchange) => importVolume(exchange, { isRestore: false }),
+  router.serve(endpoints.exportVolumes, "admin", exportTogether);
+  router.serve(endpoints.importVolume, "deploy", (exchange) =>
+    importVolume(exchange, { isRestore: false }),
   );
-  router.onStrict(
-    "/swarm/volumes/:name/move",
-    "admin",
-    ["node", "replace", "noCopy", "alone"],
-    async (exchange) => {
-      const { ports, query } = exchange;
-      const control = requireControl(ports);
-      const { move } = await control.moveVolume({
-        name: nameOf(exchange),
-        nodeId: await findId(control, "node", query.get("node") ?? ""),
-        replace: strictBooleanParameter(query, "replace"),
-        withoutCopy: strictBooleanParameter(query, "noCopy"),
-        alone: strictBooleanParameter(query, "alone") || undefined,
-      });
-      const volume = await jsonOf(exchange);
-      const nodeIds = move?.source === undefined ? [] : [move.source.nodeId, move.toNodeId];
-      const warnings = await Promise.all(nodeIds.map((id) => warningsOf(exchange, id)));
-      return json({ ...volume, Warnings: warnings.flat() });
-    },
-  );
+  router.serve(endpoints.moveVolume, "admin", async (exchange) => {
+    const { ports, query } = exchange;
+    const control = requireControl(ports);
+    const { move } = await control.moveVolume({
+      name: nameOf(exchange),
+      nodeId: await findId(control, "node", query.get("node") ?? ""),
+      replace: strictBooleanParameter(query, "replace"),
+      withoutCopy: strictBooleanParameter(query, "noCopy"),
+      alone: strictBooleanParameter(query, "alone") || undefined,
+    });
+    const volume = await jsonOf(exchange);
+    const nodeIds = move?.source === undefined ? [] : [move.source.nodeId, move.toNodeId];
+    const warnings = await Promise.all(nodeIds.map((id) => warningsOf(exchange, id)));
+    return json({ ...volume, Warnings: warnings.flat() });
+  });
   addRecoveryHandlers(router);
-  router.onStrict("/swarm/volumes/:name/release", "admin", [], async (exchange) => {
+  router.serve(endpoints.releaseVolume, "admin", async (exchange) => {
     await requireControl(exchange.ports).releaseVolume({ name: nameOf(exchange) });
     return empty();
   });
@@ -87,29 +77,23 @@ export function addVolumeHandlers(router: Router): void {
 
 /** The ways back to earlier data. */
 function addRecoveryHandlers(router: Router): void {
-  router.onStrict(
-    "/swarm/volumes/:name/failover",
-    "admin",
-    ["store", "allowDamage", "alone"],
-    async (exchange) => {
-      const { ports, query } = exchange;
-      const store = query.get("store");
-      await requireControl(ports).failoverVolume({
-        name: copyable(nameOf(exchange)),
-        storeId: store === null ? undefined : (storeIdOf(store) ?? store),
-        allowDamage: strictBooleanParameter(query, "allowDamage") || undefined,
-        alone: strictBooleanParameter(query, "alone") || undefined,
-      });
-      return json(await jsonOf(exchange));
-    },
-  );
-  router.on("GET", "/swarm/volumes/:name/history", "read", async (exchange) => {
+  router.serve(endpoints.failoverVolume, "admin", async (exchange) => {
+    const { ports, query } = exchange;
+    const store = query.get("store");
+    await requireControl(ports).failoverVolume({
+      name: copyable(nameOf(exchange)),
+      storeId: store === null ? undefined : (storeIdOf(store) ?? store),
+      allowDamage: strictBooleanParameter(query, "allowDamage") || undefined,
+      alone: strictBooleanParameter(query, "alone") || undefined,
+    });
+    return json(await jsonOf(exchange));
+  });
+  router.serve(endpoints.getVolumeHistory, "read", async (exchange) => {
     const control = requireControl(exchange.ports);
     const history = await control.getVolumeHistory(copyable(nameOf(exchange)));
     return json(await writeHistory(control, history, exchange.ports.now()));
   });
-  const known = ["point", "into", "node", "only", "alone", "members"];
-  router.onStrict("/swarm/volumes/:name/restore", "deploy", known, async (exchange) => {
+  router.serve(endpoints.restoreVolume, "deploy", async (exchange) => {
     const { ports, query } = exchange;
     const control = requireControl(ports);
     const node = query.get("node");
@@ -124,7 +108,7 @@ function addRecoveryHandlers(router: Router): void {
     });
     return json(await jsonOf(exchange, name));
   });
-  router.onStrict("/swarm/volumes/:name/restore-archive", "admin", ["node", "alone"], (exchange) =>
+  router.serve(endpoints.restoreVolumeArchive, "admin", (exchange) =>
     importVolume(exchange, { isRestore: true }),
   );
 }
@@ -141,12 +125,10 @@ function nameOf({ params }: Exchange): string {
   throw new EngineApiError(400, "a volume's name has 2 to 255 letters, digits and signs _.-");
 }
 
-async function jsonOf(
-  exchange: Exchange,
-  name = nameOf(exchange),
-): Promise<PinnedVolumeJson | undefined> {
+async function jsonOf(exchange: Exchange, name = nameOf(exchange)): Promise<PinnedVolumeJson> {
   const control = requireControl(exchange.ports);
   const [volume] = await writeVolumes(control, [await control.getVolume(name)]);
+  if (volume === undefined) throw new EngineApiError(404, `volume ${name} not found`);
   return volume;
 }
 
@@ -166,7 +148,7 @@ async function warningsOf(exchange: Exchange, nodeId: string): Promise<string[]>
 async function importVolume(
   exchange: Exchange,
   { isRestore }: { readonly isRestore: boolean },
-): Promise<Reply> {
+): Promise<JsonReply<PinnedVolumeJson>> {
   const { ports, request, query, caller } = exchange;
   const control = requireControl(ports);
   const name = copyable(nameOf(exchange));

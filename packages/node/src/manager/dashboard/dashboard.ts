@@ -3,22 +3,10 @@ import { createServer, type RequestListener, type Server, type ServerOptions } f
 import type { AddressInfo, Socket } from "node:net";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import { DASHBOARD_HOST, DEFAULT_DASHBOARD_PORT } from "../../base/settings.ts";
-import type { Entrance } from "./entrance.ts";
 import { BROWSER_CONNECTIONS_MAX, BROWSER_REQUEST_TIMEOUT_MS, DEFAULT_PORTS } from "./limits.ts";
 import { loopbackEntrance } from "./loopback-entrance.ts";
-import type { DashboardOptions, DashboardSource } from "./options.ts";
+import type { DashboardOptions, DashboardSource, HandlerOptions } from "./options.ts";
 import { tokenOf } from "./token.ts";
-
-/** What the servers on loopback and over HTTPS have in common. */
-export type HandlerSettings = Pick<DashboardOptions, "nodeId" | "manager" | "logger" | "loadPage">;
-
-export interface HandlerOptions extends HandlerSettings {
-  readonly port: number;
-  /** Called once, before the first request. */
-  readonly entrance: () => Entrance;
-  /** Called for each request with a valid token. */
-  readonly onAuthorized?: (socket: Socket) => void;
-}
 
 export const TIMEOUTS: ServerOptions = {
   headersTimeout: BROWSER_REQUEST_TIMEOUT_MS,

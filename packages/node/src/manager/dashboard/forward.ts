@@ -2,27 +2,9 @@ import { type IncomingMessage, request as send } from "node:http";
 import { pipeline } from "node:stream/promises";
 import { EngineApiError } from "@waggle/engine-api";
 import { messageOf } from "../../base/errors.ts";
+import { isAllowed } from "./allowlist.ts";
 import type { Visitor } from "./entrance.ts";
 import type { Exchange } from "./http.ts";
-
-/** The routes of the Engine API that the page uses. No others are forwarded. */
-const ROUTES = [
-  /^GET \/(?:services|nodes|tasks|networks)\/\w+$/,
-  /^GET \/(?:services|nodes|tasks)\/\w+\/explain$/,
-  /^GET \/(?:services|tasks)\/\w+\/logs$/,
-  /^GET \/swarm\/logs$/,
-  /^POST \/(?:services|nodes)\/\w+\/update$/,
-  /^POST \/swarm\/plan$/,
-  /^GET \/stacks\/\w[\w.-]*(?:\/explain)?$/,
-  // A stack that is only a label can have any name.
-  /^GET \/stacks\/[\w%-]+\/logs$/,
-  /^POST \/stacks\/\w[\w.-]*\/(?:plan|deploy)$/,
-  /^GET \/(?:routes|routes\/traffic|swarm\/volumes|usage|jobs|jobs\/\w+\/runs)$/,
-  /^POST \/jobs\/\w+\/run$/,
-  /^POST \/containers\/\w+\/exec$/,
-  /^POST \/exec\/\w+\/resize$/,
-  /^GET \/exec\/\w+\/json$/,
-];
 
 /** Passes a request for `/api/PATH` to this node's Engine API, without the browser's headers. @throws EngineApiError */
 export async function forwardToEngineApi(
@@ -31,7 +13,7 @@ export async function forwardToEngineApi(
 ): Promise<void> {
   const { method = "" } = request;
   const path = /^\/api(\/.*)$/.exec(url.pathname)?.[1] ?? "";
-  if (!ROUTES.some((route) => route.test(`${method} ${path}`))) {
+  if (!isAllowed(method, path)) {
     throw new EngineApiError(404, "the dashboard has no such page");
   }
   const sent = send({

@@ -1,15 +1,17 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { extname } from "node:path";
+import type { Endpoint, ResponseBody } from "@waggle/client/internal/endpoints";
 import { EngineApiError, isEngineApiError } from "@waggle/engine-api";
 import { hasEnded, type SwarmStore, type Task } from "@waggle/swarm-state";
 import { messageOf } from "../../base/errors.ts";
-import type { HandlerOptions } from "./dashboard.ts";
+import { pageEndpoints } from "./endpoints.ts";
 import type { Entrance, Visitor } from "./entrance.ts";
 import { forwardToEngineApi } from "./forward.ts";
 import { type Exchange, sendJson } from "./http.ts";
 import { inBatches } from "./in-batches.ts";
 import { HISTORY_TASKS_MAX, HISTORY_VERSIONS_MAX, LIVE_STREAMS_MAX } from "./limits.ts";
 import { LiveStream } from "./live-stream.ts";
+import type { HandlerOptions } from "./options.ts";
 import type { History, TaskRow } from "./protocol.ts";
 import { taskRow } from "./rows.ts";
 import { readRevisions, readStorage } from "./stacks.ts";
@@ -90,13 +92,14 @@ class Handler {
     const file = isGet ? this.#files.get(url.pathname) : undefined;
     if (file !== undefined) {
       response.writeHead(200, { "Content-Type": file.type }).end(file.content);
-    } else if (isGet && url.pathname === "/proof") {
+    } else if (isGet && url.pathname === pageEndpoints.getProof.path) {
       this.#entrance.prove({ request, response, url });
     } else {
       const visitor = await this.#entrance.admit({ request, response, url });
       if (response.destroyed) return;
       this.#options.onAuthorized?.(request.socket);
-      if (isGet && url.pathname === "/live") await this.#streamLive(response, visitor);
+      if (isGet && url.pathname === pageEndpoints.streamState.path)
+        await this.#streamLive(response, visitor);
       else await this.#route({ request, response, url }, visitor);
     }
   }
@@ -105,31 +108,36 @@ class Handler {
     const { manager } = this.#options;
     const viewer = (): Viewer => ({ caller: visitor.caller, view: manager.store.view() });
     const [, name = "", id = "", last = ""] = /^\/(\w+)\/(\w+)(\/input)?$/.exec(url.pathname) ?? [];
-    switch (`${request.method ?? ""} /${name}/ID${last}`) {
-      case "GET /history/ID": {
+    const endpoint = Object.values<Endpoint>(pageEndpoints).find(
+      ({ method, path }) => method === request.method && path === `/${name}/:id${last}`,
+    );
+    const respond = <E extends Endpoint>(_endpoint: E, body: ResponseBody<E> & object): void =>
+      sendJson(response, 200, body);
+    switch (endpoint) {
+      case pageEndpoints.getTaskHistory: {
         const { ended, versions } = await readHistory(manager.store, id);
         const visible = (rows: readonly TaskRow[]) => rows.map((row) => visibleTask(row, viewer()));
-        sendJson(response, 200, {
+        respond(pageEndpoints.getTaskHistory, {
           ended: visible(ended),
           versions: visible(versions),
-        } satisfies History);
+        });
         break;
       }
-      case "GET /revisions/ID": {
+      case pageEndpoints.listRevisions: {
         const all = await readRevisions(manager.store, id);
         const visible = all.map((row) => visibleDetails(row, id, viewer()));
-        sendJson(response, 200, visible);
+        respond(pageEndpoints.listRevisions, visible);
         break;
       }
-      case "GET /storage/ID":
-        sendJson(response, 200, await readStorage(manager.store, id));
+      case pageEndpoints.getStorage:
+        respond(pageEndpoints.getStorage, await readStorage(manager.store, id));
         break;
-      case "POST /terminal/ID":
+      case pageEndpoints.startTerminal:
         await this.#terminals.start(id, response, visitor);
         break;
-      case "POST /terminal/ID/input":
+      case pageEndpoints.writeTerminal:
         await this.#terminals.write(id, request, visitor);
-        sendJson(response, 200, {});
+        respond(pageEndpoints.writeTerminal, {});
         break;
       default:
         await forwardToEngineApi({ request, response, url }, visitor);

@@ -3,8 +3,9 @@ import type { Socket } from "node:net";
 import { createSecureContext, type SecureContext } from "node:tls";
 import { certificateOf, type KeyedCertificate, type View } from "@waggle/swarm-state";
 import type { TlsService } from "../users/tls-port.ts";
-import { type HandlerSettings, serveBrowsers, TIMEOUTS } from "./dashboard.ts";
+import { serveBrowsers, TIMEOUTS } from "./dashboard.ts";
 import { REQUESTS_PER_CONNECTION_MAX } from "./limits.ts";
+import type { HandlerSettings } from "./options.ts";
 import { userEntrance, type UserEntranceOptions } from "./user-entrance.ts";
 
 /** The dashboard for users on other machines. */

@@ -1,5 +1,6 @@
 import type { ServerResponse } from "node:http";
 import { EngineApiError } from "@waggle/engine-api";
+import { pageEndpoints } from "./endpoints.ts";
 import type { DashboardOptions } from "./options.ts";
 import type { Entrance } from "./entrance.ts";
 import {
@@ -48,7 +49,7 @@ export function loopbackEntrance(options: DashboardOptions, port: number): Entra
       if (!isSameToken(request.headers.authorization ?? "", `Bearer ${token}`))
         throw invalidToken();
       // The live stream ends itself, with a last message.
-      if (url.pathname !== "/live") responses.set(response, token);
+      if (url.pathname !== pageEndpoints.streamState.path) responses.set(response, token);
       response.once("close", () => responses.delete(response));
       return { token, api: { socketPath, agent: false } };
     },

@@ -1,7 +1,9 @@
+import type { Socket } from "node:net";
 import type { EventsPort, MonitoringPort } from "@waggle/engine-api";
 import type { SwarmStore } from "@waggle/swarm-state";
 import type { Logger } from "../../base/logger.ts";
 import type { DashboardSettings } from "../../base/settings.ts";
+import type { Entrance } from "./entrance.ts";
 
 /** What the dashboard reads from its manager. */
 export interface DashboardSource {
@@ -15,4 +17,15 @@ export interface DashboardOptions extends DashboardSettings {
   readonly nodeId: string;
   readonly manager: DashboardSource;
   readonly logger: Logger;
+}
+
+/** What the servers on loopback and over HTTPS have in common. */
+export type HandlerSettings = Pick<DashboardOptions, "nodeId" | "manager" | "logger" | "loadPage">;
+
+export interface HandlerOptions extends HandlerSettings {
+  readonly port: number;
+  /** Called once, before the first request. */
+  readonly entrance: () => Entrance;
+  /** Called for each request with a valid token. */
+  readonly onAuthorized?: (socket: Socket) => void;
 }

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { createServer, type IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import { type EngineApi, EngineApiError, isEngineApiError } from "@waggle/engine-api";
 import { keyHashOf } from "@waggle/swarm-identity";
 import type { UserWrites } from "@waggle/swarm-manager";
@@ -107,7 +108,8 @@ async function answerRefused(
   { keyHash, reason }: Refused,
   { manager, sessions, logger }: ApiServiceOptions,
 ): Promise<void> {
-  if (method !== "POST" || url !== "/invitation" || keyHash === undefined) throw reason;
+  const accept = endpoints.acceptInvitation;
+  if (method !== accept.method || url !== accept.path || keyHash === undefined) throw reason;
   const secretHash = hashSecret((headers.authorization ?? "").replace(/^Bearer /, ""));
   // Only a client with the secret causes work for the leader.
   const user = invitedUser(await sessions.confirmedView(), secretHash);
