@@ -1,6 +1,6 @@
 const DAY_MS = 86_400_000;
 
-/** Each takes milliseconds to create, so that is done at its first use. */
+/** Formatters take milliseconds to create, so they are created lazily. */
 const numbers = once(() => new Intl.NumberFormat("en"));
 const times = once(() => new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" }));
 const datesAndTimes = once(
@@ -26,7 +26,7 @@ export function count(value: number, noun: string): string {
   return `${formatNumber(value)} ${noun}${value === 1 ? "" : "s"}`;
 }
 
-/** Has the date only if the time is more than half a day away. */
+/** Formats a time, with the date only if it is more than half a day away. */
 export function formatTime(ms: number): string {
   return (Math.abs(Date.now() - ms) < DAY_MS / 2 ? times() : datesAndTimes()).format(ms);
 }
@@ -35,7 +35,7 @@ export function formatDate(ms: number): string {
   return dates().format(ms);
 }
 
-/** In its largest unit, such as `3 min`. */
+/** Formats a duration in its largest unit, such as `3 min`. */
 export function formatDuration(ms: number): string {
   if (ms < 60_000) return `${Math.round(ms / 1_000)} s`;
   if (ms < 3_600_000) return `${Math.floor(ms / 60_000)} min`;

@@ -13,7 +13,7 @@ export const MOVES_ANIMATED_MAX = 120;
 /** Nodes and tasks up to which tasks are drawn with their names. Larger swarms get small squares. */
 export const NAMED_NODES_MAX = 24;
 export const NAMED_TASKS_MAX = 240;
-/** Tasks that are drawn in one node. The rest is a number. */
+/** Tasks drawn per node. Further tasks are shown as a count. */
 export const TILES_PER_NODE_MAX = 2_000;
 /** Services that are listed beside the nodes. The rest is on the page of the services. */
 export const LEGEND_SERVICES_MAX = 24;
@@ -32,7 +32,7 @@ export const TABLE_ROWS = 50;
 export const ENDED_TASKS_MAX = 200;
 /** Entries in the list of recent changes. The oldest is dropped. */
 export const ACTIVITY_MAX = 12;
-/** Of these, entries about tasks. So the failure of a node stays visible while its tasks move. */
+/** Task entries in the list of recent changes. The limit keeps a node failure visible while its tasks move. */
 export const TASK_ACTIVITY_MAX = 6;
 /** Lines of a log that are kept and searched. The oldest is dropped. */
 export const LOG_LINES_MAX = 10_000;
@@ -40,7 +40,7 @@ export const LOG_LINES_MAX = 10_000;
 export const LOG_LINES_SHOWN = 500;
 /** Lines of output that are shown with the failure of a task. */
 export const LAST_OUTPUT_LINES = 10;
-/** Characters of a line of a log. The rest is left out. */
+/** Characters of a line of a log. The rest is omitted. */
 export const LOG_LINE_LENGTH_MAX = 4_000;
 /** Shortest time between two reads of the same details, such as an explanation. */
 export const RELOAD_DELAY_MS = 1_000;
@@ -50,5 +50,5 @@ export const REFRESH_MS = 5_000;
 export const VOLUME_SIZES_MS = 60_000;
 /** Share of a disk below which its free space is marked as low. */
 export const LOW_DISK_SHARE = 0.1;
-/** Nodes that a notice names. The rest is a number. */
+/** Nodes listed in a notice. Further nodes are shown as a count. */
 export const NOTICE_NODES_MAX = 3;

@@ -5,17 +5,17 @@ export const route = signal<readonly string[]>([]);
 
 const TOKEN_KEY = "token";
 
-/** The token of the link. It is kept for this tab only, and never in a cookie: other ports would get that too. */
+/** Returns the access token from the link. It is stored for this tab only, never in a cookie, which other ports would receive too. */
 export function token(): string {
   return sessionStorage.getItem(TOKEN_KEY) ?? "";
 }
 
-/** The link to the present page at another manager. */
+/** The link to the current page at another manager. */
 export function linkAt(origin: string): string {
   return `${origin}/#token=${token()}/${route.value.join("/")}`;
 }
 
-/** The name of a stack is a label, so it can be any text. */
+/** Returns the link to a stack's page. The name is escaped, because a label can contain any text. */
 export function pageOfStack(name: string): string {
   const escape = (character: string): string => `%${character.charCodeAt(0).toString(16)}`;
   return `#/stacks/${encodeURIComponent(name).replaceAll(/[.!~*'()]/g, escape)}`;

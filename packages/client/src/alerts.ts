@@ -6,11 +6,11 @@ import type { AlertsJson, AlertUrlsJson } from "./types/alert.ts";
 /** The URLs to which the leader reports problems. Only for administrators. */
 export interface Alerts {
   inspect(options?: CallOptions): Promise<AlertsJson>;
-  /** An absent URL stays as it is. */
+  /** Sets the URLs. An omitted URL is unchanged. */
   set(urls: AlertUrlsJson, options?: CallOptions): Promise<void>;
   /** The leader calls each URL once. Resolves with the HTTP statuses, or rejects with the causes. */
   test(options?: CallOptions): Promise<AlertUrlsJson<number>>;
-  /** Forgets both URLs. */
+  /** Removes both URLs. */
   remove(options?: CallOptions): Promise<void>;
 }
 

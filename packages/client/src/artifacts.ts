@@ -2,7 +2,7 @@ import type { Connection } from "./connection.ts";
 import { endpoints } from "./endpoints/table.ts";
 import type { CallOptions } from "./options.ts";
 
-/** The default deadline of an upload, and of its copies to other managers. Managers end a transfer that stands still. */
+/** The default timeout for an upload and its replication to other managers. Managers abort stalled transfers. */
 const TRANSFER_TIMEOUT_MS = 3_600_000;
 
 /** A manifest, the configuration of an image, or a layer. */
@@ -15,18 +15,15 @@ export interface BlobUpload {
 }
 
 /**
- * The managers' store of images and bundles. An artifact is an OCI manifest with its blobs. Upload all blobs to one
- * manager, and create the artifact there. What nothing uses is deleted a day after it was last asked for.
+ * The managers' image and bundle store. An artifact is an OCI manifest with its blobs. Upload all blobs to one
+ * manager, and create the artifact there. Unused artifacts are deleted a day after they were last requested.
  */
 export interface Artifacts {
-  /** Those of these blobs that this manager lacks. */
+  /** Returns the digests of the blobs that this manager lacks. */
   missing(digests: readonly string[], options?: CallOptions): Promise<string[]>;
-  /** The manager refuses content that does not match the digest. The default deadline is an hour. */
+  /** Uploads a blob. The manager refuses content that does not match the digest. The default timeout is an hour. */
   upload(blob: BlobUpload, options?: CallOptions): Promise<void>;
-  /**
-   * Lets specs name this manifest, which is uploaded like its blobs. Resolves when a majority of the managers has them
-   * all. It can be repeated. The default deadline is an hour.
-   */
+  /** Registers a manifest so that specs can refer to it. Upload the manifest and its blobs first. Resolves when a majority of managers stores them all. Idempotent. The default timeout is one hour. */
   create(manifestDigest: string, options?: CallOptions): Promise<void>;
   /** Whether the artifact exists, and a majority of the managers has its blobs. */
   has(manifestDigest: string, options?: CallOptions): Promise<boolean>;

@@ -7,20 +7,20 @@ import type { AcmeJson, AcmeRequestJson, CertificateJson } from "./types/certifi
 const RENEWAL_TIMEOUT_MS = 300_000;
 const POLL_MS = 200;
 
-/** The automatic certificates of routes, and their authorities. */
+/** Automatic route certificates and their certificate authorities (CAs). */
 export interface Certificates {
   list(options?: CallOptions): Promise<CertificateJson[]>;
-  /** Begins a renewal, which the leader carries out. */
+  /** Starts a renewal, which the leader carries out. */
   renew(host: string, options?: CallOptions): Promise<void>;
-  /** Waits for the end of that renewal; by default for 5 minutes. Rejects with `refused` if it has failed. */
+  /** Waits for a renewal to finish, by default for 5 minutes. Rejects with `refused` if it fails. */
   waitForRenewal(host: string, options?: CallOptions): Promise<CertificateJson>;
-  /** The root of the swarm's own authority for routes, as PEM. */
+  /** Returns the root certificate of the swarm's own CA for routes, as PEM. */
   root(options?: CallOptions): Promise<string>;
-  /** Rejects with the status 404 if none is set. */
+  /** Returns the ACME account. Rejects with status 404 if none is set. */
   authority(options?: CallOptions): Promise<AcmeJson>;
-  /** Creates an account at the ACME authority, or updates the present one. */
+  /** Creates an account at the ACME CA, or updates the current one. */
   setAuthority(request: AcmeRequestJson, options?: CallOptions): Promise<AcmeJson>;
-  /** Forgets the account. Certificates stay, and are not renewed. */
+  /** Removes the ACME account. Its certificates remain, but are not renewed. */
   unsetAuthority(options?: CallOptions): Promise<void>;
 }
 
@@ -49,7 +49,7 @@ async function waitForRenewal(
     const found = await http
       .call(endpoints.listCertificates, { signal, query: { host } })
       .catch((error: unknown) => {
-        // The renewal outlasts an election, and a restart of this manager.
+        // The renewal survives an election, and a restart of this manager.
         if (!mayPass(error)) throw error;
       });
     const certificate = found?.[0];

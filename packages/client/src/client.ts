@@ -51,7 +51,7 @@ export interface Client {
   readonly alerts: Alerts;
   info(options?: CallOptions): Promise<InfoJson>;
   version(options?: CallOptions): Promise<VersionJson>;
-  /** The request starts when the first event is read. */
+  /** Streams events. The request starts when the first event is read. */
   events(options?: EventOptions): AsyncIterable<EventMessage>;
   /** Starts a command in a task on any node. `task` is an id, or a replica such as `web.1`. */
   exec(task: string, config: ExecConfigJson, options?: CallOptions): Promise<Exec>;
@@ -62,20 +62,20 @@ export interface Client {
    * Resolves when the streams are connected.
    */
   once(config: OneOffConfigJson, options?: OneOffOptions): Promise<OneOff>;
-  /** Says what a change would do, without making it. */
+  /** Previews a change without applying it. */
   plan(change: PlanRequestJson, options?: CallOptions): Promise<PlanJson>;
-  /** Calls any route. Resolves to the JSON of the response, or to `undefined` if it has no body. */
+  /** Calls any endpoint. Resolves to the JSON of the response, or to `undefined` if it has no body. */
   request(method: Method, path: string, options?: RequestOptions): Promise<unknown>;
-  /** Calls any route, and returns the bytes of the response as they arrive. */
+  /** Calls any endpoint, and returns the bytes of the response as they arrive. */
   stream(method: Method, path: string, options?: RequestOptions): AsyncIterable<Uint8Array>;
   /** Closes the connections. Open requests fail; later calls connect again. Idle connections do not keep a process alive. */
   close(): void;
 }
 
-/** A {@link Client} with the calls of later releases, which a wrapper need not have. @sealed */
+/** A {@link Client} with the methods added in later releases, which a wrapper need not implement. @sealed */
 export interface FullClient extends Client {
   readonly volumes: FullVolumes & VolumeRestores;
-  /** Measures the disks of all nodes, or of one, and what takes their room. */
+  /** Returns the disks of all nodes, or of one node, and what uses their space. */
   disks(options?: CallOptions & { readonly node?: string | undefined }): Promise<NodeDisksJson[]>;
   readonly variables: Variables;
   readonly logs: Logs;

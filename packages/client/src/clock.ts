@@ -6,7 +6,7 @@ export interface Clock {
   setTimer(delayMs: number, run: () => void): () => void;
 }
 
-/** `setTimeout` fires at once for a longer delay. */
+/** `setTimeout` fires immediately for a longer delay. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
 export const systemClock: Clock = {

@@ -14,7 +14,7 @@ import type { ClientErrorReason } from "./types/reasons.ts";
 
 const TIMEOUT_MS = 60_000;
 
-/** Otherwise Node derives a name for TLS from the host, which takes a tenth of the time of a short command. */
+/** Stops Node from deriving a TLS server name from the host, which costs a tenth of a short command's run time. */
 const WITHOUT_SERVER_NAME = { servername: "" };
 
 /** A response whose body arrives in chunks. Its connection closes when the reader stops. */
@@ -25,16 +25,16 @@ export interface Streamed {
   readonly startDeadline: () => () => void;
 }
 
-/** HTTP to one node. All methods reject with a ClientError, or with the reason of the signal. */
+/** An HTTP client for one node. All methods reject with a ClientError, or with the reason of the signal. */
 export class Connection {
   readonly clock: Clock;
-  /** The default deadline of a request. */
+  /** The default timeout of a request. */
   readonly timeoutMs: number;
   readonly #options: ClientOptions;
-  /** For messages. */
+  /** The node's location, for error messages. */
   readonly #at: string;
   #agent: Agent | undefined;
-  /** Each open request has one. Its reason is the error of the call. */
+  /** One controller per pending request. Its abort reason becomes the call's error. */
   readonly #open = new Set<AbortController>();
 
   constructor(options: ClientOptions) {
@@ -67,7 +67,7 @@ export class Connection {
     return json as T;
   }
 
-  /** For routes that answer without a body. */
+  /** Sends a request and discards the response body. */
   async send(method: Method, path: string, options?: RequestOptions): Promise<void> {
     await this.request(method, path, options);
   }
@@ -81,7 +81,7 @@ export class Connection {
     yield* (await this.open(method, path, options)).chunks;
   }
 
-  /** Like `stream`, for a response without pauses: each chunk has the deadline. */
+  /** Like `stream`, but the timeout applies to each chunk. Use it for responses that never pause. */
   async *download(
     method: Method,
     path: string,
@@ -111,7 +111,7 @@ export class Connection {
     this.#agent?.destroy();
   }
 
-  /** The deadline includes `read`. */
+  /** Sends a request and passes the response to `read`. The timeout covers both. */
   async #execute<T>(
     method: Method,
     path: string,
@@ -226,7 +226,7 @@ export class Connection {
   }
 }
 
-/** Adds the methods of a socket that an agent calls. */
+/** Adds the socket methods that an HTTP agent calls. */
 function asSocket(stream: Duplex): Duplex {
   for (const name of ["setKeepAlive", "setTimeout", "ref", "unref"])
     if (!(name in stream)) Reflect.set(stream, name, () => stream);

@@ -25,7 +25,7 @@ function translate<Reason>(texts: Texts<Reason>, message: string): Reason | unde
   return texts.find(([text]) => text.test(message))?.[1];
 }
 
-/** The reason of an error that a node has answered without one. */
+/** Derives the reason code for an error response that has none. */
 export function reasonOfEarlierRefusal(message: string): ClientErrorReason | undefined {
   return translate(REFUSAL_TEXTS, message);
 }

@@ -6,12 +6,12 @@ import type { ClientErrorReason } from "./types/reasons.ts";
  *
  * | code | meaning | did the swarm change? |
  * | --- | --- | --- |
- * | `refused` | the node answered with an error (see `status`), or the request is invalid | no, unless `status` is 500 |
+ * | `refused` | the node responded with an error (see `status`), or the request is invalid | no, unless `status` is 500 |
  * | `conflict` | others changed the object during each attempt to update it | no |
  * | `unreachable` | no connection to the node; see `cause` | no |
- * | `interrupted` | the connection ended before the answer was complete | maybe |
+ * | `interrupted` | the connection ended before the response was complete | maybe |
  * | `timeout` | the deadline passed | maybe |
- * | `invalid-answer` | the answer is not in the format of the API | maybe |
+ * | `invalid-answer` | the response is not in the format of the API | maybe |
  * | `stuck` | `services.wait`, `once`: tasks cannot run without a change | no |
  * | `paused` | `services.wait`: the update is paused, or the job has failed | no |
  * | `rolled-back` | `services.wait`: the update failed and was rolled back | no |
@@ -33,7 +33,7 @@ const brand = Symbol.for("@waggle/client.ClientError");
 export class ClientError extends Error {
   override readonly name = "ClientError";
   readonly code: ClientErrorCode;
-  /** HTTP status of the node's answer, such as 404. 0 without an answer. */
+  /** HTTP status of the node's response, such as 404. 0 without a response. */
   readonly status: number;
   /** Absent for most errors. Decide by `code`, `status` and `reason`, because any release may reword the message. */
   readonly reason?: ClientErrorReason | undefined;
@@ -62,7 +62,7 @@ export function hasReason(error: unknown, reason: ClientErrorReason): boolean {
   return isClientError(error) && error.reason === reason;
 }
 
-/** Whether an election or a restart of the manager can be the cause of an error. */
+/** Whether an error may be transient, caused by an election or a manager restart. */
 export function mayPass(error: unknown): boolean {
   return isClientError(error) && (error.code !== "refused" || error.status === 503);
 }

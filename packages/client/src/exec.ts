@@ -17,7 +17,7 @@ export interface Exec {
   exitCode(): Promise<number>;
 }
 
-/** Returns HTTP to the node at the other end of `socket`, for a client that changes between nodes. */
+/** Returns a connection pinned to the node behind `socket`, for clients that switch between nodes. */
 export type SameNode = (socket: Duplex) => Connection;
 
 export async function exec(
@@ -66,7 +66,7 @@ export async function exec(
   };
 }
 
-/** `unreachable` would say that nothing has changed. */
+/** Reports the loss of the manager. The code `unreachable` would wrongly imply that nothing has changed. */
 function explainLostManager(cause: unknown): never {
   if (!isClientError(cause) || cause.code !== "unreachable") throw cause;
   const message =

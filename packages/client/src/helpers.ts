@@ -22,7 +22,7 @@ export function isOneOff({ Spec }: ServiceJson): boolean {
   return Spec.Labels["waggle.one-off"] !== undefined;
 }
 
-/** Whether a call failed because the node gave no answer, or only a part of one. */
+/** Whether a call failed because the node gave no response, or only a part of one. */
 export function isUnanswered({ code }: ClientError): boolean {
   return code === "unreachable" || code === "interrupted" || code === "timeout";
 }
@@ -37,7 +37,7 @@ export function codeOf(error: unknown): string {
   return typeof code === "string" ? code : "internal";
 }
 
-/** Calls `listener` when the signal is aborted, or at once if it already is. Returns a function that stops listening. */
+/** Calls `listener` when the signal is aborted, or immediately if it already is. Returns a function that stops listening. */
 export function onAbort(signal: AbortSignal, listener: () => void): () => void {
   if (signal.aborted) listener();
   else signal.addEventListener("abort", listener, { once: true });

@@ -4,7 +4,7 @@
  */
 
 /**
- * Rewrites the names of images in a text for people. An uploaded image loses its placeholder registry, and a digest is cut
+ * Shortens the image names in a text. An uploaded image loses its placeholder registry, and a digest is cut
  * to 12 digits: `shop_api@3f2a9c41d07b`. The result is only for display.
  */
 export function shortenImages(text: string): string {
@@ -21,11 +21,7 @@ export function withoutImageHost(text: string): string {
   return text.replaceAll("waggle.invalid/", "");
 }
 
-/**
- * The image of a service under the name that its Compose file has, or else that of the service. The stored name of an
- * uploaded image has no tag, and is that of its first user. Another stored name would restart the tasks. Nodes find the
- * image by its digest, so the result is valid in a spec too.
- */
+/** Returns a service's image under the name from its Compose file, or else under the service's name. An uploaded image is stored without a tag, under the name of the first service that used it, because renaming it would restart tasks. Nodes find the image by digest, so the result is also valid in a spec. */
 export function imageOfService(
   image: string,
   name: string,

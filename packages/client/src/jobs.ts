@@ -7,13 +7,13 @@ import type { JobJson, JobRunJson } from "./types/job.ts";
 
 const POLL_MS = 200;
 
-/** How to start a run. */
+/** Options for starting a run. */
 export interface JobRunOptions extends CallOptions {
-  /** Stops a run that is under way. Otherwise the call fails then. */
+  /** Stops a run that is in progress. By default, the call fails if there is one. */
   readonly replace?: boolean | undefined;
 }
 
-/** How to wait for a run. The deadline is that of each request, and of a manager that does not answer. */
+/** Options for waiting for a run. The timeout applies to each request, and to how long the manager may be unavailable. */
 export interface JobWaitOptions extends CallOptions {
   /** Called with the run after each request, also the last. The next request waits for it. */
   readonly onProgress?: ((run: JobRunJson) => void | Promise<void>) | undefined;
@@ -22,11 +22,11 @@ export interface JobWaitOptions extends CallOptions {
 /** Jobs with a schedule. `name` is the name or id of their service. */
 export interface Jobs {
   list(options?: CallOptions): Promise<JobJson[]>;
-  /** The kept runs and skipped times, newest first. */
+  /** Lists the retained runs and skipped occurrences, newest first. */
   runs(name: string, options?: CallOptions): Promise<JobRunJson[]>;
   /** Starts a run now. The schedule stays as it is. */
   run(name: string, options?: JobRunOptions): Promise<JobRunJson>;
-  /** Waits for the end of a result of `run`, and resolves with it, also if it has failed. */
+  /** Waits for a run that `run` returned to finish. Resolves with the run even if it failed. */
   waitForRun(name: string, begun: JobRunJson, options?: JobWaitOptions): Promise<JobRunJson>;
 }
 
@@ -48,7 +48,7 @@ export function createJobs(http: Connection): Jobs {
           run = (await runs(name, options)).find((each) => each.Number === begun.Number);
           answeredAtMs = clock.now();
         } catch (error) {
-          // The run outlasts an election, and a restart of this manager.
+          // The run survives an election, and a restart of this manager.
           const isLate = clock.now() - answeredAtMs > (options.timeoutMs ?? http.timeoutMs);
           if (!mayPass(error) || isLate || options.signal?.aborted === true) throw error;
         }

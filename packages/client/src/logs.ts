@@ -10,17 +10,17 @@ import type { FoundLineJson, MissingLogsJson, PrunedLogsJson } from "./types/log
 /** A line of a log has up to 1 MiB, and JSON needs up to six characters for a byte. */
 const JSON_LINE_LENGTH_MAX = 8 * 1024 * 1024;
 
-/** Which lines to find. It needs `stack` or `names`. `tail` counts the lines of all tasks together. */
+/** Log search options. Either `stack` or `names` is required. `tail` counts lines across all tasks. */
 export interface LogSearchOptions extends LogOptions {
   readonly stack?: string | undefined;
   /** Names of services, or ids of services and tasks with at least 12 characters. */
   readonly names?: readonly string[] | undefined;
-  /** What a line must contain, in up to 250 bytes. It is no pattern, and case matters. */
+  /** Literal, case-sensitive text that a line must contain. At most 250 bytes. */
   readonly grep?: string | undefined;
   readonly until?: Time | undefined;
 }
 
-/** The logs of present tasks, and those that nodes keep of removed ones. @sealed */
+/** The logs of current tasks, and the retained logs of removed tasks. @sealed */
 export interface Logs {
   /** Yields the lines in the order of time, and an entry for each node or task that cannot be read. */
   search(options: LogSearchOptions): AsyncIterable<FoundLineJson | MissingLogsJson>;

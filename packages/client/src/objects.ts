@@ -17,7 +17,7 @@ import type {
 import type { UsageJson } from "./types/usage.ts";
 import { type Change, update } from "./update.ts";
 
-/** Objects of one kind. `name` is a name, an id, or a unique start of an id. */
+/** Objects of one kind. `name` is a name, an id, or a unique id prefix. */
 export interface Collection<T> {
   list(options?: ListOptions): Promise<T[]>;
   inspect(name: string, options?: CallOptions): Promise<T>;
@@ -27,12 +27,12 @@ export interface Collection<T> {
 export interface Nodes extends Collection<NodeJson> {
   /** Changes role, availability or labels. */
   update(name: string, change: Change<NodeJson>, options?: CallOptions): Promise<void>;
-  /** Without `force`, the node must be down, and have no pinned volumes. */
+  /** Removes a node. Without `force`, the node must be down, and have no pinned volumes. */
   remove(
     name: string,
     options?: CallOptions & { readonly force?: boolean | undefined },
   ): Promise<void>;
-  /** Says why the node is down, or gets no tasks. */
+  /** Explains why the node is down, or gets no tasks. */
   explain(name: string, options?: CallOptions): Promise<ExplanationJson>;
   /** Probes the network between two nodes. */
   checkPath(from: string, to: string, options?: CallOptions): Promise<CheckJson[]>;
@@ -41,7 +41,7 @@ export interface Nodes extends Collection<NodeJson> {
 /** The tasks of all services, including ended ones. */
 export interface Tasks extends Collection<TaskJson> {
   logs(name: string, options?: LogOptions): AsyncIterable<LogLine>;
-  /** Says why the task is in its state. `name` may also be a replica, such as `web.1`. */
+  /** Explains why the task is in its state. `name` may also be a replica, such as `web.1`. */
   explain(name: string, options?: CallOptions): Promise<ExplanationJson>;
   /** Measures the CPU and memory of running tasks, and adds them up by service. */
   usage(options?: UsageOptions): Promise<UsageJson>;
@@ -72,7 +72,7 @@ export interface Files extends Collection<FileJson> {
 
 /** The networks of the swarm, and of the node's Docker Engine. */
 export interface Networks extends Collection<NetworkJson> {
-  /** With `verbose`, a network of the swarm has `Services`. */
+  /** With `verbose`, a swarm network has `Services`. */
   inspect(
     name: string,
     options?: CallOptions & { readonly verbose?: boolean | undefined },
@@ -151,7 +151,7 @@ export function createNetworks(http: Connection): Networks {
   const { list, inspect, remove } = commonCalls<NetworkJson>(http, "/networks");
   return {
     list,
-    // The path of an empty name is that of the list.
+    // An empty name would request the list instead.
     inspect: (name, options) =>
       name === ""
         ? Promise.reject(new ClientError("refused", "the name of a network cannot be empty"))

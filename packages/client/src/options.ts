@@ -6,11 +6,11 @@ export type ClientOptions = (
   | { readonly socketPath: string }
   | {
       readonly connect: () => Duplex | Promise<Duplex>;
-      /** Uses a connection for further requests. While it is idle, its `unref` is in effect, if it has one. Default: false. */
+      /** Reuses connections. An idle connection is `unref`ed, if it supports that. Default: false. */
       readonly keepAlive?: boolean | undefined;
     }
 ) & {
-  /** The deadline of each request. Default: 60,000. */
+  /** The timeout of each request. Default: 60,000. */
   readonly timeoutMs?: number | undefined;
   /** Default: the system's clock. */
   readonly clock?: Clock | undefined;
@@ -19,7 +19,7 @@ export type ClientOptions = (
 /** The options of every call. */
 export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
-  /** The deadline of each request; for a stream, until it begins. Default: that of the client. */
+  /** The timeout of each request; for a stream, until it begins. Default: that of the client. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -31,7 +31,7 @@ export interface ListOptions extends CallOptions {
   readonly filters?: Filters | undefined;
 }
 
-/** A request to any route of the API. */
+/** Options for a request to any API endpoint. */
 export interface RequestOptions extends CallOptions {
   /** Parameters that are `undefined` are not sent. */
   readonly query?: Readonly<Record<string, string | number | boolean | undefined>> | undefined;

@@ -17,7 +17,7 @@ export interface OutageOptions {
   readonly onOutage?: (error: ClientError) => void;
 }
 
-/** Repeats a call during an election, or while the manager is gone. If it gives up, it throws the last error. */
+/** Retries a call during an election, or while the manager is unavailable. Throws the last error when it gives up. */
 export async function outlastOutage<T>(
   { isOutage, outageMsMax, retryMs }: OutageRule,
   { signal, clock = systemClock, onOutage }: OutageOptions,

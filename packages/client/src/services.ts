@@ -43,7 +43,7 @@ export interface Services extends Collection<ServiceJson> {
    */
   wait(name: string, options?: WaitOptions): Promise<TaskJson[]>;
   logs(name: string, options?: LogOptions): AsyncIterable<LogLine>;
-  /** Says why tasks of the service do not run or have moved. */
+  /** Explains why tasks of the service do not run or have moved. */
   explain(name: string, options?: CallOptions): Promise<ExplanationJson>;
   /** Moves tasks so that services are spread evenly. Without names: all services. */
   rebalance(
@@ -113,7 +113,7 @@ function scaled(
   throw new ClientError("refused", `${name} has one task on each node, so it cannot be scaled`);
 }
 
-/** A repeated rollback must not undo the change of somebody else. */
+/** Returns a change that fails if the spec differs between attempts, so that a retried rollback cannot undo someone else's update. */
 function sameSpec(): Change<ServiceJson> {
   let first: string | undefined;
   return (spec) => {

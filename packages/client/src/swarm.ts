@@ -31,13 +31,13 @@ export interface BackupOptions extends CallOptions {
   readonly withLayers?: boolean | undefined;
 }
 
-/** How to restore a backup. The deadline includes the upload. */
+/** Options for restoring a backup. The timeout includes the upload. */
 export interface RestoreOptions extends CallOptions {
   /** The key of the backup. */
   readonly key: string;
   readonly listenAddr?: string | undefined;
   readonly advertiseAddr?: string | undefined;
-  /** Of this node. Default: as in the backup. */
+  /** This node's availability. Default: as in the backup. */
   readonly availability?: NodeSpecJson["Availability"] | undefined;
   /** Removes the workers too, and contacts no former node. */
   readonly withoutNodes?: boolean | undefined;
@@ -51,34 +51,34 @@ export interface Swarm {
   /** Creates a swarm with this node as its manager. Resolves to the node's id. */
   init(request?: InitRequestJson, options?: CallOptions): Promise<string>;
   join(request: JoinRequestJson, options?: CallOptions): Promise<void>;
-  /** A manager needs `force`. */
+  /** Leaves the swarm. A manager needs `force`. */
   leave(options?: CallOptions & { readonly force?: boolean | undefined }): Promise<void>;
   inspect(options?: CallOptions): Promise<SwarmJson>;
   /** Changes settings, replaces keys, or both. */
   update(change: Change<SwarmJson>, options?: RotateOptions): Promise<void>;
   /** Starts a locked manager. */
   unlock(key: string, options?: CallOptions): Promise<void>;
-  /** Empty if autolock is off. */
+  /** Returns the unlock key, or an empty string if autolock is off. */
   unlockKey(options?: CallOptions): Promise<string>;
   /** Makes this manager the only one, after the majority was lost. */
   recover(request?: RecoveryRequestJson, options?: CallOptions): Promise<RecoveryJson>;
-  /** The bytes of an encrypted backup. Each part has the deadline. */
+  /** Downloads an encrypted backup. The timeout applies to each chunk. */
   backup(options?: BackupOptions): AsyncIterable<Uint8Array>;
-  /** Tells the swarm that a backup has been written whole. Managers of earlier releases answer with status 404. Wrappers need not have it. */
+  /** Records that a backup was written completely. Earlier managers respond with status 404. Optional for wrappers. */
   recordBackup?(
     options?: CallOptions & { readonly withVolumes?: boolean | undefined },
   ): Promise<void>;
   /** Makes this node, which is in no swarm, the only manager of the swarm in a backup. */
   restore(backup: AsyncIterable<Uint8Array>, options: RestoreOptions): Promise<RestoreJson>;
-  /** Ends the change to certificates of a swarm that began without them. With `force`, also if nodes have none yet. */
+  /** Completes the migration to node certificates in a swarm created without them. `force` completes it even if some nodes have none yet. */
   finishUpgrade(options?: CallOptions & { readonly force?: boolean | undefined }): Promise<void>;
-  /** The link to this manager's dashboard. Its token controls the swarm; that for a user expires, and has the role of the user. */
+  /** Returns a link to this manager's dashboard. Its token grants full control, unless the caller is a user: then the token expires and has the user's role. */
   dashboardLink(options?: CallOptions): Promise<string>;
   /** The Raft state of each manager. */
   managers(options?: CallOptions): Promise<ManagersJson>;
   /** The members and suspicions that this manager knows from gossip. */
   gossip(options?: CallOptions): Promise<GossipJson>;
-  /** The use of processors and memory on each node. */
+  /** Returns each node's CPU and memory usage. */
   load(options?: CallOptions): Promise<LoadJson>;
 }
 

@@ -17,7 +17,7 @@ export type Change<T extends { readonly Spec: unknown }, Spec = T["Spec"]> = (
   object: T,
 ) => Spec | Promise<Spec>;
 
-/** Reads an object, changes its spec and writes it. Resolves to the object's id and the node's answer. */
+/** Reads an object, changes its spec and writes it. Resolves to the object's id and the node's response. */
 export async function update<T extends MetaJson & { readonly Spec: unknown }>(
   http: Connection,
   pathTo: (id?: string) => string,

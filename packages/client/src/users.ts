@@ -15,11 +15,11 @@ export interface Users {
   list(options?: CallOptions): Promise<UserJson[]>;
   /** Creates a user with a first invitation. */
   create(user: UserRequestJson, options?: CallOptions): Promise<InvitationJson>;
-  /** What is absent stays. If the user loses a right, the user's connections close. */
+  /** Changes a user's rights. Omitted fields are unchanged. If the user loses a right, the user's connections close. */
   update(name: string, rights: Partial<UserRightsJson>, options?: CallOptions): Promise<UserJson>;
   /** Creates an invitation for one more key. It replaces an unused one. */
   invite(name: string, request?: InviteRequestJson, options?: CallOptions): Promise<InvitationJson>;
-  /** Also closes the user's connections. */
+  /** Removes a user and closes the user's connections. */
   remove(name: string, options?: CallOptions): Promise<void>;
   /** The user of this client. */
   whoAmI(options?: CallOptions): Promise<WhoAmIJson>;

@@ -9,7 +9,7 @@ export interface Variables {
   list(stack: string, options?: CallOptions): Promise<VariableJson[]>;
   /** The values by name, for the option `storedEnv` of `loadProject`. */
   values(stack: string, options?: CallOptions): Promise<Record<string, string>>;
-  /** Makes all changes or none, and can be repeated. No service changes before the next deployment. */
+  /** Applies the changes atomically and idempotently. Services are unaffected until the next deployment. */
   update(stack: string, changes: VariableUpdateJson, options?: CallOptions): Promise<void>;
 }
 

@@ -10,23 +10,23 @@ const IMPORT_TIMEOUT_MS = 86_400_000;
 const REMOVAL_TIMEOUT_MS = 300_000;
 const POLL_MS = 200;
 
-/** What a list of volumes contains. */
+/** Options for listing volumes. */
 export interface VolumeListOptions extends CallOptions {
-  /** Also the volumes that nodes have, but no pin names. */
+  /** Includes volumes that are not pinned. */
   readonly all?: boolean | undefined;
-  /** Asks the nodes for sizes, which can take some seconds. */
+  /** Queries the nodes for sizes, which can take some seconds. */
   readonly size?: boolean | undefined;
 }
 
-/** What to delete of a volume. The default deadline is five minutes. */
+/** Options for removing a volume. The default timeout is five minutes. */
 export interface VolumeRemoveOptions extends CallOptions {
   /** Deletes only the old copy on this node. */
   readonly node?: string | undefined;
 }
 
-/** How to move a volume. */
+/** Options for moving a volume. */
 export interface VolumeMoveOptions extends CallOptions {
-  /** Deletes a volume of this name that the target has. Otherwise the move fails then. */
+  /** Deletes a volume of the same name on the target. By default, the move fails if there is one. */
   readonly replace?: boolean | undefined;
   /** Uses the volume that the target has, as it is. */
   readonly noCopy?: boolean | undefined;
@@ -34,19 +34,19 @@ export interface VolumeMoveOptions extends CallOptions {
   readonly alone?: boolean | undefined;
 }
 
-/** How to import a volume. The deadline includes the upload; its default is a day. */
+/** Options for importing a volume. The timeout includes the upload; its default is a day. */
 export interface VolumeImportOptions extends Omit<VolumeMoveOptions, "noCopy"> {
   /** Default: the volume's node. */
   readonly node?: string | undefined;
 }
 
-/** How to export a volume. */
+/** Options for exporting a volume. */
 export interface VolumeExportOptions extends CallOptions {
   /** Called before the first part, if the node cannot keep all attributes of the files. */
   readonly onWarning?: ((warning: string) => void) | undefined;
 }
 
-/** How to export volumes from one instant. */
+/** Options for exporting a consistent snapshot of volumes. */
 export interface VolumeSnapshotOptions extends CallOptions {
   /** How long their containers may be paused. Default: as for their standby copies, or 5 seconds. */
   readonly maxPauseMs?: number | undefined;
@@ -60,43 +60,43 @@ export interface VolumeSnapshotOptions extends CallOptions {
   readonly node?: string | undefined;
 }
 
-/** How to start from a standby copy. */
+/** Options for a failover to a standby copy. */
 export interface VolumeFailoverOptions extends CallOptions {
   /** The `Store` of an entry of the volume's history. Default: the standby's own copy, or else the newest. */
   readonly store?: string | undefined;
-  /** Uses the copy also if some of its files are damaged. */
+  /** Uses the copy even if some of its files are damaged. */
   readonly allowDamage?: boolean | undefined;
   /** Lets one member of a cluster get other data while the others keep theirs. Default: that is refused. */
   readonly alone?: boolean | undefined;
 }
 
-/** How to restore a volume. */
+/** Options for restoring a volume. */
 export interface VolumeRestoreOptions extends CallOptions {
   /** The volume that gets the data. It need not exist. Default: the volume itself. */
   readonly into?: string | undefined;
   /** For a volume that is new, or whose node is lost. Default: the node that has the data. */
   readonly node?: string | undefined;
-  /** Leaves the `Others` of the point as they are. Default: they go back too, unless `into` is set. */
+  /** Leaves the recovery point's `Others` unchanged. By default they are restored too, unless `into` is set. */
   readonly only?: boolean | undefined;
   /** Lets one member of a cluster get other data while the others keep theirs. Default: that is refused. */
   readonly alone?: boolean | undefined;
-  /** A volume of each other member of its cluster, with an entry of that history. All go back together. Default: none. */
+  /** A volume and a history entry for each other cluster member. All are restored together. Default: none. */
   readonly members?: readonly { readonly name: string; readonly point: string }[] | undefined;
 }
 
-/** How to wait for a move. The deadline is that of each request, and of a manager that does not answer. */
+/** Options for waiting for a move. The timeout applies to each request, and to how long the manager may be unavailable. */
 export interface VolumeWaitOptions extends CallOptions {
   /** Called with each state of the volume while it moves. */
   readonly onProgress?: ((volume: PinnedVolumeJson) => void) | undefined;
 }
 
-/** The calls for local volumes that are pinned to a node, as a wrapper implements them. Later methods are optional here. */
+/** The methods for pinned volumes that a wrapper must implement. Methods added in later releases are optional. */
 export interface Volumes extends Partial<LaterVolumeMethods> {
   list(options?: VolumeListOptions): Promise<PinnedVolumeJson[]>;
   inspect(name: string, options?: CallOptions): Promise<PinnedVolumeJson>;
-  /** Begins a move, which the managers carry out. A move to the volume's own node cancels the current one. */
+  /** Starts a move, which the managers carry out. A move to the volume's own node cancels the current one. */
   move(name: string, node: string, options?: VolumeMoveOptions): Promise<PinnedVolumeJson>;
-  /** The files as they are, as a tar archive. Each part has the deadline. */
+  /** Downloads the live files as a tar archive. The timeout applies to each chunk. */
   export(name: string, options?: VolumeExportOptions): AsyncIterable<Uint8Array>;
   /** Uploads a tar archive, and begins a move that makes it the content of the volume. */
   import(
@@ -111,12 +111,9 @@ export interface Volumes extends Partial<LaterVolumeMethods> {
 }
 
 interface LaterVolumeMethods {
-  /** Begins a move to the standby copy of the volume, and of those that were copied with it. Their tasks lose all later writes. */
+  /** Starts a move to the standby copy of the volume, and of those that were copied with it. Their tasks lose all later writes. */
   failover(name: string, options?: VolumeFailoverOptions): Promise<PinnedVolumeJson>;
-  /**
-   * Volumes of one node from one instant: for each, a note with its name, and then a tar archive. It leaves out a volume
-   * that no task has created yet. Each part has the deadline. Managers of earlier releases answer with status 404.
-   */
+  /** Exports a consistent snapshot of volumes on one node. For each volume, it yields a record with the name and then a tar archive. Volumes that no task has created yet are omitted. The timeout applies to each chunk. Earlier managers respond with status 404. */
   exportTogether(
     names: readonly string[],
     options?: VolumeSnapshotOptions,
@@ -125,14 +122,11 @@ interface LaterVolumeMethods {
   remove(name: string, options?: VolumeRemoveOptions): Promise<void>;
 }
 
-/** The calls for the earlier data of volumes. @sealed */
+/** Methods for listing and restoring earlier states of a volume. @sealed */
 export interface VolumeRestores {
-  /** Asks the nodes for the points in time of a volume, and for its other copies. Managers of earlier releases answer with status 404. */
+  /** Queries the nodes for the recovery points of a volume, and for its other copies. Managers of earlier releases respond with status 404. */
   history(name: string, options?: CallOptions): Promise<VolumeHistoryJson>;
-  /**
-   * Begins a move that gives a volume the data of an entry of its history. With `into`, `point` can also be `now`. The
-   * replaced data become such an entry. Resolves to the volume that gets the data.
-   */
+  /** Starts restoring a volume from an entry in its history. With `into`, `point` can also be `now`. The replaced data becomes a new history entry. Resolves to the target volume. */
   restore(name: string, point: string, options?: VolumeRestoreOptions): Promise<PinnedVolumeJson>;
   /** As `import`, but the data that the archive replaces are set aside, as by `restore`. */
   restoreArchive(
@@ -224,7 +218,7 @@ async function waitForMove(
       volume = await http.call(endpoints.inspectVolume, { ...options, params: { name } });
       answeredAtMs = clock.now();
     } catch (error) {
-      // The move outlasts an election, and a restart of this manager.
+      // The move survives an election, and a restart of this manager.
       if (!mayPass(error) || clock.now() - answeredAtMs > (options.timeoutMs ?? http.timeoutMs))
         throw error;
     }

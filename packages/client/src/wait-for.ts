@@ -4,12 +4,12 @@ const POLL_MS = 250;
 
 export interface WaitOptions {
   readonly timeoutMs: number;
-  /** The time between two questions. Default: 250. */
+  /** The polling interval. Default: 250. */
   readonly pollMs?: number;
   readonly signal?: AbortSignal;
 }
 
-/** Asks until there is a result. Resolves to `undefined` after the deadline. */
+/** Polls until there is a result. Resolves to `undefined` after the deadline. */
 export async function waitFor<T>(
   { timeoutMs, pollMs = POLL_MS, signal }: WaitOptions,
   ask: () => Promise<T | undefined>,

@@ -15,13 +15,13 @@ const REQUEST_MS_MIN = 1_000;
 /** States of tasks that a node works on. Those in state `ready` wait, for example for their restart delay. */
 const ACTIVE = ["assigned", "accepted", "preparing", "starting", "running"];
 
-/** How to wait for a service. The end of the wait does not affect the service. */
+/** Options for waiting for a service. The end of the wait does not affect the service. */
 export interface WaitOptions {
   readonly signal?: AbortSignal | undefined;
-  /** Of the whole wait; may be `Infinity`. Default: 300,000. */
+  /** The timeout for the whole wait; may be `Infinity`. Default: 300,000. */
   readonly timeoutMs?: number | undefined;
   /**
-   * How long a result must last. This notices tasks that crash at once, and gives the managers time to begin an update.
+   * How long a result must last. This notices tasks that crash immediately, and gives the managers time to begin an update.
    * Default: 2,000.
    */
   readonly stableMs?: number | undefined;

@@ -111,13 +111,13 @@ export function withKnownWords(filters: Filters, key: string, known: readonly st
   return new Map(filters).set(key, words);
 }
 
-/** What users call an object. */
+/** The id and name by which users refer to an object. */
 export interface Named {
   readonly id: string;
   readonly name: string;
 }
 
-/** The object with this full id, else those with this name, else those whose id starts so. */
+/** Returns the objects that match by full id, else by name, else by id prefix. */
 export function objectsCalled<T extends Named>(objects: readonly T[], wanted: string): T[] {
   const exact = objects.find(({ id }) => id === wanted);
   if (exact !== undefined) return [exact];

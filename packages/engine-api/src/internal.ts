@@ -1,5 +1,5 @@
 /**
- * What only other packages of Waggle need. It can change in any release.
+ * Exports for other Waggle packages only. They can change in any release.
  * @packageDocumentation
  */
 export { hasStack } from "./access/access.ts";

@@ -4,7 +4,7 @@ export const REQUEST_BODY_BYTES_MAX: number = 2 * 1024 * 1024;
 export const PATH_PARAMETER_LENGTH_MAX = 1_024;
 /** Characters of a URL, as in Docker. Longer ones get status 414. Some clients repeat the body in the query. */
 export const URL_LENGTH_MAX: number = 1024 * 1024;
-/** Unknown fields that the warnings of one answer name. Others are counted. */
+/** Unknown fields that the warnings of one response name. Others are counted. */
 export const IGNORED_FIELDS_MAX = 32;
 /** Characters of such a field's path. Longer ones are cut. */
 export const IGNORED_FIELD_CHARS_MAX = 256;
@@ -26,13 +26,13 @@ export const REQUEST_TIMEOUT_MS = 60_000;
 export const JSON_VALUES_MAX = 10_000;
 /** Bytes of a request to deploy a stack, with all its secrets and configs. It must fit into one call to the leader. */
 export const STACK_BODY_BYTES_MAX: number = 3 * 1024 * 1024;
-/** Values in such a request: enough for 500 services with 200 each. */
+/** Values in a request to deploy a stack: enough for 500 services with 200 each. */
 export const STACK_JSON_VALUES_MAX = 100_000;
 /** Nesting depth of a request body. Deeper ones get status 400. A service spec has eight levels. */
 export const JSON_DEPTH_MAX = 64;
 /** Time for which a long list is written without serving other requests. */
 export const LIST_TURN_MS = 10;
-/** Milliseconds for which requests are started and answered in one turn of the event loop. Others wait for the next one. */
+/** Milliseconds for which requests are started and answered in one event-loop iteration. Others wait for the next one. */
 export const REQUESTS_TURN_MS = 5;
 /** How often `service logs --follow` looks for new tasks. It then reads their output from the start. */
 export const LOG_FOLLOW_INTERVAL_MS = 1_000;
@@ -43,9 +43,9 @@ export const LOG_FOLLOW_INTERVAL_MS = 1_000;
 export const LOG_READERS_MAX = 512;
 /** While following: time for which a line waits for earlier ones of other tasks, whose nodes may be slower. */
 export const LOG_ORDER_WAIT_MS = 100;
-/** Time for which the existing lines of a service wait for a task whose node does not answer. */
+/** Time for which the existing lines of a service wait for a task whose node does not respond. */
 export const LOG_BACKLOG_WAIT_MS = 5_000;
-/** The same while following, if the node does not say how many lines exist. The task may have none. */
+/** Time for which a followed log waits for a task whose node does not report its line count. The task may have no lines. */
 export const LOG_UNKNOWN_BACKLOG_WAIT_MS = 1_000;
 /**
  * Bytes of output that are read ahead for one client, from all tasks together. Each task has at least a frame of the node's protocol.
@@ -53,20 +53,20 @@ export const LOG_UNKNOWN_BACKLOG_WAIT_MS = 1_000;
 export const LOG_READ_AHEAD_BYTES: number = 2 * 1024 * 1024;
 /** Bytes of output that are collected for one write to the client. */
 export const LOG_WRITE_BYTES: number = 64 * 1024;
-/** Time for which logs are written without a turn for other work of the event loop. */
+/** Time for which logs are written before yielding to the event loop. */
 export const LOG_TURN_MS = 5;
-/** Nodes up to which each request for logs asks all for their kept logs. Beyond it, only a search does. */
+/** Swarm size up to which every log request queries all nodes for retained logs. In larger swarms, only searches do. */
 export const LOG_ALL_NODES_MAX = 32;
-/** Failed tasks that a log stream lists at its end. More are left out. */
+/** Failed tasks that a log stream lists at its end. More are omitted. */
 export const LOG_FAILURES_MAX = 16;
 /**
  * Time for the node's Docker Engine to answer requests whose result is combined with the swarm's, e.g. the list of
  * networks. After it only the swarm's part is returned.
  */
 export const ENGINE_TIMEOUT_MS = 10_000;
-/** The same for a ping, since the docker command waits only 2 s. After it the Engine's last answer counts. */
+/** Time for the Docker Engine to respond to a ping, since the docker command waits only 2 s. Then its last response is used. */
 export const ENGINE_PING_TIMEOUT_MS = 1_000;
-/** Bytes of such an answer. Larger ones are ignored. */
+/** Bytes of an Engine response that is combined with the swarm's. Larger ones are ignored. */
 export const ENGINE_ANSWER_BYTES_MAX: number = 16 * 1024 * 1024;
 
 /** Time before the end of the root certificate from which `/info` warns, in milliseconds: 180 days. */
@@ -76,7 +76,7 @@ export const ROOT_WARNING_MS = 15_552_000_000;
 export const CONTAINER_NETWORKS_MAX = 64;
 /** Events of tasks that a manager keeps, about 10 MB. A client that needs older ones gets a `gap` event. */
 export const TASK_EVENTS_MAX = 30_000;
-/** The same for events of services, nodes, networks, secrets and configs. */
+/** Events of services, nodes, networks, secrets and configs that a manager keeps. */
 export const OBJECT_EVENTS_MAX = 10_000;
 /** With less memory than this, a manager keeps fewer events in proportion. */
 export const EVENTS_MEMORY_BYTES = 4_000_000_000;
@@ -84,7 +84,7 @@ export const EVENTS_MEMORY_BYTES = 4_000_000_000;
 export const EVENT_ERROR_LENGTH_MAX = 512;
 /** Events that are read for one write to the client. */
 export const EVENTS_PER_WRITE = 256;
-/** Time for which events are written without a turn for other work of the event loop. */
+/** Time for which events are written before yielding to the event loop. */
 export const EVENT_TURN_MS = 5;
 
 /** Commands of `docker exec` that one manager remembers. The oldest ones that do not run are forgotten. */
@@ -99,30 +99,30 @@ export const UPLOAD_IDLE_MS_MAX = 30_000;
 /** Bytes of an archive for `docker cp` that are read before the response begins. Until then, an error can still be shown. */
 export const ARCHIVE_HELD_BYTES: number = 1024 * 1024;
 
-/** Largest value of a list's parameter `limit`. A page is read in one turn of the event loop. */
+/** Largest value of a list's parameter `limit`. A page is read in one event-loop iteration. */
 export const PAGE_OBJECTS_MAX = 10_000;
 /** Time for which a client that has closed its side may get no data. Then its connection is closed. */
 export const HALF_CLOSED_IDLE_MS = 10_000;
 
-/** The import of a volume ends if its upload stands still for this time. */
+/** Time without new bytes after which a volume import is aborted. */
 export const VOLUME_UPLOAD_IDLE_MS_MAX = 300_000;
 
-/** The start of an export through an Engine that is checked before the answer begins. */
+/** The start of an export through an Engine that is checked before the response begins. */
 export const VOLUME_EXPORT_HELD_BYTES: number = 4 * 1024 * 1024;
 
-/** How long the answer to a move waits to learn how its nodes copy. */
+/** How long the response to a move waits for the nodes to report their copy method. */
 export const VOLUME_WAY_WAIT_MS = 5_000;
 
-/** Tasks with which the log of a stack begins. With more, ended tasks are left out. If that is not enough, it is refused. */
+/** Tasks with which the log of a stack begins. With more, ended tasks are omitted. If that is not enough, it is refused. */
 export const STACK_LOG_TASKS_MAX = 500;
 
 /** Tasks that one request for CPU and memory measures. */
 export const USAGE_TASKS_MAX = 2_000;
 
-/** Nodes that such a request, or one for the traffic of routes, asks. Each gets a new connection. */
+/** Nodes that one request for usage or route traffic queries. Each needs a new connection. */
 export const USAGE_NODES_MAX = 250;
 
-/** Refusals of one user that a manager records within {@link RECORDED_REFUSALS_MS}. Later ones are only answered. */
+/** Refusals of one user that a manager records within {@link RECORDED_REFUSALS_MS}. Later ones are not recorded. */
 export const RECORDED_REFUSALS_MAX = 20;
 /** The time for which refusals are counted. */
 export const RECORDED_REFUSALS_MS = 60_000;
@@ -147,7 +147,7 @@ export const EXPORT_PROGRESS_MS = 1_000;
 /** How long the end of an export waits until its temporary copy is deleted. */
 export const EXPORT_CLEANUP_WAIT_MS = 20_000;
 
-/** How long the manager tries to delete each part of that copy. */
+/** How long the manager tries to delete each part of an export's temporary copy. */
 export const EXPORT_CLEANUP_MS_MAX = 600_000;
 
 /** Images and bundles from which one upload can take unchanged pieces. */

@@ -40,7 +40,7 @@ export interface LocalSwarmStatus {
   readonly nodeAddress: string;
   /** Whether this node is a manager and knows the leader. */
   readonly controlAvailable: boolean;
-  /** What is wrong, for users. Empty if nothing is. While locked, it is the answer to all requests for the swarm. */
+  /** What is wrong, for users. Empty if nothing is. While locked, it is the response to all requests for the swarm. */
   readonly error: string;
   /** `removed`: the managers have said that this node is not a member any more. */
   readonly errorReason?: "removed" | undefined;
@@ -83,7 +83,7 @@ export interface SwarmRecoveryRequest extends Pick<
   SwarmInitRequest,
   "listenAddress" | "advertiseAddress"
 > {
-  /** Changes nothing; the answer says what would change. */
+  /** Changes nothing; the response says what would change. */
   readonly dryRun: boolean;
 }
 
@@ -140,7 +140,7 @@ export interface SwarmPort {
   restore?(request: SwarmRestoreRequest): Promise<SwarmRestore>;
 }
 
-/** What a manager offers to users on other machines. */
+/** Invitations and dashboard links for remote users. */
 export interface UsersPort {
   /** The managers' ports for users, as `host:port`. */
   addresses(): readonly string[];
@@ -159,7 +159,7 @@ export interface SwarmRestoreRequest {
   /** As for `init`. Empty: not given. */
   readonly listenAddress: string;
   readonly advertiseAddress: string;
-  /** Of this node. `undefined`: as in the backup. */
+  /** This node's availability. `undefined`: as in the backup. */
   readonly availability: "active" | "pause" | "drain" | undefined;
   /** Whether to remove the workers too. */
   readonly withoutNodes: boolean;
@@ -215,7 +215,7 @@ export interface LogsPort {
    * cannot be reached.
    */
   taskLogs(task: Task, options: LogOptions): AsyncIterable<LogLine | readonly LogLine[]>;
-  /** Reaches all logs of a node, also those of removed tasks. Default: a search reports each node as missing. */
+  /** Connects to all logs of a node, including those of removed tasks. Default: a search reports each node as missing. */
   ofNode?(node: Node): Promise<NodeLogs>;
 }
 
@@ -261,7 +261,7 @@ export interface LocalEngine {
   readonly socketPath: string;
 }
 
-/** What a user wants for a container in one network. */
+/** The requested settings for a container in one network. */
 export interface WantedEndpoint {
   /** Id or name of the network. */
   readonly network: string;
@@ -272,7 +272,7 @@ export interface WantedEndpoint {
   readonly dns?: Readonly<Record<"servers" | "search" | "options", readonly string[]>> | undefined;
 }
 
-/** An address in a network of the swarm that is ready for a container. */
+/** An address in a swarm network that is ready for a container. */
 export interface PreparedEndpoint {
   /** Name of the network in the Docker Engine. */
   readonly engineNetwork: string;
@@ -283,19 +283,19 @@ export interface PreparedEndpoint {
   readonly dnsSearch?: readonly string[] | undefined;
   /** Further labels for a new container. */
   readonly labels?: Readonly<Record<string, string>> | undefined;
-  /** Called when the Engine has answered. Must free the address if no container has it, and must not reject. */
+  /** Called when the Engine has responded. Must free the address if no container has it, and must not reject. */
   finish(): Promise<void>;
 }
 
-/** Connects containers of the node's Docker Engine to networks of the swarm. Works on managers and workers. */
+/** Connects containers of the node's Docker Engine to swarm networks. Works on managers and workers. */
 export interface AttachmentsPort {
   /** Returns `undefined` if the swarm has no such network. Throws errors as {@link SwarmPort} or the control API does. */
   prepare(wanted: WantedEndpoint): Promise<PreparedEndpoint | undefined>;
-  /** Reports the present containers to the managers. Must not reject. */
+  /** Reports the current containers to the managers. Must not reject. */
   synchronise(): Promise<void>;
   /** Called before a container is started: restores networks that were removed from the Engine. Must not reject. */
   repair?(): Promise<void>;
-  /** The networks of the swarm that this node is connected to now. */
+  /** The swarm networks that this node is connected to now. */
   networks(): readonly Network[];
   /** Names by id, also of networks that the node has left: stopped containers and events still refer to them. Default: those of `networks`. */
   networkNames?(): ReadonlyMap<string, string>;
@@ -316,9 +316,9 @@ export interface MonitoringPort {
   load(): Promise<LoadJson>;
 }
 
-/** A manager's store of images and bundles. Digests are `sha256:` and 64 hexadecimal digits. */
+/** A manager's image and bundle store. Digests are `sha256:` and 64 hexadecimal digits. */
 export interface ArtifactsPort {
-  /** Those of the blobs that this manager lacks. It keeps the others for another day. */
+  /** Returns the digests of the blobs that this manager lacks, and keeps the others for another day. */
   missing(digests: readonly string[]): Promise<readonly string[]>;
   /** @param bases - Those that unpack `content`, if the upload is packed. */
   upload(
@@ -334,7 +334,7 @@ export interface ArtifactsPort {
   basesOf?(digests: readonly string[]): UploadBases;
 }
 
-/** Both ends of a packed upload know its formats; the API only passes the bytes on. */
+/** The base artifacts of a delta upload. Its formats are opaque to the API, which only forwards the bytes. */
 export interface UploadBases {
   /** Lists the pieces of their blobs, except those with these digests. */
   index(except: readonly string[]): AsyncIterable<Uint8Array>;
@@ -342,7 +342,7 @@ export interface UploadBases {
   unpack(packed: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array>;
 }
 
-/** Everything that the API needs from the node. `control` returns `undefined` on workers. */
+/** The dependencies that the node provides to the API. "Port" means an interface here, not a TCP port. `control` returns `undefined` on workers. */
 export interface EnginePorts {
   control(): ControlApi | undefined;
   readonly swarm: SwarmPort;
@@ -351,14 +351,14 @@ export interface EnginePorts {
   readonly tasks?: TasksPort | undefined;
   /** `undefined` outside of a swarm. Default: only managers show tasks. */
   localTasks?(): LocalTasksPort | undefined;
-  /** Reaches the volumes of a node, until `signal` is aborted. Default: volumes cannot be exported or imported. */
+  /** Connects to the volumes of a node, until `signal` is aborted. Default: volumes cannot be exported or imported. */
   volumes?(node: Node, signal: AbortSignal): Promise<VolumeAccess>;
-  /** Asks a node for the CPU and memory of its tasks. Rejects with the reason. Default: its request gets status 501. */
+  /** Queries a node for the CPU and memory of its tasks. Rejects with the reason. Default: its request gets status 501. */
   usage?(
     node: Node,
     request: { readonly taskIds: readonly string[]; readonly withHistory: boolean },
   ): Promise<readonly TaskUsage[]>;
-  /** Asks a node for its disks, and for what takes their room. Rejects with the reason. Default: its request gets status 501. */
+  /** Queries a node for its disks, and for what uses their space. Rejects with the reason. Default: its request gets status 501. */
   disks?(node: Node): Promise<DiskReport>;
   /** Asks a node how many requests it has answered for these routes. Rejects with the reason. Default: its request gets status 501. */
   routeTraffic?(
@@ -371,7 +371,7 @@ export interface EnginePorts {
    * Default: none.
    */
   engine?(): LocalEngine | undefined;
-  /** `undefined` outside of a swarm. Default: containers cannot join networks of the swarm. */
+  /** `undefined` outside of a swarm. Default: containers cannot join swarm networks. */
   attachments?(): AttachmentsPort | undefined;
   /** Returns `undefined` on workers. Default: there are only the events of the Docker Engine. */
   events?(): EventsPort | undefined;

@@ -14,14 +14,14 @@ import { count } from "../format.ts";
 import type { NodeRow, ServiceRow, StackRow } from "@waggle/node/dashboard";
 import { type Difference, differences } from "./differences.tsx";
 
-/** Something that a user can do. */
+/** A user action with a preview and a confirmation step. */
 export interface Action {
   readonly title: string;
-  /** The label of the button that carries it out. */
+  /** The label of the confirmation button. */
   readonly verb: string;
-  /** The first value of the number that the user chooses, if the action has one. */
+  /** The initial replica count, if the action lets the user choose one. */
   readonly replicas?: number | undefined;
-  /** Changes nothing. Rejects if the change would be refused. */
+  /** Computes the effect without changing anything. Rejects if the change would be refused. */
   preview(replicas: number): Promise<Preview>;
 }
 
@@ -31,9 +31,9 @@ export interface Preview {
   readonly plan?: PlanJson | undefined;
   readonly stackPlan?: StackPlanJson | undefined;
   readonly note?: string | undefined;
-  /** Refused if the spec has changed since the preview. */
+  /** Applies the change. Fails if the spec has changed since the preview. */
   readonly apply: () => Promise<unknown>;
-  /** What to say afterwards. */
+  /** The message to show on success. */
   readonly done: string;
   readonly undo?: Action | undefined;
 }
@@ -76,7 +76,7 @@ export function rollBack(service: ServiceRow): Action {
   };
 }
 
-/** Without a number, to the last good revision before the present one. */
+/** Rolls a stack back to `revision`, by default the last good revision before the current one. */
 export function rollBackStack(stack: StackRow, revision?: number): Action {
   const params = { id: stack.name };
   const { number, state } = stack.revision;
@@ -121,7 +121,7 @@ export function restoreTemplate(
   return { title: `Take ${service.name} back to version ${version}`, verb: "Go back", preview };
 }
 
-/** Keeps the counter of restarts, and the field `Runtime`, which the spec of a task lacks. */
+/** Replaces a spec's task template. Keeps the restart counter and `Runtime`, which a task's spec lacks. */
 export function withTemplate(spec: ServiceSpecJson, template: TaskSpecJson): ServiceSpecJson {
   const { ForceUpdate = 0, Runtime } = spec.TaskTemplate;
   return { ...spec, TaskTemplate: { ...template, ForceUpdate, Runtime } };
@@ -177,7 +177,7 @@ function read({ id }: ServiceRow): Promise<ServiceJson> {
 
 type NewSpec = Pick<Preview, "done" | "note" | "undo"> & { readonly spec: ServiceSpecJson };
 
-/** The preview of an action that changes the present spec of a service. */
+/** The preview of an action that changes the current spec of a service. */
 function previewSpec(
   service: ServiceRow,
   change: (spec: ServiceSpecJson, replicas: number) => NewSpec,

@@ -9,7 +9,7 @@ import type { Action, Preview } from "./actions.ts";
 import { Differences } from "./differences.tsx";
 import { Plan, StackPlan } from "./plans.tsx";
 
-/** A user who types a number gets one preview, not one per digit. */
+/** The debounce delay, so that typing a number triggers one preview instead of one per digit. */
 const TYPING_MS = 200;
 
 const openAction = signal<Action | undefined>(undefined);
@@ -96,7 +96,7 @@ function Dialog({ action }: { readonly action: Action }) {
   );
 }
 
-/** Returns nothing while the preview is not that of these arguments. */
+/** Loads an action's preview. Returns nothing until the preview matches the current arguments. */
 function usePreview(
   action: Action,
   replicas: string,
@@ -141,7 +141,7 @@ function describeFailure(cause: unknown): string {
   return "The spec was changed after the preview. Nothing changed. This is the new preview.";
 }
 
-/** Names the last action, and offers its undo. It stays until it is closed. */
+/** Reports the last action and offers to undo it, until the user closes the notice. */
 export function Outcome() {
   const applied = lastApplied.value;
   return (

@@ -1,8 +1,8 @@
-// What the page offers to its user. The manager checks each request itself.
+// Decides which controls the page shows. The manager still authorizes each request.
 import { signal } from "@preact/signals";
 import type { LiveMessage } from "@waggle/node/dashboard";
 
-/** Absent: an administrator, with the token of the swarm. */
+/** The current user. Absent for an administrator who uses the swarm token. */
 export const caller = signal<Extract<LiveMessage, { type: "hello" }>["caller"]>(undefined);
 
 export function isAdmin(): boolean {

@@ -21,11 +21,11 @@ import {
   tasksByService,
 } from "./swarm.ts";
 
-/** Tasks that have not ended, or still fade. */
+/** Tasks that have not ended, or are still fading out. */
 const tasks = new Map<string, TaskRow>();
-/** The last task with a node of each replica, by service. */
+/** The most recently placed task of each replica, by service. */
 const placed = new Map<string, Map<number, TaskRow>>();
-/** While the whole state arrives: the known objects that it has not had yet. */
+/** During a full sync: the known objects that the manager has not sent again yet. */
 let unconfirmed: Set<string> | undefined;
 
 export function beginState(): void {
@@ -122,7 +122,7 @@ function end(task: TaskRow): void {
   );
 }
 
-/** A replica moves when its next task gets another node. */
+/** Records a task's node. A replica has moved if its next task is placed on a different node. */
 function notePlace(task: TaskRow, before: TaskRow | undefined): void {
   const { id, serviceId, replica, nodeId } = task;
   if (replica === undefined || nodeId === "" || !services.value.has(serviceId)) return;
@@ -138,7 +138,7 @@ function notePlace(task: TaskRow, before: TaskRow | undefined): void {
   if (task.restarts === undefined) report(text, "task", id);
 }
 
-/** The id can be that of a task, node or service. */
+/** Removes the task, node or service with this id. */
 function forget(id: string): void {
   const task = tasks.get(id);
   if (task !== undefined && !task.hasEnded) {

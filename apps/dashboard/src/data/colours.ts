@@ -4,7 +4,7 @@ const COLOURS = 12;
 const colours = new Map<string, string>();
 let used = 0;
 
-/** Services get the colours in the order in which the page learns of them. */
+/** Assigns colours to services in the order in which the page first sees them. */
 export function assignColour(serviceId: string): void {
   if (!colours.has(serviceId)) colours.set(serviceId, `colour-${used++ % COLOURS}`);
 }
@@ -13,7 +13,7 @@ export function forgetColour(serviceId: string): void {
   colours.delete(serviceId);
 }
 
-/** The class of an element that belongs to the service. Unlike with inline styles, the browser computes its style once. */
+/** Returns the CSS class for a service's colour. Unlike an inline style, a class is computed only once. */
 export function colourOf(serviceId: string): string {
   return colours.get(serviceId) ?? "colour-none";
 }

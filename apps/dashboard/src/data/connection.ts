@@ -33,7 +33,7 @@ export async function stayConnected(): Promise<void> {
   }
 }
 
-/** Hidden tabs give up their connections, because a browser opens only six to one server. */
+/** Waits until the tab is visible. Hidden tabs disconnect, because a browser opens only six connections per server. */
 async function untilVisible(): Promise<void> {
   while (document.hidden) {
     await new Promise((resolve) =>
@@ -68,7 +68,7 @@ async function follow(): Promise<void> {
   else connection.value = document.hidden ? "paused" : "lost";
 }
 
-/** `EventSource` cannot send the token in a header. */
+/** Parses server-sent events. `EventSource` is unsuitable because it cannot send the token in a header. */
 async function* messagesOf(response: Response): AsyncGenerator<LiveMessage> {
   const decoder = new TextDecoder();
   let rest = "";

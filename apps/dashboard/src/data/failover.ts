@@ -9,10 +9,7 @@ import { nodes, server } from "./swarm.ts";
 const isHttps = location.protocol === "https:";
 let isLeaving = false;
 
-/**
- * Checks that the program at `origin` is this manager, without sending the token. Any user of the machine can take the
- * port of a manager that has stopped. Over HTTPS, the certificate is the proof. `undefined` if it is not, or does not answer.
- */
+/** Verifies that the server at `origin` is the expected manager, without sending the token: any local user could take over a stopped manager's port. Over HTTPS, the certificate is the proof. Returns `undefined` if the server fails the check or does not respond. */
 export async function askForProof(origin: string, expected: Server): Promise<Proof | undefined> {
   const nonce = crypto.randomUUID();
   const bytes = (text: string) => new TextEncoder().encode(text);

@@ -18,7 +18,7 @@ export interface Application {
   readonly stack?: StackRow | undefined;
 }
 
-/** By name. */
+/** All applications, sorted by name. */
 export const applications = computed<readonly Application[]>(() => {
   const all = new Map<string, Application & { readonly services: ServiceRow[] }>();
   for (const stack of stacks.value.values())
@@ -53,7 +53,7 @@ export function healthOfService(service: ServiceRow): Health {
   return { tone: running < wanted || crashes || isPaused ? "warn" : "good", text };
 }
 
-/** A rollback runs no jobs, so their outcome is that of a revision that is gone. */
+/** Whether a job is left over from a rolled-back revision. A rollback runs no jobs, so the job's outcome is outdated. */
 function isLeftByRollback({ stack, isScheduled, createdAtMs }: ServiceRow): boolean {
   const { revision } = [...stacks.value.values()].find(({ name }) => name === stack) ?? {};
   return revision?.rollbackTo !== undefined && !isScheduled && createdAtMs <= revision.createdAtMs;

@@ -5,9 +5,8 @@ export interface OtherManager extends Server {
 }
 
 /**
- * The dashboards at which the page may continue. On loopback, none has the port of the present manager: if that has stopped,
- * any user may have taken its port, and pass on the proof of another manager.
- * @param page - The page's address. Behind a tunnel, its port is not that of `present`.
+ * Returns the dashboards that the page can fail over to. On loopback, the current manager's port is excluded: once that manager stops, any user could take the port and relay another manager's proof.
+ * @param page - The page's address. Behind a tunnel, its port differs from the port of `present`.
  */
 export function otherManagers(
   nodes: Iterable<Pick<NodeRow, "id" | "dashboardPort" | "dashboardAddress">>,

@@ -10,7 +10,7 @@ export type ConnectionState = "connecting" | "live" | "lost" | "paused" | "refus
 
 export const connection = signal<ConnectionState>("connecting");
 
-/** The manager answered with an error. */
+/** The manager responded with an error. */
 export class RequestError extends Error {
   readonly status: number;
   readonly reason: ClientErrorReason | undefined;
@@ -36,7 +36,7 @@ export async function sendWithToken(path: string, init: RequestInit): Promise<Re
   throw new RequestError(response.status, text ?? `status ${response.status}`, reason ?? undefined);
 }
 
-/** Sends nothing while the connection is lost: another program may have the manager's port then. */
+/** Sends a request, but only while connected. Otherwise another program may have taken the manager's port. */
 export function request(path: string, init: RequestInit = {}): Promise<Response> {
   if (connection.peek() === "live") return sendWithToken(path, init);
   return Promise.reject(

@@ -41,19 +41,19 @@ export function roleOf({ id, isManager }: NodeRow): string {
   return id === leaderId.value ? "leader" : "manager";
 }
 
-/** The state, or a problem or the availability if that matters more. */
+/** Returns a node's display status: its state, unless a problem or its availability matters more. */
 export function conditionOf({ state, availability, problems }: NodeRow): string {
   if (state !== "ready") return state;
   if (problems !== undefined) return "impaired";
   return availability === "active" ? state : availability;
 }
 
-/** Does not subscribe to the services: their names never change. */
+/** Returns a service's name without subscribing to changes, since names never change. */
 export function serviceName(id: string): string {
   return services.peek().get(id)?.name ?? "removed";
 }
 
-/** Without the name of its stack: `api` for `shop_api`. */
+/** Strips the stack prefix: `shop_api` becomes `api`. */
 export function shortName(name: string, stack: string): string {
   return stack !== "" && name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name;
 }
@@ -80,7 +80,7 @@ export function isRunning(task: TaskRow): boolean {
   return task.state === "running" && isWanted(task);
 }
 
-/** Whether it waits to replace a task that ended by itself, or has run only briefly after several such tasks. */
+/** Whether a task is in a crash loop: it is waiting to replace a task that exited, or has run only briefly after several exits. */
 export function isCrashing(task: TaskRow): boolean {
   const { restarts = 0, state, atMs } = task;
   if (restarts === 0 || !isWanted(task)) return false;
@@ -97,7 +97,7 @@ export function phaseOf(task: TaskRow): Phase {
   return task.state === "running" ? "running" : "starting";
 }
 
-/** The state for people. A node that is down cannot report that its tasks have stopped. */
+/** Returns a task's display state. A node that is down cannot report that its tasks have stopped. */
 export function stateOf(task: TaskRow): string {
   const phase = phaseOf(task);
   if (phase === "crashing") return task.state === "running" ? "unstable" : "restarting";

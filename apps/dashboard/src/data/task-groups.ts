@@ -6,7 +6,7 @@ interface Group {
   readonly revision: Signal<number>;
 }
 
-/** Tasks by node or by service. A component that reads a group is drawn again only when that group changes. */
+/** Tasks by node or by service. A component that reads a group is re-rendered only when that group changes. */
 export class TaskGroups {
   readonly #groups = new Map<string, Group>();
   readonly #sizeMax: number;
@@ -38,7 +38,7 @@ export class TaskGroups {
     if (group?.tasks.delete(taskId) === true) group.revision.value += 1;
   }
 
-  /** For a node or service that was deleted. */
+  /** Removes the group of a deleted node or service. */
   deleteGroup(key: string): void {
     this.#groups.delete(key);
   }

@@ -5,11 +5,11 @@ import type { JsonUrl } from "./endpoints.ts";
 import { connection, getJson, RequestError } from "./request.ts";
 import { leaderId } from "./swarm.ts";
 
-/** The error while the Engine API cannot answer. */
+/** The error while the Engine API cannot respond. */
 export const NEEDS_LEADER = "This is shown when the swarm has a leader.";
 
 export interface Loaded<T> {
-  /** The last answer. It stays while the next one is read, and during an error that may pass. */
+  /** The last response. It is kept while reloading, and during transient errors. */
   readonly data?: T | undefined;
   readonly error?: string | undefined;
 }
@@ -56,7 +56,7 @@ export function useJson<T>(path: JsonUrl<T>, revision: number | string = 0): Loa
   return lacksLeader ? { error: NEEDS_LEADER } : {};
 }
 
-/** `mayPass`: the error may be gone at the next attempt, for example after an election. */
+/** Fetches JSON, and reports whether an error is transient, for example during an election. */
 async function load<T>(path: string): Promise<Loaded<T> & { readonly mayPass: boolean }> {
   try {
     return { data: await getJson<T>(path), mayPass: false };

@@ -67,7 +67,7 @@ export class LogReader {
   }
 }
 
-/** Without the codes of terminals, and cut if it is long. */
+/** Strips terminal escape codes, and truncates long lines. */
 export function shownText(line: string): string {
   const text = line.replaceAll(TERMINAL_CODES, "");
   return text.length > LOG_LINE_LENGTH_MAX ? `${text.slice(0, LOG_LINE_LENGTH_MAX)}…` : text;

@@ -22,7 +22,7 @@ const AT_END_PIXELS = 24;
 interface LogViewProps extends LogSource {
   /** The services whose tasks write the lines. */
   readonly serviceIds: readonly string[];
-  /** Its name is left out of the names of tasks. */
+  /** The stack whose prefix is omitted from task names. */
   readonly stack?: string;
 }
 
@@ -100,7 +100,7 @@ function LiveLog({ serviceIds, stack = "", ...source }: LogViewProps) {
   );
 }
 
-/** The stream names the tasks that it cannot read only at its end. */
+/** Returns a notice about unreadable tasks, because the stream reports them only when it ends. */
 function missingText(tasks: readonly TaskRow[]): string {
   const down = [...new Set(tasks.map(({ nodeId }) => nodeId))].filter(
     (id) => nodes.value.get(id)?.state === "down",

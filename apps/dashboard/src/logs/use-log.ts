@@ -10,7 +10,7 @@ const QUERY = "stdout=1&stderr=1&timestamps=1&details=1";
 
 export interface Log {
   readonly lines: readonly LogLine[];
-  /** Present when no more lines come. It has the error, if there was one. */
+  /** Set when the stream has ended. Contains the error message, if any. */
   readonly end?: string | undefined;
 }
 

@@ -52,7 +52,7 @@ export function NodeColumn({ node, search, hasNames }: NodeProps & { readonly ha
   );
 }
 
-/** A node of a large swarm. Its tasks are drawn again only when they change. */
+/** A node of a large swarm. Its tasks are re-rendered only when they change. */
 export function NodeCell({ node, search, cpu }: NodeProps & { readonly cpu: number | undefined }) {
   const revision = tasksByNode.revision(node.id);
   const { running, squares } = useMemo(() => {

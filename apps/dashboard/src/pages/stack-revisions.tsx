@@ -32,7 +32,7 @@ export function Revisions({ stack }: { readonly stack: StackRow }) {
   );
 }
 
-/** When it was made, and by which user. */
+/** Shows when a revision was created, and by whom. */
 export function Origin({ revision }: { readonly revision: RevisionRow }) {
   return (
     <>

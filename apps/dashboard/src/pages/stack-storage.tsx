@@ -82,7 +82,7 @@ function Volumes({ stack, volumes }: { readonly stack: string } & Pick<Storage, 
   );
 }
 
-/** Of a pinned volume, the copy that tasks use. Of another one, the copies on all nodes. */
+/** Shows a volume's size: the active copy if it is pinned, or else the copies on all nodes. */
 function Size({ volume }: { readonly volume: PinnedVolumeJson | undefined }) {
   const { Node: pinned, Copies: copies = [] } = volume ?? {};
   const used = copies.filter(({ Node }) => pinned === undefined || Node.ID === pinned.ID);

@@ -24,7 +24,7 @@ import { StoragePanel } from "./stack-storage.tsx";
 
 const TABS = { "": "Overview", logs: "Logs" };
 
-/** `id` is the name as the address has it. */
+/** The page of one stack. `id` is its name as encoded in the URL. */
 export function StackPage({ id, tab }: { readonly id: string; readonly tab: string }) {
   const application = applications.value.find(({ name }) => pageOfStack(name) === `#/stacks/${id}`);
   if (application === undefined)

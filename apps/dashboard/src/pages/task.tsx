@@ -30,7 +30,7 @@ export function TaskPage(props: { readonly id: string; readonly tab: string }) {
   const revision = row === undefined ? "" : `${row.state} ${row.desired} ${row.error ?? ""}`;
   const { data, error } = useJson<TaskJson>(`/api/tasks/${id}`, revision);
   const task = (known.current = data ?? known.current);
-  // The first answer names the service. From then on, a change of the task draws this page again.
+  // The first response identifies the service. From then on, each change to the task re-renders the page.
   const live = task && tasksByService.list(task.ServiceID).find((each) => each.id === id);
   const mayRead = mayDeploy(services.value.get(task?.ServiceID ?? "")?.stack);
   const tab = mayRead && props.tab in TABS ? props.tab : "";

@@ -107,7 +107,7 @@ export function Filter(props: {
   );
 }
 
-/** Rows without a value are left out. */
+/** A list of labels and values. Rows without a value are omitted. */
 export function Facts({ rows }: { readonly rows: Readonly<Record<string, ComponentChildren>> }) {
   const shown = Object.entries(rows).filter(([, value]) => value !== undefined && value !== "");
   return (
@@ -122,7 +122,7 @@ export function Facts({ rows }: { readonly rows: Readonly<Record<string, Compone
   );
 }
 
-/** `share` is from 0 to 1. */
+/** A progress bar. `share` ranges from 0 to 1. */
 export function Bar({ share, tone = "" }: { readonly share: number; readonly tone?: string }) {
   return (
     <span class={`bar ${tone}`} aria-hidden="true">
@@ -147,7 +147,7 @@ export function Meter({
   );
 }
 
-/** `isShort`: without the name of its stack. */
+/** A link to a service. `isShort` omits the stack prefix. */
 export function ServiceLink({ id, isShort }: { readonly id: string; readonly isShort?: boolean }) {
   const stack = isShort === true ? services.peek().get(id)?.stack : undefined;
   return (
@@ -165,7 +165,7 @@ export function NodeLink({ id }: { readonly id: string }) {
   return id === "" ? <>–</> : <a href={`#/nodes/${id}`}>{nodeName(id)}</a>;
 }
 
-/** Stands for a value that no node has reported. */
+/** A placeholder for a value that no node has reported. */
 export function Unknown() {
   return <span class="muted">unknown</span>;
 }

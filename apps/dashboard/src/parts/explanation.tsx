@@ -7,7 +7,7 @@ import { formatTime } from "../format.ts";
 import { LastOutput } from "../logs/last-output.tsx";
 import { ErrorText, Panel } from "./basics.tsx";
 
-/** Advice that the page follows itself. Managers of earlier releases name `docker`. */
+/** Matches the advice to read a task's logs, which the page shows inline. Earlier managers suggest `docker`. */
 const READ_OUTPUT = /`(?:docker|swarm-node) service logs (\w{25})`/;
 
 const EXPLAIN = {
@@ -40,7 +40,7 @@ export function Explanation(props: {
   );
 }
 
-/** Only the first failure has its output, because each one is a request to a node. Others link to their tasks. */
+/** Lists findings. Only the first failure shows its output, which costs a request to a node. The others link to their tasks. */
 export function Findings(props: {
   readonly findings: readonly FindingJson[];
   readonly showsOutput?: boolean;

@@ -27,7 +27,7 @@ export function RouteLink({ route }: { readonly route: RouteJson }) {
   );
 }
 
-/** The routes of one stack or service. Only while it is shown, the nodes are asked for their counters. */
+/** Shows the routes of one stack or service. The nodes' counters are polled only while it is visible. */
 export function Routes(props: {
   readonly routes: readonly RouteJson[];
   readonly of: { readonly stack: string } | { readonly service: string };

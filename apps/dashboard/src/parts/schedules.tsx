@@ -10,7 +10,7 @@ import { formatDuration, formatTime } from "../format.ts";
 import { Age, Badge, ErrorText, Panel, ServiceLink } from "./basics.tsx";
 import { Table } from "./table.tsx";
 
-/** A run changes its service, so these are read again only when one of the services changes. */
+/** Loads scheduled jobs. Every run changes its service, so they reload only when a service changes. */
 function useJobs(services: readonly ServiceRow[]) {
   const { data, error } = useJson(
     apiUrl(endpoints.listJobs, {}),

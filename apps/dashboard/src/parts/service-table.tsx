@@ -11,7 +11,7 @@ export function ServiceTable(props: {
   readonly services: readonly ServiceRow[];
   readonly usage: UsageJson | undefined;
   readonly routes?: readonly RouteJson[];
-  /** On the page of a stack, its name is left out. */
+  /** On the page of a stack, its name is omitted. */
   readonly isOfOneStack?: boolean;
   readonly empty: string;
 }) {

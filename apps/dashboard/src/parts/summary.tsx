@@ -10,7 +10,7 @@ export const totals = computed(() => {
   return { running: sum("running"), wanted: sum("wanted") };
 });
 
-/** The whole swarm in four figures. */
+/** Summarizes the swarm in four numbers. */
 export function Summary() {
   const all = sortedNodes.value;
   const share = (label: string, part: number, whole: number) => (

@@ -9,7 +9,7 @@ interface TableProps<T> {
   readonly rows: readonly T[];
   readonly keyOf: (row: T) => string;
   /**
-   * By heading. A column is left out if all its cells are `undefined`. On a phone, the first two cells are the title of
+   * The cell renderers, by heading. A column is omitted if all its cells are `undefined`. On a phone, the first two cells are the title of
    * their row, and the others follow with their headings.
    */
   readonly columns: Readonly<Record<string, (row: T) => ComponentChildren>>;

@@ -7,7 +7,7 @@ import type { TaskRow } from "@waggle/node/dashboard";
 
 interface TilesProps {
   readonly tasks: readonly TaskRow[];
-  /** In lower case. Tasks of services without it in their names are pale. */
+  /** The lower-case search text. Tasks whose service name does not match are dimmed. */
   readonly search?: string;
 }
 

@@ -48,7 +48,7 @@ function titleOf({ ClientErrors: refused }: RouteCountsJson, counter: Counter): 
     : "Requests with a status 5xx";
 }
 
-/** Only sums over the same nodes can be compared. */
+/** Computes a rate from two samples, which must cover the same nodes. */
 function ratePerMinute(
   before: RouteTrafficJson,
   now: RouteTrafficJson,

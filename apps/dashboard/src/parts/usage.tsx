@@ -88,7 +88,7 @@ function peakOf(points: Points): number {
   return Math.max(0, ...points.map((point) => point ?? 0));
 }
 
-/** Begins at zero. Each stretch without a gap is a line, with the area below it. */
+/** An area chart whose axis starts at zero. Gaps in the data break the line. */
 function Plot({ measure, points }: { readonly measure: Measure; readonly points: Points }) {
   const top = Math.max(MEASURES[measure].least, peakOf(points)) * 1.15;
   const start = Math.max(0, POINTS - points.length);

@@ -49,7 +49,7 @@ export async function runCommand(
   return (await getJson<{ readonly ExitCode: number | null }>(`/api/exec/${id}/json`)).ExitCode;
 }
 
-/** Sends one request at a time, so that the keys keep their order. */
+/** Returns a function that sends terminal input, one request at a time to keep keystrokes in order. */
 function inputTo(path: string): (text: string) => void {
   let waiting = "";
   let isSending = false;
@@ -69,7 +69,7 @@ function inputTo(path: string): (text: string) => void {
   };
 }
 
-/** A tab that was hidden needs a moment to connect again. */
+/** Waits for the connection. A tab that was hidden needs a moment to reconnect. */
 async function untilLive(): Promise<void> {
   if (connection.peek() === "live") return;
   await new Promise<void>((resolve) => {

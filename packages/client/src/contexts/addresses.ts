@@ -1,6 +1,6 @@
 import { invalidArgument } from "./errors.ts";
 
-/** A machine as ssh reaches it. */
+/** The SSH address of a machine. */
 export interface SshAddress {
   /** `ssh://[USER@]HOST[:PORT][/SOCKET]` */
   readonly url: string;
@@ -14,7 +14,7 @@ export interface SshAddress {
 const SSH_ADDRESS =
   /^(?:ssh:\/\/)?(\w[\w.@-]*@)?(\w[\w.-]*|\[[\da-f:.]+\])(?::([1-9]\d{0,4}))?(?:\/|(\/[\w./+@-]+))?$/i;
 
-/** The prefix `ssh://` is optional. @throws ContextError */
+/** Parses an SSH address. The prefix `ssh://` is optional. @throws ContextError */
 export function readSshAddress(text: string): SshAddress {
   const [, user = "", host, port, socket] = SSH_ADDRESS.exec(text) ?? [];
   if (host === undefined || Number(port) > 65_535)
@@ -34,7 +34,7 @@ export function sshTarget({ destination, port }: SshAddress): string[] {
   return [...(port === undefined ? [] : ["-p", port]), "--", destination];
 }
 
-/** A manager's port for users. */
+/** The address of a manager's TLS port for users. */
 export interface TlsAddress {
   /** `tls://HOST:PORT` */
   readonly url: string;
@@ -51,7 +51,7 @@ export function isTlsUrl(text: string): boolean {
   return text.startsWith("tls://");
 }
 
-/** The prefix `tls://` is optional. @throws ContextError */
+/** Parses a TLS address. The prefix `tls://` is optional. @throws ContextError */
 export function readTlsAddress(text: string): TlsAddress {
   const [, host, port = DEFAULT_USER_PORT] = TLS_ADDRESS.exec(text) ?? [];
   if (host === undefined || Number(port) > 65_535)

@@ -6,7 +6,7 @@ import { readTlsAddress, type TlsAddress } from "./addresses.ts";
 import { ContextError, invalidArgument } from "./errors.ts";
 import { writeWhole } from "./write-whole.ts";
 
-/** What a user needs for mutual TLS with the managers, as PEM. */
+/** A user's credentials for mutual TLS with the managers, as PEM. */
 export interface Credentials {
   readonly authority: string;
   readonly certificate: string;
@@ -20,7 +20,7 @@ export const CREDENTIAL_FILES = {
   key: "key.pem",
 } as const;
 
-/** The beginning of a context as one word. */
+/** The prefix of an exported context. */
 export const EXPORT_PREFIX = "WGLCTX-1-";
 
 /** @throws ContextError `unreadable` */
@@ -35,7 +35,7 @@ export function readCredentials(folder: string): Credentials {
   }
 }
 
-/** Only this user can read the files. @throws ContextError `unwritable` */
+/** Writes the credentials to files that only this user can read. @throws ContextError `unwritable` */
 export async function writeCredentials(folder: string, credentials: Credentials): Promise<void> {
   await mkdir(folder, { recursive: true, mode: 0o700 });
   for (const part of ["authority", "certificate", "key"] as const) {
@@ -51,13 +51,17 @@ export interface ExportedContext {
   readonly credentials: Credentials;
 }
 
-/** One word, so that CI systems can hide it in logs. */
+/** Serializes a context as a single word, so that CI systems can mask it in logs. */
 export function formatExport({ machines, credentials }: ExportedContext): string {
   const json = JSON.stringify({ ...credentials, machines: machines.map(({ url }) => url) });
   return EXPORT_PREFIX + Buffer.from(json).toString("base64url");
 }
 
-/** @param source - Where the text is from. Errors never contain the text. @throws ContextError */
+/**
+ * Parses an exported context. Errors never contain the text.
+ * @param source - Where the text came from.
+ * @throws ContextError
+ */
 export function parseExport(text: string, source: string): ExportedContext {
   try {
     const json = Buffer.from(text.trim().slice(EXPORT_PREFIX.length), "base64url").toString();
@@ -66,7 +70,7 @@ export function parseExport(text: string, source: string): ExportedContext {
     if (parts.every((part) => typeof part === "string"))
       return { machines: machines.map(readTlsAddress), credentials };
   } catch {
-    // Its message may quote the key.
+    // The error message may quote the key.
   }
   throw invalidArgument(
     `${source} is not a complete context. It must be the whole output of \`swarm-node context export\`, not an invitation.`,

@@ -1,5 +1,5 @@
 /**
- * Why a context cannot be used or stored. No request was sent, and it is safe to try again after mending the cause.
+ * Why a context cannot be used or stored. No request was sent, and it is safe to try again after fixing the cause.
  *
  * | code | meaning |
  * | --- | --- |
@@ -12,7 +12,7 @@ export type ContextErrorCode = "invalid-argument" | "not-found" | "unreadable" |
 
 const brand = Symbol.for("@waggle/client.ContextError");
 
-/** An error of a context itself. If its machines do not answer, the error is a `ClientError`. */
+/** An error of a context itself. If its machines do not respond, the error is a `ClientError`. */
 export class ContextError extends Error {
   override readonly name = "ContextError";
   readonly code: ContextErrorCode;

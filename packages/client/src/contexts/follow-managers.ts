@@ -8,7 +8,7 @@ import { changeMachines, readContexts, urlsOf } from "./store.ts";
 /** The label in which `machine add` records how ssh reaches a node. */
 export const SSH_LABEL = "waggle.ssh";
 
-/** `undefined` if the node has no such label, or a user has changed it to something else. */
+/** Returns the address in a node's SSH label, or `undefined` if the label is missing or invalid. */
 export function sshAddressOf({ Spec }: NodeJson): SshAddress | undefined {
   try {
     return readSshAddress(Spec.Labels?.[SSH_LABEL] ?? "");
@@ -17,10 +17,7 @@ export function sshAddressOf({ Spec }: NodeJson): SshAddress | undefined {
   }
 }
 
-/**
- * Adds new managers to a stored context over ssh, and removes the machines that are workers now. Names of users and aliases
- * can differ between laptops, so a context stays as it is unless the labels name one of its machines in the same way.
- */
+/** Adds new managers to a stored SSH context, and removes machines that have become workers. User names and host aliases can differ between laptops, so the context changes only if a node label matches one of its addresses. */
 export async function followManagers(
   name: string,
   { nodes }: Pick<Client, "nodes">,

@@ -38,9 +38,9 @@ export function createRemoteClient<M extends Machine>(
   };
 }
 
-/** Connects to one manager for as long as it serves, because uploads and `exec` take several requests. Then to another. */
+/** Connects to the same manager until it fails, then switches to another. Uploads and `exec` need several requests to one manager. */
 class Managers {
-  /** The chosen one is the first, and those that have failed are the last. */
+  /** The machines in order of preference: the chosen one first, failed ones last. */
   #order: readonly Machine[];
   /** Resolves when a machine is chosen. */
   #choice: Promise<unknown> | undefined;
@@ -67,7 +67,7 @@ class Managers {
     return tunnel;
   }
 
-  /** For requests that no other manager can answer. */
+  /** Connects to a specific machine, for requests that no other manager can serve. */
   connectTo(machine: Machine): Promise<Tunnel> {
     return machine.open(this.#closed.signal);
   }
@@ -97,7 +97,7 @@ class Managers {
     });
   }
 
-  /** A further connection to the chosen machine. It may be slow while others show that the machine lives, or no other machine is faster. */
+  /** Opens another connection to the chosen machine. A slow attempt is tolerated while other connections show that the machine is alive, or no other machine is faster. */
   async #dial(machine: Machine): Promise<Tunnel> {
     const late = new AbortController();
     const stopForwarding = onAbort(this.#closed.signal, () => late.abort());
@@ -138,7 +138,7 @@ class Managers {
       .on("silent", () => (tunnel.isIdle ? leaveIfUseless() : void this.#replace(tunnel)));
   }
 
-  /** Ends a silent connection only if another machine answers. Otherwise the cause may be on this side, and pass. */
+  /** Closes a silent connection, but only if another machine responds. Otherwise the cause may be local and transient. */
   async #replace(silent: Tunnel): Promise<void> {
     this.#abandon(silent.machine);
     const other = await this.connect().catch(() => undefined);
@@ -168,8 +168,8 @@ export class NoMachineError extends Error {
 }
 
 /**
- * Connects to the first manager with a leader. Without one, it takes the best node that answers, whose refusals then say
- * what is wrong. ssh asks no questions while several run; it may if all have failed. @throws NoMachineError
+ * Connects to the first manager that has a leader. Failing that, it picks the best responding node, whose errors then explain the problem. ssh may prompt the user only after all concurrent attempts have failed.
+ * @throws NoMachineError
  */
 async function chooseManager(all: readonly Machine[], signal: AbortSignal): Promise<Tunnel> {
   const results = await race(all, signal);

@@ -6,7 +6,7 @@ import { type Machine, MachineFailure, Tunnel } from "./tunnel.ts";
 /** A running ssh. */
 export interface SshProcess {
   readonly child: ChildProcessWithoutNullStreams;
-  /** Resolves when it has ended, to the reason unless it succeeded. */
+  /** Resolves when ssh exits: to the failure, or to `undefined` on success. */
   readonly ended: Promise<MachineFailure | undefined>;
 }
 
@@ -27,7 +27,7 @@ export class SshTunnel extends Tunnel {
     const afterNoise = skipUntilAnswer();
     child.stdout.on("data", (chunk: Buffer) => {
       this.heard();
-      // A node never speaks first. The start files of a shell may.
+      // A node never sends data first, but a shell's startup files may.
       const bytes = isAsked ? afterNoise(chunk) : undefined;
       if (bytes !== undefined && !this.push(bytes)) child.stdout.pause();
     });
@@ -52,7 +52,7 @@ export class SshTunnel extends Tunnel {
     return [this.#child, ...(this.#child.stdio as unknown as Socket[])];
   }
 
-  /** Reports wait behind output that is not read. And a user may need time for a question of ssh. */
+  /** Whether the silence has a local cause: reports queue behind unread output, or the user is at an ssh prompt. */
   protected isHeldUp(): boolean {
     return this.#child.stdout.isPaused() || (this.state === "" && this.#ssh.questions === "now");
   }
@@ -61,7 +61,7 @@ export class SshTunnel extends Tunnel {
 const ANSWER_START = "HTTP/1.1 ";
 
 /**
- * Returns a filter that drops all bytes before the node's first answer. The output of a shell's start files can arrive after
+ * Returns a filter that drops all bytes before the node's first response. The output of a shell's start files can arrive after
  * the node's first report, which comes through another pipe.
  */
 function skipUntilAnswer(): (chunk: Buffer) => Buffer | undefined {

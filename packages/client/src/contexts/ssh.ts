@@ -21,7 +21,7 @@ const USABLE_CONTROL_PATH = /^\/[\w./+@-]{1,85}$/;
 /** A jump host's ssh can keep the pipes open after the command has ended. */
 const LAST_MESSAGES_MS = 200;
 
-/** ssh outlives a command that ends abruptly, as in `swarm-node events | head`. */
+/** The running ssh processes, which would outlive a command that exits abruptly, as in `swarm-node events | head`. */
 const running = new Set<ChildProcessWithoutNullStreams>();
 const killRunning = (): void => running.forEach((child) => child.kill());
 
@@ -159,7 +159,7 @@ export class Ssh implements Machine {
     return this.#settings;
   }
 
-  /** Options for what the user's configuration leaves open: deadlines, and one login for many commands. */
+  /** Returns ssh options that the user has not configured: timeouts and connection sharing. */
   async #findDefaults(): Promise<string[]> {
     const settings = await this.#readSettings();
     const options = [];
@@ -173,7 +173,7 @@ export class Ssh implements Machine {
     return options.flatMap((option) => ["-o", option]);
   }
 
-  /** A connection is shared only by commands with the same settings. `undefined` if there is no place for its socket. */
+  /** Returns the control socket path, or `undefined` if there is no usable one. Only commands with the same settings share a connection. */
   async #controlPath(settings: string): Promise<string | undefined> {
     const runtime = this.#env["XDG_RUNTIME_DIR"];
     const folder = runtime ? join(runtime, "waggle") : configurationFolder(this.#env);
@@ -241,7 +241,7 @@ export function explainExit(
   return failure(oneLine(own));
 }
 
-/** Text from another machine must not add lines or control the terminal. */
+/** Sanitizes remote text, so that it cannot add lines or control the terminal. */
 function oneLine(text: string): string {
   return text.replaceAll(/\p{Cc}+/gu, " ").trim();
 }

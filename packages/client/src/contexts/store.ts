@@ -50,7 +50,7 @@ export function isUserContext(context: Context): context is UserContext {
   return isTlsUrl(context.machines[0]?.url ?? "");
 }
 
-/** A context with these machines, each of them once. @throws ContextError */
+/** Creates a context from these machines, without duplicates. @throws ContextError */
 export function contextOf(name: string, urls: readonly string[]): Context {
   const unique = <T extends { url: string }>(all: T[]): T[] =>
     Array.from(new Map(all.map((machine) => [machine.url, machine])).values());
@@ -61,7 +61,7 @@ export function contextOf(name: string, urls: readonly string[]): Context {
   );
 }
 
-/** What a user has stored. */
+/** A user's stored contexts. */
 export interface Contexts {
   readonly current: string;
   readonly all: readonly Context[];
@@ -77,7 +77,10 @@ export function configurationFolder(env: Environment): string | undefined {
   }
 }
 
-/** @throws ContextError `unreadable` if the file is damaged: a command must not go to another node instead. */
+/**
+ * Reads the stored contexts.
+ * @throws ContextError `unreadable` if the file is corrupt, so that a command cannot reach the wrong node.
+ */
 export function readContexts(env: Environment): Contexts {
   const none = { current: LOCAL, all: [] };
   const folder = configurationFolder(env);
@@ -94,7 +97,7 @@ export function readContexts(env: Environment): Contexts {
   }
 }
 
-/** Users may edit the file. */
+/** Parses and validates the file, which users may edit. */
 function parseContexts(json: string): Contexts {
   const { current, contexts } = (JSON.parse(json) ?? {}) as Record<string, unknown>;
   if (typeof current !== "string" || !(contexts instanceof Object))
@@ -194,13 +197,13 @@ export function deleteCredentials(name: string, env: Environment): Promise<void>
   return rm(credentialsFolder(name, env), { recursive: true, force: true });
 }
 
-/** `name` can also be the address of one machine. `undefined` for the local node. @throws ContextError */
+/** Finds a context by name or machine address. Returns `undefined` for the local node. @throws ContextError */
 export function findContext(name: string, env: Environment): Context | undefined {
   if (name === LOCAL) return undefined;
   if (name.startsWith("ssh://")) return { name, machines: [readSshAddress(name)] };
   const exported = name === CREDENTIALS ? variable(env, CREDENTIALS) : undefined;
   if (exported !== undefined) return { name, ...parseExport(exported, CREDENTIALS) };
-  // The next error would print it.
+  // The name is a secret, which the next error would print.
   if (/^WGL(?:INV|CTX)-/.test(name))
     throw invalidArgument(
       `this is a secret, not the name of a context. Pass it to \`swarm-node context add NAME\`, or put an exported context into ${CREDENTIALS}.`,
@@ -226,7 +229,7 @@ function requireFolder(env: Environment): string {
   throw invalidArgument("this user has no home directory for contexts: set HOME.");
 }
 
-/** An empty variable counts as unset. */
+/** Reads an environment variable. An empty one counts as unset. */
 export function variable(env: Environment, name: string): string | undefined {
   return env[name] === "" ? undefined : env[name];
 }

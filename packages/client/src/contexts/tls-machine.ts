@@ -8,15 +8,15 @@ import type { Credentials } from "./credentials.ts";
 import { SSH_TIMEOUT_MS, STATE_INTERVAL_MS } from "./limits.ts";
 import { type Machine, MachineFailure, SERVING, Tunnel } from "./tunnel.ts";
 
-/** A manager's port for users. While connections are open, one more asks for the manager's state each second. */
+/** A manager reached over TLS. While connections are open, an additional one polls the manager's state every second. */
 export class TlsMachine implements Machine {
   readonly address: TlsAddress;
-  /** The ports of all managers, as this one has last named them. */
+  /** The addresses of all managers, as this manager last reported them. */
   managers: readonly string[] = [];
   readonly #credentials: Credentials;
-  /** Those whose handshake is complete. */
+  /** The connections that have completed their handshake. */
   readonly #tunnels = new Set<Tunnel>();
-  /** Ends the questions about the state. */
+  /** Stops polling the state. */
   #asking: AbortController | undefined;
   #state: string | undefined;
 
@@ -62,13 +62,13 @@ export class TlsMachine implements Machine {
   }
 }
 
-/** Other managers would refuse the user too. So that refusal counts as serving, and the command prints its reason. */
+/** Maps a failed poll to a state. A manager that rejects the user counts as serving, because the others would do the same; the command then prints the reason. */
 function stateOfFailure(error: unknown): string | undefined {
   if (!isClientError(error) || error.status === 0) return undefined;
   return error.status === 401 ? SERVING : "error";
 }
 
-/** The authority signs only ports for users. So any name will do, also one that a proxy or NAT adds. */
+/** Connects without checking the host name, which a proxy or NAT may change. That is safe because the CA signs only the managers' ports for users. */
 function connectTls({ host, port }: TlsAddress, credentials: Credentials): TLSSocket {
   const { authority: ca, certificate: cert, key } = credentials;
   const options = { ca, cert, key, allowHalfOpen: true, checkServerIdentity: () => undefined };

@@ -5,7 +5,7 @@ import { MACHINE_SILENCE_MS, SSH_TIMEOUT_MS } from "./limits.ts";
 /** A machine of a context, reached over ssh or TLS. */
 export interface Machine {
   readonly address: { readonly url: string };
-  /** Resolves when its node has answered. `signal` ends the attempt. @throws MachineFailure */
+  /** Resolves when its node has responded. `signal` ends the attempt. @throws MachineFailure */
   open(signal: AbortSignal): Promise<Tunnel>;
   /** Whether to call `open` again, because the machine may now ask the user for a password. */
   allowQuestions?(): boolean;
@@ -35,7 +35,7 @@ const TICK_MS = 500;
 
 /**
  * A connection to the node of a machine. It emits `state` with each report of the node, `idle` after a request, and `silent`
- * after {@link MACHINE_SILENCE_MS} without a sign of life.
+ * after {@link MACHINE_SILENCE_MS} without activity.
  */
 export abstract class Tunnel extends Duplex {
   readonly machine: Machine;
@@ -47,7 +47,10 @@ export abstract class Tunnel extends Duplex {
   readonly #output: Writable;
   #silentMs = 0;
 
-  /** @param input - Has what the node sends. @param output - Takes the requests. */
+  /**
+   * @param input - The data from the node.
+   * @param output - Receives the requests.
+   */
   protected constructor(machine: Machine, input: Readable, output: Writable) {
     super();
     this.machine = machine;
@@ -81,7 +84,7 @@ export abstract class Tunnel extends Duplex {
     this.emit("state");
   }
 
-  /** Ends it like a connection that was reset, after which the client repeats a read. */
+  /** Closes the tunnel with a connection reset, so that the client retries read requests. */
   reset(reason: string): void {
     const failure = new MachineFailure(this.machine.address, reason);
     this.destroy(Object.assign(failure, { code: "ECONNRESET" }));
@@ -115,10 +118,10 @@ export abstract class Tunnel extends Duplex {
     done();
   }
 
-  /** What keeps the process alive. */
+  /** Returns the handles that keep the process alive. */
   protected abstract handles(): readonly { ref(): unknown; unref(): unknown }[];
 
-  /** Whether silence has a cause on this side now. */
+  /** Whether the current silence has a local cause. */
   protected abstract isHeldUp(): boolean;
 
   /** Call it when data arrives. */

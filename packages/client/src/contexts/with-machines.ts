@@ -29,7 +29,7 @@ export interface ContextOptions {
   readonly env?: Environment | undefined;
   /** Closes the client. Calls in progress then fail with the code `interrupted`. */
   readonly signal?: AbortSignal | undefined;
-  /** Whether `ssh` may ask on the terminal for a password or about a host key, if no machine answers otherwise. Default: false. */
+  /** Whether `ssh` may ask on the terminal for a password or about a host key, if no machine responds otherwise. Default: false. */
   readonly allowPrompts?: boolean | undefined;
 }
 
@@ -37,7 +37,7 @@ export interface ContextOptions {
  * Runs `use` with a client of a swarm on other machines, then closes the client. The client connects at its first call.
  * It sends all calls to one manager, and changes to another if that one fails.
  * @param name - The name of a stored context, `ssh://USER@HOST`, or `WAGGLE_CREDENTIALS` for the context in that variable.
- * @throws ContextError if the context cannot be read. ClientError `unreachable` if none of its machines answers.
+ * @throws ContextError if the context cannot be read. ClientError `unreachable` if none of its machines responds.
  */
 export async function withContext<T>(
   name: string,

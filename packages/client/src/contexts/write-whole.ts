@@ -4,8 +4,8 @@ import { codeOf } from "../helpers.ts";
 import { ContextError } from "./errors.ts";
 
 /**
- * Lets `write` create a file beside `file`, which gets that name only when it is complete and on disk.
- * @throws ContextError `unwritable` for an error of the system, such as a full disk; the other errors of `write`.
+ * Writes a file atomically: `write` creates a temporary file beside `file`, which is synced and then renamed.
+ * @throws ContextError `unwritable` for a system error, such as a full disk. Other errors from `write` pass through.
  */
 export async function writeWhole(
   file: string,

@@ -91,7 +91,7 @@ export class OneOffJob {
       .catch(() => undefined));
   }
 
-  /** `undefined` until the managers have created it. */
+  /** Fetches the task. Returns `undefined` until the managers have created it. */
   async #task(): Promise<TaskJson | undefined> {
     const { signal } = this;
     const { clock } = this.#http;

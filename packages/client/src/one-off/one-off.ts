@@ -22,7 +22,7 @@ export interface OneOff extends Exec {
   readonly name: string;
   /**
    * Continues through another connection after a loss. Fails with `interrupted` if bytes were lost. The command is then
-   * removed, unless it can go on without its streams: `exitCode` shows which.
+   * removed, unless it can continue without its streams: `exitCode` shows which.
    */
   readonly output: AsyncIterable<Output>;
   /** Discards the unread output, waits for the end of the command, and removes it. */
@@ -77,7 +77,7 @@ export async function startOneOff(
   }
 }
 
-/** A migration need not end because its node was restarted. But a command that waits for lost bytes would never end. */
+/** Yields the output, and removes the command if lost streams would leave it waiting forever. Otherwise it keeps running, so that a node restart need not abort a migration. */
 async function* removingOnLoss(
   output: AsyncIterable<Output>,
   job: OneOffJob,
@@ -88,7 +88,7 @@ async function* removingOnLoss(
   } catch (cause) {
     if (isNotFound(cause)) await job.remove(job.removedError());
     job.signal.throwIfAborted();
-    // The node has answered that it has closed the streams.
+    // The node has responded that it has closed the streams.
     const isClosed =
       isClientError(cause) && cause.code === "refused" && [0, 409].includes(cause.status);
     const goesOn = isClosed && !isInputCut();

@@ -2,7 +2,7 @@ import { mayPass } from "../errors.ts";
 import type { OutageRule } from "../outage.ts";
 import { OUTAGE_MS_MAX, POLL_MS } from "./limits.ts";
 
-/** A one-off command waits for minutes, so it does not repeat a request that a manager has answered with status 500. */
+/** The retry policy for one-off commands. Retries last for minutes, so status 500 is not retried. */
 export const ONE_OFF_OUTAGE: OutageRule = {
   isOutage: mayPass,
   outageMsMax: OUTAGE_MS_MAX,

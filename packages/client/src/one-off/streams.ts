@@ -37,7 +37,7 @@ export class TaskStreams {
     this.#signal = signal;
   }
 
-  /** Whether the command has got the start of its input, but not the end. */
+  /** Whether the command has received only part of its input. */
   get isInputCut(): boolean {
     return !this.#hasInputEnded && (this.#position?.input ?? 0) > 0;
   }

@@ -11,11 +11,11 @@ export interface Compressing {
   readonly qualities: readonly (number | undefined)[];
   /** Monotonic, in milliseconds. */
   readonly now: () => number;
-  /** Runs each compression, which uses a thread of Node's pool. Default: at once. */
+  /** Runs each compression, which uses a thread of Node's pool. Default: immediately. */
   readonly run?: (work: () => Promise<Buffer>) => Promise<Buffer>;
 }
 
-/** A frame for each block. It compresses better while the reader of the frames is slow, and faster while it is not. */
+/** Yields one frame per block. It raises the compression level while the consumer is slow, and lowers it otherwise. */
 export async function* compressForLink(
   blocks: AsyncIterable<Uint8Array>,
   { qualities, now, run = (work) => work() }: Compressing,
@@ -45,7 +45,7 @@ function frameOf(bytes: Uint8Array, isCompressed: boolean): Buffer {
   return Buffer.concat([head, bytes]);
 }
 
-/** The block in one whole frame. @throws RangeError if it is damaged, or too large. */
+/** Decodes one complete frame. @throws RangeError if it is corrupt or too large. */
 export function blockIn(frame: Uint8Array): Buffer {
   const bytes = Buffer.from(frame.buffer, frame.byteOffset, frame.length).subarray(HEAD_BYTES);
   if (frame[HEAD_BYTES - 1] === 0) return bytes;
@@ -57,7 +57,7 @@ export function blockIn(frame: Uint8Array): Buffer {
   }
 }
 
-/** The blocks in a stream of frames. @throws RangeError */
+/** Decodes a stream of frames into blocks. @throws RangeError */
 export async function* blocksIn(content: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
   let parts: Uint8Array[] = [];
   let [have, need] = [0, HEAD_BYTES];

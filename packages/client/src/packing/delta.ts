@@ -12,7 +12,7 @@ interface Step {
   readonly parts: Uint8Array[];
 }
 
-/** The blocks that turn the bases of `index` into `content`. */
+/** Encodes `content` as a delta against the base blobs in `index`. */
 export async function* deltaOf(
   content: AsyncIterable<Uint8Array>,
   index: PieceIndex,
@@ -51,7 +51,7 @@ function blockOf(steps: readonly Step[]): Buffer {
 }
 
 /**
- * The content that the blocks describe. The caller must check it.
+ * Reconstructs the content from a delta. The caller must check it.
  * @param readBases - Resolves to at least one and at most `bytesMax` bytes. Its next call may overwrite them.
  * @throws RangeError if a block ends within a step.
  */

@@ -1,4 +1,4 @@
-// A sender and a manager find common pieces only if they cut alike. So the sizes of pieces must not change.
+// Sender and manager find common pieces only if they split at the same boundaries, so the piece sizes must not change.
 
 /** The shortest piece within a file. The average piece is twice as long. */
 export const PIECE_BYTES_MIN: number = 8 * 1024;
@@ -18,7 +18,7 @@ export const BLOCK_BYTES_MAX: number = 2 * BLOCK_BYTES;
 /** Bytes that are unpacked into one buffer. */
 export const OUTPUT_CHUNK_BYTES: number = 256 * 1024;
 
-/** Bytes after which a sender chooses again how well it compresses. */
+/** Bytes after which a sender re-evaluates its compression level. */
 export const LINK_SAMPLE_BYTES: number = 2 * 1024 * 1024;
 
 /** Compression must bring the time for a sample down to this share of that without it. */

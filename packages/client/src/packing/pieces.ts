@@ -1,4 +1,4 @@
-// Cuts a layer into pieces that stay the same when other parts of the layer change.
+// Content-defined chunking: splits a layer into pieces that stay the same when other parts of it change.
 import { createHash, type Hash } from "node:crypto";
 import { INDEX_PIECES_MAX, PIECE_BYTES_MAX, PIECE_BYTES_MIN } from "./limits.ts";
 
@@ -20,10 +20,7 @@ const CUT_SHIFT = 32 - 13;
 /** Where each piece is in the bases of an upload, by its key. */
 export type PieceIndex = ReadonlyMap<string, number>;
 
-/**
- * The pieces of a tar archive, in groups. Each header is a piece of its own, so a file stays the same piece when its time
- * changes. Large files, and all that is no archive, are cut where their content says. Pieces share the memory of the chunks.
- */
+/** Splits a tar archive into pieces, and yields them in batches. Each header is a separate piece, so a new modification time does not change a file's pieces. Large files and non-archive data are split at content-defined boundaries. Pieces share memory with the input chunks. */
 export async function* piecesOf(content: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer[]> {
   let rest: Buffer = Buffer.alloc(0);
   let leftInFile = 0;
@@ -69,10 +66,7 @@ function cutOf(bytes: Buffer, bytesMax: number): number {
   return end;
 }
 
-/**
- * Two pieces with one key would only make an upload fail, because the manager checks the SHA-256 of the whole blob. SHA-1 is up
- * to three times as fast. The prefix separates the published pairs of files that have the same SHA-1.
- */
+/** Hashes a piece with SHA-1, which is up to three times as fast as SHA-256. A collision would only fail the upload, because the manager verifies the blob's SHA-256. The prefix defeats the published SHA-1 collisions. */
 function hashOf(piece: Buffer): Hash {
   return createHash("sha1").update("piece").update(piece);
 }

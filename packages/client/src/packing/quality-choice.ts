@@ -1,12 +1,12 @@
 import { COMPRESSED_TIME_SHARE_MAX, LINK_SAMPLE_BYTES, PLAIN_SAMPLE_BYTES } from "./limits.ts";
 
-/** Chooses how well a sender compresses: better after a sample for which it had to wait, and faster otherwise. */
+/** Adapts the compression level: higher after a sample for which the sender had to wait, and lower otherwise. */
 export class QualityChoice {
   readonly #qualities: readonly (number | undefined)[];
   readonly #now: () => number;
   #level = 0;
   #sample: { startMs: number; bytesMax: number; bytes: number; lateMs: number };
-  /** Of the latest sample without compression. */
+  /** The transfer time per byte in the latest uncompressed sample. */
   #plainMsPerByte = Infinity;
 
   constructor(qualities: readonly (number | undefined)[], now: () => number) {

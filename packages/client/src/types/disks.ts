@@ -1,21 +1,21 @@
 // The response of `GET /disks`, which is not part of Docker's API.
 
-/** The disks of one node, and what takes their room. @sealed */
+/** A node's disks and what uses their space. @sealed */
 export interface NodeDisksJson {
   readonly ID: string;
   readonly Hostname: string;
-  /** Why the node has not answered. The lists are empty then. */
+  /** Why the node has not responded. The lists are empty then. */
   readonly Error?: string;
   readonly Disks: readonly DiskJson[];
   readonly Uses: readonly DiskUseJson[];
-  /** What the answer lacks, and why. */
+  /** What the response lacks, and why. */
   readonly Warnings: readonly string[];
 }
 
 /** A file system on which a node or its tasks keep data. @sealed */
 export interface DiskJson {
   readonly MountPoint: string;
-  /** For programs that are not root. A total of 0 means no limit. `null` if the disk does not answer. */
+  /** The disk space and inodes available to non-root processes. A total of 0 means no limit. `null` if the disk does not respond. */
   readonly Room: Readonly<
     Record<"TotalBytes" | "FreeBytes" | "TotalInodes" | "FreeInodes", number>
   > | null;
@@ -23,7 +23,7 @@ export interface DiskJson {
   readonly ReadOnly?: boolean;
 }
 
-/** Something that takes room on a node. @sealed */
+/** An item that uses disk space on a node. @sealed */
 export interface DiskUseJson {
   /**
    * `volume`, `other-volume`, `path`, `copy`, `images`, `build-cache`, `containers`, `logs`, `kept-logs`, `uploads`,

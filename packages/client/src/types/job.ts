@@ -3,7 +3,7 @@ export interface ScheduleJson {
   /** Five fields, or a name such as `@daily`. */
   readonly Cron: string;
   readonly TimeZone: string;
-  /** What happens at a time when the last run has not ended. */
+  /** What happens when a run is due while the previous one is still running. */
   readonly Overlap: "skip" | "replace";
   /** Whether a task that was lost with its node gets a replacement. */
   readonly OnLost: "replace" | "fail";
@@ -13,7 +13,7 @@ export interface ScheduleJson {
   readonly DeadlineMs: number;
 }
 
-/** A run of a scheduled job, or consecutive times that were skipped for the same reason. Times are RFC 3339. */
+/** A run of a scheduled job, or consecutive scheduled occurrences that were skipped for the same reason. Times are RFC 3339. */
 export interface JobRunJson {
   /** From 1. It is the `JobIteration` of the run's tasks. Absent if skipped. */
   readonly Number?: number | undefined;
@@ -28,7 +28,7 @@ export interface JobRunJson {
   readonly DurationMs?: number | undefined;
   /** Why the run failed or was skipped. Otherwise empty. */
   readonly Message: string;
-  /** Of the task that made the run fail, if it exited. */
+  /** The exit code of the task that failed the run, if it exited. */
   readonly ExitCode?: number | undefined;
   /** The first 100 tasks of the run, oldest first. `GET /tasks/{id}/logs` has their output. */
   readonly TaskIDs: readonly string[];
@@ -36,7 +36,7 @@ export interface JobRunJson {
 
 /** A job with a schedule. Not part of Docker's API. Times are RFC 3339. */
 export interface JobJson {
-  /** Of its service. */
+  /** The id of the job's service. */
   readonly ID: string;
   readonly Name: string;
   /** Absent if it belongs to no stack. */

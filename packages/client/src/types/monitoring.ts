@@ -45,7 +45,7 @@ export interface RaftJson {
 
 /** The response of `GET /swarm/managers`. */
 export interface ManagersJson {
-  /** Node id of the manager that answers. */
+  /** Node id of the manager that responds. */
   readonly Self: string;
   /** Node id of the leader. Empty if none is known. */
   readonly Leader: string;
@@ -77,7 +77,7 @@ export interface GossipJson {
     readonly SuspectedBy: NodeNameJson | null;
     readonly ConfirmedBy: readonly NodeNameJson[];
     readonly Reason: "no-answer" | "reported" | "accused" | "exchanged";
-    /** The reason as a sentence. */
+    /** A human-readable reason. */
     readonly Why: string;
     readonly StartedAt: number;
     readonly EndedAt: number | null;
@@ -86,21 +86,18 @@ export interface GossipJson {
   }[];
 }
 
-/** The response of `GET /swarm/load`. Nodes that did not answer are missing. */
+/** The response of `GET /swarm/load`. Nodes that did not respond are missing. */
 export interface LoadJson {
   readonly Nodes: readonly {
     readonly NodeID: string;
     readonly At: number;
-    /** Busy share of all processors, from 0 to 1, since the node was last asked; at first since the machine started. */
+    /** CPU utilization from 0 to 1, since the previous query or, for the first query, since boot. */
     readonly CPU: number;
     /** Load average of the last minute. */
     readonly Load1: number;
     readonly MemoryUsedBytes: number;
     readonly MemoryTotalBytes: number;
-    /**
-     * Of the file system with the node's data directory, or of that with the Docker Engine's if it has less free space.
-     * Absent from earlier releases, and while the disk does not answer.
-     */
+    /** Disk space for the node's data directory, or for the Docker Engine's if that has less free space. Absent from earlier releases, and while the disk does not respond. */
     readonly Disk?: { readonly FreeBytes: number; readonly TotalBytes: number } | undefined;
   }[];
 }

@@ -66,7 +66,7 @@ export interface TaskJson extends MetaJson {
       Message: string;
       Err: string;
       /**
-       * What `Message` and `Err` say, for programs, such as `non-zero-exit`: see `TaskReason` of `@waggle/swarm-state`. Most
+       * A machine-readable code for `Message` and `Err`, such as `non-zero-exit`: see `TaskReason` of `@waggle/swarm-state`. Most
        * tasks have none. Not part of Docker's API.
        */
       Reason: string;
@@ -91,7 +91,7 @@ export interface LocalTaskJson extends Pick<
   readonly Image: string;
 }
 
-/** What users decide about a node. */
+/** The user-defined settings of a node. */
 export type NodeSpecJson = Readonly<{
   Role: "worker" | "manager";
   Availability: AvailabilityJson;
@@ -113,7 +113,7 @@ export interface NodeJson extends MetaJson {
     }>;
     TLSInfo: TlsInfoJson;
     /**
-     * The node's release of Waggle. Not part of Docker's API. Absent if the manager that answers has an earlier release, or
+     * The node's release of Waggle. Not part of Docker's API. Absent if the manager that responds has an earlier release, or
      * if the node has an earlier release and a Docker Engine.
      */
     WaggleVersion: string;
@@ -158,7 +158,7 @@ export interface FileJson extends MetaJson {
 /** A subnet of a network. */
 export type SubnetJson = Optional<Record<"Subnet" | "IPRange" | "Gateway", string>>;
 
-/** The request of `POST /networks/create`. Networks of the swarm have the driver `overlay`. */
+/** The request of `POST /networks/create`. Swarm networks have the driver `overlay`. */
 export type NetworkSpecJson = { readonly Name: string } & Optional<{
   Driver: string;
   Labels: TextMap;

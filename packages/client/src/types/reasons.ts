@@ -9,7 +9,7 @@
  * | `unknown-outcome` | the leader was lost during the call |
  * | `no-such-container` | no task or container has this name |
  * | `not-a-directory` | an archive should be unpacked into something that is not a folder |
- * | `disk-full` | a node has no room for the copy of a volume |
+ * | `disk-full` | a node has no disk space for the copy of a volume |
  * | `cannot-copy-changes` | a node lacks what it needs to copy the changes of a volume |
  * | `pause-too-short` | the changed files of a volume could not be read in the allowed pause |
  * | `damaged` | a file in the copy of a volume differs from its original |

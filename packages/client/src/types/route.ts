@@ -1,10 +1,10 @@
 /** The certificate of a route's host name. */
 export interface RouteCertificateJson {
-  /** `own`: from the route's secrets. `acme`: from an ACME authority. `swarm`: from the swarm's own. `none`: it has none yet. */
+  /** `own`: from the route's secrets. `acme`: from an ACME CA. `swarm`: from the swarm's own. `none`: it has none yet. */
   readonly Source: "own" | "acme" | "swarm" | "none";
   /** When it expires, in RFC 3339. */
   readonly NotAfter?: string | undefined;
-  /** Whether the first one of the right authority is being ordered, and no attempt has failed. */
+  /** Whether the first certificate from the intended CA is being ordered, and no attempt has failed. */
   readonly IsAwaited?: boolean | undefined;
   /** Why there is none, or why it is not valid or not renewed. */
   readonly Problem?: string | undefined;
@@ -43,7 +43,7 @@ export interface RouteCountsJson {
   readonly Requests: number;
   /** Those with a status from 400 to 499. */
   readonly ClientErrors: number;
-  /** Those with a status from 500, also if the relay itself gave it. */
+  /** Those with a status from 500, even if the relay itself gave it. */
   readonly ServerErrors: number;
 }
 
@@ -51,7 +51,7 @@ export interface RouteCountsJson {
 export interface RouteTrafficJson {
   /** Unix milliseconds. */
   readonly At: number;
-  /** The sums of the nodes that have answered. Empty if none has. */
+  /** The sums of the nodes that have responded. Empty if none has. */
   readonly Routes: readonly RouteCountsJson[];
   /** The nodes whose requests are not in the sums, and why. */
   readonly Missing: readonly { readonly Hostname: string; readonly Reason: string }[];

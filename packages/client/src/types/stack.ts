@@ -36,7 +36,7 @@ export type StackDependencyJson = {
   Restart: boolean;
 }>;
 
-/** A spec to deploy, or an earlier revision to return to. Without both, the good revision before the present one. */
+/** A spec to deploy, or an earlier revision to roll back to. With neither, the target is the last good revision before the current one. */
 export type DeployRequestJson = Optional<{
   Spec: StackSpecJson;
   Revision: number;
@@ -56,9 +56,9 @@ export type DeployRequestJson = Optional<{
   Force: boolean;
   /** Those `NewPaths` of the plan that the nodes create as empty folders. */
   NewPaths: readonly string[];
-  /** Takes no point in time first. Managers of earlier releases refuse it: send it only if the plan has `KeepsPoints`. */
+  /** Skips the recovery point before the deployment. Managers of earlier releases refuse it: send it only if the plan has `KeepsPoints`. */
   WithoutPoint: boolean;
-  /** Only in a rollback: the volumes go back too, to the latest moment of that revision. */
+  /** Rollbacks only: also restores the volumes to their latest state under that revision. */
   WithData: boolean;
   /** With `WithData`: the ids or names of other entries in the histories of the volumes. */
   Points: readonly string[];
@@ -77,12 +77,12 @@ export type RevisionSourceJson = Optional<{
 /** What a deployment would do. It never contains the value of a secret or of a variable. */
 export interface StackPlanJson {
   readonly Version: number;
-  /** Empty if the stack is as wanted. */
+  /** Empty if the stack is already in the desired state. */
   readonly Changes: readonly StackChangeJson[];
   readonly Warnings: readonly string[];
   /** Each place in which the stack keeps data. Absent from earlier releases. */
   readonly Data?: readonly StackDataJson[] | undefined;
-  /** Paths of the host that services of a Compose project mount, and at which no node has files. */
+  /** Host paths that services of a Compose project mount, and at which no node has files. */
   readonly NewPaths?: readonly string[] | undefined;
   /** The services whose replicas are spread over the nodes, and replaced one at a time. `Size` counts the replicas. */
   readonly Clusters?:
@@ -98,9 +98,9 @@ export interface StackPlanJson {
   readonly RecordsSource?: boolean | undefined;
   /** Whether all managers have a release that keeps standby copies. Earlier ones ignore the labels. */
   readonly KeepsStandbys?: boolean | undefined;
-  /** Whether all managers have a release that keeps points in time. */
+  /** Whether all managers have a release that keeps recovery points. */
   readonly KeepsPoints?: boolean | undefined;
-  /** The point in time that is taken before any service changes. */
+  /** The recovery point that is taken before any service changes. */
   readonly Point?: { readonly Name: string; readonly Volumes: readonly string[] } | undefined;
 }
 
@@ -108,12 +108,12 @@ export interface StackPlanJson {
 export interface StackDataJson {
   /** `image`: an anonymous volume, or a `VOLUME` of the image. It is known once a task has had it. */
   readonly Kind: "volume" | "image" | "path";
-  /** The name of the volume, or the path of the host. */
+  /** The name of the volume, or the host path. */
   readonly Name: string;
   /** Only for `image`: where the container has it. */
   readonly Target?: string | undefined;
   readonly Services: readonly string[];
-  /** If not, each node that runs one of the services has its own data. */
+  /** Whether the data is pinned to one node. Otherwise each node that runs one of the services has its own data. */
   readonly Pinned: boolean;
   /** Where the data is, or would be. Absent without a pin, or if no task would be placed. */
   readonly Node?: { readonly ID: string; readonly Hostname: string } | undefined;
@@ -122,11 +122,11 @@ export interface StackDataJson {
   /** Host names of further nodes that have a volume of this name. */
   readonly OtherNodes: readonly string[];
   readonly StartsEmpty: boolean;
-  /** Absent if the node has not answered in time. */
+  /** Absent if the node has not responded in time. */
   readonly Bytes?: number | undefined;
   /** How old its standby copy may be. Absent if it gets none. */
   readonly StandbyEveryMs?: number | undefined;
-  /** How long its points in time are kept. Absent if it gets none. */
+  /** How long its recovery points are kept. Absent if it gets none. */
   readonly StandbyKeepMs?: number | undefined;
 }
 
@@ -151,7 +151,7 @@ export interface StackOutageJson {
   readonly Subject?: string | undefined;
   /** How long its routes hold requests meanwhile. Absent if no route leads to its tasks. */
   readonly HoldMs?: number | undefined;
-  /** For `port`: a port on all nodes is no remedy, because the service is bound to one address, or also has data or a device. */
+  /** For `port`: true if publishing the port on all nodes would not avoid the outage, because the service is bound to one address, or also uses data or a device. */
   readonly NeedsHost?: boolean | undefined;
 }
 
@@ -170,7 +170,7 @@ export interface StackJson {
   readonly Removing?: boolean | undefined;
 }
 
-/** How far a service of a stack is. */
+/** The deployment progress of one service in a stack. */
 export interface StackServiceStatusJson {
   readonly Name: string;
   /** Absent until the service is created. */

@@ -34,7 +34,7 @@ export interface ClusterJson extends MetaJson {
   readonly Spec: SwarmSpecJson;
   readonly TLSInfo: TlsInfoJson;
   readonly RootRotationInProgress: boolean;
-  /** The stage of the change to certificates, in a swarm that began without them. */
+  /** The phase of the migration to node certificates, in a swarm created without them. */
   readonly CertificateUpgrade?: string | undefined;
   readonly DefaultAddrPool: readonly string[];
   readonly SubnetSize: number;

@@ -1,8 +1,8 @@
 // The response of `GET /usage`, which is not part of Docker's API.
 
-/** The use of processors and memory, now and in the last ten minutes. `null`: nothing was measured. */
+/** CPU and memory usage, now and in the last ten minutes. `null`: nothing was measured. */
 export interface MeasuredJson {
-  /** Busy processors, such as 0.5 or 2. */
+  /** The number of busy CPU cores, such as 0.5 or 2. */
   readonly CPU: number | null;
   readonly MemoryBytes: number | null;
   /** Only with `history=1`. Both lists have one point for each `Step`, and end at `At`. They are shorter for new tasks. */
@@ -44,6 +44,6 @@ export interface UsageJson {
   readonly Step: number;
   readonly Services: readonly ServiceUsageJson[];
   readonly Tasks: readonly TaskUsageJson[];
-  /** Why tasks were not measured, as sentences. */
+  /** Messages that explain why tasks were not measured. */
   readonly Warnings: readonly string[];
 }

@@ -39,7 +39,7 @@ export interface InvitationJson {
   readonly Managers: readonly string[];
 }
 
-/** The answer of `GET /whoami`. */
+/** The response of `GET /whoami`. */
 export interface WhoAmIJson extends UserRightsJson {
   /** Empty on a node's own socket. */
   readonly Name: string;

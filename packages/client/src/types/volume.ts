@@ -10,13 +10,13 @@ export interface VolumeNodeJson {
 /** A volume on one node. */
 export interface VolumeCopyJson {
   readonly Node: VolumeNodeJson;
-  /** Only in a list with `size`, and if the node has answered in time. */
+  /** Only in a list with `size`, and if the node has responded in time. */
   readonly Bytes?: number | undefined;
-  /** Likewise: whether it has no files. */
+  /** Whether the copy has no files. Available under the same conditions as `Bytes`. */
   readonly Empty?: boolean | undefined;
-  /** Likewise: when its files last changed, by the clock of its node. Only a node that may read the files knows that. */
+  /** When the files last changed, by the node's clock. Available like `Bytes`, if the node may read the files. */
   readonly ChangedAt?: string | undefined;
-  /** Likewise: whether it may have writes that the volume's own data lack. */
+  /** Whether the copy may contain writes that the active volume lacks. Available like `Bytes`. */
   readonly MayBeNewer?: boolean | undefined;
 }
 
@@ -45,9 +45,9 @@ export interface VolumeStandbyJson {
   readonly MaxPauseMs?: number | undefined;
   /** The copy that a failover would use. */
   readonly Copy?: StandbyCopyJson | undefined;
-  /** How long points in time are kept. */
+  /** How long recovery points are kept. */
   readonly KeepMs?: number | undefined;
-  /** The points in time after the last copy. `Bytes` is the room that they take in addition to that. */
+  /** The recovery points as of the last copy. `Bytes` is the disk space that they use in addition to the copy. */
   readonly Points?:
     | {
         readonly Node: VolumeNodeJson;
@@ -69,13 +69,13 @@ export interface OtherStoreJson {
   readonly Until?: string | undefined;
 }
 
-/** Data that a volume had: a point in time, or a whole volume that a restore, a failover or a move has left. @sealed */
+/** An earlier state of a volume: a recovery point, or a whole volume left behind by a restore, failover or move. @sealed */
 export interface VolumeHistoryEntryJson {
   /** Eight hexadecimal digits for a point. Otherwise `before-restore-ID`, `before-failover-ID` or `on-NODE`. */
   readonly ID: string;
   /** Such as `before-revision-3`. */
   readonly Name?: string | undefined;
-  /** The instant of a point, or the last change of a whole volume. Absent if its node has not answered. */
+  /** The instant of a point, or the last change of a whole volume. Absent if its node has not responded. */
   readonly Time?: string | undefined;
   readonly AgeMs?: number | undefined;
   readonly Node: VolumeNodeJson;
@@ -89,28 +89,28 @@ export interface VolumeHistoryEntryJson {
   readonly WholeCopy?: boolean | undefined;
   /** The name under which the node has the data. */
   readonly Volume: string;
-  /** The volumes that go back together with this one. */
+  /** The volumes that are restored together with this one. */
   readonly Others: readonly string[];
   /** The size of its files. For a point, also of those of the other volumes in the copy. */
   readonly Bytes?: number | undefined;
-  /** The room that a point takes in addition to the later ones. */
+  /** The disk space that a recovery point uses in addition to the later ones. */
   readonly OwnBytes?: number | undefined;
   /** Present if a check has found damage that may affect it. */
   readonly Damage?: string | undefined;
 }
 
-/** What the nodes have of a volume, apart from the data in use. @sealed */
+/** A volume's recovery points and other copies, excluding the data in use. @sealed */
 export interface VolumeHistoryJson {
   /** Latest first. */
   readonly Entries: readonly VolumeHistoryEntryJson[];
   readonly Warnings: readonly string[];
-  /** Whether a node that has points has not answered. */
+  /** Whether a node that has points has not responded. */
   readonly Incomplete?: boolean | undefined;
-  /** Of an incomplete history: no point after this time is missing. Absent if that is not known. */
+  /** For an incomplete history: no point after this time is missing. Absent if that is not known. */
   readonly CompleteAfter?: string | undefined;
 }
 
-/** A move, an import, a restore or a failover that is under way. */
+/** A move, an import, a restore or a failover that is in progress. */
 export interface VolumeMoveJson {
   readonly ID: string;
   /** The same for volumes that move together. */
@@ -123,9 +123,9 @@ export interface VolumeMoveJson {
   readonly TasksRun?: boolean | undefined;
   /** Whether the data come from the standby copy on `To`. */
   readonly Failover?: boolean | undefined;
-  /** Of a failover: the instant that its copy shows. */
+  /** For a failover: when its standby copy was taken. */
   readonly CopyTime?: string | undefined;
-  /** Whether it is a restore, which sets the present data aside. */
+  /** Whether it is a restore, which sets the current data aside. */
   readonly Restore?: boolean | undefined;
   /** Why the last attempt failed. Another one follows. */
   readonly Problem?: string | undefined;
@@ -139,7 +139,7 @@ export interface WaitingTaskJson {
   readonly Problem?: string | undefined;
 }
 
-/** A local volume whose tasks run only on its node; or a path of the host, named `SERVICE.SLOT:PATH`. Not part of Docker's API. */
+/** A local volume whose tasks run only on its node; or a host path, named `SERVICE.SLOT:PATH`. Not part of Docker's API. */
 export interface PinnedVolumeJson {
   readonly Name: string;
   /** Absent if the volume was released. */
@@ -153,21 +153,21 @@ export interface PinnedVolumeJson {
    * their names. Absent without `Node`, and from earlier releases.
    */
   readonly Group?: string | undefined;
-  /** Of the volume of a cluster's member: the volumes and paths of the other members. Absent from lists, and from earlier releases. */
+  /** For a cluster member's volume: the volumes and paths of the other members. Absent from lists, and from earlier releases. */
   readonly ClusterVolumes?: readonly string[] | undefined;
   /** Nodes that had it before. Each keeps its copy until a user removes it. */
   readonly FormerNodes: readonly VolumeNodeJson[];
   /** All nodes that have it now, also `Node`. Absent from earlier releases. */
   readonly Copies?: readonly VolumeCopyJson[] | undefined;
-  /** Only in a list with `size`, while a recovery has left it open which copy counts: the nodes that do not answer. */
+  /** The nodes that do not respond. Only in a list with `size`, while it is undecided after a recovery which copy is authoritative. */
   readonly SilentNodes?: readonly VolumeNodeJson[] | undefined;
   /** Whether it has a node, but no task has created it there yet. */
   readonly New?: boolean | undefined;
   /** The stack that created it. */
   readonly Stack?: string | undefined;
-  /** Of a volume or a path that belongs to one replica: where the container has it. */
+  /** The mount path in the container, for a volume or path that belongs to one replica. */
   readonly Target?: string | undefined;
-  /** No pin names it. Without `all`, a list has such a volume only if a node has a standby copy of it. */
+  /** True if the volume is not pinned. Without `all`, a list has such a volume only if a node has a standby copy of it. */
   readonly Unpinned?: boolean | undefined;
   /** Absent if it has no standby copy, and needs none. */
   readonly Standby?: VolumeStandbyJson | undefined;
@@ -181,17 +181,17 @@ export interface PinnedVolumeJson {
   readonly AwaitsBackup?: string | undefined;
   /** Up to ten of its tasks that should run and do not. */
   readonly Waiting?: readonly WaitingTaskJson[] | undefined;
-  /** Only in the answer to a move or an import: what the copy does not keep. */
+  /** Only in the response to a move or an import: what the copy does not keep. */
   readonly Warnings?: readonly string[] | undefined;
 }
 
-/** Stands between the archives of `volumes.exportTogether`. It has either `Progress` or `Name`. */
+/** A metadata record between the archives of `volumes.exportTogether`. It has either `Progress` or `Name`. */
 export interface ExportNoteJson {
   /** What the node does while no archive has begun. */
   readonly Progress?: string | undefined;
   /** The volume whose archive follows. */
   readonly Name?: string | undefined;
-  /** Whether that archive shows one instant. If not, containers may have written while it was read. */
+  /** Whether the archive is a consistent snapshot. If not, containers may have written while it was read. */
   readonly Consistent?: boolean | undefined;
   /** What the archive lacks. */
   readonly Warning?: string | undefined;

@@ -4,7 +4,7 @@ import { EngineApiError } from "../errors.ts";
 /**
  * The lowest role that may use a handler.
  *
- * - `read`: changes nothing, and answers with no token, key, secret or variable.
+ * - `read`: changes nothing, and responds with no token, key, secret or variable.
  * - `deploy`: concerns one stack, which must be one of the caller's.
  * - `admin`: everything else, and all that reaches the node's Docker Engine.
  */
@@ -22,7 +22,10 @@ export function requireAccess(caller: Caller | undefined, access: Access, what: 
   if (caller !== undefined && !hasAccess(caller, access)) throw refusal(caller, access, what);
 }
 
-/** @param what - Completes "may not", e.g. `use GET /swarm/unlockkey`. */
+/**
+ * Creates the error for a denied request.
+ * @param what - The action, which follows "may not" in the message, e.g. `use GET /swarm/unlockkey`.
+ */
 export function refusal(caller: Caller, access: Access, what: string): EngineApiError {
   const others = access === "admin" ? "An administrator" : "A user with the role deploy";
   return new EngineApiError(
@@ -42,7 +45,11 @@ export function hasStack(caller: Caller | undefined, stack: string | undefined):
   return caller.role === "deploy" && stack !== undefined && caller.stacks.includes(stack);
 }
 
-/** @param what - Completes "may not", before the name of the service. @throws EngineApiError 403 */
+/**
+ * Requires the service to be in one of the caller's stacks.
+ * @param what - The action, between "may not" and the service name in the message.
+ * @throws EngineApiError 403
+ */
 export function requireOwnService(
   caller: Caller | undefined,
   what: string,
@@ -57,7 +64,11 @@ export function requireOwnService(
   );
 }
 
-/** @param what - Completes "may not", before the name of the stack. @throws EngineApiError 403 */
+/**
+ * Requires the stack to be one of the caller's.
+ * @param what - The action, between "may not" and the stack name in the message.
+ * @throws EngineApiError 403
+ */
 export function requireOwnStack(caller: Caller | undefined, what: string, stack: string): void {
   if (hasStack(caller, stack)) return;
   throw new EngineApiError(
@@ -66,7 +77,7 @@ export function requireOwnStack(caller: Caller | undefined, what: string, stack:
   );
 }
 
-/** Spares a node an upload that the leader would refuse. The leader's check is the exact one. @throws EngineApiError 403 */
+/** Rejects an upload early if the leader would refuse it. The leader's check is authoritative. @throws EngineApiError 403 */
 export function requireOwnVolume(caller: Caller | undefined, name: string): void {
   if (!isRestricted(caller) || caller.stacks.some((stack) => name.startsWith(`${stack}_`))) return;
   throw new EngineApiError(

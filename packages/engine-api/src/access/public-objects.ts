@@ -1,4 +1,4 @@
-// What users see of objects outside of their stacks. Each function lists what it keeps, so a new field is hidden.
+// Redacts objects outside a user's stacks. Each function lists the fields that it keeps, so new fields are hidden by default.
 import type { FullServiceView } from "@waggle/swarm-manager";
 import { defaultTaskSpec, STACK_LABEL } from "@waggle/swarm-state";
 import type {
@@ -28,7 +28,7 @@ function withKeys(map: Labels, isKept: (key: string) => boolean): Labels {
   return Object.fromEntries(Object.entries(map).filter(([key]) => isKept(key)));
 }
 
-/** Other labels can hold secrets, such as the passwords of a proxy. */
+/** Keeps the name and the safe labels. Other labels can hold secrets, such as proxy passwords. */
 export function publicAnnotations({ name, labels }: Annotations): Annotations {
   const isKnown = (key: string): boolean =>
     key === STACK_LABEL || key === "com.docker.stack.image" || key.startsWith("waggle.");
@@ -61,7 +61,7 @@ function publicSpec(spec: ServiceSpec): ServiceSpec {
   };
 }
 
-/** Users write only the specs. The managers compute the rest. */
+/** Redacts a service's specs, the only part that users write. The managers compute the rest. */
 export function publicService({
   service,
   failedTask,

@@ -55,7 +55,7 @@ export function publicExplanation<T extends Pick<Explanation, "findings">>(expla
   return { ...explanation, findings };
 }
 
-/** The explanation of a manager lists the failing work of all stacks. */
+/** Redacts a node's explanation, which for a manager lists failing work from all stacks. */
 export function publicNodeExplanation(explanation: Explanation): Explanation {
   const findings = explanation.findings.map((finding) =>
     finding.cause === "work-failing" ? { ...finding, text: withoutCause(finding.text) } : finding,

@@ -9,7 +9,7 @@ import { controlOf, requireControl } from "./control.ts";
 
 type Audited = Pick<Exchange, "ports" | "caller" | "request">;
 
-/** Without the query, which can have build arguments and other secrets. */
+/** Formats a request for the log. Omits the query, which can contain build arguments and other secrets. */
 function requestText({ method = "", url = "" }: IncomingMessage): string {
   return shortened(`${method} ${url.replace(/\?.*/s, "").replace(/^\/v[\d.]+\//, "/")}`);
 }
@@ -18,7 +18,7 @@ export function isChange({ method }: IncomingMessage): boolean {
   return method !== "GET" && method !== "HEAD";
 }
 
-/** The request goes on without a leader: its line in the log is then the only record. */
+/** Records an audit event if possible. Without a leader the request continues, and its log line is the only record. */
 function tryToRecord(
   { ports, request }: Audited,
   name: string,
@@ -32,7 +32,7 @@ function tryToRecord(
 
 const recorded = new WeakSet<IncomingMessage>();
 
-/** Adds an event for a user's request whose effects may have none, such as a change of the Docker Engine. */
+/** Records an audit event for a request that may cause no event itself, such as a change in the Docker Engine. */
 export function recordRequest(exchange: Audited): void {
   const { caller, request } = exchange;
   if (caller === undefined || !isChange(request) || recorded.has(request)) return;
@@ -58,7 +58,7 @@ export async function enterTask(
 /** Writes the requests of users to the node's log, and their refusals to the events too. */
 export class RequestLog {
   readonly #ports: EnginePorts;
-  /** By user, since `#countedSinceMs`. */
+  /** Denied requests per user since `#countedSinceMs`. */
   readonly #refusals = new Map<string, number>();
   #countedSinceMs = -Infinity;
 
@@ -74,7 +74,7 @@ export class RequestLog {
     this.#write(exchange, { status, created: ID ?? Id });
   }
 
-  /** Other errors can quote the body, so only their status is written. */
+  /** Logs a failed request with only its status, because the error message can quote the body. */
   failed(exchange: Audited, { status }: EngineApiError): void {
     this.#write(exchange, { status });
   }

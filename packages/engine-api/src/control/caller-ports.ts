@@ -9,10 +9,10 @@ import { type Filter, METHODS } from "./methods.ts";
 /** The docker command prints it in place of a join token. */
 const NO_TOKEN = "only-for-administrators";
 
-/** Has every port, so that a new one does not compile without a decision. */
+/** Requires every member of `EnginePorts`, so that a new one does not compile until its access is decided. */
 type EveryPort = { readonly [K in keyof Required<EnginePorts>]: EnginePorts[K] | undefined };
 
-/** What handlers get instead of the node's ports, for the request of a user. */
+/** Returns the API's dependencies, restricted to what the caller may do. */
 export function portsFor(ports: EnginePorts, caller: Caller | undefined): EnginePorts {
   if (caller === undefined) return ports;
   const control: EnginePorts["control"] = () => {
@@ -60,7 +60,7 @@ export function portsFor(ports: EnginePorts, caller: Caller | undefined): Engine
   return restricted as EnginePorts;
 }
 
-/** Enough to upload the first data of a volume. The leader's move puts them in place. */
+/** Restricts volume access to uploading initial data. The leader then moves the data into place. */
 function uploadsOnly(access: VolumeAccess, caller: Caller): VolumeAccess {
   const refuse = (): never => {
     throw refusal(caller, "admin", "read or replace a volume");

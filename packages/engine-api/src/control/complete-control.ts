@@ -7,7 +7,7 @@ import { type MethodName, METHODS } from "./methods.ts";
 
 const NAMES = Object.keys(METHODS) as MethodName[];
 
-/** APIs with all methods. Each request asks several times. */
+/** Caches which APIs implement all methods, because each request checks several times. */
 const complete = new WeakSet<ControlApi>();
 
 /** Adds the optional methods that a user's control API lacks. Such an API may ignore selections, so they are applied here. */

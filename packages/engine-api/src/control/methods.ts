@@ -32,7 +32,7 @@ export type MethodName = keyof Methods;
 interface Reading<Request> {
   readonly caller: Caller;
   readonly request: Request;
-  /** Without restrictions. */
+  /** The unrestricted control API. */
   readonly control: FullControlApi;
 }
 
@@ -43,7 +43,7 @@ export type Filter<Request, Result> = (
 ) => Result | Promise<Result>;
 
 /**
- * What a method does for a user with a role. A function is a read with a filter.
+ * A method's access rule. A function is a read with a filter.
  *
  * - `write`, `plan`: the manager checks it against the user's rights, and names the user in the log.
  * - `public`: a read whose result has no token, key, secret, variable or error of a task.

@@ -58,7 +58,7 @@ export async function askForJson<T>(
   return answer && (JSON.parse(answer.text) as T);
 }
 
-/** @throws if the answer is too large. */
+/** @throws if the response is too large. */
 export async function readWhole(parts: AsyncIterable<string>): Promise<string> {
   let all = "";
   let bytes = 0;

@@ -15,7 +15,7 @@ import { answerOf, requestEngine } from "./request-engine.ts";
 
 const OCI = "application/vnd.oci.image";
 
-/** What {@link copyImage} needs. */
+/** The options of {@link copyImage}. */
 export interface Copying {
   readonly engine: LocalEngine;
   readonly store: ArtifactsPort;

@@ -6,7 +6,7 @@ import type { EnginePorts, LocalEngine } from "../ports.ts";
 import { passOnUpgrade } from "./pass-on-upgrade.ts";
 import { passOn } from "./pass-on.ts";
 
-/** What only administrators may do. */
+/** The action named in the error when a non-administrator tries to reach the Engine. */
 export const USE_ENGINE = "use the node's Docker Engine";
 
 /** Returns the node's Docker Engine. @throws EngineApiError 501 if it has none. */
@@ -21,7 +21,7 @@ export function requireEngine(ports: EnginePorts): LocalEngine {
 
 /**
  * Forwards the request to the node's Docker Engine. Pass `body` if the request's body was already read.
- * @throws EngineApiError 501 without an Engine, 503 if it does not answer.
+ * @throws EngineApiError 501 without an Engine, 503 if it does not respond.
  */
 export function forwardToEngine(exchange: Exchange, body?: Uint8Array): Promise<Reply> {
   requireAccess(exchange.caller, "admin", USE_ENGINE);

@@ -7,11 +7,11 @@ import { ENGINE_NETWORK_PREFIX, listSwarmNetworkIds } from "./node-networks.ts";
 import { passOn } from "./pass-on.ts";
 
 // The Docker Engine knows the swarm's networks by other names and ids. Clients get those of the swarm: Compose compares them,
-// and proxies look them up to skip the ingress network. Answers are changed as text, because parsing would round large numbers.
+// and proxies look them up to skip the ingress network. Responses are changed as text, because parsing would round large numbers.
 
 const ENGINE_NAME_START = `"${ENGINE_NETWORK_PREFIX}`;
 
-/** Forwards a request whose answer has containers. */
+/** Forwards a request whose response has containers. */
 export function passOnWithNetworkNames(exchange: Exchange): Promise<Reply> {
   const { ports, request } = exchange;
   if (networkNames(ports).size === 0) return forwardToEngine(exchange);
@@ -57,7 +57,7 @@ function eventWithName(ports: EnginePorts, line: string): string {
     .replace(attribute, () => `"name":${JSON.stringify(name)}`);
 }
 
-/** Names and ids have no commas. The name of a network comes before its id. */
+/** Translates network names and ids in a container response. Relies on them containing no commas, and on each name preceding its id. */
 async function* containersWithNames(
   ports: EnginePorts,
   answer: IncomingMessage,
@@ -109,7 +109,7 @@ function withEngineNames(
   return url.pathname + url.search;
 }
 
-/** The Engine checks the filters itself. */
+/** Parses filters without validating them, which the Engine does. */
 function parseFilters(text: string | null): Readonly<Record<string, unknown>> {
   try {
     return { ...(JSON.parse(text ?? "{}") as object) };
@@ -118,7 +118,7 @@ function parseFilters(text: string | null): Readonly<Record<string, unknown>> {
   }
 }
 
-/** The text of an answer as it arrives, in pieces that end with `separator`. The last one has the rest. */
+/** The text of a response as it arrives, in pieces that end with `separator`. The last one has the rest. */
 async function* wholeParts(answer: IncomingMessage, separator: string): AsyncGenerator<string> {
   let rest = "";
   for await (const chunk of answer.setEncoding("utf8")) {

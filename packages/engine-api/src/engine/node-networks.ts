@@ -3,8 +3,8 @@ import type { EnginePorts } from "../ports.ts";
 import { askEngine, askForJson } from "./ask-engine.ts";
 
 /**
- * Label of the networks that agents create in the Docker Engine for networks of the swarm. The API lists those as
- * networks of the swarm.
+ * Label of the networks that agents create in the Docker Engine for swarm networks. The API lists those as
+ * swarm networks.
  */
 const NETWORK_LABEL = "waggle.network.id";
 
@@ -24,7 +24,7 @@ export interface NodeNetwork {
 
 /**
  * Lists the networks that exist only on this node. `path` includes the filters. Empty if there is no Engine or it does
- * not answer.
+ * not respond.
  */
 export async function listNodeNetworks(
   ports: EnginePorts,
@@ -34,7 +34,7 @@ export async function listNodeNetworks(
   return networks.filter(({ Labels: labels }) => !Object.hasOwn(labels ?? {}, NETWORK_LABEL));
 }
 
-/** The ids of the swarm's networks, by the ids that they have in the Docker Engine. Empty if it does not answer. */
+/** The ids of the swarm's networks, by the ids that they have in the Docker Engine. Empty if it does not respond. */
 export async function listSwarmNetworkIds(
   ports: EnginePorts,
 ): Promise<ReadonlyMap<string, string | undefined>> {
@@ -59,7 +59,7 @@ export function findNodeNetwork(
 
 /**
  * Like {@link findNodeNetwork}, but an id must be at least as long as `docker network ls` shows it. A name such as `db` may
- * be the start of any id.
+ * be a prefix of any id.
  */
 export async function findNamedNodeNetwork(
   ports: EnginePorts,

@@ -12,7 +12,7 @@ import { readUpgradeBody } from "./upgrade-body.ts";
 /**
  * Forwards a request that upgrades its connection to a byte stream (`attach`, `exec`, builds). Connects both sides if
  * the Engine accepts; otherwise forwards its response as usual.
- * @throws EngineApiError 503 if the Engine does not answer.
+ * @throws EngineApiError 503 if the Engine does not respond.
  */
 export function passOnUpgrade(
   engine: LocalEngine,

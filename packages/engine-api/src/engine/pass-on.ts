@@ -16,7 +16,7 @@ export interface Changes {
 
 /**
  * Forwards a request to the node's Docker Engine and streams the response back, with back-pressure.
- * @throws EngineApiError 503 if the Engine does not answer.
+ * @throws EngineApiError 503 if the Engine does not respond.
  */
 export async function passOn(
   engine: LocalEngine,
@@ -38,7 +38,7 @@ export async function passOn(
 /**
  * Forwards a request with another body, and by default with its own path. It is not cancelled if the client disconnects, so
  * the caller always learns when the Engine is done.
- * @throws EngineApiError 503 if the Engine does not answer.
+ * @throws EngineApiError 503 if the Engine does not respond.
  */
 export function passOnChanged(
   engine: LocalEngine,

@@ -23,7 +23,7 @@ export interface EngineEvents {
   readonly coming?: AsyncIterable<string> | undefined;
 }
 
-/** Both requests to the Engine end with `signal`. @throws EngineApiError 503 if the Engine does not answer. */
+/** Opens the Engine's past and future events. Both requests to the Engine end with `signal`. @throws EngineApiError 503 if the Engine does not respond. */
 export async function openEngineEvents(
   engine: LocalEngine,
   exchange: Exchange,

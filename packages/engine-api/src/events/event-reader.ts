@@ -35,7 +35,7 @@ export class EventReader {
     return this.#history.latestUs > (this.#request.untilUs ?? Infinity);
   }
 
-  /** Sorts earlier events of the Docker Engine in with those of the swarm. */
+  /** Merges the Docker Engine's past events with the swarm's by time. */
   include(events: readonly EngineEvent[]): void {
     this.#engineEvents = [...events];
   }

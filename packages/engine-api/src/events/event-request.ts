@@ -4,7 +4,7 @@ import type { EventKinds } from "../history/event-history.ts";
 import { SWARM_EVENT_TYPES, type SwarmEvent } from "../history/swarm-event.ts";
 import { timeParameter } from "../http/query.ts";
 
-/** What a client asks for. Times are Unix microseconds, and both are included. */
+/** A client's event query. Times are Unix microseconds, and both bounds are inclusive. */
 export interface EventRequest {
   readonly sinceUs: number | undefined;
   readonly untilUs: number | undefined;
@@ -69,7 +69,7 @@ export function matchesEvent(
   );
 }
 
-/** The digits are read in two parts, because a number cannot hold nanoseconds. */
+/** Parses a time into microseconds. The digits are read in two parts, because a number cannot hold nanoseconds. */
 function microseconds(
   query: URLSearchParams,
   name: string,

@@ -9,7 +9,7 @@ import type { EventRequest } from "./event-request.ts";
 /** The longest delay of a timer. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
-/** What a stream of events needs. */
+/** The dependencies of an event stream. */
 export interface EventSource extends EventsPort {
   readonly request: EventRequest;
   readonly turns: Turns;
@@ -18,7 +18,7 @@ export interface EventSource extends EventsPort {
 /**
  * Writes the events of the swarm and of the node's Docker Engine until `until`. If the manager or the Engine stops before,
  * the connection is cut, so that the client does not take the stream as complete.
- * @throws EngineApiError 503 if the Engine does not answer.
+ * @throws EngineApiError 503 if the Engine does not respond.
  */
 export async function streamEvents(exchange: Exchange, source: EventSource): Promise<Reply> {
   const { response, ports } = exchange;

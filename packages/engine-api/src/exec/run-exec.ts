@@ -107,7 +107,7 @@ export function openClientStreams(
   return { input, output, signal, end };
 }
 
-/** A client that has gone looks like one that has only ended its input. Only a write tells them apart, also an empty one. */
+/** Detects a disconnected client with empty writes. Without a write, it looks like a client that has only closed its input. */
 function watchForDisconnect(client: Duplex, signal: AbortSignal): void {
   if (signal.aborted) return;
   const timer = setInterval(() => {

@@ -39,7 +39,7 @@ import { addVariableHandlers } from "./variables.ts";
 import { addVolumeHandlers } from "./volumes/handlers.ts";
 import { addHandlersWithoutEngine } from "./without-engine.ts";
 
-/** A Docker Engine would answer these for its own swarm mode. */
+/** Paths that are never forwarded, because the Docker Engine would serve them from its own swarm mode. */
 const SWARM_PATH =
   /^\/(?:swarm|nodes|services|stacks|tasks|routes|certificates|acme|alerts|secrets|configs)(?:\/|$)/;
 

@@ -53,7 +53,7 @@ async function write(exchange: Exchange, task: Task): Promise<Reply> {
   return empty();
 }
 
-/** The access ends when the client disconnects. */
+/** Opens access to the task until the client disconnects. */
 async function open(exchange: Exchange, task: Task): Promise<TaskAccess> {
   const signal = signalOf(exchange.response);
   await enterTask(exchange, "copy", task);

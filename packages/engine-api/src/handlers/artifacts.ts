@@ -13,10 +13,10 @@ import { REMEMBERED_UPLOADS_MAX, UPLOAD_BASES_MAX, UPLOAD_IDLE_MS_MAX } from "..
 import type { ArtifactsPort, UploadBases } from "../ports.ts";
 import type { Router } from "../server/router.ts";
 
-/** Such a name cannot lead to another path of the Engine's API. */
+/** An image name with a digest. The pattern prevents path traversal in the Engine's API. */
 const PINNED_IMAGE = /^\w[\w.:-]*(?:\/\w[\w.:-]*)*@sha256:[\da-f]{64}$/;
 
-/** The managers' store of images and bundles. Not part of Docker's API. */
+/** The managers' image and bundle store. Not part of Docker's API. */
 export function addArtifactHandlers(router: Router): void {
   router.serve(endpoints.findMissingBlobs, "deploy", async (exchange) => {
     const digests = await readDigests(exchange);
@@ -84,7 +84,7 @@ async function copy(exchange: ExchangeFor<"copyImage">): Promise<ReplyFor<"copyI
   return json({ Image: made.image, Digest: made.digest, Architecture: made.architecture });
 }
 
-/** An upload can copy from its bases, and so could find out their content. A user gets only those that the user may run. */
+/** Returns the base artifacts for a delta upload. An upload could reveal their content, so a user gets only those that the user may run. */
 async function basesOf(exchange: Exchange): Promise<UploadBases> {
   const { caller, ports, query } = exchange;
   const named = (query.get("bases") ?? "").split(",").filter(Boolean).map(digestOf);
@@ -106,7 +106,7 @@ async function upload(exchange: Exchange, bases?: UploadBases): Promise<void> {
   const size = query.get("size") ?? "";
   if (!/^\d{1,15}$/.test(size)) throw new EngineApiError(400, "size must be a number of bytes");
   const blob = { digest: digestOf(params["digest"]), size: Number(size) };
-  // The space stays claimed meanwhile.
+  // The disk space stays reserved during the upload.
   limitIdleUpload(request, UPLOAD_IDLE_MS_MAX);
   const body = request.iterator({ destroyOnReturn: false });
   await store.upload(blob, bases?.unpack(body) ?? body, bases).finally(() => socket.setTimeout(0));

@@ -17,7 +17,7 @@ import type { Router } from "../server/router.ts";
 
 const backupRequest = wrapped("BackupRequest", field("Key", text));
 
-/** Not part of Docker's API. */
+/** Backup and restore. Not part of Docker's API. */
 export function addBackupHandlers(router: Router): void {
   router.serve(endpoints.createBackup, "admin", backup);
   router.serve(endpoints.recordBackup, "admin", async ({ ports, query }) => {
@@ -50,7 +50,7 @@ async function backup({
   return { type: "handled" };
 }
 
-/** The body is the file. The key is in a header, because URLs get into logs. */
+/** Restores the backup in the request body. The key is in a header, because URLs end up in logs. */
 async function restore({
   ports,
   request,

@@ -10,7 +10,7 @@ import { USAGE_NODES_MAX } from "../limits.ts";
 import { findId } from "../lookups/objects.ts";
 import type { Router } from "../server/router.ts";
 
-/** The disks of nodes, and what takes their room. Not part of Docker's API. */
+/** Disk usage per node. Not part of Docker's API. */
 export function addDiskHandlers(router: Router): void {
   router.serve(endpoints.listDisks, "read", listDisks);
 }

@@ -8,7 +8,7 @@ import { type Exchange, json, type Reply } from "../http/exchange.ts";
 import type { EnginePorts } from "../ports.ts";
 import type { Router } from "../server/router.ts";
 
-/** Such a name cannot lead to another path of the Engine's API. */
+/** A valid image name. The pattern prevents path traversal in the Engine's API. */
 const IMAGE_NAME = /^[\w[][\w.:@\]-]*(?:\/\w[\w.:@-]*)*$/;
 
 /** The docker command asks for an image's digest and adds it to the spec, so that all nodes run the same image. */
@@ -27,7 +27,7 @@ async function inspect(exchange: Exchange): Promise<Reply> {
   return answer === undefined ? withoutDigest() : json(JSON.parse(answer.text));
 }
 
-/** The only request that reaches the Engine for the role `deploy`. Its tasks can make a node ask the same registry. */
+/** Looks up an image for the role `deploy`. This is the role's only request that reaches the Engine; its tasks could make a node query the same registry anyway. */
 async function inspectForUser(exchange: Exchange, image: string): Promise<Reply> {
   const engine = exchange.lookupEngine?.();
   if (engine === undefined || !IMAGE_NAME.test(image)) return withoutDigest();
@@ -37,7 +37,7 @@ async function inspectForUser(exchange: Exchange, image: string): Promise<Reply>
   });
 }
 
-/** The Engine's errors can name its proxy, or quote another server. */
+/** Hides the Engine's error messages, which can name its proxy or quote another server. */
 async function* withoutErrorText(answer: IncomingMessage): AsyncGenerator<string> {
   const text = await readWhole(answer.setEncoding("utf8"));
   const message = `the lookup in the registry failed with status ${answer.statusCode}`;
@@ -45,7 +45,7 @@ async function* withoutErrorText(answer: IncomingMessage): AsyncGenerator<string
 }
 
 /**
- * Whether this node's Engine has the image and no other node runs containers. Then no digest is needed if no registry answers:
+ * Whether this node's Engine has the image and no other node runs containers. Then no digest is needed if no registry responds:
  * all tasks run the same image anyway.
  */
 async function isOnlyHere(ports: EnginePorts, image: string): Promise<boolean> {

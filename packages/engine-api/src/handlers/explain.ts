@@ -99,12 +99,12 @@ async function changeOf({ ports }: Exchange, request: PlanRequest): Promise<Prop
   return { type: "update", serviceId, spec: changed };
 }
 
-/** As `docker service update --force` changes it. */
+/** Returns the spec that `docker service update --force` would send. */
 function restarted({ spec }: Service): ServiceSpec {
   return { ...spec, task: { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 } };
 }
 
-/** As `docker service scale` changes it. */
+/** Returns the spec that `docker service scale` would send. */
 function scaled({ spec }: Service, replicas: number): ServiceSpec {
   const { mode } = spec;
   if (mode.type === "replicated") return { ...spec, mode: { ...mode, replicas } };

@@ -84,7 +84,7 @@ async function inspect({ ports }: Exchange): Promise<JsonReply<AcmeJson>> {
   } satisfies AcmeJson);
 }
 
-/** As routes store it: in lower case and punycode, without a dot at its end. */
+/** Normalizes a host name as routes store it: lower case, punycode, and no trailing dot. */
 function hostOf(name: string): string {
   const host = /^[^/\\?#]{1,254}$/.test(name) ? domainToASCII(name.replace(/\.$/, "")) : "";
   if (host !== "") return host;

@@ -34,7 +34,7 @@ function portOf({ ports }: Exchange): LocalTasksPort {
   throw new EngineApiError(503, ports.swarm.status().error || "This node is not part of a swarm.");
 }
 
-/** By the name of their service, or else by the start of its id or of their own. */
+/** Selects tasks by service name, or else by a prefix of the service id or task id. */
 function tasksCalled(tasks: readonly Task[], name: string): readonly Task[] {
   const named = tasks.filter(({ service }) => service.name === name);
   if (named.length > 0 || name === "") return named;

@@ -18,16 +18,13 @@ import { findId } from "../lookups/objects.ts";
 import type { Router } from "../server/router.ts";
 import { tailParameter } from "./logs.ts";
 
-/** Logs with those of removed tasks. Docker's routes leave these out, because their clients look up the task of each line. */
+/** Log search, including removed tasks. Docker's endpoints omit those, because their clients look up each line's task. */
 export function addLogSearchHandlers(router: Router): void {
   router.serve(endpoints.searchLogs, "deploy", searchLogs);
   router.serve(endpoints.pruneLogs, "admin", pruneLogs);
 }
 
-/**
- * The tasks of the state are read one by one, which can follow them and works with earlier releases. Each node adds
- * all its other logs. A text without `follow` is left to the nodes entirely, with one connection to each.
- */
+/** Streams the matching log lines. Current tasks are read individually, which supports `follow` and earlier releases, and each node adds its remaining logs. A text search without `follow` runs entirely on the nodes, with one connection to each. */
 async function searchLogs({
   ports,
   caller,
@@ -88,7 +85,7 @@ function searchParameters(query: URLSearchParams): LogSearch {
   return { stack, names: names?.split(","), text, sinceMs, untilMs, tail: tailParameter(query) };
 }
 
-/** `undefined` if the state has neither such a task nor such a service. */
+/** Returns the matching tasks, or `undefined` if neither a task nor a service matches. */
 async function selectTasks(
   control: FullControlApi,
   search: LogSearch,
@@ -114,7 +111,7 @@ async function selectTasks(
   return hasService || tasks.size > 0 ? [...tasks.values()] : undefined;
 }
 
-/** Any node may have kept a log. In a large swarm, only a request for a time or a text is worth asking all. */
+/** Selects the nodes to query. Any node may have retained logs, but in a large swarm only a search by time or text is worth querying all. */
 function nodesToAsk(
   nodes: readonly Node[],
   tasks: readonly Task[],

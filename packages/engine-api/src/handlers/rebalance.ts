@@ -10,7 +10,7 @@ import { flag, texts } from "../json/values.ts";
 import { findId } from "../lookups/objects.ts";
 import type { Router } from "../server/router.ts";
 
-/** `Services` has names, ids or unique starts of ids. Empty means all. */
+/** `Services` has names, ids or unique id prefixes. Empty means all. */
 const rebalanceRequest = record("RebalanceRequest", {
   fields: { services: field("Services", texts), dryRun: field("DryRun", flag) },
   isStrict: true,

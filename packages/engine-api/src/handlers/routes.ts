@@ -20,7 +20,7 @@ export function addRouteHandlers(router: Router): void {
   );
 }
 
-/** Asks the nodes for their counters. The parameters `stack` and `service`, an id, select the routes. */
+/** Queries the nodes for their counters. The parameters `stack` and `service`, an id, select the routes. */
 async function sumTraffic({
   ports,
   query,

@@ -175,7 +175,7 @@ function withRegistryAuth(
   };
 }
 
-/** With another image, the role `deploy` could send them to its own registry, or pull what is not for this stack. */
+/** Returns the registry credentials that an update keeps. If they survived an image change, the role `deploy` could send them to its own registry, or pull another stack's images. */
 function keptAuth(
   { query, caller }: Pick<Exchange, "query" | "caller">,
   { task }: ServiceSpec,

@@ -49,7 +49,7 @@ async function init({ ports, request }: Exchange): Promise<Reply> {
   return json(await ports.swarm.init(initRequest.read(await readJson(request), "")));
 }
 
-/** Not part of Docker's API, whose `init` with `ForceNewCluster` answers only with the node's id. */
+/** Recovers from a lost quorum and reports the changes. Docker's `init` with `ForceNewCluster` returns only the node id. */
 async function recover({
   ports,
   request,
@@ -74,13 +74,13 @@ async function recover({
   } satisfies RecoveryJson);
 }
 
-/** Not part of Docker's API. */
+/** Returns the dashboard link. */
 function dashboard({
   ports,
   caller,
 }: ExchangeFor<"getDashboardLink">): ReplyFor<"getDashboardLink"> {
   requireControl(ports);
-  // No user gets the token of the swarm, which would outlive the user.
+  // No user gets the swarm token, which would outlive the user.
   const link = caller ? ports.users?.()?.dashboardLink(caller) : ports.swarm.dashboardLink?.();
   if (link === undefined) throw unimplemented("this node has no dashboard");
   return json({ URL: link });
@@ -154,7 +154,7 @@ async function unlock({ ports, request }: Exchange): Promise<Reply> {
   return empty();
 }
 
-/** Not part of Docker's API. */
+/** Completes the migration to node certificates. */
 async function finishUpgrade({
   ports,
   query,

@@ -29,7 +29,7 @@ export function addSystemHandlers(router: Router): void {
 
 /** Clients use the returned API version for all later requests, to the swarm and to the Docker Engine. */
 function createPing(): Handler {
-  // If the Engine is slow, its last answer counts. Otherwise the client would use an API version that the Engine refuses.
+  // If the Engine is slow, its last response counts. Otherwise the client would use an API version that the Engine refuses.
   let last: IncomingHttpHeaders = {};
   return async ({ response, ports }) => {
     const { state } = ports.swarm.status();
@@ -110,7 +110,7 @@ function writeRaftStatus(raft: LocalRaftStatus): NonNullable<SwarmInfoJson["Raft
   };
 }
 
-/** The docker command prints no unknown fields. */
+/** Reports the node's isolation as a warning, because the docker command does not print unknown fields. */
 function aloneWarning(since: string): string {
   return (
     `WARNING: This node is alone: it has reached no manager with a quorum since ${since.replace(/\.\d+/, "")}.\n` +
@@ -124,7 +124,7 @@ const TWO_MANAGERS_WARNING =
   "         Refer to https://docs.docker.com/engine/swarm/admin_guide/ to configure the\n" +
   "         Swarm for fault-tolerance.";
 
-/** Without a quorum, `/info` still answers, with the error instead of the counts. */
+/** Without a quorum, `/info` still responds, with the error instead of the counts. */
 async function swarmFacts(ports: EnginePorts): Promise<Partial<SwarmInfoJson>> {
   const api = controlOf(ports);
   if (api === undefined || !ports.swarm.status().controlAvailable) return {};

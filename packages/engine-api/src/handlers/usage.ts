@@ -63,7 +63,7 @@ async function selectTasks(
   });
 }
 
-/** The running tasks. If the limits allow it, also those that have ended since `sinceMs`. */
+/** The running tasks. If the limits allow it, including those that have ended since `sinceMs`. */
 function withinLimits(tasks: readonly Task[], sinceMs: number): readonly Task[] {
   const fits = (some: readonly Task[]): boolean =>
     some.length <= USAGE_TASKS_MAX &&

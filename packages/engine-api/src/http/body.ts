@@ -85,7 +85,7 @@ export function limitIdleUpload(request: IncomingMessage, idleMs: number): void 
   request.setTimeout(idleMs, () => request.complete || request.destroy());
 }
 
-/** Passes the body to `read`. Discards the part that `read` leaves unread, so that the client gets the answer. */
+/** Passes the body to `read`. Discards the part that `read` leaves unread, so that the client gets the response. */
 export async function streamBody<T>(
   request: IncomingMessage,
   read: (body: Readable) => Promise<T>,

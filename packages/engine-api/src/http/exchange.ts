@@ -3,10 +3,10 @@ import type { Duplex } from "node:stream";
 import type { Caller } from "@waggle/swarm-state";
 import type { EnginePorts } from "../ports.ts";
 
-/** A request with everything that its handler needs. */
+/** The request context: a request with everything that its handler needs. */
 export interface Exchange {
   readonly ports: EnginePorts;
-  /** The node's Engine, also if `ports` hides it from the user. Only for the lookup of an image in its registry. */
+  /** The node's Engine, even if `ports` hides it from the user. Only for the lookup of an image in its registry. */
   readonly lookupEngine?: EnginePorts["engine"];
   /** The authenticated user. `undefined` on the local socket, whose clients are administrators. */
   readonly caller: Caller | undefined;

@@ -3,11 +3,11 @@ import { withResolvers } from "@waggle/swarm-state/internal";
 
 /** Writes to a response with back-pressure. Several callers can write at the same time. */
 export interface StreamWriter {
-  /** Resolves when there is room for more, or when the client has disconnected; later writes are then discarded. */
+  /** Resolves when the buffer can take more data, or when the client has disconnected; later writes are then discarded. */
   write(bytes: Uint8Array): Promise<void>;
 }
 
-/** Create only one per response. */
+/** Creates the writer. Use only one per response. */
 export function createStreamWriter(response: Writable): StreamWriter {
   let drained: { readonly promise: Promise<void>; resolve(): void } | undefined;
   const release = (): void => {

@@ -15,7 +15,7 @@ const eventLoop: TurnClock = {
   },
 };
 
-/** Turns of this process's event loop. */
+/** Creates a time slicer for this process's event loop. */
 export function createTurns(turnMs: number): Turns {
   return new Turns(eventLoop, turnMs);
 }

@@ -19,7 +19,7 @@ export interface Codec<T, J = unknown> {
   readonly write: (value: T, style: WriteStyle) => J;
 }
 
-/** For requests, which are never written. */
+/** A codec that only parses, for request bodies. */
 export type Reader<T> = Pick<Codec<T>, "read">;
 
 /** Creates a codec for another type with the same information. */

@@ -19,10 +19,10 @@ export function shown<T>(name: string, codec: Codec<T>): Field<T> {
   return { name, codec, isShown: true };
 }
 
-/** A field of Docker's without a choice here: only `values` are accepted, and all of them mean the same. */
+/** A Docker field with fixed behaviour: only `values` are accepted, and they all mean the same. */
 export interface Settled {
   readonly values: readonly (string | number | boolean)[];
-  /** Why other values are not supported: the end of a sentence. Default: the message lists the values. */
+  /** Why other values are unsupported; appended to the error message. By default, the message lists the values. */
   readonly reason?: string;
   /** The value to write. Default: none. */
   readonly shows?: unknown;
@@ -31,10 +31,10 @@ export interface Settled {
 /** How each field of one of Docker's objects is handled. */
 export interface Table<T> {
   readonly fields: { readonly [K in keyof T]-?: Field<T[K]> };
-  /** Fields that are refused unless they are zero, with the reason: the end of a sentence. */
+  /** Fields that are refused unless they are zero, each with the reason to append to the error message. */
   readonly refused?: Readonly<Record<string, string>>;
   readonly settled?: Readonly<Record<string, Settled>>;
-  /** Whether unknown fields are refused. For requests with `DryRun`, which a typing error must not carry out. */
+  /** Whether unknown fields are refused, so that a misspelt `DryRun` cannot execute the request. */
   readonly isStrict?: boolean;
 }
 
@@ -46,7 +46,7 @@ interface RecordCodec<T, J = unknown> extends Codec<T, J> {
   readonly outcomes: ReadonlyMap<string, string>;
 }
 
-/** All tables, for the page of requests and the comparison with Docker. */
+/** All field tables, for generating `docs/requests.md` and for the comparison with Docker. */
 export const tables: RecordCodec<unknown>[] = [];
 
 /**
@@ -123,7 +123,7 @@ function requireSettled(field: string, rule: Settled, given: unknown): void {
   throw unimplemented(`${field} ${refusalOf(rule)}`);
 }
 
-/** Why other values are refused: the end of a sentence that begins with the field. */
+/** Returns the part of the error message that follows the field name. */
 function refusalOf({ values, reason }: Settled): string {
   if (reason !== undefined) return `cannot be changed: ${reason}`;
   const known = values.filter((value) => value !== "").map((value) => JSON.stringify(value));

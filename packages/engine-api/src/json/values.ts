@@ -64,7 +64,7 @@ export function invalid(name: string): (word: string) => string {
 }
 
 /**
- * One of the given lower-case strings. It is read in any case, as Docker reads most of them.
+ * An enum of lower-case strings. It is read in any case, as Docker reads most of them.
  * @param unknown - Docker's error text for an unknown value.
  * @param zero - The meaning of an empty string. Default: it is refused.
  * @param refused - Values of Docker that are not supported, each with its error text.
@@ -88,7 +88,7 @@ export function word<const T extends string>(
   };
 }
 
-/** An object of Docker's that has one supported field, as the value of that field. */
+/** Unwraps a Docker object that has only one supported field to that field's value. */
 export function wrapped<T>(
   name: string,
   only: Field<T>,
@@ -106,7 +106,7 @@ export function optional<T>(codec: Codec<T>): Codec<T | undefined> {
   };
 }
 
-/** A value that may be absent. A zero value does not count as absent. */
+/** A value that is `undefined` if it is absent or `null`. Zero values are kept. */
 export function nullable<T>(codec: Codec<T>): Codec<T | undefined> {
   return {
     read: (json, path, ignored) => (isAbsent(json) ? undefined : codec.read(json, path, ignored)),

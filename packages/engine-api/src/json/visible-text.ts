@@ -9,7 +9,7 @@ export function visibleText(text: string): string {
   return text.replace(INVISIBLE, escapeCharacter);
 }
 
-/** The same for texts with several lines. */
+/** Like {@link visibleText}, but keeps line breaks. */
 export function visibleLines(text: string): string {
   return text.split("\n").map(visibleText).join("\n");
 }

@@ -29,7 +29,7 @@ export interface LogShape {
 
 /** Encodes lines, and collects them for one write. */
 export interface LineEncoder {
-  /** Returns whether there is room for more. */
+  /** Adds a line. Returns whether the buffer can take more. */
   add(task: Task, line: LogLine): boolean;
   /** Returns the collected lines and removes them. Empty if there are none. */
   take(): Uint8Array;
@@ -84,7 +84,7 @@ function startOfLine(stream: number | undefined, prefix: string, textBytes: numb
   return start;
 }
 
-/** Consecutive lines often have the same time. */
+/** Returns a timestamp formatter with a cache, because consecutive lines often have the same time. */
 export function createTimestamps(): (ms: number) => string {
   let lastMs = Number.NaN;
   let last = "";
@@ -97,7 +97,7 @@ export function createTimestamps(): (ms: number) => string {
   };
 }
 
-/** The lines of a task usually have the same attributes. */
+/** Returns an attribute formatter with a cache, because a task's lines usually have the same attributes. */
 function createDetails(): (task: Task, attributes: string) => string {
   const known = new WeakMap<Task, { readonly attributes: string; readonly details: string }>();
   return (task, attributes) => {

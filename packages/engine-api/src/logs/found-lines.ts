@@ -18,7 +18,7 @@ export interface FoundLine extends LogLine {
   readonly origin?: LogOrigin;
 }
 
-/** Writes the answer to a search: one object of JSON for each line, and for each log that is missing. */
+/** Writes the response to a search: one object of JSON for each line, and for each log that is missing. */
 export class FoundLines implements LogOutput<Node> {
   readonly #search: LogSearch;
   readonly #hostnames = new Map<string, string>();

@@ -4,7 +4,7 @@ import type { LogsPort } from "../ports.ts";
 import type { FoundLine, FoundLines } from "./found-lines.ts";
 import type { OtherLog } from "./stream-logs.ts";
 
-/** Rejects with the reason if the node cannot be asked. */
+/** Opens a node's logs. Rejects with the reason if the node cannot be queried. */
 export async function reachLogs(port: LogsPort, node: Node): Promise<NodeLogs> {
   if (port.ofNode === undefined) throw unimplemented("this manager cannot search logs");
   if (node.status.state === "down") throw new EngineApiError(503, "it is down");

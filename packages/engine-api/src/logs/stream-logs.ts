@@ -34,7 +34,7 @@ export interface OtherLog<T> {
 
 /** Encodes lines and failures, and collects them for one write. */
 export interface LogOutput<T> {
-  /** Returns whether there is room for more. */
+  /** Adds a line. Returns whether the buffer can take more. */
   add(source: Task | T, line: LogLine): boolean;
   fail(source: Task | T, error: unknown): void;
   take(): Uint8Array;
@@ -65,7 +65,7 @@ export async function streamLogs(
   response.end();
 }
 
-/** The same in any format. It leaves the response open. */
+/** Like {@link streamLogs}, but in any output format. Leaves the response open. */
 export async function writeLogs<T extends Pick<Task, "id">>(
   response: ServerResponse,
   port: LogsPort,
@@ -130,7 +130,7 @@ async function readAll({ tasks }: LogSource, read: ReadTask, signal: AbortSignal
 }
 
 /**
- * Reads all tasks at once, and new ones that `later` returns. Ends when `later` is absent or returns `undefined`, and
+ * Reads all tasks concurrently, and new ones that `later` returns. Ends when `later` is absent or returns `undefined`, and
  * all tasks have ended.
  */
 async function followAll(source: LogSource, read: ReadTask, signal: AbortSignal): Promise<void> {

@@ -31,7 +31,7 @@ export class TaskLog<T> {
     return this.#taken < (this.backlog ?? 0);
   }
 
-  /** Whether it is known how many lines exist, or known that nobody will say. */
+  /** Whether the line count has been reported, or is known to be unavailable. */
   get hasReported(): boolean {
     return this.backlog !== undefined || this.isEnded || this.next !== undefined;
   }

@@ -78,7 +78,7 @@ export function withTargets(spec: ServiceSpec, resolved: readonly NetworkReferen
   return { ...spec, task: { ...task, container: { ...container, engineNetwork } } };
 }
 
-/** Returns the id of a network of the swarm, or the name of a predefined network. */
+/** Returns the id of a swarm network, or the name of a predefined network. */
 async function resolveTarget(
   ports: EnginePorts,
   networks: readonly Network[],

@@ -57,7 +57,7 @@ function forwardContainer(exchange: Exchange, name: string): Promise<Reply> {
   return isInspection ? passOnWithNetworkNames(exchange) : forwardToEngine(exchange);
 }
 
-/** Finds none without a leader: local containers must not depend on the swarm. */
+/** Finds tasks by name. Returns none without a leader, because local containers must not depend on the swarm. */
 async function findTasks(ports: EnginePorts, name: string): Promise<readonly Task[]> {
   const control = controlOf(ports);
   if (ports.tasks === undefined || control === undefined) return [];
@@ -79,7 +79,7 @@ async function tasksNamed(control: FullControlApi, name: string): Promise<readon
   return tasksOfReplica(control, name);
 }
 
-/** All tasks of the replica with this name, also those that have ended. None for other names. */
+/** All tasks of the replica with this name, including those that have ended. None for other names. */
 export async function tasksOfReplica(
   control: FullControlApi,
   name: string,
@@ -101,11 +101,11 @@ async function nodeWithHostname(
 ): Promise<string | undefined> {
   const [id, other] = await control.findIds({ kind: "node", text: hostname });
   if (id === undefined || other !== undefined) return undefined;
-  // The text may also have been the start of an id.
+  // The text may also have been a prefix of an id.
   return hostnameOf((await control.getNode(id)).node) === hostname ? id : undefined;
 }
 
-/** During an update, a replica can have two tasks. The newer one is meant. */
+/** Picks the newer task, since a replica can have two during an update. */
 function chooseTask(tasks: readonly Task[], name: string): Task {
   if (tasks.length > 1 && !REPLICA.test(name)) {
     throw new EngineApiError(400, `task ${name} is ambiguous (${tasks.length} matches found)`);

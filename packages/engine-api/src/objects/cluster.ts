@@ -38,7 +38,7 @@ export function writeCluster(cluster: Cluster): ClusterJson {
   };
 }
 
-/** A user's own root may end after a year. No certificate is valid after that. */
+/** Warns before the root certificate expires, which invalidates all certificates. A user-supplied root may last only a year. */
 export function rootWarnings({ authority }: Pick<Cluster, "authority">, nowMs: number): string[] {
   const endMs = authority?.root.notAfterMs ?? Infinity;
   if (endMs - nowMs > ROOT_WARNING_MS) return [];

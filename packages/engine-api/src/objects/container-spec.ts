@@ -128,8 +128,7 @@ const imageCopy = record<ImageCopy>("ImageCopy", {
 });
 
 /**
- * In Docker's API, networks and credentials are not part of the container spec; see `network-targets.ts` and
- * `registry-auth.ts`. The managers derive `templates`.
+ * The container spec without networks and credentials, which Docker's API keeps elsewhere. The managers derive `templates`.
  */
 export type PlainContainerSpec = Omit<
   ContainerSpec,

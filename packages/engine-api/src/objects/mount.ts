@@ -23,7 +23,7 @@ const bindOptions = record<NonNullable<Mount["bind"]>>("BindOptions", {
   },
 });
 
-/** Of a volume, or of logs. */
+/** A volume driver or log driver. */
 export const driver: Codec<LogDriver> = record("Driver", {
   fields: { name: field("Name", text), options: field("Options", textMap) },
 });

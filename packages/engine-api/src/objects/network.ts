@@ -34,7 +34,7 @@ export function writeAddresses(address: NetworkAddress, networks: NetworksById):
   return [writeAddress(address, networks), ...(ipv6 === undefined ? [] : [ipv6])];
 }
 
-/** A network of the swarm in the format of `docker network inspect`. */
+/** A swarm network in the format of `docker network inspect`. */
 export function writeNetwork(network: Network): NetworkJson {
   const { spec } = network;
   return {

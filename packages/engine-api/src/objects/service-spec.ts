@@ -105,7 +105,7 @@ const serviceFields = record("ServiceSpec", {
   },
 });
 
-/** The networks of a parsed spec may be names; `network-targets.ts` replaces them by ids. */
+/** The networks of a parsed spec may be names; `resolveNetworks` replaces them by ids. */
 export const serviceSpec: Codec<ServiceSpec, StoredServiceSpecJson> = {
   read: (json, path, ignored) => {
     const { networks, task, ...rest } = serviceFields.read(json, path, ignored);

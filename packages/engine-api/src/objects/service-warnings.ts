@@ -1,7 +1,7 @@
 import { PIN_VOLUMES_LABEL, type ServiceSpec, STANDBY_EVERY_LABEL } from "@waggle/swarm-state";
 import { localSourcesOf } from "@waggle/swarm-state/internal";
 
-/** What the swarm does for a service that has no label for pins. */
+/** The pinning defaults for a service without a pin label. */
 interface Pins {
   /** The setting of the swarm. */
   readonly byDefault?: boolean | undefined;

@@ -72,7 +72,7 @@ function writeEndpoint(
   };
 }
 
-/** The docker command line waits for a job for ever, unless it reads this. Docker has no state for failed or scheduled jobs. */
+/** Reports a failed or scheduled job as an update status. Docker has no state for those, so its command line would wait forever. */
 function writeJobState({
   service,
   completedTasks = 0,

@@ -8,10 +8,7 @@ export const stopSignal: Codec<string> = convert<string, string>(text, {
   write: (signal) => (signal === CHOSEN_SIGTERM ? "SIGTERM" : signal),
 });
 
-/**
- * Makes the `SIGTERM` of a client replace the signal of the image. Clients also send back what they have read, so a
- * service that has it as a default keeps that.
- */
+/** Treats a client's `SIGTERM` as overriding the image's stop signal. If the service already has it as a default, it stays a default, because clients send back what they read. */
 export function withChosenSignal(spec: ServiceSpec, before?: ServiceSpec): ServiceSpec {
   const { container } = spec.task;
   const isChosen =

@@ -128,7 +128,7 @@ export function readSwarmSpec(json: unknown, before: ClusterSpec): ClusterSpec {
     taskHistoryLimit: historyLimit ?? DEFAULT_TASK_HISTORY_LIMIT,
     raftSnapshotIntervalEntries: raft.snapshotInterval ?? before.raftSnapshotIntervalEntries,
     raftTrailingEntries: raft.trailingEntries ?? before.raftTrailingEntries,
-    // Defaults are left out, because managers of earlier releases do not know these fields.
+    // Defaults are omitted, because managers of earlier releases do not know these fields.
     ...(nodeCertificateMs === DEFAULT_NODE_CERTIFICATE_MS ? {} : { nodeCertificateMs }),
     ...(forceRotate === undefined ? {} : { forceRotate }),
     ...(autolock ? { autolock: true } : {}),

@@ -94,7 +94,7 @@ const taskTemplate = record("TaskSpec", {
   },
 });
 
-/** The networks of a parsed spec may be names; `network-targets.ts` replaces them by ids. */
+/** The networks of a parsed spec may be names; `resolveNetworks` replaces them by ids. */
 export const taskSpec = convert(taskTemplate, {
   read: ({ resources: { limits, reservations }, ...rest }): TaskSpec => ({
     ...rest,

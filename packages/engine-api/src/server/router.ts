@@ -14,7 +14,7 @@ export interface DeclaredHandler {
   readonly path: string;
   readonly access: Access;
   readonly handler: Handler;
-  /** What a refusal says that the user may not do. Default: use the method and path. */
+  /** The action named in an "access denied" message. Default: the method and path. */
   readonly action?: string | undefined;
 }
 

@@ -38,7 +38,7 @@ export interface HttpListeners {
 /** A listener for the event `upgrade` of an HTTP server. */
 export type UpgradeListener = (request: IncomingMessage, socket: Duplex, head: Buffer) => void;
 
-/** Returns the user of a request, or `undefined` for an administrator. What it throws is the answer. */
+/** Returns the user of a request, or `undefined` for an administrator. A thrown error becomes the response. */
 export type CallerOf = (request: IncomingMessage) => Caller | undefined | Promise<Caller>;
 
 /** Serves the handlers with the headers, API versions and error responses that Docker's clients expect. */
@@ -55,7 +55,7 @@ export function createListeners(
       await turns.pause();
       setCommonHeaders(serving.response);
       const reply = await answer(serving, callerOf, findHandler, log);
-      // So can many results: Raft commits the writes of all clients together. Without a pause, the reply is sent at once, so
+      // So can many results: Raft commits the writes of all clients together. Without a pause, the reply is sent immediately, so
       // that its time counts for the next one.
       const pause = turns.pause();
       if (pause !== undefined) await pause;
@@ -78,7 +78,7 @@ export function createListeners(
         const response = createUpgradeResponse(request, socket);
         void serve({ ports, request, response, upgrade: socket }, callerOf);
       };
-      // Over TLS, a client can have the last answer before Node has taken the connection from it.
+      // Over TLS, a client can have the last response before Node has taken the connection from it.
       const last = lastResponses.get(socket);
       if (last === undefined || last.closed) start();
       else last.once("close", start);

@@ -13,7 +13,7 @@ export interface UserServer {
   readonly close: () => void;
 }
 
-/** Has its own limit of connections, so users cannot shut out the local socket. */
+/** Creates the server for users. It has its own connection limit, so users cannot starve the local socket. */
 export function createUserServer(listenersOf: (callerOf: CallerOf) => HttpListeners): UserServer {
   const callers = new Map<Socket, CallerOfConnection>();
   const listeners = listenersOf(({ socket }) => {

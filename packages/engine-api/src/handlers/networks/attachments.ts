@@ -23,13 +23,13 @@ const FIELD_NAMES = (
   " GwPriority MacAddress IPAMConfig IPv4Address IPv6Address LinkLocalIPs"
 ).split(" ");
 
-/** Values of `NetworkMode` that name no network of the swarm. */
+/** Values of `NetworkMode` that name no swarm network. */
 const ENGINE_MODES = /^(|default|bridge|host|none|container:.*)$/;
 
 const HOSTNAME = /^(?=.{1,64}$)[\w-]{1,63}(\.[\w-]{1,63})*$/;
 
 /**
- * Containers belong to the node's Docker Engine. Only requests that may name a network of the swarm are handled here: the
+ * Containers belong to the node's Docker Engine. Only requests that may name a swarm network are handled here: the
  * Engine knows these networks by other names.
  */
 export function addAttachmentHandlers(router: Router): void {
@@ -39,7 +39,7 @@ export function addAttachmentHandlers(router: Router): void {
 }
 
 /**
- * Creates a container. For each network of the swarm, the Engine gets the name of its own network, and an address from the
+ * Creates a container. For each swarm network, the Engine gets the name of its own network, and an address from the
  * managers. Other requests are forwarded unchanged.
  */
 async function createContainer(exchange: Exchange): Promise<Reply> {
@@ -85,13 +85,13 @@ async function connectContainer(exchange: Exchange): Promise<Reply> {
   return passBack(answer, exchange.response);
 }
 
-/** Has no fields if the Engine does not have the container. */
+/** Inspects a container. The result has no fields if the Engine does not know it. */
 async function inspect({ ports }: Exchange, container: unknown): Promise<Fields> {
   const path = `/containers/${encodeURIComponent(String(container))}/json`;
   return fieldsOf(await askForJson(ports, path));
 }
 
-/** A task has only the addresses of its service's networks. Any other would count as free, and be given out twice. */
+/** Refuses to connect a task's container to another network. Its address there would count as free, and be allocated twice. */
 function refuseTask(container: Fields, network: string): void {
   const labels = fieldsOf(fieldsOf(container["Config"])["Labels"]);
   if (labels["com.docker.swarm.task.id"] === undefined) return;
@@ -102,7 +102,7 @@ function refuseTask(container: Fields, network: string): void {
 }
 
 /**
- * If Engine 20.10 fails in the middle, the container keeps the network in its settings, and cannot restart when that is
+ * Reverts a failed connect. If Engine 20.10 fails in the middle, the container keeps the network in its settings, and cannot restart when that is
  * gone. The Engine deletes such an entry of a running container only if the network is gone, so call it after `finish`.
  */
 async function undoConnect(
@@ -128,7 +128,7 @@ export async function startContainer(exchange: Exchange): Promise<Reply> {
   return forwardToEngine(exchange);
 }
 
-/** `docker network disconnect`. It needs no manager: the address is freed as soon as one answers. */
+/** `docker network disconnect`. It needs no manager: the address is freed as soon as one responds. */
 async function disconnectContainer(exchange: Exchange): Promise<Reply> {
   const { ports, request, response, params } = exchange;
   const engine = requireEngine(ports);
@@ -145,7 +145,7 @@ async function disconnectContainer(exchange: Exchange): Promise<Reply> {
   return passBack(answer, response);
 }
 
-/** Returns `undefined` unless the name is that of a network of the swarm. As in Docker, a network of this node comes first. */
+/** Returns `undefined` unless the name is that of a swarm network. As in Docker, a network of this node comes first. */
 async function prepare(
   ports: EnginePorts,
   name: string,
@@ -228,7 +228,7 @@ function withEndpoints(
   };
 }
 
-/** The Engine gets no aliases: it would answer them with the containers of this node alone. */
+/** Builds the endpoint settings without aliases, which the Engine would resolve to this node's containers only. */
 function settingsFor(given: Fields, { settings }: PreparedEndpoint): object {
   refuseMac(given);
   const { IPv6Address: ipv6, LinkLocalIPs: linkLocal } = fieldsOf(given["IPAMConfig"]);

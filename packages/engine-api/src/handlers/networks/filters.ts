@@ -14,7 +14,7 @@ import { booleanParameterValue } from "../../http/query.ts";
 
 const networkFilterKeys = ["id", "name", "label", "driver", "scope", "type", "dangling"] as const;
 
-/** Whether a network of the swarm matches. `isUsed` is called only if a filter needs it. */
+/** Whether a swarm network matches. `isUsed` is called only if a filter needs it. */
 export function matchesNetwork(
   network: Network,
   filters: Filters,

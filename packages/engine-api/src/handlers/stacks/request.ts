@@ -33,7 +33,7 @@ import { serviceSpec } from "../../objects/service-spec.ts";
 import { withChosenSignal } from "../../objects/stop-signal.ts";
 import { taskSpec } from "../../objects/task-spec.ts";
 
-/** A part that is read later, between turns of the event loop. */
+/** A value whose parsing is deferred, so that it can be spread over event-loop iterations. */
 const unread: Codec<unknown> = { read: (json) => json, write: (value) => value };
 
 const dependency = record<StackDependency>("StackDependency", {

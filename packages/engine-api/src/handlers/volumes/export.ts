@@ -21,7 +21,7 @@ import { findId } from "../../lookups/objects.ts";
 import { connect, copyable, newId, open } from "./nodes.ts";
 import { engineWarning, importable } from "./through-engine.ts";
 
-/** One volume as a tar archive, with its files as they are. */
+/** Streams a volume's live files as a tar archive. */
 export async function exportVolume(exchange: Exchange, name: string): Promise<HandledReply> {
   const { response } = exchange;
   const volumeExport = await beginExport(exchange, () => undefined);
@@ -39,7 +39,7 @@ export async function exportVolume(exchange: Exchange, name: string): Promise<Ha
 }
 
 /**
- * Volumes of one node from one instant, as Docker's multiplexed stream: the archives are its standard output, and each
+ * Exports a consistent snapshot of volumes on one node as Docker's multiplexed stream: the archives are its standard output, and each
  * frame of standard error is an {@link ExportNoteJson}. So progress and a late error reach the client too.
  */
 export async function exportTogether(
@@ -67,7 +67,7 @@ export async function exportTogether(
     if (!response.headersSent) throw withStatus(error);
     await writer.write(encodeFrame("systemError", Buffer.from(visibleText(messageOf(error)))));
   } finally {
-    // The next export may need the room, but the client must not run into its deadline.
+    // The next export may need the disk space, but the client must not run into its deadline.
     await Promise.race([volumeExport.cleanUp(), delay(EXPORT_CLEANUP_WAIT_MS, 0, { ref: false })]);
   }
   response.end();

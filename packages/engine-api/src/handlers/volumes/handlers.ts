@@ -75,7 +75,7 @@ export function addVolumeHandlers(router: Router): void {
   });
 }
 
-/** The ways back to earlier data. */
+/** Registers the handlers for failover, history and restore. */
 function addRecoveryHandlers(router: Router): void {
   router.serve(endpoints.failoverVolume, "admin", async (exchange) => {
     const { ports, query } = exchange;
@@ -132,7 +132,7 @@ async function jsonOf(exchange: Exchange, name = nameOf(exchange)): Promise<Pinn
   return volume;
 }
 
-/** Never rejects: the move has begun, and reports its own errors. */
+/** Returns warnings about a node's copy method. Never rejects: the move has started, and reports its own errors. */
 async function warningsOf(exchange: Exchange, nodeId: string): Promise<string[]> {
   const ask = async (): Promise<string[]> => {
     const { node, access } = await open(exchange, nodeId);
@@ -144,7 +144,7 @@ async function warningsOf(exchange: Exchange, nodeId: string): Promise<string[]>
   return Promise.race([ask(), late]).catch(() => unknown);
 }
 
-/** The archive goes into a volume of its own first. So a broken upload stops no task, and replaces nothing. */
+/** Imports an archive through a staging volume, so that a failed upload stops no task and replaces nothing. */
 async function importVolume(
   exchange: Exchange,
   { isRestore }: { readonly isRestore: boolean },

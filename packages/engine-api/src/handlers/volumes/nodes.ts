@@ -8,7 +8,7 @@ import { signalOf } from "../../http/stream-writer.ts";
 import { findById } from "../../lookups/objects.ts";
 import type { EnginePorts } from "../../ports.ts";
 
-/** Reaches the volumes of a node, until the client disconnects. @throws EngineApiError 409 if the node is down or removed. */
+/** Connects to the volumes of a node, until the client disconnects. @throws EngineApiError 409 if the node is down or removed. */
 export async function open(
   { ports, response }: Exchange,
   nodeId: string,
@@ -23,7 +23,7 @@ export async function open(
   );
 }
 
-/** Reaches the volumes of a node, until `signal` is aborted. */
+/** Connects to the volumes of a node, until `signal` is aborted. */
 export async function connect(
   ports: EnginePorts,
   node: Node,
@@ -34,7 +34,7 @@ export async function connect(
   return ports.volumes(node, signal);
 }
 
-/** Returns the name. @throws EngineApiError 400 for a path of the host. */
+/** Returns the name if it is a named volume. @throws EngineApiError 400 for a host path. */
 export function copyable(name: string): string {
   const path = pathOfPin(name);
   if (path === undefined) return name;
@@ -44,7 +44,7 @@ export function copyable(name: string): string {
   );
 }
 
-/** The id of an upload, a stage or a store on a node. */
+/** Generates an id for an upload, a staging volume or a copy store. */
 export function newId(): string {
   return randomBytes(13).toString("hex").slice(1);
 }

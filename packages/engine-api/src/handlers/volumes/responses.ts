@@ -167,7 +167,7 @@ export async function writeHistory(
       Others: entry.others,
       Bytes: entry.bytes,
       OwnBytes: entry.ownBytes,
-      // The damage names a file, which not every reader may know of.
+      // The original message names a file, which not every reader may see.
       Damage: entry.damage && "a check has found changed blocks",
     })),
     Warnings: warnings.map((text) => visibleText(text)),

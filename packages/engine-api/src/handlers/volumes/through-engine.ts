@@ -13,10 +13,7 @@ export function engineWarning(node: Node, reason: string): string {
   );
 }
 
-/**
- * An archive of the Engine, unless the Engine would refuse to unpack it. Its start is held back, because an error after
- * the first write can only close the connection.
- */
+/** Passes an Engine archive through, and fails if the Engine would refuse to unpack it. The beginning is buffered, because an error after the first write can only close the connection. */
 export async function* importable(archive: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const held: Uint8Array[] = [];
   let bytes = 0;
@@ -28,7 +25,7 @@ export async function* importable(archive: AsyncIterable<Uint8Array>): AsyncGene
   yield* held;
 }
 
-/** The Engine's rule, for the folder in which a node mounts the volume. */
+/** Rejects links that leave the volume's mount folder, as the Engine does. */
 function refuseOuterLink({ type, name, linkName }: TarEntry): void {
   const isSymbolicLink = type === "2";
   if (!isSymbolicLink) return;

@@ -77,7 +77,7 @@ async function listen(server: Server, wanted: number | undefined): Promise<numbe
   }
 }
 
-/** Loads the code for requests at the first one. */
+/** Serves the dashboard on `server`. The handler is loaded lazily, on the first request. */
 export function serveBrowsers(server: Server, options: HandlerOptions): void {
   const keep = limitConnections(server);
   const onAuthorized = (socket: Socket): void => {
@@ -100,7 +100,7 @@ export function serveBrowsers(server: Server, options: HandlerOptions): void {
   });
 }
 
-/** Users without the token cannot shut out others. Returns a function to call for a connection that showed it. */
+/** Limits connections, evicting unauthenticated ones first. Returns a function that marks a connection as authenticated. */
 function limitConnections(server: Server): (socket: Socket) => void {
   const strangers = new Set<Socket>();
   let open = 0;

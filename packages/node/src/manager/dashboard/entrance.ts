@@ -4,15 +4,15 @@ import type { Exchange } from "./http.ts";
 
 /** The sender of a request with a valid token. */
 export interface Visitor {
-  /** Absent for the token of the swarm, which is an administrator's. */
+  /** Absent for the swarm token, which is an administrator's. */
   readonly caller?: Caller;
-  /** The token of the swarm, if the request had that one. */
+  /** The swarm token, if the request had that one. */
   readonly token?: string;
-  /** Options of a request that reaches the Engine API with the visitor's rights. */
+  /** Request options for calling the Engine API with this client's rights. */
   readonly api: Pick<ClientRequestArgs, "socketPath" | "agent" | "createConnection">;
 }
 
-/** What differs between the dashboard on loopback and that over HTTPS. Its methods throw an `EngineApiError`. */
+/** Authenticates dashboard requests. Loopback and HTTPS each have an implementation. Its methods throw `EngineApiError`. */
 export interface Entrance {
   /** Sets the headers that every response has, and checks what every request needs. */
   receive(exchange: Omit<Exchange, "url">): void;

@@ -18,7 +18,7 @@ import { readRevisions, readStorage } from "./stacks.ts";
 import { Terminals } from "./terminals.ts";
 import { type Viewer, visibleDetails, visibleTask } from "./visible-rows.ts";
 
-/** By the path in their URL. */
+/** The page's static files, by URL path. */
 type PageFiles = ReadonlyMap<string, { readonly type: string; readonly content: Uint8Array }>;
 
 const TYPES: Readonly<Record<string, string>> = {
@@ -28,7 +28,7 @@ const TYPES: Readonly<Record<string, string>> = {
   ".svg": "image/svg+xml",
 };
 
-/** All files of the page are in memory. So a request never names a file on the disk. */
+/** Indexes the page's files in memory, so that a request never selects a file on disk. */
 function pageFilesOf(contents: ReadonlyMap<string, Uint8Array>): PageFiles {
   return new Map(
     Array.from(contents, ([name, content]) => [
@@ -59,7 +59,7 @@ async function readHistory(store: Pick<SwarmStore, "view">, serviceId: string): 
   };
 }
 
-/** Answers browsers. The files of the page and the proof need no token, because they say nothing about the swarm. */
+/** Creates the request handler. Static files and `/proof` need no token, because they reveal nothing about the swarm. */
 export async function createHandler(options: HandlerOptions): Promise<RequestListener> {
   const handler = new Handler(options, pageFilesOf(await options.loadPage()));
   return (request, response) => {

@@ -40,7 +40,7 @@ export function setSafetyHeaders(response: ServerResponse, managers: string): vo
   response.setHeader("Cache-Control", "no-store");
 }
 
-/** Another site can point its own name at 127.0.0.1. Its requests then have that name. @throws EngineApiError */
+/** Checks the Host header against DNS rebinding, in which another site points its own name at 127.0.0.1. @throws EngineApiError */
 export function assertLoopbackHost({ headers }: IncomingMessage): void {
   if (LOOPBACK.test(headers.host ?? "")) return;
   throw new EngineApiError(403, "the dashboard answers only to the names 127.0.0.1 and localhost");

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { ROWS_PER_TURN } from "./limits.ts";
 
 /**
- * Reads a long list of the state in parts, and gives the event loop a turn after each.
+ * Reads a long list of the state in batches, and yields to the event loop after each.
  * @param list - Returns the objects whose id is greater than `after`, sorted by id.
  */
 export async function* inBatches<T extends { readonly id: string }>(

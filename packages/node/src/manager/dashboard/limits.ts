@@ -16,17 +16,17 @@ export const LIVE_DELAY_MS = 30;
 export const LIVE_HEARTBEAT_MS = 1_000;
 /** How often a page gets the load of nodes, the reports of managers, and the suspicions of gossip. */
 export const MEASURE_INTERVAL_MS = 3_000;
-/** Objects that are read and sent before the event loop gets a turn. */
+/** Objects that are read and sent before yielding to the event loop. */
 export const ROWS_PER_TURN = 500;
 /** Changed objects that a slow page has not got yet. Then its stream is closed, and it reads the state again. */
 export const LIVE_BACKLOG_MAX = 100_000;
-/** Ended tasks in the history of a service. Older ones are left out. */
+/** Ended tasks in the history of a service. Older ones are omitted. */
 export const HISTORY_TASKS_MAX = 200;
-/** Versions of a service that the page offers to go back to. Older ones are left out. */
+/** Versions of a service that the page offers to go back to. Older ones are omitted. */
 export const HISTORY_VERSIONS_MAX = 20;
-/** Events that a page gets at once for its list of recent changes. Older ones are left out. */
+/** Events that a page gets at once for its list of recent changes. Older ones are omitted. */
 export const RECENT_CHANGES_MAX = 30;
-/** Characters of a command, message or error in lists. The rest is left out. */
+/** Characters of a command, message or error in lists. The rest is omitted. */
 export const ROW_TEXT_LENGTH_MAX = 500;
 /** A task counts as a restart of those that ended by themselves within this time before it. */
 export const RESTART_WINDOW_MS = 300_000;

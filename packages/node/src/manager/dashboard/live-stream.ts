@@ -21,7 +21,7 @@ import { visibleRows } from "./visible-rows.ts";
 export interface LiveOptions {
   readonly manager: DashboardSource;
   readonly server: Server;
-  /** The token of the swarm, if the request had that one. The stream ends when it is no longer valid. */
+  /** The swarm token, if the request had that one. The stream ends when it is no longer valid. */
   readonly token?: string | undefined;
   /** The page offers only what this user may do. Absent: an administrator. */
   readonly caller?: Caller | undefined;
@@ -131,7 +131,7 @@ export class LiveStream {
     }
   }
 
-  /** Each measurement has its own loop, because one can wait for a node that does not answer. */
+  /** Each measurement has its own loop, because one can wait for a node that does not respond. */
   async #repeat(measure: () => LiveMessage | Promise<LiveMessage>): Promise<never> {
     for (;;) {
       await this.#send(await measure());

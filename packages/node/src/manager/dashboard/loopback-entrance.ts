@@ -14,7 +14,7 @@ import {
 import type { Proof } from "./protocol.ts";
 import { isSameToken, proofOf, tokenOf } from "./token.ts";
 
-/** Accepts the token of the swarm, from browsers on this machine or behind a tunnel. */
+/** Accepts the swarm token, from browsers on this machine or behind a tunnel. */
 export function loopbackEntrance(options: DashboardOptions, port: number): Entrance {
   const { manager, nodeId, socketPath } = options;
   const { store } = manager;

@@ -1,4 +1,4 @@
-// What a manager sends to the page, besides the answers of the Engine API. Times are Unix milliseconds.
+// The messages that a manager sends to the page, apart from Engine API responses. Times are Unix milliseconds.
 import type { GossipJson, LoadJson, ManagersJson } from "@waggle/engine-api";
 import type { RevisionChange, StandbyStatus } from "@waggle/swarm-manager";
 import type { Caller, Deployment, PortConfig, Volume } from "@waggle/swarm-state";
@@ -139,7 +139,7 @@ export type LiveMessage =
   | ({ readonly type: "gossip" } & GossipJson)
   | { readonly type: "expired" };
 
-/** The answer of `GET /history/SERVICE`. */
+/** The response of `GET /history/SERVICE`. */
 export interface History {
   /** The tasks that ended last, newest first. */
   readonly ended: readonly TaskRow[];
@@ -147,7 +147,7 @@ export interface History {
   readonly versions: readonly TaskRow[];
 }
 
-/** An item of the answer of `GET /revisions/STACK_ID`, which is sorted newest first. */
+/** An item of the response of `GET /revisions/STACK_ID`, which is sorted newest first. */
 export interface RevisionDetails extends RevisionRow {
   /** Compared with the revision before it. Absent if that one is no longer kept. */
   readonly changes?: readonly RevisionChange[] | undefined;
@@ -159,7 +159,7 @@ export interface UsedObject {
   readonly serviceIds: readonly string[];
 }
 
-/** The answer of `GET /storage/SERVICE`, for all services in the stack of this one. */
+/** The response of `GET /storage/SERVICE`, for all services in the stack of this one. */
 export interface Storage {
   /** `pin` is absent if the volume is not bound to one node, or not yet. */
   readonly volumes: readonly (UsedObject & {
@@ -170,7 +170,7 @@ export interface Storage {
   readonly configs: readonly UsedObject[];
 }
 
-/** The answer of `GET /proof?nonce=TEXT`. The page checks it before it sends its token to another process. */
+/** The response of `GET /proof?nonce=TEXT`. The page checks it before it sends its token to another process. */
 export interface Proof {
   /** HMAC-SHA256 of `NONCE NODE_ID PORT` with the token as key, in base64. Empty over HTTPS. */
   readonly proof: string;

@@ -19,7 +19,7 @@ const UPDATES: Readonly<Record<string, string>> = {
   rollback_paused: "has a paused rollback",
 };
 
-/** Puts the swarm's events into words for one page. Those of tasks are left out: the page sees them in its rows. */
+/** Formats the swarm's events for one page. Task events are omitted, because the page derives them from its rows. */
 export class RecentChanges {
   readonly #history: Pick<EventHistory, "after">;
   #readUntilUs = 0;

@@ -95,7 +95,7 @@ function serviceRow(service: Service, view: View): ServiceRow {
   };
 }
 
-/** The page has no ended tasks, so it cannot tell how a job has ended. */
+/** Computes a job's outcome, which the page cannot do because it receives no ended tasks. */
 function outcomeOf({ id, spec, jobStatus }: Service, view: View): ServiceRow["outcome"] {
   if (jobStatus === undefined)
     return mayComplete(spec) && hasCompleted(view, id) ? "completed" : undefined;

@@ -15,7 +15,7 @@ import { revisionRow } from "./rows.ts";
 
 type Store = Pick<SwarmStore, "view">;
 
-/** Newest first. Empty if there is no such stack. */
+/** Returns a stack's revisions, newest first. Empty if there is no such stack. */
 export async function readRevisions(store: Store, stackId: string): Promise<RevisionDetails[]> {
   const stack = store.view().get("stack", stackId);
   const all = stack === undefined ? [] : [...stack.history, stack.deployment];
@@ -34,7 +34,7 @@ export async function readRevisions(store: Store, stackId: string): Promise<Revi
   return revisions;
 }
 
-/** A stack may be only a label with any text, so one of its services names it. */
+/** Returns a stack's volumes, secrets and configs. One of its services identifies the stack, whose name may be any label text. */
 export async function readStorage(store: Store, serviceId: string): Promise<Storage> {
   const stack = store.view().get("service", serviceId)?.spec.labels[STACK_LABEL];
   const label = `${STACK_LABEL}=${stack ?? ""}`;

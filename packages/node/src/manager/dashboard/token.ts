@@ -27,7 +27,7 @@ export function userTokenOf(view: View, user: User, expiresAtMs: number): string
   return `${claim}_${mac.digest("hex").slice(0, 32)}`;
 }
 
-/** `undefined` unless a manager has made the token. It may have expired. */
+/** Verifies a user token, but not its expiry. Returns `undefined` unless a manager issued it. */
 export function readUserToken(
   view: View,
   token: string,
@@ -41,7 +41,7 @@ export function readUserToken(
   return { userId, keyHash, expiresAtMs };
 }
 
-/** Takes the same time wherever the texts differ. */
+/** Compares tokens in constant time. */
 export function isSameToken(given: string, token: string): boolean {
   const hash = (text: string): Buffer => createHash("sha256").update(text).digest();
   return timingSafeEqual(hash(given), hash(token));

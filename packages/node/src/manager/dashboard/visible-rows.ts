@@ -38,7 +38,7 @@ export function visibleTask(row: TaskRow, { caller, view }: Viewer): TaskRow {
   return hasStack(caller, stack) ? row : { ...row, error: publicError(row.error) };
 }
 
-/** Differences have the names of variables and labels, and the values of settings after a colon. */
+/** Redacts a revision's changes, which contain variable names, label names, and setting values after a colon. */
 export function visibleDetails(
   row: RevisionDetails,
   stackId: string,
