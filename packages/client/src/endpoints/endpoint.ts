@@ -41,9 +41,9 @@ export type QueryParameter<E> = E extends { readonly query: infer Query }
   : never;
 
 /** The values of an endpoint's query parameters. `undefined` values are not sent. */
-export type QueryValues<E> = Readonly<
-  Partial<Record<QueryParameter<E>, string | number | boolean | undefined>>
->;
+export type QueryValues<E> = E extends { readonly query: infer Query }
+  ? { readonly [Name in keyof Query]?: string | number | boolean | undefined }
+  : never;
 
 /** The type of an endpoint's JSON response, or `undefined` if it has none. */
 export type ResponseBody<E> = E extends { readonly response: Json<infer T> } ? T : undefined;
