@@ -10,7 +10,7 @@ import { readContent, referencedFiles, SECRETS_FOLDER } from "../../files/refere
 import { type Owner, writeOwned } from "../../files/write-owned.ts";
 import { openShell } from "../shell.ts";
 import { type BindMount, MountTree } from "./mount-tree.ts";
-import type { ProcessMountsOptions } from "./process-mounts.ts";
+import type { ProcessMountsOptions } from "./options.ts";
 
 /** The task's `/etc/hosts`. Its own lines come first, so that they win. @throws ExecutorError `spec-unsupported`. */
 function hostsFile(lines: readonly string[], ofNode: string): string {

@@ -5,12 +5,8 @@ import type { StepOptions } from "../../executor.ts";
 import { SECRETS_FOLDER, referencedFiles } from "../../files/referenced-files.ts";
 import { resolveCommand } from "../command.ts";
 import { NAMESPACE_FD } from "../launch.ts";
-import {
-  fillPrivateFolder,
-  type PrivateFolderOptions,
-  providePrivateFolder,
-  removePrivateFolder,
-} from "./private-folder.ts";
+import type { ProcessMountsOptions } from "./options.ts";
+import { fillPrivateFolder, providePrivateFolder, removePrivateFolder } from "./private-folder.ts";
 
 /**
  * Arguments: the program `nsenter`, the task's folder, `needed` or `optional`, the command. The task's shell keeps the
@@ -39,15 +35,6 @@ export interface ProcessMounts {
   create(options: StepOptions, launch: (namespaceFd?: number) => Promise<void>): Promise<void>;
   /** Call it when the task has ended. Idempotent. */
   remove(): Promise<void>;
-}
-
-export interface ProcessMountsOptions extends PrivateFolderOptions {
-  /** Whether the node can create mount namespaces. */
-  readonly mayMount: boolean;
-  /** The task's own host name, for its `/etc/hosts`. Needs `mayMount`. Default: none. */
-  readonly hostname?: string;
-  /** Where to find `nsenter`, `unshare` and `mount`, in the format of `PATH`. */
-  readonly path: string;
 }
 
 /** The mounts of a task that sees only the node's own files. */
