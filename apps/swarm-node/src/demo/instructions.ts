@@ -3,6 +3,7 @@ import { delimiter, join } from "node:path";
 import type { LocalNode } from "@waggle/local-swarm";
 import { swarmNodeCommand } from "../own-files.ts";
 import { SAMPLE_SERVICE } from "./sample.ts";
+import { findBusyWorker, findLeader, type SwarmSnapshot } from "./snapshot.ts";
 
 const STDOUT = 1;
 const READABLE_BY_OTHERS = 0o044;
@@ -12,48 +13,57 @@ export interface DemoAddresses {
   readonly socketPath: string;
   /** The published port of the sample service. */
   readonly url: string;
-  /** Its route, and the file with the root of that certificate. */
+  /** The HTTPS route of the sample, and the file with the CA certificate that verifies it. */
   readonly routeUrl: string;
   readonly rootFile: string;
 }
 
-/** Examples for the user. Each line can be pasted unchanged into any shell and folder. */
+/** Returns commands for the user to try. Each can be pasted unchanged into any shell and folder. */
 export function instructions(
   { socketPath, url, routeUrl, rootFile }: DemoAddresses,
-  leaderPid: number | undefined,
-  dashboardLink: string | undefined,
+  snapshot: SwarmSnapshot,
+  { link, isTerminal }: { readonly link: string | undefined; readonly isTerminal: boolean },
 ): string {
-  const docker = isOnPath("docker");
-  const swarmNode = isOnPath("swarm-node") ? "swarm-node" : quoted(swarmNodeCommand());
-  const program = docker ? "docker" : swarmNode;
-  const socket = docker
-    ? `DOCKER_HOST=${quoted(`unix://${socketPath}`)}`
-    : `WAGGLE_SOCKET=${quoted(socketPath)}`;
+  const program = isOnPath("swarm-node") ? "swarm-node" : quoted(swarmNodeCommand());
+  // Scripts read the socket from this line.
+  const dockerHost = `    export DOCKER_HOST=${quoted(`unix://${socketPath}`)}`;
   return [
-    `All replicas are running, and answer in turn at ${url} and ${routeUrl}. Try this in another terminal:`,
+    "",
+    "All replicas are running. The managers replicate the state with Raft, and all",
+    "nodes detect failures with gossip. Try this in another terminal:",
     "",
     `    curl ${url}`,
     `    curl --cacert ${quoted(rootFile)} ${routeUrl}`,
-    `    export ${socket}`,
+    `    export WAGGLE_SOCKET=${quoted(socketPath)}`,
+    ...(!isTerminal && isOnPath("docker") ? [dockerHost] : []),
     `    ${program} service scale ${SAMPLE_SERVICE}=5`,
-    `    ${program} service ls`,
     "",
-    ...(leaderPid === undefined
+    // A terminal shows these below its table, where they stay up to date.
+    ...(isTerminal
       ? []
-      : [
-          "Kill the leader. Another manager becomes the leader, and the URL stays:",
-          "",
-          `    kill -9 ${leaderPid}`,
-          `    ${program} service scale ${SAMPLE_SERVICE}=3`,
-          `    curl ${url}`,
-          "",
-        ]),
+      : killSuggestions(snapshot).flatMap(({ title, command }) => [title, `    ${command}`, ""])),
     "Press Ctrl-C here to stop everything.",
-    "",
-    dashboardLink === undefined
-      ? `For the link to the dashboard, run: ${swarmNode} dashboard --socket ${quoted(socketPath)}`
-      : `Dashboard: ${dashboardLink}`,
+    link === undefined
+      ? `For the link to the dashboard, run: ${program} dashboard --socket ${quoted(socketPath)}`
+      : `Dashboard: ${link}`,
   ].join("\n");
+}
+
+/** Returns one line for each node that is worth killing now. */
+export function killHints(snapshot: SwarmSnapshot): string[] {
+  return killSuggestions(snapshot).map(({ title, command }) => `${title} ${command}`);
+}
+
+function killSuggestions(snapshot: SwarmSnapshot): { title: string; command: string }[] {
+  const leader = findLeader(snapshot);
+  if (leader === undefined) return [];
+  const managers = snapshot.nodes.filter(({ role }) => role !== "worker");
+  const survivors = managers.filter(({ raft }) => raft !== undefined).length - 1;
+  const effect = survivors > managers.length / 2 ? "an election" : "the loss of the quorum";
+  return [
+    { title: `Kill the leader to see ${effect}:`, pid: leader.pid },
+    { title: "Kill a worker to see its tasks move:", pid: findBusyWorker(snapshot)?.pid },
+  ].flatMap(({ title, pid }) => (pid === undefined ? [] : { title, command: `kill -9 ${pid}` }));
 }
 
 /**

@@ -12,8 +12,10 @@ import { isFreeForTcp, isRoot, LockedPorts, LOOPBACK } from "@waggle/node/intern
 import { unavailable } from "../errors.ts";
 import { sampleProject } from "../own-files.ts";
 
+export const SAMPLE_STACK = "visits";
+
 /** The service of the sample that has the published port. */
-export const SAMPLE_SERVICE = "visits_web";
+export const SAMPLE_SERVICE = `${SAMPLE_STACK}_web`;
 
 const DEFAULT_PORT = 8_080;
 const DEFAULT_HTTPS_PORT = 8_443;
@@ -25,7 +27,7 @@ export async function deploySample(
   port: number,
   signal: AbortSignal,
 ): Promise<void> {
-  // The tasks of a root node run as `nobody`, who cannot start a Node in a closed home directory.
+  // The tasks of a node running as root run as `nobody`, who cannot execute a Node.js in a private home directory.
   const user = isRoot() && !isOpenToAll(process.execPath) ? "root" : "";
   const env = { WEB_PORT: String(port), RUN_AS: user };
   const files = ["compose.yaml", "compose.route.yaml"];
@@ -46,14 +48,14 @@ export async function choosePort(wanted: number | undefined): Promise<number> {
   throw unavailable(`port ${port} is taken or needs root. Choose another one with --port.`);
 }
 
-/** The nodes' port for HTTPS. As the published port, one node has it, and another takes it over. */
+/** The nodes' port for HTTPS. As with the published port, one node binds it, and another takes over if that node fails. */
 export function chooseHttpsPort(published: number | undefined): Promise<number> {
   const isAny = published === 0 || published === DEFAULT_HTTPS_PORT;
   return isAny ? choosePort(0) : choosePort(DEFAULT_HTTPS_PORT).catch(() => choosePort(0));
 }
 
-/** Stores the root of the swarm's own authority in `file`. Returns whether the route answers with a certificate of it. */
-export async function routeAnswers(client: Client, url: string, file: string): Promise<boolean> {
+/** Writes the swarm's CA certificate to `file`. Returns whether the route responds with a certificate from that CA. */
+export async function routeResponds(client: Client, url: string, file: string): Promise<boolean> {
   try {
     const ca = await client.certificates.root();
     await writeFile(file, ca);
@@ -65,8 +67,8 @@ export async function routeAnswers(client: Client, url: string, file: string): P
   }
 }
 
-/** Whether the sample service answers. */
-export async function answers(url: string): Promise<boolean> {
+/** Whether the sample responds on its published port. */
+export async function portResponds(url: string): Promise<boolean> {
   try {
     const response = await fetch(url, { signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS) });
     await response.text();

@@ -1,71 +1,122 @@
-import { shortId } from "../io/output.ts";
+import { clip, oneLine, shortId } from "../io/output.ts";
 import { renderTable } from "../io/table.ts";
-import type { SwarmSnapshot } from "./snapshot.ts";
+import { SAMPLE_STACK } from "./sample.ts";
+import type { NodeRow, SwarmSnapshot, TaskRow } from "./snapshot.ts";
 
-export interface DemoIo {
+/** The output of the demo. */
+export interface DemoOutput {
   readonly out: (text: string) => void;
   /** Whether `out` is a terminal where a table can be redrawn. */
   readonly terminal: boolean;
   /** Width of the terminal, in characters. */
   readonly columns: () => number;
-  /** Aborted to stop the demo. */
-  readonly signal: AbortSignal;
 }
 
-/** Shows the state of the demo. A terminal is redrawn; other outputs get one line per change. */
+/** Shows the state of the demo. A terminal has a live table at the bottom; other outputs get one line per change. */
 export interface Screen {
-  show(snapshot: SwarmSnapshot): void;
-  /** Text that is always shown below the table. */
-  announce(text: string): void;
-  showProblem(text: string): void;
+  /** @param hints - Lines that only a terminal shows, below the table. */
+  readonly show: (snapshot: SwarmSnapshot, hints?: readonly string[]) => void;
+  /** Prints text once, above the table. */
+  readonly print: (text: string) => void;
+  /** Reports that no manager responds, until the next snapshot. */
+  readonly showProblem: (text: string) => void;
 }
 
-export function createScreen(io: DemoIo): Screen {
-  return io.terminal ? terminalScreen(io) : lineScreen(io);
+export function createScreen(output: DemoOutput): Screen {
+  return output.terminal ? terminalScreen(output) : lineScreen(output);
 }
 
 const CLEAR_TO_END = "\u001b[0J";
-const CLEAR_LINE_END = "\u001b[K";
 
-function terminalScreen(io: DemoIo): Screen {
-  const parts = { table: "", announcement: "", problem: "" };
-  let rowsShown = 0;
-  const draw = (changed: Partial<typeof parts>): void => {
-    const { table, announcement, problem } = Object.assign(parts, changed);
-    const lines = ["", table, announcement, problem].join("\n").trimEnd().split("\n");
-    const up = rowsShown > 0 ? `\u001b[${rowsShown}A\r` : "";
-    io.out(`${up}${lines.map((line) => line + CLEAR_LINE_END).join("\n")}\n${CLEAR_TO_END}`);
-    // A line that is longer than the width of the terminal takes several rows.
-    const rows = lines.map(({ length }) => Math.max(1, Math.ceil(length / io.columns())));
-    rowsShown = rows.reduce((sum, count) => sum + count);
+function terminalScreen({ out, columns }: DemoOutput): Screen {
+  let table: readonly string[] = [];
+  let footer: readonly string[] = [];
+  let drawn: readonly string[] = [];
+  const draw = (textAbove = ""): void => {
+    // Lines must not wrap, or the cursor would not return to the top of the table.
+    const lines = [...table, ...footer].map((line) => `${clip(line, columns() - 1)}\n`);
+    // A redraw would clear the text that the user has selected.
+    if (textAbove === "" && lines.join("") === drawn.join("")) return;
+    const erase = drawn.length > 0 ? `\u001b[${drawn.length}A\r${CLEAR_TO_END}` : "";
+    out(erase + textAbove + lines.join(""));
+    drawn = lines;
   };
   return {
-    show: (snapshot) => draw({ table: tables(snapshot), problem: "" }),
-    announce: (announcement) => draw({ announcement }),
-    showProblem: (text) => draw({ problem: `no manager answers: ${text}` }),
+    show: (snapshot, hints = []) => {
+      table = ["", ...nodeTable(snapshot).split("\n")];
+      const unscheduled = taskList(snapshot.tasks, "");
+      footer = [
+        ...(unscheduled === "" ? [] : [`Without a node: ${unscheduled}`]),
+        ...warnings(snapshot),
+        ...hints,
+      ];
+      draw();
+    },
+    print: (text) => draw(`${text}\n`),
+    showProblem: (text) => {
+      footer = [`no manager answers: ${oneLine(text)}`];
+      draw();
+    },
   };
 }
 
-function lineScreen({ out }: DemoIo): Screen {
+function nodeTable({ nodes, tasks }: SwarmSnapshot): string {
+  const rows = nodes.map(({ name, pid, role, raft, gossip, state }) => [
+    name,
+    String(pid ?? "-"),
+    raft?.Role ?? (role === "worker" ? "-" : "offline"),
+    String(raft?.Term ?? "-"),
+    String(raft?.AppliedIndex ?? "-"),
+    gossip,
+    state,
+    taskList(tasks, name),
+  ]);
+  const head = ["NODE", "PID", "RAFT", "TERM", "APPLIED", "GOSSIP", "STATUS", "TASKS"];
+  return renderTable(head, rows, { trunc: false });
+}
+
+function taskList(tasks: readonly TaskRow[], node: string): string {
+  return tasks
+    .filter((task) => task.node === node)
+    .map(({ name, state }) => (state === "running" ? name : `${name} (${state})`))
+    .map((text) => text.replace(new RegExp(`^${SAMPLE_STACK}_`), ""))
+    .join(" ");
+}
+
+function warnings({ nodes, staleReason }: SwarmSnapshot): string[] {
+  if (staleReason === undefined) return [];
+  const managers = nodes.filter(({ role }) => role !== "worker");
+  const online = managers.filter(({ raft }) => raft !== undefined).length;
+  if (online > managers.length / 2 || managers.length === 0) {
+    return [`cannot read the swarm's state: ${oneLine(staleReason)}`];
+  }
+  return [
+    `no quorum with ${online} of ${managers.length} managers: tasks keep running, but nothing can change`,
+  ];
+}
+
+function lineScreen({ out }: DemoOutput): Screen {
   let shown: readonly string[] = [];
   let problem = "";
+  const raftShown = new Map<string, NodeRow["raft"]>();
   return {
-    show: ({ nodes, tasks }) => {
-      const lines = [
-        ...nodes.map(
-          ({ name, id, address, role, state }) =>
-            `node ${name} ${shortId(id)} ${address} ${role}: ${state}\n`,
-        ),
-        ...tasks.map(
-          ({ name, id, node, state }) =>
-            `task ${name} ${shortId(id)}${node && ` on ${node}`}: ${state}\n`,
-        ),
-      ];
-      for (const line of lines) if (!shown.includes(line)) out(line);
+    show: (snapshot) => {
+      const lines = [...stateLines(snapshot), ...warnings(snapshot)];
+      for (const line of lines) if (!shown.includes(line)) out(`${line}\n`);
       shown = lines;
+      // A starting task raises the index with each of its states, which would flood the output.
+      const isSettled = snapshot.tasks.every(({ state }) => state === "running");
+      for (const { name, raft } of snapshot.nodes) {
+        if (raft === undefined) continue;
+        const old = raftShown.get(name);
+        const hasSameRole = old?.Role === raft.Role && old.Term === raft.Term;
+        if (hasSameRole && (!isSettled || old.AppliedIndex === raft.AppliedIndex)) continue;
+        out(`raft ${name}: ${raft.Role}, term ${raft.Term}, applied index ${raft.AppliedIndex}\n`);
+        raftShown.set(name, raft);
+      }
       problem = "";
     },
-    announce: (text) => out(`${text}\n`),
+    print: (text) => out(`${text}\n`),
     showProblem: (text) => {
       if (problem !== text) out(`no manager answers: ${text}\n`);
       problem = text;
@@ -73,27 +124,12 @@ function lineScreen({ out }: DemoIo): Screen {
   };
 }
 
-function tables(snapshot: SwarmSnapshot): string {
-  const nodes = renderTable(
-    ["NODE", "ID", "ADDRESS", "ROLE", "STATE", "PID"],
-    snapshot.nodes.map((node) => [
-      node.name,
-      shortId(node.id),
-      node.address,
-      node.role,
-      node.state,
-      String(node.pid ?? ""),
-    ]),
-  );
-  const tasks = renderTable(
-    ["TASK", "ID", "NODE", "STATE", "PID"],
-    snapshot.tasks.map((task) => [
-      task.name,
-      shortId(task.id),
-      task.node,
-      task.state,
-      String(task.pid ?? ""),
-    ]),
-  );
-  return `${nodes}\n${tasks}`;
+function* stateLines({ nodes, tasks }: SwarmSnapshot): Iterable<string> {
+  for (const { name, id, address, role, state } of nodes) {
+    yield `node ${name} ${shortId(id)} ${address} ${role}: ${state}`;
+  }
+  for (const { name, gossip } of nodes) yield `gossip ${name}: ${gossip}`;
+  for (const { name, id, node, state } of tasks) {
+    yield `task ${name} ${shortId(id)}${node && ` on ${node}`}: ${state}`;
+  }
 }

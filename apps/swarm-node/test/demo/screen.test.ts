@@ -1,30 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createScreen } from "../../src/demo/screen.ts";
-import type { SwarmSnapshot } from "../../src/demo/snapshot.ts";
-
-type NodeRow = SwarmSnapshot["nodes"][number];
-type TaskRow = SwarmSnapshot["tasks"][number];
-
-const node = (id: string, state = "ready"): NodeRow => ({
-  id,
-  name: `host-${id}`,
-  address: "127.0.0.1:1",
-  role: "worker",
-  state,
-  pid: undefined,
-});
-const task = (id: string, changes: Partial<TaskRow> = {}): TaskRow => ({
-  id,
-  name: `web.${id}`,
-  node: "host-a",
-  state: "running",
-  pid: 42,
-  ...changes,
-});
-const snapshot = (nodes: NodeRow[], tasks: TaskRow[]): SwarmSnapshot => ({
-  nodes,
-  tasks,
-});
+import { manager, node, snapshot, task } from "./snapshots.ts";
 
 function setup(terminal: boolean) {
   let written = "";
@@ -34,7 +10,6 @@ function setup(terminal: boolean) {
     out: (text) => {
       written += text;
     },
-    signal: new AbortController().signal,
   });
   return {
     screen,
@@ -53,12 +28,16 @@ describe("the screen without a terminal", () => {
     expect(take().split("\n")).toEqual([
       expect.stringMatching(/^node host-a .*worker: ready$/),
       expect.stringMatching(/^node host-b .*worker: ready$/),
+      "gossip host-a: alive",
+      "gossip host-b: alive",
       expect.stringMatching(/^task web\.1 .*on host-a: running$/),
       "",
     ]);
     screen.show(snapshot([node("a"), node("b")], [task("1")]));
     expect(take()).toBe("");
-    screen.show(snapshot([node("a"), node("b", "down")], [task("1", { state: "failed" })]));
+    screen.show(
+      snapshot([node("a"), node("b", { state: "down" })], [task("1", { state: "failed" })]),
+    );
     expect(take().split("\n")).toEqual([
       expect.stringMatching(/^node host-b .*: down$/),
       expect.stringMatching(/^task web\.1 .*: failed$/),
@@ -94,7 +73,7 @@ describe("the screen without a terminal", () => {
   it("prints no control characters", () => {
     const { screen, take } = setup(false);
     screen.show(snapshot([node("a")], [task("1")]));
-    screen.announce("done");
+    screen.print("done");
     screen.showProblem("x");
     expect(take()).not.toContain("\u001b");
   });
@@ -113,7 +92,7 @@ describe("the screen on a terminal", () => {
     let before = movesOf(take());
     expect(before.up).toBe(0);
     const steps = [
-      () => screen.announce("All replicas run.\n\nCtrl-C stops everything."),
+      () => screen.show(snapshot([node("a")], []), ["a hint", "another"]),
       () => screen.show(snapshot([node("a")], [])),
       () => screen.showProblem("refused"),
       () => screen.show(snapshot([node("a"), node("b"), node("c")], [task("1")])),
@@ -126,14 +105,36 @@ describe("the screen on a terminal", () => {
     }
   });
 
-  it("keeps the instructions below the table, and removes a solved problem", () => {
+  it("shows Raft, gossip and tasks within the width of the terminal", () => {
     const { screen, take } = setup(true);
-    screen.announce("All replicas run.");
+    const tasks = Array.from({ length: 50 }, (_, slot) => task(String(slot)));
+    const swarm = snapshot([manager("a", "leader"), node("b", { gossip: "suspect" })], tasks);
+    screen.show(swarm);
+    const text = take();
+    expect(text).toMatch(/^host-a +7 +leader +2 +30 +alive +ready +web\.0 web\.1 .*…$/m);
+    expect(text).toMatch(/^host-b +7 +- +- +- +suspect +ready$/m);
+    expect(text).not.toMatch(/.{80}/);
+    screen.show(swarm);
+    expect(take()).toBe("");
+    screen.print("an event");
+    expect(take()).toBe(`\u001b[${movesOf(text).down}A\r\u001b[0Jan event\n${text}`);
+  });
+
+  it("reports a lost quorum", () => {
+    const { screen, take } = setup(true);
+    const nodes = [manager("a", "follower"), manager("b"), manager("c")];
+    screen.show(snapshot(nodes, [], { staleReason: "timeout" }));
+    expect(take()).toContain("no quorum with 1 of 3 managers");
+  });
+
+  it("prints text only once, and removes a solved problem", () => {
+    const { screen, take } = setup(true);
+    screen.print("All replicas run.");
     screen.showProblem("refused");
     expect(take()).toContain("no manager answers: refused");
-    screen.show(snapshot([node("a")], [task("1", { pid: undefined })]));
+    screen.show(snapshot([node("a")], [task("1")]));
     const text = take();
-    expect(text.indexOf("host-a")).toBeLessThan(text.indexOf("All replicas run."));
+    expect(text).not.toContain("All replicas run.");
     expect(text).not.toContain("no manager answers");
     expect(text).not.toContain("undefined");
   });

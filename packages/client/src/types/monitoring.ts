@@ -71,6 +71,8 @@ export interface GossipJson {
   /** 0 is healthy. It grows while this node's own probes fail. */
   readonly Health: number;
   readonly Members: Readonly<Record<"Alive" | "Suspect" | "Dead" | "Left", number>>;
+  /** The gossip state of each node that is not alive, by node id. Managers before 0.20.0 omit it. */
+  readonly NotAlive?: Readonly<Record<string, "suspect" | "dead" | "left" | "unknown">>;
   /** Newest first. */
   readonly Suspicions: readonly {
     readonly Node: NodeNameJson;

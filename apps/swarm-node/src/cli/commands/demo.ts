@@ -8,6 +8,7 @@ interface DemoCommandOptions {
   readonly directory?: string;
   readonly port?: number;
   readonly overlay: boolean;
+  readonly tour?: boolean;
   readonly cleanUp?: string;
 }
 
@@ -15,6 +16,7 @@ interface DemoCommandOptions {
 export function addDemoCommand(program: CliCommand, io: CliIo): void {
   program
     .subcommand("demo", "run five nodes with a sample service on this machine, until Ctrl-C")
+    .option("--tour", "kill the leader and a worker, check that the swarm recovers, and exit")
     .option(
       "--directory <path>",
       "folder for the files of the swarm, which are deleted at the end (default: a folder in /tmp)",
@@ -32,7 +34,7 @@ export function addDemoCommand(program: CliCommand, io: CliIo): void {
         "end the processes of a killed demo and delete its files",
       ).hideHelp(),
     )
-    .action(async ({ directory, port, overlay, cleanUp }: DemoCommandOptions) => {
+    .action(async ({ directory, port, overlay, tour, cleanUp }: DemoCommandOptions) => {
       const { cleanUpRun } = await import("../../demo/clean-up.ts");
       if (cleanUp !== undefined) {
         await cleanUpRun(cleanUp);
@@ -52,6 +54,7 @@ export function addDemoCommand(program: CliCommand, io: CliIo): void {
         directory,
         port,
         overlay,
+        tour,
       });
     });
 }

@@ -25,9 +25,9 @@ beforeEach(async () => {
   temporary = await mkdtemp(join(tmpdir(), "waggle-demo-test-"));
 });
 
-function start(launcher: readonly string[] = []): void {
+function start(launcher: readonly string[] = [], flags: readonly string[] = []): void {
   const command = ["demo", "--directory", temporary, "--port", "0", "--no-overlay"];
-  const [file, ...args] = [...launcher, ...swarmNodeProgram(), ...command];
+  const [file, ...args] = [...launcher, ...swarmNodeProgram(), ...command, ...flags];
   demo = startCommand(file!, args, { env: { TMPDIR: temporary }, timeoutMs: 120_000 });
 }
 
@@ -165,6 +165,25 @@ test("the demo survives the loss of its leader and a worker, and leaves no proce
   expect(stdout).toMatch(/stopped all nodes and tasks, and deleted their files\n$/);
   expect(processesLeft()).toEqual([]);
   expect(await readdir(temporary)).toEqual([]);
+});
+
+test("the tour shows the election, the suspicion, the verdict and the moved task", async () => {
+  start([], ["--tour"]);
+  const { code, stdout, stderr } = await demo.result;
+  expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
+  const [, worker = ""] = /tour: killing a worker, (\S+)/.exec(stdout)!;
+  const events = [
+    "raft: manager-\\d won the election for term \\d+",
+    `gossip: \\S+ suspects ${worker}`,
+    `gossip: \\S+ declared ${worker} dead`,
+    `leader: marked ${worker} as down`,
+    `task: \\S+ moved from ${worker} to`,
+    "tour: passed",
+  ];
+  for (const event of events) expect(stdout).toMatch(new RegExp(`^\\[ *[\\d.]+ s] ${event}`, "m"));
+  expect(stdout).toMatch(/^raft manager-\d: follower, term \d+, applied index \d+$/m);
+  expect(stdout).toContain(`\ngossip ${worker}: dead\n`);
+  expect(processesLeft()).toEqual([]);
 });
 
 test("the demo stops if the npm that started it is killed", async () => {

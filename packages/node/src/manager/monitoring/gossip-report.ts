@@ -6,12 +6,16 @@ import { SUSPICIONS_SHOWN_MAX } from "../limits.ts";
 
 /** The gossip network as this node sees it, with the names of the nodes. */
 export function gossipReport(
-  gossip: Pick<GossipNetwork, "summary" | "suspicions">,
+  gossip: Pick<GossipNetwork, "summary" | "suspicions" | "stateOf">,
   view: View,
 ): Omit<GossipJson, "Self"> {
   const { health, members } = gossip.summary();
   const named = (id: string): NodeNameJson => nodeName(view, id);
   const ifKnown = (id: string): NodeNameJson | null => (id === "" ? null : named(id));
+  const notAlive = [...view.list("node")].flatMap(({ id }) => {
+    const state = gossip.stateOf(id);
+    return state === "alive" ? [] : [[id, state] as const];
+  });
   return {
     Health: health,
     Members: {
@@ -20,6 +24,7 @@ export function gossipReport(
       Dead: members.dead,
       Left: members.left,
     },
+    NotAlive: Object.fromEntries(notAlive),
     Suspicions: gossip.suspicions(SUSPICIONS_SHOWN_MAX).map((suspicion) => ({
       Node: named(suspicion.nodeId),
       SuspectedBy: ifKnown(suspicion.suspectedBy),

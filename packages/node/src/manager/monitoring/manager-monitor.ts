@@ -54,7 +54,7 @@ export interface ManagerMonitorOptions {
   readonly store: Pick<SwarmStore, "view" | "subscribe">;
   readonly peers: PeerDirectory;
   readonly platform: Pick<Platform, "clock" | "machine">;
-  readonly gossip: Pick<GossipNetwork, "summary" | "suspicions" | "loads">;
+  readonly gossip: Pick<GossipNetwork, "summary" | "suspicions" | "stateOf" | "loads">;
   /** Opens a connection for calls to another manager. */
   readonly dial: (raftId: number) => Promise<RpcConnection>;
 }
