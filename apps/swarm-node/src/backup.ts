@@ -78,7 +78,7 @@ export async function saveBackup(
   await systemDisk.sync(dirname(file));
   await record();
   const kilobytes = Math.ceil((await stat(file)).size / 1_000);
-  const needed = keyFile === undefined ? "the swarm's present unlock key" : `the key in ${keyFile}`;
+  const needed = keyFile === undefined ? "the swarm's current unlock key" : `the key in ${keyFile}`;
   io.out(`Wrote ${file} (${kilobytes} kB). To restore it, you need ${needed}.\n`);
 }
 

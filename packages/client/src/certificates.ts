@@ -61,5 +61,8 @@ async function waitForRenewal(
     }
     await new Promise<void>((resolve) => void clock.setTimer(POLL_MS, resolve));
   }
-  throw new ClientError("timeout", `the renewal of ${host} has not ended yet. The leader goes on`);
+  throw new ClientError(
+    "timeout",
+    `the renewal of ${host} has not finished yet. It continues on the leader`,
+  );
 }

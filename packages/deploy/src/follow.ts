@@ -42,7 +42,7 @@ export async function followRevision(
   const latest = await watch.untilEnded(number);
   const own = await find(number, latest);
   if (point !== undefined && own?.State === "deployed" && own.PointVolumes === undefined) {
-    const message = `Warning: the point ${point.Name} could not be taken in time, so the deployment went on without it. See \`swarm-node explain stack ${name}\`.`;
+    const message = `Warning: the point ${point.Name} could not be taken in time, so the deployment continued without it. See \`swarm-node explain stack ${name}\`.`;
     emit({ type: "warning", message });
   }
   if (own?.State === "deployed") return watch.untilReady(number);
@@ -113,7 +113,7 @@ export function createWatch(deployment: Deployment, { isOwn, onRead }: WatchOpti
       return (last = await repeatWhileDown(deployment, () => client.stacks.inspect(name, READ)));
     } catch (cause) {
       const reason = signal.aborted ? "stopped waiting." : messageOf(cause);
-      const effect = isOwn ? "The managers go on" : "Nothing was changed";
+      const effect = isOwn ? "The managers continue" : "Nothing was changed";
       const message = `${reason} ${effect}: see \`swarm-node stack ls\`.`;
       throw new DeployError(signal.aborted ? "aborted" : "lost", message, { cause });
     }

@@ -79,7 +79,7 @@ export async function updateMachines(
         (cause: unknown) => {
           const rest = logins.slice(index + 1).map(([other]) => nameOf(other));
           const unchanged = rest.length === 0 ? "" : ` Not changed: ${rest.join(", ")}.`;
-          const message = `the update has stopped at ${nameOf(node)}: ${messageOf(cause)}\nMend that, and run this command again.${unchanged}`;
+          const message = `the update has stopped at ${nameOf(node)}: ${messageOf(cause)}\nFix that, and run this command again.${unchanged}`;
           throw new MachineError("update-incomplete", message, { cause });
         },
       );

@@ -44,7 +44,7 @@ describe("snapshot", () => {
   it("reports a full disk, and the node continues", async () => {
     const { cluster, leader } = await start();
     leader.trouble({ fault: (operation) => (operation === "create" ? "ENOSPC" : undefined) });
-    await expect(cluster.settle(leader.node.snapshot())).rejects.toThrow("no room");
+    await expect(cluster.settle(leader.node.snapshot())).rejects.toThrow("insufficient space");
     await cluster.settle(leader.node.submit(text("b")));
   });
 });

@@ -110,7 +110,7 @@ export function crossSignAuthority(
   const signer = openAuthority(present);
   const successor = parseAuthority(newCertificate);
   if (signer.certificate.publicKey.equals(successor.publicKey)) {
-    throw badAuthority("it has the key of the present one; create a new key");
+    throw badAuthority("it has the key of the current one; create a new key");
   }
   const keyId = authorityKeyId(successor);
   return signCertificate(

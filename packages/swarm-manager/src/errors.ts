@@ -96,8 +96,8 @@ export function noLeader(options?: { readonly cause?: unknown }): ControlError {
   return new ControlError(
     "no-leader",
     "The swarm does not have a leader. It's possible that too few managers are online. Make sure more than half of the" +
-      " managers are online. They then elect one by themselves. If this lasts, `swarm-node doctor` shows which do not answer." +
-      " Only if most are lost for good, see `swarm-node init --help`.",
+      " managers are online. They then elect one automatically. If this lasts, `swarm-node doctor` shows which do not answer." +
+      " Only if most are permanently lost, see `swarm-node init --help`.",
     options,
   );
 }

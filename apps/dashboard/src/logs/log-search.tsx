@@ -8,7 +8,7 @@ import { LOG_LINES_SHOWN } from "../limits.ts";
 import { Filter } from "../parts/basics.tsx";
 import { shownText } from "./log-reader.ts";
 
-const HOURS = { "All kept logs": Infinity, "Last hour": 1, "Last day": 24, "Last 2 days": 48 };
+const HOURS = { "All retained logs": Infinity, "Last hour": 1, "Last day": 24, "Last 2 days": 48 };
 
 interface Result {
   readonly lines: readonly FoundLineJson[];

@@ -97,10 +97,7 @@ export class CliCommand extends Command {
 
   /** Adds `--no-trunc` to a command that prints a table. */
   tableOption(): this {
-    return this.option(
-      "--no-trunc",
-      "print whole values, also if the table gets wider than the terminal",
-    );
+    return this.option("--no-trunc", "do not truncate values to fit the terminal");
   }
 
   /** Adds an option without a value. */

@@ -12,9 +12,9 @@ import { collectFilters } from "./arguments.ts";
 import type { CliCommand } from "./context.ts";
 
 /** How commands identify a service, secret, config or network. */
-export const OBJECT_NAME = "name, id, or unique start of an id";
+export const OBJECT_NAME = "name, ID, or unique ID prefix";
 /** How commands identify a node. */
-export const NODE_NAME = "id, unique start of an id, hostname, or `self` for this node";
+export const NODE_NAME = "ID, unique ID prefix, hostname, or `self` for this node";
 
 /** What the commands `ls`, `inspect` and `rm` need to know about a kind. `Options` are the kind's own. */
 export interface Kind<T, Options = unknown> {
@@ -53,7 +53,7 @@ export function addObjectCommands<T, Options>(
   const ls = group
     .listCommand(`list ${noun}s`)
     .option("-f, --filter <key=value>", `${kind.filters} (repeatable)`, collectFilters)
-    .addOption(new Option("-q, --quiet", "print only the ids").conflicts("json"))
+    .addOption(new Option("-q, --quiet", "print only IDs").conflicts("json"))
     .formatOption()
     .clientAction(async (client, options: ListOptions & Options) => {
       const found = await kind.list(client, options.filter);

@@ -49,8 +49,8 @@ import { takesShortNames } from "./short-names.ts";
 export function createProgram(io: CliIo): Command {
   const program = new CliCommand("swarm-node", io)
     .description(
-      "Runs a node of a Waggle swarm, and controls the swarm. `swarm-node run` starts the node. The other commands connect" +
-        " to the socket of a running node. The docker command line can use the same socket.",
+      "Run and manage a Waggle swarm. `swarm-node run` starts a node. Most other commands" +
+        " connect to the socket of a running node, which the docker CLI can also use.",
     )
     .version(VERSION)
     .enablePositionalOptions()
@@ -131,7 +131,7 @@ function addCommonOptions(command: Command): void {
   if (command.parent === null || takesShortNames(command)) addProjectOptions(command);
   const context = new Option(
     "--context <context>",
-    "a swarm on other machines: the name of a context, ssh://USER@HOST, or local (default: $WAGGLE_CONTEXT, or the current context)",
+    "swarm to connect to: a context name, ssh://USER@HOST, or local (default: $WAGGLE_CONTEXT, or the current context)",
   );
   command
     .addOption(context.hideHelp(command.name() === "run"))

@@ -7,7 +7,7 @@ import { shortId } from "../io/output.ts";
 import { requireStack } from "./project.ts";
 
 /** How the commands of Compose name a service. */
-export const SERVICE_NAME = "its name in the Compose file, or its full name";
+export const SERVICE_NAME = "service name in the Compose file, or full service name";
 
 /** @throws Error if the stack has none. */
 export async function requireServices(client: Client, stack: string): Promise<ServiceJson[]> {

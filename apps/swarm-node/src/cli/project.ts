@@ -25,28 +25,28 @@ export function addProjectOptions<T extends Command>(command: T): T {
   };
   add(
     "-f, --file <file>",
-    "a Compose file, or - for standard input; later ones are merged over earlier ones (default: compose.yaml and compose.override.yaml, here or in a folder above)",
+    "Compose file, or - for standard input; later files are merged over earlier ones (default: compose.yaml and compose.override.yaml, in this folder or a parent)",
     collect,
   );
   add(
     "-p, --project-name <name>",
-    "the name of the stack (default: $COMPOSE_PROJECT_NAME, the key `name`, or the name of the folder)",
+    "stack name (default: $COMPOSE_PROJECT_NAME, the `name` key, or the folder name)",
     readProjectName,
   );
   // Node.js also reads `--env-file`, even after the script, and applies the NODE_OPTIONS in the file.
   add(
     "--env-from, --env-file <file>",
-    "a file with variables for the Compose files; repeatable. Write --env-from if it has NODE_OPTIONS (default: .env)",
+    "environment file for Compose interpolation (repeatable); use --env-from if it sets NODE_OPTIONS (default: .env)",
     collect,
   );
   add(
     "--profile <profile>",
-    "also use the services of this profile; repeatable (default: $COMPOSE_PROFILES)",
+    "enable a Compose profile (repeatable; default: $COMPOSE_PROFILES)",
     collect,
   );
   add(
     "--project-directory <folder>",
-    "what the paths in the Compose files are relative to (default: the folder of the first file)",
+    "base folder for relative paths in Compose files (default: the folder of the first file)",
     (folder) => folder,
   );
   return command;
@@ -56,7 +56,7 @@ export function addProjectOptions<T extends Command>(command: T): T {
 export function addReadingOptions<T extends Command>(command: T): T {
   return addProjectOptions(command)
     .addOption(
-      new Option("--name <name>", "the same as --project-name")
+      new Option("--name <name>", "same as --project-name")
         .argParser(readProjectName)
         .helpGroup("Compose project:"),
     )
@@ -143,7 +143,7 @@ function hasProjectOptions({ options }: Command): boolean {
 export function withStackArgument<T extends Command>(command: T): T {
   return addProjectOptions(command).argument(
     "[stack]",
-    "its name (default: the Compose project of this folder)",
+    "stack name (default: the Compose project in this folder)",
   );
 }
 

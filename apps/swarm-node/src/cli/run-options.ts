@@ -96,18 +96,18 @@ export function withUserOptions(command: CliCommand): CliCommand {
   return command
     .option(
       "--user-addr <address>",
-      `where a manager serves users over TLS, while there are any: ${form(DEFAULT_USER_PORT)}`,
+      `address of a manager's TLS API, open while the swarm has users: ${form(DEFAULT_USER_PORT)}`,
       readAddress,
     )
     .option(
       "--dashboard-https-addr <address>",
-      `where it serves their dashboard: ${form(DEFAULT_HTTPS_DASHBOARD_PORT)}`,
+      `address of the HTTPS dashboard for users: ${form(DEFAULT_HTTPS_DASHBOARD_PORT)}`,
       readAddress,
     )
     .listOption(
       "--public-name <host>",
-      "host name or IP address at which users reach this machine, if it is not that of --advertise-addr; invitations and links" +
-        " have the first (repeatable)",
+      "host name or IP address at which users reach this machine, if it differs from --advertise-addr; invitations and links" +
+        " use the first (repeatable)",
       (name) => [readName(name)],
     );
 }

@@ -62,7 +62,7 @@ export async function resolveImage(shipment: ImageShipment, source: ImageSource)
   const outcome =
     current === undefined
       ? `Each node will use the image that it has${pullPolicy === "never" ? "" : " or finds"} under this name`
-      : "It keeps the present one";
+      : "It keeps the current one";
   notify(name, `the digest of ${image} is unknown (${answer.why}). ${outcome}${risk}`);
   return pulled(current ?? image);
 }

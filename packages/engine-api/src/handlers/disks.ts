@@ -30,7 +30,7 @@ async function listDisks({
   if (nodes.length > USAGE_NODES_MAX)
     throw new EngineApiError(
       400,
-      `at most ${USAGE_NODES_MAX} nodes can be measured at once: name a node`,
+      `at most ${USAGE_NODES_MAX} nodes can be measured per request: name a node`,
     );
   const measure = async (node: Node): Promise<NodeDisksJson> => {
     const empty = { ID: node.id, Hostname: hostnameOf(node), Disks: [], Uses: [], Warnings: [] };

@@ -77,6 +77,6 @@ function withinLimits(tasks: readonly Task[], sinceMs: number): readonly Task[] 
   if (fits(running)) return running;
   throw new EngineApiError(
     400,
-    `at most ${USAGE_TASKS_MAX} tasks on ${USAGE_NODES_MAX} nodes can be measured at once: select a stack, a service or a node`,
+    `at most ${USAGE_TASKS_MAX} tasks on ${USAGE_NODES_MAX} nodes can be measured per request: select a stack, a service or a node`,
   );
 }

@@ -89,7 +89,7 @@ function refuseMount({ bind = {}, tmpfs }: Mount): void {
   }
   if (readOnlyForceRecursive) {
     throw unimplemented(
-      'bind-recursive=readonly is not supported for image "process": mount each file system by itself',
+      'bind-recursive=readonly is not supported for image "process": mount each file system separately',
     );
   }
 }

@@ -40,7 +40,7 @@ export async function checkPorts(
   throw new MachineError(
     "network",
     `${nameOf(node)} is in the swarm, but its network does not work:\n${faults.join("\n")}\n` +
-      "Mend that, also in the firewall of your provider. Then run this command again.",
+      "Fix that, and check your provider's firewall too. Then run this command again.",
   );
 }
 

@@ -12,7 +12,7 @@ type Options = Pick<RestoreSwarmOptions, "dryRun" | "withoutNodes"> & {
 export function describeRestore(restored: Restored, options: Options): string {
   const state =
     restored.NodeID === undefined
-      ? "The swarm of this backup runs already, so it keeps its present state.\n"
+      ? "The swarm of this backup runs already, so it keeps its current state.\n"
       : describeState(restored, options);
   const volumes = (restored.Volumes ?? []).map(describeVolume);
   return volumes.length === 0 ? state : `${state}\n${volumes.join("")}`;

@@ -28,7 +28,7 @@ const ALREADY_MEMBER =
 
 const NO_LEADER =
   "The swarm does not have a leader. Its tasks continue. Start more than half of the managers, and check that they reach" +
-  " each other. They then elect one by themselves. Only if most are lost for good, see `swarm-node init --help`.";
+  " each other. They then elect one automatically. Only if most are permanently lost, see `swarm-node init --help`.";
 
 /** Reads and changes this node's membership, one change at a time. */
 export function createSwarmPort(context: NodeContext, state: NodeState): SwarmPort {

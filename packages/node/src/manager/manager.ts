@@ -241,7 +241,9 @@ async function openStorage(
   const room = createLogRoom(disk, directory);
   const onDiskFull = (): void => {
     room.reportFull();
-    logger.warn("the disk has no room for the next part of the Raft log; changes are refused");
+    logger.warn(
+      "the disk has insufficient space for the next part of the Raft log; changes are refused",
+    );
     // Another manager may have free disk space.
     handOver().catch(() => undefined);
   };

@@ -13,7 +13,7 @@ const LEAVING_AS_MANAGER =
 
 const WITHOUT_QUORUM =
   "It reaches too few of the other managers, and may have the last copy of the swarm's state. Nothing changed. Start them, or" +
-  " use `--force` to leave anyway. Only if they are lost for good, see `swarm-node init --help`.";
+  " use `--force` to leave anyway. Only if they are permanently lost, see `swarm-node init --help`.";
 
 const NOT_RUNNING =
   "Its manager does not run now, and `docker info` says why. Nothing changed. Use `--force` to leave anyway, which deletes" +

@@ -22,7 +22,7 @@ const DISK_CODES = ["failed", "disk-full", "locked", "ENOSPC", "EDQUOT", "EROFS"
 /** The message for a running manager whose log writes are stalled. */
 export const LOG_STALLED =
   "The manager on this node cannot write its Raft log: the disk is full or does not respond. Free some space, or repair" +
-  " the disk. The manager then continues by itself.";
+  " the disk. The manager then continues automatically.";
 
 /** Why the manager of this node does not work, for users. Empty if it does, or if there is none. */
 export function managerProblem(conditions: Pick<Conditions, "all">): string {
@@ -57,7 +57,7 @@ export function describeOutage(
     case "disk":
       return (
         `The manager on this node cannot use its Raft log: ${reason}. Its tasks continue. Free some space, or repair the` +
-        " disk. The manager then starts by itself."
+        " disk. The manager then starts automatically."
       );
     case "other":
       return `The manager stopped: ${reason}. Its tasks continue. Solve the problem, then restart the node.`;
@@ -79,7 +79,7 @@ function repairOf(
   const rejoin =
     credentials === undefined
       ? "Demote it on another manager, run `docker swarm leave --force` here, and join again."
-      : "It rejoins by itself when the other managers have a leader, so start all of them. If the leader has an earlier" +
+      : "It rejoins automatically when the other managers have a leader, so start all of them. If the leader has an earlier" +
         " release, demote this node and promote it again.";
   return `${rejoin} If too few managers are left, recover the swarm on one with an intact log, or restore a backup.`;
 }

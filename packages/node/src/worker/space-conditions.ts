@@ -8,7 +8,7 @@ import {
   SPACE_NAME_LENGTH_MAX,
 } from "./limits.ts";
 
-const ADVICE = "`swarm-node df` shows what takes the room, and how to free it";
+const ADVICE = "`swarm-node df` shows what uses the disk space, and how to free it";
 
 interface Trouble {
   readonly level: "low" | "full" | "silent" | "read-only";

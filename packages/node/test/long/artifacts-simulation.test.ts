@@ -67,7 +67,9 @@ test("a service can name an image only when a majority of the managers has it", 
   expect(await run.settle(run.host(1).disk.list(BLOBS))).toEqual([]);
 
   run.host(2).disk.isFull = run.host(3).disk.isFull = true;
-  await expect(upload(run, image)).rejects.toThrow(/only 1 did \(host-.: .* no room for images/);
+  await expect(upload(run, image)).rejects.toThrow(
+    /only 1 did \(host-.: .* insufficient space for images/,
+  );
   expect(await missing()).toEqual([]);
   expect(await has(run, image)).toBe(false);
   await expect(serve(run, image)).rejects.toThrow("the managers store no image or bundle");
@@ -76,16 +78,18 @@ test("a service can name an image only when a majority of the managers has it", 
   await upload(run, image);
   expect(await has(run, image, 3)).toBe(true);
   await serve(run, image);
-  await expect(send(run, image.layer, 3)).rejects.toThrow("no room for images and bundles");
+  await expect(send(run, image.layer, 3)).rejects.toThrow(
+    "insufficient space for images and bundles",
+  );
   await run.advance(1_000);
   expect(await explain(run, "/nodes/host-3")).toMatch(
-    /no room for images and bundles.*`swarm-node df`/,
+    /insufficient space for images and bundles.*`swarm-node df`/,
   );
 
   run.host(3).disk.isFull = false;
   await run.advance(15_000);
   expect(await run.settle(holds(run.host(3), image.layer))).toBe(true);
-  expect(await explain(run, "/nodes/host-3")).not.toContain("no room");
+  expect(await explain(run, "/nodes/host-3")).not.toContain("insufficient space");
 });
 
 test("the target of a move gets the image while the task still runs", async () => {

@@ -184,7 +184,7 @@ test("a plan says what a revision takes from a standby", async () => {
   const shop = await Bookshop.start(1, 2);
   for (const [edition, warning] of [
     [{ keep: "1d" }, /points in time of volume shop_data that are older than 24 h are deleted/],
-    [{ keep: null }, /shop_data gets no more points in time. The present ones stay for 7 d/],
+    [{ keep: null }, /shop_data gets no more points in time. The existing ones are kept for 7 d/],
     [
       { every: null },
       /shop_data gets no more standby copies. The last one, on node host-\d, stays/,

@@ -5,7 +5,7 @@ import { DATA_DIRECTORY } from "../../src/testing/index.ts";
 import { replicas, type Scenario, startScenario } from "./scenario.ts";
 
 /** No manager knows that the others will not return, so none may offer a command that splits the swarm. */
-const REMEDY = /^(?!.*force-new-cluster).*lost for good, see `swarm-node init --help`/;
+const REMEDY = /^(?!.*force-new-cluster).*permanently lost, see `swarm-node init --help`/;
 /** The request of that command. */
 const FORCE_NEW_CLUSTER = {
   ListenAddr: "0.0.0.0:2377",

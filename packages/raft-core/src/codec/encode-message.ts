@@ -39,7 +39,8 @@ export function encodeMessageInto(
     format.profile === "gogo"
       ? writeFullMessage(target, offset, message, ids)
       : writeBody(target, writeEnvelope(target, offset, message, ids), message, ids);
-  if (end > target.byteLength) throw new RangeError(`no room for ${end - offset} bytes`);
+  if (end > target.byteLength)
+    throw new RangeError(`insufficient buffer space for ${end - offset} bytes`);
   return end;
 }
 

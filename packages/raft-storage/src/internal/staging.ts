@@ -105,7 +105,7 @@ export class Staging<Sink extends StageSink> {
   #checkHolder(slot: Slot<Sink>, holder: number): void {
     const held = slot === this.#growing || slot === this.#complete;
     if (held && slot.holder === holder) return;
-    throw new RaftStoreError("superseded", `the stage of snapshot ${slot.metadata.index} is over`);
+    throw new RaftStoreError("superseded", `staging of snapshot ${slot.metadata.index} has ended`);
   }
 
   async #write(slot: Slot<Sink>, chunk: Uint8Array): Promise<void> {

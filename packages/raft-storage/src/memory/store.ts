@@ -78,7 +78,7 @@ class MemoryStore implements RaftStore {
     const refusals = this.#refusals;
     return this.#enqueue(async () => {
       if (refusals !== this.#refusals) {
-        throw new RaftStoreError("disk-full", "an append before this one found no room");
+        throw new RaftStoreError("disk-full", "an earlier append exceeded the store's capacity");
       }
       checkContent(batch);
       const bytes = bytesOf(batch.entries);

@@ -113,7 +113,7 @@ export const complianceCases: readonly ComplianceCase[] = [
     await refuses("compacted", store.compact(logIndex(6)));
     await store.compact(logIndex(5));
   }),
-  onOpen("keeps the present snapshot when the new one's source fails", async (store) => {
+  onOpen("keeps the current snapshot when the new one's source fails", async (store) => {
     await store.append({ entries: entriesOf(1, 9), sync: true });
     await store.saveSnapshot(metadataAt(2), chunksOf(5, [3]), local);
     await refuses("snapshot-source", store.saveSnapshot(metadataAt(4), broken(), local));
@@ -174,7 +174,7 @@ export const complianceCases: readonly ComplianceCase[] = [
     await refuses("not-staged", store.installSnapshot(metadataAt(20)));
     await store.append({ entries: [entryAt(21)], sync: true });
   }),
-  onOpen("goes on with a staged snapshot of the same identity only", async (store) => {
+  onOpen("resumes a staged snapshot of the same identity only", async (store) => {
     const first = await store.stageSnapshot(metadataAt(20), "a");
     await first.write(sent.subarray(0, 300));
     const resumed = await store.stageSnapshot(metadataAt(20), "a");

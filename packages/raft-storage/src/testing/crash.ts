@@ -244,12 +244,15 @@ async function failsOnce(subject: CrashSubject): Promise<void> {
 export const crashCases: readonly CrashCase[] = [
   { name: "loses nothing synced at any crash point", run: (subject) => everyPoint(subject, 0) },
   {
-    name: "loses nothing synced at any crash point with calls made at once",
+    name: "loses nothing synced at any crash point with concurrent calls",
     run: (subject) => everyPoint(subject, AT_ONCE),
   },
   { name: "survives a crash during recovery", run: crashDuringRecovery },
   { name: "is not disturbed by short writes", run: shortWrites },
-  { name: "refuses with disk-full wherever the room ends, and goes on later", run: diskFull },
+  {
+    name: "refuses with disk-full wherever disk space runs out, and recovers later",
+    run: diskFull,
+  },
   { name: "refuses with disk-full also what waits behind a refused append", run: diskFullOnce },
   { name: "loses nothing synced when the disk fails once, anywhere", run: failsOnce },
 ];

@@ -23,7 +23,8 @@ export async function openFreshSnapshot(
     }
     const state = replica.snapshotter.request(index);
     if (state === "disk-full") {
-      const message = "the disk has no room for a snapshot; the log is unchanged. Free some space";
+      const message =
+        "the disk has insufficient space for a snapshot; the log is unchanged. Free some space";
       throw new RaftNodeError("overloaded", message);
     }
     if (state === "taken") {

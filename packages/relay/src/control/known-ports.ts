@@ -49,7 +49,7 @@ export class KnownPorts {
     this.isFull = !this.isFull;
     if (this.isFull)
       this.#logger?.warn("the relay is full; it closes idle connections, and may refuse new ones");
-    else this.#logger?.info("the relay has room again");
+    else this.#logger?.info("the relay has capacity again");
     this.notify();
   }
 

@@ -100,7 +100,7 @@ export class KnownDisks {
       const what = place.name.startsWith("/") ? place.name : `volume ${place.name}`;
       const use = what === loss.mountPoint ? "" : `, and ${what} belongs on it`;
       const file = recordFileOf(this.#folder, loss.mountPoint);
-      return `the disk at ${loss.mountPoint} ${loss.state}${use}. To go on without that disk, delete ${file} on the node`;
+      return `the disk at ${loss.mountPoint} ${loss.state}${use}. To continue without that disk, delete ${file} on the node`;
     }
     const record = recordOf(sight, before);
     if (record?.hadFiles === false && sight.content === "empty") this.#empty.set(place.name, place);

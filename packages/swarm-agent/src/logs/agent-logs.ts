@@ -100,7 +100,7 @@ export class AgentLogs implements NodeLogs {
     }
     if (store === undefined) return sources;
     const kept = await store.list().catch((error: unknown) => {
-      problems.add(`kept logs: ${textOf(error)}`);
+      problems.add(`retained logs: ${textOf(error)}`);
       return [];
     });
     for (const log of permitted(kept, rights))

@@ -100,6 +100,7 @@ async function statfsInChild(path: string, { mayHang = false } = {}): Promise<Di
   if (ffree !== undefined) return { type, bsize, blocks, bfree, bavail, files, ffree };
   const code = UNREACHABLE.test(complaint) ? "ENOENT" : "EIO";
   throw (
-    failure ?? Object.assign(new Error(`no figures for ${path}: ${complaint.trim()}`), { code })
+    failure ??
+    Object.assign(new Error(`no disk statistics for ${path}: ${complaint.trim()}`), { code })
   );
 }

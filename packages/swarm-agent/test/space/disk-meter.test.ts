@@ -155,7 +155,7 @@ test.runIf(process.platform === "linux")("a child process reads the same figures
   expect((await readDiskSpace("/dev", "nfs4")).totalBytes).toBe(
     (await readDiskSpace("/dev", "tmpfs")).totalBytes,
   );
-  await expect(readDiskSpace("/no/such/folder", "nfs4")).rejects.toThrow("no figures");
+  await expect(readDiskSpace("/no/such/folder", "nfs4")).rejects.toThrow("no disk statistics");
 });
 
 test("finds the store of containerd by a container, and remembers it", async () => {

@@ -30,7 +30,7 @@ export function partOf(view: View, { kind, subject = "" }: NodeCondition): strin
     case "space":
       return subject.startsWith("read-only:") ? "a read-only disk" : "its disk space";
     case "store":
-      return "its store of images and bundles";
+      return "its image and bundle store";
     case "users":
       return "its ports for users";
     case "manager":

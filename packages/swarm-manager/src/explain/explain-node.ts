@@ -121,7 +121,7 @@ function* liveness(
       ? START_ADVICE
       : `Check that the machine is on and has its network. Then run \`swarm-node doctor\` on it. ${firewall}`;
     const demote = node.manager === undefined ? "" : "demote it, then ";
-    const remove = `If it is gone for good, ${demote}remove it: \`swarm-node node rm ${nodeArgument(view, node.id)}\`.`;
+    const remove = `If it is permanently lost, ${demote}remove it: \`swarm-node node rm ${nodeArgument(view, node.id)}\`.`;
     const text = `It was marked as down because ${downText(status.message)}.`;
     yield problem("node-down", text, { atMs: outage?.atMs, advice: [first, remove] });
     yield* votesOn(view, node.id, outage);

@@ -13,11 +13,11 @@ export function missingDiskFinding(view: View, task: Task): Finding {
   return problem("waits-for-volume", `It waits for a disk with its data on node ${node.name}.`, {
     details: [message.slice(0, SHOWN_ERROR_CHARS_MAX)],
     advice: [
-      `Mount the disk on ${node.name}. The task then starts by itself.`,
+      `Mount the disk on ${node.name}. The task then starts automatically.`,
       ...(withCopy === undefined
         ? []
         : [
-            `If the disk is gone for good, start from the standby copy: \`swarm-node volume failover ${withCopy.name}\`.`,
+            `If the disk is permanently lost, start from the standby copy: \`swarm-node volume failover ${withCopy.name}\`.`,
           ]),
       "If you have moved the data off that disk, or want to begin without them, delete the file that the node names. The task then starts with what the folder has.",
     ],

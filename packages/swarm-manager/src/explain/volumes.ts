@@ -163,7 +163,7 @@ function pinnedHere(view: View, task: Task, { name, nodeId, failure, replica }: 
       details: [
         ...(replica === undefined ? [] : [`it has the data of ${replica.target}`]),
         ...(update?.order === "start-first" && replica === undefined
-          ? ["with the update order start-first, the old and the new task use it at once"]
+          ? ["with the update order start-first, the old and the new task use it concurrently"]
           : []),
         ...(failure === undefined ? [] : [`the last move failed: ${failure}`]),
       ],
@@ -218,7 +218,7 @@ function leftData(view: View, task: Task, { name, left }: { name: string; left: 
   const advice =
     volumeNamed(view, name)?.nodeId === left
       ? [`Restart it there: ${howToPin(task, "update --force")}${then}.`]
-      : [`Bring it back to these data for good: \`${back}\`.`];
+      : [`Bring it back to this data permanently: \`${back}\`.`];
   return problem("left-data", text, { advice, atMs: task.createdAtMs, related: [there] });
 }
 

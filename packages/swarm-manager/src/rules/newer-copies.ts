@@ -85,7 +85,7 @@ export function surveyChoices(
     ...(silent === ""
       ? []
       : [
-          `Start ${silent}. Remove a node that is lost for good: \`swarm-node node rm --force NODE\`.`,
+          `Start ${silent}. Remove a node that is permanently lost: \`swarm-node node rm --force NODE\`.`,
         ]),
     ...choicesOf(
       copies.filter((copy) => !isOld(copy)),

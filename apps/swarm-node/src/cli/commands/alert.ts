@@ -7,18 +7,18 @@ import type { CliCommand } from "../context.ts";
 
 /** `alert set | test | ls | rm` */
 export function addAlertCommands(program: CliCommand, io: CliIo): void {
-  const alert = program.subcommand("alert", "report problems to a chat or another webhook");
+  const alert = program.subcommand("alert", "send alerts to a chat or another webhook");
   const read = async (url?: string) =>
     url === "-" || url?.startsWith("@") ? (await readText(url.replace(/^@/, ""), io)).trim() : url;
   alert
-    .subcommand("set", "set the webhook, the URL for signs of life, or both")
+    .subcommand("set", "set the webhook URL, the heartbeat URL, or both")
     .argument(
       "[url]",
-      "gets a POST for each problem; - reads it from standard input, @FILE from a file",
+      "webhook that receives a POST for each problem; - reads it from standard input, @FILE from a file",
     )
     .option(
       "--heartbeat <url>",
-      "gets a GET each minute while the swarm has a leader; also - or @FILE",
+      "URL that receives a GET every minute while the swarm has a leader; also accepts - or @FILE",
     )
     .clientAction(
       async (client, url: string | undefined, { heartbeat }: { heartbeat?: string }) => {
@@ -27,13 +27,13 @@ export function addAlertCommands(program: CliCommand, io: CliIo): void {
       },
     );
   alert
-    .subcommand("test", "let the leader call each URL now, and print the HTTP statuses")
+    .subcommand("test", "call each URL from the leader, and print the HTTP statuses")
     .printAction(renderUrls, (client) => client.alerts.test());
   alert
-    .listCommand("list the reported problems that have not ended, and what fails")
+    .listCommand("list active alerts and delivery failures")
     .printAction(renderAlerts, (client) => client.alerts.inspect());
   alert
-    .subcommand("rm", "forget both URLs")
+    .subcommand("rm", "remove the webhook and heartbeat URLs")
     .alias("remove")
     .clientAction(async (client) => {
       await client.alerts.remove();

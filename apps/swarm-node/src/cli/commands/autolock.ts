@@ -16,7 +16,7 @@ export function addAutolockCommands(program: CliCommand, io: CliIo): void {
   program
     .subcommand(
       "autolock",
-      "let managers need the unlock key after each start, so that a stolen disk reveals no keys",
+      "require an unlock key whenever a manager starts. A stolen disk then reveals no keys",
     )
     .addArgument(new Argument("<state>", "whether managers are locked").choices(["on", "off"]))
     .printAction(describeKey, async ({ swarm }, state: string) => {
@@ -27,7 +27,7 @@ export function addAutolockCommands(program: CliCommand, io: CliIo): void {
   program
     .subcommand("unlock-key", "print the key that unlocks managers")
     .flag("-q, --quiet", "print only the key")
-    .flag("--rotate", "create a new key first; managers that are down still need the old one")
+    .flag("--rotate", "generate a new key first; managers that are down still need the old one")
     .formatOption()
     .clientAction(async ({ swarm }, options: KeyOptions) => {
       if ((await swarm.unlockKey()) === "")
@@ -41,7 +41,7 @@ export function addAutolockCommands(program: CliCommand, io: CliIo): void {
   program
     .subcommand(
       "unlock",
-      "start a locked manager, or all of a context; reads the unlock key from standard input",
+      "unlock a manager, or all managers of a context. Reads the unlock key from standard input",
     )
     .action(async (_options: unknown, command: Command) => {
       const context = selectContext(command.optsWithGlobals(), io);

@@ -14,19 +14,23 @@ function ofAll(flags: string, description: string): Option {
 /** `backup` and `restore` */
 export function addBackupCommands(program: CliCommand, io: CliIo): void {
   program
-    .subcommand(
-      "backup",
-      "write the state of the swarm to an encrypted file, while the swarm runs (only on managers)",
-    )
-    .argument("<file>", "a new file, or - for standard output")
+    .subcommand("backup", "back up the running swarm to an encrypted file (managers only)")
+    .argument("<file>", "file to create, or - for standard output")
     .option(
       "--key-file <path>",
-      "file with the key that encrypts the backup; it is created if it does not exist (default: the unlock key of autolock)",
+      "encryption key file, created if it does not exist (default: the autolock unlock key)",
     )
-    .option("--with-layers", "add the images and bundles that the managers store")
-    .option("--all", "add these, and all pinned volumes; fails if a volume cannot be copied")
-    .addOption(ofAll("--exclude <volume>", "leave this volume out").argParser(collect))
-    .addOption(ofAll("--as-is <volume>", "take its files while they change").argParser(collect))
+    .option("--with-layers", "include the images and bundles stored on the managers")
+    .option(
+      "--all",
+      "include images, bundles and all pinned volumes; fails if a volume cannot be copied",
+    )
+    .addOption(ofAll("--exclude <volume>", "exclude this volume").argParser(collect))
+    .addOption(
+      ofAll("--as-is <volume>", "copy this volume live, while its files may change").argParser(
+        collect,
+      ),
+    )
     .addOption(maxPauseOption().implies({ all: true }))
     .addOption(
       ofAll("--no-encrypt-data", "encrypt only the state, so that restic can deduplicate the rest"),
@@ -38,26 +42,29 @@ export function addBackupCommands(program: CliCommand, io: CliIo): void {
   program
     .subcommand(
       "restore",
-      "make this node, which is in no swarm or an empty one, the only manager of the swarm in a backup, and restore the volumes of lost nodes. Run it again to continue",
+      "restore a swarm from a backup. This node becomes the only manager, and the volumes of" +
+        " lost nodes are restored. The node must be in no swarm, or in an empty one. Run the" +
+        " command again to resume",
     )
-    .argument("<file>", "a file of `swarm-node backup`, or - for standard input")
-    .option(
-      "--key-file <path>",
-      "file with the key of the backup (default: read the key from standard input)",
-    )
+    .argument("<file>", "file created by `swarm-node backup`, or - for standard input")
+    .option("--key-file <path>", "backup key file (default: read the key from standard input)")
     .addOption(listenOption())
     .addOption(advertiseOption())
     .addOption(
       availabilityOption(
-        "of this node; with pause, tasks wait for other nodes (default: as in the backup)",
+        "availability of this node; with pause, tasks wait for other nodes (default: as in the backup)",
       ),
     )
     .flag(
       "--without-nodes",
-      "remove the workers too, and contact no former node: for all new machines, or for a separate copy",
+      "also remove the workers, and do not contact any former node; use it when all machines" +
+        " are new, or for a separate copy of the swarm",
     )
-    .option("--node <node>", "name or id of the node that gets the volumes (default: this one)")
-    .flag("--force", "restore the volumes of lost nodes also where newer data may exist")
+    .option(
+      "--node <node>",
+      "name or ID of the node that receives the volumes (default: this node)",
+    )
+    .flag("--force", "restore the volumes of lost nodes even if newer data may exist")
     .flag("--dry-run", "only check the file and the key, and print what would be restored")
     .formatOption()
     .clientAction(async (client, file: string, options: RestoreOptions) => {

@@ -31,33 +31,30 @@ const STAGES: Readonly<Record<string, string>> = {
 
 /** `ca root | status | rotate | finish` */
 export function addCaCommands(program: CliCommand, io: CliIo): void {
-  const ca = program.subcommand("ca", "manage the certificates of the swarm (only on managers)");
+  const ca = program.subcommand("ca", "manage the swarm's certificate authority (managers only)");
   ca.subcommand("root", "print the root certificate").printAction(
     ({ certificate }) => certificate,
     readRoot,
   );
   ca.subcommand(
     "status",
-    "show which nodes have a current certificate, and what an upgrade waits for",
+    "show which nodes have a current certificate, and what is blocking an upgrade",
   )
     .tableOption()
     .printAction(renderStatus, readStatus);
-  ca.subcommand(
-    "rotate",
-    "replace the root certificate, the certificates of all nodes, and the join tokens",
-  )
-    .option("--ca-cert <file>", "your own root certificate as PEM (default: a new one)")
-    .option("--ca-key <file>", "its private key as PEM")
+  ca.subcommand("rotate", "rotate the root certificate, all node certificates, and the join tokens")
+    .option("--ca-cert <file>", "custom root certificate in PEM format (default: generate one)")
+    .option("--ca-key <file>", "private key for --ca-cert in PEM format")
     .flag(
       "--compromised",
-      "after a manager or its disk was stolen: replace all other keys too; nodes that are down must join again",
+      "also rotate all other keys, after a manager or its disk was stolen; nodes that are down must rejoin",
     )
     .clientAction((client, options: RotateOptions) => rotate(client, io, options));
   ca.subcommand(
     "finish",
     "delete the shared secret of an earlier release, and replace the join tokens; cannot be undone",
   )
-    .flag("--force", "even if nodes have no certificate yet; they must join again")
+    .flag("--force", "finish even if some nodes have no certificate yet; they must rejoin")
     .clientAction(async (client, { force }: { readonly force: boolean }) => {
       await client.swarm.finishUpgrade({ force });
       io.out(

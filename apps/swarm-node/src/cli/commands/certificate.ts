@@ -20,12 +20,12 @@ const DIRECTORY_URLS: ReadonlyMap<string, string> = new Map([
 
 /** `certificate ls | renew | root | authority` */
 export function addCertificateCommands(program: CliCommand, io: CliIo): void {
-  const certificate = program.subcommand("certificate", "manage the HTTPS certificates of routes");
+  const certificate = program.subcommand("certificate", "manage HTTPS certificates for routes");
   certificate
-    .listCommand("list the automatic certificates, with their ends and problems")
+    .listCommand("list automatic certificates with their expiry dates and problems")
     .printAction(renderCertificates, (client) => client.certificates.list());
   certificate
-    .subcommand("renew", "get a new certificate now; the present one stays if that fails")
+    .subcommand("renew", "renew a certificate now; the current one is kept if renewal fails")
     .argument("<host>", "host name of a route")
     .flag("-d, --detach", "do not wait; `certificate ls` shows the result")
     .clientAction(async (client, host: string, { detach }: { readonly detach: boolean }) => {
@@ -34,14 +34,17 @@ export function addCertificateCommands(program: CliCommand, io: CliIo): void {
       const renewed = await client.certificates
         .waitForRenewal(host, { signal: io.signal })
         .catch(
-          explainInterrupt(io, "interrupted. The leader goes on: see `swarm-node certificate ls`."),
+          explainInterrupt(
+            io,
+            "interrupted. The renewal continues: see `swarm-node certificate ls`.",
+          ),
         );
       io.out(`Renewed. ${oneLine(renewed.Summary)}\n`);
     });
   certificate
     .subcommand(
       "root",
-      "print the root of the swarm's own authority, for browsers and `curl --cacert`",
+      "print the root certificate of the swarm's internal CA, for browsers and `curl --cacert`",
     )
     .clientAction(async (client) => io.out(await client.certificates.root()));
   addAuthorityCommands(certificate, io);
@@ -50,16 +53,25 @@ export function addCertificateCommands(program: CliCommand, io: CliIo): void {
 function addAuthorityCommands(certificate: CliCommand, io: CliIo): void {
   const authority = certificate.subcommand(
     "authority",
-    "manage the ACME authority for public names",
+    "manage the ACME certificate authority (CA) for public host names",
   );
   authority
-    .subcommand("set", "name the authority, and create the swarm's account there")
+    .subcommand("set", "set the CA, and register an account for the swarm")
     .argument("<url>", "letsencrypt, letsencrypt-staging, or the https:// URL of an ACME directory")
-    .flag("--accept-terms", "accept its terms; without this, only their address is shown")
-    .option("--email <address>", "where the authority may write to")
-    .option("--ca-file <file>", "the root of its HTTPS server as PEM, if that is not a public one")
-    .option("--eab-id <id>", "the id for external account binding")
-    .option("--eab-key-file <file>", "the key for external account binding; - is standard input")
+    .flag(
+      "--accept-terms",
+      "accept the CA's terms of service; without this option, only their URL is shown",
+    )
+    .option("--email <address>", "contact address for the account")
+    .option(
+      "--ca-file <file>",
+      "root certificate of the CA's HTTPS server in PEM format, if it is not publicly trusted",
+    )
+    .option("--eab-id <id>", "key ID for external account binding")
+    .option(
+      "--eab-key-file <file>",
+      "key file for external account binding, or - for standard input",
+    )
     .clientAction(async (client, url: string, options: AuthorityOptions) => {
       const read = (file: string | undefined) =>
         file === undefined ? undefined : readText(file, io);
@@ -76,10 +88,13 @@ function addAuthorityCommands(certificate: CliCommand, io: CliIo): void {
       );
     });
   authority
-    .subcommand("show", "show the authority and the account")
+    .subcommand("show", "show the CA and the account")
     .printAction(renderAuthority, (client) => client.certificates.authority());
   authority
-    .subcommand("unset", "forget the account; certificates stay, and are not renewed")
+    .subcommand(
+      "unset",
+      "remove the account settings; existing certificates are kept but not renewed",
+    )
     .clientAction(async (client) => {
       await client.certificates.unsetAuthority();
       io.out("No authority is set. Public names keep their certificates, which are not renewed.\n");

@@ -34,7 +34,7 @@ complete -c swarm-node -f -a '(__swarm_node)'
 } as const;
 
 const HELP = `
-Add the line for your shell to its start file:
+Add the line for your shell to its startup file:
 
   ~/.bashrc                    eval "$(swarm-node completion bash)"
   ~/.zshrc, after compinit     eval "$(swarm-node completion zsh)"
@@ -43,10 +43,7 @@ Add the line for your shell to its start file:
 /** `completion`, and the hidden command that its scripts call. */
 export function addCompletionCommands(program: CliCommand, io: CliIo): void {
   program
-    .subcommand(
-      "completion",
-      "print the script with which a shell completes commands, options and names",
-    )
+    .subcommand("completion", "print a shell completion script")
     .addArgument(new Argument("<shell>", "your shell").choices(Object.keys(SCRIPTS)))
     .addHelpText("after", HELP)
     .action((shell: keyof typeof SCRIPTS) => io.out(SCRIPTS[shell]));

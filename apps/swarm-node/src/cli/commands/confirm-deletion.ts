@@ -6,7 +6,7 @@ import { counted, oneLine, renderLines, sizeText } from "../../io/output.ts";
 import { copiesOf, nodeText } from "./volume-table.ts";
 
 /** The help of `--yes`. */
-export const SKIP_QUESTION = "do not ask in a terminal";
+export const SKIP_QUESTION = "do not prompt for confirmation";
 
 /** What the questions need of a command. */
 export interface Asking {
@@ -35,7 +35,7 @@ export async function confirmVolumeRemoval(
     .filter(({ Name }) => names.includes(Name) && !isPath(Name))
     .flatMap((volume) => [...copyLines(volume), ...standbyLines(volume), ...earlierLines(volume)]);
   lines.push(...(await storeLines(asking, volumes, names)));
-  await confirm(asking, { heading: "This deletes for good:", lines, question });
+  await confirm(asking, { heading: "This permanently deletes:", lines, question });
   return lines.length > 0;
 }
 
@@ -52,7 +52,7 @@ export async function confirmCopyRemoval(
     .filter(({ Name, Node }) => names.includes(Name) && Node?.ID !== nodeId)
     .flatMap((volume) => copyLines(volume, nodeId));
   await confirm(asking, {
-    heading: "This deletes for good:",
+    heading: "This permanently deletes:",
     lines,
     question: "Delete these data?",
   });
@@ -73,7 +73,7 @@ export async function confirmReplacingMove(
     .filter(({ Node }) => Node?.ID !== nodeId)
     .flatMap((volume) => copyLines(volume, nodeId));
   await confirm(asking, {
-    heading: "The move deletes for good:",
+    heading: "The move permanently deletes:",
     lines,
     question: "Replace these data?",
   });
@@ -92,7 +92,7 @@ export async function confirmReplacingImport(
     .filter(({ Name }) => Name === name)
     .flatMap((volume) => copyLines(volume, target?.ID ?? volume.Node?.ID));
   await confirm(asking, {
-    heading: "The import deletes for good:",
+    heading: "The import permanently deletes:",
     lines,
     question: "Replace these data?",
   });

@@ -13,22 +13,23 @@ import type { CliCommand } from "../context.ts";
 export function addContextCommands(program: CliCommand, io: CliIo): void {
   const group = program.subcommand(
     "context",
-    "send commands to a swarm on other machines, over ssh or TLS",
+    "manage connections to remote swarms, over SSH or TLS",
   );
   group
-    .subcommand("add", "create a context, or add managers to one, and use it from now on")
+    .subcommand("add", "create a context or add managers to one, and make it the current context")
     .argument("<name>", "name of the context", contextName)
     .argument(
       "[address...]",
-      "ssh://USER@HOST[:PORT] of managers; the first that answers is used. Or an invitation or exported context (- reads it from" +
-        " standard input; default: $WAGGLE_INVITATION), and further managers as tls://HOST[:PORT]",
+      "manager addresses as ssh://USER@HOST[:PORT]; the first that responds is used." +
+        " Alternatively, an invitation or exported context (- reads it from standard input;" +
+        " default: $WAGGLE_INVITATION), followed by additional managers as tls://HOST[:PORT]",
     )
     .action(async (name: string, words: string[]) => {
       await add(name, words, io);
       io.out(describeUse(name, io));
     });
   group
-    .listCommand("list contexts; the current one has a star")
+    .listCommand("list contexts; an asterisk marks the current one")
     .formatOption()
     .addOption(jsonOption())
     .action((options: FormatOptions) => {
@@ -45,8 +46,8 @@ export function addContextCommands(program: CliCommand, io: CliIo): void {
       print(rows, () => renderTable(["NAME", "MACHINES"], cells, options), options, io);
     });
   group
-    .subcommand("use", "choose where commands go from now on")
-    .argument("<context>", `name of a context, or ${contexts.LOCAL} for the node of this machine`)
+    .subcommand("use", "set the current context")
+    .argument("<context>", `name of a context, or ${contexts.LOCAL} for the node on this machine`)
     .action(async (name: string) => {
       contexts.findContext(name, io.env);
       await contexts.writeContexts({ ...contexts.readContexts(io.env), current: name }, io.env);
@@ -55,9 +56,9 @@ export function addContextCommands(program: CliCommand, io: CliIo): void {
   group
     .command("rm")
     .alias("remove")
-    .description("forget a context, or some of its machines; nothing changes on the machines")
+    .description("remove a context or some of its addresses; the machines are not changed")
     .argument("<context>", "name of a context", contextName)
-    .argument("[address...]", "machines to forget (default: the whole context)")
+    .argument("[address...]", "addresses to remove (default: the whole context)")
     .action((name: string, addresses: string[]) => remove(name, addresses, io));
   addUserContextCommands(group, io);
 }
@@ -95,14 +96,14 @@ function contextName(text: string): string {
   }
 }
 
-const CONTEXT = "name of a context that was made from an invitation";
+const CONTEXT = "name of a context that was created from an invitation";
 
 /** `context export | docker` */
 function addUserContextCommands(group: CliCommand, io: CliIo): void {
   group
     .subcommand(
       "export",
-      "print a user's context with its key as one word, for WAGGLE_CREDENTIALS in CI",
+      "print a user's context and key as a single string, for WAGGLE_CREDENTIALS in CI",
     )
     .argument("<context>", CONTEXT)
     .action((name: string) => {

@@ -16,14 +16,20 @@ const IN_TASK = /^([^/.:][^/:]*):(.*)$/s;
 /** `cp` */
 export function addCopyCommand(program: CliCommand, io: CliIo): void {
   const cp = program
-    .subcommand("cp", "copy files from the first task of a service, or to all of its tasks")
+    .subcommand(
+      "cp",
+      "copy files to or from a service. Reads from its first task, and writes to all of its tasks",
+    )
     .argument(
       "<source>",
       "a path, SERVICE:PATH, TASK:PATH, or - for a tar archive on standard input",
     )
-    .argument("<destination>", "the same; - is standard output")
+    .argument(
+      "<destination>",
+      "a path, SERVICE:PATH, TASK:PATH, or - for a tar archive on standard output",
+    )
     .option("--index <number>", "only this replica", readIndex)
-    .flag("-a, --archive", "give the files to the user of the container, not to root");
+    .flag("-a, --archive", "make the container's user the owner of the files, instead of root");
   addProjectOptions(cp).clientAction(
     async (client, source: string, destination: string, options: CopyOptions) => {
       const [from, to] = [IN_TASK.exec(source), IN_TASK.exec(destination)];

@@ -15,7 +15,8 @@ export function addDashboardCommand(program: CliCommand, io: CliIo): void {
   program
     .subcommand(
       "dashboard",
-      "print the link to the dashboard of a manager. Its token controls the swarm; with a user's context, it has that role and expires",
+      "print the link to the web dashboard. Its token grants control of the swarm; in a" +
+        " user's context, the token has that user's role and expires",
     )
     .formatOption()
     .action(async (options: FormatOptions, command: Command) => {

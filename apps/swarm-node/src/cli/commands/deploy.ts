@@ -9,17 +9,17 @@ import { duration } from "../service-options/values.ts";
 export function addDeployCommand(program: CliCommand, io: CliIo): void {
   const deploy = program.subcommand(
     "deploy",
-    "deploy the Compose project of this folder: build its images, bring them to the swarm, show a plan, and apply it." +
-      " The exit code is 0 if all services are healthy",
+    "build and deploy the Compose project. Builds the images, uploads them to the swarm," +
+      " shows a plan, and applies it. Exits with 0 if all services are healthy",
   );
   addReadingOptions(deploy);
   withApplyOptions(deploy)
     .option(
       "-m, --message <text>",
-      "describes the revision in `stack history` (default: the subject of the Git commit)",
+      "revision description for `stack history` (default: the Git commit subject)",
     )
-    .option("--no-rollback", "leave a failed deployment as it is, to look into it")
-    .option("--no-point", "take no point in time of the volumes first")
+    .option("--no-rollback", "leave a failed deployment in place for debugging")
+    .option("--no-point", "do not create a recovery point of the volumes first")
     .option("--timeout <duration>", "how long each service may take to become ready", duration)
     .formatOption()
     .action((flags: DeployFlags & FormatOptions) =>
@@ -55,7 +55,7 @@ async function deployForScript(command: CliCommand, flags: DeployFlags, io: CliI
 export function withApplyOptions(command: CliCommand): CliCommand {
   return command
     .flag("--dry-run", "only show the plan")
-    .flag("-y, --yes", "apply the plan without asking; needed without a terminal")
+    .flag("-y, --yes", "apply the plan without confirmation; required without a terminal")
     .flag("--force", "do not wait for a deployment in progress, and stop its running jobs")
     .flag("-d, --detach", "do not wait until the services are ready");
 }

@@ -45,7 +45,7 @@ const OTHER_FILES =
 /** `df` */
 export function addDfCommand(program: CliCommand, io: CliIo): void {
   program
-    .subcommand("df", "show the disks of the nodes, what takes their room, and how to free it")
+    .subcommand("df", "show disk usage, and how to free disk space")
     .argument("[node]", "only this node")
     .tableOption()
     .formatOption()

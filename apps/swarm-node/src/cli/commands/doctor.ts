@@ -29,11 +29,18 @@ export function addDoctorCommands(program: CliCommand, io: CliIo): void {
   const doctor = program
     .subcommand(
       "doctor",
-      "find what is wrong with this machine or those of a context, and print the commands that fix it; the node need not run",
+      "check machines for problems, and suggest fixes. Checks this machine, or those of a" +
+        " context; the node does not have to be running",
     )
-    .option("--listen-addr <address>", "as for `run`, if the node does not listen now")
-    .listOption("--manager <address>", "check this manager too, such as before a join (repeatable)")
-    .option("--engine <socket>", "as for `run`")
+    .option(
+      "--listen-addr <address>",
+      "listen address to check, as for `run`, if the node is not listening",
+    )
+    .listOption(
+      "--manager <address>",
+      "also check this manager, for example before joining (repeatable)",
+    )
+    .option("--engine <socket>", "Docker Engine socket, as for `run`")
     // A default would replace the format that a subcommand was given.
     .addOption(formatOption().default(undefined))
     // Otherwise this command would take the options of its subcommands.
@@ -67,10 +74,10 @@ export function addDoctorCommands(program: CliCommand, io: CliIo): void {
   const network = doctor
     .subcommand(
       "network",
-      "send probes between nodes, and name what blocks them; run it on a manager",
+      "test connectivity between nodes, and report what blocks it (managers only)",
     )
     .argument("[node]", `${NODE_NAME} (default: self)`)
-    .argument("[other]", "the node at the other end (default: each other node)")
+    .argument("[other]", "the node at the other end (default: all other nodes)")
     .formatOption();
   network.clientAction(async (client, first?: string, second?: string) => {
     const { format } = network.optsWithGlobals<FormatOptions>();

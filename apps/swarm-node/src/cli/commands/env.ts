@@ -21,14 +21,14 @@ interface Target {
 export function addEnvCommands(program: CliCommand, io: CliIo): void {
   const env = program.subcommand(
     "env",
-    "store the variables of this folder's stack in the swarm, so that `deploy` needs no .env",
+    "manage the project's stored variables. They are kept in the swarm, so `deploy` needs no .env file",
   );
   const onStack =
     <T>(run: (target: Target, argument: T) => Promise<void>) =>
     async (client: FullClient, argument: T, _options: unknown, command: Command) =>
       run({ client, command, stack: await requireStack(command, io), io }, argument);
   env
-    .subcommand("set", "store variables for the next deployments")
+    .subcommand("set", "store variables for future deployments")
     .argument("<variable...>", "NAME=value; a single NAME reads its value from standard input")
     .clientAction(
       onStack(async (target, words: string[]) => store(target, await readAssignments(words, io))),
@@ -40,12 +40,15 @@ export function addEnvCommands(program: CliCommand, io: CliIo): void {
   env
     .subcommand("rm", "remove stored variables")
     .aliases(["remove", "unset"])
-    .argument("[variable...]", "their names")
-    .flag("--all", "all variables of the stack that -p names")
+    .argument("[variable...]", "variable names")
+    .flag("--all", "remove all variables of the stack given with -p")
     .clientAction(onStack(remove));
   env
-    .subcommand("import", "store the variables of a file such as .env; other stored ones stay")
-    .argument("[file]", "read as Compose reads .env; - for standard input", "-")
+    .subcommand(
+      "import",
+      "import variables from a file such as .env; other stored variables are kept",
+    )
+    .argument("[file]", "file in Compose's .env format, or - for standard input", "-")
     .flag("-y, --yes", SKIP_QUESTION)
     .clientAction(onStack(importFile));
   for (const command of [env, ...env.commands]) addProjectOptions(command);

@@ -16,19 +16,24 @@ interface EventsOptions {
 /** `events`: prints the events of the swarm and of the node's Docker Engine. */
 export function addEventsCommand(program: CliCommand, io: CliIo): void {
   const events = program
-    .subcommand("events", "show what changes in the swarm, until Ctrl-C or --until")
+    .subcommand("events", "stream events from the swarm. Runs until Ctrl-C or --until")
     .option(
       "--since <time>",
-      "begin with earlier events: 10m, 2026-11-22T12:00:00Z, or Unix seconds",
+      "show events since this time: 10m, 2026-11-22T12:00:00Z, or Unix seconds",
       readTime,
     )
-    .option("--until <time>", "end at this time; 0s is now", readTime)
+    .option("--until <time>", "stop at this time; 0s means now", readTime)
     .option(
       "-f, --filter <key=value>",
-      "type, event, scope, label, or the name or id of a service, task, node, network, secret or config (repeatable)",
+      "filter by type, event, scope, label, or the name or ID of a service, task, node, network, secret or config (repeatable)",
       collectFilters,
     )
-    .choiceOption("--format <format>", "json: one object per line", ["text", "json"], "text");
+    .choiceOption(
+      "--format <format>",
+      "output format; json prints one object per line",
+      ["text", "json"],
+      "text",
+    );
   addProjectOptions(events).clientAction(
     async (client, { since, until, filter, format }: EventsOptions) => {
       const filters = { ...filter };

@@ -26,24 +26,26 @@ const INTERRUPTED_EXIT_CODE = 130;
 /** `swarm-node exec` */
 export function addExecCommand(program: CliCommand, io: CliIo): void {
   program
-    .subcommand("exec", "run a command in a task on any node, and exit with its exit code")
+    .subcommand(
+      "exec",
+      "run a command in a running task. Works on any node, and exits with the command's exit code",
+    )
     .argument(
       "<task>",
-      "a service, for its first running task; or SERVICE.SLOT, SERVICE.HOSTNAME in a global service, the task's id, or at least 6 characters of its start",
+      "a service (selects its first running task), SERVICE.SLOT, SERVICE.HOSTNAME for a" +
+        " global service, a task ID, or an ID prefix of at least 6 characters",
     )
     .argument("<command...>", "the program and its arguments")
-    .flag("-i, --interactive", "pass standard input on (default for a service)")
-    .option("-t, --tty", "give the command a terminal (default for a service, in a terminal)")
-    .option("-T, --no-tty", "give the command no terminal")
-    .option("--index <number>", "the replica of the service", readIndex)
+    .flag("-i, --interactive", "attach standard input (default for a service)")
+    .option("-t, --tty", "allocate a pseudo-TTY (default for a service, in a terminal)")
+    .option("-T, --no-tty", "do not allocate a pseudo-TTY")
+    .option("--index <number>", "replica number", readIndex)
     .flag("-d, --detach", "do not wait for the command")
-    .listOption(
-      "-e, --env <NAME=value>",
-      "set an environment variable; can be repeated",
-      (entry) => [withValue(entry, io.env)],
-    )
-    .option("-w, --workdir <path>", "working directory (default: that of the task)")
-    .option("-u, --user <user[:group]>", "user (default: that of the task)")
+    .listOption("-e, --env <NAME=value>", "set an environment variable (repeatable)", (entry) => [
+      withValue(entry, io.env),
+    ])
+    .option("-w, --workdir <path>", "working directory (default: same as the task)")
+    .option("-u, --user <user[:group]>", "user (default: same as the task)")
     .passThroughOptions()
     .hook("preAction", ({ args }) => void readCommandLine(args.slice(1), "the task"))
     .clientAction(async (client, name: string, words: string[], options: ExecOptions) => {

@@ -9,23 +9,20 @@ const SUBJECTS = [
   [
     "service",
     OBJECT_NAME,
-    "say why tasks of a service do not run or have moved, and why its update is paused",
+    "explain why a service's tasks are not running or have moved, and why its update is paused",
   ],
   [
     "task",
-    "SERVICE.SLOT, id, or unique start of an id",
-    "say why a task is pending, was stopped, has moved, or is not restarted",
+    "SERVICE.SLOT, ID, or unique ID prefix",
+    "explain why a task is pending, was stopped, has moved, or is not restarted",
   ],
-  ["node", NODE_NAME, "say why a node is down or gets no tasks"],
+  ["node", NODE_NAME, "explain why a node is down or receives no tasks"],
 ] as const;
 
 /** `explain service | task | node | stack` */
 export function addExplainCommands(program: CliCommand, io: CliIo): void {
   const explain = program
-    .subcommand(
-      "explain",
-      "say why a service, task, node or stack is in its state (only on managers)",
-    )
+    .subcommand("explain", "explain the state of a service, task, node or stack (managers only)")
     .showHelpAfterError("(name the kind and the object, as in: swarm-node explain service web)");
   for (const [kind, naming, description] of SUBJECTS) {
     explain
@@ -35,7 +32,10 @@ export function addExplainCommands(program: CliCommand, io: CliIo): void {
         client[`${kind}s`].explain(kind === "node" ? await resolveSelf(client, name) : name),
       );
   }
-  const stack = explain.subcommand("stack", "say what a deployment waits for, or why it failed");
+  const stack = explain.subcommand(
+    "stack",
+    "explain what a deployment is waiting for, or why it failed",
+  );
   withStackArgument(stack).printAction(renderExplanation, async (client, name?: string) =>
     client.stacks.explain(await stackOf(stack, name, io)),
   );

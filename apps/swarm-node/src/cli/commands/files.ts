@@ -10,8 +10,8 @@ import { addObjectCommands, type Kind, OBJECT_NAME } from "../objects.ts";
 import { pairs } from "../service-options/values.ts";
 
 const DESCRIPTIONS = {
-  secret: "manage secret files for tasks; no command shows their content (only on managers)",
-  config: "manage files for tasks that are not secret (only on managers)",
+  secret: "manage secrets (managers only). No command shows their content",
+  config: "manage configuration files for tasks (managers only)",
 } as const;
 
 interface CreateOptions extends FormatOptions {
@@ -26,7 +26,7 @@ export function addFileCommands(program: CliCommand, noun: "secret" | "config", 
   group
     .subcommand("create", `create a ${noun}; \`service create --${noun} NAME\` gives it to tasks`)
     .argument("<name>", `name of the ${noun}`)
-    .argument("<file>", "its content, which is stored byte for byte; - for standard input")
+    .argument("<file>", "file to store, byte for byte, or - for standard input")
     .listOption("-l, --label <key=value>", `label of the ${noun} (repeatable)`)
     .choiceOption("--template-driver <driver>", "expand the content as a template for each task", [
       "golang",
@@ -59,7 +59,10 @@ export function addFileCommands(program: CliCommand, noun: "secret" | "config", 
     renderDetails: (found, { pretty }) =>
       pretty === true ? found.map(describe).join("\n") : renderJson(found),
   };
-  const help = noun === "config" ? "print text, with the content" : "print text";
+  const help =
+    noun === "config"
+      ? "print human-readable text, including the content"
+      : "print human-readable text";
   addObjectCommands(group, kind, io).inspect.addOption(
     new Option("--pretty", help).conflicts("json"),
   );

@@ -18,24 +18,24 @@ interface RunOptions {
 
 /** `job ls | run | history` */
 export function addJobCommands(program: CliCommand, io: CliIo): void {
-  const job = program.subcommand("job", "manage the jobs that run on a schedule");
+  const job = program.subcommand("job", "manage scheduled jobs");
   job
     .listCommand("list scheduled jobs with their next and last runs")
     .printAction(renderJobs, async (client) => (await client.jobs.list()).sort(byName));
   job
-    .subcommand("run", "start a run now, print its output, and exit with its status")
+    .subcommand("run", "run a job now, print its output, and exit with its status")
     .argument("<service>", OBJECT_NAME)
-    .flag("--replace", "stop a run that is under way")
-    .flag("-d, --detach", "print the number of the run, and do not wait")
+    .flag("--replace", "stop a run in progress first")
+    .flag("-d, --detach", "print the run number, and do not wait")
     .clientAction(async (client, name: string, { replace, detach }: RunOptions) => {
       const begun = await client.jobs.run(name, { replace });
       if (detach) io.out(`${begun.Number}\n`);
       else process.exitCode = await followRun(client, name, begun, io);
     });
   job
-    .subcommand("history", "list the last runs of a job, or print the output of one")
+    .subcommand("history", "list a job's recent runs, or print the output of one")
     .argument("<service>", OBJECT_NAME)
-    .argument("[run]", "the number of a run, or `last`: print its output", readRun)
+    .argument("[run]", "run number, or `last`, whose output to print", readRun)
     .tableOption()
     .formatOption()
     .clientAction(async (client, name: string, run: Run | undefined, options: FormatOptions) => {
@@ -143,7 +143,7 @@ async function followRun(
     io.err(`${subject} ${RESULTS[run.State] ?? run.State} after ${durationText(run)}${why}\n`);
     return run.State === "succeeded" ? 0 : Math.max(run.ExitCode ?? 1, 1);
   } catch (cause) {
-    const message = `interrupted. The run goes on: see \`swarm-node job history ${name}\`.`;
+    const message = `interrupted. The run continues: see \`swarm-node job history ${name}\`.`;
     return explainInterrupt(io, message)(cause);
   } finally {
     over.abort();

@@ -61,5 +61,7 @@ export async function pruneLogs(
     `${oneLine(`${node}: ${error ?? `deleted ${sizeText(bytes)}`}`)}\n`;
   print(nodes, () => nodes.map(describe).join(""), options, io);
   if (nodes.some(({ error }) => error !== undefined))
-    throw new Error("some nodes may still have kept logs. Repeat the command when they answer.");
+    throw new Error(
+      "some nodes may still have retained logs. Repeat the command when they respond.",
+    );
 }

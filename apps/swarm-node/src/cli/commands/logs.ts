@@ -28,28 +28,32 @@ interface ComposeLogOptions extends LogOptions {
 
 /** `logs` */
 export function addProjectLogsCommand(program: CliCommand, io: CliIo): void {
-  withLogOptions(
-    program.subcommand("logs", "print the output of the services of this folder's project"),
-  )
+  withLogOptions(program.subcommand("logs", "show the logs of the project's services"))
     .argument("[service...]", `${SERVICE_NAME} (default: all)`)
     .addOption(
-      new Option("--until <time>", "end at this time").argParser(readTime).conflicts("follow"),
+      new Option("--until <time>", "show logs up to this time")
+        .argParser(readTime)
+        .conflicts("follow"),
     )
-    .option("--index <number>", "only the present task of this replica", readIndex)
-    .option("--no-log-prefix", "the same as --raw")
-    .addOption(new Option("--no-color", "has no effect: there are no colours").hideHelp())
+    .option("--index <number>", "only the current task of this replica", readIndex)
+    .option("--no-log-prefix", "same as --raw")
+    .addOption(new Option("--no-color", "remove colours from the logs in a terminal").hideHelp())
     .addOption(
-      new Option(
-        "--prune",
-        "delete the logs that nodes keep of removed tasks, of all stacks",
-      ).conflicts(["follow", "tail", "since", "until", "grep", "index"]),
+      new Option("--prune", "delete the retained logs of removed tasks, for all stacks").conflicts([
+        "follow",
+        "tail",
+        "since",
+        "until",
+        "grep",
+        "index",
+      ]),
     )
     .option("--node <node>", "with --prune: only on this node")
     .clientAction(async (client, names: string[], options: ComposeLogOptions, command: Command) => {
       if (options.prune === true) {
         if (names.length === 0 && !isProjectChosen(command)) return pruneLogs(client, options, io);
         throw new InvalidArgumentError(
-          "--prune deletes the kept logs of all stacks, so it takes no service or project. Nothing changed.",
+          "--prune deletes the retained logs of all stacks, so it takes no service or project. Nothing changed.",
         );
       }
       if (options.node !== undefined) throw new InvalidArgumentError("--node needs --prune.");
@@ -121,7 +125,7 @@ export async function printStackLogs(
       throw (
         notFound ??
         new Error(
-          `no service belongs to a stack ${stack}, and no kept line of it was found. \`swarm-node stack ls\` lists the stacks.`,
+          `no service belongs to a stack ${stack}, and no retained logs of it were found. \`swarm-node stack ls\` lists the stacks.`,
         )
       );
     if (result !== "unsupported") return;

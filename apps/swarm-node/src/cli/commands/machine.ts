@@ -19,7 +19,7 @@ import { advertiseOption, listenOption } from "./swarm.ts";
 
 const DEFAULT_CONTEXT = "default";
 const ROLES = ["manager", "worker"];
-const MACHINE = "host name or id of its node, or USER@HOST";
+const MACHINE = "node host name, node ID, or USER@HOST";
 
 type Flags = Omit<Machines.AddOptions, "release"> & {
   readonly context?: string;
@@ -28,10 +28,10 @@ type Flags = Omit<Machines.AddOptions, "release"> & {
 
 /** `machine add | ls | update | rm`, and the hidden commands that these run on a machine. */
 export function addMachineCommands(program: CliCommand, io: CliIo): void {
-  const group = program.subcommand("machine", "set up, update and remove other machines over ssh");
+  const group = program.subcommand("machine", "add, update and remove machines over SSH");
   addAddCommand(group, io);
   group
-    .listCommand("list the machines of the swarm, with their addresses for ssh and their releases")
+    .listCommand("list the swarm's machines with their SSH addresses and releases")
     .formatOption()
     .addOption(jsonOption())
     .action(async (options: FormatOptions, command: Command) => {
@@ -44,10 +44,10 @@ export function addMachineCommands(program: CliCommand, io: CliIo): void {
   group
     .subcommand(
       "update",
-      "install this release on all machines: first the workers, the leader last. It stops at the first failure; tasks continue to run",
+      "install this release on all machines, workers first and the leader last. Stops at the first failure; tasks keep running",
     )
-    .argument("[machine...]", `only these: ${MACHINE}`)
-    .flag("-f, --force", "also while a cluster on the machine lacks a member")
+    .argument("[machine...]", `machines to update: ${MACHINE}`)
+    .flag("-f, --force", "update even if an application cluster on the machine is missing a member")
     .addOption(nodeArchiveOption())
     .action((names: string[], _options: unknown, command: Command) =>
       change(command, io, ({ updateMachines }, options, session) =>
@@ -57,11 +57,14 @@ export function addMachineCommands(program: CliCommand, io: CliIo): void {
   group
     .subcommand(
       "rm",
-      "drain and demote a machine, let it leave the swarm, and uninstall Waggle there. Docker and its volumes stay",
+      "drain and demote a machine, remove it from the swarm, and uninstall Waggle. Docker and its volumes are kept",
     )
     .alias("remove")
     .argument("<machine>", MACHINE)
-    .flag("-f, --force", "also if services need it, if it is lost, or if it is the last machine")
+    .flag(
+      "-f, --force",
+      "remove the machine even if services need it, it is lost, or it is the last one",
+    )
     .flag("-y, --yes", SKIP_QUESTION)
     .action((name: string, { yes }: { readonly yes: boolean }, command: Command) =>
       change(command, io, ({ removeMachine }, options, session) =>
@@ -83,33 +86,33 @@ function addAddCommand(group: CliCommand, io: CliIo): void {
   group
     .subcommand(
       "add",
-      "install Node and this release on a machine, start its node, and create the swarm of the context or join it. Run it again to" +
-        " update the machine; tasks continue to run",
+      "install Node.js and this release on a machine, start its node, and create or join the" +
+        " context's swarm. Run it again to update the machine; tasks keep running",
     )
-    .argument("<user@host>", "the machine, with :port if ssh does not use 22")
+    .argument("<user@host>", "SSH destination, with :port if it is not 22")
     .option(
       "--context <context>",
       `the swarm's context, which is created if necessary (default: the current one, or "${DEFAULT_CONTEXT}")`,
     )
-    .choiceOption("--role <role>", "(default: manager, until the swarm has three)", ROLES)
+    .choiceOption("--role <role>", "node role (default: manager, until the swarm has three)", ROLES)
     .addOption(listenOption())
     .addOption(advertiseOption())
     .option(
       "--install",
       "install Docker and other missing programs from the distribution (default: ask)",
     )
-    .option("--no-install", "install none of them")
+    .option("--no-install", "do not install missing programs")
     .option(
       "--open-ports",
-      "add the swarm's rules to ufw or firewalld, there and on the other machines (default: ask)",
+      "add the swarm's rules to ufw or firewalld, on the new machine and the existing ones (default: ask)",
     )
-    .option("--no-open-ports", "neither read nor change firewalls")
+    .option("--no-open-ports", "do not read or change firewall rules")
     .option(
       "--encrypt",
-      "let a new swarm encrypt the traffic of tasks (default: at a public address)",
+      "encrypt task traffic in a new swarm (default: on if the address is public)",
     )
-    .option("--no-encrypt", "let it send that traffic in clear")
-    .option("--no-sudo", "run the node as the user of ssh, without overlay networks")
+    .option("--no-encrypt", "do not encrypt task traffic in a new swarm")
+    .option("--no-sudo", "run the node as the SSH user, without overlay networks")
     .addOption(nodeArchiveOption())
     .action(async (machine: string, _options: unknown, command: Command) => {
       const address = readSshAddress(machine);
@@ -128,7 +131,7 @@ function addAddCommand(group: CliCommand, io: CliIo): void {
 function nodeArchiveOption(): Option {
   return new Option(
     "--node-archive <file>",
-    "a .tar.gz of the Node project to use in place of the download",
+    "official Node.js .tar.gz archive to install instead of downloading one",
   );
 }
 
@@ -149,7 +152,7 @@ function addHiddenCommands(group: CliCommand, io: CliIo): void {
     });
   group
     .command("uninstall", { hidden: true })
-    .description("remove all that `machine add` has installed here")
+    .description("remove everything that `machine add` has installed here")
     .action(async () => {
       const { uninstallMachine } = await import("../../machine/uninstall.ts");
       await answer(() => uninstallMachine(io));

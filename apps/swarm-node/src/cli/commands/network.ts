@@ -19,29 +19,29 @@ type OwnOptions = Readonly<Record<"trunc" | "verbose" | "force", boolean>>;
 /** `network create | ls | inspect | rm` */
 export function addNetworkCommands(program: CliCommand, io: CliIo): void {
   const byComma = (text: string): string[] => text.split(",");
-  const group = program.subcommand("network", "manage the networks of the swarm");
+  const group = program.subcommand("network", "manage networks");
   group
     .subcommand("create", "create a network; `service create --network NAME` connects tasks to it")
     .argument("<name>", "name of the network")
     .option(
       "-d, --driver <driver>",
-      "other drivers create a network in this node's Docker Engine",
+      "network driver; drivers other than overlay create the network in this node's Docker Engine",
       "overlay",
     )
     .listOption(
       "--subnet <cidr>",
-      "such as 10.1.0.0/24; one for IPv4 and one for IPv6 (default: a free one)",
+      "subnet, such as 10.1.0.0/24; one for IPv4 and one for IPv6 (default: a free one)",
       byComma,
     )
     .listOption("--gateway <address>", "gateway of a subnet", byComma)
-    .listOption("--ip-range <cidr>", "the part of a subnet from which addresses are taken", byComma)
-    .flag("--ipv6", "give tasks IPv6 addresses too")
-    .flag("--attachable", "let containers that are no tasks connect to it")
-    .flag("--internal", "no access to other networks")
-    .flag("--ingress", "use it for published ports; remove the old ingress network first")
+    .listOption("--ip-range <cidr>", "allocate addresses from this part of a subnet", byComma)
+    .flag("--ipv6", "also assign IPv6 addresses to tasks")
+    .flag("--attachable", "allow standalone containers to attach")
+    .flag("--internal", "block access to other networks")
+    .flag("--ingress", "use this network for published ports; remove the old ingress network first")
     .listOption(
       "-o, --opt <key=value>",
-      "encrypted, or com.docker.network.driver.mtu=BYTES (repeatable)",
+      "driver option: encrypted, or com.docker.network.driver.mtu=BYTES (repeatable)",
     )
     .listOption("--label <key=value>", "label of the network (repeatable)")
     .formatOption()
@@ -73,7 +73,7 @@ export function addNetworkCommands(program: CliCommand, io: CliIo): void {
   };
   const { inspect, rm } = addObjectCommands(group, kind, io);
   inspect.flag("-v, --verbose", "also show the services and their tasks");
-  rm.flag("-f, --force", "a network that does not exist is no error");
+  rm.flag("-f, --force", "do not fail if a network does not exist");
 }
 
 function networkSpec(name: string, options: CreateOptions): NetworkSpecJson {

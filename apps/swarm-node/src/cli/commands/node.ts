@@ -27,10 +27,7 @@ interface NodeUpdateOptions {
 
 /** `node ls | inspect | rm | ps | update` */
 export function addNodeCommands(program: CliCommand, io: CliIo): void {
-  const node = program.subcommand(
-    "node",
-    "manage the nodes of the swarm (only on managers, except `ps`)",
-  );
+  const node = program.subcommand("node", "manage nodes (managers only, except `ps`)");
   const kind: Kind<NodeJson, { readonly force: boolean; readonly yes: boolean }> = {
     naming: NODE_NAME,
     filters: "id, name, role, label or node.label",
@@ -49,7 +46,7 @@ export function addNodeCommands(program: CliCommand, io: CliIo): void {
   rm.flag("-f, --force", "also remove nodes that are not down, or have pinned volumes");
   rm.flag("-y, --yes", SKIP_QUESTION);
   node
-    .subcommand("ps", "list the tasks of a node; without a name, also on workers")
+    .subcommand("ps", "list a node's tasks; without a name, this also works on workers")
     .argument("[node]", NODE_NAME, "self")
     .tableOption()
     .formatOption()

@@ -39,20 +39,18 @@ export function addOnceCommand(program: CliCommand, io: CliIo): void {
   program
     .subcommand(
       "once",
-      "run a command once in a new task of a service, as `docker compose run --rm` does",
+      "run a one-off command in a new task of a service. Works like `docker compose run --rm`",
     )
-    .argument("<service>", "the command gets its image, variables, secrets, networks and volumes")
-    .argument("[command...]", "the program and its arguments (default: those of the service)")
-    .listOption(
-      "-e, --env <NAME=value>",
-      "set an environment variable; can be repeated",
-      (entry) => [withValue(entry, io.env)],
-    )
-    .option("-u, --user <user[:group]>", "user (default: that of the service)")
-    .option("-w, --workdir <path>", "working directory (default: that of the service)")
-    .option("--entrypoint <command>", "replace the entry point of the image", splitWords)
-    .option("-t, --tty", "give the command a terminal (default: if input and output are terminals)")
-    .option("-T, --no-tty", "give the command no terminal")
+    .argument("<service>", "service whose image, variables, secrets, networks and volumes to use")
+    .argument("[command...]", "the program and its arguments (default: same as the service)")
+    .listOption("-e, --env <NAME=value>", "set an environment variable (repeatable)", (entry) => [
+      withValue(entry, io.env),
+    ])
+    .option("-u, --user <user[:group]>", "user (default: same as the service)")
+    .option("-w, --workdir <path>", "working directory (default: same as the service)")
+    .option("--entrypoint <command>", "override the image's entrypoint", splitWords)
+    .option("-t, --tty", "allocate a pseudo-TTY (default: if input and output are terminals)")
+    .option("-T, --no-tty", "do not allocate a pseudo-TTY")
     .addOption(accepted("-i, --interactive"))
     .addOption(accepted("--rm"))
     .addOption(accepted("--no-deps"))

@@ -24,7 +24,7 @@ type Request = (
 /** `plan create | update | spec | scale | rollback | restart | drain` */
 export function addPlanCommands(program: CliCommand, io: CliIo): void {
   const plan = program
-    .subcommand("plan", "show what a change would do, without making it (only on managers)")
+    .subcommand("plan", "preview a change without applying it (managers only)")
     .enablePositionalOptions();
   const add = (name: string, description: string, requestOf: Request): Command =>
     plan
@@ -39,7 +39,7 @@ export function addPlanCommands(program: CliCommand, io: CliIo): void {
   withCreateOptions(
     add(
       "create",
-      "plan `service create`, with the same options",
+      "preview `service create`, with the same options",
       async (client, _args, command) => ({
         Action: "create",
         Spec: await newSpec(command, { client, io }),
@@ -49,7 +49,7 @@ export function addPlanCommands(program: CliCommand, io: CliIo): void {
   withUpdateOptions(
     add(
       "update",
-      "plan `service update`, with the same options",
+      "preview `service update`, with the same options",
       async (client, [name = ""], command) => {
         const { ID, Spec } = await client.services.inspect(name);
         const changed = await changedSpec(Spec, command, { client, io });
@@ -57,7 +57,7 @@ export function addPlanCommands(program: CliCommand, io: CliIo): void {
       },
     ),
   );
-  add("spec", "plan a new or changed service with any of Docker's settings", async (_, args) => {
+  add("spec", "preview a new or changed service with any of Docker's settings", async (_, args) => {
     const [file = "", name] = args;
     const Spec = await readSpec(file, io);
     return name === undefined
@@ -66,21 +66,21 @@ export function addPlanCommands(program: CliCommand, io: CliIo): void {
   })
     .argument(
       "<file>",
-      "a ServiceSpec of the Engine API as JSON, or the output of `service inspect`; - for standard input",
+      "an Engine API ServiceSpec as JSON, or the output of `service inspect`; - for standard input",
     )
     .argument("[service]", "the service to update (default: create one)");
-  add("scale", "plan a change of the number of tasks", (_, [target = ""]) => {
+  add("scale", "preview `service scale`", (_, [target = ""]) => {
     const { name, replicas } = scaleTarget(target);
     return { Action: "scale", Service: name, Replicas: replicas };
-  }).argument("<service=replicas>", "such as web=5");
+  }).argument("<service=replicas>", "service and replica count, such as web=5");
   for (const [Action, description] of [
-    ["rollback", "plan `service rollback`"],
-    ["restart", "plan `service update --force`, which replaces all tasks"],
+    ["rollback", "preview `service rollback`"],
+    ["restart", "preview `service update --force`, which replaces all tasks"],
   ] as const) {
     const requestOf: Request = (_, [Service = ""]) => ({ Action, Service });
     add(Action, description, requestOf).argument("<service>", OBJECT_NAME);
   }
-  add("drain", "plan `node update --availability drain`", async (client, [name = ""]) => ({
+  add("drain", "preview `node update --availability drain`", async (client, [name = ""]) => ({
     Action: "drain",
     Node: await resolveSelf(client, name),
   })).argument("<node>", NODE_NAME);

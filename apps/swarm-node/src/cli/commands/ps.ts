@@ -26,11 +26,11 @@ interface Group {
 /** `ps` */
 export function addPsCommand(program: CliCommand, io: CliIo): void {
   program
-    .subcommand("ps", "list the tasks of this folder's project that run or are about to")
+    .subcommand("ps", "list the project's running and starting tasks")
     .argument("[service...]", `${SERVICE_NAME} (default: all)`)
-    .flag("-a, --all", "also list the tasks that have ended")
-    .addOption(new Option("-q, --quiet", "print only the ids of the tasks").conflicts("json"))
-    .addOption(new Option("--services", "print only the names of their services").conflicts("json"))
+    .flag("-a, --all", "include stopped tasks")
+    .addOption(new Option("-q, --quiet", "print only task IDs").conflicts("json"))
+    .addOption(new Option("--services", "print only service names").conflicts("json"))
     .tableOption()
     .formatOption()
     .clientAction(async (client, names: string[], options: PsOptions, command: Command) => {

@@ -14,10 +14,10 @@ export function addRebalanceCommand(service: CliCommand, io: CliIo): void {
   service
     .subcommand(
       "rebalance",
-      "move tasks so that services are spread evenly again, for example after a new node has joined. One service after the" +
-        " other is updated, with its own update settings",
+      "spread tasks evenly across nodes, for example after a node has joined. Services are" +
+        " updated one at a time, each with its own update settings",
     )
-    .argument("[service...]", "name, id, or unique start of an id (default: all services)")
+    .argument("[service...]", "name, ID, or unique ID prefix (default: all services)")
     .flag("--dry-run", "only show which tasks would move, and why")
     .tableOption()
     .formatOption()

@@ -18,13 +18,11 @@ export function addRestartCommand(program: CliCommand, io: CliIo): void {
   program
     .subcommand(
       "restart",
-      "replace the tasks of services by new ones with the same settings, in the order of depends_on. The exit code is 0 if they run",
+      "restart services. Replaces their tasks with identical ones, in depends_on order. Exits" +
+        " with 0 if the new tasks are running",
     )
-    .argument(
-      "[service...]",
-      `${SERVICE_NAME} (default: all of this folder's project, except jobs)`,
-    )
-    .flag("-d, --detach", "restart all of them at once, and do not wait")
+    .argument("[service...]", `${SERVICE_NAME} (default: all services of the project, except jobs)`)
+    .flag("-d, --detach", "restart all services concurrently, and do not wait")
     .addOption(new Option("--no-deps", "has no effect: only the named services restart").hideHelp())
     .clientAction(async (client, names: string[], { detach }: RestartOptions, command: Command) => {
       const selected = await selectServices(client, names, command, io);
@@ -103,7 +101,7 @@ async function restart(
     }
   } catch (cause) {
     const message = io.signal.aborted
-      ? `interrupted. The restart of ${name} goes on.`
+      ? `interrupted. The restart of ${name} continues.`
       : `the restart of ${name} has not succeeded: ${messageOf(cause).replace(/\.$/, "")}. See \`swarm-node logs ${name}\`.`;
     throw new Error(message, { cause });
   }

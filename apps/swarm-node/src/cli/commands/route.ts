@@ -11,27 +11,24 @@ type Proxies = NonNullable<SwarmSpecJson["TrustedProxies"]>;
 
 /** `route ls | proxies` */
 export function addRouteCommands(program: CliCommand, io: CliIo): void {
-  const route = program.subcommand(
-    "route",
-    "show the routes from host names to services, and name the proxies in front of them",
-  );
+  const route = program.subcommand("route", "list HTTP routes, and manage trusted proxies");
   route
     .listCommand("list routes with their services, certificates and problems")
     .printAction(renderRoutes, (client) => client.routes.list());
   const proxies = route.subcommand(
     "proxies",
-    "manage the load balancers and proxies that may name the address of a client",
+    "manage the load balancers and proxies that are trusted to report client addresses",
   );
   proxies
-    .subcommand("set", "trust these peers, in place of the former ones")
+    .subcommand("set", "replace the list of trusted proxies")
     .argument(
       "<subnet...>",
-      "IPv4 or IPv6 addresses or subnets from which they connect to the nodes",
+      "IPv4 or IPv6 addresses or subnets from which the proxies connect to the nodes",
     )
     .addOption(
       new Option(
         "--proxy-protocol <mode>",
-        "whether their connections start with a header of the PROXY protocol (default: as before, at first off)",
+        "whether their connections start with a PROXY protocol header (default: unchanged, initially off)",
       ).choices(["off", "optional", "required"]),
     )
     .clientAction(
@@ -53,8 +50,8 @@ export function addRouteCommands(program: CliCommand, io: CliIo): void {
         io.out(renderProxies(stored));
       },
     );
-  proxies.subcommand("show", "show the trusted peers").printAction(renderProxies, readProxies);
-  proxies.subcommand("unset", "trust no peer").clientAction(async (client) => {
+  proxies.subcommand("show", "show the trusted proxies").printAction(renderProxies, readProxies);
+  proxies.subcommand("unset", "remove all trusted proxies").clientAction(async (client) => {
     await client.swarm.update((spec) => ({ ...spec, TrustedProxies: { Subnets: [] } }));
     io.out(renderProxies(await readProxies(client)));
   });

@@ -62,30 +62,30 @@ interface RunOptions extends UserPortOptions, GlobalOptions {
 /** `run`: runs the node until SIGTERM or SIGINT. */
 export function addRunCommand(program: CliCommand, io: CliIo): void {
   const run = withSocketOptions(withUserOptions(withAddressOptions(program.command("run"))))
-    .description("run the node in the foreground, until SIGINT or SIGTERM")
+    .description("run a node in the foreground. Stops on SIGINT or SIGTERM")
     .showHelpAfterError(RUN_ADVICE)
-    .option("--hostname <name>", "name of the node in lists", readHostname, hostname())
+    .option("--hostname <name>", "node name shown in listings", readHostname, hostname())
     .option(
       "--engine <socket>",
-      "Unix socket of the Docker Engine that runs containers, or none (default: /var/run/docker.sock, or the Engine of this user, also if it starts later)",
+      "Unix socket of the Docker Engine that runs containers, or none (default: /var/run/docker.sock, or this user's Engine, even if it starts later)",
     )
     .listOption(
       "--label <key=value>",
-      "label of the machine, for constraints such as engine.labels.disk==ssd (repeatable)",
+      "machine label, for constraints such as engine.labels.disk==ssd (repeatable)",
     )
     .listOption(
       "--node-generic-resource <KIND=value>",
-      "what tasks can reserve with `service create --generic-resource`: a number, such as SSD=3, or the name of one" +
+      "resource that tasks can reserve with `service create --generic-resource`: a number, such as SSD=3, or the name of one" +
         " unit, such as GPU=UUID1 (repeatable)",
     )
     .choiceOption(
       "--log-level <level>",
-      "minimum level of log lines; they are written as JSON to standard error",
+      "minimum log level; logs are written to standard error as JSON lines",
       ["debug", "info", "warn", "error", "silent"],
       "info",
     );
   withTaskOptions(run)
-    .flag("--hold-upgrade", "after an update, postpone the steps that prevent going back")
+    .flag("--hold-upgrade", "after an upgrade, postpone the steps that prevent a downgrade")
     .addOption(electionTimeoutOption())
     .addOption(diskWarningOption())
     .addOption(
@@ -123,7 +123,8 @@ function electionTimeoutOption(): Option {
   };
   return new Option(
     "--election-timeout <duration>",
-    "time without the leader after which a manager may start an election; use the same on all managers (default: 500ms)",
+    "how long a manager waits for the leader before it may start an election; use the same" +
+      " value on all managers (default: 500ms)",
   )
     .env("WAGGLE_ELECTION_TIMEOUT")
     .argParser(check);
@@ -137,7 +138,8 @@ function diskWarningOption(): Option {
   };
   return new Option(
     "--disk-warning <percent>",
-    "report a problem when a disk has less free room than this share of its first terabyte; 0 for never (default: 10)",
+    "report a problem when free disk space falls below this percentage of the disk," +
+      " counting at most 1 TB; 0 disables it (default: 10)",
   )
     .env("WAGGLE_DISK_WARNING")
     .argParser(check);
@@ -147,23 +149,23 @@ function withTaskOptions(command: CliCommand): CliCommand {
   return command
     .flag(
       "--stop-tasks",
-      "stop the tasks when the node stops (default: they continue, and the next run finds them)",
+      "stop the tasks when the node stops (default: they keep running, and the next run adopts them)",
     )
     .flag(
       "--keep-tasks-when-removed",
-      "let the tasks run on after this node was removed from the swarm (default: they stop, because other nodes run their" +
+      "keep tasks running after this node is removed from the swarm (default: they stop, because other nodes run their" +
         " replacements)",
     )
     .choiceOption(
       "--resume-tasks <which>",
-      "tasks that start after a reboot without managers; safe leaves out single replicas and tasks with local volumes," +
+      "tasks to start after a reboot without managers; safe excludes single replicas and tasks with local volumes," +
         " whose replacement may run elsewhere",
       ["none", "safe", "all"],
       "none",
     )
     .flag(
       "--store-secrets",
-      "keep secrets on the disk, unencrypted, so that tasks and routes have them after a reboot without managers (default:" +
+      "store secrets on disk, unencrypted, so that tasks and routes have them after a reboot without managers (default:" +
         " only in memory)",
     );
 }
@@ -176,7 +178,7 @@ function withSocketOptions(command: CliCommand): CliCommand {
     )
     .flag(
       "--take-docker-socket",
-      "answer at /var/run/docker.sock too, so that plain `docker` and `docker -H ssh://…` reach the swarm; the Engine moves to" +
+      "also listen on /var/run/docker.sock, so that plain `docker` and `docker -H ssh://…` reach the swarm; the Engine moves to" +
         " /run/docker-engine.sock until the node stops",
     );
 }
@@ -185,8 +187,8 @@ function withAddressOptions(command: CliCommand): CliCommand {
   return command
     .option(
       "--listen-addr <address>",
-      "address for connections from other nodes: IP address or interface, with :port if it is not 2377 (default: the address" +
-        " of the last start, or all addresses of this machine)",
+      "address for connections from other nodes: IP address or interface, with :port if it is" +
+        " not 2377 (default: the previous address, or all addresses of this machine)",
     )
     .option(
       "--advertise-addr <address>",

@@ -31,8 +31,8 @@ interface Source {
 /** `service logs` */
 export function addLogsCommand(service: CliCommand, io: CliIo): void {
   withLogOptions(service.command("logs"))
-    .description("print the output of a service's tasks, each line with its replica, task and node")
-    .argument("<service>", `${OBJECT_NAME}; or the id of one task`)
+    .description("show a service's logs, each line prefixed with its replica, task and node")
+    .argument("<service>", `${OBJECT_NAME}; or a task ID`)
     .clientAction((client, name: string, options: LogOptions, command: Command) =>
       printLogs(client, name, options, io).catch(async (error: unknown) => {
         if (!isNotFound(error) || !(await printRemoved(client, { name, command }, options, io)))
@@ -44,16 +44,19 @@ export function addLogsCommand(service: CliCommand, io: CliIo): void {
 /** Adds the options of {@link printLogs}. */
 export function withLogOptions(command: CliCommand): CliCommand {
   return command
-    .flag("-f, --follow", "wait for new output, until Ctrl-C")
-    .option("-n, --tail <lines>", "number of lines from the end (default: all)", readTail)
+    .flag("-f, --follow", "follow log output until Ctrl-C")
+    .option("-n, --tail <lines>", "number of lines to show from the end (default: all)", readTail)
     .option(
       "--since <time>",
-      "begin at this time: 10m, 2d, 2026-11-22T12:00:00Z, or Unix seconds",
+      "show logs since this time: 10m, 2d, 2026-11-22T12:00:00Z, or Unix seconds",
       readTime,
     )
-    .option("--grep <text>", "only lines with exactly this text; the nodes search for it")
-    .flag("-t, --timestamps", "show the time of each line")
-    .flag("--raw", "print the lines without replica, task and node")
+    .option(
+      "--grep <text>",
+      "show only lines that contain this exact text; the search runs on the nodes",
+    )
+    .flag("-t, --timestamps", "show timestamps")
+    .flag("--raw", "omit the replica, task and node prefix")
     .formatOption();
 }
 

@@ -21,10 +21,7 @@ import { localTasksInstead, printTasks, renderLocalTasks, shownImage } from "./t
 
 /** `service create | update | rollback | scale | ls | inspect | rm | ps | rebalance | logs` */
 export function addServiceCommands(program: CliCommand, io: CliIo): void {
-  const service = program.subcommand(
-    "service",
-    "manage the services of the swarm (only on managers)",
-  );
+  const service = program.subcommand("service", "manage services (managers only)");
   addCreate(service, io);
   addUpdates(service, io);
   addScale(service, io);
@@ -40,7 +37,7 @@ export function addServiceCommands(program: CliCommand, io: CliIo): void {
   };
   addObjectCommands(service, kind, io);
   service
-    .subcommand("ps", "list the tasks of services, including ended ones")
+    .subcommand("ps", "list the tasks of services, including stopped ones")
     .argument("<service...>", OBJECT_NAME)
     .tableOption()
     .formatOption()
@@ -57,7 +54,7 @@ export function addServiceCommands(program: CliCommand, io: CliIo): void {
 function changing(service: CliCommand, name: string, description: string): CliCommand {
   return service
     .subcommand(name, description)
-    .flag("-d, --detach", "do not wait until the tasks run");
+    .flag("-d, --detach", "do not wait for the tasks to start");
 }
 
 async function follow(command: Command, client: Client, id: string, io: CliIo): Promise<void> {
@@ -66,7 +63,7 @@ async function follow(command: Command, client: Client, id: string, io: CliIo): 
 }
 
 function addCreate(service: CliCommand, io: CliIo): void {
-  const create = changing(service, "create", "create a service, and wait until its tasks run");
+  const create = changing(service, "create", "create a service, and wait for its tasks to start");
   withCreateOptions(create.formatOption())
     .addHelpText("after", CREATE_EXAMPLES)
     .showHelpAfterError(
@@ -94,20 +91,20 @@ function addUpdates(service: CliCommand, io: CliIo): void {
   const update = changing(
     service,
     "update",
-    "change a service; its tasks are replaced if necessary, by default one at a time",
+    "update a service; its tasks are replaced if necessary, by default one at a time",
   );
   act(withUpdateOptions(update), (client, name) =>
     client.services.update(name, (spec) => changedSpec(spec, update, { client, io })),
   );
-  const rollback = changing(service, "rollback", "undo the last change of a service");
+  const rollback = changing(service, "rollback", "revert the last update of a service");
   act(rollback.argument("<service>", OBJECT_NAME), (client, name) =>
     client.services.rollback(name),
   );
 }
 
 function addScale(service: CliCommand, io: CliIo): void {
-  changing(service, "scale", "change the number of tasks of services")
-    .argument("<service=replicas...>", "such as web=5 api=2")
+  changing(service, "scale", "set the number of replicas of services")
+    .argument("<service=replicas...>", "services and replica counts, such as web=5 api=2")
     .hook("preAction", ({ args }) => args.forEach(scaleTarget))
     .clientAction(async (client, targets: string[], _options, command: Command) => {
       const wanted = targets.map(scaleTarget);

@@ -20,10 +20,10 @@ interface ConfigOptions {
 export function addStackConfigCommand(stack: CliCommand, io: CliIo): void {
   addReadingOptions(stack.command("config"))
     .description(
-      "print the Compose project of this folder with its files merged and its variables replaced; needs no node",
+      "print the Compose project with its files merged and variables interpolated; works without a node",
     )
     .choiceOption("--format <format>", "output format", ["yaml", "json"], "yaml")
-    .option("--no-stored", "do not ask the swarm for the stored variables of the stack")
+    .option("--no-stored", "do not fetch the stack's stored variables from the swarm")
     .action(async ({ format, stored }: ConfigOptions, command: Command) => {
       const { formatNotice, printModel } = await import("@waggle/compose");
       const { readProject, renderOverrides, storedValues } =

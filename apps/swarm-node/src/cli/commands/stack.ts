@@ -34,14 +34,14 @@ type Name = string | undefined;
 
 /** `stack ls | ps | logs | history | rollback | rm | config` */
 export function addStackCommands(program: CliCommand, io: CliIo): void {
-  const stack = program.subcommand("stack", "manage the applications that Compose files describe");
+  const stack = program.subcommand("stack", "list, roll back and remove deployed projects");
   addProjectOptions(
-    stack.listCommand("list stacks, also those of `docker stack deploy`"),
+    stack.listCommand("list stacks, including those created by `docker stack deploy`"),
   ).printAction(renderStacks, async (client, _options, command: Command) => {
     const only = isProjectChosen(command) ? await requireStack(command, io) : undefined;
     return (await listStacks(client)).filter(({ Name }) => (only ?? Name) === Name);
   });
-  withStackArgument(stack.subcommand("ps", "list the tasks of a stack, including ended ones"))
+  withStackArgument(stack.subcommand("ps", "list the tasks of a stack, including stopped ones"))
     .tableOption()
     .formatOption()
     .clientAction(async (client, given: Name, options: FormatOptions, command: Command) => {
@@ -49,7 +49,7 @@ export function addStackCommands(program: CliCommand, io: CliIo): void {
       await printTasks(client, { service: services.map(({ ID }) => ID) }, options, io);
     });
   withStackArgument(withLogOptions(stack.command("logs")))
-    .description("print the output of all services of a stack")
+    .description("show the logs of all services in a stack")
     .clientAction(async (client, given: Name, options: LogOptions, command: Command) => {
       await printStackLogs(client, { stack: await stackOf(command, given, io) }, () => options, io);
     });
@@ -66,17 +66,21 @@ export function addStackCommands(program: CliCommand, io: CliIo): void {
 function addRollbackCommand(stack: CliCommand, io: CliIo): void {
   const rollback = withStackArgument(withApplyOptions(stack.command("rollback")))
     .description(
-      "return to an earlier revision. Data in volumes stay as they are, unless you add --with-data",
+      "roll back to an earlier revision. Volume data is unchanged unless you add --with-data",
     )
     .flag(
       "--with-data",
-      "also return the volumes to the latest moment of that revision; later writes are kept aside",
+      "also restore the volumes to the latest recovery point of that revision; later writes are set aside",
     )
     .listOption(
       "--point <id>",
-      "with --with-data: use this id or name of `volume history` instead (repeatable)",
+      "with --with-data: use this recovery point instead, by ID or name from `volume history` (repeatable)",
     )
-    .argument("[revision]", "its number (default: the last good one before this)", readRevision);
+    .argument(
+      "[revision]",
+      "revision number (default: the last successful one before the current one)",
+      readRevision,
+    );
   rollback.clientAction(
     async (client, given: Name, number: number | undefined, flags: RollbackFlags) => {
       const { requireConsent, runRollback } = await import("../../deploy/run.ts");
@@ -97,10 +101,10 @@ function addRemoveCommand(stack: CliCommand, io: CliIo): void {
   const rm = stack
     .subcommand("rm", "remove the services, networks, secrets and configs of stacks")
     .alias("remove")
-    .argument("[stack...]", "its name (default: that of -p)")
+    .argument("[stack...]", "stack names (default: the value of -p)")
     .flag(
       "-v, --volumes",
-      "also delete the volumes that it has created, on all nodes (default: they stay)",
+      "also delete the volumes that the stack created, on all nodes (default: keep them)",
     )
     .flag("-y, --yes", SKIP_QUESTION);
   addProjectOptions(rm).clientAction(

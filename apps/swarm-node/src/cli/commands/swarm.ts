@@ -33,7 +33,7 @@ export function availabilityOption(help: string): Option {
 const AVAILABILITIES = "active: runs tasks; pause: gets no new tasks; drain: runs no tasks";
 
 const ENCRYPT_HELP =
-  "encrypt the traffic of tasks between nodes, in all networks; each node needs wireguard-tools and UDP port 4788";
+  "encrypt task traffic between nodes, in all networks; each node needs wireguard-tools and UDP port 4788";
 
 const CLEAR_TEXT =
   "This node has a public address, so others may read and forge the traffic of tasks between nodes. To prevent that, install" +
@@ -61,7 +61,7 @@ export function addSwarmCommands(program: CliCommand, io: CliIo): void {
   program
     .subcommand(
       "leave",
-      "leave the swarm: stops the tasks of this node, and deletes its keys and state of the swarm",
+      "leave the swarm. Stops this node's tasks, and deletes its keys and swarm state",
     )
     .flag("--force", "leave even if this node is a manager")
     .clientAction(async (client, { force }: { readonly force: boolean }) => {
@@ -69,10 +69,10 @@ export function addSwarmCommands(program: CliCommand, io: CliIo): void {
       io.out("Node left the swarm.\n");
     });
   program
-    .subcommand("join-token", "print the command and the token with which machines join the swarm")
+    .subcommand("join-token", "print the command and token for joining the swarm")
     .addArgument(new Argument("<role>", "role of the new nodes").choices(["worker", "manager"]))
     .flag("-q, --quiet", "print only the token")
-    .flag("--rotate", "create a new token first; the old one becomes invalid")
+    .flag("--rotate", "generate a new token first; the old one becomes invalid")
     .formatOption()
     .clientAction(async (client, role: string, options: TokenOptions) => {
       const key = role === "worker" ? "Worker" : "Manager";
@@ -92,7 +92,7 @@ export function addSwarmCommands(program: CliCommand, io: CliIo): void {
     });
   addUpdateCommand(program, io);
   program
-    .subcommand("info", "show the role and the state of this node")
+    .subcommand("info", "show this node's role and state")
     .printAction(renderInfo, (client) => client.info());
 }
 
@@ -107,7 +107,7 @@ function addInit(program: CliCommand, io: CliIo): void {
     .option("--encrypt-networks", ENCRYPT_HELP)
     .flag(
       "--force-new-cluster",
-      "recover a swarm that permanently lost most managers: this node continues as the only manager, with all services. If the others still run, or return, you have two swarms",
+      "recover a swarm that permanently lost most managers: this node continues as the only manager, with all services. If the others are still running or come back, you will have two swarms",
     )
     .flag("--dry-run", "with --force-new-cluster: only print what would change")
     .formatOption()
@@ -151,7 +151,7 @@ function addJoin(program: CliCommand, io: CliIo): void {
   program
     .subcommand(
       "join",
-      "add this node to a swarm; the token determines whether it becomes a worker or a manager",
+      "join a swarm. The token determines whether this node becomes a worker or a manager",
     )
     .argument("<host:port...>", "one or more managers of the swarm")
     .requiredOption("--token <token>", "join token; `swarm-node join-token` on a manager prints it")
@@ -223,14 +223,14 @@ interface Settings extends NodeWaits {
 function downAfterOption(): Option {
   return new Option(
     "--down-after <duration>",
-    "time from the crash of a node until its tasks are replaced (new swarms: 2.5s)",
+    "delay between a node crash and the replacement of its tasks (initially 2.5s)",
   ).argParser(readWait);
 }
 
 function restartWaitOption(): Option {
   return new Option(
     "--restart-wait <duration>",
-    "time that a node gets to return from an orderly stop (new swarms: 60s)",
+    "how long to wait for a node to return after a graceful shutdown (initially 60s)",
   ).argParser(readWait);
 }
 
@@ -251,17 +251,17 @@ function addUpdateCommand(program: CliCommand, io: CliIo): void {
   program
     .subcommand(
       "update",
-      "change how long the swarm waits for nodes that crash or restart, whether it pins volumes, whether it encrypts networks, and how often it expects a backup",
+      "change swarm settings. These cover node timeouts, volume pinning, network encryption and the expected backup interval",
     )
     .addOption(downAfterOption())
     .addOption(restartWaitOption())
     .option(
       "--pin-volumes",
-      "keep tasks on the node of their local volumes, also without the label waggle.pin-volumes",
+      "keep tasks on the node that stores their local volumes, even without the waggle.pin-volumes label",
     )
     .option(
       "--no-pin-volumes",
-      "pin only the volumes of services with that label; existing pins stay (new swarms)",
+      "pin only the volumes of services with that label (the initial setting); existing pins are kept",
     )
     .option("--encrypt-networks", `${ENCRYPT_HELP}; running tasks continue`)
     .option(
@@ -270,7 +270,7 @@ function addUpdateCommand(program: CliCommand, io: CliIo): void {
     )
     .option(
       "--expect-backup <duration>",
-      "report a problem if no backup is made this often, such as 24h; 0 for never (new swarms)",
+      "report a problem if no backup is taken within this interval, such as 24h; 0 disables it (the initial setting)",
       readInterval,
     )
     .action(async (options: Settings, command: Command) => {

@@ -28,7 +28,7 @@ export function addSystemdCommands(program: CliCommand, io: CliIo): void {
     .subcommand(
       "install",
       "start the node now and at every boot, with the options of `run`. Root gets a system service, other users get a user" +
-        " service. Run it again to change the options; tasks continue to run",
+        " service. Run it again to change the options; tasks keep running",
     )
     .flag("--print", "only print the unit file")
     .action(async (_options: unknown, command: Command) => {
@@ -45,7 +45,7 @@ export function addSystemdCommands(program: CliCommand, io: CliIo): void {
   group
     .subcommand(
       "uninstall",
-      "stop the node and remove its unit. Its data stays, and its tasks continue to run; to end them, run `leave` first",
+      "stop the node and remove its unit. Its data is kept and its tasks keep running; to stop them, run `leave` first",
     )
     .action(async () => {
       const wasThere = await uninstallUnit(findSystemd(io));

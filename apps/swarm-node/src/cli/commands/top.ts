@@ -25,7 +25,7 @@ const CPU_SCALE_MIN = 0.1;
 /** `top` */
 export function addTopCommand(program: CliCommand, io: CliIo): void {
   program
-    .subcommand("top", "show the CPU and memory of services and their tasks. 100% is one processor")
+    .subcommand("top", "show the CPU and memory usage of services and tasks. 100% is one CPU core")
     .argument("[service]", "only this service, with its tasks")
     .option("--stack <stack>", "only the services of this stack")
     .option("--node <node>", "only the tasks on this node")

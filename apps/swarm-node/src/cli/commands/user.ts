@@ -33,13 +33,13 @@ const NAME = "name of the user";
 export function addUserCommands(program: CliCommand, io: CliIo): void {
   const group = program.subcommand(
     "user",
-    "manage the users that reach the managers over TLS, without ssh or root",
+    "manage users and their roles. Users connect to the managers over TLS, without SSH or root access",
   );
   group
     .subcommand("add", "create a user, and print an invitation for `context add`")
     .argument("<name>", NAME)
     .addOption(roleOption().makeOptionMandatory())
-    .listOption("--stack <name>", "a stack that the role deploy may change (repeatable)")
+    .listOption("--stack <name>", "stack that a user with the deploy role may change (repeatable)")
     .addOption(expiresOption())
     .formatOption()
     .clientAction(async (client, Name: string, options: AddOptions) => {
@@ -50,7 +50,7 @@ export function addUserCommands(program: CliCommand, io: CliIo): void {
   group
     .subcommand("invite", "print a new invitation, for another machine or after a lost key")
     .argument("<user>", NAME)
-    .flag("--revoke", "remove the keys that the user has, at once")
+    .flag("--revoke", "revoke the user's existing keys immediately")
     .addOption(expiresOption())
     .formatOption()
     .clientAction(async (client, name: string, options: InviteOptions) => {
@@ -69,10 +69,10 @@ export function addUserCommands(program: CliCommand, io: CliIo): void {
 
 function addChangeCommands(group: CliCommand, io: CliIo): void {
   group
-    .subcommand("update", "change the role or the stacks of a user, at once")
+    .subcommand("update", "change a user's role or stacks, effective immediately")
     .argument("<user>", NAME)
     .addOption(roleOption())
-    .listOption("--stack <name>", "replaces all stacks of the role deploy (repeatable)")
+    .listOption("--stack <name>", "replace the list of stacks for the deploy role (repeatable)")
     .clientAction(async (client, name: string, { role, stack }: RightsOptions) => {
       if (role === undefined && stack.length === 0)
         throw new InvalidArgumentError("add --role or --stack.");
@@ -83,7 +83,7 @@ function addChangeCommands(group: CliCommand, io: CliIo): void {
   group
     .command("rm")
     .alias("remove")
-    .description("remove a user, and close its connections")
+    .description("remove a user, and close their connections")
     .argument("<user>", NAME)
     .clientAction(async (client, name: string) => {
       await client.users.remove(name);
@@ -118,12 +118,13 @@ async function mentionVariables(
 }
 
 function roleOption(): Option {
-  const description = "read: look at the swarm; deploy: also change some stacks; admin: everything";
+  const description =
+    "read: view the swarm; deploy: also change selected stacks; admin: full access";
   return new Option("--role <role>", description).choices(["read", "deploy", "admin"]);
 }
 
 function expiresOption(): Option {
-  const description = "how long the invitation can be used, such as 30m or 72h (default: 24h)";
+  const description = "how long the invitation is valid, such as 30m or 72h (default: 24h)";
   return new Option("--expires <duration>", description).argParser((text) => {
     const ms = readDurationMs(text);
     if (ms === undefined) throw new InvalidArgumentError("it needs a unit, such as 30m or 72h.");

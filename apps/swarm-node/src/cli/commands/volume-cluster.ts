@@ -3,7 +3,7 @@ import { isNotFound } from "@waggle/client/internal";
 import { findEntry } from "./volume-history.ts";
 
 export const ALONE =
-  "replace the data of a cluster's member although the other members keep theirs";
+  "replace the data of one cluster member, even though the other members keep theirs";
 
 /** The volumes of the other members, if the volume belongs to a member of a cluster. */
 async function clusterVolumesOf({ volumes }: Client, name: string): Promise<readonly string[]> {

@@ -25,18 +25,18 @@ export function maxPauseOption(): Option {
 /** `volume export` */
 export function addExportCommand(volume: CliCommand, nameHelp: string, io: CliIo): void {
   volume
-    .subcommand("export", "write the content of a volume at one instant as a tar archive")
+    .subcommand("export", "export a consistent snapshot of a volume as a tar archive")
     .argument("<volume>", nameHelp)
-    .option("-o, --output <file>", "a new file (default: standard output)")
-    .option("--point <point>", `take earlier data: ${POINT}`)
+    .option("-o, --output <file>", "file to create (default: standard output)")
+    .option("--point <point>", `export a recovery point: ${POINT}`)
     .addOption(
       new Option(
         "--node <node>",
-        `take the old copy or the standby copy on this node: ${NODE_NAME}`,
+        `export the old copy or the standby copy on this node: ${NODE_NAME}`,
       ).conflicts("point"),
     )
     .addOption(maxPauseOption())
-    .flag("--as-is", "make no copy and no pause, and take the files while they change")
+    .flag("--as-is", "read the live files while they may change, without copying or pausing")
     .clientAction(async (client, name: string, options: ExportOptions) => {
       const { saveArchive } = await import("../../io/archives.ts");
       const { exportVolume } = await import("@waggle/node/internal/backups");

@@ -25,9 +25,9 @@ export function addFailoverCommand(volume: CliCommand, nameHelp: string, io: Cli
       "start the tasks of a volume from its standby copy, after its node was lost. Writes since that copy are lost",
     )
     .argument("<volume>", nameHelp)
-    .flag("--allow-damage", "use the copy also if some of its files differ from their originals")
+    .flag("--allow-damage", "use the copy even if some of its files differ from their originals")
     .option("--alone", ALONE)
-    .flag("-y, --yes", "do not ask; needed without a terminal")
+    .flag("-y, --yes", "do not prompt for confirmation; required without a terminal")
     .flag("-d, --detach", DETACH)
     .clientAction(async (client, name: string, options: FailoverOptions) => {
       const store = await confirmFailover(client, { name, yes: options.yes }, io);

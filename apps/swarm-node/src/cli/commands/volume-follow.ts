@@ -4,7 +4,7 @@ import { oneLine } from "../../io/output.ts";
 import { nodeText, statusOf } from "./volume-table.ts";
 import { idleUsersText, untilUsersRun } from "./volume-tasks.ts";
 
-export const DETACH = "do not wait; the managers go on, and `volume ls` shows how far they are";
+export const DETACH = "do not wait; `volume ls` shows the progress";
 
 interface FollowOptions {
   readonly detach: boolean;
@@ -42,7 +42,7 @@ export async function follow(
   };
   const arrived = await client.volumes
     .waitForMove(begun, { onProgress, signal: io.signal })
-    .catch(explainInterrupt(io, "interrupted. The managers go on: see `swarm-node volume ls`."));
+    .catch(explainInterrupt(io, "interrupted. The managers continue: see `swarm-node volume ls`."));
   const { Node: node } = arrived;
   const places = [name, ...others].map((each) => `Volume ${each} is on node ${nodeText(node)}.\n`);
   io.out(describe?.(arrived) ?? places.join(""));

@@ -5,7 +5,7 @@ import { readTime } from "../arguments.ts";
 import { nodeText } from "./volume-table.ts";
 
 export const POINT =
-  "an id or a name of `volume history`, `latest`, or a time such as 1h or 2026-11-22T12:00:00Z for the last point before it";
+  "an ID or name from `volume history`, `latest`, or a time such as 1h or 2026-11-22T12:00:00Z for the last point before it";
 
 /** The table of `volume history`, and its warnings below it. */
 export function renderVolumeHistory(history: VolumeHistoryJson, options?: TableOptions): string {

@@ -46,48 +46,42 @@ export function addRestoreCommands(volume: CliCommand, nameHelp: string, io: Cli
   volume
     .subcommand(
       "history",
-      "list the points in time of a volume, and its other copies, as their nodes report them",
+      "list a volume's recovery points and other copies, as reported by their nodes",
     )
     .argument("<volume>", nameHelp)
     .tableOption()
     .printAction(renderVolumeHistory, ({ volumes }, name: string) => volumes.history(name));
   const command = volume.subcommand(
     "restore",
-    "give a volume earlier data, from a point in time or a backup file. Its tasks stop for a moment, and the replaced data are kept aside",
+    "restore a volume from a recovery point or a backup file. Its tasks stop briefly, and the replaced data is set aside",
   );
   command
     .argument("<volume>", nameHelp)
-    .argument("[point]", `${POINT} (default, with --into: the present data)`)
+    .argument("[point]", `${POINT} (default, with --into: the current data)`)
     .option(
       "--into <volume>",
-      "give the data to this volume, which need not exist; the first one is not touched",
+      "restore into this volume, which is created if necessary; the source volume is unchanged",
     )
     .option(
       "--backup <file>",
-      "take the volume from a file of `backup --all`, or - for standard input",
+      "restore from a file created by `backup --all`, or - for standard input",
     )
-    .option(
-      "--key-file <path>",
-      "file with the key of the backup (default: read the key from standard input)",
-    )
+    .option("--key-file <path>", "backup key file (default: read the key from standard input)")
     .option(
       "--node <node>",
-      `for a new volume, or one whose node is lost: ${NODE_NAME} (default: the one with the data)`,
+      `target node for a new volume, or one whose node is lost: ${NODE_NAME} (default: the one with the data)`,
     )
-    .flag(
-      "--only",
-      "leave the other volumes of its services as they are (default: they go back too)",
-    )
+    .flag("--only", "restore only this volume (default: also the other volumes of its services)")
     .option("--alone", ALONE)
     .addOption(
-      new Option("--all-members", "take all members of its cluster back together").conflicts([
+      new Option("--all-members", "restore all members of its cluster together").conflicts([
         "alone",
         "only",
         "into",
         "backup",
       ]),
     )
-    .flag("-y, --yes", "do not ask; needed without a terminal")
+    .flag("-y, --yes", "do not prompt for confirmation; required without a terminal")
     .flag("-d, --detach", DETACH)
     .clientAction(
       async (client, name: string, point: string | undefined, options: RestoreOptions) => {
@@ -220,7 +214,7 @@ async function confirm(
     ),
     services.length > 0 &&
       `${services.join(", ")} will stop for a moment, and start without all other writes.`,
-    before.length > 0 && "The present data are kept aside, so you can undo this.",
+    before.length > 0 && "The current data is set aside, so you can undo this.",
     warning,
     skew,
   ];

@@ -30,14 +30,14 @@ interface MoveOptions {
   readonly node?: string;
 }
 
-const NAME = "its name, or its key in the Compose project of this folder";
+const NAME = "volume name, or its key in the Compose project";
 
 /** `volume ls | rm | move | failover | history | restore | export | import | release` */
 export function addVolumeCommands(program: CliCommand, io: CliIo): void {
-  const volume = program.subcommand("volume", "manage the local volumes that are pinned to a node");
+  const volume = program.subcommand("volume", "manage local volumes that are pinned to a node");
   volume
     .listCommand("list pinned volumes with their nodes, sizes, standby copies and old copies")
-    .option("-a, --all", "also list the volumes of nodes that have no pin")
+    .option("-a, --all", "include unpinned volumes")
     .printAction(renderVolumes, async ({ volumes }, { all }: { readonly all?: boolean }) =>
       (await volumes.list({ all, size: true })).sort(byName),
     );
@@ -59,13 +59,17 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
   volume
     .subcommand(
       "move",
-      "copy a volume and the others of its services to another node, stop their tasks for the last changes, and start them there. The old copy stays",
+      "move a volume, and the other volumes of its services, to another node. Their tasks" +
+        " stop while the final changes are copied, then start on the new node. The old copy is" +
+        " kept",
     )
     .argument("<volume>", NAME)
     .argument("<node>", `${NODE_NAME}; the volume's own node cancels a move`)
-    .flag("--replace", "delete a volume of this name that the node has, such as an old copy")
+    .flag("--replace", "delete an existing volume of this name on the node, such as an old copy")
     .addOption(
-      new Option("--no-copy", "use the volume that the node has, as it is").conflicts("replace"),
+      new Option("--no-copy", "use the existing volume on the node without copying").conflicts(
+        "replace",
+      ),
     )
     .option("--alone", ALONE)
     .flag("-y, --yes", SKIP_QUESTION)
@@ -86,7 +90,7 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
   volume
     .subcommand(
       "release",
-      "remove the pin of a volume: its next task starts without the data if it cannot run on a node that has them",
+      "unpin a volume. Its next task starts without the data if it cannot run on a node that stores it",
     )
     .argument("<volume>", NAME)
     .clientAction(async (client, name: string) => {
@@ -100,14 +104,14 @@ function addArchiveCommands(volume: CliCommand, io: CliIo): void {
   volume
     .subcommand(
       "import",
-      "make a tar archive the content of a volume, and pin the volume; its tasks are stopped meanwhile",
+      "import a tar archive into a volume, and pin the volume. Its tasks are stopped during the import",
     )
     .argument("<volume>", NAME)
     .argument("[file]", "an uncompressed tar archive (default: standard input)")
     .option("--node <node>", `${NODE_NAME} (default: the volume's node)`)
     .flag(
       "--replace",
-      "delete a volume of this name that the node has, once the upload is complete",
+      "delete an existing volume of this name on the node once the upload is complete",
     )
     .option("--alone", ALONE)
     .flag("-y, --yes", SKIP_QUESTION)

@@ -147,7 +147,7 @@ function addAndRemove(flag: Flag, removedBy: string, remove: Flag["read"]): Flag
     { ...flag, only: "create", help: `${flag.help} (repeatable)` },
     {
       usage: `${long}-rm <${removedBy}>`,
-      help: "remove one (repeatable)",
+      help: "remove an entry (repeatable)",
       only: "update",
       read: remove,
     },

@@ -62,7 +62,7 @@ describe("the only manager", () => {
     await node.stop();
     await mkdir(obstacle);
     await node.start();
-    expect(await errorOf(node)).toMatch(/cannot use its Raft log.*starts by itself/);
+    expect(await errorOf(node)).toMatch(/cannot use its Raft log.*starts automatically/);
     await rm(obstacle, { recursive: true });
     await untilWorking(node);
     await node.client.secrets.inspect("kept");

@@ -171,7 +171,7 @@ async function importVolume(
   if (isRestore && way.name !== "changes")
     throw new EngineApiError(
       409,
-      `node ${hostnameOf(node)} cannot set the present data aside, because ${way.reason}. Nothing changed.`,
+      `node ${hostnameOf(node)} cannot set the current data aside, because ${way.reason}. Nothing changed.`,
     );
   const warnings = way.name === "engine" ? [engineWarning(node, way.reason)] : [];
   limitIdleUpload(request, VOLUME_UPLOAD_IDLE_MS_MAX);

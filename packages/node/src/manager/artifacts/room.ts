@@ -51,7 +51,7 @@ export class StoreRoom {
   /** The message that users see when the disk is full. */
   get problem(): string {
     return (
-      `The manager's disk has no room for images and bundles: ${STORE_RESERVE_BYTES / 1e9} GB of ${this.#directory} must stay` +
+      `The manager's disk has insufficient space for images and bundles: ${STORE_RESERVE_BYTES / 1e9} GB of ${this.#directory} must stay` +
       " free for the swarm's state. `swarm-node df` shows what uses the space, and how to free it."
     );
   }

@@ -39,7 +39,7 @@ export async function exchangeGossipProofs(
     if (side === "dialer") await connection.send(own);
     const proof = await firstFrame(connection);
     if (!expected.some((one) => equalSecrets(one, proof))) {
-      throw new NodeError("protocol", "the peer has none of the present gossip keys");
+      throw new NodeError("protocol", "the peer has none of the current gossip keys");
     }
     connection.setFrameBytesMax?.(FRAME_BYTES_MAX_DEFAULT);
     if (side === "listener") await connection.send(own);

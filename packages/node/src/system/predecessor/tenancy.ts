@@ -203,7 +203,7 @@ export class MachineTenancy implements Tenancy {
     if (this.#hasWarned) return;
     this.#hasWarned = true;
     this.#options.logger.info(
-      "cannot write beside the data directory. If it is ever removed, remove this node's containers by hand",
+      "cannot write beside the data directory. If it is ever removed, remove this node's containers manually",
       { reason: messageOf(error) },
     );
   }

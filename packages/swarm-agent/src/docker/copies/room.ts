@@ -68,7 +68,7 @@ export function withoutRoom(error: unknown): unknown {
   if (reason === undefined && !isReadOnly) return error;
   return new TaskAccessError(
     "unimplemented",
-    `the volume's disk has no room for the list of changes: ${textOf(error)}`,
+    `the volume's disk has insufficient space for the list of changes: ${textOf(error)}`,
     { reason },
   );
 }

@@ -247,7 +247,7 @@ function tooShort({ maxPauseMs }: Request): TaskAccessError {
   return new TaskAccessError(
     "failed",
     `the changed files could not be read in a pause of ${maxPauseMs / 1_000} s. The tasks run again. Allow a longer` +
-      " pause, keep Docker's volumes on XFS or btrfs, which clone files at once, or copy a scheduled dump instead",
+      " pause, keep Docker's volumes on XFS or btrfs, which clone files instantly, or copy a scheduled dump instead",
     { reason: "pause-too-short" },
   );
 }

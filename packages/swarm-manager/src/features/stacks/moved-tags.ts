@@ -31,7 +31,7 @@ export function movedTagWarnings(view: View, { services }: RevisionSpec): string
     );
     const places = [...new Set([...mounted, ...ofImage])];
     if (tag === undefined || places.length === 0 || isJob(spec)) return [];
-    return `The tag ${tag} has moved, so ${spec.name} gets another image, perhaps a new version. It has data in ${places.join(", ")}. A rollback does not undo what that image does with them. To keep the present image, set pull_policy: missing.`;
+    return `The tag ${tag} has moved, so ${spec.name} gets another image, perhaps a new version. It has data in ${places.join(", ")}. A rollback does not undo what that image does with them. To keep the current image, set pull_policy: missing.`;
   });
 }
 

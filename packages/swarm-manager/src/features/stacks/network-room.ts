@@ -74,7 +74,7 @@ function adviceFor({ name, ingress, addressing }: NetworkSpec, { networks }: Rev
     return "Publish fewer services, or remove all ports and routes and replace the network: `swarm-node network rm ingress`, then `swarm-node network create --ingress --subnet SUBNET ingress`.";
   if (!networks.some((own) => own.name === name)) return "Use a network with a larger subnet.";
   return addressing === undefined
-    ? "Give the network a new `name`: its services then move to a new network of the right size, if the swarm's address pool has room."
+    ? "Give the network a new `name`: its services then move to a new network of the right size, if the swarm's address pool has enough free addresses."
     : "Give the network a larger subnet. If it exists already, it needs a new `name`, and a subnet that does not overlap the current one.";
 }
 

@@ -91,13 +91,13 @@ async function untilRemoved({ store, clock }: Context, name: string): Promise<vo
   if (stack.isRemoving !== true) throw deployedAgain(name);
   throw new ControlError(
     "unavailable",
-    `stack ${name} is still being removed, because its tasks take long to stop. The managers go on: see \`swarm-node explain stack ${name}\`.`,
+    `stack ${name} is still being removed, because its tasks take long to stop. The managers continue: see \`swarm-node explain stack ${name}\`.`,
   );
 }
 
 function deployedAgain(stack: string): ControlError {
   return precondition(
-    `stack ${stack} was deployed again during its removal. That deployment goes on with what was left. To end it, remove the stack again.`,
+    `stack ${stack} was deployed again during its removal. That deployment continues with what was left. To stop it, remove the stack again.`,
   );
 }
 

@@ -121,7 +121,8 @@ function statusOf(
   const survey = rollout.survey(name);
   if (service === undefined || survey === undefined) return status("failed", "was removed");
   const text = progressText(service, survey);
-  if (isSpared(rollout, name)) return status("updating", `${text}. Its cluster goes on without it`);
+  if (isSpared(rollout, name))
+    return status("updating", `${text}. Its cluster continues without it`);
   if (isDeploying)
     return {
       ...status(state, text + whyPatient(rollout, deployment, progress)),

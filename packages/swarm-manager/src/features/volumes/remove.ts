@@ -61,7 +61,7 @@ function oldCopy(view: View, name: string, nodeId: string): Node {
   const sharesEngineWithPin = both.length > 1 && !mayDiffer(both);
   if (pinnedId === nodeId || sharesEngineWithPin)
     throw precondition(
-      `${place} has the present data of volume ${name}, not an old copy. Nothing changed. To delete all copies, leave out --node.`,
+      `${place} has the current data of volume ${name}, not an old copy. Nothing changed. To delete all copies, leave out --node.`,
     );
   requireIdle(view, name, node);
   return node;

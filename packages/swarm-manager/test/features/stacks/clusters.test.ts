@@ -194,7 +194,7 @@ test("a node that has just returned does not vouch for its member, which a reboo
   await staged.pass(30_000);
   await staged.submit(stack(three("1").with(0, member(1, "2"))));
   await staged.pass(1_000);
-  expect((await staged.statuses()).join()).toMatch(/kv3 updating: 0 of 1 .* goes on without it/);
+  expect((await staged.statuses()).join()).toMatch(/kv3 updating: 0 of 1 .* continues without it/);
   swarm.stops = false;
   await data.report("c");
   await staged.pass(4_000);

@@ -251,7 +251,7 @@ describe("removal", () => {
       listed,
     ]);
     expect(await staged.swarm.api.listVolumes({ withSizes: true, stack: "blog" })).toEqual([]);
-    await expect(remove("b")).rejects.toThrow("has the present data");
+    await expect(remove("b")).rejects.toThrow("has the current data");
     await remove("c");
     expect(holders()).toEqual(["b"]);
   });
@@ -278,7 +278,7 @@ describe("removal", () => {
 
   test("spares the present data on a node that shares their Engine", async () => {
     await data.put("rows", { c: 5 }, { identity: "b" });
-    await expect(remove("c")).rejects.toThrow("has the present data");
+    await expect(remove("c")).rejects.toThrow("has the current data");
   });
 
   test("waits for services, their last tasks and all nodes; then the volume starts empty", async () => {

@@ -88,7 +88,7 @@ export function endingStandbyWarnings(
   if (present === undefined || (keepMs ?? 0) >= present) return [];
   return keepMs === undefined
     ? [
-        `Volume ${name} gets no more points in time. The present ones stay for ${durationText(present)}.`,
+        `Volume ${name} gets no more points in time. The existing ones are kept for ${durationText(present)}.`,
       ]
     : [
         `The points in time of volume ${name} that are older than ${durationText(keepMs)} are deleted.`,
