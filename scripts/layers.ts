@@ -64,6 +64,7 @@ const machines: Layers = [
 ];
 
 const manager: Layers = [
+  "feature-names.ts",
   ["limits.ts", "logger.ts", "errors.ts", "internal", "addressing"],
   ["clock.ts", "requests.ts", "require.ts"],
   ["ports", "steady-clock.ts"],

@@ -1,4 +1,6 @@
 import { isStoreError } from "@waggle/swarm-state";
+import { FieldShapeError } from "@waggle/swarm-state/internal";
+import { settingName } from "./feature-names.ts";
 
 /**
  * Codes of {@link ControlError}:
@@ -110,7 +112,8 @@ export function isControlError(value: unknown): value is ControlError {
 /** Converts an error of the store to a {@link ControlError}. Other errors are bugs and are returned unchanged. */
 export function controlErrorOf(error: unknown): unknown {
   if (!isStoreError(error)) return error;
-  return new ControlError(codeOfStore(error.code), error.message, { cause: error });
+  const reworded = error.code === "invalid-object" ? describeShapeError(error.cause) : undefined;
+  return new ControlError(codeOfStore(error.code), reworded ?? error.message, { cause: error });
 }
 
 /** For `.catch` after a write to the store; see {@link controlErrorOf}. */
@@ -137,4 +140,14 @@ function codeOfStore(code: string): ControlErrorCode {
     default:
       return "invalid-argument";
   }
+}
+
+/** `@waggle/compose` parses schema errors at these paths, to find the line in the Compose file. */
+const STACK_PATH = /^(?:request\.)?spec\.(?:service|network|secret|config)s\b/;
+
+/** Rewords a schema error for users. Returns `undefined` if the original message must be used. */
+export function describeShapeError(error: unknown): string | undefined {
+  if (!(error instanceof FieldShapeError) || STACK_PATH.test(error.path)) return undefined;
+  const field = error.path.replace(/^request\./, "");
+  return `invalid ${settingName(field) ?? "value"}: expected ${error.expected} (field ${field}). Nothing was changed. Correct it and try again.`;
 }

@@ -1,6 +1,6 @@
 import { type CallTable, type Client, createClient } from "@waggle/swarm-state/calls";
 import { ShapeError, text, type Schema } from "@waggle/swarm-state/schema";
-import { ControlError, invalid } from "./errors.ts";
+import { ControlError, describeShapeError, invalid } from "./errors.ts";
 import { ID_LENGTH_MAX } from "./limits.ts";
 
 /** An id in a request. */
@@ -24,7 +24,7 @@ function checked<T>(run: () => T): T {
     return run();
   } catch (error) {
     if (!(error instanceof ShapeError)) throw error;
-    throw invalid(error.message, { cause: error });
+    throw invalid(describeShapeError(error) ?? error.message, { cause: error });
   }
 }
 

@@ -125,3 +125,4 @@ export {
 export { chooseCopyWay, type CopyWay } from "./copy-ways.ts";
 export { LOG_SEARCH_TEXT_BYTES_MAX, logOriginOf, selectsLog } from "./log-search.ts";
 export { ADDED_STACKS_SINCE } from "./objects/user.ts";
+export { FieldShapeError } from "./schema/schema.ts";

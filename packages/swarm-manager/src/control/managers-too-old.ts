@@ -2,21 +2,10 @@ import { hostnameOf, STANDBY_EVERY_LABEL } from "@waggle/swarm-state";
 import type { Annotations, StoreErrorOptions, View } from "@waggle/swarm-state";
 import { STANDBYS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { type ControlError, precondition } from "../errors.ts";
+import { featureName } from "../feature-names.ts";
 
 /** What a manager of an earlier release does not understand. */
 export type NewContent = NonNullable<StoreErrorOptions["newContent"]>;
-
-/** Names for users where the kind or path alone would be unclear. */
-const PLAIN_NAMES: Readonly<Record<string, string>> = {
-  alerts: "alerts",
-  artifact: "images and bundles",
-  issuers: "certificates",
-  revision: "stacks",
-  variables: "stored variables",
-  "spec.mode.global": "global mode",
-  "spec.mode.global-job": "global-job mode",
-  "spec.mode.replicated-job": "replicated-job mode",
-};
 
 /**
  * The error for content that some managers do not understand. It names the content and those managers. `versions` has
@@ -38,21 +27,13 @@ export function managersTooOld(
     names.length === 0
       ? "The last one was updated just now. Nothing was changed. Try again in a few seconds."
       : `Not updated yet: ${names.join(", ")}. Nothing was changed. Update them and try again.`;
-  return precondition(`${nameOf(content)} need a newer release on every manager. ${pending}`);
+  return precondition(
+    `${featureName(content.kind, content.path)} need a newer release on every manager. ${pending}`,
+  );
 }
 
 /** Rejects standby labels unless all managers support them. Leaders of earlier releases would ignore them. @throws ControlError `failed-precondition` */
 export function requireStandbys(view: View, { labels }: Annotations): void {
   if (labels[STANDBY_EVERY_LABEL] !== undefined && understoodVersion(view) < STANDBYS_SINCE)
     throw managersTooOld(view, { kind: "volume", path: "standby", stateVersion: STANDBYS_SINCE });
-}
-
-/** Names the content in the plural, e.g. `networks` or `services with health check`. */
-function nameOf({ kind, path }: NewContent): string {
-  if (path === "standby") return "standby copies";
-  if (path === "oneOff") return "one-off commands";
-  if (path === "") return PLAIN_NAMES[kind] ?? `${kind}s`;
-  const field = path.slice(path.lastIndexOf(".") + 1);
-  const words = field.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
-  return `${kind}s with ${PLAIN_NAMES[path] ?? words}`;
 }

@@ -42,5 +42,17 @@ export function isPlain(value: unknown): value is Plain {
 
 /** Throws a {@link ShapeError} for the value at `path`. */
 export function fail(path: string, expected: string): never {
-  throw new ShapeError(`${path === "" ? "value" : path}: expected ${expected}`);
+  throw new FieldShapeError(path, expected);
+}
+
+/** A {@link ShapeError} that keeps the parts of its message, so that callers can reword it for users. */
+export class FieldShapeError extends ShapeError {
+  readonly path: string;
+  readonly expected: string;
+
+  constructor(path: string, expected: string) {
+    super(`${path === "" ? "value" : path}: expected ${expected}`);
+    this.path = path;
+    this.expected = expected;
+  }
 }

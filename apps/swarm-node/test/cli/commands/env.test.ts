@@ -61,6 +61,14 @@ describe("stored variables", { timeout: TIMEOUT_MS }, () => {
     expect(await run("env ls --json")).toBe(before);
   });
 
+  test("are limited in number, and the error says so", async () => {
+    const file = pathOf("many.env");
+    await writeFile(file, Array.from({ length: 1_001 }, (_, at) => `V${at}=1\n`).join(""));
+    await expect(cli(`env import -p many ${file}`)).rejects.toThrow(
+      /at most 1000 variables.*Nothing changed/,
+    );
+  });
+
   test("are none on a manager of an earlier release, but not after another error", async () => {
     const read = (status: number) => {
       const values = () => Promise.reject(new ClientError("refused", "no", { status }));

@@ -19,8 +19,8 @@ const NAME = /^[\p{L}\p{N}_.[\]-]+$/u;
 
 const variableUpdate = record<VariableUpdate>({
   stack: anyText,
-  set: list(record({ name: anyText, value: anyText }), VARIABLES_MAX),
-  remove: list(anyText, VARIABLES_MAX),
+  set: list(record({ name: anyText, value: anyText }), Infinity),
+  remove: list(anyText, Infinity),
 });
 
 export const variableReads: ReadMethods<VariableReads> = {
@@ -36,6 +36,10 @@ export const variableWrites: WriteMethods<VariableWrites> = {
     request: variableUpdate,
     run: async ({ store, caller, newId }, request) => {
       checkParameters(variableUpdate, "request", request);
+      if (Math.max(request.set.length, request.remove.length) > VARIABLES_MAX)
+        throw invalid(
+          `too many variables: a stack can store at most ${VARIABLES_MAX} variables. Nothing changed. Repeat the command with fewer variables`,
+        );
       // The guard sees only changes. A request without one would confirm a guessed value.
       requireStackAccess(caller, request.stack);
       validateName(request.stack);

@@ -48,7 +48,7 @@ test.each([
 test("schedules are refused while a manager is too old, and are not sent to an old leader", async () => {
   const { api, store } = await StagedSwarm.start([], { stateVersion: 8 });
   expect(await refused(api.createService({ spec: job() }))).toContain(
-    "services with schedule need a newer release on every manager",
+    "scheduled jobs need a newer release on every manager",
   );
   expect(contentTooNew(store.view(), "createService", { spec: job() })?.path).toBe("schedule");
 });
