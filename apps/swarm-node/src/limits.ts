@@ -119,3 +119,9 @@ export const RANGE_PORTS_MIN = 5;
 
 /** The nodes, and the host names, that `doctor` tries at the same time. */
 export const REACH_AT_ONCE = 16;
+
+/** Items per node that `df` lists by size in a terminal. Smaller ones share one row, unless `--all` is given. */
+export const DF_ITEMS_MAX = 4;
+
+/** Size below which `df` folds an item into that shared row. */
+export const DF_ITEM_BYTES_MIN = 10_000_000;

@@ -1,7 +1,8 @@
-import type { DiskJson, NodeDisksJson } from "@waggle/client";
+import type { DiskJson, DiskUseJson, NodeDisksJson } from "@waggle/client";
 import { type CliIo, type FormatOptions, print } from "../../io/cli-io.ts";
 import { renderLines, sizeText } from "../../io/output.ts";
-import { renderTable, type TableOptions } from "../../io/table.ts";
+import { isForTerminal, renderTable, type TableOptions } from "../../io/table.ts";
+import { DF_ITEM_BYTES_MIN, DF_ITEMS_MAX } from "../../limits.ts";
 import type { CliCommand } from "../context.ts";
 
 /** How to free the room of each kind. */
@@ -42,20 +43,33 @@ const ADVICE: readonly (readonly [kind: string, text: string])[] = [
 const OTHER_FILES =
   "  other files: on the node, `sudo du -xah DISK | sort -h | tail -n 30` lists the largest";
 
+interface DfOptions extends TableOptions {
+  readonly all?: boolean;
+}
+
+/** The kind of the row that sums up a node's smaller items. */
+const FOLDED = "-";
+
 /** `df` */
 export function addDfCommand(program: CliCommand, io: CliIo): void {
   program
     .subcommand("df", "show disk usage, and how to free disk space")
     .argument("[node]", "only this node")
+    .flag("-a, --all", "list every item (default in a terminal: only the largest of each node)")
     .tableOption()
     .formatOption()
-    .clientAction(async (client, node: string | undefined, options: FormatOptions) => {
+    .clientAction(async (client, node: string | undefined, options: FormatOptions & DfOptions) => {
       print(await client.disks({ node }), (nodes) => renderDisks(nodes, options), options, io);
     });
 }
 
 /** The disks, their contents, the ways to free these, and what is missing. */
-export function renderDisks(nodes: readonly NodeDisksJson[], options?: TableOptions): string {
+export function renderDisks(reports: readonly NodeDisksJson[], options: DfOptions = {}): string {
+  const isTerminal = isForTerminal(options);
+  const nodes =
+    isTerminal && options.all !== true
+      ? reports.map((node) => ({ ...node, Uses: foldSmallItems(node.Uses) }))
+      : reports;
   const table = (head: string[], rows: string[][]): string =>
     rows.length === 0 ? "" : renderTable(head, rows, options);
   const disks = nodes.flatMap(({ Hostname, Disks }) =>
@@ -85,13 +99,33 @@ export function renderDisks(nodes: readonly NodeDisksJson[], options?: TableOpti
       ({ MountPoint }) => `Node ${Hostname}: the disk at ${MountPoint} is read-only.`,
     ),
   );
+  // Scripts may rely on the heading in piped output.
+  const heading = isTerminal ? "To free disk space:" : "To free room:";
   const parts = [
     table(["NODE", "DISK", "SIZE", "FREE", "USED", "INODES USED"], disks),
     table(["NODE", "KIND", "NAME", "SIZE", "DISK"], uses),
-    renderLines(advice.length === 0 ? [] : ["To free room:", ...advice]),
+    kinds.has(FOLDED) ? "Add --all to list every item.\n" : "",
+    renderLines(advice.length === 0 ? [] : [heading, ...advice]),
     renderLines([...readOnly, ...notes]),
   ];
   return parts.filter((part) => part !== "").join("\n");
+}
+
+/** Keeps the largest items, and sums up the rest. Items of unknown size are kept, since they may be large. */
+function foldSmallItems(uses: readonly DiskUseJson[]): DiskUseJson[] {
+  const sorted = uses.toSorted((a, b) => (b.Bytes ?? -1) - (a.Bytes ?? -1));
+  const isShown = ({ Bytes }: DiskUseJson, rank: number): boolean =>
+    Bytes === null || (rank < DF_ITEMS_MAX && Bytes >= DF_ITEM_BYTES_MIN);
+  const rest = sorted.filter((use, rank) => !isShown(use, rank));
+  if (rest.length < 2) return sorted;
+  const [disk = "", ...otherDisks] = new Set(rest.map(({ MountPoint }) => MountPoint));
+  const folded = {
+    Kind: FOLDED,
+    Name: `${rest.length} smaller items`,
+    Bytes: rest.reduce((sum, { Bytes }) => sum + (Bytes ?? 0), 0),
+    MountPoint: otherDisks.length === 0 ? disk : "",
+  };
+  return [...sorted.filter(isShown), folded];
 }
 
 function roomColumns({ Room: room }: DiskJson): string[] {
