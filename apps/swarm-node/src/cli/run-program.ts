@@ -20,6 +20,7 @@ process.stdout.on("error", (error) => {
 const program = createProgram({
   out: (text) => process.stdout.write(text),
   err: (text) => process.stderr.write(text),
+  terminals: { out: isatty(1), err: isatty(2) },
   env: process.env,
   signal: interrupted.signal,
   confirm: isatty(0) && isatty(2) ? (text) => confirm(text, interrupted.signal) : undefined,

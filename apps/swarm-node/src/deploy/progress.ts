@@ -7,6 +7,7 @@ import type { DeployEvent, VolumeFill } from "@waggle/deploy";
 import type { CliIo } from "../io/cli-io.ts";
 import { renderFindings } from "../io/describe.ts";
 import { oneLine, renderLines, sizeText, useCliTerms } from "../io/output.ts";
+import { sanitizeForTerminal } from "../io/terminal-text.ts";
 import { renderData, renderPlan } from "./plan.ts";
 
 /** Returns a function that prints the events of a deployment. The plan goes to standard output, the rest to standard error. */
@@ -14,18 +15,19 @@ export function createProgressPrinter(stack: string, io: CliIo): (event: DeployE
   /** Different events can have the same text. By service, or for an import by the empty name. */
   const lastTexts = new Map<string, string>();
   return (event) => {
-    const text = renderEvent(stack, event);
-    const write = event.type === "planned" || event.type === "data-planned" ? io.out : io.err;
+    const stream = event.type === "planned" || event.type === "data-planned" ? "out" : "err";
+    const isTerminal = io.terminals?.[stream] === true;
+    const text = renderEvent(stack, event, isTerminal);
     if (event.type === "service" || event.type === "importing") {
       const subject = event.type === "service" ? event.service.Name : "";
       if (lastTexts.get(subject) === text) return;
       lastTexts.set(subject, text);
     }
-    if (text !== "") write(text);
+    if (text !== "") io[stream](isTerminal ? sanitizeForTerminal(text) : text);
   };
 }
 
-function renderEvent(stack: string, event: DeployEvent): string {
+function renderEvent(stack: string, event: DeployEvent, isTerminal: boolean): string {
   switch (event.type) {
     case "translated":
       return renderLines(event.notices.map(formatNotice));
@@ -72,7 +74,7 @@ function renderEvent(stack: string, event: DeployEvent): string {
     case "service-failed":
       return renderLine(`${event.service} failed`, useCliTerms(event.message));
     case "task-output":
-      return renderTaskOutput(event.lines, event.problem);
+      return renderTaskOutput(event.lines, event.problem, isTerminal);
     case "rolling-back":
       return `Rolling back to revision ${event.revision}.\n`;
     case "retrying":
@@ -121,8 +123,14 @@ function renderChangedFolder(
   );
 }
 
-function renderTaskOutput(lines: readonly string[], problem: string | undefined): string {
+function renderTaskOutput(
+  lines: readonly string[],
+  problem: string | undefined,
+  isTerminal: boolean,
+): string {
   const why = problem === undefined ? "" : `Its output cannot be read: ${useCliTerms(problem)}\n`;
-  const quoted = renderLines(lines.map((line) => `  | ${line}`));
+  const prefixed = lines.map((line) => `  | ${line}`);
+  // For a terminal, the printer removes all control characters except colours.
+  const quoted = isTerminal ? prefixed.map((line) => `${line}\n`).join("") : renderLines(prefixed);
   return why + (quoted && `Its last lines:\n${quoted}`);
 }

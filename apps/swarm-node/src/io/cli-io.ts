@@ -10,6 +10,8 @@ import type { TableOptions } from "./table.ts";
 export interface CliIo {
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
+  /** Which of the two streams are terminals. Default: neither. */
+  readonly terminals?: { readonly out: boolean; readonly err: boolean };
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Aborted by Ctrl-C. */
   readonly signal: AbortSignal;

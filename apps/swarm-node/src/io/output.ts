@@ -9,7 +9,7 @@ export function formatOption(usage = "--format <format>"): Option {
 }
 
 export function jsonOption(): Option {
-  return new Option("--json", "short for --format json").implies({ format: "json" });
+  return new Option("--json", "short for `--format json`").implies({ format: "json" });
 }
 
 /**

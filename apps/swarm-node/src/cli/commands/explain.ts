@@ -1,6 +1,7 @@
 import type { ExplanationJson } from "@waggle/client";
 import type { CliIo } from "../../io/cli-io.ts";
 import { renderFindings } from "../../io/describe.ts";
+import { sanitizeForTerminal } from "../../io/terminal-text.ts";
 import type { CliCommand } from "../context.ts";
 import { NODE_NAME, OBJECT_NAME, resolveSelf } from "../objects.ts";
 import { stackOf, withStackArgument } from "../project.ts";
@@ -21,14 +22,22 @@ const SUBJECTS = [
 
 /** `explain service | task | node | stack` */
 export function addExplainCommands(program: CliCommand, io: CliIo): void {
+  // Findings quote the output of tasks, such as that of a failed health check.
+  const render = (explanation: ExplanationJson): string => {
+    const text = renderExplanation(explanation);
+    return io.terminals?.out === true ? sanitizeForTerminal(text) : text;
+  };
   const explain = program
-    .subcommand("explain", "explain the state of a service, task, node or stack (managers only)")
+    .subcommand(
+      "explain",
+      "explain the state of a service, task, node or stack. Works only on managers",
+    )
     .showHelpAfterError("(name the kind and the object, as in: swarm-node explain service web)");
   for (const [kind, naming, description] of SUBJECTS) {
     explain
       .subcommand(kind, description)
       .argument(`<${kind}>`, naming)
-      .printAction(renderExplanation, async (client, name: string) =>
+      .printAction(render, async (client, name: string) =>
         client[`${kind}s`].explain(kind === "node" ? await resolveSelf(client, name) : name),
       );
   }
@@ -36,7 +45,7 @@ export function addExplainCommands(program: CliCommand, io: CliIo): void {
     "stack",
     "explain what a deployment is waiting for, or why it failed",
   );
-  withStackArgument(stack).printAction(renderExplanation, async (client, name?: string) =>
+  withStackArgument(stack).printAction(render, async (client, name?: string) =>
     client.stacks.explain(await stackOf(stack, name, io)),
   );
 }

@@ -2,6 +2,7 @@
 import type { FoundLineJson, MissingLogsJson } from "@waggle/client";
 import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
 import { oneLine, shortId } from "../../io/output.ts";
+import { escapeJsonForTerminal, sanitizeForTerminal } from "../../io/terminal-text.ts";
 
 export interface LogOptions extends FormatOptions {
   readonly follow: boolean;
@@ -11,6 +12,8 @@ export interface LogOptions extends FormatOptions {
   readonly grep?: string;
   readonly timestamps: boolean;
   readonly raw?: boolean;
+  /** `false` after `--no-color`. */
+  readonly color?: boolean;
   /** What stands before each line. Default: replica, task and node. */
   readonly prefixOf?: (line: FoundLineJson) => string;
   /** Whether to print a line. Default: all. */
@@ -52,11 +55,14 @@ export async function printFound(
 function printLine(line: FoundLineJson, options: LogOptions, io: CliIo): void {
   const { timestamps, raw, format, prefixOf = fullPrefixOf } = options;
   if (format === "json") {
-    io.out(`${JSON.stringify(line)}\n`);
+    const json = `${JSON.stringify(line)}\n`;
+    io.out(io.terminals?.out === true ? escapeJsonForTerminal(json) : json);
     return;
   }
   const start = `${timestamps ? `${line.time} ` : ""}${raw === true ? "" : `${prefixOf(line)} | `}`;
-  (line.stream === "stderr" ? io.err : io.out)(`${start}${line.text}\n`);
+  const stream = line.stream === "stderr" ? "err" : "out";
+  const text = `${start}${line.text}\n`;
+  io[stream](io.terminals?.[stream] === true ? sanitizeForTerminal(text, options) : text);
 }
 
 function fullPrefixOf({ service, replica, taskId, node }: FoundLineJson): string {

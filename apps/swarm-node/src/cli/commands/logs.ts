@@ -37,7 +37,7 @@ export function addProjectLogsCommand(program: CliCommand, io: CliIo): void {
     )
     .option("--index <number>", "only the current task of this replica", readIndex)
     .option("--no-log-prefix", "same as --raw")
-    .addOption(new Option("--no-color", "remove colours from the logs in a terminal").hideHelp())
+    .option("--no-color", "remove colours from the logs in a terminal")
     .addOption(
       new Option("--prune", "delete the retained logs of removed tasks, for all stacks").conflicts([
         "follow",
