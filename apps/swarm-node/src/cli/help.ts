@@ -11,7 +11,75 @@ export const GROUPS = {
   other: "Other commands:",
 } as const;
 
+/** The commands that `swarm-node --help` lists. It must fit a terminal of 24 by 80 characters. */
+const DAILY_COMMANDS = [
+  "deploy",
+  "ps",
+  "logs",
+  "exec",
+  "once",
+  "restart",
+  "env",
+  "stack",
+  "machine",
+  "explain",
+  "doctor",
+  "dashboard",
+];
+
+/** The first sentence of a command's description, which command lists show. */
+export function summaryOf(command: Command): string {
+  return command.description().replace(/\. .*/s, "");
+}
+
+function renderShortHelp(program: Command): string {
+  const rows = DAILY_COMMANDS.flatMap((name) =>
+    program.commands
+      .filter((command) => command.name() === name)
+      .map((command) => `  ${name.padEnd(11)}${summaryOf(command)}`),
+  );
+  return `Usage: swarm-node [options] [command]
+
+Deploy and run Compose projects on a Waggle swarm.
+
+Common commands:
+${rows.join("\n")}
+
+To get started, run \`swarm-node machine add USER@HOST\`, then \`deploy\`.
+For a command's options, run \`swarm-node COMMAND --help\`.
+For all commands and common options, run \`swarm-node help --all\`.
+`;
+}
+
+/** Adds `help`. It replaces Commander's own, which accepts neither options nor subcommands. */
+export function addHelpCommand(program: Command): void {
+  program
+    .command("help")
+    .description("show help for a command")
+    .argument("[name...]", "a command, such as `service create`")
+    .option("--all", "list all commands, grouped by topic")
+    .allowUnknownOption()
+    .action((names: string[]) => {
+      const command = names.reduce(
+        (parent, name) =>
+          parent.commands.find((child) => [child.name(), ...child.aliases()].includes(name)) ??
+          parent,
+        program,
+      );
+      command.help({ error: command === program && names.length > 0 });
+    });
+}
+
 export const helpConfiguration: HelpConfiguration = {
+  formatHelp: (command, helper) => {
+    const isRoot = command.parent === null;
+    if (isRoot && !command.args.includes("--all")) return renderShortHelp(command);
+    return Help.prototype.formatHelp.call(helper, command, helper) + (isRoot ? FIRST_STEPS : "");
+  },
+  // The top level lists only names, which leaves enough width for Commander to wrap descriptions.
+  subcommandTerm: (command) =>
+    command.parent?.parent === null ? command.name() : new Help().subcommandTerm(command),
+  subcommandDescription: summaryOf,
   groupItems: (all, visible, headingOf) => {
     const rank = (heading: string): number => Object.values<string>(GROUPS).indexOf(heading);
     const groups = new Help().groupItems(all, visible, headingOf);
@@ -28,22 +96,24 @@ export const helpConfiguration: HelpConfiguration = {
   },
 };
 
-/** Shown below the help of the whole program. */
-export const FIRST_STEPS = `
-A swarm on other machines, and the compose.yaml of this folder on it:
+/** Shown below the list of all commands. */
+const FIRST_STEPS = `
+To create a swarm on remote machines, and deploy ./compose.yaml to it:
 
   swarm-node machine add USER@HOST    # once for each machine
   swarm-node deploy
 
-A swarm on this machine:
+To create a swarm on this machine, and run a service:
 
   swarm-node run &
   swarm-node init
   swarm-node service create --name web --replicas 2 process sleep 1000
   swarm-node service ps web
 
-To join machines by hand, start the node on each with an address that the others reach, such as
-\`swarm-node run --listen-addr 10.0.0.1\`. \`swarm-node init\` prints the command for the other machines.`;
+To join machines manually, start each node with an address that the others can
+reach, such as \`swarm-node run --listen-addr 10.0.0.1\`. \`swarm-node init\`
+prints the join command.
+`;
 
 /** Shown below the help of `service create`. */
 export const CREATE_EXAMPLES = `

@@ -41,7 +41,7 @@ import { addUserCommands } from "./commands/user.ts";
 import { addVolumeCommands } from "./commands/volume.ts";
 import { CliCommand } from "./context.ts";
 import { guardMachine } from "./guard-machine.ts";
-import { FIRST_STEPS, GROUPS, helpConfiguration, suggestCommand } from "./help.ts";
+import { addHelpCommand, GROUPS, helpConfiguration, suggestCommand } from "./help.ts";
 import { addProjectOptions, refuseIgnoredProject } from "./project.ts";
 import { takesShortNames } from "./short-names.ts";
 
@@ -55,7 +55,6 @@ export function createProgram(io: CliIo): Command {
     .version(VERSION)
     .enablePositionalOptions()
     .showHelpAfterError("(add --help to see the commands and options)")
-    .addHelpText("after", FIRST_STEPS)
     .configureHelp(helpConfiguration)
     .configureOutput({
       writeOut: io.out,
@@ -107,7 +106,8 @@ export function createProgram(io: CliIo): Command {
   program.commandsGroup(GROUPS.other);
   addDemoCommand(program, io);
   addCompletionCommands(program, io);
-  return program.helpCommand(true);
+  addHelpCommand(program);
+  return program;
 }
 
 function addApplicationCommands(program: CliCommand, io: CliIo): void {

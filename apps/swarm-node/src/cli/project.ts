@@ -126,7 +126,7 @@ export async function isNamedByEnvFile(
 
 /** Refuses options of a project that stand before a command that would ignore them. */
 export function refuseIgnoredProject(command: Command): void {
-  if (hasProjectOptions(command) || command.parent === null) return;
+  if (hasProjectOptions(command) || command.parent === null || command.name() === "help") return;
   let root = command.parent;
   while (root.parent !== null) root = root.parent;
   if (isProjectChosen(root))

@@ -21,10 +21,36 @@ function setup() {
   return { program, printed, failureOf };
 }
 
-it("the help lists every command in a group, applications first", () => {
-  const help = setup().program.helpInformation();
-  expect(help.match(/^[A-Z][\w ]+:$/gm)).toEqual(["Options:", ...Object.values(GROUPS)]);
-  expect(help).toContain("Applications:\n  deploy ");
+it.each(["--help", "help"])("`%s` shows the daily commands on one screen", async (word) => {
+  const { printed, failureOf } = setup();
+  expect(await failureOf([word])).toMatchObject({ exitCode: 0 });
+  const lines = printed.out.split("\n");
+  expect(lines.length).toBeLessThanOrEqual(24);
+  expect(lines.filter((line) => line.length >= 80)).toEqual([]);
+  expect(printed.out.match(/^ {2}[a-z]+ {2,}\w/gm)).toHaveLength(12);
+  expect(printed.out).toContain("swarm-node help --all");
+});
+
+it.each(["--help", "help"])("`%s --all` lists every command in a group", async (word) => {
+  const { program, printed, failureOf } = setup();
+  expect(await failureOf([word, "--all"])).toMatchObject({ exitCode: 0 });
+  expect(printed.out.match(/^[A-Z][\w ]+:$/gm)).toEqual(["Options:", ...Object.values(GROUPS)]);
+  expect(printed.out).toContain("Applications:\n  deploy ");
+  const names = program.commands.map((command) => command.name());
+  expect(names.filter((name) => !printed.out.includes(`\n  ${name} `))).toEqual([
+    "dial-stdio",
+    "complete",
+  ]);
+});
+
+it.each([
+  ["help service", "service [options]"],
+  ["help service list", "service ls"],
+  ["-p shop help logs web -f", "logs"],
+])("`%s` shows the help of that command", async (line, usage) => {
+  const { printed, failureOf } = setup();
+  expect(await failureOf(line.split(" "))).toMatchObject({ exitCode: 0 });
+  expect(printed.out).toContain(`Usage: swarm-node ${usage}`);
 });
 
 it("every command and option has a description", async () => {
@@ -54,6 +80,7 @@ it("every command and option has a description", async () => {
 it.each([
   [[]],
   [["dance"]],
+  [["help", "dance"]],
   [["node", "ls", "--colour"]],
   [["service", "inspect"]],
   [["join", "127.0.0.1:1"]],

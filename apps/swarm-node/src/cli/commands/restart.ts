@@ -18,7 +18,7 @@ export function addRestartCommand(program: CliCommand, io: CliIo): void {
   program
     .subcommand(
       "restart",
-      "restart services. Replaces their tasks with identical ones, in depends_on order. Exits" +
+      "restart the project's services. Replaces their tasks with identical ones, in depends_on order. Exits" +
         " with 0 if the new tasks are running",
     )
     .argument("[service...]", `${SERVICE_NAME} (default: all services of the project, except jobs)`)

@@ -64,7 +64,11 @@ export function addRunCommand(program: CliCommand, io: CliIo): void {
   const run = withSocketOptions(withUserOptions(withAddressOptions(program.command("run"))))
     .description("run a node in the foreground. Stops on SIGINT or SIGTERM")
     .showHelpAfterError(RUN_ADVICE)
-    .option("--hostname <name>", "node name shown in listings", readHostname, hostname())
+    .addOption(
+      new Option("--hostname <name>", "node name shown in listings")
+        .argParser(readHostname)
+        .default(hostname(), "this machine's host name"),
+    )
     .option(
       "--engine <socket>",
       "Unix socket of the Docker Engine that runs containers, or none (default: /var/run/docker.sock, or this user's Engine, even if it starts later)",
