@@ -102,7 +102,7 @@ async function install(addition: Addition): Promise<Pick<Installed, "setup" | "e
     if (demanded === true && !encrypts && (isRoot || swarm.type !== "serving"))
       throw new MachineFailure(
         ssh.address,
-        "encrypted networks need a node of root, and WireGuard. The node was not changed. Run this command again with --install.",
+        "encrypted networks need a node running as root, and WireGuard. The node was not changed. Run this command again with --install.",
       );
     return {
       mustRestart,
@@ -119,7 +119,7 @@ function describeUserNode({ survey: { user, rights }, ssh: { address } }: Login)
   const steps = `run \`swarm-node machine rm ${address.url}\`, and add the machine again`;
   return rights === "none"
     ? `${lacks} ${user} may not use sudo. To change that, allow it, ${steps}.`
-    : `${lacks} For a node of root, ${steps}.`;
+    : `${lacks} To run the node as root, ${steps}.`;
 }
 
 /** Handles the case that no swarm is available: the machine creates one, unless it is already a manager. */

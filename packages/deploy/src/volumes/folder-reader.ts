@@ -64,7 +64,7 @@ export class FolderReader {
     throw new Error(
       `you may not read ${unreadable}, and no Docker Engine of this machine answers that could. Start the Engine, or deploy as root` +
         (folder.file === undefined
-          ? `. To leave these data behind, write \`x-folders: { ${folder.shown}: empty }\``
+          ? `. To leave this data behind, write \`x-folders: { ${folder.shown}: empty }\``
           : ""),
     );
   }

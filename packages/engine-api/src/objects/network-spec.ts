@@ -19,7 +19,7 @@ const ipamConfig = record<Addressing>("IPAMConfig", {
 
 const ipam = wrapped("IPAM", field("Config", list(ipamConfig)), {
   settled: { Driver: { values: ["", "default"], shows: "default" } },
-  refused: { Options: "the managers assign addresses automatically" },
+  refused: { Options: "the managers choose addresses by themselves" },
 });
 
 const MTU_OPTION = "com.docker.network.driver.mtu";

@@ -107,7 +107,7 @@ export class FlowCleaner {
     );
     const error = await moveFlows(system, { family, table }, leaving);
     if (error !== undefined) {
-      const message = "could not move UDP flows by conntrack zones; answers under way are lost";
+      const message = "could not move UDP flows by conntrack zones; responses in flight are lost";
       logger.warn(message, { error });
     }
     const unmoved = error === undefined ? [] : leaving.map(({ target }) => target);

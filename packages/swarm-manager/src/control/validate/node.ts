@@ -85,6 +85,6 @@ export function requireNoVolumes(view: Transaction, node: Node): void {
   const names = firstFew(volumes, NAMED_VOLUMES_MAX, ({ name }) => `volume ${name}`);
   throw precondition(
     `node ${namedNode(view, node.id).name} has the data of ${names}. Nothing changed. The ways out: ` +
-      `${waysOut(view, first, view.nowMs).join(" ")} Or remove the node with --force, and tasks wait for these data.`,
+      `${waysOut(view, first, view.nowMs).join(" ")} Or remove the node with --force, and tasks wait for this data.`,
   );
 }

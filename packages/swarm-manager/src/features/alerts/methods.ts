@@ -55,7 +55,7 @@ export const alertWrites: WriteMethods<AlertWrites> = {
 
 function setUrls(tx: Transaction, { webhook, heartbeat }: PerAlertUrl<string>): void {
   if ((webhook ?? heartbeat) === undefined)
-    throw invalid("give the URL of a webhook, a URL for signs of life, or both. Nothing changed.");
+    throw invalid("give a webhook URL, a heartbeat URL, or both. Nothing changed.");
   const before = tx.get("alerts", ALERTS_ID);
   const webhookUrl = validUrl(webhook, "the webhook") ?? before?.webhookUrl;
   const heartbeatUrl = validUrl(heartbeat, "the heartbeat") ?? before?.heartbeatUrl;

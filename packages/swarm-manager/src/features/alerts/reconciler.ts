@@ -11,7 +11,7 @@ import type { Reporter } from "./reporter.ts";
 const WORK: Readonly<Record<string, string>> = {
   search: "record alerts",
   webhook: "post to the webhook",
-  heartbeat: "send the sign of life",
+  heartbeat: "send the heartbeat",
 };
 
 type Context = LeaderFacts & { readonly callWebhook: CallWebhook };

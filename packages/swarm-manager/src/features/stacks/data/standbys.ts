@@ -61,7 +61,7 @@ export function plannedStandbys(
 function obstacleOf(view: View, group: readonly Place[]): string | undefined {
   const { path, users } = group.find((place) => place.path !== undefined) ?? {};
   if (path !== undefined)
-    return `while ${users?.[0].service.name} has data in the path ${path.path} of the host, which is not copied. Put these data into a volume`;
+    return `while ${users?.[0].service.name} has data in the path ${path.path} of the host, which is not copied. Put this data into a volume`;
   if (view.count("node") === 1) return "until a second node joins the swarm";
   const specs = group.flatMap((place) => place.users.map(({ spec }) => spec));
   const suitable = [...view.list("node")].filter((node) =>

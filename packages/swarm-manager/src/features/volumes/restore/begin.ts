@@ -107,7 +107,7 @@ export function beginRestore(
     endStrandedMove(tx, volumeNamed(tx, name));
     requireResting(tx, volumeNamed(tx, name));
     if (isNodeLost(tx, source.nodeId))
-      throw precondition(`these data are on ${placeOf(tx, source.nodeId)}. Nothing changed.`);
+      throw precondition(`this data is on ${placeOf(tx, source.nodeId)}. Nothing changed.`);
     const wantedId = ignoresNode === true ? undefined : nodeId;
     const target = requireObject(
       tx,

@@ -82,7 +82,7 @@ export function whyNoSource(view: View, { volumes }: Group): string | undefined 
   for (const volume of volumes) {
     const { name, nodeId } = volume;
     if (pathOfPin(name) !== undefined)
-      return `A service also has data in a path of its node, which Waggle does not copy: ${name}. Put these data into a volume, or mount the path read-only.`;
+      return `A service also has data in a path of its node, which Waggle does not copy: ${name}. Put this data into a volume, or mount the path read-only.`;
     const doubt = doubtOf(volume);
     if (doubt !== undefined) return `Volume ${name} ${doubt}. ${waysOut(view, volume).join(" ")}`;
     if (isNodeLost(view, nodeId))
