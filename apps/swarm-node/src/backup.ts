@@ -59,7 +59,7 @@ export async function saveBackup(
   const record = () =>
     recordBackup(client, { withVolumes: all === true, signal }, progressLines(io));
   if (file === "-") {
-    // Other commands exit with 0 when their reader has gone.
+    // Other commands exit with 0 when the reader closes the pipe.
     process.stdout.removeAllListeners("error");
     await saveArchive(content).catch(
       explainInterrupt(io, "interrupted. The backup is incomplete."),
@@ -140,7 +140,7 @@ export async function sendBackup(
   return restored;
 }
 
-/** The bytes of a backup, and its key from a file or from the user. */
+/** Opens a backup file, and reads its key from the key file or a prompt. */
 export async function openBackupFile(
   file: string,
   keyFile: string | undefined,

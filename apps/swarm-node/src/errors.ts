@@ -2,12 +2,12 @@ import { NodeError } from "@waggle/node/host";
 
 export { codeOf, messageOf } from "@waggle/node/internal";
 
-/** The command cannot be carried out as it was given. */
+/** Creates the error for a command that cannot be carried out as given. */
 export function refusal(message: string, options?: ErrorOptions): NodeError {
   return new NodeError("invalid-argument", message, options);
 }
 
-/** Something that the command needs does not work now. */
+/** Creates the error for a dependency that is currently unavailable. */
 export function unavailable(message: string, options?: ErrorOptions): NodeError {
   return new NodeError("unavailable", message, options);
 }

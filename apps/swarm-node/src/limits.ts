@@ -1,19 +1,19 @@
-/** Time for a node that was stopped during its start to stop properly. After it its process is killed. */
+/** The grace period for a node that is stopped during startup. Its process is then killed. */
 export const START_ABORT_TIMEOUT_MS = 5_000;
 
 /** How long a client command waits for a node that is starting. */
 export const START_WAIT_TIMEOUT_MS = 20_000;
 
-/** Started, stopped and pending tasks in the table of `plan`, each. `--format json` has more. */
+/** The maximum number of rows in `plan` for each of started, stopped and pending tasks. `--format json` lists more. */
 export const PLAN_ROWS_MAX = 50;
 
-/** Managers that `doctor` connects to. */
+/** The maximum number of managers that `doctor` connects to. */
 export const DOCTOR_MANAGERS_MAX = 15;
 
 /** Difference from a manager's clock from which `doctor` warns. */
 export const DOCTOR_CLOCK_WARNING_MS = 1_000;
 
-/** Syncs with which `doctor` measures the disk. */
+/** The maximum number of syncs with which `doctor` measures the disk. */
 export const DOCTOR_SYNCS_MAX = 50;
 
 /** Time after which `doctor` stops measuring the disk. */
@@ -40,10 +40,10 @@ export const DOCTOR_MTU_MIN = 1_428;
 /** Remaining validity of the root certificate from which `doctor` warns: 30 days. */
 export const DOCTOR_ROOT_WARNING_MS = 2_592_000_000;
 
-/** Pairs of nodes that it checks at the same time. */
+/** The number of node pairs that `doctor` checks concurrently. */
 export const DOCTOR_PATHS_AT_ONCE = 4;
 
-/** Durations in options of `swarm-node service` must be shorter: about 11 days. Others are refused. */
+/** The exclusive upper limit for durations in `swarm-node service` options: about 11 days. */
 export const OPTION_SECONDS_MAX = 1_000_000;
 
 /** Longest time for which a client command waits for a node that has not yet locked its data directory. */
@@ -55,7 +55,7 @@ export const INPUT_FILE_BYTES_MAX = 16 * 1024 * 1024;
 /** How long the completion in a shell waits for the names in the swarm. */
 export const COMPLETION_TIMEOUT_MS = 1_000;
 
-/** The same through a context, which may have to log in first. */
+/** The completion timeout through a context, which may have to log in first. */
 export const COMPLETION_SSH_TIMEOUT_MS = 3_000;
 
 /** How often `dial-stdio` reports the state of its node. A context changes to another manager after 4 s without a report. */
@@ -67,10 +67,10 @@ export const PING_TIMEOUT_MS = 20_000;
 /** How long `machine add` waits for a node to stop, to start, or to learn that it was removed. */
 export const MACHINE_WAIT_MS = 60_000;
 
-/** Releases that stay on a machine. The relay of an earlier one may still run. */
+/** The number of releases kept on a machine. The relay of an earlier one may still be running. */
 export const MACHINE_RELEASES_KEPT = 3;
 
-/** Time for which `deploy` waits for the first certificates of routes, and between two looks at them. */
+/** How long `deploy` waits for the first certificates of routes, and its polling interval. */
 export const CERTIFICATE_WAIT_MS = 30_000;
 export const CERTIFICATE_POLL_MS = 250;
 
@@ -81,7 +81,7 @@ export const AUTHOR_COLUMNS_MAX = 16;
 /** How long `restart` waits for the new tasks of one service. */
 export const RESTART_WAIT_MS = 600_000;
 
-/** How often `logs --follow` looks for new services, and opens broken streams again. */
+/** How often `logs --follow` polls for new services, and reopens broken streams. */
 export const LOGS_LOOK_INTERVAL_MS = 2_000;
 
 /** How long `cp` may take to copy to one task: a day. */
@@ -90,34 +90,34 @@ export const COPY_TIMEOUT_MS = 86_400_000;
 /** `deploy` and `doctor` wait this long for a connection to a published address. It allows for two lost packets. */
 export const REACH_CONNECT_MS = 3_500;
 
-/** They wait this long for the addresses of a name, and for the answer of a relay or an application. */
+/** How long `deploy` and `doctor` wait for a DNS lookup, or for the response of a relay or an application. */
 export const REACH_ANSWER_MS = 5_000;
 
-/** After a refusal, they ask again after each of these waits. */
+/** The retry delays after a probe is refused. */
 export const REACH_RETRIES_MS: readonly number[] = [50, 150, 300, 500];
 
-/** After a server error, `deploy` asks an application again after each of these waits. */
+/** The retry delays of `deploy` after an application returns a server error. */
 export const PAGE_RETRIES_MS: readonly number[] = [500, 1_500];
 
-/** The redirects of an application that it follows. */
+/** The maximum number of redirects that `deploy` follows. */
 export const PAGE_REDIRECTS_MAX = 3;
 
-/** The characters that it shows of each line of a failing task's output. */
+/** The number of characters that `deploy` shows per log line of a failing task. */
 export const PAGE_LOG_CHARS_MAX = 400;
 
-/** The lines that it shows of that output. */
+/** The number of log lines that `deploy` shows for a failing task. */
 export const PAGE_LOG_LINES = 15;
 
-/** `deploy` tries a port on this many nodes. Both commands try this many addresses of a name. */
+/** The number of nodes on which `deploy` probes a port, and of addresses per host name that `deploy` and `doctor` probe. */
 export const REACH_NODES_MAX = 5;
 
-/** The ports that they try on one node, and the host names that `deploy` tries. */
+/** The maximum number of ports probed per node, and of host names that `deploy` probes. */
 export const REACH_PORTS_MAX = 32;
 
 /** This many published ports in a row are a range, which gets one line. Only its first port is tried. */
 export const RANGE_PORTS_MIN = 5;
 
-/** The nodes, and the host names, that `doctor` tries at the same time. */
+/** The number of nodes, and of host names, that `doctor` probes concurrently. */
 export const REACH_AT_ONCE = 16;
 
 /** Items per node that `df` lists by size in a terminal. Smaller ones share one row, unless `--all` is given. */

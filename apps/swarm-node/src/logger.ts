@@ -3,7 +3,7 @@ import { pino } from "pino";
 
 export type LogLevel = keyof Logger | "silent";
 
-/** JSON would omit the name and message of an error. */
+/** Converts an error to plain data, because JSON would omit its name and message. */
 function errorFacts(error: unknown): unknown {
   if (!(error instanceof Error)) return error;
   const { name, message } = error;

@@ -17,7 +17,7 @@ export function readDurationMs(text: string): number | undefined {
   return parts.reduce((sum, [, count, unit = ""]) => sum + Number(count) * (UNIT_MS[unit] ?? 0), 0);
 }
 
-/** Returns Unix seconds, with all digits of the fraction: they identify an event. */
+/** Parses a time as Unix seconds. Keeps all fractional digits, because they identify an event. */
 export function readTime(text: string): string {
   if (/^\d{1,12}(\.\d{1,9})?$/.test(text)) return text;
   const agoMs = readDurationMs(text);
@@ -65,7 +65,7 @@ export function readCommandLine(words: readonly string[], after: string): readon
   );
 }
 
-/** An empty name is usually an unset variable of the shell. Only a command to run may have empty words. */
+/** Rejects empty arguments, which usually come from an unset shell variable. Only a command to run may contain them. */
 export function refuseEmptyArguments(command: Command): void {
   command.registeredArguments.forEach((argument, index) => {
     const values = [command.processedArgs[index] as unknown].flat();

@@ -22,7 +22,7 @@ const NAMES: Readonly<Record<string, (client: Client) => Promise<(string | undef
   node: async ({ nodes }) => (await nodes.list()).map(({ Description }) => Description.Hostname),
 };
 
-/** What the words before the cursor have said. */
+/** The parser state after the words before the cursor. */
 interface Position {
   command: Command;
   arguments: number;
@@ -79,7 +79,7 @@ async function candidatesAt(at: Position, last: string, io: CliIo): Promise<Cand
   return words.map((word) => [word]);
 }
 
-/** Names come from other nodes, and a shell inserts them unquoted. So those with special characters are left out. */
+/** Lists the names to complete. Omits those with special characters, because they come from other nodes and the shell inserts them unquoted. */
 async function namesOf(kind: string, { command, values }: Position, io: CliIo): Promise<string[]> {
   if (kind === "context") return [LOCAL, ...readContexts(io.env).all.map(({ name }) => name)];
   const short = await shortNames(kind, values, io);

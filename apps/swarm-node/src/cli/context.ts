@@ -47,14 +47,14 @@ export function dataDirectory({ dataDir }: GlobalOptions, io: CliIo): string {
   return dataDir ?? defaultDataDirectory(io.env);
 }
 
-/** Also accepts the form of `DOCKER_HOST`, which `swarm-node run` prints. @throws InvalidArgumentError */
+/** The path of the node's socket. Also accepts the form of `DOCKER_HOST`, which `swarm-node run` prints. @throws InvalidArgumentError */
 export function socketPath(options: GlobalOptions, io: CliIo): string {
   const path = namedSocket(options, io) ?? join(dataDirectory(options, io), "docker.sock");
   if (path === "") throw new InvalidArgumentError("--socket is empty.");
   return path;
 }
 
-/** The socket for client commands. A user who has never run a node means that of root, if there is one. */
+/** The socket for client commands. For a user who has never run a node, it is that of the node running as root, if any. */
 export function clientSocketPath(options: GlobalOptions, io: CliIo): string {
   const path = socketPath(options, io);
   const named = namedSocket(options, io) ?? options.dataDir ?? variable(io.env, "WAGGLE_DATA_DIR");
@@ -149,7 +149,7 @@ export class CliCommand extends Command {
   }
 }
 
-/** Runs `use` with a client of the node that the command's options select, then closes the client. So does Ctrl-C. */
+/** Runs `use` with a client of the node that the command's options select, then closes the client. Ctrl-C closes it too. */
 export async function withClient<T>(
   command: Command,
   io: CliIo,

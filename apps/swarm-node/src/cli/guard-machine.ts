@@ -6,7 +6,7 @@ import { type GlobalOptions, selectContext } from "./context.ts";
 /** Commands that always act on this machine. */
 const HERE = ["run", "demo", "systemd install", "systemd uninstall"];
 
-/** Commands that change one node, so that any manager of a context will not do. */
+/** Commands that change one specific node, and so cannot go to an arbitrary manager of a context. */
 const OF_ONE_NODE = ["init", "join", "leave", "restore"];
 
 /** Keeps a command from acting silently on another machine than its user may expect. @throws InvalidArgumentError */
@@ -19,7 +19,7 @@ export function guardMachine(command: Command, io: CliIo): void {
   else if (name === "unlock") requireSsh(name, selectContext(options, io));
 }
 
-/** Only working managers have a port for users. */
+/** Rejects a user's context: only working managers serve the TLS port for users. */
 function requireSsh(name: string, context: Context | undefined): void {
   if (context === undefined || !isUserContext(context)) return;
   throw new InvalidArgumentError(

@@ -81,7 +81,7 @@ export function addObjectCommands<T, Options>(
   return { ls, inspect, rm };
 }
 
-/** Removes objects and prints their names. As with docker, a refused one does not keep the others. */
+/** Removes objects and prints their names. As with docker, it continues if one is refused. */
 export async function removeEach(
   names: readonly string[],
   io: Pick<CliIo, "out">,

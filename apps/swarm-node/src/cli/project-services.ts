@@ -9,7 +9,7 @@ import { requireStack } from "./project.ts";
 /** How the commands of Compose name a service. */
 export const SERVICE_NAME = "service name in the Compose file, or full service name";
 
-/** @throws Error if the stack has none. */
+/** Lists the services of a stack. @throws Error if it has none. */
 export async function requireServices(client: Client, stack: string): Promise<ServiceJson[]> {
   const services = await servicesOfStack(client, stack);
   if (services.length > 0) return services;
@@ -42,7 +42,7 @@ export function readIndex(text: string): number {
   throw new InvalidArgumentError("The number of a replica is 1 or more.");
 }
 
-/** A task with a health check is `starting` until it is healthy. */
+/** The task states that allow `exec`. A task with a health check is `starting` until it is healthy. */
 const ENTERABLE = ["running", "starting"];
 
 /**

@@ -63,13 +63,13 @@ export function addReadingOptions<T extends Command>(command: T): T {
     .on("option:name", (name: string) => command.setOptionValue("projectName", name));
 }
 
-/** An empty name is usually an unset variable of the shell. It must not select the folder's own stack. */
+/** Rejects an empty project name. It usually comes from an unset shell variable, and must not select the folder's own stack. */
 function readProjectName(name: string): string {
   if (name === "") throw new InvalidArgumentError("The name of the stack is empty.");
   return name;
 }
 
-/** As with Compose, the options may also stand before the name of the command. */
+/** Collects the project options. As with Compose, they may also precede the command name. */
 function optionsOf(command: Command | null): ProjectOptions {
   if (command === null) return {};
   const [outer, own] = [optionsOf(command.parent), command.opts<ProjectOptions>()];
@@ -124,7 +124,7 @@ export async function isNamedByEnvFile(
   return (await compose.findProject({ ...options, envFiles: [] }))?.name !== name;
 }
 
-/** Refuses options of a project that stand before a command that would ignore them. */
+/** Rejects project options that precede a command that would ignore them. */
 export function refuseIgnoredProject(command: Command): void {
   if (hasProjectOptions(command) || command.parent === null || command.name() === "help") return;
   let root = command.parent;

@@ -33,7 +33,7 @@ export async function engineSocket(
   );
 }
 
-/** The same for a node, which keeps looking while there is no Engine. @throws InvalidArgumentError */
+/** Selects the Engine for a node, which keeps polling while there is none. @throws InvalidArgumentError */
 export async function engineOfNode(
   options: { readonly engine?: string; readonly takeDockerSocket: boolean },
   ownSocket: string,
@@ -117,7 +117,7 @@ export function userSettings(options: UserPortOptions): UserSettings {
   return { address: userAddr, dashboardAddress: dashboardHttpsAddr, publicNames: publicName };
 }
 
-/** The ports may open months later, so a typing error must show now. */
+/** Validates an address now, because its port may not open until months later. */
 function readAddress(text: string): string {
   if (isIP(text) === 6) return text;
   const [, host, port = "0"] =

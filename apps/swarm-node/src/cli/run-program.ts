@@ -11,7 +11,7 @@ for (const signal of ["SIGINT", "SIGTERM"] as const) {
   process.on(signal, () => interrupted.abort(signal));
 }
 process.stdout.on("error", (error) => {
-  // The reader wants no more, as in `swarm-node … | head`.
+  // The reader has closed the pipe, as in `swarm-node … | head`.
   if (["EPIPE", "ECONNRESET"].includes(codeOf(error))) process.exit(0);
   process.stderr.write(`swarm-node: the output is incomplete (${codeOf(error)}).\n`);
   process.exit(1);

@@ -170,7 +170,7 @@ async function findFullNames(
   });
 }
 
-/** A damaged Compose file in the folder must not stop a command with a full name. */
+/** Finds the command's project. An invalid Compose file must not stop a command that was given a full name. */
 async function projectOf(command: Command, io: CliIo): Promise<ProjectOutline | undefined> {
   try {
     return await findProject(command, io);

@@ -15,19 +15,19 @@ const WEB_PORT = /^(?:80|[3459]000|8\d{3})$/;
 /** What a command needs to read a stack after its deployment, and to print the result. */
 export type StackIo = CliIo & Pick<Deployment, "emit"> & { readonly client: Client };
 
-/** A route, a published port, or a range of ports, as this machine has found it. */
+/** The result of probing a route, a published port or a port range from this machine. */
 export interface AddressResult {
   /** The full name of the service. */
   readonly service: string;
-  /** Of a route, or of a port that usually serves HTTP. */
+  /** The URL of a route, or of a port that usually serves HTTP. */
   readonly url?: string | undefined;
   /** Such as `8080/tcp` or `2000-2004/udp`. Absent for a route. */
   readonly port?: string | undefined;
-  /** Whether it has answered this machine, with any status. */
+  /** Whether the address responded, with any status. */
   readonly answers: boolean;
   /** The HTTP status of a GET of `url`. Absent if no request was sent or answered. */
   readonly status?: number | undefined;
-  /** What is wrong, for people. */
+  /** A human-readable description of the problem. */
   readonly problem?: string | undefined;
 }
 
@@ -42,17 +42,17 @@ type Described = Omit<AddressResult, "service"> & { readonly text: string };
 
 export const NO_TASK = "the service has no running task";
 
-/** What the published ports of a stack do. */
+/** The probe results for a stack's published ports. */
 export interface Addresses extends AddressReport {
   /** One line for each port or range. */
   readonly text: string;
-  /** Those that are not down, the leader first. */
+  /** The nodes that are not down, the leader first. */
   readonly nodes: readonly NodeJson[];
   /** The services that have no task, by id. That is intended for jobs, and at scale 0. */
   readonly idle: ReadonlyMap<string, { readonly isIntended: boolean }>;
 }
 
-/** Only an address that has answered this machine "answers". */
+/** The verb that describes a result. It is "answers" only if the address responded to this machine. */
 export function verbOf(result: Pick<AddressResult, "answers" | "status">): string {
   if (!result.answers) return "is published";
   return isServerError(result) ? `answers with status ${result.status}` : "answers";
@@ -115,14 +115,14 @@ function isLeader({ ManagerStatus }: NodeJson): boolean {
   return ManagerStatus?.Leader === true;
 }
 
-/** Another program may have the port on some nodes. */
+/** Why a port is closed on a node. Another program may be using it. */
 function whyClosed({ Status }: NodeJson, port: PortJson): string | undefined {
   const key = `${port.PublishedPort}/${port.Protocol ?? "tcp"}`;
   return Status.Conditions?.find(({ Kind, Subject }) => Kind === "port" && Subject === key)
     ?.Message;
 }
 
-/** The ports of each part are closed on the same nodes. */
+/** Splits a range into parts whose ports are closed on the same nodes. */
 function splitByNodes(nodes: readonly NodeJson[], range: PortRange): PortRange[] {
   const parts = new Map<string, PortRange>();
   for (const port of range) {
@@ -157,7 +157,7 @@ async function describeRange(nodes: readonly NodeJson[], range: PortRange, visit
     : { ...result, problem, text: `${answers}, but not ${where}`, isOpen: true };
 }
 
-/** Such ports are open only on the nodes of the tasks. One task stands for all. */
+/** Describes host-mode ports, which are open only on the tasks' nodes. One task represents all of them. */
 async function describeHostPorts(
   client: Client,
   { ID: id, Spec: spec }: ServiceJson,

@@ -50,7 +50,7 @@ export async function valuesToImport(read: Values, options: LoadOptions): Promis
   );
 }
 
-/** Variables can be imported before the project is complete. */
+/** Loads the project if it is valid. Variables can be imported before it is complete. */
 function loadIfValid(options: LoadOptions): Promise<Project | undefined> {
   return loadProject(options).catch((error: unknown) => {
     if (isComposeError(error)) return undefined;

@@ -102,7 +102,7 @@ function factsOf(
   }: StackDataJson,
   fill: VolumeFill | undefined,
 ): string[] {
-  // A fill pins the volume to the node of the plan.
+  // Filling a volume pins it to the planned node.
   const on = Forecast === true && fill === undefined ? "probably on" : "on";
   const start = fill ? `filled from ${fill.folder.shown}, ${sizeText(fill.bytes)}` : "starts empty";
   const node = Pinned ? "no node yet" : "each node has its own";
@@ -116,7 +116,7 @@ function factsOf(
   ];
 }
 
-/** Unlike an age, a setting is not rounded. */
+/** Formats an interval. Unlike an age, it is not rounded. */
 function everyText(ms: number): string {
   if (ms > 86_400_000 && ms % 86_400_000 === 0) return `${ms / 86_400_000} days`;
   if (ms % 3_600_000 === 0) return `${ms / 3_600_000} h`;

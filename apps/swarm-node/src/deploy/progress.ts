@@ -12,7 +12,7 @@ import { renderData, renderPlan } from "./plan.ts";
 
 /** Returns a function that prints the events of a deployment. The plan goes to standard output, the rest to standard error. */
 export function createProgressPrinter(stack: string, io: CliIo): (event: DeployEvent) => void {
-  /** Different events can have the same text. By service, or for an import by the empty name. */
+  /** The last text printed per service, to suppress duplicates. Imports use the empty name. */
   const lastTexts = new Map<string, string>();
   return (event) => {
     const stream = event.type === "planned" || event.type === "data-planned" ? "out" : "err";

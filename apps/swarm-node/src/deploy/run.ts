@@ -1,4 +1,4 @@
-// What `deploy` and `stack rollback` add to `@waggle/deploy`: the question, the progress, and the addresses at the end.
+// What `deploy` and `stack rollback` add to `@waggle/deploy`: the confirmation prompt, the progress, and the addresses at the end.
 import { InvalidArgumentError } from "commander";
 import type { Client, FullClient } from "@waggle/client";
 import type { LoadOptions } from "@waggle/compose";

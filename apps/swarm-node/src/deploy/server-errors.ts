@@ -23,7 +23,7 @@ export async function describeServerErrors(
   return renderLines(lines.flat());
 }
 
-/** Of one running task. The log of the service also has the tasks of earlier releases. */
+/** The last log lines of one running task. The service's log would also include tasks of earlier revisions. */
 async function lastOutput({ tasks }: Client, service: string): Promise<string[]> {
   const signal = AbortSignal.timeout(REACH_ANSWER_MS);
   const lines: string[] = [];

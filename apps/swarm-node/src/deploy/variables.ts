@@ -15,7 +15,7 @@ import { describeError, renderLines } from "../io/output.ts";
 
 type Values = Readonly<Record<string, string>>;
 
-/** Asks the swarm for the values of a stack. */
+/** Fetches a stack's stored variables. */
 type ReadStored = (stack: string) => Promise<Values>;
 
 /** A project, and the stored values with which it was read. */
@@ -23,7 +23,7 @@ export interface StoredProject extends Project {
   readonly storedEnv: Values;
 }
 
-/** A manager of an earlier release lacks the route, and its swarm can have no variables. */
+/** Fetches a stack's stored variables. A manager of an earlier release lacks the endpoint, and so stores none. */
 export function storedValues({ variables }: FullClient, stack: string): Promise<Values> {
   return variables.values(stack).catch((error: unknown) => {
     if (isNotFound(error)) return {};
@@ -31,7 +31,7 @@ export function storedValues({ variables }: FullClient, stack: string): Promise<
   });
 }
 
-/** The name of the stack selects the stored variables, so it never depends on them. @throws ComposeError */
+/** Loads a project with its stored variables. The stack name selects them, so it never depends on them. @throws ComposeError */
 export async function readProject(
   options: LoadOptions,
   readStored: ReadStored,
@@ -53,7 +53,7 @@ export function readForDeployment(
   );
 }
 
-/** A mistake in the files shows also without a swarm. But a stored variable might have fixed it. */
+/** Adds errors in the Compose files to a failure. They can be found without a swarm, although a stored variable might have fixed them. */
 async function withMistakes(cause: unknown, options: LoadOptions): Promise<unknown> {
   try {
     await translateProject(await loadProject(options));
@@ -67,7 +67,7 @@ async function withMistakes(cause: unknown, options: LoadOptions): Promise<unkno
   }
 }
 
-/** A build or a question can take minutes. Old values would undo what a colleague has set and deployed meanwhile. */
+/** Fails if the stored variables have changed. A build or prompt can take minutes, and stale values would undo what a colleague has deployed meanwhile. */
 export async function requireSameVariables(
   { model, storedEnv: before }: StoredProject,
   readStored: ReadStored,

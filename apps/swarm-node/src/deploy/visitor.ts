@@ -8,13 +8,13 @@ import { type Obstacle, type Place, placeOf, tryPort } from "../reach/nodes.ts";
 import { visitPage } from "../reach/pages.ts";
 import { routePortsOf, type Visit, visitRoute } from "../reach/routes.ts";
 
-/** What an application has answered. Empty if it was not asked, or does not speak HTTP. */
+/** An application's HTTP response. Empty if no request was sent, or it does not speak HTTP. */
 export interface PageResult {
   readonly status?: number;
   readonly problem?: string;
 }
 
-/** Tries the addresses of a stack from this machine, and collects what is in the way. Beyond its limits, nothing answers. */
+/** Probes a stack's addresses from this machine, and collects connectivity problems. Addresses beyond the probe limits count as not responding. */
 export class Visitor {
   readonly #env: Environment;
   readonly #places = new Map<string, Promise<Place>>();
@@ -27,7 +27,7 @@ export class Visitor {
     this.#env = env;
   }
 
-  /** Of the first few nodes. */
+  /** The probe targets for the first few nodes. */
   placesOf(nodes: readonly NodeJson[]): Promise<Place[]> {
     return Promise.all(
       nodes.slice(0, REACH_NODES_MAX).map((node) => {
@@ -38,7 +38,7 @@ export class Visitor {
     );
   }
 
-  /** Resolves to the places that answer. UDP has no question that every server answers. */
+  /** Probes a port, and resolves to the nodes that respond. UDP is skipped, because no request works for every server. */
   async tryPort(places: readonly Place[], port: PortJson): Promise<Place[]> {
     const { PublishedPort: number, Protocol: protocol = "tcp", HostIP: only } = port;
     // The loopback of a server is not that of this machine.
@@ -54,7 +54,7 @@ export class Visitor {
     return answering;
   }
 
-  /** Resolves to whether it answers. */
+  /** Probes a route, and resolves to whether it responds. */
   async tryRoute(route: RouteJson, places: readonly Place[]): Promise<boolean> {
     if (!this.#visits.has(route.Host) && this.#visits.size < REACH_PORTS_MAX)
       this.#visits.set(route.Host, visitRoute(route, places));
@@ -63,7 +63,7 @@ export class Visitor {
     return visit?.answers === true;
   }
 
-  /** Call it after `tryRoute`. If the route's name does not lead to the swarm, this asks through a node. */
+  /** Requests a route's page; call it after `tryRoute`. If the host name does not lead to the swarm, the request goes directly to a node. */
   async askRoute(route: RouteJson, places: readonly Place[]): Promise<PageResult> {
     const visit = await this.#visits.get(route.Host);
     // The relay would answer these itself.
@@ -77,12 +77,12 @@ export class Visitor {
     return this.#ask(place.address, url, route);
   }
 
-  /** For a published port that has accepted a connection. */
+  /** Requests the page of a published port that has accepted a connection. */
   askPort(url: URL): Promise<PageResult> {
     return this.#ask(url.hostname.replaceAll(/[[\]]/g, ""), url);
   }
 
-  /** Silence is a problem only for a route, because a published port may not serve HTTP. */
+  /** Requests a page. No response is a problem only for a route, because a published port may not serve HTTP. */
   async #ask(address: string, url: URL, route?: RouteJson): Promise<PageResult> {
     if (++this.#pages > 2 * REACH_PORTS_MAX) return {};
     const page = await visitPage(address, url);

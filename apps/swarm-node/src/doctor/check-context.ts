@@ -27,7 +27,7 @@ import { checkFromOutside } from "./check-from-outside.ts";
 const MARK = "waggle-findings";
 const NEEDS_PASSWORD = "waggle-needs-password";
 
-/** Only root can check the files and the firewall of root's node. */
+/** Only root can check the files and the firewall of a node running as root. */
 const AS_OWNER =
   'as=; if [ -z "$WAGGLE_SOCKET" ] && [ -d /var/lib/waggle ] && [ "$(id -u)" -gt 0 ]; then if sudo -n true 2>/dev/null; then as="sudo -n -H";' +
   ` elif LC_ALL=C sudo -n -v 2>&1 | grep -q 'is required'; then echo ${NEEDS_PASSWORD}; fi; fi;`;
@@ -81,7 +81,7 @@ function readFindings({ address }: Ssh, output: string, failure: Error | undefin
   }));
 }
 
-/** Tries what the swarm of a context publishes. Without a manager that serves, the other checks say what is wrong. */
+/** Probes the published addresses of a context's swarm. If no manager responds, other checks report that. */
 export async function checkAddresses(context: Context, { env, signal }: CliIo): Promise<Finding[]> {
   const notTried = (error: unknown): Finding[] => {
     const message = `not tried from this machine: ${messageOf(error).replace(/\.$/, "")}`;
@@ -115,7 +115,7 @@ export async function checkUserContext(context: UserContext, io: CliIo): Promise
   ];
 }
 
-/** Commands work while one manager serves. */
+/** Downgrades a finding to a warning, because commands work as long as one manager responds. */
 function asWarning(finding: Finding, { name, credentials }: UserContext): Finding {
   if (finding.level === "ok") return finding;
   const forget = `swarm-node context rm ${name} ${finding.subject}`;

@@ -15,11 +15,11 @@ export interface CliIo {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Aborted by Ctrl-C. */
   readonly signal: AbortSignal;
-  /** Asks the user for a yes. Absent without a terminal. */
+  /** Prompts for confirmation. Absent without a terminal. */
   readonly confirm?: ((question: string) => Promise<boolean>) | undefined;
 }
 
-/** A variable of the environment. An empty one counts as unset. */
+/** Reads an environment variable. An empty one counts as unset. */
 export function variable(env: CliIo["env"], name: string): string | undefined {
   return env[name] === "" ? undefined : env[name];
 }
@@ -64,7 +64,7 @@ export function progressLines({ err }: Pick<CliIo, "err">): (line: string) => vo
   };
 }
 
-/** For `catch`: after Ctrl-C, replaces the error by a message about what goes on. */
+/** For `catch`: after Ctrl-C, replaces the error by a message about what continues in the background. */
 export function explainInterrupt({ signal }: CliIo, message: string): (cause: unknown) => never {
   return (cause) => {
     throw signal.aborted ? new Error(message, { cause }) : cause;

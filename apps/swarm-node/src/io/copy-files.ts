@@ -50,7 +50,7 @@ export async function download(
   }
 }
 
-/** The system's `tar` writes nothing outside of the folder, whatever the task sends. */
+/** Extracts an archive with the system's `tar`, which writes nothing outside of the folder, whatever the task sends. */
 async function unpack(archive: AsyncIterable<Uint8Array>, folder: string): Promise<void> {
   const tar = spawn("tar", [
     "-x",

@@ -3,7 +3,7 @@ import { LOCAL } from "@waggle/client/internal";
 import type { CliIo } from "./cli-io.ts";
 import { ago, renderLines, useCliTerms } from "./output.ts";
 
-/** Such as `ci (role deploy: shop, blog)`. */
+/** Formats a user, such as `ci (role deploy: shop, blog)`. */
 export function describeUser({ Name, Role, Stacks }: Omit<WhoAmIJson, "Managers">): string {
   const stacks = Stacks.length === 0 ? "" : `: ${Stacks.join(", ")}`;
   return `${Name || "the owner of the node's socket"} (role ${Role}${stacks})`;
@@ -39,7 +39,7 @@ export function renderFindings(findings: readonly FindingJson[]): string {
     .join("");
 }
 
-/** One line for each problem. Those of nodes are the same for many routes. */
+/** Renders each distinct problem as one line. Many routes share the problems of a node. */
 export function renderRouteProblems(routes: readonly RouteJson[]): string {
   const problems = routes.flatMap(({ Host, Certificate, Problems }) => {
     const text = Certificate?.Problem;

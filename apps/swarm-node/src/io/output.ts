@@ -91,7 +91,7 @@ export function collect(value: string, previous: readonly string[] = []): readon
 
 export { sizeText } from "@waggle/client/internal/images";
 
-/** What follows `docker` in the node's messages, and what follows `swarm-node` for the same. The first match counts. */
+/** Maps docker commands in the node's messages to their `swarm-node` equivalents. The first match wins. */
 const COMMANDS: readonly (readonly [RegExp, string])[] = [
   [/\bdocker swarm ca --rotate\b/g, "ca rotate"],
   [/\bdocker swarm update --autolock=true\b/g, "autolock on"],
@@ -101,10 +101,7 @@ const COMMANDS: readonly (readonly [RegExp, string])[] = [
   [/\bdocker (node|service|secret|config|network (?:create|ls|inspect|rm)|info|exec)\b/g, "$1"],
 ];
 
-/**
- * The node's messages name docker commands, because docker clients show them too. This replaces them with the commands
- * of `swarm-node`, removes gRPC codes, and shortens the names of images.
- */
+/** Rewrites a node's message for this CLI: replaces docker commands with those of `swarm-node`, removes gRPC codes, and shortens image names. Nodes name docker commands because docker clients show the same messages. */
 export function useCliTerms(message: string): string {
   return COMMANDS.reduce(
     (text, [docker, own]) => text.replaceAll(docker, `swarm-node ${own}`),

@@ -46,7 +46,7 @@ export async function readJson(path: string, io: Io): Promise<unknown> {
   }
 }
 
-/** Without a byte order mark, UTF-16 shows in the zero byte of its first character. */
+/** Detects the encoding. Without a byte order mark, a zero byte in the first character indicates UTF-16. */
 function encodingOf([first, second]: Buffer): string {
   if ((first === 0xff && second === 0xfe) || second === 0) return "utf-16le";
   return (first === 0xfe && second === 0xff) || first === 0 ? "utf-16be" : "utf-8";
@@ -57,7 +57,7 @@ function unreadable(path: string, reason: string): InvalidArgumentError {
   return new InvalidArgumentError(`cannot read ${name}: ${reason}. Nothing changed.`);
 }
 
-/** Reads one line. A terminal does not show it. */
+/** Reads one line, without echoing it in a terminal. */
 export async function readKey({ err, signal }: CliIo, prompt = "Unlock key"): Promise<string> {
   const { stdin: input } = process;
   if (input.isTTY) err(`${prompt}: `);

@@ -3,7 +3,7 @@ import { AUTHOR_COLUMNS_MAX, TABLE_COLUMNS } from "../limits.ts";
 import { ago, clip, renderLines, useCliTerms } from "./output.ts";
 import { isForTerminal, renderTable, type TableOptions, wrap } from "./table.ts";
 
-/** As `git describe --dirty` writes it. A question mark: it is not known whether the tree was clean. */
+/** Formats a commit like `git describe --dirty`. A question mark means that it is unknown whether the tree was clean. */
 function commitText({ Commit: commit, Clean: isClean }: RevisionSourceJson = {}): string {
   if (commit === undefined) return "";
   return commit.slice(0, 7) + (isClean === undefined ? "?" : isClean ? "" : "-dirty");

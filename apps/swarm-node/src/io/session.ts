@@ -2,7 +2,7 @@ import type { Session } from "@waggle/machines";
 import type { CliIo } from "./cli-io.ts";
 import { readKey } from "./read-file.ts";
 
-/** The terminal, for the work on the machines of a context. */
+/** Adapts the command line's I/O for operations on the machines of a context. */
 export function sessionOf(context: string, io: CliIo): Session {
   return {
     ...io,

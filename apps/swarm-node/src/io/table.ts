@@ -13,11 +13,11 @@ export interface TableOptions {
 
 const GAP = 2;
 const INDENT = "    ";
-/** The least width to which a column is cut. */
+/** The minimum width of a truncated column. */
 const WIDTH_MIN = 14;
 /** A last column up to this width always stays in its row. */
 const SHORT_WIDTH_MAX = 24;
-/** If less is left for a long last cell, it begins below its row. */
+/** The minimum width for wrapping the last cell in place. With less, it starts below its row. */
 const WRAP_WIDTH_MIN = 30;
 
 /** The columns that are cut first. Users seldom copy their values into commands. */
@@ -95,7 +95,7 @@ function fit(head: Row, wanted: readonly number[], columns: number): number[] {
   return widths;
 }
 
-/** Names differ at both ends, so their middle is left out. Images differ at their end. */
+/** Truncates a cell. Names differ at both ends, so they lose their middle. Images differ at the end, so they lose their start. */
 function cut(text: string, width: number, keepsOnlyEnd: boolean): string {
   if (widthOf(text) <= width) return text;
   const start = clip(text, keepsOnlyEnd ? 1 : Math.ceil(width / 2));

@@ -16,7 +16,7 @@ export class DetachedNode {
   readonly #pidFile: string;
   readonly #folder: string;
 
-  /** @param folder - Has the releases. */
+  /** @param folder - The folder that contains the releases. */
   constructor(folder: string, dataDirectory: string) {
     this.#folder = folder;
     this.logFile = join(dataDirectory, "node.log");
@@ -32,7 +32,7 @@ export class DetachedNode {
     );
   }
 
-  /** Its tasks continue. */
+  /** Stops the node. Its tasks keep running. */
   async stop(): Promise<void> {
     const { pid } = (await this.find()) ?? {};
     if (pid === undefined) return;
@@ -53,7 +53,7 @@ export class DetachedNode {
       await once(child, "spawn").finally(() => log.close());
       await writeFile(this.#pidFile, String(child.pid));
     } catch (cause) {
-      // No later run would find it.
+      // Kill the child, because no later run would find it.
       if (child.pid !== undefined) child.kill();
       throw notStarted(messageOf(cause));
     }

@@ -10,10 +10,7 @@ import {
 } from "@waggle/node/maintenance";
 import { formatAddress, parseAddress } from "@waggle/transport";
 
-/**
- * The options of `run` that take a node from an address that its machine has lost to the wanted one. `machine add` moves
- * other nodes later, but this one may neither start nor find a leader where it is.
- */
+/** The `run` options that move a node from an address that its machine has lost to the requested one. `machine add` moves other nodes later, but at a lost address a node may fail to start or to find a leader. */
 export async function optionsAfterLostAddress(
   dataDirectory: string,
   { advertiseAddr: given, listenAddr }: SetupRequest["wanted"] = {},

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { systemDisk } from "@waggle/node/internal";
 import { tryProgram } from "./system.ts";
 
-/** An update replaces the file at these paths. Elsewhere it often removes a folder with the version in its name. */
+/** Matches Node.js paths that survive an update. Elsewhere, an update often removes a folder named after the version. */
 const LASTING = /^\/usr\/(?:local\/)?bin\/[^/]+$/;
 
 /**

@@ -52,7 +52,7 @@ export async function setUpMachine(request: SetupRequest, io: CliIo): Promise<Se
     how ?? "A node runs there that this command did not start. Restart it yourself to update it.",
   ];
   if (!isRunning) await checkNode(request, io);
-  // Only now, so that the next run knows whether this one got as far.
+  // The launcher is written last, so that the next run knows whether this one got as far.
   await mkdir(dirname(launcher), { recursive: true });
   await writeWhole(launcher, (path) => writeFile(path, script, { mode: 0o755 }));
   await systemDisk.sync(dirname(launcher));

@@ -10,7 +10,7 @@ import { hasSystemd, provideSocketGroup, tryProgram } from "./system.ts";
 
 /** What is installed on this machine. */
 export interface Installation {
-  /** Has the releases. */
+  /** The folder that contains the releases. */
   readonly folder: string;
   /** The command that starts this release. */
   readonly program: readonly [string, string];
@@ -22,10 +22,7 @@ export interface Installation {
   readonly isRunning: boolean;
 }
 
-/**
- * Lets this release run as the node of this machine. Resolves to a sentence about how it runs, or to `undefined` if a node
- * runs that was started in another way.
- */
+/** Starts this release as the machine's node. Resolves to a message about how it runs, or to `undefined` if a node that was started in another way is running. */
 export async function startService(
   installation: Installation,
   io: CliIo,
@@ -71,7 +68,7 @@ export async function startService(
   );
 }
 
-/** A user's systemd ends with the last login, unless the user may linger. */
+/** Whether systemd keeps running after logout. A user's instance stops with the last session, unless lingering is enabled. */
 async function hasLastingSystemd(): Promise<boolean> {
   if (!hasSystemd()) return false;
   return (

@@ -24,7 +24,7 @@ export const NODE_WAIT: WaitOptions = { timeoutMs: MACHINE_WAIT_MS, pollMs: 100 
 
 const OWN_GROUP = "waggle";
 
-/** The options of `run` that give the socket of root's node to a group. By default it goes to `docker`, if that exists. */
+/** The options of `run` that give the socket of a node running as root to a group. By default it goes to `docker`, if that exists. */
 export async function provideSocketGroup(): Promise<string[]> {
   if ((await tryProgram("getent", "group", "docker")) !== undefined) return [];
   const found =

@@ -26,7 +26,7 @@ const OWN_FILES = [
 /** The images that nodes have created or named. */
 const OWN_IMAGE = /^waggle(?:\.invalid\/|-empty:)/;
 
-/** The part of `machine rm` that runs on the machine. Resolves to sentences for the user. */
+/** The part of `machine rm` that runs on the machine. Resolves to messages for the user. */
 export async function uninstallMachine(io: CliIo): Promise<string[]> {
   const [folder, data] = [installationFolder(), defaultDataDirectory(io.env)];
   await stopNode(folder, data, io);
@@ -39,7 +39,7 @@ export async function uninstallMachine(io: CliIo): Promise<string[]> {
     // Another node may have its socket there.
     await rmdir(dirname(sharedSocketOf(data))).catch(() => undefined);
     await removeSocketGroup();
-    // It stays if a node has died while it replaced its relay.
+    // The table is left behind if a node has died while it replaced its relay.
     await tryProgram("nft", "delete", "table", "inet", "waggle_pause");
   }
   const launcher = resolve(folder, "../../bin/swarm-node");

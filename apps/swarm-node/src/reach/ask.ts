@@ -1,4 +1,4 @@
-// Single questions to the network, from the machine of the user. Each has a deadline.
+// Network probes from the user's machine. Each has a timeout.
 import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
@@ -9,11 +9,11 @@ import { readExcerpt } from "@waggle/node/internal";
 import { codeOf } from "../errors.ts";
 import { REACH_ANSWER_MS, REACH_CONNECT_MS, REACH_RETRIES_MS } from "../limits.ts";
 
-/** With this query, a relay does not take the asker for a load balancer. */
+/** The relay's health endpoint. The query keeps the relay from treating the client as a load balancer. */
 const HEALTH = "/.well-known/waggle/health?once";
 const HEALTH_ANSWER = /^(?:ok|draining)\n$/;
 
-/** Why there is no answer. */
+/** Why a probe got no response. */
 export interface Failure {
   /** `port`: there is no connection. `request`: there is one, but no response. */
   readonly step: "port" | "request";
@@ -22,7 +22,7 @@ export interface Failure {
 }
 
 export interface SiteAnswer {
-  /** Whether it is that of Waggle's relay. */
+  /** Whether the response came from Waggle's relay. */
   readonly isRelay: boolean;
   /** Why this machine does not accept the certificate, as a code of OpenSSL or Node. */
   readonly distrust: string | undefined;
@@ -30,7 +30,7 @@ export interface SiteAnswer {
 
 export interface Page {
   readonly status: number;
-  /** Only of a redirect. */
+  /** The target of a redirect. */
   readonly location: string | undefined;
   /** The start of the text of a server error. Otherwise empty. */
   readonly excerpt: string;
@@ -49,7 +49,7 @@ export function askPort(host: string, port: number): Promise<Failure | undefined
   return repeated(() => withConnection(host, port, () => Promise.resolve(undefined)));
 }
 
-/** Asks for the relay's health check, which reaches no task. */
+/** Requests the relay's health check, which reaches no task. */
 export function askSite(address: string, url: URL): Promise<SiteAnswer | Failure> {
   const ask = async (plain: Socket): Promise<SiteAnswer> => {
     const { socket, response } = await get(plain, new URL(HEALTH, url));
@@ -63,7 +63,7 @@ export function askSite(address: string, url: URL): Promise<SiteAnswer | Failure
   return repeated(() => withConnection(address, portOfUrl(url), ask));
 }
 
-/** Asks the application at `address`, whatever the URL's name resolves to. */
+/** Requests a page from the application at `address`, whatever the URL's name resolves to. */
 export function askPage(address: string, url: URL): Promise<Page | Failure> {
   return withConnection(address, portOfUrl(url), async (plain) => {
     const { response } = await get(plain, url);
@@ -81,7 +81,7 @@ async function get(
   url: URL,
 ): Promise<{ socket: Socket; response: IncomingMessage }> {
   const servername = /^[\d.]+$|:/.test(url.hostname) ? "" : url.hostname;
-  // The certificate is judged afterwards, and the request has no secret.
+  // The certificate is verified afterwards, and the request has no secret.
   const tls = { socket: plain, servername, rejectUnauthorized: false };
   const socket = url.protocol === "https:" ? connectTls(tls) : plain;
   const sent = request({
@@ -122,7 +122,7 @@ async function withConnection<T>(
   }
 }
 
-/** A task that has just started may not listen yet, and a node may not have its route yet. */
+/** Retries a probe. A task that has just started may not listen yet, and a node may not have its route yet. */
 async function repeated<T extends object | undefined>(ask: () => Promise<T>): Promise<T> {
   const isEarly = ({ step, code }: Failure): boolean =>
     step === "port" ? code === "ECONNREFUSED" : code !== "ETIMEDOUT";

@@ -1,18 +1,18 @@
-// Tries the ports of nodes from the machine of the user.
+// Probes the ports of nodes from the user's machine.
 import { isIPv4 } from "node:net";
 import type { NodeJson } from "@waggle/client";
 import { type Environment, isPublicAddress } from "@waggle/client/internal";
 import { Ssh, sshAddressOf } from "@waggle/client/internal/machines";
 import { askName, askPort, type Failure } from "./ask.ts";
 
-/** A node, as the machine of the user sees it. */
+/** A node, with the address at which the user's machine reaches it. */
 export interface Place {
   readonly node: NodeJson;
   readonly name: string;
   readonly address: string;
 }
 
-/** Something that clients will probably meet too. */
+/** A connectivity problem that other clients probably have too. */
 export interface Obstacle {
   /** For the findings of `doctor`. */
   readonly check: "outside-port" | "outside-name" | "outside-certificate";
@@ -20,7 +20,7 @@ export interface Obstacle {
   readonly fix: string;
 }
 
-/** Nodes that use a private network among themselves serve their clients at the public address that ssh dials. */
+/** Finds the address to probe. Nodes that use a private network among themselves serve their clients at the public address that ssh dials. */
 export async function placeOf(node: NodeJson, env: Environment): Promise<Place> {
   const { Addr: own = "localhost" } = node.Status;
   const ssh = isPublicAddress(own) ? undefined : sshAddressOf(node);

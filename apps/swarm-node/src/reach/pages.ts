@@ -1,9 +1,9 @@
-// Asks an application for a page, as a visitor would.
+// Requests a page from an application, as a browser would.
 import { setTimeout as sleep } from "node:timers/promises";
 import { PAGE_REDIRECTS_MAX, PAGE_RETRIES_MS } from "../limits.ts";
 import { askPage, type Failure, isFailure, type Page } from "./ask.ts";
 
-/** Asks again after a server error, because the application may have just started. */
+/** Requests a page, and retries after a server error, because the application may have just started. */
 export async function visitPage(address: string, url: URL): Promise<Page | Failure> {
   for (const waitMs of PAGE_RETRIES_MS) {
     const page = await followRedirects(address, url);
@@ -13,7 +13,7 @@ export async function visitPage(address: string, url: URL): Promise<Page | Failu
   return followRedirects(address, url);
 }
 
-/** Follows only those that stay below the first URL. Others lead to another service, or out of the swarm. */
+/** Follows only redirects that stay below the first URL. Others lead to another service, or out of the swarm. */
 async function followRedirects(address: string, first: URL): Promise<Page | Failure> {
   for (let url = first, redirects = 0; ; redirects++) {
     const page = await askPage(address, url);

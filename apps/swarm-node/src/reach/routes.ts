@@ -1,4 +1,4 @@
-// Tries a route from the machine of the user: its name, its port and its certificate.
+// Probes a route from the user's machine: its host name, port and certificate.
 import { isIPv6 } from "node:net";
 import type { Client, RouteJson } from "@waggle/client";
 import { isNotFound } from "@waggle/client/internal";
@@ -14,7 +14,7 @@ export interface Visit {
   readonly obstacles: readonly Obstacle[];
 }
 
-/** What a machine without IPv6 gets for such an address. */
+/** The error codes for connecting to an IPv6 address from a machine without IPv6. */
 const NO_IPV6 = ["ENETUNREACH", "EHOSTUNREACH", "EADDRNOTAVAIL", "EAFNOSUPPORT"];
 
 export function listRoutes({ routes }: Client): Promise<RouteJson[]> {
@@ -48,7 +48,7 @@ export async function visitRoute(route: RouteJson, places: readonly Place[]): Pr
         : `this machine cannot look up the DNS record of ${route.Host} (${String(found)})`;
     const ofName =
       typeof found === "string" ? [{ check: "outside-name", message, fix } as const] : [];
-    // So the user learns of a closed port now, and not only after mending the name.
+    // So the user learns of a closed port now, and not only after fixing the DNS record.
     return {
       answers: false,
       obstacles: [...ofName, ...(await tryRoutePorts(route, servers.slice(0, 1)))],
@@ -84,7 +84,7 @@ export async function visitRoute(route: RouteJson, places: readonly Place[]): Pr
   };
 }
 
-/** None for a wildcard, whose names are unknown. Browsers resolve the names of `localhost` themselves. */
+/** Resolves a host name. Returns no addresses for a wildcard, whose names are unknown. Browsers resolve `localhost` names themselves. */
 async function addressesOf(host: string): Promise<string[] | string> {
   if (host.startsWith("*")) return [];
   return /(?:^|\.)localhost$/.test(host) ? ["127.0.0.1"] : askName(host);
@@ -100,9 +100,9 @@ async function tryRoutePorts(route: RouteJson, places: readonly Place[]): Promis
 /** One address of a route's name. */
 interface Target {
   readonly address: string;
-  /** Absent if it is not known as a node's. It may be that of a load balancer. */
+  /** The node with this address, if known. The address may belong to a load balancer instead. */
   readonly place: Place | undefined;
-  /** For a wrong record. */
+  /** The advice for a wrong DNS record. */
   readonly fix: string;
 }
 

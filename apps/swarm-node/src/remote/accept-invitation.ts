@@ -20,7 +20,7 @@ import { messageOf, unavailable } from "../errors.ts";
 import type { CliIo } from "../io/cli-io.ts";
 
 /**
- * Makes a key, has the managers add it to the invited user, and stores the context. The key is on disk before it is sent. So
+ * Generates a key, has the managers add it to the invited user, and stores the context. The key is on disk before it is sent. So
  * after a lost answer, the same call finds that the managers already know it.
  * @param given - Addresses that are tried before those of the invitation.
  */
@@ -92,7 +92,7 @@ async function fetchAuthority(
   }
 }
 
-/** Nothing is sent on this connection, because nothing is verified yet. @throws MachineFailure */
+/** Fetches a manager's CA certificate. Nothing is sent on this connection, because nothing is verified yet. @throws MachineFailure */
 async function authorityAt(
   address: contexts.TlsAddress,
   fingerprint: string,
@@ -109,7 +109,7 @@ async function authorityAt(
       const authority = new X509Certificate(raw).toString();
       if (authorityFingerprint(authority) === fingerprint) return authority;
     } catch {
-      // It has shown no authority.
+      // The server presented no CA certificate.
     }
     throw new MachineFailure(address, "it is not a manager of the swarm in the invitation.");
   } finally {

@@ -56,14 +56,14 @@ export async function uninstallUnit(target: SystemdTarget): Promise<boolean> {
   const file = join(target.folder, UNIT);
   if ((await readUnit(file)) === undefined) return false;
   await systemctl(target, "disable", "--now", UNIT);
-  // Ends only its own process. Units of earlier releases did not start it.
+  // Stopping the tasks' unit kills only its main process, not the tasks. Units of earlier releases did not start it.
   await systemctl(target, "stop", TASKS_UNIT).catch(() => undefined);
   await rm(file);
   await systemctl(target, "daemon-reload");
   return true;
 }
 
-/** `undefined` if there is none. @throws NodeError `invalid-argument` if it was not written by this program. */
+/** Reads the installed unit, or returns `undefined` if there is none. @throws NodeError `invalid-argument` if it was not written by this program. */
 export async function readUnit(file: string): Promise<string | undefined> {
   let content: string;
   try {
@@ -124,7 +124,7 @@ export async function notifyReady({ env, err }: CliIo): Promise<void> {
   try {
     await run("systemd-notify", "--ready");
   } catch (error) {
-    // Debian's policy of SELinux gives the program a domain that cannot reach systemd. With runcon it keeps the node's.
+    // Debian's SELinux policy runs systemd-notify in a domain that cannot reach systemd. With runcon, it stays in the node's domain.
     await run("runcon", "--role=system_r", "systemd-notify", "--ready").catch(() =>
       err(`cannot notify systemd that the node is ready: ${messageOf(error)}\n`),
     );

@@ -16,7 +16,7 @@ export interface UnitOptions {
 /** Returns the systemd unit of a node. @throws NodeError `invalid-argument` */
 export function renderUnit({ command, target }: UnitOptions): string {
   const systemdRun = target === "default.target" ? "systemd-run --user" : "systemd-run";
-  // It would take such a path for a variable.
+  // `env` would read a path that contains "=" as a variable assignment.
   const env = command[0]?.includes("=") === true ? [] : ["/usr/bin/env"];
   return `${UNIT_MARK}
 # To change it, use \`systemctl edit\`, or install it again with other options.

@@ -37,7 +37,7 @@ export function addAlertCommands(program: CliCommand, io: CliIo): void {
     .alias("remove")
     .clientAction(async (client) => {
       await client.alerts.remove();
-      io.out("The swarm sends no alerts and no signs of life.\n");
+      io.out("The swarm sends no alerts and no heartbeats.\n");
     });
 }
 

@@ -1,4 +1,4 @@
-// The output of several services at once.
+// Prints the logs of several services concurrently.
 import { setTimeout as sleep } from "node:timers/promises";
 import { type FoundLineJson, type FullClient, isClientError } from "@waggle/client";
 import type { CliIo } from "../../io/cli-io.ts";
@@ -15,11 +15,11 @@ interface Source {
 
 interface Selection {
   readonly sources: readonly Source[];
-  /** Finds them again. A deployment may have added or replaced some. */
+  /** Lists the sources again. A deployment may have added or replaced some. */
   readonly list: () => Promise<readonly Source[]>;
 }
 
-/** With `follow`, it goes on until Ctrl-C, or until none of the sources is left. */
+/** Prints the logs of all sources. With `follow`, continues until Ctrl-C, or until no source is left. */
 export async function printAllLogs(
   client: FullClient,
   selection: Selection,
@@ -34,7 +34,7 @@ export async function printAllLogs(
   await Promise.all(reads);
 }
 
-/** The stream of a service includes its later tasks. This adds later services, and opens a stream again that has broken. */
+/** Follows logs, picks up new services, and reopens broken streams. A service's stream already includes its new tasks. */
 async function followLogs(
   client: FullClient,
   { sources, list }: Selection,

@@ -58,7 +58,7 @@ async function isLocked(client: Client): Promise<boolean> {
   return (await client.info()).Swarm.LocalNodeState === "locked";
 }
 
-/** A machine that fails does not keep the others locked. */
+/** Unlocks all managers of a context, and continues if one of them fails. */
 async function unlockContext({ name, machines }: Context, io: CliIo): Promise<void> {
   const { withManagers } = await import("@waggle/client/internal/machines");
   let key: Promise<string> | undefined;

@@ -2,7 +2,7 @@ import { Argument } from "commander";
 import type { CliIo } from "../../io/cli-io.ts";
 import type { CliCommand } from "../context.ts";
 
-/** Each script passes the line up to the cursor to `swarm-node complete`. Without an answer, it completes file names. */
+/** Each script passes the line up to the cursor to `swarm-node complete`. If that prints nothing, it completes file names. */
 const SCRIPTS = {
   bash: `_swarm_node() {
   local word _

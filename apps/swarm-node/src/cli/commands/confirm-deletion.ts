@@ -1,4 +1,4 @@
-// In a terminal, each command that deletes data names them with their size, and asks. Scripts are not asked.
+// Confirmation prompts that list the data a command would delete, with its size. They appear only in a terminal.
 import type { Client, VolumeRestores, PinnedVolumeJson, VolumeCopyJson } from "@waggle/client";
 import { isNotFound } from "@waggle/client/internal";
 import type { CliIo } from "../../io/cli-io.ts";
@@ -8,7 +8,7 @@ import { copiesOf, nodeText } from "./volume-table.ts";
 /** The help of `--yes`. */
 export const SKIP_QUESTION = "do not prompt for confirmation";
 
-/** What the questions need of a command. */
+/** The parts of a command that a confirmation prompt needs. */
 export interface Asking {
   readonly client: {
     readonly volumes: Pick<Client["volumes"], "list"> & Partial<Pick<VolumeRestores, "history">>;
@@ -24,11 +24,11 @@ export function asks({ io, yes }: Pick<Asking, "io" | "yes">): boolean {
   return !yes && io.confirm !== undefined;
 }
 
-/** Before all copies of these volumes are deleted. Resolves to whether there was something to ask. @throws after a no. */
+/** Confirms the deletion of all copies of these volumes. Resolves to whether it prompted. @throws if the user declines. */
 export async function confirmVolumeRemoval(
   asking: Asking,
   names: readonly string[],
-  question = "Delete these data?",
+  question = "Delete this data?",
 ): Promise<boolean> {
   const volumes = await measuredVolumes(asking);
   const lines = volumes
@@ -39,7 +39,7 @@ export async function confirmVolumeRemoval(
   return lines.length > 0;
 }
 
-/** Before the copies of these volumes on one node are deleted. @throws after a no. */
+/** Confirms the deletion of these volumes' copies on one node. @throws if the user declines. */
 export async function confirmCopyRemoval(
   asking: Asking,
   names: readonly string[],
@@ -48,17 +48,17 @@ export async function confirmCopyRemoval(
   if (!asks(asking)) return;
   const { ID: nodeId } = await asking.client.nodes.inspect(node);
   const lines = (await measuredVolumes(asking))
-    // The managers refuse to delete the present data in this way.
+    // The managers refuse to delete the current data in this way.
     .filter(({ Name, Node }) => names.includes(Name) && Node?.ID !== nodeId)
     .flatMap((volume) => copyLines(volume, nodeId));
   await confirm(asking, {
     heading: "This permanently deletes:",
     lines,
-    question: "Delete these data?",
+    question: "Delete this data?",
   });
 }
 
-/** Before `volume move --replace`, which also applies to the volumes that move with this one. @throws after a no. */
+/** Confirms `volume move --replace`, including the volumes that move with this one. @throws if the user declines. */
 export async function confirmReplacingMove(
   asking: Asking,
   name: string,
@@ -75,11 +75,11 @@ export async function confirmReplacingMove(
   await confirm(asking, {
     heading: "The move permanently deletes:",
     lines,
-    question: "Replace these data?",
+    question: "Replace this data?",
   });
 }
 
-/** Before `volume import --replace`. Without `node`, the import goes to the volume's node. @throws after a no. */
+/** Confirms `volume import --replace`. `node` defaults to the volume's node. @throws if the user declines. */
 export async function confirmReplacingImport(
   asking: Asking,
   name: string,
@@ -94,11 +94,11 @@ export async function confirmReplacingImport(
   await confirm(asking, {
     heading: "The import permanently deletes:",
     lines,
-    question: "Replace these data?",
+    question: "Replace this data?",
   });
 }
 
-/** Before a node is removed by force. Its files stay on its disk, but the swarm cannot reach them. @throws after a no. */
+/** Confirms the forced removal of a node. Its files stay on its disk, but the swarm cannot reach them. @throws if the user declines. */
 export async function confirmNodeRemoval(asking: Asking, node: string): Promise<void> {
   if (!asks(asking)) return;
   const { ID: nodeId } = await asking.client.nodes.inspect(node);
@@ -115,7 +115,7 @@ export async function confirmNodeRemoval(asking: Asking, node: string): Promise<
       ...new Set([...(isLastCopy ? standbyLines(volume) : []), ...pointLines(volume, nodeId)]),
     ];
   });
-  const heading = "The swarm loses these data, which stay on the disk of the machine:";
+  const heading = "The swarm loses this data, which stays on the machine's disk:";
   await confirm(asking, { heading, lines, question: "Remove the node?" });
 }
 
@@ -125,7 +125,7 @@ export function emptyIfUnsupported(error: unknown): PinnedVolumeJson[] {
   throw error;
 }
 
-/** The copies on the node that have points in time of the volume. */
+/** Describes the copies on the node that contain recovery points of the volume. */
 export function pointLines(volume: PinnedVolumeJson, nodeId: string): string[] {
   const OtherStores = volume.OtherStores?.filter(({ Node }) => Node.ID === nodeId);
   const current = volume.Standby?.Points?.Node.ID === nodeId ? standbyLines(volume) : [];
@@ -134,7 +134,7 @@ export function pointLines(volume: PinnedVolumeJson, nodeId: string): string[] {
 
 interface Deletion {
   readonly heading: string;
-  /** One for each copy. Without a line, there is no question. */
+  /** One line per copy. If there are none, the prompt is skipped. */
   readonly lines: readonly string[];
   readonly question: string;
 }
@@ -146,7 +146,7 @@ async function confirm({ io }: Asking, { heading, lines, question }: Deletion): 
     throw new Error("the answer was no. Nothing changed.");
 }
 
-/** Empty if the command does not ask, since the nodes need time to count. */
+/** Lists volumes with their sizes. Measuring is slow, so the list is empty if the command will not prompt. */
 async function measuredVolumes(asking: Asking): Promise<readonly PinnedVolumeJson[]> {
   return asks(asking) ? asking.client.volumes.list({ all: true, size: true }) : [];
 }
@@ -187,7 +187,7 @@ function standbyLines({ Name, Standby }: PinnedVolumeJson): string[] {
   ];
 }
 
-/** Copies that the swarm has only found stay. */
+/** Describes the volume's other copy stores. Those that the swarm has only discovered are not deleted. */
 function earlierLines({ Name, OtherStores = [] }: PinnedVolumeJson): string[] {
   return OtherStores.filter(({ Until }) => Until !== undefined).map(
     ({ Node }) =>
@@ -195,7 +195,7 @@ function earlierLines({ Name, OtherStores = [] }: PinnedVolumeJson): string[] {
   );
 }
 
-/** For the names that mean a standby copy, such as `waggle-copy-ID`. */
+/** Describes the standby copies among the names, such as `waggle-copy-ID`. */
 async function storeLines(
   { client }: Asking,
   volumes: readonly PinnedVolumeJson[],
@@ -219,7 +219,7 @@ async function storeLines(
   return lines;
 }
 
-/** The pin of a path of the host. No command deletes its files. */
+/** Whether the name is a pinned host path. No command deletes its files. */
 function isPath(name: string): boolean {
   return name.includes(":");
 }

@@ -87,7 +87,7 @@ async function remove(name: string, addresses: readonly string[], io: CliIo): Pr
   if (before === name && machines.length === 0) io.out(describeUse(contexts.LOCAL, io));
 }
 
-/** Commander adds the name of the argument only to its own kind of error. */
+/** Validates a context name. Commander adds the argument's name only to its own error class. */
 function contextName(text: string): string {
   try {
     return contexts.readContextName(text);

@@ -10,7 +10,7 @@ interface CopyOptions {
   readonly archive: boolean;
 }
 
-/** As with docker, a path that begins with `/` or `.` is one of this machine, also if it has a colon. */
+/** Matches `TASK:PATH`. As with docker, a path that begins with `/` or `.` is local, even if it contains a colon. */
 const IN_TASK = /^([^/.:][^/:]*):(.*)$/s;
 
 /** `cp` */

@@ -28,7 +28,7 @@ export function addDashboardCommand(program: CliCommand, io: CliIo): void {
     });
 }
 
-/** Resolves to a link for this machine. Its port keeps the process alive. */
+/** Forwards a local port to the dashboard, and resolves to its link. The listener keeps the process alive. */
 async function forwardDashboard(context: SshContext, io: CliIo): Promise<string> {
   const { Ssh, withMachines } = await import("@waggle/client/internal/machines");
   const { forwardPort } = await import("../../remote/forward-port.ts");
@@ -42,7 +42,7 @@ async function forwardDashboard(context: SshContext, io: CliIo): Promise<string>
   });
 }
 
-/** The option of `run`. */
+/** The `--dashboard-addr` option of `run`. */
 export function dashboardOption(): Option {
   return new Option(
     "--dashboard-addr <address>",
@@ -76,11 +76,11 @@ export function dashboardSettings(
   };
 }
 
-/** Only a terminal gets the token: other users may be able to read a log. */
+/** Prints the dashboard link. The token is included only in a terminal, because other users may be able to read a log. */
 function printLink(link: string): void {
   const shown = isatty(STDOUT)
     ? link
     : `${new URL(link).origin} (\`swarm-node dashboard\` prints the link with its token)`;
-  // Not `process.stdout`, whose errors end the process. The reader may have gone long ago.
+  // Avoids `process.stdout`, whose errors exit the process. The reader may have closed the pipe long ago.
   write(STDOUT, `dashboard: ${shown}\n`, () => undefined);
 }

@@ -39,7 +39,7 @@ function deployProject(
   });
 }
 
-/** Standard output gets one document, also if no manager answers. */
+/** Runs `deploy --json`. Prints exactly one JSON document, even if no manager responds. */
 async function deployForScript(command: CliCommand, flags: DeployFlags, io: CliIo): Promise<void> {
   const report = new (await import("../../deploy/json-report.ts")).JsonReport();
   try {

@@ -5,7 +5,7 @@ import { isForTerminal, renderTable, type TableOptions } from "../../io/table.ts
 import { DF_ITEM_BYTES_MIN, DF_ITEMS_MAX } from "../../limits.ts";
 import type { CliCommand } from "../context.ts";
 
-/** How to free the room of each kind. */
+/** How to free disk space, by kind of item. */
 const ADVICE: readonly (readonly [kind: string, text: string])[] = [
   [
     "volume",
@@ -39,7 +39,7 @@ const ADVICE: readonly (readonly [kind: string, text: string])[] = [
   ["state", "the manager needs it, and compacts it by itself"],
 ];
 
-/** The swarm may be the smallest user of a full disk. */
+/** Advice for files outside the swarm, which may use most of a full disk. */
 const OTHER_FILES =
   "  other files: on the node, `sudo du -xah DISK | sort -h | tail -n 30` lists the largest";
 
@@ -63,7 +63,7 @@ export function addDfCommand(program: CliCommand, io: CliIo): void {
     });
 }
 
-/** The disks, their contents, the ways to free these, and what is missing. */
+/** Renders the disks, their usage, advice on freeing space, and warnings. */
 export function renderDisks(reports: readonly NodeDisksJson[], options: DfOptions = {}): string {
   const isTerminal = isForTerminal(options);
   const nodes =

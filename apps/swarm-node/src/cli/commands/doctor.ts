@@ -113,6 +113,6 @@ async function checkSwarmNetwork(
     DOCTOR_PATHS_AT_ONCE,
     (to) => client.nodes.checkPath(from, to),
   );
-  // The findings on the first node come with each path.
+  // Every path repeats the findings about the first node, so remove duplicates.
   return [...new Map(results.flat().map((each) => [JSON.stringify(each), each])).values()];
 }

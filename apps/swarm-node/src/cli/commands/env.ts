@@ -54,7 +54,7 @@ export function addEnvCommands(program: CliCommand, io: CliIo): void {
   for (const command of [env, ...env.commands]) addProjectOptions(command);
 }
 
-/** For the end of `stack rm`, which has succeeded also if this request fails. */
+/** Describes the variables that remain after `stack rm`. Ignores errors, because the removal has already succeeded. */
 export async function describeKeptVariables(
   { variables }: FullClient,
   stack: string,
@@ -85,7 +85,7 @@ async function readAssignments(words: readonly string[], io: CliIo): Promise<Map
   return values;
 }
 
-/** A single line loses the end that `echo` adds. Several lines keep theirs, which a private key needs. */
+/** Reads a value from standard input. Strips the trailing newline of a single line, which `echo` adds. Multi-line values keep theirs, because private keys need it. */
 async function readValue(io: CliIo): Promise<string> {
   const text = process.stdin.isTTY ? await readKey(io, "Value") : await readText("-", io);
   const value = text.replace(/^(.*)\r?\n$/, "$1");

@@ -62,7 +62,7 @@ export function addExecCommand(program: CliCommand, io: CliIo): void {
     });
 }
 
-/** With the name of a service, the command gets the input, and a terminal if there is one. */
+/** Applies Compose's defaults for a service name: attach stdin, and allocate a TTY in a terminal. */
 function asCompose(options: ExecOptions): ExecFlags {
   const { detach, interactive, tty = !detach && isatty(0) && isatty(1) } = options;
   return { ...options, tty, interactive: interactive || !tty || isatty(0) };
@@ -96,7 +96,7 @@ async function runExec(
   }
 }
 
-/** A name that is no task goes to the Docker Engine, so the error is about containers. */
+/** Adds advice to an error. A name that matches no task is passed to the Docker Engine, whose error mentions only containers. */
 async function withAdvice(error: unknown, client: Client): Promise<unknown> {
   if (!isClientError(error) || error.code !== "refused") return error;
   const isManager = (await client.info()).Swarm.ControlAvailable;
@@ -110,7 +110,7 @@ async function withAdvice(error: unknown, client: Client): Promise<unknown> {
 
 async function copyStreams(exec: Exec, { tty, interactive }: ExecFlags): Promise<void> {
   const { stdin, stdout } = process;
-  // It fails if the command has just ended.
+  // Resizing fails if the command has just exited.
   const resize = (): void => void exec.resize(stdout.rows, stdout.columns).catch(() => undefined);
   if (tty) stdout.on("resize", resize);
   if (tty && interactive) stdin.setRawMode(true);
@@ -119,7 +119,7 @@ async function copyStreams(exec: Exec, { tty, interactive }: ExecFlags): Promise
     for await (const { stream, data } of exec.output)
       if (!process[stream].write(data)) await once(process[stream], "drain");
   } catch {
-    // The caller asks whether the command has ended.
+    // The caller checks whether the command has exited.
   } finally {
     stdout.off("resize", resize);
     if (tty && interactive) stdin.setRawMode(false);

@@ -155,7 +155,7 @@ const RESULTS: Partial<Record<JobRunJson["State"], string>> = {
   replaced: "was stopped",
 };
 
-/** Prints what the tasks of a run have written, one task after the other. A task that cannot be read stops no other. */
+/** Prints the logs of a run, one task at a time. Continues if a task's log cannot be read. */
 async function printRunLogs(
   client: FullClient,
   { TaskIDs: ids, Message: message }: JobRunJson,

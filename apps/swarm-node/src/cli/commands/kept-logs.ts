@@ -1,4 +1,4 @@
-// Logs by name, which include those of removed services and stacks.
+// Log searches by name, which include the retained logs of removed services and stacks.
 import type { Command } from "commander";
 import type { FullClient, LogSearchOptions, PrunedLogsJson } from "@waggle/client";
 import { hasReason } from "@waggle/client/internal";
@@ -7,12 +7,12 @@ import { oneLine, sizeText } from "../../io/output.ts";
 import { givenStack, requireStack } from "../project.ts";
 import { type LogOptions, printFound } from "./log-output.ts";
 
-/** Whether the user asks about the past. Otherwise a name that is in use means only its present services. */
+/** Whether the options request a search of past logs. Otherwise a name that is in use selects only its current services. */
 export function isSearch({ follow, grep, since, tail = "all" }: LogOptions): boolean {
   return !follow && (grep !== undefined || (since !== undefined && tail === "all"));
 }
 
-/** `unsupported`: the manager runs an earlier release, and nothing was printed. */
+/** Prints the results of a log search. `unsupported` means that the manager runs an earlier release, and nothing was printed. */
 export async function printSearch(
   client: FullClient,
   selection: Pick<LogSearchOptions, "stack" | "names">,
@@ -32,7 +32,7 @@ export async function printSearch(
   }
 }
 
-/** Prints what nodes have kept under a name that no service or task has. Resolves to whether there was a line. */
+/** Prints the retained logs for a name that no service or task has. Resolves to whether there was a line. */
 export async function printRemoved(
   client: FullClient,
   { name, command }: { readonly name: string; readonly command: Command },

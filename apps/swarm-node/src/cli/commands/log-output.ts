@@ -14,7 +14,7 @@ export interface LogOptions extends FormatOptions {
   readonly raw?: boolean;
   /** `false` after `--no-color`. */
   readonly color?: boolean;
-  /** What stands before each line. Default: replica, task and node. */
+  /** Returns the prefix of a line. Default: replica, task and node. */
   readonly prefixOf?: (line: FoundLineJson) => string;
   /** Whether to print a line. Default: all. */
   readonly includes?: (line: FoundLineJson) => boolean;
@@ -25,7 +25,7 @@ export interface LogOptions extends FormatOptions {
 /**
  * Prints each line to the stream that its task used. JSON is one object per line, on standard output. Resolves to whether
  * there was a line.
- * @throws Error at the end, if logs of present tasks are missing.
+ * @throws Error at the end, if logs of current tasks are missing.
  */
 export async function printFound(
   entries: AsyncIterable<FoundLineJson | MissingLogsJson>,

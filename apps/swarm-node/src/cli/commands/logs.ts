@@ -109,7 +109,7 @@ async function printProjectLogs(
   await printAllLogs(client, { sources, list }, shown(sources), io);
 }
 
-/** `notFound` is the error for an unknown stack, if the name may be something else. */
+/** Prints a stack's logs. `notFound` replaces the error for an unknown stack, if the name may mean something else. */
 export async function printStackLogs(
   client: FullClient,
   { stack, notFound }: { readonly stack: string; readonly notFound?: Error },
@@ -134,7 +134,7 @@ export async function printStackLogs(
 }
 
 /**
- * Such as `web.1`, padded to one width. Services of several stacks keep their full names. A terminal and `--grep` also get
+ * Creates line prefixes such as `web.1`, padded to one width. Services of several stacks keep their full names. A terminal and `--grep` also get
  * the id of the task. Scripts rely on the prefix, so in a pipe a note on standard error marks each further task of a replica.
  */
 function createPrefixes(

@@ -90,18 +90,18 @@ function warnOfManagerCount(count: number | undefined, io: CliIo): void {
   if (warning !== undefined) io.err(`Warning: ${warning}\n`);
 }
 
-/** The API omits the host name of a node that has not described itself. The commands promise an empty one. */
+/** Fills in an empty host name, which the command's output promises. The API omits it until a node has described itself. */
 function withHostname(node: NodeJson): NodeJson {
   return { ...node, Description: { Hostname: "", ...node.Description } };
 }
 
-/** Without `force`, the managers refuse a node with pinned volumes, and name them. */
+/** Removes a node. Without `force`, the managers refuse if it has pinned volumes, and list them. */
 async function removeNode(client: Client, name: string, force: boolean, io: CliIo): Promise<void> {
   const volumes = await client.volumes.list().catch(emptyIfUnsupported);
   const id = volumes.length === 0 ? name : (await client.nodes.inspect(name)).ID;
   await client.nodes.remove(id, { force });
   for (const line of volumes.flatMap((volume) => pointLines(volume, id)))
-    io.err(`The swarm has lost ${oneLine(line)}. These data stay on the disk of the machine.\n`);
+    io.err(`The swarm has lost ${oneLine(line)}. The data stays on the machine's disk.\n`);
   for (const { Name: volume, Standby } of volumes.filter(({ Node: node }) => node?.ID === id))
     io.err(
       `Volume ${volume} was on this node, so its tasks wait.` +

@@ -22,14 +22,14 @@ interface OnceFlags {
   readonly user?: string;
   readonly workdir?: string;
   readonly entrypoint?: readonly string[];
-  /** Absent: if the input and the output are terminals. */
+  /** Whether to allocate a TTY. Default: if stdin and stdout are terminals. */
   readonly tty?: boolean;
 }
 
 const INTERRUPTED_EXIT_CODE = 130;
-/** As for a program that SIGPIPE has ended. */
+/** The exit code of a program killed by SIGPIPE. */
 const CLOSED_PIPE_EXIT_CODE = 141;
-/** As with ssh: the command has succeeded, but a part of its output is missing. */
+/** The exit code if the command succeeded but some output is missing, as with ssh. */
 const INCOMPLETE_EXIT_CODE = 255;
 
 /** `swarm-node once` */
@@ -89,7 +89,7 @@ function configOf(argv: readonly string[], flags: OnceFlags): Omit<OneOffConfigJ
   };
 }
 
-/** A deployed service is used as it runs. Any other one is read from the project, and its image is built or uploaded. */
+/** Finds the service for a one-off command. A deployed service is used as it is. Any other one is read from the project, and its image is built or uploaded. */
 async function findService(
   command: Command,
   key: string,
@@ -135,7 +135,7 @@ async function findService(
   return { Service, Stack };
 }
 
-/** A rollback removes a job that has not ended. The folder may still have the revision that failed. */
+/** Whether a rollback has removed this job before it finished. The folder may still have the revision that failed. */
 async function isCancelledJob(client: Client, stack: string, name: string): Promise<boolean> {
   const found = (await client.stacks.list()).find(({ Name }) => Name === stack);
   return (
@@ -178,7 +178,7 @@ async function copyStreams(oneOff: OneOff, tty: boolean, signal: AbortSignal): P
   const { stdin, stdout } = process;
   const resize = (): void => void oneOff.resize(stdout.rows, stdout.columns);
   const failed = new AbortController();
-  // The program's own listener would exit at once, and leave the command running.
+  // The program's own listener would exit immediately, and leave the command running.
   stdout.removeAllListeners("error").on("error", (error) => {
     failed.abort(error);
     void oneOff.remove();

@@ -86,7 +86,7 @@ export function addPlanCommands(program: CliCommand, io: CliIo): void {
   })).argument("<node>", NODE_NAME);
 }
 
-/** Also accepts a service, or a list with one, as `service inspect` prints it. The node checks the fields. */
+/** Reads a service spec. Also accepts a service, or a list with one, as `service inspect` prints it. The node checks the fields. */
 async function readSpec(file: string, io: CliIo): Promise<ServiceSpecJson> {
   const [json, ...more] = [await readJson(file, io)].flat();
   if (typeof json !== "object" || json === null || more.length > 0)

@@ -107,7 +107,7 @@ async function renderGroups(
   return renderTable(["NAME", "IMAGE", "NODE", "PORTS", "STATUS"], rows, options);
 }
 
-/** Such as `running for 3 minutes`. A task that waits for its start also names the failure of the task before it. */
+/** Formats a status such as `running for 3 minutes`. A task that waits for its start also names the failure of the task before it. */
 function statusOf(task: TaskJson, all: readonly TaskJson[]): string {
   const { State: state, Timestamp: time, Err: error = "" } = task.Status;
   const why = error && `: ${error}`;

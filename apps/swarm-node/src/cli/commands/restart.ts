@@ -53,7 +53,7 @@ function requireRestartable(service: ServiceJson): void {
   );
 }
 
-/** A stack lists each service after those that it depends on. @throws Error during a deployment, whose verdict a restart would disturb. */
+/** Sorts services in their stack's order, dependencies first. @throws Error during a deployment, whose outcome a restart would affect. */
 async function inOrder(client: Client, services: readonly ServiceJson[]): Promise<ServiceJson[]> {
   const order: string[] = [];
   for (const name of new Set(services.flatMap(({ Spec }) => Spec.Labels[STACK_LABEL] ?? []))) {
@@ -73,7 +73,7 @@ async function inOrder(client: Client, services: readonly ServiceJson[]): Promis
   return services.toSorted((a, b) => order.indexOf(a.Spec.Name) - order.indexOf(b.Spec.Name));
 }
 
-/** A deployment does not compare `ForceUpdate`, so the next one finds no change. */
+/** Restarts a service through `ForceUpdate`. Deployments ignore that field, so the next one finds no change. */
 async function restart(
   client: Client,
   { ID: id, Spec: { Name: name } }: ServiceJson,
@@ -108,7 +108,7 @@ async function restart(
   io.out(`${name}: restarted\n`);
 }
 
-/** The managers hold the restart back for them. It has begun also if this request fails. */
+/** Prints the missing cluster members for which the managers delay the restart. The restart has begun even if this request fails. */
 async function printMissingMembers({ services }: Client, id: string, io: CliIo): Promise<void> {
   const findings = (await services.explain(id).catch(() => undefined))?.Findings ?? [];
   io.err(renderFindings(findings.filter(({ Cause }) => Cause === "cluster-member-missing")));

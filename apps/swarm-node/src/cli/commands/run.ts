@@ -112,7 +112,7 @@ export function addRunCommand(program: CliCommand, io: CliIo): void {
       try {
         await runNode(options, { ...io, signal: stopped.signal });
       } finally {
-        // An open input would keep the process alive.
+        // An open stdin would keep the process alive.
         process.stdin.destroy();
       }
     });
@@ -121,7 +121,7 @@ export function addRunCommand(program: CliCommand, io: CliIo): void {
 function electionTimeoutOption(): Option {
   const check = (text: string): string => {
     const ms = readDurationMs(text) ?? 0;
-    // With more, an election outlasts the time for which requests wait for a leader.
+    // With a longer timeout, an election outlasts the time for which requests wait for a leader.
     if (ms < 500 || ms > 2_000) throw new InvalidArgumentError("It must be from 500ms to 2s.");
     return text;
   };
@@ -309,7 +309,7 @@ function killIfStartHangs({ signal, err }: CliIo): () => void {
   };
 }
 
-/** Tasks inherit the PATH. That of a service lacks a Node that is not in a folder of the system. */
+/** Adds Node.js to the PATH that tasks inherit. A system service's PATH contains only the system folders. */
 function addNodeToPath(): void {
   const { PATH: path } = process.env;
   const folder = dirname(process.execPath);

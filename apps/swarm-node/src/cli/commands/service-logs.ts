@@ -22,7 +22,7 @@ import { type LocalTasks, localTasksInstead } from "./task-table.ts";
 type Writer = Pick<FoundLineJson, "service" | "replica" | "node">;
 
 interface Source {
-  /** What selects it in a search. Absent if only this node's own tasks can be read. */
+  /** The name to search for. Absent if only this node's own tasks can be read. */
   readonly name?: string | undefined;
   logs(options: ReadOptions): AsyncIterable<LogLine>;
   writerOf(line: LogLine): Promise<Writer>;
@@ -83,7 +83,7 @@ export async function printLogs(
   if (result === "unsupported") await printFound(readPresent(source, options, io), options, io);
 }
 
-/** Uses Docker's routes, which have no removed tasks and no search. */
+/** Reads the logs of current tasks through Docker's endpoints, which support neither removed tasks nor search. */
 async function* readPresent(source: Source, options: LogOptions, { signal }: CliIo) {
   const { follow, since, tail, grep = "" } = options;
   const writers = new Map<string, Writer>();

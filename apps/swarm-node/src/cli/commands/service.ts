@@ -108,14 +108,14 @@ function addScale(service: CliCommand, io: CliIo): void {
     .hook("preAction", ({ args }) => args.forEach(scaleTarget))
     .clientAction(async (client, targets: string[], _options, command: Command) => {
       const wanted = targets.map(scaleTarget);
-      // So a wrong name changes no service.
+      // Check all names first, so that a wrong one changes no service.
       for (const { name } of wanted) requireScalable(await client.services.inspect(name));
       const scaled: string[] = [];
       for (const { name, replicas } of wanted) {
         scaled.push((await client.services.scale(name, replicas)).ID);
         io.out(`${name} scaled to ${replicas}\n`);
       }
-      // Only now, because one service may need the room that another one frees.
+      // Wait only after scaling all services, because one may need the capacity that another frees.
       for (const id of scaled) await follow(command, client, id, io);
     });
 }
@@ -173,7 +173,7 @@ export function replicasText(service: ServiceJson): string {
   return total === undefined ? counts : `${counts} (${completed}/${total} completed)`;
 }
 
-/** As docker prints them: `*:8080-8081->80-81/tcp`. Ports that are open only on the nodes of tasks begin with `host`. */
+/** Formats ports as docker does: `*:8080-8081->80-81/tcp`. Ports that are open only on the nodes of tasks begin with `host`. */
 export function portsText(ports: readonly PortJson[]): string {
   const sorted = ports.toSorted(
     (a, b) =>

@@ -112,11 +112,11 @@ function addRemoveCommand(stack: CliCommand, io: CliIo): void {
       const stacks = await Promise.all(given.map((name) => stackOf(rm, name, io)));
       const implied = given.length === 0 ? await requireStack(rm, io) : undefined;
       if (implied !== undefined) stacks.push(implied);
-      // The command deletes only the volumes that the question has named.
+      // The command deletes only the volumes that the prompt listed.
       const volumesByStack = new Map<string, string[]>();
       for (const name of volumes ? stacks : [])
         volumesByStack.set(name, await volumesOfStack(client, name));
-      const question = `Remove ${stacks.length === 1 ? "the stack" : "the stacks"} ${stacks.join(", ")}, and delete these data?`;
+      const question = `Remove ${stacks.length === 1 ? "the stack" : "the stacks"} ${stacks.join(", ")}, and delete this data?`;
       const hasAsked =
         volumes &&
         (await confirmVolumeRemoval(
@@ -142,7 +142,7 @@ interface RemoveOptions {
   readonly yes: boolean;
 }
 
-/** A file of variables without a name would select the folder's own stack, which is often production. */
+/** Confirms a stack that was selected implicitly. An environment file without a project name selects the folder's own stack, which is often production. */
 async function confirmImpliedStack(
   command: Command,
   { name, yes }: { readonly name: string; readonly yes: boolean },

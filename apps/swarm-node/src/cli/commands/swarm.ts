@@ -168,7 +168,7 @@ function addJoin(program: CliCommand, io: CliIo): void {
     });
 }
 
-/** With a loopback address, the printed command would not work on other machines. */
+/** Warns about a loopback address, with which the printed join command would not work on other machines. */
 function loopbackNote(address: string | undefined): string {
   if (address === undefined || !isLoopback(address.replace(/^\[|]?:\d+$/g, ""))) return "";
   return (
@@ -309,7 +309,7 @@ function readInterval(text: string): number {
   return ms;
 }
 
-/** The API takes 0 as absent. */
+/** Parses a timeout. The API treats 0 as absent. */
 function readWait(text: string): number {
   const ms = readDurationMs(text) ?? 0;
   if (ms < 1) throw new InvalidArgumentError("Expected a duration above 0, such as 10s or 2m.");

@@ -49,7 +49,7 @@ export function addSystemdCommands(program: CliCommand, io: CliIo): void {
     )
     .action(async () => {
       const wasThere = await uninstallUnit(findSystemd(io));
-      // A node that has crashed did not give it back.
+      // A node that crashed has not restored Docker's socket.
       if (wasThere && isRoot()) await restoreDockerSocket();
       io.out(
         wasThere

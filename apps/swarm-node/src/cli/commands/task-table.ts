@@ -77,7 +77,7 @@ export interface LocalTasks {
 }
 
 /**
- * For a request that only managers answer, and that failed with `error`. Returns the node's own tasks with these names, or
+ * The fallback for a manager-only request that failed with `error`. Returns the node's own tasks with these names, or
  * all of them, if the node is a worker or has no quorum. Otherwise throws `error` again.
  */
 export async function localTasksInstead(

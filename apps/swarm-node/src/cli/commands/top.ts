@@ -17,9 +17,9 @@ interface TopOptions extends FormatOptions {
 const REFRESH_MS = 3_000;
 const CLEAR_SCREEN = "\u001b[H\u001b[2J";
 const BARS = "▁▂▃▄▅▆▇█";
-/** Points of a history that one character of a plot stands for. */
+/** The number of samples per character of a plot. */
 const POINTS_PER_BAR = 4;
-/** The CPU use that fills a plot at least, so that an idle task looks idle. */
+/** The minimum full-scale CPU usage of a plot, so that an idle task looks idle. */
 const CPU_SCALE_MIN = 0.1;
 
 /** `top` */

@@ -91,7 +91,7 @@ function addChangeCommands(group: CliCommand, io: CliIo): void {
     });
 }
 
-/** Stored variables outlast their stack, so its name can come with the passwords of another team. */
+/** Points out the stored variables of stacks given to a user. Variables outlive their stack, so a reused name may expose another team's passwords. */
 async function mentionVariables(
   { variables }: FullClient,
   user: string,

@@ -13,30 +13,30 @@ async function clusterVolumesOf({ volumes }: Client, name: string): Promise<read
   return volume?.ClusterVolumes ?? [];
 }
 
-/** The managers refuse this too, but only after the upload. */
+/** Rejects an archive for the volume of a cluster member. The managers reject it too, but only after the upload. */
 export async function refuseArchiveOfMember(client: Client, name: string): Promise<void> {
   const others = await clusterVolumesOf(client, name);
   if (others.length === 0) return;
   throw new Error(
     `volume ${name} belongs to a member of a cluster, and ${others.join(", ")} would not go back with it. Nothing changed.` +
-      " To replace only these data, add --alone. To take all members back, scale them to 0, do that for each, and scale them up again.",
+      " To replace only this data, add --alone. To take all members back, scale them to 0, do that for each, and scale them up again.",
   );
 }
 
-/** The point that a volume goes back to. */
+/** The recovery point to which a member's volume is restored. */
 export interface MemberPoint {
   readonly name: string;
   readonly entry: VolumeHistoryEntryJson;
 }
 
-/** What `point`, which has selected `own`, means for each other member of the cluster. */
+/** Finds the matching recovery point of every other cluster member. `point` is the user's argument, which selected `own`. */
 export async function pointsOfMembers(
   client: FullClient,
   own: MemberPoint,
   point: string,
 ): Promise<MemberPoint[]> {
   const { ID, Name, Store, Time = point } = own.entry;
-  // Only one store has the id of a point.
+  // A recovery point's id exists in only one copy store.
   const wanted = Name ?? (Store !== undefined && ID === point ? Time : point);
   const chosen = [own];
   for (const name of await clusterVolumesOf(client, own.name))
@@ -45,7 +45,7 @@ export async function pointsOfMembers(
   return chosen.slice(1);
 }
 
-/** Only a deployment and a restore record all members at once. */
+/** Warns if the members' recovery points differ in time. Only deployments and restores capture all members together. */
 export function skewWarning(members: readonly MemberPoint[]): string | undefined {
   if (new Set(members.map(({ entry }) => entry.Moment ?? entry.ID)).size <= 1) return undefined;
   return "Warning: these points are not from one instant. If the members disagree afterwards, restore the point of a deployment.";

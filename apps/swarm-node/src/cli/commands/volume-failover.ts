@@ -42,7 +42,7 @@ export function addFailoverCommand(volume: CliCommand, nameHelp: string, io: Cli
     });
 }
 
-/** Shows what a failover of the volume would lose, and asks. Resolves to the store that it has shown, unless that is the standby's own. */
+/** Shows what a failover would lose, and prompts for confirmation. Resolves to the copy store shown, unless it is the standby's own. */
 export async function confirmFailover(
   { volumes }: { readonly volumes: Pick<FullClient["volumes"], "history" | "list"> },
   { name, yes }: { readonly name: string; readonly yes: boolean },

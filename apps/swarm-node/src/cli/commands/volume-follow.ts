@@ -32,7 +32,7 @@ export async function follow(
   const isFailover = begun.Move?.Failover === true;
   if (others.length > 0 && !isFailover && describe === undefined)
     io.err(`${name}: its services also mount ${others.join(", ")}, so all move together\n`);
-  // A newer copy may have arrived while the user was reading the question.
+  // A newer copy may have arrived while the user was reading the prompt.
   const copyTime = begun.Move?.CopyTime?.replace(/\.\d+/, "");
   if (copyTime !== undefined) io.err(`${name}: starting from the copy of ${copyTime}\n`);
   let shown = "";
@@ -56,7 +56,7 @@ export async function follow(
   )
     io.out(
       isFailover
-        ? `The later writes stay on node ${nodeText(begun.Node)}. No task uses them, also if that node returns.\n`
+        ? `The later writes stay on node ${nodeText(begun.Node)}. No task uses them, even if that node returns.\n`
         : `Node ${nodeText(begun.Node)} keeps its copy, which no task uses.\n`,
     );
   if (begun.Move === undefined) return;

@@ -79,7 +79,7 @@ export function findEntry(
   );
 }
 
-/** The time of the newest point counts as past, because the clock of its node may be ahead. */
+/** Rejects a time in the future. The newest recovery point counts as past, because its node's clock may be ahead. */
 function refuseFuture(text: string, timeMs: number, newest?: VolumeHistoryEntryJson): void {
   const nowMs = Math.max(Date.now(), Date.parse(newest?.Time ?? "") || 0);
   if (Math.round(timeMs) > nowMs) {
@@ -90,7 +90,7 @@ function refuseFuture(text: string, timeMs: number, newest?: VolumeHistoryEntryJ
   }
 }
 
-/** `NaN` if the text is no time. A number is none, because it is more likely the id of a point that is gone. */
+/** Parses a time as seconds, or returns `NaN`. A plain number is rejected, because it is more likely the id of a deleted recovery point. */
 function secondsOf(text: string): number {
   try {
     return /^\d+$/.test(text) ? NaN : Number(readTime(text.replace(/\s*ago$/, "")));

@@ -1,9 +1,9 @@
-// What `volume move` and `volume release` say about the copies that they give up.
+// Warnings about the copies that `volume move` and `volume release` abandon.
 import type { Client, PinnedVolumeJson, VolumeCopyJson } from "@waggle/client";
 import { ago } from "../../io/output.ts";
 import { nodeText } from "./volume-table.ts";
 
-/** A copy through an Engine keeps only whole seconds. */
+/** The tolerance for modification times: copying through an Engine keeps only whole seconds. */
 const SAME_CHANGE_MS = 1_000;
 
 /** How a move treats the copy that its target has. */
@@ -51,7 +51,7 @@ export function releaseText(name: string, volumes: readonly PinnedVolumeJson[]):
       copies.length > 1 && copies.every((other) => other === copy || isNewer(copy, other));
     return `A copy stays on ${copyText(copy)}${isNewest ? ". It is the newest" : ""}.\n`;
   });
-  return `${released}${lines.join("")}A task that starts on a node without a copy has none of these data.\n`;
+  return `${released}${lines.join("")}A task that starts on a node without a copy has none of this data.\n`;
 }
 
 function isNewer(copy: VolumeCopyJson, other: VolumeCopyJson): boolean {

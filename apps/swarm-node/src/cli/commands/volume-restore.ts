@@ -27,13 +27,13 @@ interface RestoreOptions {
   readonly detach: boolean;
 }
 
-/** The data that a restore brings. */
+/** The source of the data to restore. */
 interface Source {
   /** Continues "gets the data of". */
   readonly text: string;
-  /** The volumes that go back too. */
+  /** The other volumes that are restored with it. */
   readonly others: readonly string[];
-  /** The other members of its cluster, if they go back too. */
+  /** The other members of its cluster, if they are restored too. */
   readonly members?: readonly MemberPoint[];
   /** A warning if the points of the members show different instants. */
   readonly skew?: string | undefined;
@@ -195,7 +195,7 @@ async function backupSource(
   };
 }
 
-/** Shows what the restore replaces, and asks. A new volume replaces nothing, so it needs no answer. */
+/** Shows what the restore replaces, and prompts for confirmation. A new volume replaces nothing, so it needs no confirmation. */
 async function confirm(
   { text, warning, skew, members = [] }: Source,
   {
@@ -224,6 +224,6 @@ async function confirm(
     throw new InvalidArgumentError(
       "there is no terminal to confirm the restore. Nothing changed. Add --yes to start it.",
     );
-  if (!(await io.confirm("Restore these data?")))
+  if (!(await io.confirm("Restore this data?")))
     throw new Error("the restore was not started. Nothing changed.");
 }

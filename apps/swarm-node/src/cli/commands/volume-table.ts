@@ -17,14 +17,14 @@ const CELLS = {
 
 type Heading = keyof typeof CELLS;
 
-/** People get ages, and each age stands beside its copy. */
+/** The cells in a terminal, which show each copy with its age. */
 const TERMINAL_CELLS: typeof CELLS = {
   ...CELLS,
   CHANGED: (volume) => changeAgeText(ownCopyOf(volume)),
   "OTHER COPIES": (volume) => otherCopiesOf(volume).map(copyWithAgeText).join(", "),
 };
 
-/** Scripts count the columns, so a new one belongs at the end. */
+/** The columns of piped output. Scripts rely on their positions, so add new ones at the end. */
 const SCRIPT_HEAD: readonly Heading[] = [
   "NAME",
   "NODE",
@@ -49,7 +49,7 @@ export function renderVolumes(
   return renderTable(head, rows, options);
 }
 
-/** The status comes last, because only the last column is never cut. */
+/** The columns in a terminal. The status comes last, because only the last column is never cut. */
 function terminalHead(volumes: readonly PinnedVolumeJson[]): Heading[] {
   const hasStandbys = volumes.some(
     ({ Standby, OtherStores }) => (Standby ?? OtherStores) !== undefined,
@@ -65,7 +65,7 @@ function formerNodesOf({ FormerNodes }: PinnedVolumeJson): VolumeNodeJson[] {
   return FormerNodes.filter(({ State }) => State !== "removed");
 }
 
-/** Managers of earlier releases know only where a volume has been. */
+/** The copies of a volume. Managers of earlier releases know only its former nodes. */
 export function copiesOf(volume: PinnedVolumeJson): readonly VolumeCopyJson[] {
   return volume.Copies ?? formerNodesOf(volume).map((Node) => ({ Node }));
 }

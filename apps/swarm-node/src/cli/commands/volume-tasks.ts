@@ -8,7 +8,7 @@ import { removeEach } from "../objects.ts";
 import { removeStack } from "./stack-removal.ts";
 
 const RETRY_MS = 500;
-/** Longer than the usual grace periods of databases. */
+/** How long to wait for tasks to stop: longer than the usual grace periods of databases. */
 const WAIT_MS_MAX = 300_000;
 
 /** Deletes a volume, or its old copy on a node. Waits for tasks that still stop. */
@@ -60,7 +60,7 @@ export async function removeStackWithVolumes(
   await removeEach(names, { out }, (name) => removeVolume(client, { name }, io));
 }
 
-/** For volumes whose pin names no stack: those of global services, and of earlier releases. An external one has no label. */
+/** Whether the service creates this volume. Used where the pin names no stack: for global services and earlier releases. An external volume has no label. */
 function creates({ Spec }: ServiceJson, name: string): boolean {
   const stack = Spec.Labels[STACK_LABEL];
   return (
@@ -73,11 +73,11 @@ function creates({ Spec }: ServiceJson, name: string): boolean {
 }
 
 const POLL_MS = 250;
-/** A task that cannot read its data often ends right after its start. */
+/** How long a task must stay up. One that cannot read its data often exits right after starting. */
 const STEADY_MS = 1_500;
-/** A task may fail once while it waits for another one. */
+/** How long a problem is tolerated. A task may fail once while it waits for another. */
 const PROBLEM_MS = 20_000;
-/** Includes the pull of an image, and the health check. */
+/** How long to wait for tasks to run, including the image pull and the health check. */
 const WAIT_MS = 600_000;
 
 /** Resolves when the tasks of these volumes run. Rejects with the reason if they do not. */

@@ -24,9 +24,9 @@ interface MoveOptions {
   readonly alone?: true;
   readonly detach: boolean;
   readonly yes: boolean;
-  /** Only of `move`. */
+  /** Only for `move`. */
   readonly copy: boolean;
-  /** Only of `import` and `rm`. */
+  /** Only for `import` and `rm`. */
   readonly node?: string;
 }
 
@@ -120,7 +120,7 @@ function addArchiveCommands(volume: CliCommand, io: CliIo): void {
       const { openArchive } = await import("../../io/archives.ts");
       if (options.alone !== true) await refuseArchiveOfMember(client, name);
       const node = options.node && (await resolveSelf(client, options.node));
-      // Without a file, standard input has the archive, and cannot give an answer.
+      // Without a file, standard input carries the archive, so it cannot answer a prompt.
       const yes = options.yes || file === undefined || file === "-";
       if (options.replace) await confirmReplacingImport({ client, io, yes }, name, node);
       const how = { node, replace: options.replace, alone: options.alone };

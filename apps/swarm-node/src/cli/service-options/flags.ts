@@ -3,7 +3,7 @@ import type { Client, ServiceSpecJson } from "@waggle/client";
 import type { CliIo } from "../../io/cli-io.ts";
 import { pairs, type Reader } from "./values.ts";
 
-/** A field of a service's spec, at any depth. */
+/** An accessor for a field of a service spec, at any depth. */
 export interface Place<T> {
   readonly read: (spec: ServiceSpecJson) => T | undefined;
   /** Returns the spec with a new value here. Creates the missing objects above it. */
@@ -114,7 +114,7 @@ export function list<T>(
   );
 }
 
-/** A replaced item keeps its position, so adding what is there already restarts no task. */
+/** Adds or replaces list items. A replaced item keeps its position, so adding an existing one restarts no task. */
 export function add<T>(at: Place<readonly T[]>, items: Items<T>, added: readonly T[]): Change {
   const { keyOf, resolve = (item: T) => item } = items;
   return async (spec, context) => {
@@ -139,7 +139,7 @@ export function setKey(at: Place<TextMap>, text: string): Change {
   return (spec) => at.write(spec, { ...at.read(spec), ...entry });
 }
 
-/** Removing comes first, so one update can replace an item. */
+/** Creates the `-rm` and `-add` flags. Removal is applied first, so one update can replace an item. */
 function addAndRemove(flag: Flag, removedBy: string, remove: Flag["read"]): Flag[] {
   const long = longName(flag.usage);
   const argument = flag.usage.slice(flag.usage.indexOf("<"));

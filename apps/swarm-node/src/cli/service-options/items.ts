@@ -233,7 +233,7 @@ export const networks: Items<Attachment> = {
   removes: (name) => async (known, context) => known.Target === (await networkId(name, context)),
 };
 
-/** Specs have the names of the predefined networks, because their ids differ between nodes. */
+/** Resolves a network name to its id. Specs store the names of predefined networks, because their ids differ between nodes. */
 async function networkId(name: string, { client }: Context): Promise<string> {
   if (["host", "bridge", "none"].includes(name)) return name;
   const found = await client.networks.inspect(name).catch((error: unknown) => {
@@ -263,7 +263,7 @@ function readFile(text: string): readonly [name: string, file: FileTarget] {
   return [source, { Name: source, UID: "0", GID: "0", Mode: 0o444, ...file }];
 }
 
-/** Only a whole name counts: a name that begins an id must not give a task another secret. */
+/** Resolves a secret or config by its exact name. Matching an id prefix could give a task the wrong secret. */
 async function fileId(kind: "secret" | "config", name: string, { client }: Context) {
   const [found] = await client[`${kind}s`].list({ filters: { names: name } });
   if (found === undefined) throw missing(kind, name);

@@ -169,7 +169,7 @@ function replaceConstraints(text: string, isFirst: boolean): Change {
   return isFirst ? set(constraints, [text]) : add(constraints, expressions, [text]);
 }
 
-/** As with docker, values are taken as they are, with their quotes. A name without a value is skipped if it is unset. */
+/** Adds the variables of a file. As with docker, values are taken as they are, with their quotes. A name without a value is skipped if it is unset. */
 function addVariablesOf(file: string): Change {
   return async (spec, context) => {
     const lines = (await readText(file, context.io)).split(/\r?\n/).map((line) => line.trimStart());

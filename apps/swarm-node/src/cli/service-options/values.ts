@@ -54,7 +54,7 @@ export function cpus(text: string): number {
   return isValid ? Math.round(Number(text) * 1e9) : refuse("it must be a number such as 2 or 0.5.");
 }
 
-/** All units are powers of 1,024: `512m`, `512MB` and `512MiB` are the same. */
+/** Parses a size. All units are powers of 1,024: `512m`, `512MB` and `512MiB` are the same. */
 export function bytes(text: string): number {
   const [, amount, unit] = /^(\d+(?:\.\d+)?) ?(?:([kmgtp])(?:i?b)?|b)?$/i.exec(text) ?? [];
   const size = Math.floor(Number(amount) * 1024 ** " kmgtp".indexOf(unit?.toLowerCase() ?? " "));

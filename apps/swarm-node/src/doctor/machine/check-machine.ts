@@ -54,7 +54,7 @@ export async function checkMachine(options: MachineOptions): Promise<readonly Fi
     checkEngine(options.engine, running),
     checkDockerSwarm(options.engine, subject),
   ]);
-  // A running node passes the question on to the Engine that it really uses.
+  // A running node forwards the request to the Engine that it really uses.
   const engineSocket =
     options.engine.isGiven || running === undefined ? options.engine.socket : options.socketPath;
   return [
@@ -79,7 +79,7 @@ export async function checkMachine(options: MachineOptions): Promise<readonly Fi
   ];
 }
 
-/** Only a manager knows the networks of the swarm. If it does not answer, another finding reports that. */
+/** Checks network encryption. Only a manager knows the networks of the swarm. If it does not answer, another finding reports that. */
 async function encryptionOf(
   { running, identity }: Subject,
   socketPath: string,
@@ -102,7 +102,7 @@ async function checkWireGuard(): Promise<Finding[]> {
   return isInstalled ? [] : [reportOn("encryption").fault(message, fix)];
 }
 
-/** Only managers report the count. */
+/** Checks the number of managers, which only managers report. */
 export function checkManagerCount(count = 0): Finding[] {
   const message = managerCountWarning(count);
   return message === undefined ? [] : [reportOn("managers").warning(message)];

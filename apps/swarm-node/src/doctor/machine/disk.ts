@@ -63,7 +63,7 @@ export function judgeSpace(directory: string, freeBytes: number): Finding {
   return space[level](message, "delete files there, or unused images: docker image prune --all");
 }
 
-/** Only managers wait for their disk: each change of the swarm needs a sync. */
+/** Rates the disk's sync latency. Only managers depend on it, because every change to the swarm needs a sync. */
 export function judgeLatency(durationsMs: readonly number[], isWorker: boolean): Finding {
   const sorted = durationsMs.toSorted((a, b) => a - b);
   const median = sorted[sorted.length >> 1] ?? 0;

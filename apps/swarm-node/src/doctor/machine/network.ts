@@ -49,7 +49,7 @@ function notChecked(reason: string, option: string): Finding {
   return report.warning(`not checked, because ${reason}`, `swarm-node doctor ${option}`);
 }
 
-/** For a node that does not listen now: whether it will be able to. */
+/** Checks that a node that is not listening will be able to bind its port. */
 export async function checkFreePort(listen: Address): Promise<Finding> {
   try {
     await assertCanListen(systemNetwork, listen);
@@ -72,7 +72,7 @@ export function ownPortOf(advertiseAddress: string, listenAddress?: string): str
   return listenAddress ?? `${LOOPBACK}:${port}`;
 }
 
-/** For a running member: whether its port has a listener. */
+/** Checks that a running node's port has a listener. */
 async function checkOwnPort(address: string, listening: string | undefined): Promise<Finding> {
   const tried = ownPortOf(address, listening);
   const error = await systemNetwork.probe(parseAddress(tried)).then(() => undefined, codeOf);

@@ -12,7 +12,7 @@ import {
   type Subject,
 } from "./subject.ts";
 
-/** Docker Engine 20.10. */
+/** The oldest supported minor API version: that of Docker Engine 20.10. */
 const ENGINE_API_MINOR_MIN = 41;
 const engine = reportOn("engine", "Docker Engine");
 
@@ -20,7 +20,7 @@ const engine = reportOn("engine", "Docker Engine");
 export interface EngineChoice {
   /** `undefined`: there is none. */
   readonly socket: string | undefined;
-  /** Whether the user has chosen. Otherwise the Engine of the running node counts. */
+  /** Whether the user chose the Engine. Otherwise the running node's Engine is checked. */
   readonly isGiven: boolean;
 }
 
@@ -48,7 +48,7 @@ function judgeVersion({ version: { Version: version, ApiVersion: api } }: Socket
   return engine.fault(`version ${version} is too old`, "install 20.10 or later");
 }
 
-/** An Engine may be in a Docker Swarm too, if the two swarms use different ports. */
+/** Checks for conflicts with Docker Swarm. The Engine may be in one, if the two swarms use different ports. */
 export async function checkDockerSwarm(
   { socket }: EngineChoice,
   { identity }: Pick<Subject, "identity">,
@@ -73,7 +73,7 @@ const PACKAGES = {
   conntrack: "conntrack",
 };
 
-/** Finds the programs that a node of root on Linux misses. */
+/** Finds missing programs that a node needs when it runs as root on Linux. */
 export async function checkPrograms(run: typeof runProgram = runProgram): Promise<Finding[]> {
   const missing: [program: string, debianPackage: string][] = [];
   for (const entry of Object.entries(PACKAGES))

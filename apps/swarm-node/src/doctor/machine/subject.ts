@@ -7,7 +7,7 @@ import { reportOn } from "./report.ts";
 
 const AS_ROOT = "sudo swarm-node doctor";
 
-/** What a node or a Docker Engine says of itself. */
+/** The version and system information of a node or a Docker Engine. */
 export interface SocketAnswer {
   readonly version: VersionJson;
   readonly swarm: InfoJson["Swarm"];
@@ -27,7 +27,7 @@ export interface Subject {
   readonly findings: readonly Finding[];
 }
 
-/** Asks the Engine API at a Unix socket. Returns the error if there is no answer in time. */
+/** Queries the Engine API at a Unix socket. Returns the error if there is no response in time. */
 export async function askSocket(path: string): Promise<SocketAnswer | Error> {
   const client = createClient({ socketPath: path, timeoutMs: DOCTOR_ANSWER_MS });
   try {
@@ -44,7 +44,7 @@ export async function askSocket(path: string): Promise<SocketAnswer | Error> {
   }
 }
 
-/** A node with a Docker Engine answers with the Engine's version, and lists its own as a component. */
+/** The node's own version. A node with a Docker Engine reports the Engine's version, and lists its own as a component. */
 export function ownComponent({ version }: SocketAnswer): string | undefined {
   return version.Components?.find(({ Name: name }) => name === "Waggle")?.Version;
 }

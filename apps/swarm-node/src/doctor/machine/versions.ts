@@ -25,7 +25,7 @@ export function checkVersions(
   ];
 }
 
-/** A node without a Docker Engine names its Node.js where Docker names its Go. */
+/** The node's Node.js version. A node without a Docker Engine reports it in the field for Docker's Go version. */
 function runtimeOf({ version }: SocketAnswer): string | undefined {
   const own = version.Components?.find(({ Name: name }) => name === "Waggle");
   return /^node v(\d\S*)$/.exec(String(own?.Details?.["Runtime"] ?? version["GoVersion"]))?.[1];
