@@ -1,5 +1,3 @@
-/* eslint-disable no-control-regex -- This module recognises control characters. */
-
 /** A control sequence (CSI), such as a colour or a cursor movement. It may be cut off. */
 const CONTROL_SEQUENCE = /(?:\x1b\[|\x9b)[0-?]*[ -/]*[@-~]?/;
 /** A terminated control string: OSC, DCS, SOS, PM or APC. */

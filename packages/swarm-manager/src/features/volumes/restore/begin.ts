@@ -47,7 +47,7 @@ export function validateRestore({
   if (members.length > 0 && into !== name)
     throw invalid("the members of a cluster go back only in their own volumes. Nothing changed.");
   if ((point === PRESENT && into === name) || members.some((each) => each.point === PRESENT))
-    throw invalid("the current data can only be restored into another volume. Nothing changed.");
+    throw invalid("the current data can be restored only into another volume. Nothing changed.");
 }
 
 /** The volumes that a request replaces, and where their data are. @throws ControlError */
