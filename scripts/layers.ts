@@ -1,6 +1,6 @@
 /**
  * The layers of one source folder, from the lowest. A layer is a file or folder, or a list of them that do not import each
- * other. Each may import only the layers before it. docs/ARCHITECTURE.md describes their contents.
+ * other. Each may import only the layers before it. docs/ARCHITECTURE.md and docs/development/INTERNALS.md describe their contents.
  */
 export type Layers = readonly (string | readonly string[])[];
 

@@ -8,7 +8,8 @@ import {
 import { packageOf } from "../api/entry-points.ts";
 import { pathOf } from "./pages.ts";
 
-const MANUAL = /^docs\/(?!decisions\/|README|ARCHITECTURE).*\.md$|^apps\/swarm-node\/[^/]+\.md$/;
+const MANUAL =
+  /^docs\/(?!decisions\/|development\/|README|ARCHITECTURE).*\.md$|^apps\/swarm-node\/[^/]+\.md$/;
 
 /** TypeDoc's theme, with a sidebar in which each package has its guides beside its reference. */
 export class SiteTheme extends DefaultTheme {
@@ -41,7 +42,9 @@ export class SiteTheme extends DefaultTheme {
       children: [...readSections(index)].map(([text, all]) => ({ text, children: all.map(link) })),
     }));
     const decisions = pages(/^docs\/decisions\/README\.md$/).map(link);
-    const development = pages(/^(docs\/ARCHITECTURE|CONTRIBUTING|lab\/README)\.md$/).map(link);
+    const development = pages(
+      /^(docs\/ARCHITECTURE|docs\/development\/\w+|CONTRIBUTING|lab\/README)\.md$/,
+    ).map(link);
     return [
       ...manual,
       { text: "Packages", children: packages },

@@ -1,4 +1,4 @@
-// The list of features. docs/ARCHITECTURE.md says how to add one.
+// The list of features. docs/development/EXTENDING.md says how to add one.
 import { type ReadMethods, since, type WriteMethods } from "../control/method.ts";
 import type { LeaderReconciler } from "../loop/reconcilers.ts";
 import type { AlertReads, AlertWrites } from "./alerts/api.ts";
